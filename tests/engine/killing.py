@@ -1,14 +1,13 @@
 """Kills runs of pic at chosen moments."""
 
 import os
-import signal
 import time
 from collections.abc import Callable
-from pathlib import Path
 from typing import Literal
 
+from tests.engine.processes import is_engine, is_pic, is_plugin, running
 from tests.engine.stage import Stage
-from tests.support.waiting import until_moment
+from tests.support.waiting import end, until_moment
 
 Victim = Literal["pic", "engine", "plugin"]
 
@@ -30,21 +29,7 @@ def kill_run(stage: Stage, is_due: Callable[[], bool], what: Victim) -> None:
         until_moment(
             lambda: process.poll() is not None or is_due(), "the run has ended, or the kill is due"
         )
-        for pid in stage.workspace.processes():
-            if _is_victim(pid, what):
-                os.kill(pid, signal.SIGKILL)
+        matches = {"engine": is_engine, "plugin": is_plugin, "pic": is_pic}[what]
+        for pid in running(stage, matches):
+            end(pid)
         process.communicate(timeout=30)
-
-
-def _is_victim(pid: int, what: Victim) -> bool:
-    try:
-        words = Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0")
-    except OSError:  # it has ended
-        return False
-    match what:
-        case "engine":
-            return words[0].endswith(b"/pulumi")
-        case "plugin":
-            return b"pic.pangolin_api.plugin" in words
-        case "pic":
-            return words[1:4] == [b"-m", b"pic", b"up"]

@@ -17,6 +17,7 @@ from pic.engine.backend.history import backend_url, prune
 from pic.settings.stack_file import PROJECT
 from tests.engine import servers
 from tests.engine.answers import succeeded
+from tests.engine.processes import is_engine, only
 from tests.engine.servers import Backend
 from tests.engine.stage import SECONDS, Stage
 from tests.support.waiting import until
@@ -157,7 +158,7 @@ def test_the_loser_of_two_concurrent_runs_names_the_winner(
 ) -> None:
     with backend_stage.workspace.start(*first(backend_stage)) as winner:
         until(lambda: lock_files(backend_stage), "the lock exists")
-        with stopped(engine_of(backend_stage)) as pid:
+        with stopped(only(backend_stage, is_engine)) as pid:
             for second, code, words in seconds:
                 loser = backend_stage.workspace.run(*second(backend_stage), check=False)
                 assert loser.returncode == code, loser.stdout
@@ -175,7 +176,7 @@ def test_10_the_lock_of_a_killed_run_is_removed(backend_stage: Stage, first: Com
     with backend_stage.workspace.start(*first(backend_stage)) as killed:
         until(lambda: lock_files(backend_stage), "the lock exists")
         until(lambda: backend_stage.run_records, "the run is recorded")
-        os.kill(engine_of(backend_stage), signal.SIGKILL)
+        os.kill(only(backend_stage, is_engine), signal.SIGKILL)
         killed.communicate(timeout=SECONDS)
     assert len(lock_files(backend_stage)) == 1
 
@@ -183,25 +184,6 @@ def test_10_the_lock_of_a_killed_run_is_removed(backend_stage: Stage, first: Com
 
     assert (next_run.code, next_run.err) == (0, "")
     assert (lock_files(backend_stage), backend_stage.run_records) == ([], ())
-
-
-def engine_of(stage: Stage) -> int:
-    """Return the process id of the CLI that deploys a stack."""
-    mark = f"PULUMI_STACK={stage.name}".encode()
-    pids = [
-        int(path.parent.name)
-        for path in Path("/proc").glob("[0-9]*/comm")
-        if _read(path) == b"pulumi\n" and mark in _read(path.with_name("environ")).split(b"\0")
-    ]
-    assert len(pids) == 1, pids
-    return pids[0]
-
-
-def _read(path: Path) -> bytes:
-    try:
-        return path.read_bytes()
-    except OSError:  # it has ended
-        return b""
 
 
 @contextmanager

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.engine.policies import denied
+from tests.engine.processes import is_pic, only
 from tests.engine.recorder import Recorder, record
 from tests.engine.stage import PicRun, Stage
 from tests.support.waiting import until_moment
@@ -227,7 +228,7 @@ def test_a_signal_ends_a_run_cleanly(stage: Stage, number: signal.Signals) -> No
     command = (str(stage.workspace.python), "-m", "pic", "up", "--stack", stage.name)
     with stage.workspace.start(*command, stderr=-1) as process:
         until_moment(lambda: len(stage.objects()) >= 5, "a few objects exist")
-        pic = next(pid for pid in stage.workspace.processes() if is_pic(pid))
+        pic = only(stage, is_pic)
         os.kill(pic, number)
         _, errors = process.communicate(timeout=60)
 
@@ -245,12 +246,6 @@ def test_a_signal_ends_a_run_cleanly(stage: Stage, number: signal.Signals) -> No
     assert set(stage.identities()) == {stage.host(word) for word in words}
 
 
-def is_pic(pid: int) -> bool:
-    return b"\0-m\0pic\0up" in Path(f"/proc/{pid}/cmdline").read_bytes() and (
-        b"supervisor.py" not in Path(f"/proc/{pid}/cmdline").read_bytes()
-    )
-
-
 def test_only_one_of_two_concurrent_runs_deploys(stage: Stage) -> None:
     words = [f"h{number}" for number in range(120)]
     for start in range(0, 120, 20):
@@ -258,7 +253,7 @@ def test_only_one_of_two_concurrent_runs_deploys(stage: Stage) -> None:
     command = (str(stage.workspace.python), "-m", "pic", "up", "--stack", stage.name)
     with stage.workspace.start(*command) as process:
         until_moment(lambda: len(stage.objects()) >= 1, "the first run has begun")
-        first = next(pid for pid in stage.workspace.processes() if is_pic(pid))
+        first = only(stage, is_pic)
         os.kill(first, signal.SIGSTOP)
 
         second = stage.pic("up")

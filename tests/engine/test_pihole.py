@@ -15,6 +15,7 @@ from dev.controlplane import ControlPlane
 from dev.pihole import QUICK, PiHole, PiHoleError
 from dev.toolchain import Toolchain
 from tests.engine.policies import denied
+from tests.engine.processes import is_pic, only
 from tests.engine.records import IP, MANUAL, OTHER_IP, Registry, set_registry
 from tests.engine.stage import PicRun
 from tests.support.waiting import until, until_moment
@@ -200,13 +201,8 @@ def stop(registry: Registry, number: signal.Signals) -> None:
     # With fewer steps at once, the first write has only a part of the records.
     with workspace.start(*command, env={"PULUMI_PARALLEL": "32"}) as process:
         until_moment(lambda: len(registry.ours) > before, "another record")
-        os.kill(next(filter(is_pic, workspace.processes())), number)
+        os.kill(only(registry.stage, is_pic), number)
         process.communicate(timeout=60)
-
-
-def is_pic(pid: int) -> bool:
-    words = Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0")
-    return words[1:4] == [b"-m", b"pic", b"up"]
 
 
 def test_a_changed_address_is_never_missing(registry: Registry) -> None:

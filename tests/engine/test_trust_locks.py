@@ -14,6 +14,7 @@ from pathlib import Path
 import pytest
 
 from dev.workspace import SHARED
+from tests.engine.processes import is_engine, only
 from tests.engine.stage import SECONDS, PicRun, Stage
 from tests.support.waiting import until
 
@@ -51,7 +52,7 @@ def stopped_run(stage: Stage, command: Sequence[str]) -> Iterator[int]:
     with stage.workspace.start(*command) as process:
         until(lambda: stage.run_records, "the run is recorded")
         until(lambda: names(stage), "the run holds its lock")
-        pid = cli_of(stage)
+        pid = only(stage, is_engine)
         os.kill(pid, signal.SIGSTOP)
         try:
             yield pid
@@ -65,22 +66,8 @@ def kill_run(stage: Stage, command: Sequence[str]) -> None:
     """Start a run, and kill all its processes at once while it holds its lock."""
     with stage.workspace.start(*command):
         until(lambda: stage.run_records and names(stage), "the run is recorded and has its lock")
-        os.kill(cli_of(stage), signal.SIGKILL)
+        os.kill(only(stage, is_engine), signal.SIGKILL)
     stage.workspace.end()
-
-
-def cli_of(stage: Stage) -> int:
-    """Return the only process of a stage that is the CLI."""
-    pids = [pid for pid in stage.workspace.processes() if name_of(pid) == "pulumi\n"]
-    assert len(pids) == 1, pids
-    return pids[0]
-
-
-def name_of(pid: int) -> str:
-    try:
-        return Path(f"/proc/{pid}/comm").read_text()
-    except OSError:  # it has ended
-        return ""
 
 
 def names(stage: Stage) -> list[str]:

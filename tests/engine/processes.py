@@ -1,0 +1,47 @@
+"""Finds the processes of a run, while the run starts and ends others."""
+
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+from pic.core.supervisor import parent_of
+from tests.engine.stage import Stage
+
+Matches = Callable[[Sequence[bytes]], bool]
+
+
+def is_engine(words: Sequence[bytes]) -> bool:
+    """Say whether a command line is that of a CLI that deploys. Others only read the state."""
+    return words[0].endswith(b"/pulumi") and b"up" in words
+
+
+def is_pic(words: Sequence[bytes]) -> bool:
+    return words[1:4] == [b"-m", b"pic", b"up"]
+
+
+def is_plugin(words: Sequence[bytes]) -> bool:
+    return b"pic.pangolin_api.plugin" in words
+
+
+def running(stage: Stage, matches: Matches) -> list[int]:
+    """Return the processes of a stage with a matching command line."""
+    mark = f"PULUMI_STACK={stage.name}".encode()
+    parents = {
+        int(folder.name): parent_of(int(folder.name))
+        for folder in Path("/proc").glob("[0-9]*")
+        if matches(_words(folder / "cmdline")) and mark in _words(folder / "environ")
+    }
+    # Between fork and exec, a child has the command line of its parent.
+    return [pid for pid, parent in parents.items() if parent and parent not in parents]
+
+
+def only(stage: Stage, matches: Matches) -> int:
+    """Return the only such process."""
+    (pid,) = running(stage, matches)
+    return pid
+
+
+def _words(path: Path) -> list[bytes]:
+    try:
+        return path.read_bytes().split(b"\0")
+    except OSError:  # it has ended
+        return [b""]
