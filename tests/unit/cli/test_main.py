@@ -8,6 +8,7 @@ import re
 import runpy
 from collections.abc import Iterator
 from importlib import import_module
+from importlib.metadata import entry_points
 from pathlib import Path
 
 import pytest
@@ -345,6 +346,16 @@ def garbage_collection() -> Iterator[None]:
     yield
     gc.unfreeze()
     gc.enable()
+
+
+@pytest.mark.usefixtures("garbage_collection")
+def test_the_installed_command_collects_no_garbage(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("sys.argv", ["pic", "plan"])
+    (script,) = entry_points(group="console_scripts", name="pic")
+
+    code = runpy.run_module(script.module)[script.attr]()
+
+    assert (code, gc.isenabled()) == (2, False)
 
 
 @pytest.mark.usefixtures("garbage_collection")
