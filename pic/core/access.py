@@ -5,7 +5,7 @@ pic has set there before.
 """
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, fields, replace
+from dataclasses import dataclass, replace
 from typing import Any, Protocol
 
 from pic.core.json_values import Raw, sequence, text
@@ -122,12 +122,12 @@ class Access:
     @property
     def protects(self) -> bool:
         """Whether it says who may pass."""
-        return any(part is not None for part in (self.roles, self.users, self.emails, self.rules))
+        return (self.roles, self.users, self.emails, self.rules) != (None, None, None, None)
 
     @property
     def kept(self) -> "Access":
         """What is in force: the same without what is empty."""
-        return Access(**{name: value or None for name, value in _parts(self)})
+        return _with(self, {name: None for name, value in _parts(self) if not value})
 
     def ending(self, before: "Access") -> "Access":
         """Return the same, and an empty value for what only `before` has."""
@@ -136,11 +136,11 @@ class Access:
             for name, value in _parts(before)
             if value and getattr(self, name) is None
         }
-        return replace(self, **ended)
+        return _with(self, ended)
 
     def over(self, before: "Access") -> "Access":
         """Return the same, and for each part that it does not name that of `before`."""
-        return replace(before, **{name: it for name, it in _parts(self) if it is not None})
+        return _with(before, dict(_parts(self)))
 
 
 NO_ACCESS = Access()
@@ -157,13 +157,20 @@ NAMES = {
 }
 
 
+def _with(access: Access, parts: Mapping[str, Any]) -> Access:
+    return replace(access, **parts) if parts else access
+
+
 def _parts(access: Access) -> Iterable[tuple[str, Any]]:
-    return ((it.name, getattr(access, it.name)) for it in fields(access))
+    """Return the parts that are not None. Most hosts have none, and share one value."""
+    if access is NO_ACCESS:
+        return ()
+    return [(name, value) for name in NAMES if (value := getattr(access, name)) is not None]
 
 
 def as_json(access: Access) -> dict[str, object]:
     """Return what an access says, as JSON; a part that is None is absent."""
-    return {NAMES[name]: _json(value) for name, value in _parts(access) if value is not None}
+    return {NAMES[name]: _json(value) for name, value in _parts(access)}
 
 
 def _json(value: object) -> object:
@@ -176,6 +183,8 @@ def from_json(value: Mapping[str, object]) -> Access:
     Raises:
         MalformedError: A list is none.
     """
+    if not value:
+        return NO_ACCESS
     rules = _texts(value, "rules")
     return Access(
         _texts(value, "roles"),

@@ -10,6 +10,8 @@ from collections.abc import Mapping, Sequence
 Raw = Mapping[str, object]
 _NOTHING: Raw = {}
 _INT32 = 2**31
+# Nearly every map is a dict, and the check for an abstract class takes five times as long.
+_MAPS = (dict, Mapping)
 
 
 class Unquoted(str):
@@ -46,7 +48,7 @@ def mapping(value: object, where: str) -> Raw:
     """
     if value is None:
         return _NOTHING
-    if isinstance(value, Mapping):
+    if isinstance(value, _MAPS):
         return value
     raise MalformedError(f"{where} is {_kind(value)}, not a map")
 

@@ -13,7 +13,6 @@ from pic.core.published import Published
 from pic.core.register import HostEntry, RecordEntry, RegisterStatus, StateMemory
 from pic.engine import public_state
 from pic.engine.backend.state import StackState
-from pic.planning.inventory import Inventory
 from pic.planning.memory import recall
 from pic.planning.ownership import OwnerKind
 from pic.planning.registering import entry_of_live
@@ -41,11 +40,8 @@ def needs_state(situation: Situation, outputs: Raw) -> bool:
         for digit, serial in written.items()
     ):
         return True
-    kinds = Inventory(snapshot.live, memory).owner_kinds
-    return any(
-        live.managed and live.key not in memory.hosts and kinds.get(live.key) in _DOUBTFUL
-        for live in snapshot.live
-    )
+    unknown = (live for live in snapshot.live if live.managed and live.key not in memory.hosts)
+    return any(memory.kind_of(live) in _DOUBTFUL for live in unknown)
 
 
 def with_state(situation: Situation, state: StackState, outputs: Raw) -> Situation:

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, TypeVar
 
-from pic.core.access import DENY, Access, AccessRule, Health
+from pic.core.access import DENY, NO_ACCESS, Access, AccessRule, Health
 from pic.core.model import Target
 from pic.core.notices import Reason
 from pic.core.operator_objects import Schema
@@ -44,6 +44,8 @@ _PATHS = {
 def merged(claims: Sequence[Claim]) -> Access:
     """Return what the claims on a host ask for together, the oldest first."""
     access = [claim.options.access for claim in claims]
+    if all(it is NO_ACCESS for it in access):
+        return NO_ACCESS
     return Access(
         _shared(it.roles for it in access),
         _shared(it.users for it in access),
@@ -74,6 +76,8 @@ def _rules(lists: Sequence[tuple[AccessRule, ...]]) -> tuple[AccessRule, ...] | 
 
 def conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
     """Yield the annotations on which claims disagree, each with what happens."""
+    if len(claims) == 1:
+        return
     first = claims[0].ingress.precedence
     views: Mapping[str, tuple[set[object], str]] = {
         "sso": ({claim.options.sso for claim in claims}, "true wins"),
@@ -101,8 +105,8 @@ def _disagree(claims: Sequence[Claim], part: str) -> bool:
 def unsupported(claims: Sequence[Claim], schema: Schema) -> Iterator[tuple[Claim, str]]:
     """Yield the claims that ask for protection that a target cannot express, with why."""
     for claim in claims:
-        names = [name for name in annotations.WHO_PASSES if _names(claim, name)]
-        if names and not schema.access:
+        if not schema.access and claim.options.access.protects:
+            names = [name for name in annotations.WHO_PASSES if _names(claim, name)]
             yield (
                 claim,
                 f"an operator of Pangolin cannot express {', '.join(names)}, so others could open"
@@ -129,7 +133,7 @@ class Can:
 
     def say(self, contest: Contest) -> Contest:
         """Return a contest with what the target can do."""
-        return replace(contest, claims=tuple(map(self._said, contest.claims)))
+        return Contest(contest.host, tuple(map(self._said, contest.claims)), contest.live)
 
     def _said(self, claim: Claim) -> Claim:
         cannot = [it for it in (*_OLDEST, *_PATHS) if _asks(claim.options, it)]
@@ -176,8 +180,9 @@ def with_checks(
         targets: The targets of the host.
         before: What pic has set so far.
     """
-    is_checked = any(target.health for target in targets) or None
+    if any(target.health for target in targets):
+        access = replace(access, checked=True)
     if before.checked:
         ended = Health(enabled=False)
         targets = [it if it.health else replace(it, health=ended) for it in targets]
-    return replace(access, checked=is_checked).ending(before), tuple(targets)
+    return access.ending(before), tuple(targets)

@@ -308,7 +308,7 @@ class _Comparison:
                 # A host that loses its object for a moment must not lose its login with it.
                 *self.inventory.going_for(resource.host),
             ]
-            objects += [live for key, live in self.adopted.items() if key == resource.key]
+            objects += filter(None, [self.adopted.get(resource.key)])
             yield from (Weakening(resource.host, field) for field in _lost(resource, objects))
 
     def waiting(self) -> Iterator[Waiting]:
@@ -331,9 +331,9 @@ def _lost(resource: Resource, objects: Sequence[LiveResource]) -> Iterator[str]:
         yield "sso"
     if any(live.spec.http.block_access for live in objects) and not spec.http.block_access:
         yield "blockAccess"
-    after = Posture.of(spec)
-    before = (Posture.of(live.spec) for live in objects)
-    yield from dict.fromkeys(it for old in before for it in weakening.phrases(old, after))
+    if spec.access.protects:
+        before, after = (Posture.of(live.spec) for live in objects), Posture.of(spec)
+        yield from dict.fromkeys(it for old in before for it in weakening.phrases(old, after))
 
 
 def differences(resource: Resource, live: LiveResource) -> Iterator[FieldChange]:
@@ -362,6 +362,8 @@ def _published_differences(resource: Resource, live: LiveResource) -> Iterator[F
 
 def spec_changes(new: Spec, old: Spec) -> Iterator[FieldChange]:
     """Yield the fields that a new spec has and whose old value differs."""
+    if views.agree(new, old):
+        return
     for path, (value, before) in views.unequal(views.of(new), views.of(old), "spec"):
         yield FieldChange(path, before, value)
 

@@ -28,9 +28,10 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
     entries = RecordGuard(request, records, notices.trail)
     candidates: list[Candidate | RecordCandidate] = [*hosts.candidates(), *entries.candidates()]
     acknowledged = _acknowledged(request, plan, [it.held for it in candidates], notices)
+    judged = candidates
     if moved := _acknowledged_moves(candidates, acknowledged):
         hosts = HostGuard(request, inventory, resources, moved, notices.trail)
-    judged: list[Candidate | RecordCandidate] = [*hosts.candidates(), *entries.candidates()]
+        judged = [*hosts.candidates(), *entries.candidates()]
     waiting = [it for it in judged if it.held.digest not in acknowledged]
     of_hosts = [it for it in waiting if isinstance(it, Candidate)]
     resources = holds.apply(resources, of_hosts)

@@ -6,6 +6,7 @@ namespace gives up goes as if no other one claimed it: a claim that waits change
 held host stops no other, and a run that holds something still does the rest (docs/promises.md).
 """
 
+from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -80,6 +81,7 @@ class HostGuard:
         self._memory, self._limits = request.memory, request.memory.limits
         self._inventory = inventory
         self._planned = planned
+        self._entries = {host: self._entry(resource) for host, resource in planned.items()}
         self._ingresses = {
             names.label_value(ingress.uid): ingress for ingress in request.snapshot.ingresses
         }
@@ -116,14 +118,15 @@ class HostGuard:
     def _by_key(self) -> Mapping[Key, Ingress]:
         return {ingress.key: ingress for ingress in self._snapshot.ingresses}
 
-    @property
+    @cached_property
     def nothing_survives(self) -> bool:
         """Whether pic would remove every live host, and no Ingress of theirs stays exposed."""
-        removed = [live for live in self._gone() if not self._is_free(live)]
+        if all(map(self._is_free, self._gone())):
+            return False
         exposed = {
             names.label_value(owner.uid) for it in self._staying.values() for owner in it.owners
         }
-        return bool(removed) and not any(
+        return not any(
             live.host in self._staying or exposed & _owner_uids(live)
             for live in self._inventory.ours
         )
@@ -134,14 +137,14 @@ class HostGuard:
         reasons = {
             host: GoneBy.KUBERNETES
             for host in self._memory.register.hosts
-            if not any(not self._is_collected(live) for live in self._inventory.ours_for(host))
+            if all(map(self._is_collected, self._inventory.ours_for(host)))
         }
         free = {live.host: GoneBy.OWNER for live in self._gone() if self._is_free(live)}
         return {**reasons, **free}
 
     def _moves(self) -> Iterator[Candidate]:
         for resource in self._planned.values():
-            entry, live = self._entry(resource)
+            entry, live = self._entries[resource.host]
             if entry is None:
                 continue
             if entry.namespace != resource.namespace:
@@ -156,7 +159,7 @@ class HostGuard:
 
     def _weakened(self, judged: Collection[str]) -> Iterator[Candidate]:
         for _, resource in self._without(judged):
-            entry, live = self._entry(resource)
+            entry, live = self._entries[resource.host]
             objects = self._objects(resource)
             entry = entry or next(map(entry_of_live, objects), None)
             lost = entry and _lost_protection(entry, objects, resource)
@@ -171,8 +174,8 @@ class HostGuard:
 
     def _loosened(self) -> Iterator[Candidate]:
         """Yield the hosts whose access as code would let more visitors pass, also if they move."""
-        for resource in self._planned.values():
-            entry, live = self._entry(resource)
+        for resource in (it for it in self._planned.values() if it.spec.access.protects):
+            entry, live = self._entries[resource.host]
             entry = entry or next(map(entry_of_live, self._objects(resource)), None)
             if entry is None:
                 continue
@@ -190,7 +193,7 @@ class HostGuard:
 
     def _retargeted(self, judged: Collection[str]) -> Iterator[Candidate]:
         for _, resource in self._without(judged):
-            entry, live = self._entry(resource)
+            entry, live = self._entries[resource.host]
             if entry and live and not resource.held and _leads_elsewhere(live, resource):
                 change = (_addresses(live.spec.targets), _addresses(resource.spec.targets))
                 reason = "too many hosts would lead elsewhere in one run (pic:maxRetargeted)"
@@ -248,11 +251,11 @@ class HostGuard:
         entry = self._memory.entry(resource.host)
         preferred = (entry.key if entry else None, resource.key)
         # Of several objects, the remembered one counts, else the one that stays.
-        ours = sorted(
+        live = min(
             self._inventory.ours_for(resource.host),
             key=lambda live: preferred.index(live.key) if live.key in preferred else 2,
+            default=None,
         )
-        live = next(iter(ours), None)
         if live and (entry is None or entry.namespace != live.namespace):
             entry = entry_of_live(live)
         return entry, live
@@ -291,10 +294,7 @@ class HostGuard:
 
     def _live_count(self) -> Mapping[str, int]:
         """Return how many hosts each namespace has, for namespaces without a register."""
-        counts: dict[str, int] = {}
-        for live in self._inventory.ours:
-            counts[live.namespace] = counts.get(live.namespace, 0) + 1
-        return counts
+        return Counter(live.namespace for live in self._inventory.ours)
 
 
 def apply(planned: Mapping[str, Resource], waiting: Sequence[Candidate]) -> dict[str, Resource]:

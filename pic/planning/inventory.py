@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
+from functools import cached_property
 
 from pic.core import names
 from pic.core.access import NO_ACCESS, Access
@@ -59,7 +60,7 @@ class Inventory:
         for label in owners | {live.labels.get(names.NAME_LABEL, "")}:
             self._owned[live.namespace, label].append(live)
 
-    @property
+    @cached_property
     def ours(self) -> tuple[LiveResource, ...]:
         """Every live object of ours, by namespace and name."""
         return _by_key(self._ours)

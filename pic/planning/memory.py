@@ -59,7 +59,7 @@ class Memory:
     def entry(self, host: str) -> HostEntry | None:
         """Return the entry of a host, unless the host has been gone for long enough."""
         entry = self.register.hosts.get(host)
-        if entry is None or expired(entry.gone, self.now, self.limits.move_after):
+        if entry and entry.gone and expired(entry.gone, self.now, self.limits.move_after):
             return None
         return entry
 

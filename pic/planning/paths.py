@@ -12,6 +12,7 @@ that it is a regular expression.
 import re
 from dataclasses import dataclass, field, replace
 from enum import Enum, auto
+from functools import lru_cache
 
 import re2
 
@@ -87,6 +88,7 @@ class PathMatch:
 ROOT = PathMatch()
 
 
+@lru_cache(maxsize=256)  # most hosts have the same few paths
 def translate(path: str, kind: PathType, *, regex: bool) -> PathMatch:
     """Return how the proxy matches a path.
 

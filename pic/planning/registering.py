@@ -146,7 +146,8 @@ class Registrar:
         # What only the state knows has no time and no serial yet.
         since, serial = old.since or self.memory.now, old.serial or 1
         same = replace(new, since=since, serial=serial)
-        return same if same == replace(old, since=since, serial=serial) else self._next(same, same)
+        is_same = same == old or same == replace(old, since=since, serial=serial)
+        return same if is_same else self._next(same, same)
 
     @staticmethod
     def _next(entry: Entry, before: Entry | None) -> Entry:

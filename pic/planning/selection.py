@@ -104,6 +104,8 @@ def select(
 def _options(ingress: Ingress, settings: Settings) -> IngressOptions:
     """Return what the annotations of an Ingress ask for, those of other controllers included."""
     options = annotations.read(ingress.annotations, ingress.labels)
+    if not ingress.annotations:
+        return options
     others = reading.read(ingress.annotations)
     # An explicit sso says who may open the hosts, also if it is false.
     asks = options.sso or options.block_access or options.access.protects

@@ -10,6 +10,7 @@ from pic.core.notices import Notice
 Json = dict[str, object]
 
 PLAN_VERSION = 1
+_ABSENT: tuple[object, ...] = (None, {}, [])
 
 
 def spec(value: Spec) -> Json:
@@ -66,7 +67,7 @@ def as_text(value: object) -> str:
 def present(fields: Mapping[str, object]) -> Json:
     """Return the fields without those that are None, an empty map or an empty list."""
     # An empty field that the API server drops would differ from the live object in every run.
-    return {key: value for key, value in fields.items() if value not in (None, {}, [])}
+    return {key: value for key, value in fields.items() if value not in _ABSENT}
 
 
 def owner_references(owners: Sequence[Owner]) -> list[Json]:

@@ -1,13 +1,17 @@
 """Writes specs in a form in which two of them can be compared, field by field. No I/O."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
+from dataclasses import fields, replace
+from operator import attrgetter
 from typing import TypeGuard
 
 from pic.core.access import as_json
 from pic.core.model import Spec, Target
 from pic.planning import serialise
 from pic.planning.serialise import Json
+
+_BUT_TARGETS = attrgetter(*(it.name for it in fields(Spec) if it.name != "targets"))
+_OF_TARGET = attrgetter(*(it.name for it in fields(Target)))
 
 
 def of(spec: Spec) -> Json:
@@ -20,6 +24,21 @@ def of(spec: Spec) -> Json:
     if "targets" in view:
         view["targets"] = [{"path": None, **serialise.target(it)} for it in spec.targets]
     return view
+
+
+def agree(planned: Spec, live: Spec) -> bool:
+    """Say quickly whether nothing differs; False leaves the question to `unequal`."""
+    return (
+        _BUT_TARGETS(planned) == _BUT_TARGETS(live)
+        and len(planned.targets) == len(live.targets)
+        and all(map(_target_agrees, planned.targets, live.targets))
+    )
+
+
+def _target_agrees(planned: Target, live: Target) -> bool:
+    # The CRD fills in defaults, such as the priority of a target of the whole host.
+    pairs = zip(_OF_TARGET(planned), _OF_TARGET(live), strict=True)
+    return planned.path == live.path and all(new is None or new == old for new, old in pairs)
 
 
 def in_pangolin(planned: Spec, live: Spec, *, shallow: bool) -> tuple[Json, Json]:
@@ -70,9 +89,9 @@ def unequal(new: object, old: object, path: str) -> Iterator[tuple[str, tuple[ob
     """Yield the path of each planned field that differs, with its planned and its live value."""
     # The keys of the planned map decide. The live map also has the defaults of the CRD.
     if isinstance(new, Mapping):
-        fields = old if isinstance(old, Mapping) else {}
+        values = old if isinstance(old, Mapping) else {}
         for key, value in new.items():
-            yield from unequal(value, fields.get(key), f"{path}.{key}")
+            yield from unequal(value, values.get(key), f"{path}.{key}")
     elif _are_maps(new) and _are_maps(old) and len(new) == len(old):
         for index, value in enumerate(new):
             yield from unequal(value, old[index], f"{path}[{index}]")

@@ -65,7 +65,7 @@ def digest(plan: Plan, settings: Settings, going: Iterable[LiveResource] = ()) -
 
 def _declared(resource: Resource, settings: Settings) -> list[object]:
     # `held` is left out: a held resource is declared like any other.
-    resource = replace(resource, held=False)
+    resource = replace(resource, held=False) if resource.held else resource
     if settings.publishes:
         # Pangolin has neither labels nor owners.
         return [resource.host, *resource.key, serialise.spec(resource.spec)]

@@ -16,7 +16,6 @@ from pic.planning.trail import Trail
 from pic.run import targets
 from pic.run.stack_config import StackConfig
 from pic.run.targets.interface import Look, ReadTimeouts
-from pic.run.targets.pangolin_api import declaration
 from pic.settings.parse import PiholeApi
 
 
@@ -80,6 +79,9 @@ def _with_live(config: StackConfig, snapshot: Snapshot) -> Snapshot:
 
 
 def _markers(config: StackConfig, snapshot: Snapshot) -> Markers:
+    # Only runs with this target need its values.
+    from pic.run.targets.pangolin_api import declaration  # noqa: PLC0415
+
     ownership = config.ownership
     earlier = (snapshot.registers or {}).get(ownership.earlier)
     ids = sorted({it.stack_id for it in earlier.buckets.values()} - {""}) if earlier else []

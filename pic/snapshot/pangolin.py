@@ -6,6 +6,7 @@ not have, so pic reads the CRD instead of trusting the version. No I/O.
 """
 
 from collections.abc import Iterator, Sequence
+from itertools import chain
 from typing import assert_never
 
 from pic.core.errors import ClusterError
@@ -67,7 +68,7 @@ def live_resource(body: Raw) -> LiveResource:
         owners=tuple(_owners(metadata, namespace)),
         spec=spec,
         # Without managedFields nothing says which fields are ours, which differs from owning none.
-        owned=frozenset(path for entry in ours for path in _owned(entry)) if managers else None,
+        owned=frozenset(chain(*map(_owned, ours))) if managers else None,
         managed=bool(ours),
         edits=_edits(managers),
         generation=integer(metadata.get("generation")) or 0,
@@ -159,8 +160,8 @@ def _owned(entry: object) -> Iterator[str]:
     for key in spec:
         name = key.removeprefix("f:")
         yield name
-        inner = mapping(spec[key], f"fieldsV1.f:spec.{key}")
-        yield from (f"{name}.{field.removeprefix('f:')}" for field in inner)
+        for field in mapping(spec[key], f"fieldsV1.f:spec.{key}"):
+            yield f"{name}.{field.removeprefix('f:')}"
 
 
 def _optional(value: object) -> str | None:

@@ -16,7 +16,6 @@ from pic.planning import annotations, in_pangolin, known, publishing, resources
 from pic.planning.notice_log import NoticeLog
 from pic.planning.request import PlanRequest
 from pic.run.targets.interface import Declarations, Look, ReadTimeouts, Target
-from pic.run.targets.pangolin_api import declaration
 from pic.settings.kinds import BY_NAME, CONFIG_MAP, INGRESS, RESOURCE, register_namespace
 from pic.settings.parse import Settings, TargetName
 from pic.settings.permissions import Permission
@@ -151,6 +150,8 @@ class PangolinApi(Target):
 
     def declare(self, plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
         """Return the resources of a plan as declarations."""
+        from pic.run.targets.pangolin_api import declaration  # noqa: PLC0415 - as in read
+
         return declaration.declarations(plan, snapshot, settings)
 
     def variables(self, snapshot: Snapshot) -> Mapping[str, str]:

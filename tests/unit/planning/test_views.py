@@ -1,0 +1,23 @@
+"""Tests the comparison of specs."""
+
+from itertools import product
+
+from pic.core.model import HttpConfig, Spec, Target
+from pic.planning import views
+
+ROOT = Target("web", 80, "http")
+WITH_DEFAULT = Target("web", 80, "http", priority=100)
+TARGETS = (ROOT, WITH_DEFAULT, Target("web", 81), Target("web", 80, "http", "/a", "exact", 107))
+SPECS = [
+    Spec(http=HttpConfig(sso=sso), targets=targets)
+    for sso in (None, True, False)
+    for count in range(3)
+    for targets in product(TARGETS, repeat=count)
+]
+
+
+def test_specs_that_agree_differ_in_no_field() -> None:
+    agreeing = [(new, old) for new, old in product(SPECS, SPECS) if views.agree(new, old)]
+
+    assert (Spec(targets=(ROOT,)), Spec(targets=(WITH_DEFAULT,))) in agreeing
+    assert not any(any(views.unequal(views.of(new), views.of(old), "")) for new, old in agreeing)
