@@ -35,6 +35,11 @@ class AccessRule:
         return f"{self.action} {self.match} {self.value}"
 
     @property
+    def behind_login(self) -> "AccessRule":
+        """The same rule, but whom it allows has to log in."""
+        return replace(self, action=PASS) if self.action == ALLOW else self
+
+    @property
     def opens_to_everyone(self) -> bool:
         """Whether it lets every visitor pass, as far as one rule can say it."""
         return self.action == ALLOW and self.value in _EVERYONE

@@ -1,8 +1,8 @@
 """Merges what the Ingresses of one host ask for, and says where they disagree. No I/O.
 
-An Ingress that does not name a part has no opinion on it. Where two name different values, only
-those pass whom both let pass; for the parts that are about requests, the oldest Ingress
-decides.
+Pangolin protects a host as a whole, so only those pass whom all of its Ingresses let pass. One that
+asks for a login lets no one around it whom it does not name itself. Otherwise an Ingress has no
+opinion on a part that it does not name. About the parts that concern requests, the oldest decides.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -46,23 +46,49 @@ def merged(claims: Sequence[Claim]) -> Access:
     access = [claim.options.access for claim in claims]
     if all(it is NO_ACCESS for it in access):
         return NO_ACCESS
+    rules = _rules([it.rules for it in access if it.rules is not None])
     return Access(
-        _shared(it.roles for it in access),
-        _shared(it.users for it in access),
-        _shared(it.emails for it in access),
-        _rules([it.rules for it in access if it.rules is not None]),
+        _shared(_opinions(claims, "roles")),
+        _shared(_opinions(claims, "users")),
+        _shared(_opinions(claims, "emails")),
+        rules and _behind_login(rules, claims),
         _first(it.host_header for it in access),
         _first(it.tls_server_name for it in access),
         _first(it.sticky for it in access),
     )
 
 
+def _opinions(claims: Sequence[Claim], part: str) -> list[Any]:
+    """Return the values that claims name for a part, and an empty one if another excludes them."""
+    named = [it for claim in claims if (it := getattr(claim.options.access, part)) is not None]
+    return [*named, ()] if named and any(_excludes(it.options, part) for it in claims) else named
+
+
+def _excludes(options: IngressOptions, part: str) -> bool:
+    """Say whether an Ingress lets no one pass by a part, since it asks for another login."""
+    access = options.access
+    if getattr(access, part) is not None:
+        return False
+    if part in ("roles", "users"):
+        # `sso` alone leaves open which members of the organisation pass.
+        return bool(access.roles or access.users or access.emails)
+    return part in _STRICTER and bool(options.sso or access.emails)
+
+
+def _behind_login(rules: tuple[AccessRule, ...], claims: Sequence[Claim]) -> tuple[AccessRule, ...]:
+    """Return rules that lead no one around the login of an Ingress without rules."""
+    if not any(_excludes(claim.options, "rules") for claim in claims):
+        return rules
+    # An `allow` may be an exception from a `deny` below it, so it cannot just go.
+    return tuple(dict.fromkeys(rule.behind_login for rule in rules))
+
+
 def _first(values: Iterable[T | None]) -> T | None:
     return next((value for value in values if value is not None), None)
 
 
-def _shared(lists: Iterable[tuple[str, ...] | None]) -> tuple[str, ...] | None:
-    named = [frozenset(listed) for listed in lists if listed is not None]
+def _shared(lists: Iterable[tuple[str, ...]]) -> tuple[str, ...] | None:
+    named = [frozenset(listed) for listed in lists]
     return tuple(sorted(named[0].intersection(*named))) if named else None
 
 
@@ -99,7 +125,11 @@ def _tunnel(claim: Claim) -> object:
 
 
 def _disagree(claims: Sequence[Claim], part: str) -> bool:
-    return len({getattr(claim.options.access, part) for claim in claims} - {None}) > 1
+    opinions = set(_opinions(claims, part))
+    if part == "rules":
+        named = opinions - {()}
+        return len(named) > 1 or any(_behind_login(it, claims) != it for it in named)
+    return len(opinions) > 1
 
 
 def unsupported(claims: Sequence[Claim], schema: Schema) -> Iterator[tuple[Claim, str]]:

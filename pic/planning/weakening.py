@@ -79,6 +79,7 @@ def _passed(value: str, before: Collection[str]) -> bool:
 def _rules(before: Posture, after: Posture) -> Iterator[str]:
     old, new = before.access.rules or (), after.access.rules or ()
     is_closed = before.has_login or any(rule.action != ALLOW for rule in old)
+    old = tuple(_successor(rule, old, new) for rule in old)
     for at, rule in enumerate(new):
         if (
             rule not in old
@@ -90,6 +91,14 @@ def _rules(before: Posture, after: Posture) -> Iterator[str]:
         if rule not in new and _closes(rule, [it for it in old[at + 1 :] if it in new]):
             yield f"{rule} removed"
     yield from _reordered(old, new)
+
+
+def _successor(
+    rule: AccessRule, old: Sequence[AccessRule], new: Sequence[AccessRule]
+) -> AccessRule:
+    """Return the `pass` that replaces an `allow`, which opens nothing in its place, or the rule."""
+    stricter = rule.behind_login
+    return stricter if rule not in new and stricter in new and stricter not in old else rule
 
 
 def _opens(rule: AccessRule, below: Sequence[AccessRule]) -> bool:

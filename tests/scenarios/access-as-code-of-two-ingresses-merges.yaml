@@ -90,8 +90,6 @@ plan:
       access:
         roles:
         - Developers
-        emails:
-        - a@example.net
         rules:
         - deny country XX
         - deny country YY
@@ -129,6 +127,14 @@ plan:
     object:
       kind: Ingress
       namespace: shop
+      name: one
+    host: a.example.net
+    message: 'the Ingresses of a.example.net disagree on whitelist-emails: only what all of them name counts'
+  - level: Warning
+    reason: AnnotationConflict
+    object:
+      kind: Ingress
+      namespace: shop
       name: two
     host: a.example.net
     message: 'the Ingresses of a.example.net disagree on host-header: the oldest Ingress decides'
@@ -149,3 +155,11 @@ plan:
       name: two
     host: a.example.net
     message: 'the Ingresses of a.example.net disagree on sso-roles: only what all of them name counts'
+  - level: Warning
+    reason: AnnotationConflict
+    object:
+      kind: Ingress
+      namespace: shop
+      name: two
+    host: a.example.net
+    message: 'the Ingresses of a.example.net disagree on whitelist-emails: only what all of them name counts'
