@@ -34,6 +34,11 @@ from pic.pangolin_api.steps import Step, Steps
 
 ATTEMPTS = 3
 _POLL = 1.0  # seconds between two looks at the health of a target
+# Only the plan knows whose the resource is. To delete that of an operator ends a live route.
+_WAYS_OUT = (
+    "pic leaves it as it is. Run pic diff, which says whose it is and what to do: pic takes over"
+    " what an operator made for this stack while pic:targets has both pangolin and pangolin-api"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -223,8 +228,7 @@ class Client:
         if others:
             names = ", ".join(sorted(f"{row.nice_id} ({row.name})" for row in others))
             raise ConflictError(
-                f"host {wanted.host}: another resource of Pangolin has it, {names}. Delete that"
-                " resource in the dashboard, or let pic take it over",
+                f"host {wanted.host}: another resource of Pangolin has it, {names}. {_WAYS_OUT}",
                 kind=FailureClass.INVALID,
             )
         # The one with our marker counts; otherwise the oldest.

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from pic.cluster.listing import NETWORKING
+from pic.core.errors import FailureClass
 from pic.core.held import Verdict
 from pic.core.names import STACK_LABEL
 from pic.core.notices import Reason
@@ -16,6 +17,7 @@ from pic.run.targets.pangolin_api import PangolinApi
 from pic.settings.parse import TargetName
 from tests.support.api import ingress, live_object
 from tests.support.pangolin_api import Caller
+from tests.support.pangolin_client import fails, wanted
 from tests.support.publishing import HOST, LABEL, RESOURCES, Publisher, publishing
 
 INGRESSES = f"{NETWORKING}/ingresses"
@@ -96,3 +98,15 @@ def test_in_a_migration_nothing_is_declared_for_the_operator(publisher: Publishe
 
     assert [str(it.name) for it in targets.active(settings)] == ["pangolin-api"]
     assert ("deployments", "list") in permissions
+
+
+def test_the_advice_of_a_create_that_meets_the_resource_of_an_operator_works(
+    publisher: Publisher,
+) -> None:
+    [number] = publisher.server.store.resources
+    with fails(FailureClass.INVALID, "dusty-mole", "has both pangolin and pangolin-api"):
+        publisher.client.create(wanted(HOST))
+
+    publisher.deploy(targets=BOTH)
+
+    assert publisher.id_of() == number
