@@ -17,11 +17,13 @@ from urllib3.util.ssl_ import create_urllib3_context
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw
+from pic.pangolin_api.patience import Patience
 
 KEY = "PANGOLIN_API_KEY"
 IN_FLIGHT = 4
 _PREFIX = "/v1"
 _RETRIED = (429, 500, 502, 503, 504)
+_DOWN = (502, 503, 504)  # what a proxy answers in place of a dead Pangolin
 _LONGEST_QUOTE = 200  # characters of an answer in a message
 
 
@@ -102,6 +104,7 @@ class Connection:
     timeouts: Timeouts
     _key: str = field(repr=False)
     _pool: urllib3.PoolManager = field(repr=False)
+    _patience: Patience = field(repr=False)
 
     def send(
         self,
@@ -122,10 +125,25 @@ class Connection:
             PangolinError: There is no answer, or it is a redirect.
         """
         parameters = f"?{urlencode(query)}" if query else ""
+        with self._patience.turn():
+            answer = self._send(method, f"{path}{parameters}", body)
+            if answer.status in _DOWN:
+                problem = f"its proxy says {answer.status}. Check that Pangolin runs"
+                self._failed(method, f"no answer from {self.url}: {problem}")
+            else:
+                self._patience.answered()
+            return answer
+
+    def _failed(self, method: str, problem: str) -> None:
+        # A create is sent once, so many fail in a short outage. The look that follows it counts.
+        if method != "PUT":
+            self._patience.failed(problem)
+
+    def _send(self, method: str, target: str, body: Raw | None) -> Answer:
         try:
             response = self._pool.request(
                 method,
-                f"{self.url}{_PREFIX}{path}{parameters}",
+                f"{self.url}{_PREFIX}{target}",
                 body=None if body is None else json.dumps(body).encode(),
                 headers={
                     "Accept": "application/json",
@@ -138,7 +156,9 @@ class Connection:
                 redirect=False,
             )
         except (urllib3.exceptions.HTTPError, OSError) as error:
-            raise self._unanswered(error) from error
+            unanswered = self._unanswered(error)
+            self._failed(method, str(unanswered))
+            raise unanswered from error
         if 300 <= response.status < 400:
             location = response.headers.get("Location", "nowhere")[:_LONGEST_QUOTE]
             raise PangolinError(
@@ -185,7 +205,7 @@ def open_connection(url: str, key: str, timeouts: Timeouts, ca: str = "") -> Con
         block=True,
         ssl_context=_context(ca) if urlsplit(base).scheme == "https" else None,
     )
-    return Connection(base, timeouts, key, pool)
+    return Connection(base, timeouts, key, pool, Patience(IN_FLIGHT))
 
 
 def _context(ca: str) -> ssl.SSLContext:

@@ -4,6 +4,7 @@ PangolinError
 ├── GoneError         the resource, target or rule does not exist
 ├── ConflictError     another resource has the host or the niceId
 ├── NoRouteError      this Pangolin does not have the route
+├── GivenUpError      Pangolin counts as dead, so the request was not sent
 └── UnfinishedError   a resource of ours is not yet as wanted
 """
 
@@ -22,6 +23,10 @@ class NoRouteError(PangolinError):
     """The server does not have the route; it says nothing about the object."""
 
 
+class GivenUpError(PangolinError):
+    """Pangolin counts as dead, so the request was not sent. The next run tries again."""
+
+
 class UnfinishedError(PangolinError):
     """A create or an update has failed half-way. The resource is closed rather than open.
 
@@ -36,4 +41,6 @@ class UnfinishedError(PangolinError):
 
 def is_passing(error: PangolinError) -> bool:
     """Say whether the same request may succeed soon."""
+    if isinstance(error, GivenUpError):
+        return False
     return error.kind in (FailureClass.TEMPORARY, FailureClass.RATE_LIMITED)
