@@ -287,6 +287,24 @@ def site_id(published: Published, reference: str) -> int | None:
     return next((site.id for site in published.sites if site.nice_id == reference), None)
 
 
+def placed(
+    published: Published, resource: Resource, number: int
+) -> list[tuple[int, Target]] | None:
+    """Return the targets of a resource, each with the id of its site; None if the site is gone.
+
+    Args:
+        published: What the organisation has.
+        resource: What should exist.
+        number: The id of its live resource; 0 if it has none.
+    """
+    spec, detail = resource.spec, published.details.get(number)
+    if spec.tunnel is None and detail:
+        # A killed run leaves a host without a target, or between two sites. It is held like that.
+        return [(it.site, _target(it)) for it in detail.targets if it.enabled]
+    site = site_id(published, spec.tunnel.name) if spec.tunnel else None
+    return None if site is None else [(site, target) for target in spec.targets]
+
+
 def _target(target: PublicTarget | DetailedTarget) -> Target:
     if isinstance(target, PublicTarget):
         return Target(target.ip, target.port)

@@ -89,8 +89,8 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
     base = http.domain_name or ""
     host = f"{http.subdomain}.{base}" if http.subdomain else base
     domain = http.domain_id or getattr(published.domain_named(base), "id", "")
-    site = publishing.site_id(published, spec.tunnel.name) if spec.tunnel else None
-    if not domain or site is None:
+    placed = publishing.placed(published, resource, live.published if live else 0)
+    if not domain or placed is None:
         missing = "site" if domain else "base domain"
         raise PangolinError(
             f"host {host}: its {missing} is not in the organisation any more: run pic again",
@@ -114,7 +114,7 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
                 rewrite_type=target.rewrite_type,
                 health=access.health_check(target),
             )
-            for target in spec.targets
+            for site, target in placed
         ),
         sso=bool(http.sso),
         block=bool(http.block_access),
