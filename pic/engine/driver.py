@@ -5,7 +5,7 @@ the engine may see the plan differently, an adopting pass for what the state lac
 deployment itself. If nothing has to be done, there is no pass, and Pulumi is not even imported.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from pathlib import Path
@@ -16,7 +16,7 @@ from pic.cluster.pinned import Pinned
 from pic.core import model
 from pic.core.errors import PicError, RefusedError
 from pic.core.json_values import Raw, mapping, sequence, text
-from pic.core.model import LiveResource, Plan, Record
+from pic.core.model import Plan, Record
 from pic.engine import migrating, private_kubeconfig, remembering, repair, withholding
 from pic.engine.backend import history
 from pic.engine.backend.state import StackState
@@ -30,7 +30,7 @@ from pic.planning import guard, record_ownership
 from pic.planning.changes import Changes
 from pic.planning.memory import recall
 from pic.run import fingerprint
-from pic.run.situation import Situation
+from pic.run.situation import Situation, with_details
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 
@@ -62,6 +62,7 @@ def up(engine: Engine, situation: Situation, tell: Tell) -> DeployResult:
         if state is None:
             state = StackState() if outputs is None else engine.state()
         state = migrating.released(engine, situation, state, tell)
+        situation = with_details(situation, repair.strays(situation.changes, state))
         try:
             known = None if outputs is None else state
             complete = replace(
@@ -287,7 +288,10 @@ def _import_unknown(
     if not strays and not records:
         return Outcome()
     tell(f"importing {_counted(len(strays) + len(records))} that the state does not have")
-    plan = repair.adopting(_in_state(removal.removed, state), strays, state)
+    situation = with_details(situation, removal.removed)
+    if situation.snapshot.silent:
+        raise situation.snapshot.silent.error
+    plan = repair.as_live(full_removal(situation), state)
     # What the state has stays declared, or this pass would already delete it.
     recorded = (Record(entry.host, entry.ip, ()) for entry in state.records.values())
     plan = replace(plan, records=(*recorded, *records))
@@ -333,16 +337,6 @@ def full_removal(situation: Situation) -> Changes:
         no_host_survives=bool(changes.removed),
         no_record_survives=bool(records.removed),
     )
-
-
-def _in_state(removed: Sequence[LiveResource], state: StackState) -> Plan:
-    names = {resource.identity: name for name, resource in state.resources.items()}
-    resources = (
-        repair.resource_as_live(live, names[live.identity])
-        for live in removed
-        if live.identity in names
-    )
-    return Plan(tuple(resources))
 
 
 def _declaring(situation: Situation) -> "Program":

@@ -192,6 +192,14 @@ def adopting(plan: Plan, strays: Sequence[LiveResource], state: StackState) -> P
     return replace(plan, resources=tuple(resource for _, resource in sorted(declared.items())))
 
 
+def as_live(removal: Changes, state: StackState) -> Plan:
+    """Return a plan that keeps all that is to be removed, and imports what the state lacks."""
+    names = {resource.identity: name for name, resource in state.resources.items()}
+    known = (it for it in removal.removed if it.identity in names)
+    plan = Plan(tuple(resource_as_live(live, names[live.identity]) for live in known))
+    return adopting(plan, strays(removal, state), state)
+
+
 def resource_as_live(live: LiveResource, name: str) -> Resource:
     """Return the resource that declares a live object as it is, under a Pulumi name."""
     return Resource(

@@ -26,18 +26,20 @@ class Closer:
     Attributes:
         environment: Holds the credentials of the targets.
         everything: Whether to look at all that is ours.
+        also: The ids of what to look at in any case.
     """
 
     environment: Mapping[str, str] | None = field(default=None, repr=False)
     timeouts: ReadTimeouts | None = None
     everything: bool = False
+    also: frozenset[int] = frozenset()
 
     def look(self, config: StackConfig, snapshot: Snapshot, plan: Plan) -> Snapshot:
         """Return a snapshot with more, or the same one."""
         if self.environment is None:
             return snapshot
         memory = recall(snapshot, config.ownership, config.settings)
-        look = Look(memory, self.environment, self.timeouts, self.everything)
+        look = Look(memory, self.environment, self.timeouts, self.everything, self.also)
         return targets.look_closer(snapshot, plan, config.settings, look)
 
 

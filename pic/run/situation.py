@@ -4,7 +4,7 @@ Every verb that plans uses this module. So a review, a deployment and the watche
 same plan for the same cluster.
 """
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from pic.cluster.listing import Transport
@@ -129,6 +129,15 @@ def with_memory(situation: Situation, memory: StateMemory) -> Situation:
     """Plan again with what the engine's state knows."""
     snapshot = replace(situation.snapshot, state=memory)
     return _planned_again(situation, planning.decided(situation.config, snapshot))
+
+
+def with_details(situation: Situation, lives: Iterable[LiveResource]) -> Situation:
+    """Read some live resources whole and plan again, so that a run can declare them as they are."""
+    also = frozenset(live.published for live in lives if live.shallow)
+    if not also:
+        return situation
+    closer = replace(situation.closer, also=also)
+    return _planned_again(replace(situation, closer=closer), situation.snapshot)
 
 
 def with_own_records(situation: Situation, hosts: Collection[str]) -> Situation:

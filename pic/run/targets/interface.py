@@ -54,12 +54,14 @@ class Look:
         environment: Holds the credentials of the target.
         timeouts: How long to wait. None waits as long as a deployment may.
         everything: Whether to look at all that is ours, also where nothing suggests a difference.
+        also: The ids of what to look at in any case.
     """
 
     memory: Memory
     environment: Mapping[str, str] = field(default_factory=dict, repr=False)
     timeouts: ReadTimeouts | None = None
     everything: bool = False
+    also: frozenset[int] = frozenset()
 
 
 class HookSet(Enum):

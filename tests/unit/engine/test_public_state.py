@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from pic.core.errors import PangolinError
 from pic.core.model import PUBLIC_TYPE, LiveResource
 from pic.core.notices import Reason
 from pic.core.published import Published
@@ -16,8 +17,9 @@ from pic.engine.backend import state as states
 from pic.engine.backend.state import StackState
 from pic.engine.outcome import Outcome
 from pic.run import fingerprint
-from pic.run.situation import Situation
+from pic.run.situation import Situation, with_details
 from tests.support.api import ingress
+from tests.support.fakes import FakeEngine
 from tests.support.publishing import HOST, Publisher, publishing
 
 OTHER = "shop.example.com"
@@ -118,7 +120,8 @@ def test_what_the_state_does_not_have_is_imported_before_it_is_deleted(
     publisher.ingresses(ingress("web", HOST, OTHER))
     publisher.deploy()
     publisher.ingresses(ingress("web", HOST))
-    situation = publisher.situation(everything=True)
+    listed = publisher.situation()
+    situation = with_details(listed, listed.changes.removed)
 
     [stray] = repair.strays(situation.changes, StackState())
     plan = repair.adopting(situation.plan, [stray], StackState())
@@ -231,3 +234,27 @@ def test_changes_of_hosts_in_pangolin_are_counted() -> None:
 def test_a_live_resource_is_known_by_its_id_or_by_its_name() -> None:
     assert LiveResource("prod", "web", "1", HOST).identity == ("prod", "web")
     assert LiveResource("prod", "web", "1", HOST, published=7).identity == 7
+
+
+def test_a_run_reads_a_stray_whole_before_it_imports_it(publisher: Publisher) -> None:
+    publisher.ingresses(ingress("web", HOST, OTHER))
+    publisher.deploy()
+    publisher.ingresses(ingress("web", HOST))
+    engine = FakeEngine(publisher.folder, None)
+
+    driver.up(engine, publisher.situation(), lambda _: None)
+
+    passes = [entry[1] for entry in engine.log if isinstance(entry, tuple)]
+    assert [it.get(OTHER) for it in passes] == [str(publisher.id_of(OTHER)), None]
+
+
+def test_a_destruction_that_cannot_read_a_stray_starts_no_pass(publisher: Publisher) -> None:
+    publisher.deploy()
+    situation = publisher.situation(acknowledge=driver.full_removal(publisher.situation()).digest)
+    engine = FakeEngine(publisher.folder, None)
+    publisher.server.forbid("getResource")
+
+    with pytest.raises(PangolinError, match="getResource"):
+        driver.destroy(engine, situation, lambda _: None)
+
+    assert [entry for entry in engine.log if isinstance(entry, tuple)] == []

@@ -67,6 +67,9 @@ class PangolinApi(Target):
         # The lists may change the plan, so they come first.
         lists = known.needs_lists(published, plan, everything=everything)
         ids = publishing.unclear(snapshot, plan.resources, look.memory, everything=everything)
+        ids += tuple(
+            it.published for it in snapshot.live if it.shallow and it.published in look.also
+        )
         if not lists and not ids:
             return snapshot
         from pic.run.targets.pangolin_api import reading  # noqa: PLC0415 - as in read
