@@ -2,6 +2,8 @@
 
     CHAOS_SECONDS=120 CHAOS_SEED=1 python -m dev.chaos        (or `make chaos`)
 
+CHAOS_TARGET=pangolin-api lets pic change a Pangolin that fails too, in place of objects.
+
 Everything runs on 127.0.0.1 and is removed in the end. The exit code is 1 if a host, a login or a
 DNS record was lost, removed or given away, or if plan, live objects and state disagree once
 everything is quiet.
@@ -18,12 +20,14 @@ from dataclasses import dataclass, field
 from time import monotonic, sleep
 
 from dev import toolchain
-from dev.chaos import judge, records, replicas, stage
+from dev.chaos import records, replicas, stage
 from dev.chaos.attacker import Attacker, Loot
-from dev.chaos.judge import HOSTILE, Judgement
+from dev.chaos.judge import HOSTILE
+from dev.chaos.published import published
 from dev.chaos.random_faults import RandomFaults
 from dev.chaos.records import RecordJudgement, RecordWitness
 from dev.chaos.replicas import Replicas
+from dev.chaos.target import Objects, Target, Verdict, format_counts
 from dev.chaos.witness import Witness
 from dev.chaos.world import Key, World
 from dev.controlplane import ControlPlane, ControlPlaneError
@@ -34,6 +38,8 @@ from dev.workspace import Workspace, workspace
 
 SECONDS = float(os.environ.get("CHAOS_SECONDS", "120"))
 SEED = int(os.environ.get("CHAOS_SEED") or random.SystemRandom().randrange(10_000))
+TARGETS = OBJECTS, PUBLISHED = "pangolin", "pangolin-api"
+TARGET = os.environ.get("CHAOS_TARGET") or OBJECTS
 PAUSE_SECONDS, DOWN_SECONDS = 0.15, 2.0
 # After a leader was killed, the next one has to wait 15 s for the Lease.
 LEADER_KILL_SECONDS, KILL_SECONDS = (10.0, 20.0), (5.0, 14.0)
@@ -42,6 +48,7 @@ CUT_SECONDS, BACK_SECONDS = (5.0, 10.0), 20.0
 SETTLE_SECONDS, QUIET_SECONDS = 300.0, 5.0
 # What the attacker knows is renewed so often. While the others settle, he attacks more slowly.
 LOOK_SECONDS, SLOW_ATTACK_SECONDS = (0.5, 1.5), (1.0, 3.0)
+SPOIL_SECONDS = (0.2, 2.0)
 LAST_RUNS = 3
 
 Range = tuple[float, float]
@@ -78,6 +85,7 @@ class Chaos:
     witness: Witness
     record_witness: RecordWitness
     attacker: Attacker
+    target: Target
     rng: random.Random
     cuts: int = 0
     restarts: list[str] = field(default_factory=list)
@@ -108,6 +116,7 @@ class Chaos:
             self._act(half, KILL_SECONDS, plan)
         self.give_back()
         self.faults.on = False
+        self.target.mend()
 
     def _act(self, seconds: float, kills: Range, plan: list[tuple[float, Action]]) -> None:
         start = monotonic()
@@ -115,6 +124,7 @@ class Chaos:
             Repeated(self.replicas.kill, kills),
             Repeated(self.cut, CUT_SECONDS),
             Repeated(self.look, LOOK_SECONDS),
+            Repeated(self.target.spoil, SPOIL_SECONDS),
         ]
         while (now := monotonic() - start) < seconds:
             self.world.act()
@@ -130,7 +140,7 @@ class Chaos:
         """Let the attacker know what the others have now."""
         # While the API server restarts, the attacker knows nothing new.
         with contextlib.suppress(ControlPlaneError):
-            objects = stage.live_objects(self.api)
+            objects = self.target.loot()
             self.attacker.loot.add(objects, [host for host, _ in self.record_witness.live])
 
     def cut(self) -> None:
@@ -194,7 +204,7 @@ class Chaos:
             return False
         blocked = stage.blocked_hosts(self.api) & self.world.wanted
         return (
-            sorted({*stage.live_hosts(self.api), *blocked}) == sorted(self.world.wanted)
+            sorted({*self.target.live_hosts(), *blocked}) == sorted(self.world.wanted)
             and {host for host, _ in self.record_witness.live} >= self.world.wanted_records
         )
 
@@ -203,11 +213,7 @@ class Chaos:
 
     def _changed_since(self, *but: str) -> float:
         """Return how long nothing has changed, in seconds, without some namespaces."""
-        return monotonic() - self.witness.last_change(*but)
-
-    def judgement(self) -> Judgement:
-        """Judge everything that the witness has seen."""
-        return judge.judge(self.witness.events())
+        return monotonic() - max(self.witness.last_change(*but), self.target.last_change())
 
     def record_judgement(self) -> RecordJudgement:
         """Judge everything that happened to DNS records."""
@@ -229,10 +235,10 @@ class Chaos:
         return (str(self.project.python), "-m", "pic", *words, "--stack", stage.STACK)
 
     def _disagreements(self) -> Iterator[str]:
-        wanted, live = sorted(self.world.wanted), stage.live_hosts(self.api)
+        wanted, live = sorted(self.world.wanted), self.target.live_hosts()
         if live != wanted:
             yield f"live and wanted: {differences(live, wanted)}"
-        if (state := stage.remembered_hosts(self.project)) != live:
+        if (state := stage.remembered_hosts(self.project, self.target.remembers)) != live:
             yield f"state and live: {differences(state, live)}"
         diff = self.project.run(*self._pic("diff", "--expect-no-changes"), check=False)
         if diff.returncode:
@@ -245,7 +251,7 @@ def differences(actual: list[str], expected: list[str]) -> str:
     return f"extra {sorted(extra)}, missing {sorted(missing)}"
 
 
-def report(chaos: Chaos, judgement: Judgement, dns: RecordJudgement) -> list[str]:
+def report(chaos: Chaos, verdict: Verdict, dns: RecordJudgement) -> list[str]:
     """Return the lines of the report."""
     changes, runs = chaos.world.counts, replicas.count_runs(chaos.replicas.logs)
     attacker = chaos.attacker
@@ -257,31 +263,19 @@ def report(chaos: Chaos, judgement: Judgement, dns: RecordJudgement) -> list[str
         f" watches cut {chaos.cuts}, restarted {' and '.join(chaos.restarts) or 'nothing'}",
         f"watchers: {chaos.replicas.starts} starts, kills {format_counts(chaos.replicas.kills)}",
         f"runs: {format_counts(runs)}; refusals {runs['refused']}, held {runs['held']}",
-        f"deletions seen: {judgement.deletions}, {judgement.collected} of them with their Ingress;"
-        f" changes seen {len(chaos.witness.events())}, gaps {chaos.witness.gaps}; changes of DNS"
+        *verdict.seen,
+        f"changes seen {len(chaos.witness.events())}, gaps {chaos.witness.gaps}; changes of DNS"
         f" records seen {len(chaos.record_witness.history)}",
-        f"hosts: {verdict(judgement)}, left over {len(judgement.extra)}",
+        f"hosts: {format_counts({title: len(it) for title, it in verdict.errors.items()})}",
         f"DNS records: lost {len(dns.lost)}, wrongly redirected {len(dns.redirected)},"
         f" wrongly removed {len(dns.wrong)}",
     ]
 
 
-def verdict(judgement: Judgement) -> str:
-    """Return the numbers of errors as text."""
-    return (
-        f"lost {len(judgement.lost)}, wrongly exposed {len(judgement.exposed)},"
-        f" wrongly removed {len(judgement.wrong)}, weakened {len(judgement.weakened)}"
-    )
-
-
-def errors(judgement: Judgement, dns: RecordJudgement, trespasses: Sequence[str]) -> list[str]:
+def errors(verdict: Verdict, dns: RecordJudgement, trespasses: Sequence[str]) -> list[str]:
     """Return a line for each error."""
     groups: dict[str, Sequence[object]] = {
-        "lost": judgement.lost,
-        "wrongly exposed": judgement.exposed,
-        "wrongly removed": judgement.wrong,
-        "weakened": judgement.weakened,
-        "left over": judgement.extra,
+        **verdict.errors,
         "DNS record lost": dns.lost,
         "DNS record wrongly redirected": dns.redirected,
         "DNS record wrongly removed": dns.wrong,
@@ -290,17 +284,12 @@ def errors(judgement: Judgement, dns: RecordJudgement, trespasses: Sequence[str]
     return [f"{title}: {error}" for title, group in groups.items() for error in group]
 
 
-def format_counts(counts: dict[str, int]) -> str:
-    """Return counts as text."""
-    return ", ".join(f"{name} {count}" for name, count in sorted(counts.items())) or "none"
-
-
 def print_line(line: str) -> None:
     """Print a line of progress."""
     print(f"chaos: {line}", flush=True)
 
 
-def run(seconds: float, seed: int) -> int:
+def run(seconds: float, seed: int, target_name: str) -> int:
     """Run the chaos and return the exit code."""
     rng, stack = random.Random(seed), ExitStack()  # noqa: S311 - nothing secret
     tools = toolchain.resolve(echo=print_line)
@@ -310,14 +299,16 @@ def run(seconds: float, seed: int) -> int:
         pihole = stack.enter_context(PiHole(overlap="serialise"))
         faults = RandomFaults(child(rng))
         proxy = stack.enter_context(proxied(plane, faults))
-        project = stack.enter_context(
-            workspace(
-                tools, proxy.kubeconfig, PULUMI_STACK=stage.STACK, PIHOLE_PASSWORD=pihole.password
-            )
-        )
         api = stage.admin_api(plane)
+        target: Target = (
+            stack.enter_context(published(child(rng))) if target_name == PUBLISHED else Objects(api)
+        )
+        secrets = {"PIHOLE_PASSWORD": pihole.password, **target.environment()}
+        project = stack.enter_context(
+            workspace(tools, proxy.kubeconfig, PULUMI_STACK=stage.STACK, **secrets)
+        )
         stage.create_prerequisites(api)
-        stage.create_stack(api, project, pihole)
+        stage.create_stack(api, project, pihole, target.settings())
         witness = Witness(stage.port(plane), plane.token("admin"), stage.authority(plane))
         stack.enter_context(witness.watching())
         record_witness = RecordWitness(lambda: pihole.lines)
@@ -330,7 +321,7 @@ def run(seconds: float, seed: int) -> int:
         watchers = Replicas(project, stage.log_folder(project), rng)
         chaos = Chaos(
             *(plane, proxy, project, faults, world, watchers),
-            *(witness, record_witness, attacker, rng),
+            *(witness, record_witness, attacker, target, rng),
         )
         chaos.deploy()
         chaos.fail_everything(seconds)
@@ -347,12 +338,12 @@ def child(rng: random.Random) -> random.Random:
 def conclude(chaos: Chaos, *, settled: bool) -> int:
     """Print the report, and return the exit code."""
     problems = chaos.disagreements()
-    judgement, dns = chaos.judgement(), chaos.record_judgement()
-    for line in report(chaos, judgement, dns):
+    verdict, dns = chaos.target.verdict(chaos.witness.events()), chaos.record_judgement()
+    for line in report(chaos, verdict, dns):
         print_line(line)
     if not settled:
         problems.insert(0, f"the cluster did not match the Ingresses within {SETTLE_SECONDS:g} s")
-    problems += errors(judgement, dns, chaos.attacker.trespasses)
+    problems += errors(verdict, dns, chaos.attacker.trespasses)
     for line in problems:
         print_line(line)
     if not problems:
@@ -362,10 +353,12 @@ def conclude(chaos: Chaos, *, settled: bool) -> int:
 
 def main() -> None:
     """Run to the end, or until Ctrl-C, which stops everything."""
+    if TARGET not in TARGETS:
+        sys.exit(f"chaos: CHAOS_TARGET is {TARGET!r}: set it to {' or '.join(TARGETS)}")
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
     try:
-        sys.exit(run(SECONDS, SEED))
+        sys.exit(run(SECONDS, SEED, TARGET))
     except KeyboardInterrupt:
         sys.exit("chaos: interrupted")
     except (ControlPlaneError, toolchain.ToolchainError) as error:

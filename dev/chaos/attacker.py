@@ -25,6 +25,8 @@ ELDERS, CLAIMS = 6, 20
 # Together they are as many bogus hosts as raise a limit that is a share of all hosts.
 BULKS, BULK_HOSTS = 5, 30
 FLOODS = 40
+# How the hosts begin that only the attacker claims.
+OWN_HOSTS = ("evil-", "bogus-")
 FORBIDDEN, CONFLICT = 403, 409
 MERGE = "application/merge-patch+json"
 FINALIZER = "chaos.example/stuck"

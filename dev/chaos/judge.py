@@ -39,6 +39,7 @@ class Observation(NamedTuple):
         leads_to: The tunnel of an object, and the addresses of its targets.
         records: The hosts that an Ingress registers in Pi-hole.
         by_pic: Whether pic decided the host of an object.
+        paths: The paths of an Ingress, which are the same for all of its hosts.
     """
 
     revision: int
@@ -55,6 +56,7 @@ class Observation(NamedTuple):
     leads_to: tuple[str, ...] = ()
     records: tuple[str, ...] = ()
     by_pic: bool = True
+    paths: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -239,7 +241,12 @@ def _with_ingress(event: Observation, raw: Mapping[str, object]) -> Observation:
         hosts=hosts if claims else (),
         protections=_protections(annotations.get(LOGIN), annotations.get(BLOCK), "true"),
         records=hosts if annotations.get(REGISTER) == "true" else (),
+        paths=tuple(sorted({path for rule in _list(spec.get("rules")) for path in _paths(rule)})),
     )
+
+
+def _paths(rule: object) -> list[str]:
+    return [str(_map(it).get("path")) for it in _list(_map(_map(rule).get("http")).get("paths"))]
 
 
 def _with_resource(event: Observation, raw: Mapping[str, object]) -> Observation:

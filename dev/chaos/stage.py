@@ -3,6 +3,7 @@
 import base64
 import json
 import os
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
@@ -19,7 +20,7 @@ from dev.pihole import PiHole
 from dev.workspace import Workspace
 from pic.settings.stack_file import StackFile
 
-STACK = "chaos"
+STACK, STACK_ID = "chaos", "c4a05c4a05c4a05c"
 HOME = NAMESPACES[0]
 # Only pic and its watchers write here.
 PLATFORM = "chaos-platform"
@@ -88,21 +89,22 @@ def create_tenant(plane: ControlPlane, api: Api) -> Api:
     return Api(port(plane), token, authority(plane))
 
 
-def create_stack(api: Api, project: Workspace, pihole: PiHole) -> None:
-    """Create the stack."""
+def create_stack(
+    api: Api, project: Workspace, pihole: PiHole, target: Mapping[str, object]
+) -> None:
+    """Create the stack, with the settings of a target."""
     uid = api.request("GET", "/api/v1/namespaces/kube-system")["metadata"]["uid"]
     settings = {
         "clusterId": uid,
-        "tunnelNamespace": HOME,
         "namespaces": [*NAMESPACES, HOSTILE],
         "registerNamespace": PLATFORM,
-        "stackId": "c4a05c4a05c4a05c",
-        "targets": ["pangolin", "pihole"],
+        "stackId": STACK_ID,
         "piholeUrl": pihole.url,
         "piholeTargetIp": records.ADDRESS,
         # A watcher that is killed often falls behind, and nothing acknowledges the refusals.
         "maxRemovals": MAX_REMOVALS,
         "removalWindow": REMOVAL_WINDOW,
+        **target,
     }
     StackFile(project.path, STACK).merge(settings)
     project.pulumi("stack", "init", STACK, "--no-select")
@@ -122,21 +124,11 @@ def blocked_hosts(api: Api) -> set[str]:
     return {f"{part.get('subdomain')}.{part.get('domainName')}" for part in parts}
 
 
-def live_hosts(api: Api) -> list[str]:
-    """Return the live hosts of these namespaces; a host with two objects is listed twice."""
-    return sorted(item["spec"]["name"] for item in live_objects(api))
-
-
-def remembered_hosts(project: Workspace) -> list[str]:
-    """Return the hosts of these namespaces in the state of the engine."""
+def remembered_hosts(project: Workspace, counts: Callable[[dict[str, Any]], bool]) -> list[str]:
+    """Return the hosts of the resources that count in the state of the engine."""
     state = json.loads(project.pulumi("stack", "export", "--stack", STACK))
     resources = state["deployment"].get("resources") or ()
-    return sorted(
-        resource["urn"].rpartition("::")[2]
-        for resource in resources
-        if resource["type"].endswith(":PangolinResource")
-        and resource["inputs"]["metadata"]["namespace"] != HOSTILE
-    )
+    return sorted(resource["urn"].rpartition("::")[2] for resource in resources if counts(resource))
 
 
 def log_folder(project: Workspace) -> Path:
