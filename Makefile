@@ -87,10 +87,10 @@ cases: setup ## Runs the cases in every folder ../shared/cases*, if there is one
 	if test -z "$(wildcard ../shared/cases*)"; then echo "cases: ../shared/cases* does not exist, so no case runs"; fi; \
 	exit $$failed
 
-kills: setup toolchain ## Kills 20 deployments at random moments, 20 through a proxy, and 20 of Pangolin itself: one more run must repair each
-	@PIC_KILLS=20 $(PY) -m pytest -q tests/engine/test_killed.py tests/engine/test_killed_public.py
+kills: setup toolchain ## Kills 20 deployments at random moments, 20 through a proxy, 20 of Pangolin itself and 20 migrations: one more run must repair each
+	@PIC_KILLS=20 $(PY) -m pytest -q tests/engine/test_killed.py tests/engine/test_killed_public.py tests/engine/test_migration.py
 
-chaos: setup toolchain ## Runs the watcher for two minutes among random failures and an attacker; CHAOS_SECONDS=120 CHAOS_SEED=7
+chaos: setup toolchain ## Runs the watcher for two minutes among random failures and an attacker; CHAOS_SECONDS=120 CHAOS_SEED=7 CHAOS_TARGET=pangolin-api
 	@$(PY) -m dev.chaos
 
 fuzz: setup ## Plans 20,000 mutated manifests, or the files of a folder, without a traceback; ARGS="--corpus FOLDER"

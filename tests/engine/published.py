@@ -1,7 +1,7 @@
 """A stack that changes a simulated Pangolin itself, and what its proxy would serve."""
 
 import json
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
@@ -65,3 +65,9 @@ def public_stage(
         )
         yield PublicStage(stage, pangolin)
         assert stage.workspace.processes() == [], "a test leaves no process behind"
+
+
+def after_writes(public: PublicStage, count: int) -> Callable[[], bool]:
+    """Return a condition that is true after Pangolin has got some more writes, or is dead."""
+    before, pangolin = len(public.pangolin.writes), public.pangolin
+    return lambda: len(pangolin.writes) - before >= count or not pangolin.alive

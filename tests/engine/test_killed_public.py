@@ -1,7 +1,7 @@
 """Tests that no killed run of pangolin-api opens or loses a host, or leaves a second resource."""
 
 import random
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
 import pytest
@@ -10,7 +10,7 @@ from dev.controlplane import ControlPlane
 from dev.pangolin_api import Fault, Moment, Pangolin, Route
 from dev.toolchain import Toolchain
 from tests.engine.killing import KILLS, LATEST_KILL, Victim, after_seconds, kill_run
-from tests.engine.published import PublicStage, public_stage
+from tests.engine.published import PublicStage, after_writes, public_stage
 from tests.support.waiting import until
 
 INGRESSES, HOSTS = 20, 5
@@ -166,9 +166,3 @@ def mend(pangolin: Pangolin) -> None:
     pangolin.heal()
     if not pangolin.alive:
         pangolin.restart()
-
-
-def after_writes(public: PublicStage, count: int) -> Callable[[], bool]:
-    """Return a condition that is true after Pangolin has got some more writes, or is dead."""
-    before, pangolin = len(public.pangolin.writes), public.pangolin
-    return lambda: len(pangolin.writes) - before >= count or not pangolin.alive

@@ -1,6 +1,7 @@
 """Hosts move from the objects of an operator to Pangolin itself, and stay reachable and closed."""
 
-from collections.abc import Iterator
+import random
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
@@ -8,13 +9,18 @@ import pytest
 from dev.controlplane import ControlPlane
 from dev.pangolin_api import Fault, Moment, Pangolin
 from dev.toolchain import Toolchain
-from tests.engine.published import PublicStage, public_stage
+from tests.engine.killing import KILLS, LATEST_KILL, Victim, after_seconds, kill_run
+from tests.engine.published import PublicStage, after_writes, public_stage
 from tests.support.waiting import until
 
 NOTHING = "Nothing to do: everything is as it was deployed.\n"
 SSO = {"pangolin.ingress.k8s.io/sso": "true"}
 DEPLOYMENTS = "/apis/apps/v1/namespaces/{}/deployments"
 LABELS = {"app.kubernetes.io/name": "pangolin-operator"}
+# A stack migrates once, so each kill needs its own. The suite has time for one.
+TURNS = KILLS if KILLS >= 20 else 1
+HOSTS = 12
+VICTIMS: tuple[Victim, ...] = ("pic", "engine", "plugin")
 
 
 @pytest.fixture
@@ -148,3 +154,50 @@ def _ended(public: PublicStage) -> None:
     back = stage.pic("up")
     assert (back.code, public.reach("www")) == (6, "login"), back
     assert "pic:targets does not have pangolin-api" in back.err
+
+
+@pytest.mark.parametrize("turn", range(TURNS))
+def test_one_run_finishes_a_migration_that_was_killed(public: PublicStage, turn: int) -> None:
+    stage, wanted = public.stage, _operated(public)
+    objects, before = stage.objects(), public.resources
+    seen = set[tuple[str, str]]()
+    public.pangolin.watch = lambda moment: seen.update(
+        (host, moment.reach(host, path)) for host in wanted for path in ("/", "/api")
+    )
+
+    kill_run(stage, _moment(public, turn), VICTIMS[turn % len(VICTIMS)])
+    until(lambda: stage.workspace.processes() == [], "what the killed run has left ends")
+    healed = stage.pic("up")
+
+    assert healed.code == 0, healed
+    assert seen == set(wanted.items())
+    assert stage.objects() == objects, "the objects stay as they are"
+    assert sorted(public.pangolin.store.resources) == sorted(it for it, _ in before.values())
+    assert all(nice.startswith("pic-") for _, nice in public.resources.values())
+    assert [len(route.backends) for route in public.pangolin.routes] == [1] * 2 * HOSTS
+    assert (stage.remembered, public.remembered) == ([], sorted(wanted))
+    assert stage.pic("up").out == NOTHING
+
+
+def _operated(public: PublicStage) -> dict[str, str]:
+    """Let an operator publish hosts without their paths, and return how far visitors get."""
+    stage, wanted = public.stage, {}
+    for reach, annotations in (("login", SSO), ("open", None)):
+        words = [f"{reach}-{number}" for number in range(HOSTS // 2)]
+        stage.ingress(reach, *words, paths=("/", "/api"), annotations=annotations)
+        wanted.update(dict.fromkeys(map(stage.host, words), reach))
+    assert stage.pic("up").code == 0
+    for live in stage.objects():
+        _publish(public, live["spec"])
+    stage.settings(targets=["pangolin", "pangolin-api"], defaultTunnel="home")
+    return wanted
+
+
+def _moment(public: PublicStage, turn: int) -> Callable[[], bool]:
+    """Return when to kill: among the writes, once the objects are forgotten, or at any time."""
+    rng = random.Random(turn)  # noqa: S311 - nothing secret
+    if turn % 2 == 0:
+        return after_writes(public, rng.randint(1, 2 * HOSTS))
+    if turn % 4 == 1:
+        return lambda: ":PangolinResource" not in public.stage.state_file.read_text()
+    return after_seconds(rng.uniform(0.2, LATEST_KILL / 2))
