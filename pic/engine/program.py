@@ -298,7 +298,7 @@ async def _register(
     checks.check_cluster()
     warning = asyncio.ensure_future(_warn(situation, hooks))
     try:
-        failed = await registration.register_in_order(order)
+        failed = await stack_outputs.vouching(situation, registration.register_in_order(order))
     finally:
         await warning
     # By now the plugin has read its kubeconfig. The engine deletes only after the program's end.

@@ -1,6 +1,8 @@
 """Makes the outputs of a stack, in which a run tells the next one what it has deployed."""
 
-from collections.abc import Mapping
+from collections.abc import Awaitable, Mapping
+
+import pulumi
 
 from pic.core.errors import EngineError
 from pic.engine import remembering
@@ -26,6 +28,21 @@ def of(situation: Situation) -> dict[str, object]:
         buckets = plan.register.buckets.items()
         outputs[remembering.OUTPUT] = {digit: bucket.serial for digit, bucket in buckets}
     return outputs
+
+
+async def vouching(situation: Situation, registering: Awaitable[frozenset[str]]) -> frozenset[str]:
+    """Return the names that fail to register, and withdraw the digest unless all succeed.
+
+    The list of Pangolin shows no block and no path, and the register has them before Pangolin does.
+    So only the digest tells the next run that one of them has not arrived.
+    """
+    failed = None
+    try:
+        failed = await registering
+    finally:
+        if situation.settings.publishes and failed != frozenset():
+            pulumi.export("digest", "")
+    return failed
 
 
 def shown(engine: Engine) -> Mapping[str, object]:

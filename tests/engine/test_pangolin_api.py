@@ -6,7 +6,7 @@ from collections.abc import Iterator
 import pytest
 
 from dev.controlplane import ControlPlane
-from dev.pangolin_api import Moment, Pangolin
+from dev.pangolin_api import Fault, Moment, Pangolin
 from dev.toolchain import Toolchain
 from tests.engine.published import PublicStage, public_stage
 from tests.engine.stage import PicRun
@@ -229,3 +229,16 @@ def test_hosts_stay_while_pangolin_does_not_answer(public: PublicStage) -> None:
     assert stage.pic("up", PANGOLIN_API_KEY="id.wrong").code == 5
     assert public.reach("www") == "open"
     assert last_line(stage.pic("up")) == "Done: 1 created."
+
+
+def test_the_next_run_sends_a_block_that_failed(public: PublicStage) -> None:
+    stage = public.stage
+    stage.ingress("web", "www")
+    stage.pic("up")
+    # The list of Pangolin does not show a block.
+    stage.ingress("web", "www", annotations={"pangolin.ingress.k8s.io/block-access": "true"})
+    public.pangolin.inject(Fault("answer", method="POST", status=400))
+
+    runs = stage.pic("up"), stage.pic("up")
+
+    assert ([run.code for run in runs], public.reach("www")) == ([6, 0], "blocked"), runs

@@ -12,12 +12,13 @@ from pic.core.model import PUBLIC_TYPE, LiveResource
 from pic.core.notices import Reason
 from pic.core.published import Published
 from pic.core.register import HostEntry, Register
-from pic.engine import drift, driver, public_state, remembering, repair, withholding
+from pic.engine import drift, driver, inline, public_state, remembering, repair, withholding
 from pic.engine.backend import state as states
 from pic.engine.backend.state import StackState
 from pic.engine.outcome import Outcome
 from pic.run import fingerprint
 from pic.run.situation import Situation, with_details
+from tests.support import engine as mocks
 from tests.support.api import ingress
 from tests.support.fakes import FakeEngine
 from tests.support.publishing import HOST, Publisher, publishing
@@ -258,3 +259,10 @@ def test_a_destruction_that_cannot_read_a_stray_starts_no_pass(publisher: Publis
         driver.destroy(engine, situation, lambda _: None)
 
     assert [entry for entry in engine.log if isinstance(entry, tuple)] == []
+
+
+def test_a_run_in_which_a_host_fails_leaves_no_digest(publisher: Publisher) -> None:
+    program = inline.declaring(publisher.situation())
+
+    assert mocks.run(program).outputs["digest"]
+    assert mocks.run(program, faults=mocks.Faults(fails=HOST)).outputs["digest"] == ""
