@@ -7,6 +7,8 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from dev import capabilities
+from dev.gateway_api import conformance, reference
+from dev.toolchain import gateway_api
 from pic.core import operators
 from pic.core.advice import ADVICE
 from pic.core.notices import NORMAL, Level, Reason
@@ -25,6 +27,7 @@ def pages() -> dict[str, str]:
     return {
         "annotations.md": _annotations(),
         "capabilities.md": _capabilities(),
+        "httproute-reference.md": _routes(),
         "moving-from-another-controller.md": _moving(),
         "settings.md": _settings(),
         "notices.md": _notices(),
@@ -65,6 +68,35 @@ def _capabilities() -> str:
         " [notices](notices.md) the reasons.",
         f"{_table(heads, rows)}\nThe operators have limits beside these, which only"
         f" [pic doctor and pic status](limits.md) can see:\n\n{limits}",
+    )
+
+
+def _routes() -> str:
+    heads = ("a rule with", *(f"`{it}`" for it in reference.TARGETS), "`target: gateway`")
+    return _page(
+        "What becomes of each field of an HTTPRoute",
+        "pic plans a route with each field, and this table shows the result. The first two results"
+        " are for `target: routes`. *Refused* means that a new host is not exposed, and that a live"
+        " one stays as it is. [Gateway API](gateway-api.md) explains the rest.",
+        _table(heads, reference.rows()),
+    )
+
+
+def conformance_page() -> str:
+    """Return the page of the conformance tests, which needs Go to download them."""
+    rows, folder = list(conformance.rows(gateway_api.conformance())), gateway_api.conformance()
+    return _page(
+        "The conformance tests of the Gateway API",
+        f"pic plans the {len(rows)} HTTPRoute manifests of {folder.name} with `target: routes`. A"
+        " model of Pangolin's proxy then answers the requests of each test. No traffic is sent.\n\n"
+        "- *Right*: the request reaches the expected Service with the expected path, or nothing"
+        " where the test expects 404.\n"
+        "- *Refused*: pic does not expose the host, and a warning names it.\n"
+        "- *No effect*: the test expects a timeout. pic exposes the host without it, and warns.\n\n"
+        "A route without any hostname gets the host of the request. Requests that expect 421 are"
+        " left out, because they are about TLS. Retries are not counted. Pangolin has one port,"
+        " so a request for a certain port is planned with the listeners of that port alone.",
+        _table(("test", *(f"`{it}`" for it in reference.TARGETS)), rows),
     )
 
 
@@ -196,6 +228,8 @@ def _permissions() -> str:
         " list all.\n"
         "- With `pic:events: false`, it creates no Events. With `pic:piholeAnnotate: false`, it"
         " changes no Ingress.\n"
+        "- With `httproute` in `pic:sources`, it also lists and watches `httproutes`, `gateways`,"
+        " `listenersets` and `referencegrants`: see [Gateway API](gateway-api.md#permissions).\n"
         '- With `""` in `pic:ingressClasses`, it also lists and watches `ingressclasses`.\n\n'
         "`pic init` and `pic doctor` check each permission on the cluster. The roles in"
         " [deploy/roles](../deploy/roles) grant exactly these permissions. The one to change"
@@ -236,7 +270,7 @@ def _cell(text: str) -> str:
 
 def main() -> None:
     """Write the generated pages."""
-    for name, text in pages().items():
+    for name, text in {**pages(), "httproute-conformance.md": conformance_page()}.items():
         (DOCS / name).write_text(text, encoding="utf-8")
         print(f"docs/{name}")
 

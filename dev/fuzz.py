@@ -19,7 +19,9 @@ from dev import fuzz_corpus
 from pic.cli.main import main as run_pic
 
 EXAMPLES = Path(__file__).resolve().parent / "examples"
-COMMAND = ["plan", "--offline", "--manifests", "-"]
+GATEWAYS = '[{"gateway": "*/filtering", "target": "gateway"}, "*/*"]'
+ROUTES = ["--config", "sources=ingress,httproute", "--config", f"gateways={GATEWAYS}"]
+COMMAND = ["plan", "--offline", *ROUTES, "--manifests", "-"]
 ALLOWED = frozenset({0, 2})
 # Every so many mutants, pic also runs in a process of its own, as a user would run it.
 WHOLE_PROCESS_EVERY = 500
@@ -41,6 +43,8 @@ def mutants(seed: int, count: int) -> Iterator[tuple[str, bytes]]:
     """Yield mutated manifests with the name of the last mutation; a seed repeats them."""
     rng = random.Random(seed)  # noqa: S311 - this is not cryptography
     texts = [path.read_bytes() for path in sorted(EXAMPLES.rglob("*.yaml"))]
+    # Few files have routes, which have more fields than all other kinds together.
+    texts += [text for text in texts if b"HTTPRoute" in text] * (len(texts) // 2)
     mutations: tuple[Callable[[random.Random, bytes], bytes], ...]
     mutations = (_bytes, _snippets, _lines, _tree)
     for _ in range(count):

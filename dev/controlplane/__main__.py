@@ -41,12 +41,15 @@ def run(argv: list[str]) -> None:
     parser = argparse.ArgumentParser(prog="python -m dev.controlplane")
     parser.add_argument("--crds", choices=["targets", "target", "none"], default="targets")
     parser.add_argument("--record", type=Path, default=RECORD, help="file for the kubeconfig")
+    parser.add_argument("--gateway-api", action="store_true", help="install its CRDs too")
     options = parser.parse_args(argv)
     stop = Event()
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda *_: stop.set())
     echo("starting a control plane")
     with ControlPlane(crds=None if options.crds == "none" else options.crds) as plane:
+        if options.gateway_api:
+            plane.install_gateway_api()
         options.record.parent.mkdir(exist_ok=True)
         write_private(options.record, plane.kubeconfig.read_text())
         try:

@@ -6,11 +6,13 @@ from typing import Any, Literal
 
 from dev.controlplane.api import APPLY, Api, RefusedError
 from dev.controlplane.processes import Deadline
+from dev.toolchain import gateway_api
 
 Generation = Literal["targets", "target"]
 
 HOME = Path(__file__).parents[1] / "crds"
 GROUP = "/apis/tunnel.pangolin.io/v1alpha1"
+GATEWAY_API = "/apis/gateway.networking.k8s.io/v1"
 DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 KINDS = {"pangolinresources", "pangolintunnels", "pangolinorganizations", "pangolinbindings"}
 
@@ -33,13 +35,26 @@ def install(api: Api, generation: Generation, deadline: Deadline) -> None:
     deadline.until(lambda: _serves(api, generation), f"schema of generation {generation}")
 
 
-def are_discovered(api: Api) -> bool:
+def install_gateway_api(api: Api, deadline: Deadline) -> None:
+    """Apply the real definitions of the Gateway API, and wait until discovery lists them."""
+    plurals = set()
+    for path in gateway_api.crds():
+        group, _, plural = path.stem.partition("_")
+        where = f"{DEFINITIONS}/{plural}.{group}?fieldManager=pic-dev&force=true"
+        api.request("PATCH", where, path.read_text(), APPLY)
+        plurals.add(plural)
+    deadline.until(
+        lambda: are_discovered(api, GATEWAY_API, plurals), "discovery of the Gateway API"
+    )
+
+
+def are_discovered(api: Api, group: str = GROUP, kinds: set[str] = KINDS) -> bool:
     """Say whether API discovery lists every kind."""
     try:
-        resources = api.request("GET", GROUP)["resources"]
+        resources = api.request("GET", group)["resources"]
     except RefusedError:
         return False
-    return {resource["name"] for resource in resources} >= KINDS
+    return {resource["name"] for resource in resources} >= kinds
 
 
 def _are_established(api: Api) -> bool:

@@ -131,6 +131,12 @@ class ControlPlane:
         if not installed:
             self._restart_controller_manager()
 
+    def install_gateway_api(self) -> None:
+        """Install the CRDs of the Gateway API, unless they are there. No controller serves them."""
+        if not self._api().has(definitions.GATEWAY_API):
+            definitions.install_gateway_api(self._api(), Deadline(START_SECONDS))
+            self._restart_controller_manager()
+
     def stop_apiserver(self) -> None:
         """Kill the API server; its port refuses connections and stays reserved."""
         kill(self._children.pop("kube-apiserver"))

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping
 from pic.cli import common
 from pic.core.files import FilesRead
 from pic.core.model import Plan, Snapshot
+from pic.core.names import HTTP_ROUTE
 from pic.core.visible import visible
 from pic.planning import foreign_classes, selection
 from pic.settings.parse import Settings, TargetName
@@ -31,6 +32,12 @@ def say_unselected(
 ) -> None:
     """Say that none of the Ingresses in the files counts, and how to try them."""
     files = snapshot.files
+    has_gateways = settings.gateways and settings.reads(HTTP_ROUTE)
+    if files and files.routes and not has_gateways and not (plan.resources or plan.records):
+        flags = "--config sources=ingress,httproute --config 'gateways=*/*'"
+        common.say(
+            options, f"the files have {_many(files.routes, HTTP_ROUTE)}: to try, add {flags}"
+        )
     if files is None or not files.ingresses or _counts(snapshot, files, plan, settings):
         return
     read = (

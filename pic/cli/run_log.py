@@ -8,18 +8,8 @@ import logging
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from pic.core.ingress import Ingress
-from pic.core.model import (
-    RECORD_TYPE,
-    LiveResource,
-    Owner,
-    Plan,
-    Record,
-    Resource,
-    is_host,
-    record_id,
-)
-from pic.core.names import NAME_LABEL
+from pic.core.ingress import Ingress, Owner
+from pic.core.model import RECORD_TYPE, LiveResource, Plan, Record, Resource, is_host, record_id
 from pic.core.notices import Level, Notice, Reason
 from pic.engine.outcome import Failure, Outcome, host_of
 from pic.planning import dns_requests
@@ -76,7 +66,7 @@ def start_lines(context: LogContext) -> tuple[LogLine, ...]:
         *(resource.owners for resource in changes.created),
         *(update.resource.owners for update in changes.updated),
         *(move.resource.owners for move in changes.moved),
-        *(_owners(live) for live in changes.removed),
+        *(live.sources for live in changes.removed),
         *(record.owners for record in changes.records.created),
         *(update.record.owners for update in changes.records.updated),
     ]
@@ -86,9 +76,7 @@ def start_lines(context: LogContext) -> tuple[LogLine, ...]:
 
 def notice_lines(context: LogContext) -> tuple[LogLine, ...]:
     """Return one line for each notice of the plan."""
-    annotations = {
-        (ingress.namespace, ingress.name): ingress.annotations for ingress in context.ingresses
-    }
+    annotations = {ingress.key: ingress.annotations for ingress in context.ingresses}
     return tuple(_notice(notice, annotations) for notice in context.plan.notices)
 
 
@@ -195,11 +183,7 @@ def _resources(context: LogContext) -> dict[str, tuple[str, str]]:
 
 def _owners(resource: LiveResource | Resource) -> tuple[Owner, ...]:
     """Return the Ingresses of an object: its ownerReferences, or the one in its labels."""
-    name = resource.labels.get(NAME_LABEL)
-    # With pic:ownerReferences: false, an object has only labels.
-    if resource.owners or not name:
-        return resource.owners
-    return (Owner(resource.namespace, name, ""),)
+    return resource.owners or Owner.of_labels(resource.namespace, resource.labels)
 
 
 def _names(owners: Iterable[Owner]) -> str:
@@ -207,14 +191,14 @@ def _names(owners: Iterable[Owner]) -> str:
 
 
 def _name(owner: Owner) -> str:
-    return f"{owner.namespace}/{owner.name}"
+    return owner.about.short
 
 
 def _notice(
     notice: Notice, annotations: Mapping[tuple[str, str], Mapping[str, str | None]]
 ) -> LogLine:
     subject = str(notice.about)
-    values = annotations.get((notice.about.namespace, notice.about.name), {})
+    values = annotations.get(notice.about.key, {})
     if notice.reason is Reason.NO_HOSTS:
         return LogLine(logging.WARNING, "ingress skipped (no hosts)", {"ingress": subject})
     if notice.reason is Reason.PIHOLE_UNREADABLE:

@@ -1,11 +1,12 @@
 """Creates Kubernetes Events for Ingresses, so that `kubectl describe` shows what pic did."""
 
 import uuid
-from dataclasses import dataclass
 from datetime import UTC, datetime
 
 from pic.cluster.listing import CORE, StatusError, Transport
+from pic.core.ingress import Owner
 from pic.core.json_values import Raw
+from pic.core.names import api_version
 from pic.core.notices import Level
 from pic.report.event_texts import EventText
 
@@ -17,18 +18,7 @@ CONFLICT = 409
 EVENTS_A_RUN = 100
 
 
-@dataclass(frozen=True, slots=True)
-class InvolvedObject:
-    """The Ingress that an Event is about."""
-
-    namespace: str
-    name: str
-    uid: str
-
-
-def post(
-    transport: Transport, subject: InvolvedObject, level: Level, reason: str, message: str
-) -> None:
+def post(transport: Transport, subject: Owner, level: Level, reason: str, message: str) -> None:
     """Create an Event for something that has just happened.
 
     Raises:
@@ -48,17 +38,15 @@ def warn(transport: Transport, warning: EventText) -> None:
         StatusError: The API server answered with an error status other than a conflict.
         ClusterError: No answer arrived.
     """
-    owner = warning.ingress
-    subject = InvolvedObject(owner.namespace, owner.name, owner.uid)
     body = _body(Level.WARNING, warning.reason, warning.message)
     try:
-        _create(transport, subject, body, warning.digest)
+        _create(transport, warning.ingress, body, warning.digest)
     except StatusError as error:
         if error.status != CONFLICT:
             raise
 
 
-def _create(transport: Transport, subject: InvolvedObject, body: Raw, suffix: str) -> None:
+def _create(transport: Transport, subject: Owner, body: Raw, suffix: str) -> None:
     event = {
         **body,
         "metadata": {
@@ -67,8 +55,8 @@ def _create(transport: Transport, subject: InvolvedObject, body: Raw, suffix: st
             "namespace": subject.namespace,
         },
         "involvedObject": {
-            "apiVersion": "networking.k8s.io/v1",
-            "kind": "Ingress",
+            "apiVersion": api_version(subject.kind),
+            "kind": subject.kind,
             "namespace": subject.namespace,
             "name": subject.name,
             "uid": subject.uid,

@@ -4,12 +4,14 @@ A plan from half a cluster would remove the other half. So a listing is read to 
 resource version, and anything less raises an error that names the scope and a remedy.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
+from typing import TypeVar
 from urllib.parse import urlencode
 
 from pic.cluster.access import ClusterAccess, resolve
+from pic.cluster.collection import Listing
 from pic.cluster.connection import (
     TIMEOUTS,
     ApiTransport,
@@ -44,6 +46,7 @@ __all__ = [
     "TIMEOUTS",
     "ApiTransport",
     "ClusterAccess",
+    "Listing",
     "StatusError",
     "Timeouts",
     "Transport",
@@ -52,6 +55,7 @@ __all__ = [
     "resolve",
 ]
 
+T = TypeVar("T")
 # Objects in a page, as kubectl requests them.
 PAGE_SIZE = 500
 # How often to try a listing. A continue token expires when etcd compacts the version of the
@@ -72,34 +76,6 @@ INSTALL_HINT = "install the CRDs of the Pangolin operator, or check that this is
 
 class ForbiddenError(ClusterError):
     """The account may not list a collection."""
-
-
-@dataclass(frozen=True, slots=True)
-class Listing:
-    """A collection that a run lists: one kind, in one namespace or in all of them.
-
-    Attributes:
-        namespace: The namespace to list; empty for all namespaces.
-        label: The label that the objects must have; empty lists all.
-    """
-
-    kind: Kind
-    namespace: str = ""
-    label: str = ""
-
-    @property
-    def path(self) -> str:
-        """The path of the collection on the API server."""
-        return f"{self.kind.path}/{self.scope}{self.kind.plural}"
-
-    @property
-    def scope(self) -> str:
-        """The part of the path that names the namespace."""
-        return f"namespaces/{self.namespace}/" if self.namespace else ""
-
-    def __str__(self) -> str:
-        where = f"in namespace {self.namespace}" if self.namespace else "in all namespaces"
-        return f"{self.kind.plural} {where}"
 
 
 def listings(settings: Settings) -> list[Listing]:
@@ -298,9 +274,13 @@ def list_objects(transport: Transport, listing: Listing) -> list[Raw]:
     Raises:
         ClusterError: The collection could not be read completely.
     """
+
+    def read(served: Listing) -> list[Raw]:
+        return [item for page in list_pages(transport, served) for item in page.items]
+
     for _ in range(LISTING_ATTEMPTS):
         try:
-            return [item for page in list_pages(transport, listing) for item in page.items]
+            return read_served(listing, read) or []
         except StatusError as error:
             if error.status != 410:  # 410 Gone: the continue token has expired.
                 raise listing_error(listing, "list", error) from error
@@ -308,6 +288,21 @@ def list_objects(transport: Transport, listing: Listing) -> list[Raw]:
         f"listing {listing} expired {LISTING_ATTEMPTS} times before its end: the API server is"
         " overloaded; try again later"
     )
+
+
+def read_served(listing: Listing, read: Callable[[Listing], T]) -> T | None:
+    """Read a collection in a version that the cluster serves; None for an optional kind without.
+
+    Raises:
+        StatusError: The API server answered with another error.
+    """
+    for version in listing.versions:
+        try:
+            return read(version)
+        except StatusError as error:
+            if error.status != 404 or not listing.kind.optional:
+                raise
+    return None
 
 
 @dataclass(frozen=True, slots=True)

@@ -53,6 +53,8 @@ def stale(
         settings: The settings of the run.
         failed: The Pulumi names of the hosts and records that failed.
     """
+    # The status of a route belongs to its Gateway's controller, and pic may not write routes.
+    ingresses = [ingress for ingress in ingresses if not ingress.route]
     missing = [record for record in plan.records if record_id(record) in failed]
     return (
         *stale_annotations(ingresses, plan, settings, missing),

@@ -113,6 +113,7 @@ class Access:
         tls_server_name: The name by which backends show a certificate.
         sticky: Whether a visitor stays at one backend.
         checked: Whether pic has switched health checks on.
+        headers: What the proxy sets in each request, as sorted lines `Name: value`.
     """
 
     roles: tuple[str, ...] | None = None
@@ -123,6 +124,7 @@ class Access:
     tls_server_name: str | None = None
     sticky: bool | None = None
     checked: bool | None = None
+    headers: tuple[str, ...] | None = None
 
     @property
     def protects(self) -> bool:
@@ -159,6 +161,7 @@ NAMES = {
     "tls_server_name": "tlsServerName",
     "sticky": "stickySession",
     "checked": "healthChecks",
+    "headers": "headers",
 }
 
 
@@ -200,6 +203,7 @@ def from_json(value: Mapping[str, object]) -> Access:
         tls_server_name=_text(value, "tlsServerName"),
         sticky=_flag(value, "stickySession"),
         checked=_flag(value, "healthChecks"),
+        headers=_texts(value, "headers"),
     )
 
 

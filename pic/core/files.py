@@ -32,6 +32,7 @@ class FilesRead:
         assumed: The number of objects that name no namespace, and for which the user named none.
         classes: The number of Ingresses by class, where an empty name stands for no class.
         kustomizations: The folders with a kustomization that nothing has rendered.
+        routes: The number of HTTPRoutes, whether pic reads them or not.
     """
 
     partial: bool = False
@@ -42,6 +43,7 @@ class FilesRead:
     assumed: int = 0
     classes: Mapping[str, int] = field(default_factory=dict)
     kustomizations: tuple[str, ...] = ()
+    routes: int = 0
 
     @property
     def ingresses(self) -> int:

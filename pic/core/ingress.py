@@ -7,6 +7,14 @@ hosts and paths are not normalised, and a backend may not exist.
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
+from typing import TYPE_CHECKING
+
+from pic.core import names
+from pic.core.access import Rewrite
+from pic.core.notices import Ref
+
+if TYPE_CHECKING:
+    from pic.core.gateway import HttpRoute
 
 # Kubernetes first deletes every object that names an object with this finalizer as its owner.
 FOREGROUND = "foregroundDeletion"
@@ -26,16 +34,53 @@ class Deletion:
 
 
 @dataclass(frozen=True, slots=True)
+class Owner:
+    """An Ingress, an HTTPRoute or a Gateway that a resource or a record comes from.
+
+    A resource is in the namespace of its owners. A record may have owners in several namespaces.
+    """
+
+    namespace: str
+    name: str
+    uid: str
+    kind: str = names.INGRESS
+
+    @classmethod
+    def of_labels(cls, namespace: str, labels: Mapping[str, str]) -> tuple["Owner", ...]:
+        """Return the owner that the labels of an object name, if they name one."""
+        name, uid = labels.get(names.NAME_LABEL), labels.get(names.UID_LABEL, "")
+        kind = labels.get(names.KIND_LABEL, names.INGRESS)
+        return (cls(namespace, name, uid, kind),) if name else ()
+
+    def labels(self, stack: str, stack_id: str) -> dict[str, str]:
+        """Return the labels of an object of a stack that it controls."""
+        labels = names.labels(stack, self.namespace, self.name, self.uid, stack_id)
+        return labels if self.kind == names.INGRESS else {**labels, names.KIND_LABEL: self.kind}
+
+    @property
+    def about(self) -> Ref:
+        """Its name, as a notice has it."""
+        return Ref(self.kind, self.namespace, self.name)
+
+    @property
+    def entry(self) -> str:
+        """Its name, as the register has it."""
+        return f"{self.kind}/{self.name}"
+
+
+@dataclass(frozen=True, slots=True)
 class ServiceBackend:
     """A backend that is a Service, as an Ingress names it.
 
     Attributes:
-        service: The name of the Service, in the namespace of the Ingress.
+        service: The name of the Service.
         port: A port number or a port name; None if the Ingress has neither or both.
+        namespace: That of the Service; empty for that of the Ingress.
     """
 
     service: str
     port: int | str | None
+    namespace: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,12 +112,16 @@ class IngressPath:
         path: Not normalised yet; empty if absent.
         backend: None if absent, which the API server refuses but a manifest file may have.
         where: Its place in the Ingress, such as `spec.rules[0].http.paths[1]`.
+        others: More backends, which get equal shares of the requests. Only a route has them.
+        rewrite: What a filter of a route makes of the path.
     """
 
     path: str
     kind: PathType
     backend: Backend | None
     where: str = field(default="", compare=False)
+    others: tuple[Backend, ...] = ()
+    rewrite: Rewrite | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,7 +152,7 @@ class Slips:
 
 @dataclass(frozen=True, slots=True)
 class Ingress:
-    """An Ingress of any class.
+    """A source of hosts: an Ingress of any class, or an HTTPRoute in the same form (ADR 31).
 
     Attributes:
         uid: Derived from namespace and name for an Ingress that only a manifest file has.
@@ -115,6 +164,8 @@ class Ingress:
         slips: What is wrong with its annotations in a file; nothing for a live Ingress.
         origin: The file and the line that it comes from; empty for a live Ingress. It decides
             nothing, so it does not make two Ingresses differ.
+        route: What only an HTTPRoute has. Its rules have only its hostnames.
+        gateway: The Gateway that owns its hosts in its place, with `target: gateway`.
     """
 
     namespace: str
@@ -130,6 +181,24 @@ class Ingress:
     going: Deletion | None = None
     slips: Slips = Slips()
     origin: str = field(default="", compare=False)
+    kind: str = names.INGRESS
+    route: "HttpRoute | None" = None
+    gateway: Owner | None = None
+
+    @property
+    def about(self) -> Ref:
+        """Its name, as a notice has it."""
+        return Ref(self.kind, self.namespace, self.name)
+
+    @property
+    def owner(self) -> Owner:
+        """The owner of what pic makes for it."""
+        return self.gateway or Owner(self.namespace, self.name, self.uid, self.kind)
+
+    @property
+    def home(self) -> str:
+        """The namespace of what pic makes for it."""
+        return self.gateway.namespace if self.gateway else self.namespace
 
     @property
     def hosts(self) -> tuple[str, ...]:
@@ -138,8 +207,8 @@ class Ingress:
 
     @property
     def key(self) -> tuple[str, str]:
-        """Namespace and name."""
-        return self.namespace, self.name
+        """Namespace and name; that of a route has its kind."""
+        return names.source_key(self.kind, self.namespace, self.name)
 
     @property
     def foreground(self) -> bool:
@@ -151,16 +220,16 @@ class Ingress:
         return self.going is not None and FOREGROUND in self.going.finalizers
 
     @property
-    def age(self) -> tuple[bool, str, str, str]:
+    def age(self) -> tuple[bool, str, str, bool, str]:
         """Sort key: the oldest first, those without a creation time last; then by key."""
         # Kubernetes stores whole seconds, and one `kubectl apply` creates several objects in one.
         # So the key has to decide between equal times.
-        return not self.created, self.created, self.namespace, self.name
+        return not self.created, self.created, self.namespace, bool(self.route), self.name
 
     @property
     def precedence(self) -> str:
         """Why it comes first among others, as messages say it: by age, or in files by its name."""
-        return "the oldest Ingress" if self.created else "the first Ingress by name"
+        return f"the oldest {self.kind}" if self.created else f"the first {self.kind} by name"
 
 
 @dataclass(frozen=True, slots=True)
@@ -196,6 +265,8 @@ class Service:
         headless: It has no cluster IP, so its name resolves to its pods.
         external: Its type is ExternalName.
         external_name: The DNS name of such a Service; empty for the other types.
+        gateway: The Gateway that its label names; empty for none.
+        addresses: Its cluster IP and those of its load balancer, by which a Gateway names it.
     """
 
     namespace: str
@@ -204,3 +275,20 @@ class Service:
     headless: bool = False
     external: bool = False
     external_name: str = ""
+    gateway: str = ""
+    addresses: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Namespace:
+    """A namespace of the cluster.
+
+    Attributes:
+        exists: False for a namespace of `pic:namespaces` that the cluster does not have.
+        going: Its deletion; None if it is not being deleted.
+    """
+
+    name: str
+    exists: bool = True
+    going: Deletion | None = None
+    labels: Mapping[str, str] = field(default_factory=dict)

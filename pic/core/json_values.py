@@ -70,6 +70,11 @@ def sequence(value: object, where: str) -> Sequence[object]:
     raise MalformedError(f"{where} is {_kind(value)}, not a list")
 
 
+def maps(value: object, where: str) -> list[Raw]:
+    """Return a list of maps; arguments and errors as in `sequence`."""
+    return [mapping(item, f"{where}[{at}]") for at, item in enumerate(sequence(value, where))]
+
+
 def text(value: object) -> str:
     """Return a scalar as text, as if it had been quoted in YAML; an absent one is empty.
 

@@ -5,7 +5,7 @@ Three groups of values follow each other, as in a run:
 - what the cluster and Pi-hole contain: `LiveResource`, `LiveRecord`, the Ingresses of
   `pic.core.ingress` and the kinds of `pic.core.operator_objects`, together in a `Snapshot`;
 - what should exist: `Resource` and `Record`, together in a `Plan`;
-- what both are made of: `Spec`, `Target`, `Owner`, `Family`.
+- what both are made of: `Spec`, `Target`, `Family`.
 
 Every value is frozen and equal to another one with equal fields, so plans can be compared. Parsing
 has checked the types, and each docstring says what stands for an absent field.
@@ -14,18 +14,21 @@ has checked the types, and each docstring says what stands for an absent field.
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
-from typing import Protocol
+from typing import TYPE_CHECKING, Protocol
 
 from pic.core.access import NO_ACCESS, Access, Health
 from pic.core.files import FilesRead
 from pic.core.held import Held
-from pic.core.ingress import Deletion, Ingress, IngressClass, Service
+from pic.core.ingress import Deletion, Ingress, IngressClass, Namespace, Owner, Service
 from pic.core.notices import Notice
 from pic.core.operator_objects import CURRENT_CRD, Organization, Schema, Tunnel
 from pic.core.published import Published
 from pic.core.register import Register, StateMemory
 from pic.core.sources import Source
 from pic.core.unread import Silent, Unanswered, Unreadable
+
+if TYPE_CHECKING:
+    from pic.core.gateway import Gateway, Grant
 
 # The kind that pic declares, in the API group of the Pangolin operator.
 VERSION = "v1alpha1"
@@ -47,20 +50,6 @@ PUBLIC_TYPE = "pangolin:index:PublicResource"
 def is_host(urn: str) -> bool:
     """Say whether the URN of a resource of the engine is that of a public host."""
     return KIND in urn or PUBLIC_TYPE in urn
-
-
-@dataclass(frozen=True, slots=True)
-class Namespace:
-    """A namespace of the cluster.
-
-    Attributes:
-        exists: False for a namespace of `pic:namespaces` that the cluster does not have.
-        going: Its deletion; None if it is not being deleted.
-    """
-
-    name: str
-    exists: bool = True
-    going: Deletion | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,19 +134,6 @@ class Spec:
 
 
 @dataclass(frozen=True, slots=True)
-class Owner:
-    """An Ingress that a resource or a record comes from.
-
-    A resource has an owner reference to it, so it is always of the same namespace. A record may
-    have owners in several namespaces.
-    """
-
-    namespace: str
-    name: str
-    uid: str
-
-
-@dataclass(frozen=True, slots=True)
 class LiveResource:
     """A PangolinResource in the cluster, ours or not, or a resource in Pangolin itself.
 
@@ -199,6 +175,11 @@ class LiveResource:
     def key(self) -> tuple[str, str]:
         """Namespace and name."""
         return self.namespace, self.name
+
+    @property
+    def sources(self) -> tuple[Owner, ...]:
+        """Its owners; without owner references, the one that its labels name."""
+        return self.owners or Owner.of_labels(self.namespace, self.labels)
 
     @property
     def identity(self) -> int | tuple[str, str]:
@@ -262,6 +243,9 @@ class Snapshot:
 
     Attributes:
         cluster_id: The uid of namespace kube-system; empty for a plan from files alone.
+        ingresses: The sources of hosts: Ingresses, and HTTPRoutes.
+        gateways: The Gateways and the ListenerSets.
+        grants: The ReferenceGrants.
         unreadable: The objects of any kind that could not be parsed.
         namespaces: Those that pic may read: all of them, or those of `pic:namespaces`.
         live: The PangolinResources in the cluster.
@@ -298,6 +282,8 @@ class Snapshot:
     published: Published | None = None
     silent: Silent | None = None
     operated: tuple[LiveResource, ...] = ()
+    gateways: tuple["Gateway", ...] = ()
+    grants: tuple["Grant", ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,9 +13,16 @@ STACK_ID_LABEL = "pic.ingress.k8s.io/stack-id"
 BUCKET_LABEL = "pic.ingress.k8s.io/bucket"
 UID_LABEL = "pic.ingress.k8s.io/uid"
 NAME_LABEL = "pic.ingress.k8s.io/name"
+# The kind of the source that the other labels name; absent for an Ingress.
+KIND_LABEL = "pic.ingress.k8s.io/kind"
 NAMESPACE_LABEL = "pic.ingress.k8s.io/namespace"
 # The labels that the Go controller sets as well. pic recognises the objects to adopt by them.
 SEED_LABELS = (UID_LABEL, NAME_LABEL, NAMESPACE_LABEL)
+
+INGRESS, HTTP_ROUTE, GATEWAY = "Ingress", "HTTPRoute", "Gateway"
+GATEWAY_API = "gateway.networking.k8s.io"
+# The kinds that ask for hosts. Kubernetes deletes our objects together with them.
+SOURCE_KINDS = (INGRESS, HTTP_ROUTE)
 
 LONGEST_NAME = 253
 LONGEST_LABEL = 63
@@ -68,6 +75,16 @@ def labels(
         **({STACK_ID_LABEL: stack_id} if stack_id else {}),
         UID_LABEL: label_value(uid),
     }
+
+
+def api_version(kind: str) -> str:
+    """Return the apiVersion of an Ingress, an HTTPRoute or a Gateway."""
+    return "networking.k8s.io/v1" if kind == INGRESS else f"{GATEWAY_API}/v1"
+
+
+def source_key(kind: str, namespace: str, name: str) -> tuple[str, str]:
+    """Return a key that tells an Ingress from a route of the same name."""
+    return namespace, name if kind == INGRESS else f"{kind}/{name}"
 
 
 def register_name(stack: str, bucket: str) -> str:

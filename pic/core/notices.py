@@ -7,6 +7,8 @@ Event of its Ingress (docs/notices.md).
 from dataclasses import dataclass, field
 from enum import StrEnum
 
+from pic.core.names import INGRESS, source_key
+
 
 class Level(StrEnum):
     """The two types of a Kubernetes Event."""
@@ -72,15 +74,19 @@ class Reason(StrEnum):
     RECORD_SHADOWED = "RecordShadowed"
     RECORD_TAKEN_OVER = "RecordTakenOver"
     RECORDS_LOST = "RecordsLost"
+    REF_NOT_PERMITTED = "RefNotPermitted"
     REGISTER_BEGUN = "RegisterBegun"
     REGISTER_MISSING = "RegisterMissing"
     REGISTER_STALE = "RegisterStale"
     RESOURCE_BACKEND = "ResourceBackend"
     RESOURCE_TAKEN_OVER = "ResourceTakenOver"
+    ROUTE_NOT_ATTACHED = "RouteNotAttached"
+    ROUTE_UNSUPPORTED = "RouteUnsupported"
     SCHEME_GUESS = "SchemeGuess"
     SETTING_DIFFERS = "SettingDiffers"
     SINGLE_TARGET_ONLY = "SingleTargetOnly"
     SOLVER_IGNORED = "SolverIgnored"
+    SOURCES_DIFFER = "SourcesDiffer"
     STACK_ID_MISSING = "StackIdMissing"
     TARGET_CANNOT = "TargetCannot"
     TOO_MANY_HOSTS = "TooManyHosts"
@@ -130,6 +136,21 @@ class Ref:
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name}" if self.namespace else self.name
+
+    @property
+    def key(self) -> tuple[str, str]:
+        """Its key among the sources of hosts."""
+        return source_key(self.kind, self.namespace, self.name)
+
+    @property
+    def title(self) -> str:
+        """Kind, namespace and name, such as `Ingress apps/web`."""
+        return f"{self.kind} {self}"
+
+    @property
+    def short(self) -> str:
+        """The same where a reader expects an Ingress: only another kind is named."""
+        return str(self) if self.kind == INGRESS else self.title
 
 
 @dataclass(frozen=True, slots=True)

@@ -32,6 +32,8 @@ class Ignored(StrEnum):
     OTHER_CLASS = "OtherClass"
     MISSPELT_CLASS = "MisspeltClass"
     NO_CLASS = "NoClass"
+    OTHER_GATEWAY = "OtherGateway"
+    REDIRECTS = "OnlyRedirects"
     DISABLED = "Disabled"
     NO_RECORDS = "NoRecordsRequested"
 

@@ -21,6 +21,14 @@ IGNORED_ADVICE: Mapping[Ignored, Advice] = {
         "The Ingress has no class, and no class of pic is the default one.",
         "Set spec.ingressClassName to a class of pic.",
     ),
+    Ignored.OTHER_GATEWAY: Advice(
+        "The route names no Gateway of pic:gateways.",
+        "To expose it with pic, name such a Gateway in spec.parentRefs.",
+    ),
+    Ignored.REDIRECTS: Advice(
+        "The route only redirects to HTTPS.",
+        "Nothing: Pangolin does that for every host.",
+    ),
     Ignored.DISABLED: Advice(
         "The annotation enabled of the Ingress is false.",
         "Remove the annotation, or set it to true.",

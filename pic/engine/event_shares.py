@@ -11,7 +11,8 @@ from operator import itemgetter
 
 from pic.cluster.events import EVENTS_A_RUN
 from pic.core import shares
-from pic.core.model import LiveRecord, Owner, Record, record_id
+from pic.core.ingress import Owner
+from pic.core.model import LiveRecord, Record, record_id
 from pic.planning.changes import Changes
 from pic.planning.record_changes import RecordChanges
 

@@ -14,11 +14,12 @@ from typing import Any, TypeVar
 from pulumi import ResourceHook, ResourceHookArgs, ResourceHookBinding, ResourceHookOptions
 
 from pic.cluster import events, managed_fields
-from pic.cluster.events import EVENTS_A_RUN, InvolvedObject
+from pic.cluster.events import EVENTS_A_RUN
 from pic.cluster.listing import PANGOLIN, StatusError, Transport
+from pic.core.ingress import Owner
 from pic.core.json_values import Raw, mapping
-from pic.core.model import FIELD_MANAGER, Owner
-from pic.core.names import NAME_LABEL, UID_LABEL
+from pic.core.model import FIELD_MANAGER
+from pic.core.names import INGRESS, KIND_LABEL, NAME_LABEL, UID_LABEL
 from pic.core.notices import Level
 from pic.engine.unpublishing import LONGEST_SECONDS, Unpublisher
 from pic.planning.ownership import OwnerKind, Ownership
@@ -267,24 +268,21 @@ class Hooks:
         context, host = self._context, str((inputs or {}).get("host"))
         publishers = context.publishers if context else {}
         for owner in publishers.get(host, ()):
-            subject = InvolvedObject(owner.namespace, owner.name, owner.uid)
-            await self._post(subject, reason, f"{host} {what}")
+            await self._post(owner, reason, f"{host} {what}")
 
     async def _post_record(self, reason: str, text: str, inputs: Mapping[str, Any] | None) -> None:
         context, inputs = self._context, inputs or {}
         message = text.format(host=inputs.get("host"), ip=inputs.get("ip"))
         owners = context.owners if context else {}
         for owner in owners.get(str(inputs.get("host")), ()):
-            await self._post(
-                InvolvedObject(owner.namespace, owner.name, owner.uid), reason, message
-            )
+            await self._post(owner, reason, message)
 
     async def _post_host(self, reason: str, what: str, inputs: Mapping[str, Any] | None) -> None:
         namespace, name, subject = _identity(inputs)
         message = f"{_host(inputs)} {what} PangolinResource {namespace}/{name}"
         await self._post(subject, reason, message)
 
-    async def _post(self, subject: InvolvedObject, reason: str, message: str) -> None:
+    async def _post(self, subject: Owner, reason: str, message: str) -> None:
         context = self._context
         if context is None or not context.events or subject.namespace in context.quiet:
             return
@@ -357,7 +355,7 @@ def _path(namespace: str, name: str) -> str:
     return f"{PANGOLIN}/namespaces/{namespace}/pangolinresources/{name}"
 
 
-def _identity(inputs: Mapping[str, Any] | None) -> tuple[str, str, InvolvedObject]:
+def _identity(inputs: Mapping[str, Any] | None) -> tuple[str, str, Owner]:
     """Return the namespace and name of an object, and the Ingress that controls it."""
     metadata = mapping((inputs or {}).get("metadata"), "metadata")
     namespace, name = str(metadata.get("namespace")), str(metadata.get("name"))
@@ -366,7 +364,11 @@ def _identity(inputs: Mapping[str, Any] | None) -> tuple[str, str, InvolvedObjec
     first = mapping(owners[0] if isinstance(owners, list) else {}, "owner")
     ingress = first.get("name") or labels.get(NAME_LABEL)
     uid = first.get("uid") or labels.get(UID_LABEL)
-    return namespace, name, InvolvedObject(namespace, str(ingress), str(uid))
+    return (
+        namespace,
+        name,
+        Owner(namespace, str(ingress), str(uid), str(labels.get(KIND_LABEL, INGRESS))),
+    )
 
 
 def _host(inputs: Mapping[str, Any] | None) -> str:

@@ -25,8 +25,7 @@ from pic.core.errors import (
     TargetError,
     with_class,
 )
-from pic.core.model import Owner
-from pic.core.names import NAME_LABEL
+from pic.core.ingress import Owner
 from pic.core.notices import Level, Notice
 from pic.engine import completing, migrating, stack_outputs, withholding
 from pic.engine.backend import history, place, run_records
@@ -150,7 +149,7 @@ def _record_owners(situation: Situation) -> dict[str, Sequence[Owner]]:
     owners: dict[str, Sequence[Owner]] = {}
     for ingress in situation.snapshot.ingresses:
         for host in dns_requests.managed_hosts([ingress]):
-            owners[host] = (Owner(ingress.namespace, ingress.name, ingress.uid),)
+            owners[host] = (ingress.owner,)
     owners.update({record.host: record.owners for record in situation.plan.records})
     return owners
 
@@ -159,10 +158,9 @@ def _publishers(situation: Situation) -> dict[str, Sequence[Owner]]:
     """Return the Ingresses of the hosts in Pangolin itself, also of those that are removed."""
     ingresses = {it.key: it for it in situation.snapshot.ingresses}
     publishers: dict[str, Sequence[Owner]] = {}
-    for live in situation.snapshot.live:
-        key = live.namespace, live.labels.get(NAME_LABEL, "")
-        if live.published and key in ingresses:
-            publishers[live.host] = (Owner(*key, ingresses[key].uid),)
+    for live in (it for it in situation.snapshot.live if it.published):
+        keys = (source.about.key for source in live.sources)
+        publishers[live.host] = [ingresses[key].owner for key in keys if key in ingresses]
     publishers.update({it.host: it.owners for it in situation.plan.resources})
     return publishers
 

@@ -7,12 +7,14 @@ absent now, ends it.
 from collections.abc import Iterator, Mapping
 from typing import Any, TypedDict
 
+from pic.core import headers
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
 from pic.pangolin_api.model import Health, Live, Rule, Wanted
 
 RULES, ROLES, USERS, EMAILS = "rules", "roleIds", "userIds", "emails"
 HOST_HEADER, TLS_NAME, STICKY = "setHostHeader", "tlsServerName", "stickySession"
-LISTS = (RULES, ROLES, USERS, EMAILS)
+HEADERS = "headers"
+LISTS = (RULES, ROLES, USERS, EMAILS, HEADERS)
 NAMES = (*LISTS, HOST_HEADER, TLS_NAME, STICKY)
 HEALTH = "healthCheck"
 RULE_TYPE, HEALTH_TYPE = "pangolin:index:Rule", "pangolin:index:HealthCheck"
@@ -40,6 +42,7 @@ FIELDS: Mapping[str, Mapping[str, object]] = {
     ROLES: {"type": "array", "items": _NUMBER, "description": "The roles that pass the login."},
     USERS: {"type": "array", "items": _TEXT, "description": "The users that pass the login."},
     EMAILS: {"type": "array", "items": _TEXT, "description": "Who passes with a code by email."},
+    HEADERS: {"type": "array", "items": _TEXT, "description": "Request headers, as Name: value."},
     HOST_HEADER: {**_TEXT, "description": "The host that backends see."},
     TLS_NAME: {**_TEXT, "description": "The name in the certificate of the backends."},
     STICKY: {**_FLAG, "description": "Whether a visitor stays at one backend."},
@@ -53,6 +56,7 @@ class Parts(TypedDict):
     roles: frozenset[int] | None
     users: frozenset[str] | None
     emails: frozenset[str] | None
+    headers: tuple[str, ...] | None
     host_header: str | None
     tls_server_name: str | None
     sticky: bool | None
@@ -65,6 +69,7 @@ def encode(wanted: Wanted) -> dict[str, Any]:
         ROLES: None if wanted.roles is None else sorted(wanted.roles),
         USERS: None if wanted.users is None else sorted(wanted.users),
         EMAILS: None if wanted.emails is None else sorted(wanted.emails),
+        HEADERS: None if wanted.headers is None else sorted(wanted.headers),
         HOST_HEADER: wanted.host_header,
         TLS_NAME: wanted.tls_server_name,
         STICKY: wanted.sticky,
@@ -83,11 +88,13 @@ def decode(properties: Raw) -> Parts:
     """
     rules, roles = _list(properties, RULES), _list(properties, ROLES)
     users, emails = _list(properties, USERS), _list(properties, EMAILS)
+    lines = _list(properties, HEADERS)
     return {
         "rules": None if rules is None else tuple(_decoded(*it) for it in enumerate(rules, 1)),
         "roles": None if roles is None else frozenset(map(_number, roles)),
         "users": None if users is None else frozenset(map(text, users)),
         "emails": None if emails is None else frozenset(map(text, emails)),
+        "headers": None if lines is None else tuple(map(text, lines)),
         "host_header": _text(properties, HOST_HEADER),
         "tls_server_name": _text(properties, TLS_NAME),
         "sticky": None if properties.get(STICKY) is None else properties[STICKY] is True,
@@ -136,6 +143,7 @@ def normal(properties: Raw) -> dict[str, object]:
         ROLES: sorted(parts["roles"] or ()),
         USERS: sorted(parts["users"] or ()),
         EMAILS: sorted(parts["emails"] or ()),
+        HEADERS: sorted(parts["headers"] or ()),
         HOST_HEADER: parts["host_header"],
         TLS_NAME: parts["tls_server_name"],
         STICKY: parts["sticky"],
@@ -167,6 +175,7 @@ def of_live(live: Live, asked: Raw) -> dict[str, object]:
         ROLES: sorted(live.roles),
         USERS: sorted(live.users),
         EMAILS: sorted(emails),
+        HEADERS: list(headers.lines(fields.get(HEADERS))),
         HOST_HEADER: text(fields.get(HOST_HEADER)),
         TLS_NAME: text(fields.get(TLS_NAME)),
         STICKY: fields.get(STICKY) is True,

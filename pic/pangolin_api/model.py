@@ -169,6 +169,7 @@ class Wanted:
         rules: None leaves them; none at all switches rules off.
         roles: The ids of roles, without the one of administrators.
         emails: The whitelist; an empty one switches it off.
+        headers: All request headers, as lines `Name: value`.
     """
 
     host: str
@@ -187,6 +188,7 @@ class Wanted:
     roles: frozenset[int] | None = None
     users: frozenset[str] | None = None
     emails: frozenset[str] | None = None
+    headers: tuple[str, ...] | None = None
 
 
 @dataclass(frozen=True, slots=True)

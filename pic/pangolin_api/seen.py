@@ -16,7 +16,7 @@ _FRESH = 60.0  # seconds
 # Linux limits a variable to 128 KiB. A run that changes more than a few hosts reads them again.
 _MOST = 20
 _LONGEST = 100_000
-# They may hold secrets, and no step needs them.
+# They may hold secrets, so a step that needs them reads them itself.
 _HEADERS = "headers"
 _HEADERS_OF_TARGET = "hcHeaders"
 
@@ -63,10 +63,10 @@ class Seen:
         Args:
             url: The Integration API.
             number: The id of the resource.
-            wanted: Where it asks for rules or members, the run has not read all that is needed.
+            wanted: Where it asks for rules, members or headers, it has to be read.
         """
         row = self._resources.pop(str(number), None)
-        members = (wanted.rules, wanted.roles, wanted.users, wanted.emails)
+        members = (wanted.rules, wanted.roles, wanted.users, wanted.emails, wanted.headers)
         is_fresh = 0 <= self._clock() - self._time <= _FRESH
         if row is None or url != self._url or not is_fresh or any(it is not None for it in members):
             return None

@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from ipaddress import IPv6Address
 from typing import TypeVar
 
+from pic.core import headers
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw
 from pic.pangolin_api import rules, targets
@@ -174,13 +175,15 @@ def _joined(steps: list[Step], fields: Raw) -> list[Step]:
 
 def _neutral(live: Live, wanted: Wanted) -> Raw:
     flags = {"ssl": wanted.ssl, "stickySession": wanted.sticky}
-    headers = {"setHostHeader": wanted.host_header, "tlsServerName": wanted.tls_server_name}
+    hosts = {"setHostHeader": wanted.host_header, "tlsServerName": wanted.tls_server_name}
     fields: dict[str, object] = {
         "niceId": wanted.nice_id,
         "name": wanted.host,
         **{name: flag for name, flag in flags.items() if flag is not None},
-        **{name: header or None for name, header in headers.items() if header is not None},
+        **{name: host or None for name, host in hosts.items() if host is not None},
     }
+    if wanted.headers is not None:
+        fields["headers"] = headers.rows(wanted.headers) or None
     changed = _changed(live, fields)
     if live.host != wanted.host:
         # A subdomain without its domain changes nothing, without an error.

@@ -55,6 +55,7 @@ def merged(claims: Sequence[Claim]) -> Access:
         _first(it.host_header for it in access),
         _first(it.tls_server_name for it in access),
         _first(it.sticky for it in access),
+        headers=_first(it.headers for it in access),
     )
 
 

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping
 from pic.core.held import Held
 from pic.core.ingress import Ingress
 from pic.core.model import Plan, Record, Resource, Snapshot
+from pic.core.names import SOURCE_KINDS
 from pic.core.notices import Reason, Ref
 from pic.core.sources import NO_STOP, Ending, HostFate, Ignored, Source, Stop, best
 from pic.core.unread import Unreadable
@@ -29,7 +30,7 @@ def sources(snapshot: Snapshot, plan: Plan, trail: FullTrail) -> tuple[Source, .
         *(
             accountant.unreadable(ingress)
             for ingress in snapshot.unreadable
-            if ingress.kind == "Ingress"
+            if ingress.kind in SOURCE_KINDS
         ),
     ]
     return tuple(sorted(rows, key=lambda row: row.about))
@@ -48,7 +49,7 @@ class Accountant:
 
     def row(self, ingress: Ingress) -> Source:
         """Return the row of an Ingress: its public hosts, else its DNS records."""
-        about, key = Ref("Ingress", *ingress.key), ingress.key
+        about, key = ingress.about, ingress.key
         if key in self._trail.selected:
             fates = tuple(self.fates(key)) or (HostFate("", Ending.REFUSED, _NOTHING),)
             return _of_hosts(about, fates, ingress.origin)
@@ -59,10 +60,10 @@ class Accountant:
 
     def unreadable(self, ingress: Unreadable) -> Source:
         """Return the row of an Ingress that cannot be read: what it has live is held."""
-        key = ingress.namespace, ingress.name
+        about = Ref(ingress.kind, ingress.namespace, ingress.name)
         stop = Stop(Reason.INVALID_OBJECT, ingress.problem)
-        fates = tuple(self.fates(key)) or (HostFate("", Ending.REFUSED, stop),)
-        return _of_hosts(Ref("Ingress", *key), fates, "")
+        fates = tuple(self.fates(about.key)) or (HostFate("", Ending.REFUSED, stop),)
+        return _of_hosts(about, fates, "")
 
     def fates(self, key: Key) -> Iterator[HostFate]:
         """Yield what became of each host of an Ingress, each of them once."""
@@ -70,10 +71,10 @@ class Accountant:
         for host, stop in refused.items():
             ending = Ending.IGNORED if stop.reason in _IGNORED else Ending.REFUSED
             yield HostFate(host, ending, stop)
-        claimed = dict.fromkeys(claim.host for claim in self._trail.claims.get(key, ()))
-        for host in claimed:
+        claimed = {claim.host: claim.ingress for claim in self._trail.claims.get(key, ())}
+        for host, ingress in claimed.items():
             if host not in refused:
-                yield self._fate(host, key)
+                yield self._fate(host, ingress)
 
     def _record_fates(self, key: Key) -> Iterator[HostFate]:
         """Yield what became of each host for which an Ingress requests DNS records."""
@@ -81,14 +82,14 @@ class Accountant:
         for host in dict.fromkeys((*refused, *self._trail.requests.get(key, ()))):
             records = self._records.get(host, ())
             own = (owner for record in records if not record.held for owner in record.owners)
-            if any((owner.namespace, owner.name) == key for owner in own):
+            if any(owner.about.key == key for owner in own):
                 yield HostFate(host, Ending.EXPOSED)
                 continue
             is_held = any(record.held for record in records)
             stop = refused.get(host, NO_STOP)
             yield HostFate(host, Ending.HELD if is_held else Ending.REFUSED, stop)
 
-    def _fate(self, host: str, key: Key) -> HostFate:
+    def _fate(self, host: str, ingress: Ingress) -> HostFate:
         stop = self._trail.stop_of(host)
         resource = self._resources.get(host)
         if held := self._held.get(host):
@@ -98,7 +99,7 @@ class Accountant:
         if resource.held:
             return HostFate(host, Ending.HELD, stop)
         # An Ingress that is being deleted waits, while another one of its namespace has the host.
-        if not any((owner.namespace, owner.name) == key for owner in resource.owners):
+        if ingress.owner not in resource.owners:
             return HostFate(host, Ending.REFUSED, stop)
         return HostFate(host, Ending.EXPOSED)
 

@@ -83,6 +83,7 @@ class Resolver:
             BackendError: The backend cannot be resolved, or is not allowed.
         """
         backend = _usable(backend)
+        namespace = backend.namespace or namespace
         if self.services is None:
             return self._unchecked(backend, namespace, scheme, "no Services were read")
         service = self.services.get((namespace, backend.service))

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from pic.core.held import Held, acknowledging
+from pic.core.ingress import Owner
 from pic.core.model import LiveResource, Plan, Resource, Snapshot, Spec
 from pic.planning import serialise, views, weakening
 from pic.planning.inventory import Inventory
@@ -22,6 +23,7 @@ from pic.planning.registering import changed_buckets
 from pic.planning.weakening import Posture
 
 DIGEST_LENGTH = 12
+_GAP = " (run pic up before the old one goes, or Kubernetes deletes the object with it)"
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,6 +42,16 @@ class Update:
     resource: Resource
     live: LiveResource
     fields: tuple[FieldChange, ...]
+
+    @property
+    def source_move(self) -> str:
+        """The old and the new source, if the host passes to one of another kind; else empty."""
+        both = self.live, self.resource
+        old, new = (Owner.of_labels(it.namespace, it.labels) for it in both)
+        if not old or not new or old[0].kind == new[0].kind:
+            return ""
+        is_orphaned = self.live.owners and set(self.live.owners).isdisjoint(self.resource.owners)
+        return f"{old[0].about.title} → {new[0].about.title}{_GAP if is_orphaned else ''}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -370,4 +382,4 @@ def spec_changes(new: Spec, old: Spec) -> Iterator[FieldChange]:
 
 def _owner_view(owned: Resource | LiveResource) -> list[str]:
     # Kubernetes identifies owner references by their uid, so their order is not a difference.
-    return sorted(f"{owner.name} ({owner.uid})" for owner in owned.owners)
+    return sorted(f"{owner.name} ({owner.uid})" for owner in serialise.referenced(owned.owners))

@@ -1,13 +1,11 @@
-"""Finds the public hosts that each Ingress claims, and decides who gets a contested host.
+"""Finds the public hosts that each Ingress claims.
 
 A public host is the host of a rule after the annotations `domain-name` and `subdomain` have moved
-it. Several Ingresses of one namespace may share it. Of several namespaces only one gets it: the one
-that has it by the register and the live objects, else the one with the oldest Ingress (ADR 6). So
-neither the order of a listing nor a newcomer can take a host away from its owner.
+it. `pic.planning.contests` decides who gets a host that several Ingresses claim.
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from pic.core import names
@@ -19,7 +17,6 @@ from pic.planning import annotations, base_domains, host_policy, hosts
 from pic.planning.annotations import IngressOptions
 from pic.planning.base_domains import Basis, Split
 from pic.planning.inventory import Inventory
-from pic.planning.memory import Memory
 from pic.planning.notice_log import NoticeLog, Problem
 from pic.planning.paths import shown as shown_path
 from pic.planning.selection import Selected, is_solver_path
@@ -52,6 +49,12 @@ class Claim:
     blocked: Problem | None = None
     rule_host: str = ""
     basis: Basis | None = None
+
+    @property
+    def object_name(self) -> str:
+        """The name that a new object gets."""
+        owner = self.ingress.gateway or self.ingress
+        return names.object_name(owner.namespace, owner.name, self.host)
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,11 +91,22 @@ class Claims:
 
     def of_unreadable(self, unreadable: Unreadable) -> Iterator[Claim]:
         """Yield claims on the live hosts of an Ingress that cannot be read."""
-        if unreadable.kind != "Ingress":
+        if unreadable.kind not in names.SOURCE_KINDS:
             return iter(())
-        ingress = Ingress(unreadable.namespace, unreadable.name, unreadable.uid, unreadable.created)
+        ingress = Ingress(
+            unreadable.namespace,
+            unreadable.name,
+            unreadable.uid,
+            unreadable.created,
+            kind=unreadable.kind,
+        )
         problem = Problem(Reason.INVALID_OBJECT, unreadable.problem)
         return filter(self._keeps, self._held(ingress, IngressOptions(), problem))
+
+    def holding(self, selected: Selected, host: str, problem: Problem) -> Iterator[Claim]:
+        """Yield a claim that keeps a live host as it is, if `pic:hostPolicy` allows it."""
+        claim = Claim(host, selected.ingress, selected.options, blocked=problem, rule_host=host)
+        return filter(self._keeps, [claim])
 
     def _keeps(self, claim: Claim) -> bool:
         """Record a claim, and say whether it is allowed."""
@@ -107,7 +121,7 @@ class Claims:
                 yield from self._claim(selected, host, tuple(paths))
             return
         # Without live hosts there is nothing that could stay as it is.
-        if not self._inventory.owned_by(selected.ingress.key):
+        if not self._owned(selected.ingress):
             for host in by_host:
                 self._trail.refuse(selected.ingress, host, problem)
         yield from self._held(selected.ingress, selected.options, problem)
@@ -124,8 +138,13 @@ class Claims:
 
     def _held(self, ingress: Ingress, options: IngressOptions, blocked: Problem) -> Iterator[Claim]:
         """Yield a blocked claim on each live host of an Ingress, so that it stays as it is."""
-        for live in self._inventory.owned_by(ingress.key):
+        for live in self._owned(ingress):
             yield Claim(live.host, ingress, options, blocked=blocked)
+
+    def _owned(self, ingress: Ingress) -> Sequence[LiveResource]:
+        return self._inventory.owned_by(
+            ingress.gateway.about.key if ingress.gateway else ingress.key
+        )
 
     def _paths_by_host(self, ingress: Ingress) -> dict[str, list[IngressPath]]:
         by_host: dict[str, list[IngressPath]] = defaultdict(list)
@@ -178,7 +197,7 @@ class Claims:
         # If annotations move a host, the result depends on the base domain. While that domain is
         # uncertain, the result may be wrong, so the live hosts stay.
         problem = _uncertain(host, tunnel, unverified=unverified) if public != host else None
-        owned = {live.host for live in self._inventory.owned_by(ingress.key)}
+        owned = {live.host for live in self._owned(ingress)} if problem else ()
         if problem and owned and public not in owned:
             self._notices.add(ingress, problem)
             yield from self._held(ingress, options, problem)
@@ -192,7 +211,7 @@ class Claims:
             unverified,
             tunnel,
             paths,
-            options.unusable,
+            options.unusable or selected.blocked.get(host),
             rule_host=host,
             basis=split.basis,
         )
@@ -202,10 +221,10 @@ class Claims:
         ingress = selected.ingress
         if self._tunnels.live_keep:
             for ref, live_hosts in self._live_tunnels(selected, host).items():
-                tunnel = self._tunnels.keep(selected.tunnel, ingress.namespace, ref)
+                tunnel = self._tunnels.keep(selected.tunnel, ingress.home, ref)
                 if tunnel and self._leads_to(live_hosts, selected, host, tunnel):
                     return tunnel
-        return self._tunnels.find(selected.tunnel, ingress.namespace)
+        return self._tunnels.find(selected.tunnel, ingress.home)
 
     def _live_tunnels(self, selected: Selected, host: str) -> dict[TunnelRef, set[str]]:
         """Return the tunnels of the live objects that a host may have, with their hosts.
@@ -213,17 +232,17 @@ class Claims:
         Without a live object, the tunnel is the one in the register.
         """
         ingress, options = selected.ingress, selected.options
-        candidates = _candidates(host, [ingress], self._inventory)
+        candidates = self._inventory.candidates(host, [ingress])
         # An annotation may move the host. Then its object is one of those of the Ingress.
         if options.domain or options.subdomain:
-            candidates += self._inventory.owned_by(ingress.key)
+            candidates += self._owned(ingress)
         by_tunnel: dict[TunnelRef, set[str]] = defaultdict(set)
         for live in candidates:
             tunnel = declared_tunnel(live)
-            if tunnel and live.namespace == ingress.namespace:
+            if tunnel and live.namespace == ingress.home:
                 by_tunnel[tunnel].add(live.host)
         # Its owner may just have deleted the Ingress and created it again.
-        remembered = self._inventory.remembered_tunnel(host, ingress.namespace)
+        remembered = self._inventory.remembered_tunnel(host, ingress.home)
         if remembered and not by_tunnel:
             by_tunnel[remembered].add(host)
         return by_tunnel
@@ -285,90 +304,3 @@ def _uncertain(host: str, tunnel: ResolvedTunnel | Problem, *, unverified: bool)
             host,
         )
     return None
-
-
-def settle(
-    claims: Iterable[Claim], inventory: Inventory, memory: Memory, notices: NoticeLog
-) -> Iterator[Contest]:
-    """Yield one contest for each host, sorted by host; the losers get a notice."""
-    by_host: dict[str, list[Claim]] = defaultdict(list)
-    for claim in claims:
-        by_host[claim.host].append(claim)
-    made_for = {_wanted_key(claim): host for host in by_host for claim in by_host[host]}
-    for host in sorted(by_host):
-        contenders = sorted(by_host[host], key=lambda claim: claim.ingress.age)
-        claimants = [claim.ingress for claim in contenders]
-        # Reversed, so that of several objects in a namespace the first one stays: ours come before
-        # those to adopt, and both before those that are going.
-        incumbents = {
-            live.namespace: live
-            for live in reversed(_candidates(host, claimants, inventory))
-            # The name of an object may show that pic made it for another claimed host. Then a user
-            # has edited its host, and it is no incumbent here.
-            if made_for.get(live.key, host) == host
-        }
-        entry = memory.entry(host)
-        # Where the register and the live objects contradict each other, the live ones count: an
-        # entry that someone has edited gains nothing.
-        known = entry and (entry.namespace in incumbents or not inventory.ours_for(host))
-        first = entry.namespace if entry and known else ""
-        yield _decide(host, contenders, incumbents, first, notices)
-
-
-def _wanted_key(claim: Claim) -> tuple[str, str]:
-    ingress = claim.ingress
-    return ingress.namespace, names.object_name(ingress.namespace, ingress.name, claim.host)
-
-
-def _candidates(
-    host: str, claimants: Sequence[Ingress], inventory: Inventory
-) -> list[LiveResource]:
-    adoptable = inventory.adoptable(host, claimants)
-    # An object that is going leaves its host to its namespace, or a deletion would be a way to take
-    # the host of another namespace.
-    return [*inventory.ours_for(host), *adoptable, *inventory.going_for(host)]
-
-
-def _decide(
-    host: str,
-    claims: Sequence[Claim],
-    incumbents: Mapping[str, LiveResource],
-    first: str,
-    notices: NoticeLog,
-) -> Contest:
-    """Give the host to the oldest claim of an incumbent's namespace, else to the oldest of all.
-
-    An Ingress that is being deleted comes last.
-
-    Args:
-        host: The contested host.
-        claims: All claims, the oldest first.
-        incumbents: Our live objects for the host, by their namespace.
-        first: The namespace that has the host by the register; empty for none.
-        notices: Gets a notice for each claim that loses.
-    """
-
-    def owns(claim: Claim) -> bool:
-        namespace = claim.ingress.namespace
-        return namespace == first or namespace in incumbents
-
-    def rank(claim: Claim) -> tuple[bool, bool, bool]:
-        # Nothing is made for an Ingress that is going, so it must not keep a new host from others.
-        ingress = claim.ingress
-        return ingress.namespace != first, not owns(claim), ingress.going is not None
-
-    # The sort is stable, so within each group the claims stay in the order of their age.
-    ranked = sorted(claims, key=rank)
-    winner = ranked[0].ingress
-    # Ingresses in files have no age.
-    precedes = "it is older" if winner.created else "it is the first by name"
-    why = "its namespace already has it" if owns(ranked[0]) else precedes
-    if not owns(ranked[0]) and winner.age > min(claim.ingress.age for claim in claims):
-        why = "the older Ingress is being deleted"
-    message = f"{host} goes to Ingress {winner.namespace}/{winner.name}, because {why}"
-    for claim in claims:
-        if claim.ingress.namespace != winner.namespace:
-            notices.refuse(claim.ingress, host, Problem(Reason.HOST_CONFLICT, message, host))
-    winners = tuple(claim for claim in claims if claim.ingress.namespace == winner.namespace)
-    live = incumbents.get(winner.namespace)
-    return Contest(host, winners, None if live is None or live.going else live)

@@ -12,7 +12,6 @@ from pic.core import operators
 from pic.core.ingress import Deletion, Ingress
 from pic.core.model import KIND, LiveResource, Resource
 from pic.core.notices import Notice, Reason, Ref
-from pic.planning.notice_log import ref
 
 # Finalizers usually take seconds. After this long, a user has to look at the object.
 PATIENCE = timedelta(minutes=10)
@@ -49,9 +48,9 @@ def source_notice(ingress: Ingress, going: Deletion, host: str, effect: str, now
         effect: What that means for the host.
         now: The time; empty if it does not matter how long the deletion takes.
     """
-    message = f"Kubernetes is deleting the Ingress{description(going)}: {effect}"
+    message = f"Kubernetes is deleting the {ingress.kind}{description(going)}: {effect}"
     urgent = is_overdue(going, now)
-    return Notice(Reason.BEING_DELETED, ref(ingress), message, host, urgent=urgent)
+    return Notice(Reason.BEING_DELETED, ingress.about, message, host, urgent=urgent)
 
 
 def object_notices(

@@ -11,6 +11,7 @@ from functools import partial
 from pic.core import names
 from pic.core.ingress import Ingress
 from pic.core.model import HttpConfig, LiveResource, Record, Resource, record_id
+from pic.core.notices import Ref
 from pic.core.register import RecordEntry
 from pic.core.sources import Ignored
 from pic.planning import annotations, record_ownership
@@ -67,26 +68,25 @@ class _Departures:
 
     def __init__(self, request: PlanRequest, trail: Trail) -> None:
         self._namespaces: Collection[str] = request.settings.namespaces
-        self._trail = trail
+        self._trail, self._reads = trail, request.settings.reads
         self._ingresses = {ingress.key: ingress for ingress in request.snapshot.ingresses}
 
     def reason(self, live: LiveResource) -> Why:
         """Return why a live object is not planned."""
         if outside := self._outside(live.namespace):
             return outside
-        reasons = [
-            self._reason(key, partial(self._change, key, live.host)) for key in _owners(live)
-        ]
+        owners = [owner.about for owner in live.sources]
+        reasons = [self._reason(it, partial(self._change, it.key, live.host)) for it in owners]
         return join(reasons) if reasons else Why("no Ingress asks for it")
 
     def record_reason(self, host: str, entry: RecordEntry | None) -> Why:
         """Return why a DNS record is not planned, of which the register may know the Ingress."""
         kind, _, name = entry.source.partition("/") if entry else ("", "", "")
-        if entry is None or kind != "Ingress":
+        if entry is None or kind not in names.SOURCE_KINDS:
             return Why("no Ingress requests it")
-        key = entry.namespace, name
+        about = Ref(kind, entry.namespace, name)
         return self._outside(entry.namespace) or self._reason(
-            key, partial(self._record_change, key, host)
+            about, partial(self._record_change, about.key, host)
         )
 
     def _outside(self, namespace: str) -> Why | None:
@@ -94,9 +94,12 @@ class _Departures:
             return None
         return Why(f"pic:namespaces does not list {namespace}")
 
-    def _reason(self, key: Key, change: Callable[[], str]) -> Why:
-        name = f"Ingress {'/'.join(key)}"
-        ingress = self._ingresses.get(key)
+    def _reason(self, about: Ref, change: Callable[[], str]) -> Why:
+        name, ingress = about.title, self._ingresses.get(about.key)
+        if about.kind == names.GATEWAY:
+            return Why(f"no route asks for it through {name} any more")
+        if not self._reads(about.kind):
+            return Why(f"pic:sources does not list the kind of {name}")
         return Why(f"{name} {change()}", ingress.origin) if ingress else Why(f"{name} is gone")
 
     def _change(self, key: Key, host: str) -> str:
@@ -112,14 +115,6 @@ class _Departures:
         return f"does not get it: {stop.message}" if stop else "does not request it any more"
 
 
-def _owners(live: LiveResource) -> list[Key]:
-    if live.owners:
-        return [(owner.namespace, owner.name) for owner in live.owners]
-    # With pic:ownerReferences false, only the labels name an owner.
-    name = live.labels.get(names.NAME_LABEL, "")
-    return [(live.namespace, name)] if name else []
-
-
 def unasked(resource: Resource, ingresses: Mapping[Key, Ingress], names_: Collection[str]) -> Why:
     """Return what the Ingresses of a host say about the protection that it loses.
 
@@ -130,7 +125,7 @@ def unasked(resource: Resource, ingresses: Mapping[Key, Ingress], names_: Collec
         ingresses: All Ingresses, by namespace and name.
         names_: The annotations that ask for that protection: `SSO`, `BLOCK` or both.
     """
-    keys = [(owner.namespace, owner.name) for owner in resource.owners]
+    keys = [owner.about.key for owner in resource.owners]
     asking = [ingresses[key] for key in keys if key in ingresses]
     return join(_says(ingress, name) for name in sorted(names_, reverse=True) for ingress in asking)
 
@@ -140,4 +135,4 @@ def _says(ingress: Ingress, name: str) -> Why:
     says = f"has no annotation {name}"
     if key in ingress.annotations:
         says = f"sets {name} to {str(ingress.annotations[key])[:20]}"
-    return Why(f"Ingress {ingress.namespace}/{ingress.name} {says}", ingress.origin)
+    return Why(f"{ingress.about.title} {says}", ingress.origin)

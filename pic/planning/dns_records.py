@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from pic.core.ingress import Ingress
 from pic.core.model import Family, LiveRecord, Record, Snapshot, record_id
+from pic.core.names import SOURCE_KINDS
 from pic.core.notices import Notice, Reason, Ref
 from pic.planning import deletions, foreign_records
 from pic.planning.dns_requests import DnsRequest, hides_hosts, requests_of_all
@@ -67,7 +68,7 @@ def _perhaps_wanted(
     records: Iterable[LiveRecord], snapshot: Snapshot, memory: Memory | None
 ) -> Iterator[LiveRecord]:
     """Yield the records that may belong to an Ingress of which pic cannot read the hosts."""
-    if any(unreadable.kind == "Ingress" for unreadable in snapshot.unreadable):
+    if any(unreadable.kind in SOURCE_KINDS for unreadable in snapshot.unreadable):
         yield from records
         return
     namespaces = {ingress.namespace for ingress in snapshot.ingresses if hides_hosts(ingress)}
@@ -171,7 +172,7 @@ def _present(requests: Iterable[DnsRequest], context: _Context) -> Iterator[DnsR
 
 def _conflict(request: DnsRequest, older: Ingress) -> Problem:
     message = (
-        f"the DNS record of {request.host} belongs to Ingress {older.namespace}/{older.name}, which"
+        f"the DNS record of {request.host} belongs to {older.about.title}, which"
         " had it first and requests another address"
     )
     return Problem(Reason.HOST_CONFLICT, message, request.host)

@@ -9,8 +9,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from pic.core.ingress import Ingress
-from pic.core.model import LiveRecord, Owner
+from pic.core.ingress import Ingress, Owner
+from pic.core.model import LiveRecord
 from pic.core.notices import Reason
 from pic.planning import annotations, dns_look_alikes, host_policy, hosts, reserved, selection
 from pic.planning.annotations import Key, Switch
@@ -68,7 +68,7 @@ class DnsRequest:
     @property
     def owner(self) -> Owner:
         """The Ingress, as the owner of a record."""
-        return Owner(self.ingress.namespace, self.ingress.name, self.ingress.uid)
+        return self.ingress.owner
 
 
 def requested_hosts(ingresses: Iterable[Ingress], settings: Settings) -> frozenset[str]:

@@ -10,7 +10,7 @@ from itertools import chain
 
 from pic.core.held import Held
 from pic.core.model import LiveResource, Plan, Resource, Snapshot, TunnelRef
-from pic.core.notices import Notice
+from pic.core.notices import Notice, Ref
 from pic.core.register import HostEntry
 from pic.core.sources import Ending, HostFate, Source, Stop
 from pic.planning import annotations, selection
@@ -18,7 +18,7 @@ from pic.planning.backends import BY_SETTING
 from pic.planning.base_domains import Basis
 from pic.planning.changes import Changes
 from pic.planning.claims import Claim
-from pic.planning.lookup import NO_CHANGE, Change, Key, Lookup, RecordFact, key_of
+from pic.planning.lookup import NO_CHANGE, Change, Key, Lookup, RecordFact
 from pic.planning.notice_log import Problem
 from pic.planning.selection import Selected
 from pic.planning.trail import FullTrail
@@ -48,7 +48,7 @@ class PathFact:
     """
 
     written: str
-    ingress: str
+    ingress: Ref
     backend: str = ""
     scheme_origin: str = ""
     problem: str = ""
@@ -127,7 +127,7 @@ class Explainer:
     def hosts_of(self, source: Source) -> list[str]:
         """Return the hosts that an Ingress asks for; those of its rules if it is ignored."""
         fated = [fate.host for fate in source.hosts if fate.host]
-        return fated or list(self._lookup.rules.get(key_of(source), ()))
+        return fated or list(self._lookup.rules.get(source.about.key, ()))
 
     def explain(self, host: str) -> Explanation:
         """Explain a host that `hosts` has."""
@@ -159,7 +159,7 @@ class Explainer:
 
     def _claimants(self, host: str) -> Iterator[Claimant]:
         for source, fate in self._lookup.fates.get(host, ()):
-            key = key_of(source)
+            key = source.about.key
             claim = self._claim(host, key)
             rule = claim.rule_host if claim else self._lookup.rules.get(key, {}).get(host, host)
             yield Claimant(source, rule, tuple(self._class_facts(key)), fate)
@@ -173,7 +173,10 @@ class Explainer:
             return
         selected = self.trail.selected.get(key)
         name = selected.class_name if selected else selection.class_of(ingress)
-        yield Fact("class", name or "none", selection.class_origin(ingress))
+        if ingress.route:
+            yield Fact("gateway", name or "none of pic:gateways", "spec.parentRefs")
+        else:
+            yield Fact("class", name or "none", selection.class_origin(ingress))
         enabled = f"{annotations.PREFIX}enabled"
         if enabled in ingress.annotations:
             yield Fact("enabled", str(ingress.annotations[enabled]), f"annotation {enabled}")
@@ -196,6 +199,8 @@ class Explainer:
         )
         yield from self._access(contest.claims, resource)
         yield from _access_as_code(contest.claims)
+        if head.ingress.route:
+            return
         regex = f"{annotations.PREFIX}path-regex"
         given = regex in head.ingress.annotations
         origin = f"annotation {regex}" if given else DEFAULT
@@ -210,7 +215,7 @@ class Explainer:
         if not isinstance(head.tunnel, ResolvedTunnel):
             return Fact("tunnel", f"{selected.tunnel} (cannot be used)", origin)
         state = f" (status: {head.tunnel.waiting})" if head.tunnel.waiting else ""
-        return Fact("tunnel", f"{_ref(head.tunnel.ref, head.ingress.namespace)}{state}", origin)
+        return Fact("tunnel", f"{_ref(head.tunnel.ref, head.ingress.home)}{state}", origin)
 
     def _access(self, claims: Sequence[Claim], resource: Resource | None) -> Iterator[Fact]:
         http = resource.spec.http if resource else None
@@ -225,13 +230,21 @@ class Explainer:
             origin, members = DEFAULT, _naming_members(asked)
             if name == "sso" and members:
                 origin = members
+            elif default := self._of_gateway(asked, key):
+                origin = default
             elif given:
-                origin = f"annotation {key} of {'/'.join(given[0].key)}"
+                origin = f"annotation {key} of {given[0].about.short}"
             elif asked:
-                origin = f"another spelling of {key} at {'/'.join(asked[0].ingress.key)}"
+                origin = f"another spelling of {key} at {asked[0].ingress.about.short}"
             elif is_on:
                 origin = LIVE
             yield Fact(name, _word(bool(is_on or asked)), origin)
+
+    def _of_gateway(self, claims: Sequence[Claim], key: str) -> str:
+        """Return the annotation of a Gateway that one of these routes inherits; empty for none."""
+        selections = (self.trail.selected[it.ingress.key] for it in claims)
+        names = (it.class_name for it in selections if key in it.inherited)
+        return next((f"annotation {key} of Gateway {name}" for name in names), "")
 
     def _paths(self, host: str) -> Iterator[PathFact]:
         routing = self.trail.routes.get(host)
@@ -242,16 +255,16 @@ class Explainer:
             if origin == BY_SETTING and self.settings.backend_scheme == _DEFAULTS.backend_scheme:
                 origin = DEFAULT
             backend = f"{target.method}://{target.ip}:{target.port}"
-            yield PathFact(route.written, "/".join(route.ingress.key), backend, origin)
+            yield PathFact(route.written, route.ingress.about, backend, origin)
         for ingress, problem in routing.broken:
-            yield _broken("/".join(ingress.key), problem)
+            yield _broken(ingress.about, problem)
 
 
 def _naming_members(claims: Sequence[Claim]) -> str:
     """Return what requires a login because it names someone; empty if nothing does."""
     keys = [f"{annotations.PREFIX}{name}" for name in annotations.MEMBERS]
     found = (
-        f"annotation {key} of {'/'.join(claim.ingress.key)}"
+        f"annotation {key} of {claim.ingress.about.short}"
         for claim in claims
         for key in keys
         if key in claim.ingress.annotations
@@ -267,10 +280,10 @@ def _access_as_code(claims: Sequence[Claim]) -> Iterator[Fact]:
             if key in ingress.annotations:
                 lines = (ingress.annotations[key] or "").splitlines()
                 value = ", ".join(filter(None, map(str.strip, lines)))[: annotations.MOST_SHOWN]
-                yield Fact(name, value, f"annotation {key} of {'/'.join(ingress.key)}")
+                yield Fact(name, value, f"annotation {key} of {ingress.about.short}")
 
 
-def _broken(ingress: str, problem: Problem) -> PathFact:
+def _broken(ingress: Ref, problem: Problem) -> PathFact:
     return PathFact("", ingress, problem=problem.message)
 
 

@@ -157,7 +157,7 @@ def _about(candidate: Candidate | RecordCandidate) -> Ref:
     # The Ingress that would change the host waits, so its owner has to know.
     for owners in (resource.owners if resource else (), live.owners if live else ()):
         for owner in owners:
-            return Ref("Ingress", owner.namespace, owner.name)
+            return owner.about
     name = live.name if live else candidate.held.host
     return Ref(KIND, candidate.held.namespace, name)
 

@@ -150,7 +150,7 @@ class HostGuard:
             if entry.namespace != resource.namespace:
                 if self._settings.host_policy is None:
                     places = (_place(entry.namespace, entry), _place(resource.namespace, resource))
-                    reason = f"Ingress {_source(resource)} of another namespace claims it"
+                    reason = f"{resource.owners[0].about.title} of another namespace claims it"
                     yield self._candidate(Verdict.MOVED, entry, places, reason, (None, resource))
             elif not resource.held and _leaves_tunnel(entry.tunnel, tunnel_of(resource)):
                 tunnels = (entry.tunnel, tunnel_of(resource))
@@ -279,7 +279,14 @@ class HostGuard:
         """Say whether Kubernetes deletes an object, since every Ingress that owns it is gone."""
         if not live.owners or self._is_outside(live):
             return False
-        return _owner_uids(live).isdisjoint(self._existing)
+        is_gone = _owner_uids(live).isdisjoint(self._existing)
+        return is_gone and all(self._sees(owner.kind) for owner in live.owners)
+
+    def _sees(self, kind: str) -> bool:
+        """Say whether an owner of a kind would be in the snapshot if it existed."""
+        # Without any Gateway, the API server may just not serve the Gateway API at the moment.
+        has_kind = kind == names.INGRESS or bool(self._snapshot.gateways)
+        return has_kind and self._settings.reads(kind)
 
     def _is_outside(self, live: LiveResource) -> bool:
         namespaces = self._settings.namespaces
@@ -364,10 +371,7 @@ def _leads_elsewhere(live: LiveResource, resource: Resource) -> bool:
 
 def _owner_uids(live: LiveResource) -> set[str]:
     """Return the uids of the owners, as labels have them."""
-    if live.owners:
-        return {names.label_value(owner.uid) for owner in live.owners}
-    # With pic:ownerReferences false, only the label names an owner: the oldest Ingress.
-    return {live.labels.get(names.UID_LABEL, "")} - {""}
+    return {names.label_value(owner.uid) for owner in live.sources} - {""}
 
 
 def _addresses(targets: Collection[Target]) -> str:
@@ -386,11 +390,6 @@ def _protection(protected: HostEntry | Resource) -> str:
         flags = protected.has_login, protected.block_access
     words = [word for word, flag in zip((LOGIN, BLOCK), flags, strict=True) if flag]
     return " and ".join(words) or "public"
-
-
-def _source(resource: Resource) -> str:
-    owner = resource.owners[0]
-    return f"{owner.namespace}/{owner.name}"
 
 
 def _leaves_tunnel(old: str, new: str) -> bool:

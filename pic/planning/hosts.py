@@ -44,6 +44,14 @@ def normalise(text: str) -> str:
     return host
 
 
+def normalised(host: str) -> str:
+    """Return the public host of a rule; as written, but not too long, if it cannot become one."""
+    try:
+        return normalise(host)
+    except UnusableHostError:
+        return host[:253]
+
+
 def public(text: str) -> str:
     """Return the normal form of a host that can be public, which needs at least two labels.
 

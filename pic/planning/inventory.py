@@ -56,9 +56,13 @@ class Inventory:
         if not live.host:
             return
         # With pic:ownerReferences false, only the label names an owner: the oldest Ingress.
-        owners = {names.label_value(owner.name) for owner in live.owners}
-        for label in owners | {live.labels.get(names.NAME_LABEL, "")}:
-            self._owned[live.namespace, label].append(live)
+        labelled = (
+            live.labels.get(names.KIND_LABEL, names.INGRESS),
+            live.labels.get(names.NAME_LABEL, ""),
+        )
+        owners = {(owner.kind, names.label_value(owner.name)) for owner in live.owners}
+        for kind, name in owners | {labelled}:
+            self._owned[names.source_key(kind, live.namespace, name)].append(live)
 
     @cached_property
     def ours(self) -> tuple[LiveResource, ...]:
@@ -100,10 +104,10 @@ class Inventory:
         """Return the live objects that an Ingress owns, ours and those of the earlier stack.
 
         Args:
-            ingress: Its namespace and name.
+            ingress: Its key.
         """
-        namespace, name = ingress
-        return self._owned.get((namespace, names.label_value(name)), [])
+        kind, slash, name = ingress[1].rpartition("/")
+        return self._owned.get((ingress[0], f"{kind}{slash}{names.label_value(name)}"), [])
 
     def blocking(self, host: str, adopted: LiveResource | None) -> LiveResource | None:
         """Return an object for a host that pic may not change, so that it blocks the host, or None.
@@ -130,7 +134,7 @@ class Inventory:
         An object of the earlier stack need only be in a claimant's namespace, like our own. The
         labels of the predecessor prove less, so its object must name a claimant as its owner.
         """
-        owners = {(ingress.namespace, ingress.uid) for ingress in claimants}
+        owners = {(ingress.home, ingress.uid) for ingress in claimants}
         namespaces = {namespace for namespace, _ in owners}
         earlier = [live for live in self._earlier.get(host, ()) if live.namespace in namespaces]
         if not self.adopt:
@@ -140,6 +144,12 @@ class Inventory:
             for live in self.predecessors_for(host)
             if (live.namespace, live.labels[names.UID_LABEL]) in owners
         ]
+
+    def candidates(self, host: str, claimants: Iterable[Ingress]) -> list[LiveResource]:
+        """Return the objects by which a namespace may have a host already."""
+        # An object that is going leaves its host to its namespace, or a deletion would be a way to
+        # take the host of another namespace.
+        return [*self.ours_for(host), *self.adoptable(host, claimants), *self.going_for(host)]
 
     def taken_over(self, host: str, key: tuple[str, str]) -> list[LiveResource]:
         """Return the object of the earlier stack or of the predecessor that a plan takes over.

@@ -70,7 +70,7 @@ class Lookup:
 
     def __init__(self, snapshot: Snapshot, plan: Plan, changes: Changes) -> None:
         self.ingresses: Mapping[Key, Ingress] = {it.key: it for it in snapshot.ingresses}
-        self.sources: Mapping[Key, Source] = {key_of(it): it for it in plan.sources}
+        self.sources: Mapping[Key, Source] = {it.about.key: it for it in plan.sources}
         self.rules: Mapping[Key, Mapping[str, str]] = {
             it.key: _rules(it) for it in snapshot.ingresses
         }
@@ -90,30 +90,17 @@ class Lookup:
         for source in sources:
             known = {fate.host: fate for fate in reversed(source.hosts)}
             if source.ending is Ending.IGNORED:
-                for host in self.rules.get(key_of(source), ()):
+                for host in self.rules.get(source.about.key, ()):
                     known.setdefault(host, HostFate(host, Ending.IGNORED, source.stop))
             for host, fate in known.items():
                 fates[host].append((source, fate))
         return fates
 
 
-def key_of(source: Source) -> Key:
-    """Return namespace and name of an Ingress."""
-    return source.about.namespace, source.about.name
-
-
-def normalised(host: str) -> str:
-    """Return the public host of a rule; as written, but not too long, if it cannot become one."""
-    try:
-        return hosts.normalise(host)
-    except hosts.UnusableHostError:
-        return host[:253]
-
-
 def _rules(ingress: Ingress) -> Mapping[str, str]:
     rules: dict[str, str] = {}
     for rule in ingress.hosts:
-        rules.setdefault(normalised(rule), rule)
+        rules.setdefault(hosts.normalised(rule), rule)
     return rules
 
 

@@ -10,9 +10,8 @@ Holding needs a declaration, because the engine deletes what a program leaves ou
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from pic.core import names
 from pic.core.access import Access
-from pic.core.model import HttpConfig, LiveResource, Owner, Resource, Spec, Target, TunnelRef
+from pic.core.model import HttpConfig, LiveResource, Resource, Spec, Target, TunnelRef
 from pic.core.notices import Reason
 from pic.core.operator_objects import Schema
 from pic.core.published import Published
@@ -108,10 +107,10 @@ class Merger:
         self._report_options(contest.host, claims)
         tunnel = self._tunnel(contest, head)
         routing = self._routes(contest.host, claims)
-        name = contest.live.name if contest.live else _name(head)
+        name = contest.live.name if contest.live else head.object_name
         if tunnel is None or self._obstructed(contest, claims, name) or unprotected:
             return self._held(contest)
-        if not routing.routes or (contest.live and routing.flaws & HOLDING):
+        if not routing.routes or routing.lacks_rule or (contest.live and routing.flaws & HOLDING):
             self._stop(contest, _decisive(routing))
             return None if routing.flaws <= DELETING else self._held(contest)
         return self._resource(contest, claims, self._spec(contest, head, tunnel, routing), name)
@@ -126,16 +125,16 @@ class Merger:
     def _resource(
         self, contest: Contest, claims: Sequence[Claim], spec: Spec, name: str
     ) -> Resource:
-        head = claims[0].ingress
+        # Two hosts of one Ingress may become the same public host.
+        owners = tuple(dict.fromkeys(claim.ingress.owner for claim in claims))
+        head = owners[0]
         kind = self.inventory.owner_kinds.get((head.namespace, name))
         return Resource(
             host=contest.host,
             namespace=head.namespace,
             name=name,
-            owners=_owners(claims),
-            labels=names.labels(
-                self.stack, head.namespace, head.name, head.uid, self.settings.stack_id
-            ),
+            owners=owners,
+            labels=head.labels(self.stack, self.settings.stack_id),
             spec=spec,
             adopts=contest.live is not None or kind in _TAKEN_OVER,
             inherits=contest.live is not None and kind is OwnerKind.PREDECESSOR,
@@ -197,7 +196,7 @@ class Merger:
             return in_pangolin.taken(contest.host, other, kind)
         if other is not None:
             return self._taken(f"already exposes {contest.host}", other.key, contest.host)
-        key = (head.ingress.namespace, name)
+        key = (head.ingress.home, name)
         named = self.inventory.owner_kinds.get(key, OwnerKind.OURS)
         if named in _BLOCKING and not (contest.live and contest.live.key == key):
             return self._taken(f"has the name that {contest.host} needs", key, contest.host)
@@ -241,7 +240,10 @@ class Merger:
         """Report the Ingresses of a host that Kubernetes is deleting."""
         effect, now = f"nothing new is made for {contest.host}", ""
         if contest.live:
-            effect, now = f"{contest.host} stays until the Ingress is gone", self.now
+            effect, now = (
+                f"{contest.host} stays until the {contest.claims[0].ingress.kind} is gone",
+                self.now,
+            )
         for claim in contest.claims:
             ingress = claim.ingress
             if going := ingress.going:
@@ -363,7 +365,7 @@ def _decisive(routing: Routes) -> Problem:
     """Return the flaw for which a host loses its last path, or is held."""
     problems = [problem for _, problem in routing.broken]
     holding = (problem for problem in problems if problem.reason in HOLDING)
-    return next(holding) if routing.routes else problems[0]
+    return next(holding, problems[0]) if routing.routes else problems[0]
 
 
 # What to do about an object that blocks a host.
@@ -377,7 +379,7 @@ _WAYS_OUT = {
 }
 
 
-def _single_order(route: Route) -> tuple[bool, int, tuple[int, str, str]]:
+def _single_order(route: Route) -> tuple[bool, int, routes.Order]:
     return not route.match.is_root, route.match.length, routes.order(route.target)
 
 
@@ -386,15 +388,3 @@ def _waits(claim: Claim, live: LiveResource | None) -> bool:
     # owns. A new object would only delay that.
     going = claim.ingress.foreground or (claim.ingress.going is not None and live is None)
     return going or claim.blocked is not None
-
-
-def _name(head: Claim) -> str:
-    return names.object_name(head.ingress.namespace, head.ingress.name, head.host)
-
-
-def _owners(claims: Sequence[Claim]) -> tuple[Owner, ...]:
-    ingresses = (claim.ingress for claim in claims)
-    # Two hosts of one Ingress may become the same public host.
-    return tuple(
-        dict.fromkeys(Owner(ingress.namespace, ingress.name, ingress.uid) for ingress in ingresses)
-    )

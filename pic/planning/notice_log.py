@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from pic.core.ingress import Ingress
-from pic.core.notices import Notice, Reason, Ref
+from pic.core.notices import Notice, Reason
 from pic.planning.trail import Trail
 
 
@@ -56,7 +56,7 @@ class NoticeLog:
         self.put(
             Notice(
                 problem.reason,
-                ref(ingress),
+                ingress.about,
                 problem.message,
                 problem.host,
                 problem.annotation,
@@ -82,8 +82,3 @@ class NoticeLog:
     def sorted(self) -> tuple[Notice, ...]:
         """Return the notices by object, host and reason."""
         return tuple(sorted(self._notices, key=lambda notice: notice.order))
-
-
-def ref(ingress: Ingress) -> Ref:
-    """Name an Ingress."""
-    return Ref("Ingress", ingress.namespace, ingress.name)

@@ -25,6 +25,8 @@ MOST_SHOWN = 100
 HIGHEST_PRIORITY = 1000
 # Older Pangolin releases distinguish the paths of a host by this many characters (docs/limits.md).
 KEY_LENGTH = 50
+# The priorities below every Exact and Prefix path, and above the target of the whole host.
+_EXPRESSIONS = (104, 103, 102, 101)
 
 _QUOTED = re.compile(r"[\\.+*?()|\[\]{}^$]")
 # ASCII without the space and the backtick. Pangolin writes the path between backticks into a rule
@@ -160,16 +162,41 @@ def _expression(text: str) -> PathMatch:
     stem = text.removeprefix("^")
     if not stem.startswith("/"):
         raise UnusablePathError("it must begin with /")
+    _check_syntax(f"^{stem}")
+    return _route(f"^{stem}", "regex", stem)
+
+
+def whole_expression(text: str, rank: int) -> PathMatch:
+    """Return how the proxy matches a RegularExpression of a route, which is about a whole path.
+
+    Args:
+        text: The expression.
+        rank: How many other expressions of the host come before it.
+
+    Raises:
+        UnusablePathError: The proxy would misread it, or no priority is left for it.
+    """
+    whole = f"^(?:{text})$"
+    _check_text(text)
+    for expression in (text, whole):
+        _check_syntax(expression)
+    if rank >= len(_EXPRESSIONS):
+        raise UnusablePathError(
+            f"a host can have {len(_EXPRESSIONS)} regular expressions: join some with |"
+        )
+    return PathMatch(whole, "regex", _EXPRESSIONS[rank], len(text))
+
+
+def _check_syntax(expression: str) -> None:
     # RE2 has the syntax of Go, in which the proxy is written (ADR 5).
     options = re2.Options()
     # Without this, RE2 also writes each error to standard error.
     options.log_errors = False
     try:
-        re2.compile(f"^{stem}", options)
+        re2.compile(expression, options)
     except re2.error as error:
         problem = f"it is not a valid RE2 regular expression: {_plain(error)}"
         raise UnusablePathError(problem) from error
-    return _route(f"^{stem}", "regex", stem)
 
 
 def _plain(error: Exception) -> str:

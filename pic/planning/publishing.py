@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 
 from pic.core import names
 from pic.core.access import Access
-from pic.core.ingress import Ingress
+from pic.core.ingress import Ingress, Owner
 from pic.core.model import (
     HttpConfig,
     LiveResource,
@@ -193,9 +193,9 @@ class _Conversion:
         if entry is not None and entry.namespace:
             return entry
         ingress = claimants.get(host)
-        namespace, name = ingress.key if ingress else ("", "")
+        namespace, name = (ingress.namespace, ingress.name) if ingress else ("", "")
         made = names.object_name(namespace, name, host)
-        return HostEntry(host, namespace, made, f"Ingress/{name}" if name else "")
+        return HostEntry(host, namespace, made, ingress.owner.entry if ingress else "")
 
     def _ours(
         self,
@@ -205,13 +205,11 @@ class _Conversion:
         ingresses: Mapping[tuple[str, str], Ingress],
     ) -> LiveResource:
         detail = self.published.details.get(row.id)
-        ingress_name = entry.source.partition("/")[2]
-        ingress = ingresses.get((entry.namespace, ingress_name))
-        labels = names.labels(
+        kind, _, name = entry.source.partition("/")
+        ingress = ingresses.get(names.source_key(kind, entry.namespace, name))
+        owner = Owner(entry.namespace, name, ingress.uid if ingress else "", kind or names.INGRESS)
+        labels = owner.labels(
             stack,
-            entry.namespace,
-            ingress_name,
-            ingress.uid if ingress else "",
             self.memory.ownership.stack_id if stack == self.memory.ownership.stack else "",
         )
         return LiveResource(

@@ -4,7 +4,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from pic.core.held import Held, Verdict, digest_of
-from pic.core.model import LiveRecord, Owner, Record, record_id
+from pic.core.ingress import Owner
+from pic.core.model import LiveRecord, Record, record_id
 from pic.core.register import RecordEntry
 from pic.planning import record_ownership, removals
 from pic.planning.removals import Removal
@@ -52,7 +53,7 @@ class RecordGuard:
     @property
     def nothing_survives(self) -> bool:
         """Whether pic would remove every live record, and no Ingress of theirs keeps one."""
-        owners = {(it.namespace, f"Ingress/{it.name}") for it in self._owners()}
+        owners = {(it.namespace, it.entry) for it in self._owners()}
         entries = [self._memory.record(name) for name in self._live]
         keeping = any(entry and (entry.namespace, entry.source) in owners for entry in entries)
         return bool(self._live) and not self._live.keys() & self._planned.keys() and not keeping
@@ -69,7 +70,7 @@ class RecordGuard:
                 continue
             if namespace and entry.namespace not in ("", namespace):
                 change = (f"{entry.namespace} ({entry.ip})", f"{namespace} ({record.ip})")
-                reason = f"Ingress {namespace}/{record.owners[0].name} requests it"
+                reason = f"{record.owners[0].about.title} requests it"
                 yield self._candidate(Verdict.MOVED, name, change, reason)
 
     def _retargeted(self) -> Iterator[RecordCandidate]:

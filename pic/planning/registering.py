@@ -114,7 +114,7 @@ class Registrar:
             old = self.memory.register.records.get(name)
             owner = record.owners[0] if record.owners else None
             namespace = owner.namespace if owner else old.namespace if old else ""
-            source = f"Ingress/{owner.name}" if owner else old.source if old else ""
+            source = owner.entry if owner else old.source if old else ""
             yield name, RecordEntry(name, record.ip, namespace, source)
 
     def _after(
@@ -221,7 +221,7 @@ def changed_buckets(planned: Register | None, stored: Register) -> tuple[str, ..
 def entry_of_live(live: LiveResource) -> HostEntry:
     """Return what pic would remember of a live object that no register has."""
     http = live.spec.http
-    source = f"Ingress/{live.owners[0].name}" if live.owners else ""
+    source = live.owners[0].entry if live.owners else ""
     return HostEntry(
         live.host,
         live.namespace,
@@ -244,4 +244,4 @@ def _tunnel(tunnel: TunnelRef | None, namespace: str) -> str:
 
 
 def _source(resource: Resource) -> str:
-    return f"Ingress/{resource.owners[0].name}" if resource.owners else ""
+    return resource.owners[0].entry if resource.owners else ""

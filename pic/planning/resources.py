@@ -5,7 +5,7 @@ public hosts that they claim, and decides who gets a contested one. `merge` comb
 host into one resource.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from pic.core import names
 from pic.core.model import Resource, Snapshot
@@ -13,7 +13,8 @@ from pic.core.notices import Notice, Reason, Ref
 from pic.planning import deletions, departures, live_notices, merge, publishing
 from pic.planning.absences import Absences
 from pic.planning.backends import Resolver
-from pic.planning.claims import Claims, settle
+from pic.planning.claims import Claim, Claims, Contest
+from pic.planning.contests import settle
 from pic.planning.inventory import Inventory
 from pic.planning.notice_log import NoticeLog
 from pic.planning.request import PlanRequest
@@ -52,7 +53,7 @@ def plan(request: PlanRequest, notices: NoticeLog) -> tuple[Resource, ...]:
         published=snapshot.published,
         unmoved=publishing.unmoved(snapshot, request.memory, settings),
     )
-    contests = settle(claimed, inventory, request.memory, notices)
+    contests = _contests(request, claimed, claims, inventory, notices)
     resources = tuple(filter(None, map(merger.resource, contests)))
     for notice in (
         *(() if settings.publishes else _too_many(snapshot, resources, settings.operator_limit)),
@@ -64,6 +65,24 @@ def plan(request: PlanRequest, notices: NoticeLog) -> tuple[Resource, ...]:
         notices.put(notice)
     departures.record(request, inventory, resources, notices.trail)
     return resources
+
+
+def _contests(
+    request: PlanRequest,
+    claimed: Sequence[Claim],
+    claims: Claims,
+    inventory: Inventory,
+    notices: NoticeLog,
+) -> Iterable[Contest]:
+    """Add the claims of routes to those of Ingresses, and decide who gets each host."""
+    if not request.settings.reads(names.HTTP_ROUTE):
+        return settle(claimed, inventory, request.memory, notices)
+    # Only stacks with routes spend time and memory on these modules.
+    from pic.planning.gateway import claiming, whole_hosts  # noqa: PLC0415
+
+    of_routes = claiming.RouteClaims(request, claims, inventory, notices).all()
+    contests = settle([*claimed, *of_routes], inventory, request.memory, notices)
+    return whole_hosts.judged(contests, of_routes, request.snapshot, notices)
 
 
 def _too_many(snapshot: Snapshot, planned: Sequence[Resource], limit: int) -> Sequence[Notice]:

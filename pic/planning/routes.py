@@ -8,7 +8,7 @@ from collections import defaultdict
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple, assert_never
 
-from pic.core.ingress import Backend, Ingress, IngressPath, PathType
+from pic.core.ingress import Ingress, IngressPath, PathType
 from pic.core.model import Target
 from pic.core.notices import Reason
 from pic.core.variables import not_filled_in
@@ -18,6 +18,8 @@ from pic.planning.backends import BackendError, Resolver
 from pic.planning.claims import Claim
 from pic.planning.notice_log import NoticeLog, Problem
 from pic.planning.paths import Dialect, PathMatch
+
+Order = tuple[int, str, str, str, int]
 
 
 class Route(NamedTuple):
@@ -51,7 +53,8 @@ class Routes:
     routes: list[Route] = field(default_factory=list)
     flaws: set[Reason] = field(default_factory=set)
     broken: list[tuple[Ingress, Problem]] = field(default_factory=list)
-    _taken: set[tuple[str | None, str | None]] = field(default_factory=set)
+    _taken: dict[tuple[str | None, str | None], Ingress] = field(default_factory=dict)
+    _expressions: dict[str, int] = field(default_factory=dict)
     _defaulted: bool = False
 
     def add(self, claim: Claim) -> None:
@@ -69,55 +72,81 @@ class Routes:
             return
         # This key is the root, such as Prefix `/`. Exact `/` has another key: it matches one path.
         if (None, None) not in self._taken:
-            self._taken.add((None, None))
+            self._taken[None, None] = claim.ingress
             self._defaulted = True
-            self._resolve(backend, paths.ROOT, "the default backend", claim)
+            root = IngressPath("/", PathType.PREFIX, backend)
+            self._resolve(root, paths.ROOT, "the default backend", claim)
         elif self._defaulted:
             message = f"the default backend of another Ingress already serves {self.host}"
             self.notices.add(claim.ingress, Problem(Reason.DUPLICATE_PATH, message, self.host))
 
+    @property
+    def lacks_rule(self) -> bool:
+        """Whether a rule of an HTTPRoute is missing, so that another one would get its requests."""
+        return any(ingress.route for ingress, _ in self.broken)
+
     def _add_path(self, path: IngressPath, claim: Claim) -> None:
         written = paths.shown(path)
         try:
-            match = paths.translate(path.path, path.kind, regex=claim.options.path_regex)
+            match = self._match(path, claim)
         except paths.UnusablePathError as error:
-            message = f"{written} is not usable: {error}"
-            self._flaw(claim, Problem(Reason.INVALID_PATH, message, self.host))
+            reason = Reason.ROUTE_UNSUPPORTED if claim.ingress.route else Reason.INVALID_PATH
+            self._flaw(claim, Problem(reason, f"{written} is not usable: {error}", self.host))
             return
-        if problem := _dialect_problem(match, written, self.host):
+        if not claim.ingress.route and (problem := _dialect_problem(match, written, self.host)):
             self.notices.add(claim.ingress, problem)
         key = (match.match, match.path)
         if key in self._taken:
-            message = (
-                f"{written}, {path.kind}, appears more than once for this host: the first one of"
-                " the oldest Ingress wins"
-            )
-            self.notices.add(claim.ingress, Problem(Reason.DUPLICATE_PATH, message, self.host))
+            self._report_repeated(path, match, claim, self._taken[key])
             return
         # A path is taken before its backend is looked at, so that a broken backend does not give
         # its path to another Ingress.
-        self._taken.add(key)
-        self._resolve(path.backend, match, written, claim)
+        self._taken[key] = claim.ingress
+        self._resolve(path, match, written, claim)
 
-    def _resolve(self, backend: Backend | None, match: PathMatch, where: str, claim: Claim) -> None:
+    def _match(self, path: IngressPath, claim: Claim) -> PathMatch:
+        if claim.ingress.route and path.kind is PathType.IMPLEMENTATION_SPECIFIC:
+            rank = self._expressions.setdefault(path.path, len(self._expressions))
+            return paths.whole_expression(path.path, rank)
+        return paths.translate(path.path, path.kind, regex=claim.options.path_regex)
+
+    def _report_repeated(
+        self, path: IngressPath, match: PathMatch, claim: Claim, first: Ingress
+    ) -> None:
+        written, reason = paths.shown(path), Reason.DUPLICATE_PATH
+        message = (
+            f"{written}, {path.kind}, appears more than once for this host: the first one of"
+            f" the oldest {first.kind} wins"
+        )
+        # During a migration, two sources say the same.
+        if (first.route or claim.ingress.route) and self._says_the_same(path, match, claim):
+            return
+        if first.kind != claim.ingress.kind:
+            reason = Reason.SOURCES_DIFFER
+            message = f"{written} leads elsewhere in {first.about.title}, which is older and wins"
+        self.notices.add(claim.ingress, Problem(reason, message, self.host))
+
+    def _says_the_same(self, path: IngressPath, match: PathMatch, claim: Claim) -> bool:
+        alone = Routes(self.host, self.resolver, NoticeLog())
+        alone._resolve(path, match, "", claim)
+        same_path = (it for it in self.routes if it.match.path == match.path)
+        return {it.target for it in alone.routes} == {it.target for it in same_path}
+
+    def _resolve(self, path: IngressPath, match: PathMatch, where: str, claim: Claim) -> None:
+        options, namespace = claim.options, claim.ingress.namespace
+        backends = (path.backend, *path.others)
         try:
-            target, remark, origin = self.resolver.resolve(
-                backend, claim.ingress.namespace, claim.options.scheme
-            )
+            resolved = [self.resolver.resolve(it, namespace, options.scheme) for it in backends]
         except BackendError as error:
             self._flaw(claim, self._located(error.problem, where))
             return
-        if remark:
-            self.notices.add(claim.ingress, self._located(remark, where))
-        target = replace(
-            target,
-            path=match.path,
-            match=match.match,
-            priority=match.priority,
-            health=claim.options.health,
-        )
-        target = rewriting.applied(target, match, claim.options.rewrite)
-        self.routes.append(Route(target, match, claim.ingress, where, origin))
+        for bare, remark, origin in resolved:
+            if remark:
+                self.notices.add(claim.ingress, self._located(remark, where))
+            matching = match.path, match.match, match.priority
+            target = Target(bare.ip, bare.port, bare.method, *matching, health=options.health)
+            target = rewriting.applied(target, match, path.rewrite or options.rewrite)
+            self.routes.append(Route(target, match, claim.ingress, where, origin))
 
     def _located(self, problem: Problem, where: str) -> Problem:
         return replace(problem, message=f"{where}: {problem.message}", host=self.host)
@@ -149,9 +178,9 @@ def _dialect_problem(match: PathMatch, written: str, host: str) -> Problem | Non
             assert_never(match.dialect)
 
 
-def order(target: Target) -> tuple[int, str, str]:
+def order(target: Target) -> Order:
     """Sort by descending priority, then by path; the target of the whole host comes last."""
-    return -(target.priority or 0), target.path or "", target.match or ""
+    return -(target.priority or 0), target.path or "", target.match or "", target.ip, target.port
 
 
 def report_ambiguity(routes: Routes) -> None:

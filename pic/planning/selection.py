@@ -4,8 +4,8 @@ The class decides first: `spec.ingressClassName`, else the legacy annotation. So
 cert-manager and canaries of ingress-nginx repeat the host of another Ingress, so they own none.
 """
 
-from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field, replace
 from functools import cache, partial
 
 from pic.core.files import FilesRead
@@ -40,8 +40,11 @@ class Selected:
     Attributes:
         options: What its annotations ask for.
         class_tunnel: The tunnel that its class stands for.
-        class_name: The class that counts; that of the cluster for an Ingress without one.
+        class_name: The class that counts; that of the cluster for an Ingress without one. For a
+            route, its Gateway.
         class_origin: What makes this tunnel that of the class.
+        blocked: Why hosts of a route cannot be exposed now, by host.
+        inherited: The annotations that a route has from its Gateway.
     """
 
     ingress: Ingress
@@ -49,6 +52,8 @@ class Selected:
     class_tunnel: str
     class_name: str = ""
     class_origin: str = ""
+    blocked: Mapping[str, Problem] = field(default_factory=dict)
+    inherited: Collection[str] = ()
 
     @property
     def tunnel(self) -> str:
@@ -80,18 +85,18 @@ def select(
     # Only an Ingress without a class needs the default class, so only that one misses it.
     default = cache(partial(_default_class, classes, settings, absences or Absences()))
     trail, foreign_classes = notices.trail, ForeignClasses(classes, settings)
-    for ingress in ingresses:
+    for ingress in (it for it in ingresses if not it.route):
         name = _our_class(ingress, default, settings)
         if not name:
             trail.ignored[ingress.key] = foreign_classes.stop(class_of(ingress))
             continue
-        options = _options(ingress, settings)
+        options = options_of(ingress, settings)
         if options.enabled is Switch.OFF:
             trail.ignored[ingress.key] = DISABLED
             continue
         if reason := ignored(ingress):
-            trail.ignored[ingress.key] = Stop(reason, _WHY_IGNORED[reason])
-            notices.add(ingress, Problem(reason, _WHY_IGNORED[reason]))
+            trail.ignored[ingress.key] = Stop(reason, WHY_IGNORED[reason])
+            notices.add(ingress, Problem(reason, WHY_IGNORED[reason]))
             continue
         for problem in (*options.problems, *annotations.slips(ingress)):
             notices.add(ingress, problem)
@@ -101,7 +106,7 @@ def select(
         yield selected
 
 
-def _options(ingress: Ingress, settings: Settings) -> IngressOptions:
+def options_of(ingress: Ingress, settings: Settings) -> IngressOptions:
     """Return what the annotations of an Ingress ask for, those of other controllers included."""
     options = annotations.read(ingress.annotations, ingress.labels)
     if not ingress.annotations:
@@ -172,7 +177,7 @@ def _class_tunnel(name: str, settings: Settings) -> tuple[str, str]:
     return suffix, f"class {name}"
 
 
-_WHY_IGNORED = {
+WHY_IGNORED = {
     Reason.SOLVER_IGNORED: "it serves an HTTP-01 challenge of cert-manager, so pic ignores it",
     Reason.CANARY_IGNORED: "it is a canary of ingress-nginx, so pic exposes only the main Ingress",
 }

@@ -3,9 +3,10 @@
 import json
 from collections.abc import Mapping, Sequence
 
-from pic.core import access
-from pic.core.model import Owner, Plan, Resource, Spec, Target
-from pic.core.notices import Notice
+from pic.core import access, names
+from pic.core.ingress import Owner
+from pic.core.model import Plan, Resource, Spec, Target
+from pic.core.notices import Notice, Ref
 
 Json = dict[str, object]
 
@@ -70,19 +71,24 @@ def present(fields: Mapping[str, object]) -> Json:
     return {key: value for key, value in fields.items() if value not in _ABSENT}
 
 
+def referenced(owners: Sequence[Owner]) -> list[Owner]:
+    """Return the owners that get a reference: a Gateway must not take its hosts with it."""
+    return [owner for owner in owners if owner.kind != names.GATEWAY]
+
+
 def owner_references(owners: Sequence[Owner]) -> list[Json]:
     """Return `metadata.ownerReferences`; Kubernetes allows one controller, which is the first."""
     return [
         {
-            "apiVersion": "networking.k8s.io/v1",
-            "kind": "Ingress",
+            "apiVersion": names.api_version(owner.kind),
+            "kind": owner.kind,
             "name": owner.name,
             "uid": owner.uid,
             "controller": position == 0,
             # A deletion of the Ingress in the foreground waits until this object is deleted.
             "blockOwnerDeletion": True,
         }
-        for position, owner in enumerate(owners)
+        for position, owner in enumerate(referenced(owners))
     ]
 
 
@@ -114,7 +120,13 @@ def resource(value: Resource) -> Json:
 
 def owners(value: Sequence[Owner]) -> list[Json]:
     """Return owners as the output of the plan names them."""
-    return [{"namespace": owner.namespace, "name": owner.name} for owner in value]
+    return [source(owner) for owner in value]
+
+
+def source(value: Owner | Ref) -> Json:
+    """Return the name of a source; only another kind than Ingress is named."""
+    named: Json = {"namespace": value.namespace, "name": value.name}
+    return named if value.kind == names.INGRESS else {"kind": value.kind, **named}
 
 
 def notice(value: Notice) -> Json:

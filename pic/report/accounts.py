@@ -3,10 +3,12 @@
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 
+from pic.core.names import HTTP_ROUTE, INGRESS
 from pic.core.sources import Ending, HostFate, Ignored, Source, counts
 from pic.core.visible import visible
+from pic.planning import serialise
 from pic.planning.serialise import Json
-from pic.report.tables import Column, Section
+from pic.report.sections import Column, Section
 
 MOST_NEAR = 3
 ABSENT = "-"
@@ -17,12 +19,20 @@ def line(sources: Sequence[Source]) -> str:
     if not sources:
         return ""
     tally = counts(sources)
-    noun = "Ingress" if len(sources) == 1 else "Ingresses"
     parts = ", ".join(f"{tally[ending]:,} {ending}" for ending in Ending if tally[ending])
     near = _near(sources)
     shown = [*near[:MOST_NEAR], *(["…"] if len(near) > MOST_NEAR else [])]
     note = f" ({'; '.join(shown)})" if shown else ""
-    return f"{len(sources):,} {noun}: {parts}{note}{_hosts(sources)}"
+    return f"{_kinds(sources)}: {parts}{note}{_hosts(sources)}"
+
+
+def _kinds(sources: Sequence[Source]) -> str:
+    tally = Counter(source.about.kind for source in sources)
+    return " and ".join(
+        f"{tally[kind]:,} {kind if tally[kind] == 1 else plural}"
+        for kind, plural in ((INGRESS, "Ingresses"), (HTTP_ROUTE, "HTTPRoutes"))
+        if tally[kind]
+    )
 
 
 def _hosts(sources: Sequence[Source]) -> str:
@@ -66,7 +76,7 @@ def _order(source: Source) -> tuple[int, bool, tuple[str, str]]:
 
 def _row(source: Source) -> tuple[str | None, ...]:
     hosts = ", ".join(fate.host for fate in source.hosts if fate.host)
-    name = f"{source.about} ({source.origin})" if source.origin else str(source.about)
+    name = f"{source.about.short} ({source.origin})" if source.origin else source.about.short
     stop = source.stop
     return name, source.ending.value, hosts or None, stop.reason or None, stop.message or None
 
@@ -105,7 +115,7 @@ def _asked(source: Source, fate: HostFate) -> Json:
         "state": "planned" if is_planned else fate.ending.value,
         "host": fate.host or None,
         "namespace": source.about.namespace,
-        "ingress": source.about.name,
+        "ingress": source.about.key[1],
         "reason": fate.stop.reason or None,
         "message": message,
     }
@@ -123,8 +133,7 @@ def as_json(sources: Sequence[Source], *, rows: bool) -> Json:
 
 def _json_row(source: Source) -> Json:
     return {
-        "namespace": source.about.namespace,
-        "name": source.about.name,
+        **serialise.source(source.about),
         "file": source.origin or None,
         "ending": source.ending.value,
         "reason": source.stop.reason or None,

@@ -10,8 +10,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from pic.core import shares
-from pic.core.ingress import Ingress
-from pic.core.model import Owner
+from pic.core.ingress import Ingress, Owner
 from pic.core.notices import Level, Notice
 from pic.core.visible import visible
 
@@ -44,16 +43,13 @@ def warnings(notices: Iterable[Notice], ingresses: Iterable[Ingress]) -> tuple[E
     If there are more, the namespaces share them, so that none takes the Events of another one. An
     Ingress from a manifest file has no uid and cannot have Events.
     """
-    uids = {(ingress.namespace, ingress.name): ingress.uid for ingress in ingresses if ingress.uid}
+    sources = {ingress.key: ingress for ingress in ingresses if ingress.uid}
     messages: dict[tuple[Owner, str], set[str]] = {}
     for notice in notices:
-        about = notice.about
-        uid = uids.get((about.namespace, about.name))
-        if notice.level is Level.WARNING and about.kind == "Ingress" and uid:
-            owner = Owner(about.namespace, about.name, uid)
-            messages.setdefault((owner, notice.reason.value), set()).add(notice.text)
+        if notice.level is Level.WARNING and (source := sources.get(notice.about.key)):
+            messages.setdefault((source.owner, notice.reason.value), set()).add(notice.text)
     # Sorted before the limit, so that every run picks the same warnings.
-    ordered = sorted(messages, key=lambda key: (key[0].namespace, key[0].name, key[1]))
+    ordered = sorted(messages, key=lambda key: (key[0].about.key, key[1]))
     chosen = shares.shared_out(ordered, WARNINGS_A_RUN, lambda key: key[0].namespace)
     return tuple(
         EventText(owner, reason, _text(sorted(messages[owner, reason]))) for owner, reason in chosen

@@ -6,6 +6,7 @@ from pic.core.register import HostEntry
 from pic.core.sources import Ending, Source
 from pic.core.stop_advice import advice_on
 from pic.core.visible import visible
+from pic.planning import serialise
 from pic.planning.explanation import Claimant, Explanation, Fact, PathFact
 from pic.planning.lookup import RecordFact
 from pic.planning.serialise import Json, notice, spec
@@ -25,7 +26,7 @@ def remedy(explained: Explanation | Source) -> str:
 
 def render_source(source: Source) -> str:
     """Return what became of an Ingress, in a few lines."""
-    headline = f"Ingress {source.about} is {source.ending}"
+    headline = f"{source.about.title} is {source.ending}"
     return visible_lines([headline, *_lines(_of_source(source))])
 
 
@@ -102,7 +103,7 @@ def _source(claimant: Claimant, explained: Explanation) -> str:
     source, fate = claimant.source, claimant.fate
     origin = f" ({source.origin})" if source.origin else ""
     outcome = "" if fate.ending is explained.ending else f": {fate.ending}, {fate.stop.message}"
-    return f"Ingress {source.about}{origin}, rule {claimant.rule}{outcome}"
+    return f"{source.about.title}{origin}, rule {claimant.rule}{outcome}"
 
 
 def _fact(fact: Fact) -> Entry:
@@ -111,7 +112,7 @@ def _fact(fact: Fact) -> Entry:
 
 def _path(path: PathFact) -> str:
     if path.problem:
-        return f"{path.problem} (Ingress {path.ingress})"
+        return f"{path.problem} ({path.ingress.title})"
     return f"{path.written} → {path.backend} (scheme: {path.scheme_origin})"
 
 
@@ -150,8 +151,7 @@ def as_json(explained: Explanation, operator: Mapping[str, object] | None = None
         "access": access(resource.spec) if resource else None,
         "sources": [
             {
-                "namespace": claimant.source.about.namespace,
-                "name": claimant.source.about.name,
+                **serialise.source(claimant.source.about),
                 "file": claimant.source.origin or None,
                 "rule": claimant.rule,
                 "ending": claimant.fate.ending,
@@ -198,7 +198,7 @@ def _json_fact(fact: Fact) -> Json:
 def _json_path(path: PathFact) -> Json:
     return {
         "path": path.written or None,
-        "ingress": path.ingress,
+        "ingress": path.ingress.short,
         "backend": path.backend or None,
         "schemeOrigin": path.scheme_origin or None,
         "problem": path.problem or None,
@@ -223,8 +223,7 @@ def document(hosts: Sequence[Json], source: Source | None) -> Json:
     about = None
     if source:
         about = {
-            "namespace": source.about.namespace,
-            "name": source.about.name,
+            **serialise.source(source.about),
             "file": source.origin or None,
             "ending": source.ending,
             "stoppedBy": _json_stop(source),

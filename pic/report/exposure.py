@@ -229,7 +229,7 @@ def _namespace(explained: Explanation, shown: Resource | LiveResource | None) ->
 
 def _source(claimant: Claimant, namespace: str) -> str:
     about = claimant.source.about
-    return about.name if about.namespace == namespace else str(about)
+    return about.key[1] if about.namespace == namespace else about.short
 
 
 def _since(explained: Explanation) -> str:

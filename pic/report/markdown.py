@@ -17,7 +17,7 @@ from pic.core.visible import visible
 from pic.report import accounts, summary, tables
 from pic.report import text as text_report
 from pic.report.review import Review
-from pic.report.tables import Section
+from pic.report.sections import Section
 
 # GitHub accepts 65,536 characters. The rest is room for lines that a pipeline adds.
 LIMIT = 64_000

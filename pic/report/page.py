@@ -17,7 +17,7 @@ from pic.core.visible import visible
 from pic.report import accounts, exposure, history, summary, tables
 from pic.report.exposure import Exposure, HostRow
 from pic.report.review import Review
-from pic.report.tables import Section
+from pic.report.sections import Section
 
 if TYPE_CHECKING:
     from jinja2 import Template

@@ -388,6 +388,7 @@ def _json_update(update: Update) -> Json:
     return {
         "host": update.resource.host,
         **_key(update.resource.key),
+        **({"sourceMoves": update.source_move} if update.source_move else {}),
         "fields": [
             {"path": field.path, "old": field.old, "new": field.new} for field in update.fields
         ],

@@ -5,14 +5,15 @@ Text, Markdown and the page take their words from here, so that they agree on th
 
 import json
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from pic.core.model import LiveRecord, LiveResource, Plan, Record, Resource, Target
 from pic.core.notices import Notice
 from pic.core.outside import OutsideChange, OutsideExposure
-from pic.planning.changes import Changes
+from pic.planning.changes import Changes, FieldChange, Update
 from pic.report import groups
 from pic.report.review import Review, access
+from pic.report.sections import Column, Row, Section
 
 
 def access_of(resource: Resource) -> str:
@@ -55,38 +56,6 @@ def tunnel(resource: Resource | LiveResource) -> str:
     if ref is None:
         return ""
     return f"{ref.namespace}/{ref.name}" if ref.namespace else ref.name
-
-
-@dataclass(frozen=True, slots=True)
-class Column:
-    """A column of a table.
-
-    Attributes:
-        literal: Whether the cells contain text that users choose, such as names and values. Such
-            text must not count as markup.
-    """
-
-    title: str
-    literal: bool = True
-
-
-Row = tuple[str | None, ...]
-
-
-@dataclass(frozen=True, slots=True)
-class Section:
-    """A table with a title; a cell that is `None` stands for an absent value.
-
-    Attributes:
-        namespaces: The namespace of each row; empty where a row has none.
-        folded: Whether a reader opens it, because it is long.
-    """
-
-    title: str
-    columns: tuple[Column, ...]
-    rows: tuple[Row, ...]
-    namespaces: tuple[str, ...]
-    folded: bool = False
 
 
 def _section(title: str, columns: tuple[Column, ...], rows: Iterable[tuple[str, Row]]) -> Section:
@@ -277,6 +246,9 @@ def _removed_records(changes: Changes) -> Section:
 
 def _additions(changes: Changes) -> Iterator[Section]:
     yield _resources("New hosts", changes.created)
+    moves = ((it.resource, it.source_move) for it in changes.updated if it.source_move)
+    rows = ((resource.namespace, (resource.host, move)) for resource, move in moves)
+    yield _section("Source moves", (_HOST, Column("Source")), rows)
     # One row for each field, so a host may have several.
     yield _section(
         "Changed fields",
@@ -287,7 +259,7 @@ def _additions(changes: Changes) -> Iterator[Section]:
                 (update.resource.host, field.path, value(field.old), value(field.new)),
             )
             for update in changes.updated
-            for field in update.fields
+            for field in changed_fields(update)
         ),
     )
     yield _records("New DNS records", changes.records.created)
@@ -302,6 +274,11 @@ def _additions(changes: Changes) -> Iterator[Section]:
             for update in changes.records.updated
         ),
     )
+
+
+def changed_fields(update: Update) -> Sequence[FieldChange]:
+    """Return the fields to show: a source move stands for the labels and the owners."""
+    return [it for it in update.fields if it.path.startswith("spec") or not update.source_move]
 
 
 def _records(title: str, records: Sequence[Record | LiveRecord]) -> Section:

@@ -320,8 +320,10 @@ def _held(records: Sequence[Record]) -> str:
 
 
 def _fields(update: Update) -> str:
-    shown = list(map(field, update.fields[:MAX_FIELDS]))
-    rest = len(update.fields) - len(shown)
+    fields = tables.changed_fields(update)
+    shown = [f"source moves: {visible(update.source_move)}"] if update.source_move else []
+    shown += map(field, fields[:MAX_FIELDS])
+    rest = len(fields[MAX_FIELDS:])
     if rest:
         shown.append(f"and {_many(rest, 'more field')}")
     return "; ".join(shown)

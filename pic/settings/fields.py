@@ -19,6 +19,7 @@ from pic.settings.field import (
     Tenants,
     Unpublish,
 )
+from pic.settings.gateways import SOURCE_FIELDS
 from pic.settings.target_fields import BOOLEAN as _BOOLEAN
 from pic.settings.target_fields import TARGET_FIELDS
 
@@ -354,5 +355,6 @@ FIELDS = (
         _WHOLE_NUMBER,
         "The number of entries that pic keeps in the stack's history.",
     ),
+    *SOURCE_FIELDS,
     *TARGET_FIELDS,
 )

@@ -7,13 +7,17 @@ that a branch is confined to all come from these rows. A new kind needs a row he
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from functools import partial
 
+from pic.core import names
 from pic.core.model import VERSION
 from pic.settings.fields import OWN_NAMESPACE
 from pic.settings.parse import Settings
 
 NETWORKING, PANGOLIN = "networking.k8s.io", "tunnel.pangolin.io"
-INGRESS, INGRESS_CLASS, SERVICE = "Ingress", "IngressClass", "Service"
+INGRESS, INGRESS_CLASS, SERVICE = names.INGRESS, "IngressClass", "Service"
+HTTP_ROUTE, GATEWAY = names.HTTP_ROUTE, names.GATEWAY
+LISTENER_SET, GRANT = "ListenerSet", "ReferenceGrant"
 TUNNEL, ORGANIZATION, RESOURCE = "PangolinTunnel", "PangolinOrganization", "PangolinResource"
 NAMESPACE = "Namespace"
 # The register is made of them. pic reads them by a label, so they are no row of the table below.
@@ -62,6 +66,21 @@ def tunnel_namespaces(settings: Settings) -> Sequence[str]:
     return ("",) if "" in places else places
 
 
+def gateway_namespaces(settings: Settings) -> Sequence[str]:
+    """Return the namespaces in which pic reads Gateways, or all."""
+    places = tuple(dict.fromkeys(it.gateway.partition("/")[0] for it in settings.gateways))
+    return places if all(map(names.is_label_name, places)) else ("",)
+
+
+def _listener_namespaces(settings: Settings) -> Sequence[str]:
+    places = tuple(dict.fromkeys((*watched_namespaces(settings), *gateway_namespaces(settings))))
+    return ("",) if "" in places else places
+
+
+def _has_gateways(settings: Settings) -> bool:
+    return settings.exposes and settings.reads(HTTP_ROUTE)
+
+
 def _always(_: Settings) -> bool:
     return True
 
@@ -91,6 +110,9 @@ class Kind:
         remedy: What to change in the settings if RBAC forbids to list it.
         namespaced: Whether its objects live in namespaces.
         earlier_groups: API groups under which old manifest files still declare it.
+        earlier_versions: What to ask for if the cluster does not serve `version`.
+        optional: Whether a cluster that does not serve it just has none.
+        source: The kind in `pic:sources` without which pic ignores it in files; empty for none.
     """
 
     name: str
@@ -103,6 +125,9 @@ class Kind:
     remedy: str = ""
     namespaced: bool = True
     earlier_groups: tuple[str, ...] = ()
+    earlier_versions: tuple[str, ...] = ()
+    optional: bool = False
+    source: str = ""
 
     @property
     def path(self) -> str:
@@ -114,6 +139,15 @@ class Kind:
         return group in (self.group, *self.earlier_groups)
 
 
+_of_gateway_api = partial(
+    Kind,
+    namespaces=watched_namespaces,
+    needed=_has_gateways,
+    remedy="remove httproute from pic:sources",
+    earlier_versions=("v1beta1",),
+    optional=True,
+    source=HTTP_ROUTE,
+)
 KINDS = (
     Kind(
         INGRESS,
@@ -121,7 +155,8 @@ KINDS = (
         "ingresses",
         "to find the hosts to expose",
         namespaces=watched_namespaces,
-        needed=_always,
+        needed=lambda settings: settings.reads(INGRESS),
+        source=INGRESS,
         remedy="narrow pic:namespaces",
         # Kubernetes 1.22 removed extensions/v1beta1, but old files still declare it.
         earlier_groups=("extensions",),
@@ -173,6 +208,34 @@ KINDS = (
         "to find the objects of pic",
         version=VERSION,
         needed=_has_operator,
+    ),
+    _of_gateway_api(
+        HTTP_ROUTE,
+        names.GATEWAY_API,
+        "httproutes",
+        "to find the hosts of routes",
+        needed=lambda settings: settings.reads(HTTP_ROUTE),
+    ),
+    _of_gateway_api(
+        GATEWAY,
+        names.GATEWAY_API,
+        "gateways",
+        "to see which routes are attached",
+        namespaces=gateway_namespaces,
+    ),
+    _of_gateway_api(
+        LISTENER_SET,
+        names.GATEWAY_API,
+        "listenersets",
+        "to find more listeners of a Gateway",
+        namespaces=_listener_namespaces,
+        earlier_versions=(),
+    ),
+    _of_gateway_api(
+        GRANT,
+        names.GATEWAY_API,
+        "referencegrants",
+        "to see which Services of other namespaces a route may use",
     ),
 )
 # Not in KINDS, because a run needs no permission to read it, and files do not say what is deleted.

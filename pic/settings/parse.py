@@ -25,6 +25,7 @@ from pic.settings.field import (
     Unpublish,
 )
 from pic.settings.fields import FIELDS
+from pic.settings.gateways import GatewayEntry, SourceName
 from pic.settings.readers import InvalidValueError, describe, format_value
 
 __all__ = [
@@ -103,6 +104,8 @@ class Settings:
     unpublish: Unpublish = Unpublish.OFF
     lock_timeout: timedelta = timedelta(minutes=30)
     keep_history: int = 50
+    sources: tuple[SourceName, ...] = (SourceName.INGRESS,)
+    gateways: tuple[GatewayEntry, ...] = ()
     pangolin_url: str = ""
     pangolin_org: str = ""
     pangolin_ca: str = ""
@@ -116,6 +119,10 @@ class Settings:
     pihole_ca: str = ""
     pihole_server_name: str = ""
     pihole_insecure: bool = False
+
+    def reads(self, kind: str) -> bool:
+        """Say whether `pic:sources` lists a kind, such as HTTPRoute."""
+        return kind.lower() in self.sources
 
     @property
     def publishes(self) -> bool:

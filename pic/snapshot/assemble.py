@@ -10,9 +10,9 @@ from typing import TypeVar
 
 from pic.core import names
 from pic.core.files import FilesRead
-from pic.core.ingress import Deletion, Ingress
+from pic.core.ingress import Deletion, Ingress, Namespace
 from pic.core.json_values import MalformedError, Raw, text
-from pic.core.model import LiveRecord, LiveResource, Namespace, Snapshot
+from pic.core.model import LiveRecord, LiveResource, Snapshot
 from pic.core.operator_objects import Schema
 from pic.core.published import Published
 from pic.core.register import Register
@@ -20,8 +20,12 @@ from pic.core.unread import Silent, Unanswered, Unreadable
 from pic.settings.kinds import (
     BY_NAME,
     CONFIG_MAP,
+    GATEWAY,
+    GRANT,
+    HTTP_ROUTE,
     INGRESS,
     INGRESS_CLASS,
+    LISTENER_SET,
     NAMESPACE,
     NAMESPACE_KIND,
     ORGANIZATION,
@@ -84,6 +88,12 @@ def from_documents(bodies: Iterable[Raw], schema: Schema) -> RawSnapshot:
     return RawSnapshot(objects, schema=schema)
 
 
+def with_namespaces(raw: RawSnapshot, read: Manifests) -> RawSnapshot:
+    """Add the Namespaces of files, since a listener may select routes by their labels."""
+    bodies = [it.body for it in read.documents if it.body["kind"] == NAMESPACE]
+    return replace(raw, objects={**raw.objects, NAMESPACE: [it for it in bodies if not _group(it)]})
+
+
 def as_live(files: RawSnapshot) -> RawSnapshot:
     """Return the objects of files as if the files were the cluster.
 
@@ -108,7 +118,8 @@ class _Assembly:
     def snapshot(self) -> Snapshot:
         namespaces = self.read(NAMESPACE, parse.namespace)
         going = _deletions(namespaces or ())
-        ingresses = self.read(INGRESS, self.ingress) or ()
+        routed = self.gateway_api()
+        ingresses = (*self.sources(INGRESS, parse.ingress), *routed.ingresses)
         live = self.read(RESOURCE, pangolin.live_resource) or ()
         return Snapshot(
             cluster_id=self.raw.cluster_id,
@@ -118,6 +129,8 @@ class _Assembly:
             tunnels=self.read(TUNNEL, parse.tunnel),
             organizations=self.read(ORGANIZATION, parse.organization),
             namespaces=namespaces,
+            gateways=routed.gateways,
+            grants=routed.grants,
             live=tuple(_with_namespace(resource, going) for resource in live),
             # The arguments are evaluated in order, so every kind has been read by now.
             unreadable=tuple(self.unreadable),
@@ -132,10 +145,24 @@ class _Assembly:
             files=self.raw.files,
         )
 
-    def ingress(self, body: Raw) -> Ingress:
-        ingress = parse.ingress(body)
-        origin = self.raw.origins.get(id(body))
-        return replace(ingress, origin=origin) if origin else ingress
+    def gateway_api(self) -> Snapshot:
+        if self.raw.objects.keys().isdisjoint((HTTP_ROUTE, GATEWAY)):
+            return Snapshot()
+        from pic.snapshot import gateway, http_route  # noqa: PLC0415 - few stacks need them
+
+        gateways = self.read(GATEWAY, gateway.gateway) or ()
+        return Snapshot(
+            ingresses=self.sources(HTTP_ROUTE, http_route.route),
+            gateways=(*gateways, *(self.read(LISTENER_SET, gateway.listener_set) or ())),
+            grants=self.read(GRANT, gateway.grant) or (),
+        )
+
+    def sources(self, kind: str, reader: Callable[[Raw], Ingress]) -> tuple[Ingress, ...]:
+        def with_origin(body: Raw) -> Ingress:
+            origin = self.raw.origins.get(id(body))
+            return replace(reader(body), origin=origin) if origin else reader(body)
+
+        return self.read(kind, with_origin) or ()
 
     def registers(self) -> dict[str, Register] | None:
         config_maps = self.raw.objects.get(CONFIG_MAP)

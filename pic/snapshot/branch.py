@@ -15,6 +15,7 @@ from pic.core.files import FilesRead
 from pic.core.model import Snapshot
 from pic.core.operator_objects import Schema
 from pic.core.outside import OutsideExposure
+from pic.settings.gateways import SourceName
 from pic.settings.kinds import KINDS
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, manifests, outside, overlay, pangolin
@@ -89,7 +90,8 @@ def read_files(
         ManifestError: A file cannot be read.
     """
     read = manifests.read(paths, sys.stdin.buffer if stdin is None else stdin, options)
-    return assemble.from_manifests(read, schema)
+    raw = assemble.from_manifests(read, schema)
+    return assemble.with_namespaces(raw, read) if SourceName.HTTP_ROUTE in options.sources else raw
 
 
 def offline_snapshot(
@@ -114,7 +116,8 @@ def offline_snapshot(
     """
     schema = pangolin.fixed_schema(settings.resource_schema) or pangolin.SCHEMA_TARGETS
     schema = pangolin.SCHEMA_API if settings.publishes else schema
-    raw = read_files(paths, schema, options or FileOptions(), stdin)
+    options = replace(options or FileOptions(), sources=settings.sources)
+    raw = read_files(paths, schema, options, stdin)
     files = replace(raw.files or FilesRead(), partial=not complete)
     raw = replace(overlay.restrict(assemble.as_live(raw), _namespaces(settings)), files=files)
     return assemble.snapshot(raw)
@@ -159,9 +162,9 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
         return Proposal(raw)
     paths = (_existing_manifests(branch), branch.base, branch.removed)
     namespaces = _namespaces(settings)
+    options = replace(branch.careful_options, sources=settings.sources)
     new, old, removed = (
-        overlay.restrict(read_files(group, raw.schema, branch.careful_options), namespaces)
-        for group in paths
+        overlay.restrict(read_files(group, raw.schema, options), namespaces) for group in paths
     )
     # An object that only moves to another file is in `new` as well, so it is not removed.
     remaining = overlay.remove(overlay.remove(raw, old, new), removed, new)

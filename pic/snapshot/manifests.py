@@ -15,7 +15,8 @@ from pic.core.errors import ManifestError
 from pic.core.files import FilesRead
 from pic.core.json_values import text as as_text
 from pic.planning.annotations import LEGACY_CLASS
-from pic.settings.kinds import INGRESS, KINDS, Kind
+from pic.settings.gateways import SourceName
+from pic.settings.kinds import HTTP_ROUTE, INGRESS, KINDS, Kind
 from pic.snapshot import encodings, manifest_files, templates
 from pic.snapshot.file_filter import FileFilter
 from pic.snapshot.manifest_files import Renderer
@@ -41,6 +42,7 @@ class FileOptions:
         exclude: Patterns of files that do not count, relative to their folder.
         skip_broken: Whether to leave out files that cannot be read.
         render: The tool that renders folders; None reads their files as they are.
+        sources: `pic:sources`. The kinds of other sources are like any kind that pic does not read.
     """
 
     namespace: str = ""
@@ -48,6 +50,7 @@ class FileOptions:
     exclude: Sequence[str] = ()
     skip_broken: bool = False
     render: Tool | None = None
+    sources: Sequence[str] = (SourceName.INGRESS,)
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,7 +112,8 @@ def read(
         first = filter_.skipped[0]
         problem = f"{first.problem} (--skip-broken skips every file: {len(filter_.skipped)})"
         raise ManifestError(first.where, problem)
-    placed = [_placed(document, options) for document in found]
+    wanted = [document for document in found if _is_wanted(document, options)]
+    placed = [_placed(document, options) for document in wanted]
     return Manifests(
         tuple(_distinct(placed, filter_)),
         FilesRead(
@@ -117,11 +121,17 @@ def read(
             objects=len(found),
             excluded=filter_.excluded,
             skipped=tuple(filter_.skipped),
-            assumed=0 if options.namespace else sum(map(_lacks_namespace, found)),
-            classes=Counter(_class_of(it.body) for it in found if _kind(it.body) is _INGRESS),
+            assumed=0 if options.namespace else sum(map(_lacks_namespace, wanted)),
+            classes=Counter(_class_of(it.body) for it in wanted if _kind(it.body) is _INGRESS),
+            routes=sum(_kind(it.body) is _KINDS[HTTP_ROUTE] for it in found),
             kustomizations=tuple(filter_.kustomizations),
         ),
     )
+
+
+def _is_wanted(document: Document, options: FileOptions) -> bool:
+    kind = _kind(document.body)
+    return kind is None or not kind.source or kind.source.lower() in options.sources
 
 
 def _is_of_flux(document: Document) -> bool:

@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from pic.core.json_values import MalformedError, Raw, mapping
-from pic.settings.kinds import BY_NAME, RESOURCE
+from pic.settings.kinds import BY_NAME, HTTP_ROUTE, RESOURCE
 from pic.snapshot import parse
 from pic.snapshot.assemble import RawSnapshot
 
@@ -26,6 +26,9 @@ def lay_over(live: RawSnapshot, files: RawSnapshot) -> RawSnapshot:
         for body in files.objects[kind]:
             key = key_of(kind, body)
             by_key[key] = _merged(body, by_key.get(key))
+            if kind == HTTP_ROUTE:
+                # A review has to show what the route exposes once it is accepted.
+                by_key[key] = {**by_key[key], "status": {parse.PROPOSED: True}}
             if origin := files.origins.get(id(body)):
                 origins[id(by_key[key])] = origin
         merged[kind] = list(by_key.values())

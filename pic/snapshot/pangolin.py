@@ -10,6 +10,7 @@ from itertools import chain
 from typing import assert_never
 
 from pic.core.errors import ClusterError
+from pic.core.ingress import Owner
 from pic.core.json_values import Raw, integer, mapping, sequence, string_map, text
 from pic.core.model import (
     FIELD_MANAGER,
@@ -17,11 +18,11 @@ from pic.core.model import (
     VERSION,
     HttpConfig,
     LiveResource,
-    Owner,
     Spec,
     Target,
     TunnelRef,
 )
+from pic.core.names import SOURCE_KINDS
 from pic.core.operator_objects import Schema
 from pic.planning import hosts
 from pic.settings.parse import ResourceSchema
@@ -131,8 +132,8 @@ def _owners(metadata: Raw, namespace: str) -> Iterator[Owner]:
     items = sequence(metadata.get("ownerReferences"), "metadata.ownerReferences")
     refs = [mapping(item, "metadata.ownerReferences[]") for item in items]
     for ref in sorted(refs, key=lambda ref: ref.get("controller") is not True):
-        if ref.get("kind") == "Ingress":
-            yield Owner(namespace, text(ref.get("name")), text(ref.get("uid")))
+        if ref.get("kind") in SOURCE_KINDS:
+            yield Owner(namespace, text(ref.get("name")), text(ref.get("uid")), text(ref["kind"]))
 
 
 def _manager(entry: object) -> str:

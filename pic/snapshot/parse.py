@@ -5,6 +5,7 @@ anything. It ignores all other fields, so new fields of Kubernetes do no harm (A
 """
 
 from datetime import UTC, datetime
+from functools import partial
 from string import ascii_lowercase, digits
 
 from pic.core import names
@@ -14,6 +15,7 @@ from pic.core.ingress import (
     Ingress,
     IngressClass,
     IngressPath,
+    Namespace,
     PathType,
     ResourceBackend,
     Rule,
@@ -33,11 +35,13 @@ from pic.core.json_values import (
     string_map,
     text,
 )
-from pic.core.model import Namespace
 from pic.core.operator_objects import Organization, Tunnel
 from pic.core.variables import not_filled_in
 
 DEFAULT_CLASS = "ingressclass.kubernetes.io/is-default-class"
+GATEWAY_LABEL = f"{names.GATEWAY_API}/gateway-name"
+# pic writes this into the status of a route of a branch, which no controller has seen yet.
+PROPOSED = "proposed by a branch"
 # pic writes this phase for a namespace that does not exist. Kubernetes has no such phase.
 NOT_FOUND = "NotFound"
 _NOT_IN_V1 = "which networking.k8s.io/v1 does not have"
@@ -79,8 +83,7 @@ def ingress(body: Raw) -> Ingress:
     Raises:
         MalformedError: A field has the wrong type, or a name is not legal.
     """
-    namespace, name = identity(body)
-    metadata, spec = mapping(body.get("metadata"), "metadata"), mapping(body.get("spec"), "spec")
+    head, spec = source(body, names.INGRESS), mapping(body.get("spec"), "spec")
     rules = sequence(spec.get("rules"), "spec.rules")
     # The API server of version v1 refuses what only v1beta1 has. Kubernetes 1.22 removed v1beta1,
     # but files still use it. Objects in a listing bear no version.
@@ -91,19 +94,33 @@ def ingress(body: Raw) -> Ingress:
     default_backend = None
     if default is not None:
         default_backend = _backend(default, "spec.defaultBackend", strict=strict)
-    return Ingress(
-        namespace=namespace,
-        name=name,
-        uid=text(metadata.get("uid")) or names.derived_uid("Ingress", namespace, name),
-        created=timestamp(metadata.get("creationTimestamp")),
+    return head(
         class_name=text(spec.get("ingressClassName")),
-        labels=string_map(metadata.get("labels"), "metadata.labels"),
-        annotations=_annotations(metadata.get("annotations")),
         rules=tuple(
             _rule(item, f"spec.rules[{at}]", strict=strict) for at, item in enumerate(rules)
         ),
         default_backend=default_backend,
         addresses=_addresses(body),
+    )
+
+
+def source(body: Raw, kind: str) -> partial[Ingress]:
+    """Parse the metadata of a source, and return what makes the source of its other fields.
+
+    Raises:
+        MalformedError: A field has the wrong type, or a name is not legal.
+    """
+    namespace, name = identity(body)
+    metadata = mapping(body.get("metadata"), "metadata")
+    return partial(
+        Ingress,
+        kind=kind,
+        namespace=namespace,
+        name=name,
+        uid=text(metadata.get("uid")) or names.derived_uid(kind, namespace, name),
+        created=timestamp(metadata.get("creationTimestamp")),
+        labels=string_map(metadata.get("labels"), "metadata.labels"),
+        annotations=_annotations(metadata.get("annotations")),
         going=deletion(metadata),
         slips=_slips(metadata.get("annotations")),
     )
@@ -233,6 +250,8 @@ def service(body: Raw) -> Service:
     namespace, name = identity(body)
     spec = mapping(body.get("spec"), "spec")
     ports = sequence(spec.get("ports"), "spec.ports")
+    labels = mapping(mapping(body.get("metadata"), "metadata").get("labels"), "metadata.labels")
+    addresses = (text(spec.get("clusterIP")), *_addresses(body))
     return Service(
         namespace=namespace,
         name=name,
@@ -240,6 +259,8 @@ def service(body: Raw) -> Service:
         headless=spec.get("clusterIP") == "None",
         external=spec.get("type") == "ExternalName",
         external_name=text(spec.get("externalName")),
+        gateway=text(labels.get(GATEWAY_LABEL)),
+        addresses=tuple(it for it in addresses if it not in ("", "None")),
     )
 
 
@@ -303,5 +324,6 @@ def namespace(body: Raw) -> Namespace:
     _, name = identity(body, namespaced=False)
     metadata = mapping(body.get("metadata"), "metadata")
     phase = text(mapping(body.get("status"), "status").get("phase"))
+    labels = string_map(metadata.get("labels"), "metadata.labels")
     # Its finalizers are in its spec: Kubernetes removes them when the namespace is empty.
-    return Namespace(name, phase != NOT_FOUND, deletion(metadata))
+    return Namespace(name, phase != NOT_FOUND, deletion(metadata), labels)

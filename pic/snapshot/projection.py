@@ -9,7 +9,7 @@ I/O.
 
 from collections.abc import Callable, Iterable, Mapping
 
-from pic.core import model, names
+from pic.core import headers, model, names
 from pic.planning import annotations, dns_look_alikes, dns_requests, selection
 from pic.planning.foreign import reading as foreign
 from pic.settings import kinds
@@ -105,10 +105,20 @@ def _keys(inner: Projection) -> Projection:
     return project
 
 
-def _cluster_ip(value: object) -> object:
-    # "None" marks a headless Service, which is all that planning needs. Addresses stay out of the
-    # file.
-    return value if value == "None" else None
+def _with_others(fields: Mapping[str, Projection]) -> Projection:
+    """Return a projection of maps that keeps of all other fields whether they are set."""
+
+    def project(value: object) -> object:
+        if not isinstance(value, dict):
+            return _emptied(value)
+        return {key: fields.get(key, bool)(value[key]) for key in sorted(value)}
+
+    return project
+
+
+def _header(value: object) -> object:
+    is_secret = isinstance(value, dict) and headers.is_secret(str(value.get("name")))
+    return (_fields("name") if is_secret else _fields("name", "value"))(value)
 
 
 def _manager(value: object) -> object:
@@ -160,6 +170,55 @@ _BACKEND = _map(
 _PATH = _map({"path": _scalar, "pathType": _scalar, "backend": _BACKEND})
 _RULE = _map({"host": _scalar, "http": _map({"paths": _list(_PATH)})})
 _TARGET = _fields("ip", "port", "method", "path", "pathMatchType", "priority")
+_BALANCER = _map({"loadBalancer": _map({"ingress": _list(_fields("hostname", "ip"))})})
+_OF_SOURCE = {
+    "labels": _texts([selection.SOLVER_LABEL], _label),
+    "annotations": _texts(_INGRESS_ANNOTATIONS, _annotation),
+}
+
+_REFERENCE = dict.fromkeys(("group", "kind", "namespace", "name", "port"), _scalar)
+_PARENT = _map({**_REFERENCE, "sectionName": _scalar})
+_CONDITIONS = {"conditions": _list(_fields("type", "status", "reason", "observedGeneration"))}
+_NEW_PATH = _fields("type", "replaceFullPath", "replacePrefixMatch")
+_NEW_URL = _map({"scheme": _scalar, "hostname": _scalar, "port": _scalar, "path": _NEW_PATH})
+_FILTER = _map(
+    {
+        "type": _scalar,
+        "urlRewrite": _NEW_URL,
+        "requestRedirect": _NEW_URL,
+        "requestHeaderModifier": _with_others({"set": _list(_header), "add": _list(_header)}),
+    }
+)
+_ROUTE_RULE = _with_others(
+    {
+        "matches": _list(_with_others({"path": _fields("type", "value")})),
+        "filters": _list(_FILTER),
+        "backendRefs": _list(_with_others({**_REFERENCE, "weight": _scalar})),
+    }
+)
+_EXPRESSION = _map({"key": _scalar, "operator": _scalar, "values": _list(_scalar)})
+_SELECTOR = _map({"matchLabels": _keys(_scalar), "matchExpressions": _list(_EXPRESSION)})
+_ALLOWED = _map(
+    {"namespaces": _map({"from": _scalar, "selector": _SELECTOR}), "kinds": _list(_PARENT)}
+)
+_LISTENER = _map(
+    {**dict.fromkeys(("name", "hostname", "port", "protocol"), _scalar), "allowedRoutes": _ALLOWED}
+)
+_GATEWAY = _object(
+    {
+        "spec": _map(
+            {"parentRef": _PARENT, "listeners": _list(_LISTENER), "allowedListeners": _ALLOWED}
+        ),
+        "status": _map(
+            {
+                "addresses": _list(_fields("value")),
+                "listeners": _list(_map({"name": _scalar, **_CONDITIONS})),
+                **_CONDITIONS,
+            }
+        ),
+    },
+    **_OF_SOURCE,
+)
 
 PROJECTIONS: Mapping[str, Projection] = {
     kinds.CONFIG_MAP: _object(
@@ -176,27 +235,45 @@ PROJECTIONS: Mapping[str, Projection] = {
                 }
             ),
             # pic writes it with pic:ingressStatus.
-            "status": _map({"loadBalancer": _map({"ingress": _list(_fields("hostname", "ip"))})}),
+            "status": _BALANCER,
         },
-        labels=_texts([selection.SOLVER_LABEL], _label),
-        annotations=_texts(_INGRESS_ANNOTATIONS, _annotation),
+        **_OF_SOURCE,
     ),
+    kinds.HTTP_ROUTE: _object(
+        {
+            "spec": _map(
+                {
+                    "parentRefs": _list(_PARENT),
+                    "hostnames": _list(_scalar),
+                    "rules": _list(_ROUTE_RULE),
+                }
+            ),
+            "status": _map({"parents": _list(_map({"parentRef": _PARENT, **_CONDITIONS}))}),
+        },
+        generation=_scalar,
+        **_OF_SOURCE,
+    ),
+    kinds.GATEWAY: _GATEWAY,
+    kinds.LISTENER_SET: _GATEWAY,
+    kinds.GRANT: _object({"spec": _map({"from": _list(_PARENT), "to": _list(_PARENT)})}),
     kinds.INGRESS_CLASS: _object({}, annotations=_texts([parse.DEFAULT_CLASS])),
     kinds.SERVICE: _object(
         {
             "spec": _map(
                 {
                     "type": _scalar,
-                    "clusterIP": _cluster_ip,
+                    "clusterIP": _scalar,
                     "externalName": _scalar,
                     "ports": _list(
                         _fields("name", "port", "targetPort", "appProtocol", "protocol")
                     ),
                 }
-            )
-        }
+            ),
+            "status": _BALANCER,
+        },
+        labels=_texts([parse.GATEWAY_LABEL]),
     ),
-    kinds.NAMESPACE: _object({"status": _fields("phase")}),
+    kinds.NAMESPACE: _object({"status": _fields("phase")}, labels=_keys(_scalar)),
     kinds.TUNNEL: _object(
         {
             "spec": _map({"organizationRef": _fields("namespace", "name")}),
@@ -222,7 +299,9 @@ PROJECTIONS: Mapping[str, Projection] = {
             "status": _fields("fullDomain", "status"),
         },
         generation=_scalar,
-        labels=_texts([names.STACK_LABEL, names.STACK_ID_LABEL, *names.SEED_LABELS]),
+        labels=_texts(
+            [names.STACK_LABEL, names.STACK_ID_LABEL, names.KIND_LABEL, *names.SEED_LABELS]
+        ),
         ownerReferences=_list(_fields("kind", "name", "uid", "controller")),
         managedFields=_list(_manager),
     ),

@@ -20,7 +20,7 @@ from pic.core.unread import Silent, Unanswered
 from pic.planning import dns_requests
 from pic.settings import permissions
 from pic.settings.parse import Settings, TargetName
-from pic.snapshot import assemble, pangolin, projection, published_file
+from pic.snapshot import assemble, pangolin, privacy, projection, published_file
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.bounded_reading import MIB, read_file, read_stream
 
@@ -63,7 +63,8 @@ def render(raw: RawSnapshot, settings: Settings) -> str:
         },
         "listings": listing_names(settings),
     }
-    kinds = ",\n".join(_section(kind, raw.objects[kind]) for kind in sorted(raw.objects))
+    objects = privacy.needed(raw.objects)
+    kinds = ",\n".join(_section(kind, objects[kind]) for kind in sorted(objects))
     pihole = _pihole(raw, settings) if TargetName.PIHOLE in settings.targets else ""
     pangolin_api = _pangolin_api(raw) if settings.publishes else ""
     return f'{json.dumps(head)[:-1]}, {pangolin_api}{pihole}"objects": {{\n{kinds}\n}}}}\n'

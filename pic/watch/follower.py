@@ -14,7 +14,14 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 from urllib.parse import urlencode
 
-from pic.cluster.listing import ApiTransport, Listing, StatusError, list_pages, listing_error
+from pic.cluster.listing import (
+    ApiTransport,
+    Listing,
+    StatusError,
+    list_pages,
+    listing_error,
+    read_served,
+)
 from pic.core.errors import ClusterError
 from pic.core.json_values import MalformedError, Raw, integer, mapping, text
 from pic.core.logs import Log
@@ -97,7 +104,7 @@ class Follower:
         problems: ProblemLog,
         times: FollowerTimes,
     ) -> None:
-        self.listing = listing
+        self.listing = self._served = listing
         self._transport, self._store, self._times = transport, store, times
         self._problems = problems
         self._version = ""
@@ -151,17 +158,24 @@ class Follower:
         return str(error)
 
     def _list(self) -> None:
+        objects = read_served(self.listing, self._read)
+        self._store.replace(self.listing, objects or {})
+        self._problems.clear(self.listing)
+        if objects is None:
+            # There is nothing to watch until its CRD is installed.
+            self._stopping.wait(self._times.longest_pause)
+
+    def _read(self, served: Listing) -> Objects:
         objects: Objects = {}
         version = ""
-        for page in list_pages(self._transport, self.listing, PAGE_SIZE):
+        for page in list_pages(self._transport, served, PAGE_SIZE):
             objects.update((object_key(raw), self._pack(raw)) for raw in page.items)
             version = page.resource_version
         # Without a version, a watch would start at any later state and miss changes.
         if not version:
             raise ClusterError(f"listing {self.listing} gave no resource version")
-        self._version = version
-        self._store.replace(self.listing, objects)
-        self._problems.clear(self.listing)
+        self._version, self._served = version, served
+        return objects
 
     def _watch(self) -> None:
         # Random, so that the watches of all followers do not end at the same moment.
@@ -173,7 +187,7 @@ class Follower:
             "resourceVersion": self._version,
             "timeoutSeconds": seconds,
         }
-        path = f"{self.listing.path}?{urlencode(query)}"
+        path = f"{self._served.path}?{urlencode(query)}"
         stream = self._transport.stream(path, seconds + self._times.silence)
         # The API server has accepted the version, so no change was missed.
         self._store.mark_synced(self.listing)

@@ -249,6 +249,7 @@ def test_every_example_is_accepted(control_plane: ControlPlane, example: Path) -
         for document in yaml.safe_load_all(path.read_text())
     ]
 
+    control_plane.install_gateway_api()
     printed = control_plane.apply(example)
     control_plane.kubectl("delete", "--wait=false", "--filename", str(example))
 

@@ -12,7 +12,7 @@ import yaml
 from dev.toolchain.versions import KUBERNETES_PLUGIN, PULUMI
 from pic.cli import main
 from pic.run.targets import write_permissions
-from pic.settings.parse import Settings, TargetName
+from pic.settings.parse import Settings, TargetName, parse
 from pic.settings.permissions import Permission, read_permissions, watch_permissions
 from pic.watch.runs import RunLimits
 from tests.support.containerfile import CONTAINERFILE, copied_paths, instructions
@@ -96,6 +96,14 @@ def test_a_component_grants_the_additional_permissions_of_a_setting() -> None:
     ) - needed(*UP)
     assert granted(DEPLOY / "components/default-class/role.yaml") == needed(
         *read_permissions(classes), *watch_permissions(classes, "pic")
+    ) - needed(*UP, *watch_permissions(PANGOLIN, "pic"))
+
+
+def test_a_component_grants_what_routes_need() -> None:
+    routes, _ = parse({"sources": "ingress,httproute", "gateways": "edge/*"}, {})
+
+    assert granted(DEPLOY / "components/gateway-api/role.yaml") == needed(
+        *read_permissions(routes), *watch_permissions(routes, "pic")
     ) - needed(*UP, *watch_permissions(PANGOLIN, "pic"))
 
 

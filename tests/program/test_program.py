@@ -9,7 +9,8 @@ from typing import Any
 import pytest
 
 from pic.cluster.listing import IDENTITY
-from pic.core.model import Owner, Plan, Resource, Spec
+from pic.core.ingress import Owner
+from pic.core.model import Plan, Resource, Spec
 from pic.core.names import STACK_LABEL
 from pic.core.version import installed_version
 from pic.engine import program

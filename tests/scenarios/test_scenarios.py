@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from dev.fuzz import GATEWAYS
 from pic.core.notices import Reason
 from pic.planning import serialise
 from pic.planning.ownership import Ownership
@@ -24,6 +25,7 @@ EXAMPLES = HERE.parent.parent / "dev" / "examples"
 AREAS = {
     *("adoption", "annotations", "backends", "deletion", "files", "holding", "hosts", "malformed"),
     *("merging", "naming", "ownership", "paths", "pihole", "register", "selection", "tunnels"),
+    "routes",
 }
 
 # These notices come from settings and state, which are not part of a plan.
@@ -82,7 +84,7 @@ def test_a_scenario_shows_every_reason_that_a_plan_can_have() -> None:
     ids=lambda folder: folder.name,
 )
 def test_the_plan_of_an_example_is_the_expected_one(folder: Path) -> None:
-    settings, _ = parse({}, {})
+    settings, _ = parse({"sources": "ingress,httproute", "gateways": GATEWAYS}, {})
     snapshot = offline_snapshot([str(folder)], settings, complete=True)
 
     plan = build_plan(snapshot, settings, stack_label(OFFLINE_STACK), Ownership(""))

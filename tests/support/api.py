@@ -38,7 +38,11 @@ REMEMBERING = {
     "tunnelNamespaces": ".",
 }
 REGISTER = f"{CORE}/namespaces/{REGISTER_NAMESPACE}/configmaps"
+GATEWAY_API = "/apis/gateway.networking.k8s.io/v1"
 KINDS = {
+    f"{GATEWAY_API}/httproutes": "HTTPRouteList",
+    f"{GATEWAY_API}/gateways": "GatewayList",
+    f"{GATEWAY_API}beta1/referencegrants": "ReferenceGrantList",
     f"{NETWORKING}/ingresses": "IngressList",
     f"{NETWORKING}/ingressclasses": "IngressClassList",
     f"{CORE}/services": "ServiceList",

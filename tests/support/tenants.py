@@ -3,12 +3,11 @@
 from collections.abc import Iterable
 
 from pic.core.held import Held, Verdict, digest_of
-from pic.core.ingress import Ingress, IngressPath, PathType, Rule, ServiceBackend
+from pic.core.ingress import Ingress, IngressPath, Owner, PathType, Rule, ServiceBackend
 from pic.core.model import (
     HttpConfig,
     LiveRecord,
     LiveResource,
-    Owner,
     Plan,
     Snapshot,
     Spec,

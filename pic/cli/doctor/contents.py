@@ -4,12 +4,14 @@ It plans as a run does, and reads the findings from the plan, so that no rule is
 """
 
 from collections.abc import Iterator, Sequence
+from fnmatch import fnmatchcase
 
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.core.advice import ADVICE
 from pic.core.findings import Finding, failed, passed, run_check, skipped
 from pic.core.model import Plan, Snapshot
+from pic.core.names import HTTP_ROUTE
 from pic.core.notices import Reason
 from pic.core.operator_objects import Organization, Tunnel
 from pic.core.sources import Ending
@@ -17,14 +19,18 @@ from pic.planning.trail import FullTrail
 from pic.report import groups
 from pic.run import planning
 from pic.run.stack_config import StackConfig
+from pic.settings.gateways import GatewayEntry
 from pic.snapshot import assemble
 
 INGRESSES, TUNNELS, DOMAINS = CHECKS = ("ingresses", "tunnels", "domains")
+GATEWAYS = "gateways"
+NO_GATEWAY = "kubectl get gateways -A lists them: name one in pic:gateways (docs/gateway-api.md)"
 NO_TUNNEL = (
     "create a PangolinTunnel, or set pic:tunnelNamespace to its namespace (docs/operating.md)"
 )
 NO_DOMAIN = "add and verify a base domain in the dashboard of Pangolin under Domains"
 _TUNNEL_REASONS = (Reason.TUNNEL_NOT_FOUND, Reason.TUNNEL_NOT_READY, Reason.ORGANIZATION_NOT_FOUND)
+_ROUTE_REASONS = (Reason.ROUTE_NOT_ATTACHED, Reason.ROUTE_UNSUPPORTED, Reason.REF_NOT_PERMITTED)
 _DOMAIN_REASONS = (Reason.DOMAIN_NOT_VERIFIED,)
 
 
@@ -48,6 +54,8 @@ def _examine(transport: Transport, config: StackConfig) -> Iterator[Finding]:
     snapshot = planning.decided(config, assemble.snapshot(raw))
     plan = planning.plan_for(config, snapshot, FullTrail())
     yield _ingresses(plan)
+    if config.settings.exposes and config.settings.reads(HTTP_ROUTE):
+        yield from _gateways(snapshot, plan, config.settings.gateways)
     if not config.settings.uses_operator:
         reason = "pic:targets does not contain pangolin"
         yield from (skipped(name, reason) for name in (TUNNELS, DOMAINS))
@@ -62,6 +70,18 @@ def _ingresses(plan: Plan) -> Finding:
     is_odd = plan.sources and not ours
     advice = "pic plan --all shows why none counts: usually its class is not in pic:ingressClasses"
     return passed(INGRESSES, count, advice if is_odd else "")
+
+
+def _gateways(snapshot: Snapshot, plan: Plan, entries: Sequence[GatewayEntry]) -> Iterator[Finding]:
+    names = [str(it.head.about) for it in snapshot.gateways if it.parent is None]
+    if not entries:
+        yield failed(GATEWAYS, "pic:gateways is empty, so no route counts", NO_GATEWAY)
+    for entry in entries:
+        if matching := [name for name in names if fnmatchcase(name, entry.gateway)]:
+            yield passed(GATEWAYS, f"{groups.listed(matching)} (target: {entry.target})")
+        else:
+            yield failed(GATEWAYS, f"the cluster has no Gateway {entry.gateway}", NO_GATEWAY)
+    yield from _problems(GATEWAYS, plan, _ROUTE_REASONS)
 
 
 def _tunnels(snapshot: Snapshot, plan: Plan) -> Iterator[Finding]:

@@ -11,6 +11,8 @@ from pic.cli import common, file_flags, reporting
 from pic.cluster import status
 from pic.core import pages
 from pic.core.errors import SettingsError
+from pic.core.names import SOURCE_KINDS
+from pic.core.notices import Ref
 from pic.core.sources import Source
 from pic.core.visible import visible
 from pic.planning import hosts as host_names
@@ -19,7 +21,7 @@ from pic.report import explanation as report
 from pic.run import explaining
 from pic.run.explaining import World
 
-INGRESS = "ingress"
+KINDS = {kind.lower(): kind for kind in SOURCE_KINDS}
 MOST_NEAR, LONGEST_SHOWN = 3, 100
 
 
@@ -35,6 +37,7 @@ def add(verbs: common.Verbs) -> None:
         " change that. This changes nothing.",
         "  pic explain --stack prod app.example.com\n"
         "  pic explain --stack prod ingress apps/web\n"
+        "  pic explain --stack prod httproute apps/web\n"
         "  pic explain --stack prod --snapshot prod.json app.example.com --output json\n"
         "  pic explain app.example.com --offline --manifests deploy/",
     )
@@ -42,7 +45,7 @@ def add(verbs: common.Verbs) -> None:
         "what",
         nargs="+",
         metavar="HOST",
-        help="a host, or the word ingress and NAMESPACE/NAME",
+        help="a host, or the word ingress or httproute and NAMESPACE/NAME",
     )
     file_flags.add_manifests(verb)
     reporting.add_offline(verb)
@@ -53,12 +56,12 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Print the explanation."""
-    key = _ingress_key(options.what)
+    about = _named(options.what)
     reporting.check_sources(options)
     _, config = common.load(options, environment, offline=options.offline)
     world = explaining.read(config, reporting.sources(options), environment)
     explainer = explaining.explainer(world)
-    source = _source(explainer, key) if key else None
+    source = _source(explainer, about) if about else None
     names = explainer.hosts_of(source) if source else [_host(explainer, options.what[0])]
     explanations = [explainer.explain(name) for name in names]
     as_json = options.output == "json"
@@ -68,16 +71,19 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     return 0
 
 
-def _ingress_key(words: Sequence[str]) -> tuple[str, str] | None:
-    """Return namespace and name of the Ingress that a user asks about; None for a host."""
-    if words[0].lower() != INGRESS:
+def _named(words: Sequence[str]) -> Ref | None:
+    """Return the Ingress or the route that a user asks about; None for a host."""
+    kind = KINDS.get(words[0].lower())
+    if kind is None:
         if len(words) > 1:
             raise SettingsError(["pic explain takes one host, or: ingress NAMESPACE/NAME"])
         return None
     namespace, slash, name = words[1].partition("/") if len(words) == 2 else ("", "", "")
     if not (namespace and slash and name) or "/" in name:
-        raise SettingsError(["name the Ingress as NAMESPACE/NAME: pic explain ingress apps/web"])
-    return namespace, name
+        raise SettingsError(
+            [f"name the {kind} as NAMESPACE/NAME: pic explain {kind.lower()} apps/web"]
+        )
+    return Ref(kind, namespace, name)
 
 
 def _host(explainer: Explainer, text: str) -> str:
@@ -111,17 +117,17 @@ def _host(explainer: Explainer, text: str) -> str:
     return host
 
 
-def _source(explainer: Explainer, key: tuple[str, str]) -> Source:
-    if source := explainer.source(key):
+def _source(explainer: Explainer, about: Ref) -> Source:
+    if source := explainer.source(about.key):
         return source
-    names = [str(source.about) for source in explainer.plan.sources]
-    wanted = "/".join(key)
+    names = [str(it.about) for it in explainer.plan.sources if it.about.kind == about.kind]
+    wanted = str(about)
     near = get_close_matches(wanted, names, n=MOST_NEAR)
     hint = f"; the nearest are {', '.join(near)}" if near else ""
     raise SettingsError(
         [
-            f"there is no Ingress {visible(wanted[:LONGEST_SHOWN])}{hint}:"
-            " pic plan --all shows every Ingress"
+            f"there is no {about.kind} {visible(wanted[:LONGEST_SHOWN])}{hint}:"
+            f" pic plan --all shows every {about.kind}"
         ]
     )
 

@@ -8,8 +8,8 @@ import pytest
 
 from pic.cli import run_log
 from pic.cli.run_log import LogContext, LogLine
-from pic.core.ingress import Ingress
-from pic.core.model import RECORD_TYPE, LiveRecord, Owner, Plan, Record, Resource
+from pic.core.ingress import Ingress, Owner
+from pic.core.model import RECORD_TYPE, LiveRecord, Plan, Record, Resource
 from pic.core.notices import Notice, Reason, Ref
 from pic.engine.outcome import Failure, Outcome
 from pic.planning.changes import Changes, Move, Update

@@ -6,9 +6,9 @@ from typing import Any
 import pytest
 
 from pic.cluster import events
-from pic.cluster.events import InvolvedObject, post
+from pic.cluster.events import post
 from pic.cluster.listing import StatusError
-from pic.core.model import Owner
+from pic.core.ingress import Owner
 from pic.core.notices import Level
 from pic.report.event_texts import EventText
 
@@ -32,7 +32,7 @@ class Recorder:
 
 def post_one(name: str = "web", message: str = "it is", level: Level = Level.NORMAL) -> Any:
     recorder = Recorder()
-    post(recorder, InvolvedObject("prod", name, "uid"), level, "Created", message)
+    post(recorder, Owner("prod", name, "uid"), level, "Created", message)
     [(method, path, body)] = recorder.requests
     assert (method, path) == ("POST", "/api/v1/namespaces/prod/events")
     return body
@@ -129,7 +129,7 @@ def test_a_warning_has_the_event_type_warning() -> None:
 
 
 def test_26_an_event_in_a_namespace_that_is_gone_is_dropped() -> None:
-    subject = InvolvedObject("preview", "web", "uid")
+    subject = Owner("preview", "web", "uid")
 
     post(Refusing(403, namespace_gone=True), subject, Level.NORMAL, "Deleted", "it is gone")
 

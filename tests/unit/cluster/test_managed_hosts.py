@@ -4,8 +4,8 @@ import pytest
 
 from pic.cluster import managed_hosts
 from pic.cluster.managed_hosts import HostsAnnotation
-from pic.core.ingress import Ingress
-from pic.core.model import Owner, Plan, Record
+from pic.core.ingress import Ingress, Owner
+from pic.core.model import Plan, Record
 from pic.planning.dns_requests import MANAGED_HOSTS
 from pic.settings.parse import Settings, TargetName
 

@@ -7,7 +7,7 @@ WEB = Ref("Ingress", "prod", "web")
 
 
 def test_every_reason_has_advice() -> None:
-    assert list(ADVICE) == list(Reason)
+    assert sorted(ADVICE) == sorted(Reason)
 
 
 def test_advice_is_whole_sentences() -> None:

@@ -8,8 +8,8 @@ import pytest
 
 from pic.core.errors import PiholeError, RefusedError
 from pic.core.held import Verdict
-from pic.core.ingress import Ingress
-from pic.core.model import LiveRecord, Owner, Plan, Record, Snapshot
+from pic.core.ingress import Ingress, Owner
+from pic.core.model import LiveRecord, Plan, Record, Snapshot
 from pic.core.unread import Unanswered
 from pic.engine import driver, inline, repair
 from pic.engine.backend.state import StackState, StateRecord

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pic.core.model import Owner
+from pic.core.ingress import Owner
 from pic.engine.hooks import Hooks, RunContext
 from pic.planning.ownership import Ownership
 from tests.support import engine

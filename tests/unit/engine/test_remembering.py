@@ -4,7 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from pic.core.model import HttpConfig, LiveResource, Owner, Plan, Record
+from pic.core.ingress import Owner
+from pic.core.model import HttpConfig, LiveResource, Plan, Record
 from pic.core.names import STACK_ID_LABEL
 from pic.core.register import Bucket, RecordEntry, Register, RegisterStatus, StateMemory, bucket_of
 from pic.engine import remembering

@@ -4,7 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from pic.core.model import LiveResource, Owner, Plan, Resource, Snapshot, Spec
+from pic.core.ingress import Owner
+from pic.core.model import LiveResource, Plan, Resource, Snapshot, Spec
 from pic.core.names import STACK_LABEL
 from pic.core.register import Bucket, Register
 from pic.engine import repair

@@ -4,7 +4,8 @@ from dataclasses import replace
 from pathlib import Path
 
 from pic.cluster.events import EVENTS_A_RUN
-from pic.core.model import LiveRecord, Owner, Record
+from pic.core.ingress import Owner
+from pic.core.model import LiveRecord, Record
 from pic.engine import driver
 from pic.engine.event_shares import EventShares, event_shares
 from pic.engine.hooks import Hooks, RunContext

@@ -3,10 +3,10 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
+from pic.core.ingress import Owner
 from pic.core.model import (
     HttpConfig,
     LiveResource,
-    Owner,
     Plan,
     Resource,
     Snapshot,

@@ -7,7 +7,8 @@ from pic.core.notices import Notice, Reason, Ref
 from pic.core.operator_objects import Tunnel
 from pic.core.unread import Unreadable
 from pic.planning.annotations import IngressOptions
-from pic.planning.claims import Claim, Claims, Contest, settle
+from pic.planning.claims import Claim, Claims, Contest
+from pic.planning.contests import settle
 from pic.planning.inventory import Inventory
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import Ownership

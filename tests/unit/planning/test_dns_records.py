@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from pic.core.ingress import Ingress, Rule
-from pic.core.model import Owner, Record, Snapshot
+from pic.core.ingress import Ingress, Owner, Rule
+from pic.core.model import Record, Snapshot
 from pic.planning import dns_records, dns_requests
 from pic.planning.notice_log import NoticeLog
 from pic.settings.parse import Settings, TargetName

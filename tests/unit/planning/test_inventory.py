@@ -3,8 +3,8 @@
 from collections.abc import Mapping
 from dataclasses import replace
 
-from pic.core.ingress import Deletion, Ingress
-from pic.core.model import LiveResource, Owner
+from pic.core.ingress import Deletion, Ingress, Owner
+from pic.core.model import LiveResource
 from pic.core.names import (
     NAME_LABEL,
     NAMESPACE_LABEL,

@@ -5,7 +5,8 @@ from datetime import timedelta
 
 import pytest
 
-from pic.core.model import LiveResource, Owner, Snapshot
+from pic.core.ingress import Owner
+from pic.core.model import LiveResource, Snapshot
 from pic.core.names import STACK_LABEL, labels, object_name
 from pic.core.register import (
     Bucket,

@@ -5,7 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from pic.core.model import LiveResource, Owner
+from pic.core.ingress import Owner
+from pic.core.model import LiveResource
 from pic.core.names import (
     NAME_LABEL,
     NAMESPACE_LABEL,

@@ -1,10 +1,9 @@
 """Tests what a plan adopts and which labels it sets."""
 
-from pic.core.ingress import Ingress, IngressPath, PathType, Rule, ServiceBackend
+from pic.core.ingress import Ingress, IngressPath, Owner, PathType, Rule, ServiceBackend
 from pic.core.model import (
     HttpConfig,
     LiveResource,
-    Owner,
     Plan,
     Resource,
     Snapshot,

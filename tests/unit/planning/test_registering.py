@@ -5,16 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from pic.core.model import (
-    HttpConfig,
-    LiveResource,
-    Owner,
-    Record,
-    Resource,
-    Snapshot,
-    Spec,
-    TunnelRef,
-)
+from pic.core.ingress import Owner
+from pic.core.model import HttpConfig, LiveResource, Record, Resource, Snapshot, Spec, TunnelRef
 from pic.core.names import STACK_LABEL
 from pic.core.register import (
     Bucket,

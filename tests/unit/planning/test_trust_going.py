@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from pic.core.ingress import Deletion, Ingress, Rule
-from pic.core.model import HttpConfig, LiveResource, Owner, Plan, Record, Resource, Snapshot, Spec
+from pic.core.ingress import Deletion, Ingress, Owner, Rule
+from pic.core.model import HttpConfig, LiveResource, Plan, Record, Resource, Snapshot, Spec
 from pic.core.names import STACK_LABEL
 from pic.core.notices import Notice, Reason, Ref
 from pic.planning import deletions, dns_records, dns_requests

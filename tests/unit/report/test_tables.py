@@ -3,7 +3,8 @@
 from dataclasses import replace
 
 from pic.core.access import Access
-from pic.core.model import LiveResource, Owner, Plan, Record, Resource, Spec, Target, TunnelRef
+from pic.core.ingress import Owner
+from pic.core.model import LiveResource, Plan, Record, Resource, Spec, Target, TunnelRef
 from pic.core.notices import Notice, Reason, Ref
 from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening
 from pic.report import review, summary, tables

@@ -2,17 +2,8 @@
 
 from dataclasses import replace
 
-from pic.core.model import (
-    HttpConfig,
-    LiveResource,
-    Owner,
-    Plan,
-    Record,
-    Resource,
-    Spec,
-    Target,
-    TunnelRef,
-)
+from pic.core.ingress import Owner
+from pic.core.model import HttpConfig, LiveResource, Plan, Record, Resource, Spec, Target, TunnelRef
 from pic.core.notices import Notice, Reason, Ref
 from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening
 from pic.planning.guard import Refusal

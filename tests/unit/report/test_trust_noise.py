@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from pic.core.ingress import Ingress
-from pic.core.model import Owner, Plan, Record
+from pic.core.ingress import Ingress, Owner
+from pic.core.model import Plan, Record
 from pic.core.notices import Notice, Reason, Ref
 from pic.planning.changes import Changes, Weakening
 from pic.planning.record_changes import RecordChanges

@@ -17,6 +17,7 @@ def test_the_table_shows_defaults_in_the_notation_of_a_stack_file() -> None:
     shown = {row[0]: row[2] for row in settings_table() if row[2]}
 
     assert shown == {
+        "sources": "ingress",
         "ingressClasses": "pangolin, pangolin-*",
         "defaultTunnel": "default",
         "backendScheme": "http",

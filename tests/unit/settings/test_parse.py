@@ -117,6 +117,8 @@ def test_every_setting_can_be_written_as_text() -> None:
         "unpublish": "Block",
         "lockTimeout": "90",
         "keepHistory": "7",
+        "sources": "ingress",
+        "gateways": "",
         "pangolinUrl": "https://api.example.com/v1",
         "pangolinOrg": "home",
         "pangolinCa": "/etc/pangolin ca.crt",

@@ -1,8 +1,8 @@
 """Tests how a snapshot is built from raw objects."""
 
-from pic.core.ingress import Deletion, Ingress, Service
+from pic.core.ingress import Deletion, Ingress, Namespace, Service
 from pic.core.json_values import Raw
-from pic.core.model import LiveResource, Namespace, Snapshot
+from pic.core.model import LiveResource, Snapshot
 from pic.core.names import STACK_LABEL, derived_uid
 from pic.core.unread import Unreadable
 from pic.snapshot import assemble

@@ -6,8 +6,9 @@ import pytest
 import yaml
 
 from pic.core.errors import ClusterError
+from pic.core.ingress import Owner
 from pic.core.json_values import Raw
-from pic.core.model import HttpConfig, LiveResource, Owner, Spec, Target, TunnelRef
+from pic.core.model import HttpConfig, LiveResource, Spec, Target, TunnelRef
 from pic.core.operator_objects import Schema
 from pic.snapshot import pangolin
 

@@ -9,6 +9,7 @@ from pic.core.ingress import (
     Ingress,
     IngressClass,
     IngressPath,
+    Namespace,
     PathType,
     ResourceBackend,
     Rule,
@@ -18,7 +19,6 @@ from pic.core.ingress import (
     Slips,
 )
 from pic.core.json_values import MalformedError, Raw, RepeatedKeys, Unquoted
-from pic.core.model import Namespace
 from pic.core.names import derived_uid
 from pic.core.operator_objects import Organization, Tunnel
 from pic.snapshot import parse

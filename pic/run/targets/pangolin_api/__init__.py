@@ -16,7 +16,15 @@ from pic.planning import annotations, in_pangolin, known, publishing, resources
 from pic.planning.notice_log import NoticeLog
 from pic.planning.request import PlanRequest
 from pic.run.targets.interface import Declarations, Look, ReadTimeouts, Target
-from pic.settings.kinds import BY_NAME, CONFIG_MAP, INGRESS, RESOURCE, register_namespace
+from pic.settings.kinds import (
+    BY_NAME,
+    CONFIG_MAP,
+    GATEWAY,
+    HTTP_ROUTE,
+    INGRESS,
+    RESOURCE,
+    register_namespace,
+)
 from pic.settings.parse import Settings, TargetName
 from pic.settings.permissions import Permission
 from pic.snapshot import register
@@ -177,7 +185,8 @@ class PangolinApi(Target):
 def _names_members(raw: RawSnapshot) -> bool:
     """Say whether an Ingress or the register names roles or users, so that pic has to know all."""
     keys = {f"{annotations.PREFIX}{name}" for name in annotations.MEMBERS}
-    written = _texts(raw, INGRESS, "metadata", "annotations")
+    kinds = (INGRESS, HTTP_ROUTE, GATEWAY)
+    written = (it for kind in kinds for it in _texts(raw, kind, "metadata", "annotations"))
     remembered = (text for data in _texts(raw, CONFIG_MAP, "data") for text in data.values())
     return any(not keys.isdisjoint(it) for it in written) or any(
         f'"{name}":' in str(text) for text in remembered for name in ("roles", "users")

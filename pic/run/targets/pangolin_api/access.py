@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TypedDict, TypeVar
 
+from pic.core import headers
 from pic.core.access import Access, AccessRule, Health
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw, integer, text
@@ -34,6 +35,7 @@ def of(live: model.Live, asked: Access, known: Members | None) -> Access:
         None if asked.host_header is None else text(fields.get("setHostHeader")),
         None if asked.tls_server_name is None else text(fields.get("tlsServerName")),
         None if asked.sticky is None else fields.get("stickySession") is True,
+        headers=None if asked.headers is None else headers.lines(fields.get("headers")),
     )
 
 
@@ -72,6 +74,7 @@ def of_wanted(wanted: model.Wanted, known: Members | None) -> Access:
         wanted.tls_server_name,
         wanted.sticky,
         any(target.health and target.health.enabled for target in wanted.targets) or None,
+        wanted.headers,
     )
 
 
@@ -95,6 +98,7 @@ class Fields(TypedDict):
     host_header: str | None
     tls_server_name: str | None
     sticky: bool | None
+    headers: tuple[str, ...] | None
 
 
 def wanted(access: Access, known: Members | None) -> Fields:
@@ -113,6 +117,7 @@ def wanted(access: Access, known: Members | None) -> Fields:
         "host_header": access.host_header,
         "tls_server_name": access.tls_server_name,
         "sticky": access.sticky,
+        "headers": access.headers,
     }
 
 

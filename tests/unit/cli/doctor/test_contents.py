@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from dev.gateway_api.objects import gateway
 from pic.cli.doctor import contents
 from pic.cluster import listing
 from pic.cluster.listing import NETWORKING, PANGOLIN, Timeouts, Transport
@@ -13,8 +14,8 @@ from pic.core.advice import ADVICE
 from pic.core.findings import Finding, failed, passed, skipped
 from pic.core.notices import Reason
 from pic.run import stack_config
-from pic.settings.parse import Settings, TargetName
-from tests.support.api import Api, fill_cluster, ingress, serving, tunnel
+from pic.settings.parse import Settings, TargetName, parse
+from tests.support.api import GATEWAY_API, Api, fill_cluster, ingress, serving, tunnel
 
 DOMAIN = "example.com"
 
@@ -134,3 +135,18 @@ def test_a_cluster_that_cannot_be_read_fails_one_check(api: Api, transport: Tran
 
     assert (first.name, first.verdict.value) == ("ingresses", "fail")
     assert others == [skipped(name, "the cluster cannot be read") for name in contents.CHECKS[1:]]
+
+
+def test_each_entry_of_the_gateways_needs_a_gateway(api: Api, transport: Transport) -> None:
+    fill_cluster(api, [])
+    api.set_objects(f"{GATEWAY_API}/gateways", gateway())
+
+    def of_gateways(entries: str) -> list[Finding]:
+        settings, _ = parse({"sources": "httproute", "gateways": entries}, {})
+        return [it for it in findings(transport, settings) if it.name == "gateways"]
+
+    assert [*of_gateways("*/public,edge/typo"), *of_gateways("")] == [
+        passed("gateways", "edge/public (target: routes)"),
+        failed("gateways", "the cluster has no Gateway edge/typo", contents.NO_GATEWAY),
+        failed("gateways", "pic:gateways is empty, so no route counts", contents.NO_GATEWAY),
+    ]

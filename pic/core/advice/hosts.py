@@ -1,33 +1,10 @@
-"""Explains every reason of a notice: its cause, its remedy, and what becomes of a live host."""
+"""Explains the reasons about Ingresses, hosts, DNS records, files and the register."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass
-from enum import StrEnum
 
+from pic.core.advice.model import Advice, Fate
 from pic.core.notices import Reason
 
-
-class Fate(StrEnum):
-    """What happens to a live object when this reason takes away the last usable path of its host.
-
-    HELD means that it is declared again as it is. NONE means that the reason takes no path away.
-    """
-
-    DELETED = "deleted"
-    HELD = "held"
-    NONE = "n/a"
-
-
-@dataclass(frozen=True, slots=True)
-class Advice:
-    """What the documentation says about a reason: what happened, and what the user can do."""
-
-    cause: str
-    remedy: str
-    fate: Fate = Fate.NONE
-
-
-# docs/notices.md is made from this table.
 ADVICE: Mapping[Reason, Advice] = {
     Reason.ACKNOWLEDGEMENT_UNUSED: Advice(
         "An acknowledgement fits nothing that waits: it was used, or the change is another one.",
@@ -359,7 +336,8 @@ ADVICE: Mapping[Reason, Advice] = {
     ),
     Reason.TARGET_CANNOT: Advice(
         "The Ingress asks for something that the target cannot do. It is no protection.",
-        "Remove the annotation, or use the target pangolin-api. The host goes without it.",
+        "Remove the annotation, or use the target pangolin-api. The host goes without it. A host "
+        "that needs a TLS server name to reach its Gateway is held.",
     ),
     Reason.TOO_MANY_HOSTS: Advice(
         "The cluster has more PangolinResources than the Pangolin operator finds again: it reads "

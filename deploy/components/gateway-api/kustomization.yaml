@@ -1,0 +1,5 @@
+# Add this if pic:sources contains httproute: see docs/gateway-api.md.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+resources:
+  - role.yaml

@@ -1,0 +1,12 @@
+"""Explains every reason of a notice: its cause, its remedy, and what becomes of a live host."""
+
+from collections.abc import Mapping
+
+from pic.core.advice import hosts, routes
+from pic.core.advice.model import Advice, Fate
+from pic.core.notices import Reason
+
+__all__ = ["ADVICE", "Advice", "Fate"]
+
+# docs/notices.md is made from this table.
+ADVICE: Mapping[Reason, Advice] = {**hosts.ADVICE, **routes.ADVICE}

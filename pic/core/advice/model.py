@@ -1,0 +1,24 @@
+"""Defines what the documentation says about a reason."""
+
+from dataclasses import dataclass
+from enum import StrEnum
+
+
+class Fate(StrEnum):
+    """What happens to a live object when this reason takes away the last usable path of its host.
+
+    HELD means that it is declared again as it is. NONE means that the reason takes no path away.
+    """
+
+    DELETED = "deleted"
+    HELD = "held"
+    NONE = "n/a"
+
+
+@dataclass(frozen=True, slots=True)
+class Advice:
+    """What the documentation says about a reason: what happened, and what the user can do."""
+
+    cause: str
+    remedy: str
+    fate: Fate = Fate.NONE

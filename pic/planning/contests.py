@@ -1,0 +1,93 @@
+"""Decides who gets a public host that several sources claim.
+
+Several Ingresses of one namespace may share a host. Of several namespaces only one gets it: the one
+that has it by the register and the live objects, else the one with the oldest Ingress (ADR 6). So
+neither the order of a listing nor a newcomer can take a host away from its owner.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+from pic.core.model import LiveResource
+from pic.core.notices import Reason
+from pic.planning.claims import Claim, Contest
+from pic.planning.inventory import Inventory
+from pic.planning.memory import Memory
+from pic.planning.notice_log import NoticeLog, Problem
+
+
+def settle(
+    claims: Iterable[Claim], inventory: Inventory, memory: Memory, notices: NoticeLog
+) -> Iterator[Contest]:
+    """Yield one contest for each host, sorted by host; the losers get a notice."""
+    by_host: dict[str, list[Claim]] = defaultdict(list)
+    for claim in claims:
+        by_host[claim.host].append(claim)
+    made_for = {_wanted_key(claim): host for host in by_host for claim in by_host[host]}
+    for host in sorted(by_host):
+        contenders = sorted(by_host[host], key=lambda claim: claim.ingress.age)
+        claimants = [claim.ingress for claim in contenders]
+        # Reversed, so that of several objects in a namespace the first one stays: ours come before
+        # those to adopt, and both before those that are going.
+        incumbents = {
+            live.namespace: live
+            for live in reversed(inventory.candidates(host, claimants))
+            # The name of an object may show that pic made it for another claimed host. Then a user
+            # has edited its host, and it is no incumbent here.
+            if made_for.get(live.key, host) == host
+        }
+        entry = memory.entry(host)
+        # Where the register and the live objects contradict each other, the live ones count: an
+        # entry that someone has edited gains nothing.
+        known = entry and (entry.namespace in incumbents or not inventory.ours_for(host))
+        first = entry.namespace if entry and known else ""
+        yield _decide(host, contenders, incumbents, first, notices)
+
+
+def _wanted_key(claim: Claim) -> tuple[str, str]:
+    return claim.ingress.home, claim.object_name
+
+
+def _decide(
+    host: str,
+    claims: Sequence[Claim],
+    incumbents: Mapping[str, LiveResource],
+    first: str,
+    notices: NoticeLog,
+) -> Contest:
+    """Give the host to the oldest claim of an incumbent's namespace, else to the oldest of all.
+
+    An Ingress that is being deleted comes last.
+
+    Args:
+        host: The contested host.
+        claims: All claims, the oldest first.
+        incumbents: Our live objects for the host, by their namespace.
+        first: The namespace that has the host by the register; empty for none.
+        notices: Gets a notice for each claim that loses.
+    """
+
+    def owns(claim: Claim) -> bool:
+        namespace = claim.ingress.home
+        return namespace == first or namespace in incumbents
+
+    def rank(claim: Claim) -> tuple[bool, bool, bool]:
+        # Nothing is made for an Ingress that is going, so it must not keep a new host from others.
+        ingress = claim.ingress
+        return ingress.home != first, not owns(claim), ingress.going is not None
+
+    # The sort is stable, so within each group the claims stay in the order of their age.
+    ranked = sorted(claims, key=rank)
+    winner = ranked[0].ingress
+    # Ingresses in files have no age.
+    precedes = "it is older" if winner.created else "it is the first by name"
+    why = "its namespace already has it" if owns(ranked[0]) else precedes
+    if not owns(ranked[0]) and winner.age > min(claim.ingress.age for claim in claims):
+        why = "the older Ingress is being deleted"
+    message = f"{host} goes to {winner.about.title}, because {why}"
+    for claim in claims:
+        if claim.ingress.home != winner.home:
+            notices.refuse(claim.ingress, host, Problem(Reason.HOST_CONFLICT, message, host))
+    winners = tuple(claim for claim in claims if claim.ingress.home == winner.home)
+    live = incumbents.get(winner.home)
+    return Contest(host, winners, None if live is None or live.going else live)

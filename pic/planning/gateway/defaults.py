@@ -1,0 +1,51 @@
+"""Reads the annotations of a route, with those of its Gateway as defaults.
+
+A route can override a default, but it cannot let anyone pass whom its Gateway keeps out.
+"""
+
+from dataclasses import replace
+
+from pic.core.ingress import Ingress
+from pic.core.notices import Reason
+from pic.planning import access_merge, annotations
+from pic.planning.annotations import PREFIX, IngressOptions
+from pic.planning.claims import Claim
+from pic.planning.notice_log import Problem
+from pic.planning.selection import options_of
+from pic.settings.parse import Settings
+
+
+def of(gateway: Ingress) -> dict[str, str | None]:
+    """Return the annotations of a Gateway that are ours, or were meant to be."""
+    return {
+        key: value
+        for key, value in gateway.annotations.items()
+        if key.startswith(PREFIX) or annotations.LOOK_ALIKES.meant(key)
+    }
+
+
+def options(route: Ingress, inherited: IngressOptions, settings: Settings) -> IngressOptions:
+    """Return what a route asks for.
+
+    Args:
+        route: With the defaults among its annotations.
+        inherited: What the Gateway alone asks for.
+        settings: The settings of the stack.
+    """
+    own = options_of(route, settings)
+    if inherited is annotations.NO_OPTIONS:
+        return own
+    # A rule comes before the login, so an `allow` of the route would get around it.
+    if (inherited.sso or inherited.access.protects) and own.access.rules:
+        rules = inherited.access.rules or ()
+        inherited = replace(inherited, access=replace(inherited.access, rules=rules))
+    strict = replace(
+        own,
+        sso=own.sso or inherited.sso,
+        block_access=own.block_access or inherited.block_access,
+        access=access_merge.merged([Claim("", route, it) for it in (own, inherited)]),
+        unusable=own.unusable or inherited.unusable,
+    )
+    message = "its annotations would let more visitors pass than those of its Gateway, which win"
+    conflict = [Problem(Reason.ANNOTATION_CONFLICT, message)] if strict != own else []
+    return replace(strict, problems=(*own.problems, *inherited.problems, *conflict))

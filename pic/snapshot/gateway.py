@@ -1,0 +1,143 @@
+"""Parses Gateways, ListenerSets and ReferenceGrants. No I/O.
+
+Each public function raises `MalformedError` for a field that the API server would refuse.
+"""
+
+from pic.core.gateway import Allowed, From, Gateway, Grant, Listener, ParentRef, Requirement
+from pic.core.json_values import (
+    MalformedError,
+    Raw,
+    integer,
+    mapping,
+    maps,
+    sequence,
+    string_map,
+    text,
+)
+from pic.core.names import GATEWAY_API
+from pic.settings.kinds import GATEWAY, HTTP_ROUTE, LISTENER_SET, SERVICE
+from pic.snapshot import parse
+
+_BAD = {"Accepted": "False", "Programmed": "False", "Conflicted": "True"}
+# Whether an operator of a label selector takes values, and whether it negates.
+_OPERATORS = {
+    "In": (True, False),
+    "NotIn": (True, True),
+    "Exists": (False, False),
+    "DoesNotExist": (False, True),
+}
+
+
+def gateway(body: Raw, kind: str = GATEWAY) -> Gateway:
+    """Parse a Gateway, or what a ListenerSet has in common with one."""
+    spec, status = mapping(body.get("spec"), "spec"), mapping(body.get("status"), "status")
+    states = {text(it.get("name")): it for it in maps(status.get("listeners"), "status.listeners")}
+    listeners = maps(spec.get("listeners"), "spec.listeners")
+    addresses = maps(status.get("addresses"), "status.addresses")
+    return Gateway(
+        head=parse.source(body, kind)(),
+        listeners=tuple(_listener(it, states.get(text(it.get("name")), {})) for it in listeners),
+        parent=None,
+        allowed=_allowed(mapping(spec.get("allowedListeners"), "allowedListeners"), From.NONE),
+        has_status=bool(status.get("conditions")),
+        trouble=_trouble(status),
+        addresses=tuple(text(it.get("value")) for it in addresses),
+    )
+
+
+def listener_set(body: Raw) -> Gateway:
+    """Parse a ListenerSet."""
+    parsed = gateway(body, LISTENER_SET)
+    parent = mapping(mapping(body.get("spec"), "spec").get("parentRef"), "spec.parentRef")
+    return parsed._replace(parent=parent_ref(parent, parsed.head.namespace))
+
+
+def grant(body: Raw) -> Grant:
+    """Parse a ReferenceGrant, of version v1 or v1beta1."""
+    spec = mapping(body.get("spec"), "spec")
+    origins, targets = maps(spec.get("from"), "spec.from"), maps(spec.get("to"), "spec.to")
+    return Grant(
+        parse.identity(body)[0],
+        frozenset(text(it.get("namespace")) for it in origins if kind_of(it) == HTTP_ROUTE),
+        frozenset(
+            text(it.get("name")) or None for it in targets if kind_of(it, group="") == SERVICE
+        ),
+    )
+
+
+def parent_ref(body: Raw, namespace: str) -> ParentRef:
+    """Parse a reference of an object in a namespace to its parent."""
+    port = body.get("port")
+    if port is not None and integer(port) is None:
+        raise MalformedError(f"the port {text(port)!r} of a parentRef is not a number")
+    return ParentRef(
+        kind_of(body, GATEWAY),
+        text(body.get("namespace")) or namespace,
+        text(body.get("name")),
+        text(body.get("sectionName")),
+        integer(port),
+    )
+
+
+def kind_of(reference: Raw, default: str = "", group: str = GATEWAY_API) -> str:
+    """Return the kind that a reference names, with its API group if that is not the usual one."""
+    kind, named = text(reference.get("kind")) or default, reference.get("group")
+    return kind if named in (None, group) else f"{kind}.{text(named) or 'core'}"
+
+
+def condition(body: Raw) -> str:
+    """Return a condition as a message shows it, such as `Accepted: False (Pending)`."""
+    reason = text(body.get("reason"))[:80]
+    return f"{text(body.get('type'))}: {text(body.get('status'))}{reason and f' ({reason})'}"
+
+
+def _trouble(status: Raw) -> str:
+    conditions = maps(status.get("conditions"), "conditions")
+    bad = (
+        it for it in conditions if _BAD.get(text(it.get("type"))) == text(it.get("status")).title()
+    )
+    return next(map(condition, bad), "")
+
+
+def _listener(body: Raw, status: Raw) -> Listener:
+    allowed = mapping(body.get("allowedRoutes"), "allowedRoutes")
+    kinds = [kind_of(it) for it in maps(allowed.get("kinds"), "allowedRoutes.kinds")]
+    return Listener(
+        name=text(body.get("name")),
+        port=integer(body.get("port")),
+        protocol=text(body.get("protocol")),
+        hostname=text(body.get("hostname")),
+        allowed=_allowed(allowed, From.SAME),
+        takes_routes=not kinds or HTTP_ROUTE in kinds,
+        trouble=_trouble(status),
+    )
+
+
+def _allowed(body: Raw, default: From) -> Allowed:
+    namespaces = mapping(body.get("namespaces"), "namespaces")
+    origin = text(namespaces.get("from")) or default
+    if origin not in tuple(From):
+        raise MalformedError(f"namespaces.from {origin!r} is not one of {', '.join(From)}")
+    if origin != From.SELECTOR:
+        return Allowed(From(origin))
+    # As everywhere in Kubernetes, an empty selector takes all, and an absent one takes none.
+    if namespaces.get("selector") is None:
+        return Allowed(From.NONE)
+    return Allowed(From.SELECTOR, _selector(mapping(namespaces["selector"], "selector")))
+
+
+def _selector(body: Raw) -> tuple[Requirement, ...]:
+    labels = string_map(body.get("matchLabels"), "matchLabels")
+    return (
+        *(Requirement(key, (value,)) for key, value in sorted(labels.items())),
+        *map(_requirement, maps(body.get("matchExpressions"), "matchExpressions")),
+    )
+
+
+def _requirement(body: Raw) -> Requirement:
+    operator = text(body.get("operator"))
+    if operator not in _OPERATORS:
+        raise MalformedError(f"operator {operator!r} is not one of {', '.join(_OPERATORS)}")
+    has_values, negated = _OPERATORS[operator]
+    values = tuple(map(text, sequence(body.get("values"), "values")))
+    return Requirement(text(body.get("key")), values if has_values else None, negated)

@@ -1,0 +1,190 @@
+"""Parses an HTTPRoute into paths like those of an Ingress, and lists what does not fit. No I/O.
+
+A field of a rule that this module does not know counts as unsupported: a later version of the
+Gateway API may protect a path with it.
+"""
+
+import re
+from collections import Counter
+from collections.abc import Collection, Iterator, Sequence
+
+from pic.core import headers, names
+from pic.core.access import Rewrite
+from pic.core.gateway import Acceptance, HttpRoute, RouteRule
+from pic.core.ingress import Ingress, IngressPath, PathType, Rule, ServiceBackend
+from pic.core.json_values import Raw, integer, mapping, maps, sequence, text
+from pic.settings.kinds import SERVICE
+from pic.snapshot import parse
+from pic.snapshot.gateway import condition, kind_of, parent_ref
+
+_PATH_TYPES = {
+    "PathPrefix": PathType.PREFIX,
+    "Exact": PathType.EXACT,
+    "RegularExpression": PathType.IMPLEMENTATION_SPECIFIC,
+}
+_REWRITES = {
+    "ReplacePrefixMatch": ("replacePrefixMatch", "prefix"),
+    "ReplaceFullPath": ("replaceFullPath", "exact"),
+}
+_IGNORED = ("timeouts", "retry", "sessionPersistence")
+_OF_RULE = frozenset({"name", "matches", "filters", "backendRefs", *_IGNORED})
+_OF_BACKEND = frozenset({"group", "kind", "namespace", "name", "port", "weight"})
+# Without `$`, which the proxy would take for a group of the expression.
+_NEW_PATH = re.compile(r"/[-A-Za-z0-9/._~!&'()*+,;=:@%]{0,1023}")
+# What Pangolin takes: a token, and printable ASCII that is no template.
+_HEADER = re.compile(r"(?!(?i:host):)[-A-Za-z0-9!#$%&'*+.^_|~]+: (?!.*\{\{)[ -~]+")
+
+
+def route(body: Raw) -> Ingress:
+    """Parse an HTTPRoute.
+
+    Raises:
+        MalformedError: A field has the wrong type, or a name is not legal.
+    """
+    head, spec = parse.source(body, names.HTTP_ROUTE), mapping(body.get("spec"), "spec")
+    namespace = head.keywords["namespace"]
+    hostnames = [text(it) for it in sequence(spec.get("hostnames"), "spec.hostnames")]
+    parents = [parent_ref(it, namespace) for it in maps(spec.get("parentRefs"), "spec.parentRefs")]
+    rules = [
+        _RuleReader(f"spec.rules[{at}]", namespace).read(rule)
+        for at, rule in enumerate(maps(spec.get("rules"), "spec.rules") or [{}])
+        if not _redirects_to_https(rule, hostnames)
+    ]
+    parsed = HttpRoute(tuple(parents), tuple(rules), _status(body, namespace))
+    return head(rules=tuple(map(Rule, hostnames)), route=parsed)
+
+
+def _status(body: Raw, namespace: str) -> tuple[Acceptance, ...] | None:
+    status = mapping(body.get("status"), "status")
+    if parse.PROPOSED in status:
+        return None
+    generation = integer(mapping(body.get("metadata"), "metadata").get("generation")) or 0
+    return tuple(
+        Acceptance(
+            parent_ref(mapping(entry.get("parentRef"), "parentRef"), namespace),
+            "" if text(it.get("status")).lower() == "true" else condition(it),
+            # Some controllers do not say which generation they have seen.
+            stale=(integer(it.get("observedGeneration")) or generation) < generation,
+        )
+        for entry in maps(status.get("parents"), "status.parents")
+        for it in maps(entry.get("conditions"), "conditions")
+        if it.get("type") == "Accepted"
+    )
+
+
+def _redirects_to_https(rule: Raw, hostnames: Sequence[str]) -> bool:
+    match rule.get("filters"):
+        case [{"type": "RequestRedirect", "requestRedirect": {"scheme": "https", **rest}}]:
+            is_same_host = not rest.get("hostname") or hostnames == [rest["hostname"]]
+            return is_same_host and rest.get("port") in (None, 443) and not rest.get("path")
+        case _:
+            return False
+
+
+class _RuleReader:
+    """Collects what is unsupported while it reads one rule."""
+
+    def __init__(self, where: str, namespace: str) -> None:
+        self.where, self.namespace = where, namespace
+        self.unsupported: list[str] = []
+        self.filters: list[str] = []
+        self.rewrite: Rewrite | None = None
+        self.host_header: str | None = None
+        self.headers: tuple[str, ...] = ()
+
+    def read(self, body: Raw) -> RouteRule:
+        self.only(body, _OF_RULE, self.where)
+        for where, item in self.items(body, "filters"):
+            self.filter(item, where)
+        backends = self.backends(body)
+        matches = self.items(body, "matches") or [(self.where, {})]
+        return RouteRule(
+            self.where,
+            tuple(self.path(item, where, backends) for where, item in matches),
+            tuple(self.unsupported),
+            tuple(self.filters),
+            tuple(f"{self.where}.{name}" for name in _IGNORED if body.get(name)),
+            self.host_header,
+            self.headers or None,
+        )
+
+    def items(self, body: Raw, name: str) -> list[tuple[str, Raw]]:
+        if name not in body:
+            return []
+        where = f"{self.where}.{name}"
+        return [(f"{where}[{at}]", item) for at, item in enumerate(maps(body[name], where))]
+
+    def only(self, body: Raw, known: Collection[str], where: str) -> None:
+        if others := body.keys() - known:
+            self.unsupported += sorted(f"{where}.{key}" for key in others if body[key])
+
+    def path(self, match: Raw, where: str, backends: Sequence[ServiceBackend]) -> IngressPath:
+        self.only(match, ("path",), where)
+        path = mapping(match.get("path"), f"{where}.path")
+        kind = _PATH_TYPES.get(text(path.get("type")) or "PathPrefix")
+        needs_prefix = self.rewrite is not None and self.rewrite.kind == "prefix"
+        if kind is None or (needs_prefix and kind is not PathType.PREFIX):
+            self.unsupported.append(f"{where}.path.type")
+        first, others = next(iter(backends), None), tuple(backends[1:])
+        value = text(path.get("value")) or "/"
+        return IngressPath(value, kind or PathType.EXACT, first, where, others, self.rewrite)
+
+    def backends(self, body: Raw) -> list[ServiceBackend]:
+        weights: dict[ServiceBackend, int] = {}
+        for where, item in self.items(body, "backendRefs"):
+            weight = 1 if item.get("weight") is None else integer(item["weight"])
+            if weight is None or weight < 0:
+                self.unsupported.append(f"{where}.weight")
+            elif weight:
+                backend = self.backend(item, where)
+                weights[backend] = weights.get(backend, 0) + weight
+        if len(set(weights.values())) > 1:
+            self.unsupported.append(f"{self.where}.backendRefs (unequal weights)")
+        if not weights and not self.unsupported:
+            self.unsupported.append(f"{self.where}.backendRefs (no backend gets the requests)")
+        return list(weights)
+
+    def backend(self, body: Raw, where: str) -> ServiceBackend:
+        self.only(body, _OF_BACKEND, where)
+        if (kind := kind_of(body, SERVICE, group="")) != SERVICE:
+            self.unsupported.append(f"{where}.kind ({kind[:80]})")
+        namespace = text(body.get("namespace")) or self.namespace
+        return ServiceBackend(text(body.get("name")), integer(body.get("port")), namespace)
+
+    def filter(self, body: Raw, where: str) -> None:
+        kind = text(body.get("type"))[:80]
+        if kind == "URLRewrite":
+            self.url(mapping(body.get("urlRewrite"), where), f"{where}.urlRewrite")
+        elif kind == "RequestHeaderModifier":
+            name = "requestHeaderModifier"
+            self.modifier(mapping(body.get(name), where), f"{where}.{name}")
+        else:
+            self.unsupported.append(f"{where} ({kind})")
+            return
+        self.filters.append(f"{where} ({kind})")
+
+    def url(self, body: Raw, where: str) -> None:
+        self.host_header = text(body.get("hostname")) or None
+        if self.host_header and not names.is_object_name(self.host_header):
+            self.unsupported.append(f"{where}.hostname")
+        if path := mapping(body.get("path"), f"{where}.path"):
+            name, kind = _REWRITES.get(text(path.get("type")), ("", ""))
+            self.rewrite = Rewrite(text(path.get(name)) or "/", kind)
+            if not kind or not _NEW_PATH.fullmatch(self.rewrite.path):
+                self.unsupported.append(f"{where}.path")
+
+    def modifier(self, body: Raw, where: str) -> None:
+        self.only(body, ("set", "add"), where)
+        rows = [*maps(body.get("set"), f"{where}.set"), *maps(body.get("add"), f"{where}.add")]
+        self.headers = headers.lines(rows)
+        self.unsupported += (f"{where} ({problem})" for problem in _header_problems(self.headers))
+
+
+def _header_problems(lines: Sequence[str]) -> Iterator[str]:
+    counts = Counter(line.partition(": ")[0].lower() for line in lines)
+    for line in lines:
+        name = line.partition(": ")[0]
+        if headers.is_secret(name):
+            yield f"header {name[:80]} may be a credential, which reviews and the state would show"
+        elif counts[name.lower()] > 1 or not _HEADER.fullmatch(line):
+            yield f"header {name[:80]}"

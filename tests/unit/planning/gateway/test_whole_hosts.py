@@ -1,0 +1,70 @@
+"""Tests that no host is exposed without one of its rules."""
+
+import pytest
+
+from dev.gateway_api.objects import (
+    WEB,
+    Object,
+    filtered,
+    gateway,
+    named,
+    route,
+    rule,
+)
+from tests.support.routes import (
+    EXPOSED,
+    HELD,
+    WAY_OUT,
+    World,
+    ingress,
+)
+
+GUARDED = filtered("ExternalAuth", "/admin")
+SERVICE = named("Service", "apps/web", {"ports": [{"port": 80}]})
+TEAM = filtered("RequestHeaderModifier", "/a", set=[{"name": "X-Team", "value": "blue"}])
+
+
+@pytest.mark.parametrize(
+    "rules",
+    [
+        [GUARDED],
+        [rule("/admin", backendRefs=[{"name": "absent", "port": 80}])],
+        [rule("/a`b", "RegularExpression")],
+        [rule("/a)|(b", "RegularExpression")],
+        [rule(f"/{at}", "RegularExpression") for at in range(5)],
+    ],
+)
+@pytest.mark.parametrize("other", [route(), ingress()], ids=["route", "ingress"])
+def test_a_rule_that_is_lost_holds_the_whole_host(rules: list[Object], other: Object) -> None:
+    objects = (gateway(), SERVICE, other, route(*rules, key="apps/admin"))
+
+    assert World().see(*objects) == {}
+    assert World().deploy(*objects[:-1]).see(*objects) == HELD
+
+
+def test_each_source_learns_which_field_holds_its_host() -> None:
+    world = World()
+
+    world.see(gateway(), route(), route(rule("/a"), GUARDED, key="apps/admin"))
+
+    why = "Pangolin cannot express spec.rules[1].filters[0] (ExternalAuth): change the route"
+    assert world.notices == [
+        f"RouteUnsupported: {why}, {WAY_OUT}",
+        f"RouteUnsupported: it waits for HTTPRoute apps/admin: {why}, {WAY_OUT}",
+    ]
+
+
+def test_a_rule_of_another_namespace_counts_only_with_a_grant() -> None:
+    other = route({**GUARDED, "backendRefs": [{**WEB, "namespace": "apps"}]}, key="auth/web")
+    spec = {"from": [{"kind": "HTTPRoute", "namespace": "auth"}], "to": [{"kind": "Service"}]}
+
+    assert World().see(gateway(), route(), other) == EXPOSED
+    assert World().see(gateway(), route(), other, named("ReferenceGrant", "apps/g", spec)) == {}
+
+
+@pytest.mark.parametrize("sources", [[route(TEAM, rule())], [route(TEAM), ingress()]])
+def test_headers_have_to_be_those_of_the_whole_host(sources: list[Object]) -> None:
+    world = World(targets="pangolin-api")
+
+    assert world.see(gateway(), *sources) == {}
+    assert {reason for _, reason in world.reasons} == {"RouteUnsupported"}

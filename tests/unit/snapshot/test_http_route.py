@@ -1,0 +1,95 @@
+"""Tests what the parsers of the Gateway API refuse."""
+
+import pytest
+
+from dev.gateway_api.objects import (
+    WEB,
+    Object,
+    filtered,
+    gateway,
+    listener,
+    named,
+    parent,
+    route,
+    rule,
+)
+from pic.snapshot import http_route, snapshot_file
+from tests.support.planted import TOKEN
+from tests.support.routes import (
+    World,
+)
+
+HEADERS, MODIFIER = "RequestHeaderModifier", "filters[0].requestHeaderModifier"
+PREFIX = {"type": "ReplacePrefixMatch", "replacePrefixMatch": "/x"}
+
+
+def setting(*pairs: tuple[str, str]) -> Object:
+    return filtered(HEADERS, set=[{"name": name, "value": value} for name, value in pairs])
+
+
+@pytest.mark.parametrize(
+    ("body", "field"),
+    [
+        (rule(authorization={"a": 1}), "authorization"),
+        (rule(matches=[{"cookies": [1]}]), "matches[0].cookies"),
+        (rule(kind="Glob"), "matches[0].path.type"),
+        (rule(backendRefs=[{**WEB, "weight": "1"}]), "backendRefs[0].weight"),
+        (rule(backendRefs=[WEB, WEB, {**WEB, "port": 81}]), "backendRefs (unequal weights)"),
+        (rule(backendRefs=[{**WEB, "group": "x"}]), "backendRefs[0].kind (Service.x)"),
+        ({**filtered("URLRewrite", path=PREFIX), **rule("/a", "Exact")}, "matches[0].path.type"),
+        (
+            filtered("URLRewrite", path={**PREFIX, "replacePrefixMatch": "/$1"}),
+            "filters[0].urlRewrite.path",
+        ),
+        (filtered("URLRewrite", hostname="a b"), "filters[0].urlRewrite.hostname"),
+        (filtered("RequestRedirect", scheme="https", port=8443), "filters[0] (RequestRedirect)"),
+        (
+            filtered("RequestRedirect", scheme="https", hostname="a.org"),
+            "filters[0] (RequestRedirect)",
+        ),
+        (setting(("Host", "a")), f"{MODIFIER} (header Host)"),
+        (setting(("A", "{{x}}")), f"{MODIFIER} (header A)"),
+        (setting(("A", "a\nb")), f"{MODIFIER} (header A)"),
+    ],
+)
+def test_a_field_that_does_not_fit_is_named(body: Object, field: str) -> None:
+    parsed = http_route.route(route(body)).route
+
+    assert parsed
+    assert parsed.rules[0].unsupported == (f"spec.rules[0].{field}",)
+
+
+@pytest.mark.parametrize(
+    ("body", "problem"),
+    [
+        (route(parentRefs=[parent(port="80")]), "the port '80' of a parentRef is not a number"),
+        (route(rule(matches=[1])), "spec.rules[0].matches[0] is a number, not a map"),
+        (
+            gateway(listener(allowedRoutes={"namespaces": {"from": "all"}})),
+            "namespaces.from 'all' is not one of All, Same, Selector, None",
+        ),
+        (
+            gateway(
+                allowedListeners={
+                    "namespaces": {"from": "Selector", "selector": {"matchExpressions": [{}]}}
+                }
+            ),
+            "operator '' is not one of In, NotIn, Exists, DoesNotExist",
+        ),
+    ],
+)
+def test_what_the_api_server_would_refuse_is_unreadable(body: Object, problem: str) -> None:
+    world = World()
+
+    assert (world.see(body), world.notices) == ({}, [f"InvalidObject: {problem}"])
+
+
+def test_a_snapshot_file_has_no_value_that_planning_does_not_need() -> None:
+    matching = rule(matches=[{"headers": [{"name": "X", "value": TOKEN}]}])
+    namespace = {"kind": "Namespace", "metadata": {"name": "apps", "labels": {"a": TOKEN}}}
+    status = {"loadBalancer": {"ingress": [{"hostname": TOKEN}]}}
+    service = {**named("Service", "apps/web", {"clusterIP": TOKEN}), "status": status}
+    world = World()
+    raw = world.raw(gateway(), route(matching, setting(("X-Api-Key", TOKEN))), namespace, service)
+
+    assert TOKEN not in snapshot_file.render(raw, world.config.settings)
