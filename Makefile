@@ -13,7 +13,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py tes
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help setup lock toolchain servers cluster pihole pangolin kubectl fmt lint test test-fast test-pangolin cases kills chaos fuzz bench bench-plan bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help setup lock toolchain servers cluster pihole pangolin kubectl fmt lint test test-fast test-pangolin cases kills migrations chaos fuzz bench bench-plan bench-routes bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
 
 help: ## Lists the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  \033[1m%-13s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -47,8 +47,8 @@ $(MOTO)/.ready: dev/moto.txt | $(VENV)/.ready
 	@$(MOTO)/bin/python -m pip install --quiet --disable-pip-version-check --require-hashes -r dev/moto.txt
 	@touch $@
 
-cluster: toolchain ## Runs a control plane in the foreground, and prints its KUBECONFIG
-	@$(PY) -m dev.controlplane
+cluster: toolchain ## Runs a control plane in the foreground, and prints its KUBECONFIG; ARGS="--gateway-api"
+	@$(PY) -m dev.controlplane $(ARGS)
 
 pihole: setup ## Runs a simulated Pi-hole in the foreground, and prints its URL, password and DNS port; ARGS="--tls"
 	@$(PY) -m dev.pihole fetch
@@ -90,6 +90,9 @@ cases: setup ## Runs the cases in every folder ../shared/cases*, if there is one
 kills: setup toolchain ## Kills 20 deployments at random moments, 20 through a proxy, 20 of Pangolin itself and 20 migrations: one more run must repair each
 	@PIC_KILLS=20 $(PY) -m pytest -q tests/engine/test_killed.py tests/engine/test_killed_public.py tests/engine/test_migration.py
 
+migrations: toolchain ## Moves 50 Ingresses to HTTPRoutes and back, all at once and then one by one
+	@for singly in 0 50; do PIC_SINGLY=$$singly $(PY) -m pytest -q -n 2 tests/engine/test_routes.py -k same_objects || exit; done
+
 chaos: setup toolchain ## Runs the watcher for two minutes among random failures and an attacker; CHAOS_SECONDS=120 CHAOS_SEED=7 CHAOS_TARGET=pangolin-api
 	@$(PY) -m dev.chaos
 
@@ -101,6 +104,9 @@ bench: setup ## Times pic against kubectl and a naive program, in half an hour; 
 
 bench-register: setup ## Measures the size of the register and what it adds to a run; BENCH_HOSTS=10000 BENCH_ROUNDS=5
 	@$(PY) -m bench.register
+
+bench-routes: setup ## Times 1,000 HTTPRoutes against 1,000 Ingresses, in three minutes; BENCH_ROUNDS=3
+	@$(PY) -m bench.routes
 
 bench-plan: setup ## Times the planning of 1,000 to 10,000 Ingresses in memory
 	@$(PY) -m bench.plan
