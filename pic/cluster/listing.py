@@ -255,7 +255,8 @@ def _all_namespaces(transport: Transport) -> list[Raw] | None:
 def _namespace(transport: Transport, name: str) -> Raw | None:
     """Return a namespace; None if pic may not read it."""
     try:
-        return mapping(transport.get(f"{CORE}/namespaces/{name}"), "namespace")
+        body = mapping(transport.get(f"{CORE}/namespaces/{name}"), "namespace")
+        parse.namespace(body)
     except StatusError as error:
         if error.status == 404:
             return {"metadata": {"name": name}, "status": {"phase": parse.NOT_FOUND}}
@@ -264,6 +265,7 @@ def _namespace(transport: Transport, name: str) -> Raw | None:
         raise _refused(f"namespace {name}", "get", error, "") from error
     except MalformedError as error:
         raise ClusterError(f"namespace {name} cannot be understood: {error}") from error
+    return body
 
 
 def list_objects(transport: Transport, listing: Listing) -> list[Raw]:

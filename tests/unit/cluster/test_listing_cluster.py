@@ -65,6 +65,7 @@ def test_a_namespace_that_cannot_be_read_is_an_error() -> None:
     assert namespace_error(3, {}) == (
         "namespace a cannot be understood: namespace is a number, not a map"
     )
+    assert namespace_error({"kind": "Status"}, {}).startswith("namespace a cannot be understood")
 
 
 # The cluster id and the schema.
