@@ -296,6 +296,7 @@ class Resource:
         held: Its sources cannot be resolved at the moment, so pic declares its live form again.
         adopts: A live object has this namespace and name: one of ours, or one to take over.
         inherits: This live object belongs to the Go controller, whose fields pic takes over.
+        tenants: The namespaces with routes for it, if it leads through a Gateway.
     """
 
     host: str
@@ -307,6 +308,7 @@ class Resource:
     held: bool = False
     adopts: bool = False
     inherits: bool = False
+    tenants: tuple[str, ...] = ()
 
     @property
     def key(self) -> tuple[str, str]:

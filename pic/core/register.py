@@ -51,6 +51,7 @@ class HostEntry:
         gone_by: Who removed it; None while it is exposed.
         form: Names its targets, where the list of Pangolin does not show all of them; else empty.
         access: What pic has set of access as code.
+        tenants: The namespaces with routes for it, if it leads through a Gateway.
     """
 
     host: str
@@ -66,6 +67,7 @@ class HostEntry:
     gone_by: GoneBy | None = None
     form: str = ""
     access: Access = NO_ACCESS
+    tenants: tuple[str, ...] = ()
 
     @property
     def has_login(self) -> bool:

@@ -61,8 +61,13 @@ def merged(claims: Sequence[Claim]) -> Access:
 
 def _opinions(claims: Sequence[Claim], part: str) -> list[Any]:
     """Return the values that claims name for a part, and an empty one if another excludes them."""
-    named = [it for claim in claims if (it := getattr(claim.options.access, part)) is not None]
-    return [*named, ()] if named and any(_excludes(it.options, part) for it in claims) else named
+    naming = [it for it in claims if getattr(it.options.access, part) is not None]
+    named = [getattr(it.options.access, part) for it in naming]
+    # Through a Gateway, namespaces share a host. None of them adds to the login of another.
+    logins = {it.ingress.namespace for it in claims if it.options.sso and part in _STRICTER}
+    is_foreign = not logins <= {it.ingress.namespace for it in naming}
+    excluded = named and (is_foreign or any(_excludes(it.options, part) for it in claims))
+    return [*named, ()] if excluded else named
 
 
 def _excludes(options: IngressOptions, part: str) -> bool:

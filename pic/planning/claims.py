@@ -69,6 +69,11 @@ class Contest:
     claims: tuple[Claim, ...]
     live: LiveResource | None
 
+    @property
+    def tenants(self) -> tuple[str, ...]:
+        """The namespaces that claim it through a Gateway."""
+        return tuple(sorted({it.ingress.namespace for it in self.claims if it.ingress.gateway}))
+
 
 class Claims:
     """Finds the claims of Ingresses."""

@@ -26,6 +26,7 @@ def settle(
     made_for = {_wanted_key(claim): host for host in by_host for claim in by_host[host]}
     for host in sorted(by_host):
         contenders = sorted(by_host[host], key=lambda claim: claim.ingress.age)
+        contenders = list(_without_intruders(contenders, notices))
         claimants = [claim.ingress for claim in contenders]
         # Reversed, so that of several objects in a namespace the first one stays: ours come before
         # those to adopt, and both before those that are going.
@@ -42,6 +43,18 @@ def settle(
         known = entry and (entry.namespace in incumbents or not inventory.ours_for(host))
         first = entry.namespace if entry and known else ""
         yield _decide(host, contenders, incumbents, first, notices)
+
+
+def _without_intruders(claims: Sequence[Claim], notices: NoticeLog) -> Iterator[Claim]:
+    """Refuse routes that would join, through a Gateway, a host of the Gateway's own namespace."""
+    direct = {it.ingress.namespace: it.ingress for it in claims if not it.ingress.gateway}
+    for claim in claims:
+        source, host = claim.ingress, claim.host
+        if source.home != source.namespace and (owner := direct.get(source.home)):
+            message = f"{host} goes to {owner.about.title}, because the Gateway is in its namespace"
+            notices.refuse(source, host, Problem(Reason.HOST_CONFLICT, message, host))
+        else:
+            yield claim
 
 
 def _wanted_key(claim: Claim) -> tuple[str, str]:

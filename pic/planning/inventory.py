@@ -96,6 +96,11 @@ class Inventory:
         entry = self._memory.register.hosts.get(host)
         return entry.access if entry else NO_ACCESS
 
+    def remembered_tenants(self, host: str) -> tuple[str, ...]:
+        """Return the namespaces that had routes for a host of a Gateway; empty if unknown."""
+        entry = self._memory.entry(host)
+        return entry.tenants if entry else ()
+
     def ours_for(self, host: str) -> list[LiveResource]:
         """Return our live objects for a host."""
         return self._ours.get(host, [])

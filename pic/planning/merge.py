@@ -138,6 +138,7 @@ class Merger:
             spec=spec,
             adopts=contest.live is not None or kind in _TAKEN_OVER,
             inherits=contest.live is not None and kind is OwnerKind.PREDECESSOR,
+            tenants=contest.tenants,
         )
 
     def _held(self, contest: Contest) -> Resource | None:

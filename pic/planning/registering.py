@@ -106,6 +106,7 @@ class Registrar:
                     block_access=any(it.block_access for it in http),
                     form=form(resource.spec) if self.settings.publishes else "",
                     access=resource.spec.access.kept,
+                    tenants=resource.tenants or (old.tenants if old else ()),
                 ),
             )
 

@@ -120,6 +120,7 @@ def _host(host: str, value: Raw) -> Iterator[HostEntry]:
         gone_by=_gone_by(value),
         form=text(value.get("form")),
         access=access.from_json(mapping(value.get("access"), "access")),
+        tenants=tuple(text(value.get("tenants")).split()),
     )
 
 
@@ -186,6 +187,7 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         login=entry.sso,
         block=entry.block_access,
         form=entry.form,
+        tenants=" ".join(entry.tenants),
         access=access.as_json(entry.access),
         since=entry.since,
         serial=entry.serial,

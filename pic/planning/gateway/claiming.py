@@ -5,9 +5,9 @@ host, but keeps those that are live: only its own spec, or its deletion, removes
 """
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import cached_property
+from functools import cache, cached_property
 from typing import NamedTuple
 
 from pic.core import names
@@ -30,6 +30,7 @@ from pic.planning.trail import Key
 from pic.settings.gateways import Lead
 
 _REDIRECTS = Stop(Ignored.REDIRECTS, "it only redirects to HTTPS, which Pangolin does anyway")
+_MOVING = frozenset(f"{annotations.PREFIX}{name}" for name in ("domain-name", "subdomain"))
 ByHost = Mapping[str, Sequence[Attachment]]
 
 
@@ -61,6 +62,8 @@ class RouteClaims:
             it.key: (defaults.of(it), annotations.read(it.annotations, it.labels)) for it in heads
         }
         self._by_host: dict[str, list[tuple[Ingress, Attachment]]] = defaultdict(list)
+        # Any number of routes may share a host.
+        self._split, self._waiting_at = cache(self._find_split), cache(self._find_waiting_at)
 
     def all(self) -> list[Claim]:
         """Return the claims, and report each rule that keeps a route out."""
@@ -69,7 +72,9 @@ class RouteClaims:
             for attachment in route.attached:
                 self._by_host[attachment.host].append((route.source, attachment))
         claims = [list(self._of_attached(route)) for route in routes]
-        shared = {it.host for own in claims for it in own if it.ingress.gateway}
+        shared = {it.host: it.ingress.gateway for own in claims for it in own if it.ingress.gateway}
+        for route, own in zip(routes, claims, strict=True):
+            own.extend(self._covering(route, shared))
         return [
             claim
             for route, own in zip(routes, claims, strict=True)
@@ -101,6 +106,15 @@ class RouteClaims:
                     yield from self._claim(self._led(selected, host, [it.door for it in attached]))
             else:
                 yield from self._claim(selected)
+
+    def _covering(self, route: _Route, shared: Mapping[str, Owner]) -> Iterator[Claim]:
+        """Protect the hosts of other routes, at which a Gateway serves a wildcard route too."""
+        for pattern, door, _ in route.attached:
+            if is_pattern(pattern) and _protects(route.source):
+                selected = self._selected(route, door, {})
+                for host, gateway in shared.items():
+                    if gateway == door.gateway.head.owner and covers(pattern, host):
+                        yield from self._claim(self._led(selected, host, [door]))
 
     def _claim(self, selected: Selected) -> Iterator[Claim]:
         source = selected.ingress
@@ -144,7 +158,7 @@ class RouteClaims:
             if problem := of_rules or _waiting(attached) or self._split(host, namespace):
                 yield host, replace(problem, host=host)
 
-    def _split(self, host: str, namespace: str) -> Problem | None:
+    def _find_split(self, host: str, namespace: str) -> Problem | None:
         """Return a problem unless one port of one Gateway has all routes of a host."""
         if len(self._by_host[host]) == 1:
             return None
@@ -159,13 +173,16 @@ class RouteClaims:
 
     def _led(self, selected: Selected, host: str, doors: Sequence[Door]) -> Selected:
         """Lead a host through a Gateway. Its routes share the way, so one accepted is enough."""
-        attached = [it for _, it in self._by_host[host] if it.door.gateway is doors[0].gateway]
         led = self._through.lead(selected, host, doors)
-        problem = _waiting(attached) or led.blocked.get(host)
+        problem = self._waiting_at(host, doors[0].gateway.head.key) or led.blocked.get(host)
         return replace(led, blocked={host: replace(problem, host=host)} if problem else {})
 
+    def _find_waiting_at(self, host: str, gateway: Key) -> Problem | None:
+        attached = (it for _, it in self._by_host[host])
+        return _waiting([it for it in attached if it.door.gateway.head.key == gateway])
+
     def _of_excluded(
-        self, route: _Route, own: Sequence[Claim], shared: set[str]
+        self, route: _Route, own: Sequence[Claim], shared: Collection[str]
     ) -> Iterator[Claim]:
         """Report the hostnames that no listener takes, and hold those that are live.
 
@@ -184,9 +201,16 @@ class RouteClaims:
         held = {
             host: source
             for host, source in self._live(route, lost, refusals)
-            if host not in (shared if source.gateway else taken)
+            if host not in taken and (not source.gateway or self._may_hold(source, host, shared))
         }
         yield from self._hold(route, lost, held, problem)
+
+    def _may_hold(self, source: Ingress, host: str, shared: Collection[str]) -> bool:
+        """Say whether a host of a Gateway needs a detached route, and has been its own."""
+        tenants = self._inventory.remembered_tenants(host)
+        if host in shared:
+            return source.namespace in tenants and _protects(source)
+        return source.namespace in tenants or not tenants
 
     def _hold(
         self, route: _Route, lost: Sequence[str], held: Mapping[str, Ingress], problem: Problem
@@ -224,7 +248,8 @@ class RouteClaims:
         meant += [it for it in candidates if any(covers(name, it.host) for name in patterns)]
         # An annotation may have moved its hosts, perhaps one of a Gateway that is gone.
         is_moved = not any(covers(name, it.host) for name in route.hostnames for it in owned)
-        meant += owned if is_cut_off and is_moved and not route.attached else ()
+        may_move = is_cut_off or not _MOVING.isdisjoint(source.annotations)
+        meant += owned if may_move and is_moved and not route.attached else ()
         for live in meant:
             gateway = next((it for it in live.sources if it.kind == names.GATEWAY), None)
             if gateway and any(_may_be(it, gateway) for it in refusals):
@@ -237,6 +262,11 @@ class RouteClaims:
         return [
             it for it in self._inventory.ours if it.labels.get(names.KIND_LABEL) == names.GATEWAY
         ]
+
+
+def _protects(source: Ingress) -> bool:
+    options = annotations.read(source.annotations, source.labels)
+    return bool(options.sso or options.block_access or options.access.protects)
 
 
 def _may_be(exclusion: Exclusion, owner: Owner) -> bool:
@@ -259,5 +289,5 @@ def _ignored(route: _Route) -> Stop | None:
 
 def _waiting(attached: Sequence[Attachment]) -> Problem | None:
     """Return why a host waits at all of its listeners; None if one of them serves it."""
-    why = min(it.waiting for it in attached)
+    why = min((it.waiting for it in attached), default="")
     return Problem(Reason.ROUTE_NOT_ATTACHED, why) if why else None

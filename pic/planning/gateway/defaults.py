@@ -35,10 +35,6 @@ def options(route: Ingress, inherited: IngressOptions, settings: Settings) -> In
     own = options_of(route, settings)
     if inherited is annotations.NO_OPTIONS:
         return own
-    # A rule comes before the login, so an `allow` of the route would get around it.
-    if (inherited.sso or inherited.access.protects) and own.access.rules:
-        rules = inherited.access.rules or ()
-        inherited = replace(inherited, access=replace(inherited.access, rules=rules))
     strict = replace(
         own,
         sso=own.sso or inherited.sso,

@@ -223,3 +223,10 @@ def test_routes_in_any_order_mean_what_the_ingress_means(paths: list[Any], chanc
     before, after = World().deploy(old), World().deploy(gateway(), *routes)
 
     assert after.plan.resources[0].spec == before.plan.resources[0].spec
+
+
+def test_a_moved_host_stays_when_only_a_listener_for_another_host_is_left() -> None:
+    moved, other = annotated(route(), subdomain="moved"), listener("other", hostname=OTHER)
+    world = World().deploy(gateway(other, listener()), moved)
+
+    assert world.see(gateway(other), moved) == {"moved.example.com": "public (held)"}

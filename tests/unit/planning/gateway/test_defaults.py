@@ -30,7 +30,7 @@ def test_a_route_overrides_a_default_that_protects_nothing() -> None:
         ({"sso": "true"}, {"sso": "false"}, "login"),
         ({"block_access": "true"}, {"block_access": "false"}, "blocked"),
         ({"sso_roles": "Ops"}, {"sso_roles": "Ops, Devs"}, "login (1 role)"),
-        ({"sso": "true"}, {"rules": "- allow cidr 0.0.0.0/0"}, "login"),
+        ({"sso": "true"}, {"rules": "- allow cidr 0.0.0.0/0"}, "login (1 rule)"),
         ({"sso": "true"}, {"whitelist_emails": "a@example.org"}, "login"),
     ],
 )
