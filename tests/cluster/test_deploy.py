@@ -9,6 +9,8 @@ import pytest
 import yaml
 
 from dev.controlplane import ControlPlane, ControlPlaneError
+from tests.support.admin_api import api_of
+from tests.support.waiting import until
 
 ROOT = Path(__file__).parents[2]
 DEPLOY = ROOT / "deploy"
@@ -24,7 +26,8 @@ Object = dict[str, Any]
 def plane(control_plane: ControlPlane) -> Iterator[ControlPlane]:
     """Provide a cluster with the namespaces of the overlays and the kind Stack."""
     control_plane.apply(STACKS)
-    control_plane.kubectl("wait", "--for=condition=Established", "-f", str(STACKS))
+    # `kubectl wait` fails if the definition has no conditions yet.
+    until(lambda: api_of(control_plane).has("/apis/pulumi.com/v1/stacks"), "Stacks are served")
     for name in NAMESPACES:
         control_plane.kubectl("create", "namespace", name)
     yield control_plane
