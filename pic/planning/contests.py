@@ -38,11 +38,21 @@ def settle(
             if made_for.get(live.key, host) == host
         }
         entry = memory.entry(host)
+        if host in memory.unseen and not incumbents:
+            _refuse_unseen(contenders, memory.unseen[host], notices)
+            continue
         # Where the register and the live objects contradict each other, the live ones count: an
         # entry that someone has edited gains nothing.
         known = entry and (entry.namespace in incumbents or not inventory.ours_for(host))
         first = entry.namespace if entry and known else ""
         yield _decide(host, contenders, incumbents, first, notices)
+
+
+def _refuse_unseen(claims: Sequence[Claim], stack: str, notices: NoticeLog) -> None:
+    host = claims[0].host
+    message = f"stack {stack} exposes {host}, by its register: remove it there, or use another host"
+    for claim in claims:
+        notices.refuse(claim.ingress, host, Problem(Reason.HOST_CONFLICT, message, host))
 
 
 def _without_intruders(claims: Sequence[Claim], notices: NoticeLog) -> Iterator[Claim]:

@@ -38,6 +38,7 @@ class Memory:
         hosts: The host of each object that pic remembers, by the object's namespace and name.
         earlier_keys: Those of the stack in `pic:adoptFrom`; None if it has no register.
         now: The time of the API server; empty if it is unknown.
+        unseen: The stack of each host that another one exposes outside of `pic:namespaces`.
     """
 
     ownership: Ownership
@@ -48,6 +49,7 @@ class Memory:
     hosts: Mapping[tuple[str, str], str] = field(default_factory=dict)
     earlier_keys: frozenset[tuple[str, str]] | None = None
     now: str = ""
+    unseen: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def other_stack_id(self) -> str:
@@ -112,7 +114,21 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
         hosts=dict(_hosts(complete, snapshot)),
         earlier_keys=frozenset(entry.key for entry in earlier.hosts.values()) if earlier else None,
         now=timestamp(moment(snapshot.now)) if snapshot.now else "",
+        unseen=_unseen(registers or {}, ownership, settings),
     )
+
+
+def _unseen(
+    registers: Mapping[str, Register], ownership: Ownership, settings: Settings
+) -> dict[str, str]:
+    """Return the hosts whose objects this stack does not list, so that only a register tells."""
+    return {
+        host: stack
+        for stack in sorted(registers.keys() - {ownership.stack, ownership.earlier})
+        if settings.namespaces and settings.uses_operator
+        for host, entry in registers[stack].hosts.items()
+        if not entry.gone and entry.namespace not in settings.namespaces
+    }
 
 
 def _register(registers: Mapping[str, Register] | None, stack: str, settings: Settings) -> Register:
