@@ -25,6 +25,7 @@ from pic.core.model import Plan
 from pic.core.notices import Level, Reason
 from pic.engine.outcome import Failure, Outcome, counts_as_text
 from pic.planning import guard
+from pic.planning.serialise import present
 from pic.report import groups
 from pic.report import text as text_report
 from pic.report.review import held_json
@@ -39,6 +40,7 @@ if TYPE_CHECKING:
 
 STILL_SERVED = "Pangolin may still serve the hosts that are no longer declared: see docs/limits.md"
 
+_REPORT_IT = "set pic:fullHours to 0, and report this as a defect of pic"
 _MOST_NAMES = 5  # of what failed for one cause
 
 
@@ -185,6 +187,9 @@ def conclude(options: argparse.Namespace, situation: "Situation", result: "Deplo
         return
     context = LogContext(situation.plan, result.changes, situation.snapshot.ingresses)
     _log_outcome(options, result.outcome, context)
+    if result.unexpected:
+        names = _listed(result.unexpected)
+        logs.log(logs.ERROR, f"only a full pass found that {names} differed: {_REPORT_IT}")
     if result.changes:
         print(text_report.render_changes(result.changes))
     if result.changes.removed and situation.settings.publishes:
@@ -334,6 +339,8 @@ def write_report(
         "error": str(error) if error else None,
         "held": [held_json(held) for held in (result.changes.held if result else ())],
     }
+    if result:
+        body |= present({"fullAt": result.full_at or None, "unexpected": [*result.unexpected]})
     if situation and not error:
         body["deployed"] = _deployment(situation)
     Path(path).write_text(json.dumps(body, indent=2, ensure_ascii=False) + "\n")

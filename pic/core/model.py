@@ -45,6 +45,8 @@ KUBECTL = "kubectl"
 RECORD_TYPE = "pihole:index:DnsRecord"
 # The same for a resource in Pangolin itself.
 PUBLIC_TYPE = "pangolin:index:PublicResource"
+# Its property with the name that the register knows it by, so that the state says whose it is.
+OBJECT = "object"
 
 
 def is_host(urn: str) -> bool:

@@ -23,6 +23,7 @@ from pic.engine.pulumi_command import Command
 PARALLEL = 32  # steps at the same time: they wait for the API server, not for a processor
 # Otherwise the engine and its plugins spend a third of their time on garbage collection.
 GARBAGE_COLLECTION = {"GOGC": "800", "GOMEMLIMIT": "1GiB"}
+AS_JSON = "PULUMI_OPTION_JSON"
 # If this process has one of these variables, its value replaces pic's own.
 OVERRIDES = ("GOGC", "GOMEMLIMIT", "KUBECONFIG", "PULUMI_PARALLEL")
 
@@ -78,7 +79,7 @@ class Automation:
                 "PULUMI_CONTINUE_ON_ERROR": "true",
                 # The Python that the plugins of pic run on.
                 "PIC_PYTHON": sys.executable,
-                "PULUMI_OPTION_JSON": "true",
+                AS_JSON: "true",
                 "PULUMI_ENABLE_STREAMING_JSON_PREVIEW": "true",
                 "PULUMI_EXPERIMENTAL": "",
                 **({run_records.VARIABLE: str(self.record)} if self.record else {}),

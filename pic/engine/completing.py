@@ -3,6 +3,7 @@
 `pic up` does the same around the engine, with more passes (`pic.engine.repair`).
 """
 
+import os
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from pathlib import Path
@@ -71,7 +72,7 @@ def remember(situation: Situation, new_engine: NewEngine) -> Situation:
 def engine(new_engine: NewEngine) -> Engine:
     """Return the engine of the stack that this program runs for."""
     stack = f"{pulumi.get_organization()}/{PROJECT}/{pulumi.get_stack()}"
-    return new_engine(Path.cwd(), stack, {})
+    return new_engine(Path.cwd(), stack, os.environ)
 
 
 def _find_state(new_engine: NewEngine) -> StackState | None:

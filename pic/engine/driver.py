@@ -1,28 +1,41 @@
 """Drives the engine through one run: guards it, keeps it short, and heals interrupted runs.
 
-A deployment has up to four passes of the engine: a refresh of what others changed, a preview if
-the engine may see the plan differently, an adopting pass for what the state lacks, and the
-deployment itself. If nothing has to be done, there is no pass, and Pulumi is not even imported.
+If nothing has to be done, there is no pass, and Pulumi is not even imported.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import replace
 from datetime import timedelta
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pic.cluster import write_backs
 from pic.cluster.pinned import Pinned
-from pic.core import model
-from pic.core.errors import PicError, RefusedError
-from pic.core.json_values import Raw, mapping, sequence, text
+from pic.core.json_values import Raw, sequence, text
 from pic.core.model import Plan, Record
-from pic.engine import migrating, private_kubeconfig, remembering, repair, withholding
+from pic.engine import (
+    bulk_deletion,
+    migrating,
+    private_kubeconfig,
+    remembering,
+    repair,
+    scope,
+    withholding,
+)
 from pic.engine.backend import history
 from pic.engine.backend.state import StackState
 from pic.engine.engine import Engine
 from pic.engine.importing import import_ahead
 from pic.engine.outcome import Outcome
+from pic.engine.passes import (
+    UP_AGAIN,
+    Passes,
+    Tell,
+    counted,
+    declaring,
+    preview,
+    releasing,
+    result_of,
+)
 from pic.engine.pulumi_command import Command
 from pic.engine.result import DeployResult
 from pic.planning import changes as comparing
@@ -34,16 +47,13 @@ from pic.run.situation import Situation, with_details
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 
-if TYPE_CHECKING:
-    from pic.engine.inline import Program
+__all__ = ["destroy", "engine_for", "full_removal", "preview", "unchanged", "up"]
 
-Tell = Callable[[str], None]
-
-UP_AGAIN, DESTROY_AGAIN = "pic up --acknowledge {}", "pic destroy --acknowledge {}"
+DESTROY_AGAIN = "pic destroy --acknowledge {}"
 
 
-def up(engine: Engine, situation: Situation, tell: Tell) -> DeployResult:
-    """Make the cluster and the targets match the plan.
+def up(engine: Engine, situation: Situation, tell: Tell, *, full: bool = False) -> DeployResult:
+    """Make the cluster and the targets match the plan; `full` gives the engine all resources.
 
     Raises:
         PicError: The guard refuses, the stack is locked, or the engine cannot do its work.
@@ -52,9 +62,13 @@ def up(engine: Engine, situation: Situation, tell: Tell) -> DeployResult:
     with engine.exclusive():
         outputs = engine.outputs()
         state, situation = _remembering(engine, situation, outputs)
-        if outputs is not None and unchanged(situation, outputs):
+        full = full or scope.is_due(situation, outputs or {})
+        if outputs is not None and not full and unchanged(situation, outputs):
             _write_back(situation, situation.plan, tell)
-            return DeployResult(situation.changes, None, situation.unread_targets)
+            full_at = scope.full_at(outputs.get(scope.SINCE), situation.settings)
+            return DeployResult(situation.changes, None, situation.unread_targets, full_at=full_at)
+        if outputs and scope.is_large(situation):
+            _ = engine.version
         import_ahead()
         if outputs is None:
             engine.create()
@@ -69,7 +83,9 @@ def up(engine: Engine, situation: Situation, tell: Tell) -> DeployResult:
                 withholding.withhold(_with_records_of_state(situation, known), state),
                 reported_warnings=_reported_warnings(outputs or {}),
             )
-            return _Deployment(engine, complete, tell).run(state, outputs or {})
+            return Passes(engine, complete, tell, full or not situation.settings.full_hours).run(
+                state, outputs or {}
+            )
         finally:
             _prune(engine, situation.settings, tell)
 
@@ -107,6 +123,8 @@ def _with_records_of_state(situation: Situation, state: StackState | None) -> Si
 
 def unchanged(situation: Situation, outputs: Raw) -> bool:
     """Say whether everything is as the last deployment declared it, under the same conditions."""
+    if situation.changes.needs_run:
+        return False
     deployment = {
         "digest": outputs.get("digest"),
         "deployed": outputs.get("deployed"),
@@ -117,133 +135,7 @@ def unchanged(situation: Situation, outputs: Raw) -> bool:
     if situation.snapshot.silent:
         # Without an answer of Pangolin, its hosts are in no plan, and stay as they are.
         deployment, wanted = {"deployed": deployment["deployed"]}, {"deployed": wanted["deployed"]}
-    return not situation.changes.needs_run and deployment == wanted
-
-
-@dataclass(frozen=True, slots=True)
-class _Deployment:
-    """The passes of one deployment."""
-
-    engine: Engine
-    situation: Situation
-    tell: Tell
-
-    def run(self, state: StackState, outputs: Raw) -> DeployResult:
-        return _result(self.situation.changes, self.situation, self.passes(state, outputs))
-
-    def passes(self, state: StackState, outputs: Raw) -> Iterator[Outcome]:
-        moved = self.pihole_moved(outputs)
-        # The state still has the provider of the former Pi-hole, which may not exist any more. So a
-        # refresh of the records has to wait until the engine has the new provider.
-        yield self.refresh(replace(state, records={}) if moved else state)
-        self.preview_first(outputs)
-        yield self.adopt(state)
-        self.tell("deploying")
-        yield self.declare(self.situation.plan, state)
-        if moved:
-            # The new Pi-hole lacks the records. The state had them, so the engine only replaced the
-            # provider. After a refresh it sees that they are missing, and creates them.
-            yield self.refresh(state)
-            yield self.declare(self.situation.plan, state)
-
-    def preview_first(self, outputs: Raw) -> None:
-        """Preview first if the conditions differ from those of the last deployment."""
-        conditions = fingerprint.conditions(self.situation)
-        changed = ", ".join(repair.changed_conditions(_deployed(outputs), conditions))
-        if changed:
-            self.tell(f"asking the engine for a preview first, since {changed}")
-            self.check_preview(changed)
-
-    def adopt(self, state: StackState) -> Outcome:
-        """Import what interrupted runs left behind, so that the engine can delete it."""
-        changes, settings = self.situation.changes, self.situation.settings
-        strays = repair.strays(changes, state)
-        records = repair.stray_records(changes, state, settings)
-        if not strays and not records:
-            return Outcome()
-        count = _counted(len(strays) + len(records))
-        self.tell(f"importing {count} that an interrupted run left")
-        plan = repair.adopting(self.situation.plan, strays, state)
-        return self.declare(replace(plan, records=(*plan.records, *records)), state)
-
-    def pihole_moved(self, outputs: Raw) -> bool:
-        """Say whether the last deployment declared the records in another Pi-hole."""
-        former = _deployed(outputs).get("piholeUrl")
-        return former not in (None, fingerprint.conditions(self.situation).get("piholeUrl"))
-
-    def refresh(self, state: StackState) -> Outcome:
-        stale = repair.stale(
-            self.situation.snapshot,
-            self.situation.plan,
-            state,
-            owner_references=self.situation.settings.owner_references,
-            declared=repair.declared_in_pangolin(self.situation),
-        )
-        if not stale:
-            return Outcome()
-        self.tell(f"refreshing {_counted(len(stale))} that others changed or deleted")
-        return self.engine.refresh(stale)
-
-    def check_preview(self, reason: str) -> None:
-        """Ask the guard about what the engine would do beyond the plan.
-
-        Raises:
-            RefusedError: The guard refuses it.
-        """
-        situation = self.situation
-        previewed = preview(self.engine, situation)
-        if removed := repair.unplanned_removals(situation.snapshot, situation.plan, previewed):
-            changes = replace(situation.changes, removed=(*situation.changes.removed, *removed))
-            try:
-                guard.check_unplanned(
-                    changes, removed, situation.settings, _up_again(situation.settings)
-                )
-            except RefusedError as error:
-                raise RefusedError(
-                    f"The engine would do more than the plan says, since {reason}.\n{error}",
-                    digest=error.digest,
-                ) from error
-
-    def declare(self, plan: Plan, state: StackState) -> Outcome:
-        names = {resource.host for resource in plan.resources} - state.resources.keys()
-        names |= set(map(model.record_id, plan.records)) - state.records.keys()
-        situation = replace(self.situation, plan=plan, unrecorded=frozenset(names))
-        return _declaring(situation).run(self.engine.up)
-
-
-def _result(changes: Changes, situation: Situation, passes: Iterable[Outcome]) -> DeployResult:
-    """Run passes up to the first with a failure, and return what all of them did.
-
-    Raises:
-        PicError: A pass could not do its work, and no earlier pass changed anything.
-    """
-    done, error = Outcome(), None
-    try:
-        for outcome in passes:
-            done = outcome.including(done)
-            if done.failures:
-                break
-    except PicError as raised:
-        if not done.changed:
-            raise
-        error = raised
-    withheld = withholding.failures(situation.withheld)
-    return DeployResult(changes, done, situation.unread_targets, error, withheld)
-
-
-def _up_again(settings: Settings) -> str:
-    """Return the command that acknowledges a second digest, next to the one of the plan."""
-    first = f"{settings.acknowledge}," if settings.acknowledge else ""
-    return UP_AGAIN.replace("{}", f"{first}{{}}")
-
-
-def preview(engine: Engine, situation: Situation) -> Outcome:
-    """Ask the engine what it would do. This refuses nothing and changes nothing.
-
-    Raises:
-        PicError: The stack does not exist, or the engine cannot do its work.
-    """
-    return _declaring(situation).run(engine.preview)
+    return deployment == wanted
 
 
 def destroy(engine: Engine, situation: Situation, tell: Tell) -> DeployResult:
@@ -263,7 +155,7 @@ def destroy(engine: Engine, situation: Situation, tell: Tell) -> DeployResult:
         situation = replace(withholding.withhold(situation, state), withheld={})
         try:
             passes = _removing_passes(engine, situation, removal, state, tell)
-            result = _result(removal, situation, passes)
+            result = result_of(removal, situation, passes)
         finally:
             _prune(engine, situation.settings, tell)
         if not result.failures and not result.error:
@@ -274,9 +166,14 @@ def destroy(engine: Engine, situation: Situation, tell: Tell) -> DeployResult:
 def _removing_passes(
     engine: Engine, situation: Situation, removal: Changes, state: StackState, tell: Tell
 ) -> Iterator[Outcome]:
+    if bulk_deletion.suits(situation, removal):
+        tell(f"deleting {counted(len(removal.removed))}")
+        deleted, removal = bulk_deletion.delete(engine, situation.transport, removal, state)
+        yield deleted
+        state = engine.state()
     yield _import_unknown(engine, situation, removal, state, tell)
     tell("deleting")
-    yield _releasing(situation).run(engine.destroy)
+    yield releasing(situation).run(engine.destroy)
 
 
 def _import_unknown(
@@ -287,11 +184,14 @@ def _import_unknown(
     records = repair.stray_records(removal, state, situation.settings)
     if not strays and not records:
         return Outcome()
-    tell(f"importing {_counted(len(strays) + len(records))} that the state does not have")
+    tell(f"importing {counted(len(strays) + len(records))} that the state does not have")
     situation = with_details(situation, removal.removed)
     if situation.snapshot.silent:
         raise situation.snapshot.silent.error
-    plan = repair.as_live(full_removal(situation), state)
+    # What is deleted already must not come back.
+    left = {live.key for live in removal.removed}
+    detailed = tuple(live for live in full_removal(situation).removed if live.key in left)
+    plan = repair.as_live(replace(removal, removed=detailed), state)
     # What the state has stays declared, or this pass would already delete it.
     recorded = (Record(entry.host, entry.ip, ()) for entry in state.records.values())
     plan = replace(plan, records=(*recorded, *records))
@@ -303,11 +203,7 @@ def _import_unknown(
         plan=plan,
         changes=Changes(removal.stack, removal.cluster_id),
     )
-    return _declaring(importing).run(engine.up)
-
-
-def _counted(count: int) -> str:
-    return "1 object" if count == 1 else f"{count} objects"
+    return declaring(importing).run(engine.up)
 
 
 def _write_back(situation: Situation, plan: Plan, tell: Tell) -> None:
@@ -339,18 +235,6 @@ def full_removal(situation: Situation) -> Changes:
     )
 
 
-def _declaring(situation: Situation) -> "Program":
-    from pic.engine import inline  # noqa: PLC0415 - a fifth of a second, for Pulumi
-
-    return inline.declaring(situation)
-
-
-def _releasing(situation: Situation) -> "Program":
-    from pic.engine import inline  # noqa: PLC0415 - as above
-
-    return inline.releasing(situation)
-
-
 def _prune(engine: Engine, settings: Settings, tell: Tell) -> None:
     """Keep the history short: each run adds a copy of the whole state to it."""
     backend = history.backend_url(engine.root, engine.environment)
@@ -359,10 +243,6 @@ def _prune(engine: Engine, settings: Settings, tell: Tell) -> None:
 
 def _reported_warnings(outputs: Raw) -> tuple[str, ...]:
     return tuple(map(text, sequence(outputs.get("told") or [], "told")))
-
-
-def _deployed(outputs: Raw) -> Raw:
-    return mapping(outputs.get("deployed") or {}, "deployed")
 
 
 def engine_for(

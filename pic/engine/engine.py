@@ -1,6 +1,6 @@
 """Runs the Pulumi engine for one stack, with the program inside this process.
 
-Reading outputs and state takes the CLI alone. Only an operation imports the Automation API.
+Outputs and state come from the backend or the CLI. Only an operation imports the Automation API.
 """
 
 import contextlib
@@ -11,6 +11,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
+from functools import cached_property
 from pathlib import Path
 
 from pic.cluster.pinned import Pinned
@@ -19,13 +20,16 @@ from pic.core.command_result import CommandResult
 from pic.core.errors import EngineError, InterruptedRunError, LockedError
 from pic.core.json_values import MalformedError, Raw, mapping
 from pic.engine import private_kubeconfig
-from pic.engine.backend import history, locks, place, run_records, state, stores
+from pic.engine.backend import checkpoint, history, locks, place, run_records, state, stores
 from pic.engine.backend.run_records import Recording
 from pic.engine.backend.state import StackState
+from pic.engine.display import Display
 from pic.engine.outcome import Outcome
 from pic.engine.pulumi_command import Command
 
 NO_STACK = 6  # the exit code of the CLI if the backend has no such stack
+# A pattern, since the engine refuses a plain URN that it does not know.
+NO_RESOURCE = "urn:pulumi:*::*::pic:index:Nothing::*"
 
 Program = Callable[[], None]
 
@@ -73,6 +77,8 @@ class Engine:
         return prefetched.result() if prefetched else self._read_outputs()
 
     def _read_outputs(self) -> Raw | None:
+        if (outputs := checkpoint.outputs(self._checkpoint())) is not None:
+            return outputs
         answer = self._run_cli("stack", "output", "--json")
         if answer.code == NO_STACK:
             return None
@@ -88,15 +94,26 @@ class Engine:
 
     def find_state(self) -> StackState | None:
         """Return the state of the stack; None if the backend has no such stack."""
-        answer = self._run_cli("stack", "export")
-        if answer.code == NO_STACK:
-            return None
+        exported = checkpoint.export(self._checkpoint())
+        if exported is None:
+            answer = self._run_cli("stack", "export")
+            if answer.code == NO_STACK:
+                return None
+            exported = _json(_checked(answer).stdout)
         try:
-            found = state.read(_json(_checked(answer).stdout))
+            found = state.read(exported)
         except MalformedError as error:
             raise EngineError(f"the state of stack {self.stack} cannot be read: {error}") from error
         self._contexts = found.contexts
         return found
+
+    def _checkpoint(self) -> bytes:
+        return checkpoint.read(self._backend, self.stack, self.environment) or b""
+
+    @cached_property
+    def version(self) -> "Future[str]":
+        """The version of the CLI, which is asked in the background from the first use on."""
+        return ThreadPoolExecutor(1).submit(lambda: str(self.command.version))
 
     def forget(self, urns: Collection[str]) -> None:
         """Remove resources from the state; what they stand for stays as it is.
@@ -124,6 +141,12 @@ class Engine:
             PicError: The program refused, the stack is locked, or the engine could not start.
         """
         return self._run("up", program=program, **self._told)
+
+    def up_targeted(self, program: Program, urns: Collection[str]) -> Outcome:
+        """Deploy only these resources, and keep all others in the state; raises as `up` does."""
+        # Without any target, the engine would delete all that the program leaves out.
+        targets = sorted(urns) or [NO_RESOURCE]
+        return self._run("up", program=program, target=targets, color="never", **self._told)
 
     def preview(self, program: Program) -> Outcome:
         """Run the program and return what `up` would do; raises as `up` does."""
@@ -196,10 +219,15 @@ class Engine:
 
         outcome, errors = Outcome(), list[str]()
         record = self._begin_record(operation)
+        targets = arguments.get("target")
+        # As JSON, the engine would report each resource that it keeps twice, with all its fields.
+        display = (
+            Display(outcome, targets) if operation == "up" and isinstance(targets, list) else None
+        )
 
         def add(line: str) -> None:
             record.confirm()
-            outcome.add_line(line)
+            (display or outcome).add_line(line)
             self.on_progress(outcome)
 
         with self._pinned_environment() as environment:
@@ -208,6 +236,7 @@ class Engine:
             parallel = getattr(program, "parallel", automation.PARALLEL)
             given = environment, self.command, record.path, parallel
             variables = getattr(program, "variables", {})
+            variables = {**variables, automation.AS_JSON: "false"} if display else variables
             api = automation.Automation(self.root, self.stack, *given, variables)
             try:
                 api.run(operation, on_output=add, on_error=errors.append, **arguments)

@@ -10,6 +10,7 @@ from pic.engine import program
 from pic.engine.automation import PARALLEL
 from pic.engine.hooks import Hooks
 from pic.engine.outcome import Outcome
+from pic.engine.scope import Scope
 from pic.run import targets
 from pic.run.situation import Situation
 from pic.run.targets.pihole.declaration import RECORDS_AT_ONCE
@@ -57,12 +58,12 @@ class Program:
             raise
 
 
-def declaring(situation: Situation) -> Program:
-    """Return the program that declares a plan."""
+def declaring(situation: Situation, only: Scope | None = None) -> Program:
+    """Return the program that declares a plan, or only a part of it."""
 
     def declare(hooks: Hooks) -> None:
         program.bind(situation, hooks)
-        program.declare(situation, hooks)
+        program.declare(situation, hooks, only=only)
 
     return Program(declare, _parallel(situation), _variables(situation))
 

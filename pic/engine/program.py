@@ -7,7 +7,7 @@ import asyncio
 import gc
 import os
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 from types import MappingProxyType
@@ -27,7 +27,7 @@ from pic.core.errors import (
 )
 from pic.core.ingress import Owner
 from pic.core.notices import Level, Notice
-from pic.engine import completing, migrating, stack_outputs, withholding
+from pic.engine import completing, migrating, scope, stack_outputs, withholding
 from pic.engine.backend import history, place, run_records
 from pic.engine.engine import Engine
 from pic.engine.event_shares import event_shares
@@ -38,11 +38,11 @@ from pic.planning import dns_requests, guard
 from pic.planning.changes import Changes
 from pic.report import event_texts
 from pic.report import text as text_report
-from pic.run import register, stack_config, targets
 from pic.run import situation as situations
+from pic.run import stack_config, targets
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
-from pic.run.targets.interface import Declarations, HookSet, Target
+from pic.run.targets.interface import Declarations, HookSet
 from pic.settings.parse import Settings, Unpublish
 from pic.settings.stack_file import PROJECT
 
@@ -219,6 +219,7 @@ def declare(
     hooks: Hooks,
     checks: Checks = NO_CHECKS,
     shown: Mapping[str, object] = MappingProxyType({}),
+    only: scope.Scope | None = None,
 ) -> None:
     """Declare a plan if the guard agrees.
 
@@ -227,6 +228,7 @@ def declare(
         hooks: The hooks of the run.
         checks: What else a plain `pulumi up` does, which `pic up` does itself.
         shown: Outputs that a preview shows in place of those that a run would store.
+        only: The scope of a targeted pass; None declares everything.
 
     Raises:
         RefusedError: The guard refuses, and this is not a preview.
@@ -234,35 +236,25 @@ def declare(
     settings, plan = situation.settings, situation.plan
     _log_notices([*situation.config.remarks, *plan.notices])
     _ask_guard(situation.changes, settings)
-    batches = _batches(situation, hooks)
+    batches = _batches(situation, hooks, only.declared if only else scope.declarations(situation))
     # The SDK awaits this coroutine before it waits for the remaining outputs.
     pulumi.run(partial(_register, situation, batches, hooks, checks))
     for name, value in {**stack_outputs.of(situation), **shown}.items():
         pulumi.export(name, value)
+    if only:
+        pulumi.export(scope.SINCE, only.since)
 
 
-def _batches(situation: Situation, hooks: Hooks) -> list[Batch]:
-    settings, changes, snapshot = situation.settings, situation.changes, situation.snapshot
+def _batches(situation: Situation, hooks: Hooks, declared: Sequence[Declarations]) -> list[Batch]:
+    settings, changes = situation.settings, situation.changes
     shares = event_shares(changes, _record_owners(situation), situation.unrecorded)
     if settings.events and shares.message:
         pulumi.log.info(shares.message)
-    declared = [_declarations(target, situation) for target in targets.active(settings)]
-    if situation.plan.register:
-        # The register comes first: a run that is killed must not have forgotten what it exposed.
-        stack = situation.config.label
-        declared.insert(0, register.declarations(situation.plan, snapshot, settings, stack))
     shared: dict[str, pulumi.ProviderResource] = {}
     return [
         _batch(declarations, hooks, shared, shares.silent, events=settings.events)
         for declarations in declared
     ]
-
-
-def _declarations(target: Target, situation: Situation) -> Declarations:
-    """Return what a target declares: its part of the plan, and what it keeps as it is."""
-    planned = target.declare(situation.plan, situation.snapshot, situation.settings)
-    kept = situation.kept.get(str(target.name), ())
-    return replace(planned, resources=[*planned.resources, *kept])
 
 
 def _batch(
@@ -282,6 +274,8 @@ def _batch(
     if name not in providers_by_package:
         providers_by_package[name] = providers.provider_resource(declarations.provider)
     bindings = {True: bind_hooks(events=events), False: bind_hooks(events=False)}
+    # The state says which hooks a deletion calls, and no pass may declare the resource until then.
+    bindings[False].usual.after_delete = bindings[True].usual.after_delete
     return Batch(declarations, providers_by_package[name], bindings, silent)
 
 

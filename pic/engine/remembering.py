@@ -11,7 +11,6 @@ from pic.core.json_values import Raw, integer, mapping
 from pic.core.model import record_id
 from pic.core.published import Published
 from pic.core.register import HostEntry, RecordEntry, RegisterStatus, StateMemory
-from pic.engine import public_state
 from pic.engine.backend.state import StackState
 from pic.planning.memory import recall
 from pic.planning.ownership import OwnerKind
@@ -80,6 +79,8 @@ def _hosts(state: StackState, published: Published) -> Iterator[HostEntry]:
         # a key for each host, and the API server refuses an empty one. The name stays.
         host = name.partition("/")[0]
         if resource.published:
+            from pic.engine import public_state  # noqa: PLC0415 - only this target needs it
+
             yield public_state.entry(host, resource, published)
         else:
             yield replace(entry_of_live(live_resource(resource.inputs)), host=host)

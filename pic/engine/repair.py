@@ -80,7 +80,7 @@ def stale(
             continue
         live = by_identity.get(last.identity)
         wanted = resource if owner_references else replace(resource, owners=())
-        if live is None or (_same(wanted, last, declared) and any(differences(wanted, live))):
+        if live is None or (any(differences(wanted, live)) and _same(wanted, last, declared)):
             urns.append(last.urn)
     return (*urns, *_stale_records(snapshot, plan, state), *_lost_buckets(snapshot, plan, state))
 

@@ -20,6 +20,8 @@ class DeployResult:
         error: Why a later pass could not do its work, although an earlier one changed something.
         withheld: The hosts that the run could not make, because Kubernetes is still deleting the
             object that has them.
+        full_at: When a full pass has to check the targeted ones, in RFC 3339; empty for never.
+        unexpected: What a full pass has changed that a targeted one would have missed.
     """
 
     changes: Changes
@@ -27,6 +29,8 @@ class DeployResult:
     unread_targets: Mapping[str, TargetError] = field(default_factory=dict)
     error: PicError | None = None
     withheld: tuple[Failure, ...] = ()
+    full_at: str = ""
+    unexpected: tuple[str, ...] = ()
 
     @property
     def failures(self) -> tuple[Failure, ...]:

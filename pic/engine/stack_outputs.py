@@ -5,14 +5,16 @@ from collections.abc import Awaitable, Mapping
 import pulumi
 
 from pic.core.errors import EngineError
-from pic.engine import remembering
+from pic.engine import remembering, scope
 from pic.engine.engine import Engine
 from pic.report import event_texts
 from pic.run import fingerprint
 from pic.run.situation import Situation
 
 # They change with every plan, and tell a reader of a preview nothing.
-BOOKKEEPING = frozenset({"digest", "deployed", "told", remembering.OUTPUT})
+BOOKKEEPING = frozenset(
+    {"digest", "deployed", "told", remembering.OUTPUT, scope.MEANS, scope.SINCE}
+)
 
 
 def of(situation: Situation) -> dict[str, object]:
@@ -24,6 +26,8 @@ def of(situation: Situation) -> dict[str, object]:
         "deployed": fingerprint.conditions(situation),
         "told": event_texts.digests(situation.warnings),
     }
+    if scope.is_large(situation):
+        outputs[scope.MEANS] = scope.means(situation)
     if plan.register:
         buckets = plan.register.buckets.items()
         outputs[remembering.OUTPUT] = {digit: bucket.serial for digit, bucket in buckets}

@@ -355,6 +355,26 @@ FIELDS = (
         _WHOLE_NUMBER,
         "The number of entries that pic keeps in the stack's history.",
     ),
+    Field(
+        "fullHours",
+        readers.whole_number,
+        _WHOLE_NUMBER,
+        "In a large stack, pic up gives the engine only what differs. So many hours later, a full"
+        " pass checks that. 0 makes every pass a full one.",
+    ),
+    Field(
+        "quietMs",
+        readers.whole_number,
+        _WHOLE_NUMBER,
+        "How many milliseconds pic watch waits after a single change. Each further change of a"
+        " burst doubles the time.",
+    ),
+    Field(
+        "quietMaxMs",
+        readers.whole_number,
+        _WHOLE_NUMBER,
+        "The longest such time in milliseconds. A removal always waits this long.",
+    ),
     *SOURCE_FIELDS,
     *TARGET_FIELDS,
 )

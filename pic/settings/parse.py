@@ -104,6 +104,9 @@ class Settings:
     unpublish: Unpublish = Unpublish.OFF
     lock_timeout: timedelta = timedelta(minutes=30)
     keep_history: int = 50
+    full_hours: int = 24
+    quiet_ms: int = 100
+    quiet_max_ms: int = 2000
     sources: tuple[SourceName, ...] = (SourceName.INGRESS,)
     gateways: tuple[GatewayEntry, ...] = ()
     pangolin_url: str = ""

@@ -90,6 +90,7 @@ class Evaluator:
         timeouts: How long to wait for the records of a target.
         deployed: What the last run has deployed; None if unknown.
         plan_count: How many plans were made.
+        full_at: When a run is due to check the targeted passes, in RFC 3339; empty for never.
     """
 
     config: StackConfig
@@ -99,6 +100,7 @@ class Evaluator:
     timeouts: ReadTimeouts = TIMEOUTS
     deployed: Raw | None = None
     plan_count: int = 0
+    full_at: str = ""
     _cluster: tuple[str, Schema] | None = field(default=None, init=False)
     _of_operator: Mapping[str, list[Raw]] = field(default_factory=dict, init=False)
     _register: Mapping[str, list[Raw]] = field(default_factory=dict, init=False)
@@ -189,6 +191,7 @@ class Evaluator:
     def _compare(self, evaluation: Evaluation) -> Evaluation:
         """Return an evaluation that is in sync only if the same plan is deployed."""
         in_sync = evaluation.verdict.in_sync and evaluation.deployment == self.deployed
+        in_sync &= not self.full_at or moment(self.transport.now()) < moment(self.full_at)
         return replace(evaluation, verdict=replace(evaluation.verdict, in_sync=in_sync))
 
 
@@ -200,10 +203,11 @@ def _evaluation(situation: Situation) -> Evaluation:
     in_sync = not situation.changes.needs_run and not stale and not situation.unread_targets
     refusals = guard.refusals_of(situation.changes, situation.settings)
     lines = [situation.changes.digest, *(refusal.message for refusal in refusals)]
+    removals = _removal_count(situation.changes)
     work = _work(situation, stale, deployment)
     return Evaluation(
-        Verdict(in_sync, work, "\n".join(lines) if refusals else ""),
-        _removal_count(situation.changes) if refusals else 0,
+        Verdict(in_sync, work, "\n".join(lines) if refusals else "", removals > 0),
+        removals if refusals else 0,
         deployment,
     )
 

@@ -115,6 +115,10 @@ class Health:
             self._state.checked_at = now
             self._state.failing = failing
             self._values = _with_run(self._values, outcome, started_at, now)
+            if isinstance(missed := report.get("unexpected"), list):
+                self._values = replace(
+                    self._values, unexpected=self._values.unexpected + len(missed)
+                )
             if report.get("exitCode") == 0:
                 self._values = replace(self._values, last_success=self._wall())
 

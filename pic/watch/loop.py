@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from pic.core import logs
 from pic.core.errors import ClusterError
+from pic.core.json_values import text
 from pic.core.logs import Log
 from pic.core.model import Plan
 from pic.watch import memory, schedule
@@ -131,6 +132,7 @@ class Loop:
     def _end_run(self, report: RunReport) -> None:
         now = self.clock()
         self.evaluator.deployed = report.deployed
+        self.evaluator.full_at = text(report.raw.get("fullAt"))
         self.state = schedule.after_run_end(self.state, now, report, self.intervals)
         self.health.run_ended(now, report.raw)
         if self.state.retry_at < schedule.NEVER:
@@ -140,6 +142,9 @@ class Loop:
     def _take_updates(self) -> None:
         updates = self.store.take_updates()
         if updates.first_change is not None:
+            self.state = schedule.with_burst(
+                self.state, updates.first_change, updates.weight, self.intervals
+            )
             self.state = schedule.after_changes(
                 self.state, updates.first_change, updates.last_change
             )

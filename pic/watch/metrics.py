@@ -56,6 +56,7 @@ class MetricValues:
             first plan.
         removals_refused: How many removals the guard refuses now.
         queue_age: How long the oldest change has waited for a run, in seconds.
+        unexpected: How many changes only a full pass has found.
     """
 
     version: str
@@ -68,6 +69,7 @@ class MetricValues:
     removals_refused: int = 0
     queue_age: float = 0.0
     leader: bool = False
+    unexpected: int = 0
 
 
 def run_outcome(exit_code: object, changed: object) -> str:
@@ -105,6 +107,9 @@ def families(values: MetricValues) -> Iterable[Metric]:
         ),
         GaugeMetricFamily(
             "pic_leader", "1 if this watcher holds the Lease, 0 if it is a standby.", values.leader
+        ),
+        CounterMetricFamily(
+            "pic_unexpected_changes", "Changes that only a full pass has found.", values.unexpected
         ),
     )
 

@@ -9,6 +9,7 @@ import math
 from dataclasses import dataclass, field, replace
 from enum import Enum
 
+from pic.settings.parse import Settings
 from pic.watch.run_report import RunReport
 
 # `-NEVER` is a time in the past for every clock.
@@ -40,13 +41,14 @@ class Intervals:
     """How long the watcher waits, in seconds.
 
     Attributes:
-        quiet: From the last change to the evaluation.
+        quiet: From the last change of a burst, or from a removal, to the evaluation.
         longest_quiet: From the first change to the evaluation, even if more changes keep coming.
         resync: Between two evaluations that need no change.
         retry_evaluation: After an evaluation that failed.
         backoff: After a run that failed for a temporary reason; each further failure doubles it.
         longest_backoff: The longest wait after a failed run.
         rate_limit: The shortest wait after a target has limited the rate of requests.
+        leading: From a single change to the evaluation, if that is less than `quiet`.
     """
 
     quiet: float = 2.0
@@ -56,6 +58,21 @@ class Intervals:
     backoff: float = 30.0
     longest_backoff: float = 300.0
     rate_limit: float = 60.0
+    leading: float = NEVER
+
+    @classmethod
+    def of(cls, settings: Settings) -> "Intervals":
+        """Return those of a stack."""
+        return cls(
+            quiet=settings.quiet_max_ms / 1000,
+            leading=settings.quiet_ms / 1000,
+            resync=settings.resync_period.total_seconds(),
+        )
+
+    def after(self, burst: float) -> float:
+        """Return how long to wait after so many changes in a row."""
+        # The bound on the exponent only prevents an overflow.
+        return min(self.quiet, max(self.leading, 0.001) * math.pow(2, min(burst - 1, 32)))
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,11 +83,13 @@ class Verdict:
         in_sync: A run would find nothing to do.
         work: Identifies everything that a run would do.
         refusal: Identifies what the guard would refuse of it; empty if it would refuse nothing.
+        removes: Whether a host or a record would go.
     """
 
     in_sync: bool
     work: str = ""
     refusal: str = ""
+    removes: bool = field(default=False, compare=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -118,6 +137,8 @@ class ScheduleState:
         retry_at: When to evaluate again although nothing has changed.
         failures: The number of runs in a row that failed for a temporary reason.
         suppression: The work for which no run starts.
+        burst: The number of changes since the cluster was last quiet.
+        settles_at: When the whole quiet period ends for the changes that were evaluated.
     """
 
     ready: bool = False
@@ -133,6 +154,8 @@ class ScheduleState:
     retry_at: float = NEVER
     failures: int = 0
     suppression: RunSuppression = RunSuppression()
+    burst: float = 0
+    settles_at: float = field(default=-NEVER, compare=False)
 
 
 def with_wake(state: ScheduleState, at: float) -> ScheduleState:
@@ -150,6 +173,9 @@ def decide(state: ScheduleState, now: float, intervals: Intervals) -> Decision:
         return Decision(Action.EVALUATE)
     # A run should include a change that has just come, so the evaluation of the change comes first.
     start = state.earliest_run if state.run_wanted and state.first_change is None else NEVER
+    if state.verdict.removes:
+        # Another source may be about to take the host over.
+        start = max(start, state.settles_at)
     if now >= start:
         return Decision(Action.RUN)
     return Decision(Action.WAIT, min(evaluation, start))
@@ -158,11 +184,14 @@ def decide(state: ScheduleState, now: float, intervals: Intervals) -> Decision:
 def _next_evaluation(state: ScheduleState, intervals: Intervals) -> float:
     after_change = NEVER
     if state.first_change is not None:
-        after_change = min(
-            state.last_change + intervals.quiet, state.first_change + intervals.longest_quiet
-        )
+        after_change = _quiet_end(state, intervals.after(state.burst), intervals)
     resync = state.resynced_at + intervals.resync
     return max(state.paused_until, min(after_change, resync, state.retry_at))
+
+
+def _quiet_end(state: ScheduleState, quiet: float, intervals: Intervals) -> float:
+    first = NEVER if state.first_change is None else state.first_change
+    return min(state.last_change + quiet, first + intervals.longest_quiet)
 
 
 def oldest_pending(state: ScheduleState) -> float | None:
@@ -176,6 +205,14 @@ def after_changes(state: ScheduleState, first: float, last: float) -> ScheduleSt
     """Return the state after changes of which the first and the last came at these times."""
     oldest = first if state.first_change is None else min(first, state.first_change)
     return replace(state, first_change=oldest, last_change=max(last, state.last_change))
+
+
+def with_burst(
+    state: ScheduleState, first: float, count: float, intervals: Intervals
+) -> ScheduleState:
+    """Return the state with more changes in its burst, of which the first came at this time."""
+    goes_on = first - state.last_change < intervals.quiet
+    return replace(state, burst=count + (state.burst if goes_on else 0))
 
 
 def with_readiness(state: ScheduleState, *, ready: bool) -> ScheduleState:
@@ -213,6 +250,7 @@ def after_evaluation(
         state,
         first_change=None,
         evaluated_at=now,
+        settles_at=_quiet_end(state, intervals.quiet, intervals),
         resynced_at=now if resync else state.resynced_at,
         verdict=verdict,
         run_wanted=not verdict.in_sync and not suppressed,

@@ -5,9 +5,10 @@ of any other part does not count as a change. The class is thread-safe.
 """
 
 import json
+import math
 import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import overload
 
 from pic.cluster.listing import Listing
@@ -69,12 +70,15 @@ class Updates:
         last_change: When the newest change of all came.
         contact_at: When the API server last answered; None if it never has.
         synced: For each kind, whether all its collections are complete and followed.
+        weight: The number of these changes; infinite with a deletion, which may be half of a
+            replacement.
     """
 
     first_change: float | None
     last_change: float
     contact_at: float | None
     synced: Mapping[str, bool]
+    weight: float = field(default=0, compare=False)
 
     @property
     def complete(self) -> bool:
@@ -100,7 +104,7 @@ class Store:
         self._synced = dict.fromkeys(self._objects, False)
         self._change_count = 0
         self._first_change: float | None = None
-        self._last_change = 0.0
+        self._last_change = self._weight = 0.0
         self._contact_at: float | None = None
 
     def replace(self, listing: Listing, objects: Objects) -> None:
@@ -119,6 +123,7 @@ class Store:
             changed = self._objects[listing].get(key) != packed
             if packed is None:
                 self._objects[listing].pop(key, None)
+                self._weight += math.inf if changed else 0
             else:
                 self._objects[listing][key] = packed
             self._record(changed=changed)
@@ -153,7 +158,8 @@ class Store:
             # A kind has a collection for each namespace, if the settings name namespaces.
             for listing, is_synced in self._synced.items():
                 synced[listing.kind.name] = synced.get(listing.kind.name, True) and is_synced
-            return Updates(first, self._last_change, self._contact_at, synced)
+            weight, self._weight = self._weight, 0.0
+            return Updates(first, self._last_change, self._contact_at, synced, weight)
 
     @property
     def change_count(self) -> int:
@@ -175,5 +181,6 @@ class Store:
         self._contact_at = now = self._clock()
         if changed:
             self._change_count += 1
+            self._weight += 1
             self._first_change = now if self._first_change is None else self._first_change
             self._last_change = now

@@ -1,6 +1,7 @@
 """Puts a `pulumi` on PATH that records its calls and the events of the engine."""
 
 import json
+import re
 import shlex
 from dataclasses import dataclass
 from pathlib import Path
@@ -12,6 +13,14 @@ echo "$@" >> {calls}
 {pulumi} "$@" | tee -a {events}
 exit ${{PIPESTATUS[0]}}
 """
+# A targeted pass has no events.
+DISPLAYED = {
+    "creating": "create",
+    "updating": "update",
+    "deleting": "delete",
+    "importing": "import",
+}
+STEP = re.compile(rf"^ .. \S+:PangolinResource (\S+) ({'|'.join(DISPLAYED)})")
 
 
 @dataclass(frozen=True)
@@ -27,6 +36,13 @@ class Recorder:
         lines = path.read_text().splitlines() if path.exists() else []
         return [" ".join(line.removeprefix("--non-interactive ").split()[:2]) for line in lines]
 
+    @property
+    def targets(self) -> list[str]:
+        """The hosts that an `up` has got as targets since the last call of `steps`."""
+        calls = (self.folder / "calls").read_text().splitlines()
+        ups = " ".join(line for line in calls if "up" in line.split()[:2])
+        return sorted(re.findall(r":PangolinResource::(\S+)", ups))
+
     def steps(self) -> list[tuple[str, str]]:
         """Return the operations of the engine with their hosts since the last call."""
         path = self.folder / "events"
@@ -35,11 +51,13 @@ class Recorder:
         (self.folder / "calls").unlink(missing_ok=True)
         events = (json.loads(line) for line in lines if '"resourcePreEvent"' in line[:60])
         steps = (event["resourcePreEvent"]["metadata"] for event in events)
-        return sorted(
+        full = [
             (step["op"], step["urn"].rpartition("::")[2])
             for step in steps
             if "PangolinResource" in step["type"]
-        )
+        ]
+        targeted = {(DISPLAYED[it[2]], it[1]) for it in map(STEP.search, lines) if it}
+        return sorted([*full, *targeted])
 
 
 def record(folder: Path, tools: Toolchain) -> tuple[Recorder, str]:

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from pic.core.register import bucket_of
-from pic.engine.backend import stores
+from pic.engine.backend import checkpoint, stores
 from pic.engine.backend.history import backend_url, prune
 from pic.settings.stack_file import PROJECT
 from tests.engine import servers
@@ -103,6 +103,11 @@ def test_a_stack_lives_in_the_backend_and_its_history_is_pruned(
     assert backend_stage.up() == succeeded(*steps)
     assert backend_stage.up() == succeeded()
     assert backend_stage.up() == succeeded()
+    content = checkpoint.read(backend.url, backend_stage.name, backend.credentials) or b""
+    exported = json.loads(backend_stage.workspace.pulumi("stack", "export"))
+    outputs = json.loads(backend_stage.workspace.pulumi("stack", "output", "--json"))
+    assert checkpoint.export(content) == {"deployment": exported["deployment"]}
+    assert checkpoint.outputs(content) == outputs
     before = backend_stage.identities()
     first, later = update_of(backend_stage, "create"), update_of(backend_stage, "same")
     assert history(backend_stage) == [later, later, first]

@@ -47,7 +47,7 @@ def test_a_run_without_changes_starts_no_update_and_writes_no_file(
     again = stage.pic("up")
 
     assert again == PicRun(0, "Nothing to do: everything is as it was deployed.\n", "")
-    assert recorder.calls == ["stack output"]
+    assert recorder.calls == []
     assert files(stage) == before
 
 

@@ -2,7 +2,8 @@
 
 import contextlib
 import io
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
+from concurrent.futures import Future
 from pathlib import Path
 from typing import Any
 
@@ -14,7 +15,7 @@ from pic.core.json_values import Raw
 from pic.engine import driver
 from pic.engine.backend.state import StackState
 from pic.engine.engine import Engine
-from pic.engine.outcome import Outcome
+from pic.engine.outcome import Outcome, host_of
 from pic.run import fingerprint
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
@@ -46,6 +47,8 @@ class FakeEngine(Engine):
         self.stored_state = state or StackState()
         self.outcomes = list(outcomes)
         self.log: list[object] = []
+        self.version = Future[str]()
+        self.version.set_result("3.0.0")
 
     @contextlib.contextmanager
     def exclusive(self) -> Iterator[None]:
@@ -81,6 +84,10 @@ class FakeEngine(Engine):
 
     def up(self, program: Callable[[], None]) -> Outcome:
         return self.run("up", program)
+
+    def up_targeted(self, program: Callable[[], None], urns: Collection[str]) -> Outcome:
+        self.log.append(("targets", *sorted(map(host_of, urns))))
+        return self.up(program)
 
     def preview(self, program: Callable[[], None]) -> Outcome:
         return self.run("preview", program, preview=True)

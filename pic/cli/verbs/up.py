@@ -43,6 +43,11 @@ def add(verbs: common.Verbs) -> None:
         " Use it only if no other run can take that long, as for a watcher that holds the Lease",
     )
     verb.add_argument(
+        "--full",
+        action="store_true",
+        help="let the engine compare every resource, even if few or none seem to differ",
+    )
+    verb.add_argument(
         "--allow-held",
         action="store_true",
         help="exit with 0 and not with 8 if changes wait for an acknowledgement",
@@ -86,7 +91,7 @@ def _up(deployment: deploying.Deployment, options: argparse.Namespace) -> "Deplo
 
     deploying.log_start(deployment.situation)
     tell = deploying.progress_reporter(options)
-    return driver.up(deployment.engine, deployment.situation, tell)
+    return driver.up(deployment.engine, deployment.situation, tell, full=options.full)
 
 
 def _wait(deployment: deploying.Deployment, options: argparse.Namespace) -> None:

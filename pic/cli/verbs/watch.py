@@ -39,8 +39,9 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "watch",
-        "Watch Ingresses and every other object that planning reads. Once they have been quiet for"
-        " 2 s (30 s at most), plan in memory, and start pic up if that has work to do. Also do so"
+        "Watch Ingresses and every other object that planning reads. 0.1 s after a single change,"
+        " or 2 s after a burst or a removal,"
+        " plan in memory, and start pic up if that has work to do. Also do so"
         " every pic:resyncPeriod. There is one run at a time.\n\n"
         "A failed run is retried after 30 s, doubling to 5 min, and after at least 60 s if a target"
         " limits its requests. What the guard refused, or what is invalid, is not retried before"
@@ -142,7 +143,7 @@ def _watch(
         _arguments(options, stack, environment),
         environment,
         RunLimits(options.run_timeout, options.grace),
-        Intervals(resync=config.settings.resync_period.total_seconds()),
+        Intervals.of(config.settings),
     )
     # Another process reads the credentials, so this one does not load the Kubernetes client.
     access = listing.resolve(config.settings, environment, in_subprocess=True)

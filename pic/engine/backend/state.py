@@ -4,11 +4,11 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from pic.core.json_values import Raw, mapping, sequence, text
-from pic.core.model import KIND, PUBLIC_TYPE, RECORD_TYPE
+from pic.core.model import KIND, OBJECT, PUBLIC_TYPE, RECORD_TYPE
 from pic.run import register
-from pic.run.targets.pangolin_api.declaration import OBJECT
 
 STACK_TYPE = "pulumi:pulumi:Stack"
+_UNFINISHED = frozenset({"initErrors", "pendingReplacement", "taint"})
 PROVIDER_TYPE = "pulumi:providers:kubernetes"
 
 
@@ -58,6 +58,9 @@ class StackState:
         records: By id, such as `app.example.com/A`.
         buckets: The URN of the ConfigMap of each bucket of the register, by its digit.
         contexts: The contexts of a kubeconfig that the Kubernetes providers name.
+        inputs: What the last deployment declared, of all resources, by URN.
+        engine: The version of the CLI that wrote it.
+        is_settled: Whether the engine has nothing left to finish, such as a replacement.
     """
 
     resources: Mapping[str, StateResource] = field(default_factory=dict)
@@ -65,6 +68,9 @@ class StackState:
     records: Mapping[str, StateRecord] = field(default_factory=dict)
     buckets: Mapping[str, str] = field(default_factory=dict)
     contexts: frozenset[str] = frozenset()
+    inputs: Mapping[str, object] = field(default_factory=dict, compare=False)
+    engine: str = field(default="", compare=False)
+    is_settled: bool = field(default=False, compare=False)
 
     @property
     def unmarked_hosts(self) -> frozenset[str]:
@@ -105,6 +111,11 @@ def read(export: Raw) -> StackState:
         records,
         buckets={urn.rpartition("-")[2]: urn for urn in urns},
         contexts=frozenset(_contexts(listed)),
+        inputs={text(entry.get("urn")): entry.get("inputs") for entry in entries},
+        engine=text(mapping(deployment.get("manifest"), "manifest").get("version")).lstrip("v"),
+        is_settled=len(entries) == len(listed)
+        and not deployment.get("pending_operations")
+        and all(map(_UNFINISHED.isdisjoint, entries)),
     )
 
 

@@ -11,11 +11,12 @@ from typing import Any
 import pytest
 
 from pic.cli import main
-from pic.cli.deploying import STILL_SERVED
+from pic.cli.deploying import STILL_SERVED, conclude
 from pic.cli.progress import Progress
 from pic.core import logs
 from pic.core.errors import EngineError
 from pic.engine.outcome import Outcome
+from pic.engine.result import DeployResult
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
 from tests.support.deployed import urn
@@ -347,3 +348,16 @@ def test_the_changes_that_are_done_are_printed_at_most_once_a_second(
         progress.step(Outcome(done=frozenset(map(str, range(done)))))
 
     assert terminal.getvalue() == "pic: 7 of 9 changes done …\n"
+
+
+def test_what_only_a_full_pass_has_found_is_reported(capsys: Capture) -> None:
+    situation = unchanged_situation()
+    result = DeployResult(situation.changes, CREATING, unexpected=(HOST,))
+    logs.configure(None, logs.INFO)
+
+    conclude(argparse.Namespace(verbose=False, log_format=None), situation, result)
+
+    assert capsys.readouterr().err == (
+        f"pic: only a full pass found that {HOST} differed: set pic:fullHours to 0, and report"
+        " this as a defect of pic\n"
+    )

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from pathlib import Path
 
-from pic.engine import driver
+from pic.engine import driver, passes
 from pic.engine.backend.state import StackState
 from pic.engine.result import DeployResult
 from tests.support.deployed import A, B, make_state, wanted
@@ -80,7 +80,7 @@ def test_a_destroy_on_another_cluster_deletes_nothing(tmp_path: Path) -> None:
     other = replace(situation, config=replace(situation.config, settings=settings))
     engine = FakeEngine(tmp_path, {})
 
-    assert str(refusal(lambda: driver._releasing(other).run(engine.destroy))) == (  # noqa: SLF001
+    assert str(refusal(lambda: passes.releasing(other).run(engine.destroy))) == (
         "This is cluster cluster-1, and the stack belongs to cluster-2 (pic:clusterId). Check"
         " pic:context and KUBECONFIG. If you moved the stack to a new cluster, set pic:clusterId"
         " to its id.\nNothing was changed."

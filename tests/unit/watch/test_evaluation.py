@@ -233,3 +233,16 @@ def test_26_an_evaluation_does_without_the_namespaces(evaluator: Evaluator, api:
 
     assert plan is not None
     assert [resource.host for resource in plan.resources] == [HOST]
+
+
+@pytest.mark.parametrize(("year", "verdicts"), [(2000, [False]), (2999, [True])])
+def test_a_full_pass_that_is_due_is_work(
+    api: Api, evaluator: Evaluator, year: int, verdicts: list[bool]
+) -> None:
+    api.set_objects(RESOURCES, live_object(evaluator))
+    refill(evaluator)
+    evaluator.deployed = dict(evaluator.evaluate()[0].deployment)
+
+    evaluator.full_at = f"{year}-01-01T00:00:00Z"
+
+    assert [evaluator.evaluate()[0].verdict.in_sync] == verdicts

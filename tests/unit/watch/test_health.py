@@ -329,3 +329,11 @@ def test_hosts_and_notices_are_those_of_the_last_plan() -> None:
         held={verdict: 2 if verdict == "moved" else 0 for verdict in Verdict},
         removals_refused=4,
     )
+
+
+def test_changes_that_only_a_full_pass_found_are_counted() -> None:
+    health = leading_health(Clock())
+
+    health.run_ended(1001.0, {**CHANGED, "unexpected": ["a.example", "b.example"]})
+
+    assert health.values.unexpected == 2

@@ -53,6 +53,9 @@ pic_queue_age_seconds 0.0
 # HELP pic_leader 1 if this watcher holds the Lease, 0 if it is a standby.
 # TYPE pic_leader gauge
 pic_leader 0.0
+# HELP pic_unexpected_changes_total Changes that only a full pass has found.
+# TYPE pic_unexpected_changes_total counter
+pic_unexpected_changes_total 0.0
 """
 
 

@@ -6,6 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from pic.settings.parse import Settings
 from pic.watch import schedule
 from pic.watch.run_report import RunReport
 from pic.watch.schedule import (
@@ -268,3 +269,39 @@ def test_every_temporary_failure_is_retried_within_five_minutes(failures: int, c
     assert 30.0 <= state.retry_at - 10.0 <= 300.0
     assert decide(state, state.retry_at) == Decision(EVALUATE)
     assert decide(ScheduleState(), NEVER) == Decision(WAIT)
+
+
+# The leading edge.
+
+LEADING = Intervals.of(Settings())
+
+
+def after_burst(*times: float, weight: float = 1) -> ScheduleState:
+    state = IDLE
+    for now in times:
+        state = changed(schedule.with_burst(state, now, weight, LEADING), now)
+    return state
+
+
+@pytest.mark.parametrize(
+    ("times", "due"),
+    [
+        ([10], 10.1),
+        ([10, 11], 11.2),
+        ([10, 11, 12], 12.4),
+        ([10 + number / 100 for number in range(201)], 14),
+        ([10, 11, 12, 20], 20.1),
+    ],
+)
+def test_the_quiet_period_grows_within_a_burst(times: list[float], due: float) -> None:
+    assert schedule.decide(after_burst(*times), times[-1], LEADING) == Decision(WAIT, due)
+
+
+def test_a_deletion_and_a_removal_wait_for_the_whole_period() -> None:
+    removing = evaluated(after_burst(10), 10.1, replace(DIFFERS, removes=True))
+
+    assert schedule.decide(after_burst(10, weight=NEVER), 10.1, LEADING) == Decision(WAIT, 12)
+    assert schedule.decide(removing, 10.1, LEADING) == Decision(WAIT, 12)
+    assert schedule.decide(evaluated(after_burst(10), 10.1, DIFFERS), 10.1, LEADING) == Decision(
+        RUN
+    )

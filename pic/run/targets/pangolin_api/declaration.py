@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from pic.core import names
 from pic.core.errors import FailureClass, PangolinError
-from pic.core.model import PUBLIC_TYPE, LiveResource, Plan, Resource, Snapshot
+from pic.core.model import OBJECT, PUBLIC_TYPE, LiveResource, Plan, Resource, Snapshot
 from pic.core.published import Published
 from pic.pangolin_api import inputs, naming
 from pic.pangolin_api.model import Target, Wanted
@@ -18,8 +18,6 @@ from pic.settings.stack_file import PROJECT
 DELETE_TIMEOUT = "5m"
 # The provider has four requests in flight. More registrations only wait there.
 AT_ONCE = 32
-# The object that the register knows a host by, so that the state can say whose it is.
-OBJECT = "object"
 
 
 def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:

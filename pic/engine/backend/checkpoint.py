@@ -1,0 +1,57 @@
+"""Reads the state of a stack straight from its backend, without a start of the CLI.
+
+The meaning stays Pulumi's. Whatever is not the plain case gives None, and the CLI is asked: a
+service, a compressed or newer format, a missing file, or a backend that pic does not reach.
+"""
+
+import json
+import re
+from collections.abc import Mapping
+
+from pic.core.errors import EngineError
+from pic.core.json_values import Raw, mapping
+from pic.engine.backend import stores
+from pic.engine.backend.state import STACK_TYPE
+from pic.settings.stack_file import PROJECT
+
+_KNOWN = re.compile(rb'\{\s*"version":\s*[34],')
+_RESOURCES = re.compile(r'"resources":\s*\[\s*')
+# The stack is the first resource, so its outputs are within so many bytes.
+_HEAD = 2**16
+# Without one of these, the CLI may have credentials that pic would look for in vain, for seconds.
+_S3_CREDENTIALS = ("AWS_ACCESS_KEY_ID", "AWS_WEB_IDENTITY_TOKEN_FILE")
+
+
+def read(url: str, stack: str, environment: Mapping[str, str]) -> bytes | None:
+    """Return the file with the state of a stack in a backend; None to ask the CLI."""
+    if url.startswith("s3:") and not any(map(environment.get, _S3_CREDENTIALS)):
+        return None
+    folder, name = f"stacks/{PROJECT}", f"{stack.rpartition('/')[2]}.json"
+    try:
+        with stores.open_store(url, environment) as store:
+            is_plain = {f"{name}.gz", f"{name}.zst"}.isdisjoint(store.names(folder))
+            content = store.read(folder, name) if is_plain else None
+    except EngineError:
+        return None
+    return content if content and _KNOWN.match(content) else None
+
+
+def export(content: bytes) -> Raw | None:
+    """Return what `pulumi stack export` makes of such a file; None to ask the CLI."""
+    try:
+        return {"deployment": json.loads(content)["checkpoint"]["latest"]}
+    except (ValueError, LookupError, TypeError):
+        return None
+
+
+def outputs(content: bytes) -> Raw | None:
+    """Return the outputs in such a file, without decoding its hosts; None to ask the CLI."""
+    head = content[:_HEAD].decode(errors="replace")
+    start = _RESOURCES.search(head)
+    if start is None or not content[-8:].rstrip().endswith(b"}"):
+        return None
+    try:
+        first = mapping(json.JSONDecoder().raw_decode(head, start.end())[0], "resource")
+        return mapping(first.get("outputs"), "outputs") if first.get("type") == STACK_TYPE else None
+    except ValueError:
+        return None

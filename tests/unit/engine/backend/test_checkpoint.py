@@ -1,0 +1,49 @@
+"""Tests when pic reads a state itself, and when it asks the CLI."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from pic.engine.backend import checkpoint
+from pic.engine.backend.state import STACK_TYPE
+from pic.engine.engine import Engine
+from tests.support.fake_cli import CliAnswer, FakeCli, make_engine
+
+STACK = {"urn": "stack", "type": STACK_TYPE, "outputs": {"from": "file"}}
+PLAIN = json.dumps({"version": 3, "checkpoint": {"latest": {"resources": [STACK]}}})
+
+
+def engine_with(root: Path, files: dict[str, str], *answers: CliAnswer) -> Engine:
+    folder = root / ".pulumi" / "stacks" / "pic"
+    folder.mkdir(parents=True)
+    for name, content in files.items():
+        (folder / name).write_text(content)
+    return make_engine(FakeCli(*answers), {"PULUMI_BACKEND_URL": f"file://{root}"})
+
+
+def test_a_plain_state_takes_no_cli(tmp_path: Path) -> None:
+    engine = engine_with(tmp_path, {"prod.json": PLAIN})
+
+    assert engine.outputs() == engine.state().outputs == {"from": "file"}
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {},
+        {"prod.json": PLAIN, "prod.json.gz": ""},
+        {"prod.json": PLAIN.replace("3", "5")},
+        {"prod.json": PLAIN[:-3]},
+        {"prod.json": PLAIN.replace(STACK_TYPE, "other")},
+        {"prod.json": PLAIN.replace("file", "long" * 20_000)},
+        {"prod.json": '{"version": 3, "checkpoint": {}}'},
+    ],
+)
+def test_the_cli_reads_any_other(tmp_path: Path, files: dict[str, str]) -> None:
+    assert engine_with(tmp_path, files, CliAnswer('{"from": "cli"}')).outputs() == {"from": "cli"}
+
+
+@pytest.mark.parametrize("url", ["s3://bucket", "https://pulumi.example"])
+def test_the_cli_reads_a_backend_for_which_pic_has_no_credentials(url: str) -> None:
+    assert checkpoint.read(url, "prod", {}) is None
