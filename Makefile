@@ -13,7 +13,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py tes
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help setup lock toolchain servers cluster pihole pangolin kubectl fmt lint test test-fast test-pangolin cases kills migrations chaos fuzz bench bench-plan bench-routes bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help setup lock toolchain servers cluster pihole pangolin kubectl fmt lint test test-fast test-pangolin cases kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
 
 help: ## Lists the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  \033[1m%-13s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -90,6 +90,9 @@ cases: setup ## Runs the cases in every folder ../shared/cases*, if there is one
 kills: setup toolchain ## Kills 20 deployments at random moments, 20 through a proxy, 20 of Pangolin itself and 20 migrations: one more run must repair each
 	@PIC_KILLS=20 $(PY) -m pytest -q tests/engine/test_killed.py tests/engine/test_killed_public.py tests/engine/test_migration.py
 
+sequences: toolchain ## Compares targeted passes with full ones, over 200 random sequences of 20 changes
+	@PIC_STACKS=5 PIC_CHANGES=20 $(PY) -m pytest -q tests/engine/test_targeted_sequences.py
+
 migrations: toolchain ## Moves 50 Ingresses to HTTPRoutes and back, all at once and then one by one
 	@for singly in 0 50; do PIC_SINGLY=$$singly $(PY) -m pytest -q -n 2 tests/engine/test_routes.py -k same_objects || exit; done
 
@@ -99,7 +102,7 @@ chaos: setup toolchain ## Runs the watcher for two minutes among random failures
 fuzz: setup ## Plans 20,000 mutated manifests, or the files of a folder, without a traceback; ARGS="--corpus FOLDER"
 	@$(PY) -m dev.fuzz $(ARGS)
 
-bench: setup ## Times pic against kubectl and a naive program, in half an hour; BENCH_HOSTS=1000 BENCH_ROUNDS=3
+bench: setup ## Times pic against kubectl and a naive program, in 45 minutes; BENCH_HOSTS=1000 BENCH_ROUNDS=3 BENCH_LARGE=10000
 	@$(PY) -m bench
 
 bench-register: setup ## Measures the size of the register and what it adds to a run; BENCH_HOSTS=10000 BENCH_ROUNDS=5

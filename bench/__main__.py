@@ -6,9 +6,10 @@ bench.
 
 import json
 import os
+import subprocess
 import sys
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from time import monotonic
 
@@ -53,6 +54,17 @@ class Bench:
                 self._rounds(stage, samples, number).growing(number)
         return samples
 
+    def large(self) -> Samples:
+        """Measure a large stack, as far as its time allows."""
+        samples = Samples(self.options.large)
+        with open_stage(self.tools, samples.hosts) as stage:
+            runner = replace(stage.runner, ends_at=monotonic() + self.options.large_seconds)
+            try:
+                self._rounds(replace(stage, runner=runner), samples, 1).large(self.options.rounds)
+            except subprocess.TimeoutExpired:
+                print("not measured: BENCH_LARGE_SECONDS have passed", flush=True)
+        return samples
+
     def _numbers(self) -> range:
         return range(1, self.options.rounds + 1)
 
@@ -80,9 +92,9 @@ def write(name: str, content: object) -> Path:
 
 def watcher(hosts: int) -> Mapping[str, object]:
     """Return the memory of the watcher, if `make bench-watch` has measured this many hosts."""
-    file = OUT / "watch.json"
+    file = OUT / f"watch-{hosts}.json"
     results = mapping(json.loads(file.read_text()), file.name) if file.exists() else {}
-    return mapping(results.get("rss_mb"), "rss_mb") if results.get("hosts") == hosts else {}
+    return mapping(results.get("rss_mb"), "rss_mb")
 
 
 def run(options: Options) -> None:
@@ -93,7 +105,10 @@ def run(options: Options) -> None:
     growth = [bench.growing(hosts) for hosts in options.growth]
     results = figures.results(samples, growth, observed)
     results["rss_mb"] = {**mapping(results["rss_mb"], "rss_mb"), **watcher(options.hosts)}
-    for table in (tables.figures, tables.growth, tables.memory, tables.goals):
+    if options.large:
+        growth.append(bench.large())
+        results["large"] = figures.large(samples, growth[-1]) | {"rss_mb": watcher(options.large)}
+    for table in (tables.figures, tables.large, tables.growth, tables.memory, tables.goals):
         if text := table(results):
             print("", text, sep="\n")
     rounds = [figures.all_rounds(sample) for sample in (samples, *growth)]

@@ -103,6 +103,11 @@ def results(
     }
 
 
+def large(main: Samples, samples: Samples) -> Json:
+    """Return the results of a large stack, and how its first deployment has grown per host."""
+    return {**results(samples, (), {}), "growth": _growth_of(Row.COLD, main, samples)}
+
+
 def _compared(main: Samples, row: Row, yardstick: Row) -> Json:
     return {
         "seconds": _seconds(main, row),

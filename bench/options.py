@@ -16,6 +16,8 @@ class Options:
         naive_rounds: The rounds of the naive program, which takes minutes; 0 skips it.
         growth: The two numbers of hosts to compare, or nothing.
         plain: Whether to use plain `pulumi up` instead of `pic up`.
+        large: The number of hosts of the large stack; 0 skips it.
+        large_seconds: The time for the large stack; what does not fit is not measured.
     """
 
     hosts: int = 1_000
@@ -23,10 +25,12 @@ class Options:
     naive_rounds: int = 1
     growth: tuple[int, ...] = (500, 4_000)
     plain: bool = False
+    large: int = 10_000
+    large_seconds: int = 900
 
 
 def read_options(environment: Mapping[str, str]) -> Options:
-    """Read BENCH_HOSTS, BENCH_ROUNDS, BENCH_NAIVE_ROUNDS, BENCH_GROWTH and BENCH_PIC.
+    """Read the variables that docs/performance.md lists.
 
     Raises:
         BenchError: One of them has a value that is not allowed.
@@ -44,6 +48,10 @@ def read_options(environment: Mapping[str, str]) -> Options:
         naive_rounds=_number("BENCH_NAIVE_ROUNDS", environment.get("BENCH_NAIVE_ROUNDS", "1"), 0),
         growth=sizes,
         plain=driver == "pulumi",
+        large=_number("BENCH_LARGE", environment.get("BENCH_LARGE", "10000"), 0),
+        large_seconds=_number(
+            "BENCH_LARGE_SECONDS", environment.get("BENCH_LARGE_SECONDS", "900"), 1
+        ),
     )
 
 

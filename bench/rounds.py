@@ -36,6 +36,7 @@ class Rounds:
         self.stage.wipe()
         self.kubectl()
         self.engine()
+        self.stage.wipe()
         if naive:
             self.naive(number)
         self.ours(number, yardstick=True)
@@ -45,6 +46,24 @@ class Rounds:
         self.first(events=False, row=Row.COLD)
         self.stage.wipe()
         self.ours(number, yardstick=False)
+
+    def large(self, rounds: int) -> None:
+        """Measure the rows that have a goal first, and only the quick ones more than once."""
+        stage, project = self.stage, self.stage.project
+        self.first(events=False, row=Row.COLD)
+        stage.save_objects()
+        for number in range(rounds):
+            self._up(Row.NOOP)
+            self.change(f"/round-{number}")
+        self._time(Row.KUBECTL_DIFF, commands.kubectl_diff(project, stage.objects))
+        # The first run after a deployment is as quick as a later one, if it writes the state once.
+        self._time(Row.ENGINE_NOOP, commands.first_engine_up(project))
+        self._time(Row.DESTROY, self.driver.destroy(project))
+        stage.expect(0)
+        stage.lose_state()
+        self.engine()
+        self._time(Row.KUBECTL_DELETE, commands.kubectl_delete(project, stage.objects))
+        self._time(Row.KUBECTL_APPLY, commands.kubectl_apply(project, stage.objects))
 
     def first(self, *, events: bool, row: Row) -> None:
         """Measure a first deployment."""
@@ -67,7 +86,6 @@ class Rounds:
         commands.make_stack(project)
         self._time(Row.ENGINE_COLD, commands.engine_alone(project, self.stage.objects))
         self.stage.expect(self.stage.hosts)
-        self.stage.wipe()
 
     def naive(self, number: int) -> None:
         """Measure the naive program."""

@@ -1,5 +1,6 @@
 """Runs the commands of a project, and times or observes them."""
 
+import math
 import os
 import re
 from collections.abc import Callable, Mapping, Sequence
@@ -39,15 +40,16 @@ class Command:
 
 @dataclass(frozen=True)
 class Runner:
-    """Runs commands on one control plane."""
+    """Runs commands on one control plane; no timed one goes on after `ends_at`, in monotonic s."""
 
     plane: ControlPlane
+    ends_at: float = math.inf
 
     def timed(self, project: Workspace, command: Command) -> float:
         """Run a command when the control plane is idle, and return its seconds."""
         self._settle()
         began = perf_counter()
-        run(project, command)
+        run(project, command, seconds=min(SECONDS, self.ends_at - monotonic()))
         return perf_counter() - began
 
     def observed(self, project: Workspace, command: Command) -> Observed:
@@ -86,19 +88,23 @@ class Runner:
 
 
 def run(
-    project: Workspace, command: Command, observe: Callable[[int], Observer] | None = None
+    project: Workspace,
+    command: Command,
+    observe: Callable[[int], Observer] | None = None,
+    seconds: float = SECONDS,
 ) -> str:
     """Run a command and return its output.
 
     Raises:
         BenchError: The command failed.
+        subprocess.TimeoutExpired: It has not ended in time.
     """
     with project.start(*command.words, env=command.environment) as process:
         if observe is None:
-            printed, _ = process.communicate(timeout=SECONDS)
+            printed, _ = process.communicate(timeout=seconds)
         else:
             with observe(process.pid):
-                printed, _ = process.communicate(timeout=SECONDS)
+                printed, _ = process.communicate(timeout=seconds)
     if process.returncode not in command.good:
         tail = "\n".join(printed.splitlines()[-TAIL_LINES:])
         words = " ".join(command.words)

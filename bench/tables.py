@@ -72,6 +72,13 @@ def figures(results: Results) -> str:
     return _table(rows, "measure", "s", "yardstick", "s", "ratio")
 
 
+def large(results: Results) -> str:
+    """Return the same for what was measured of the large stack; empty if nothing was."""
+    section = _section(results, "large")
+    rows = [cells for line in _lines() if (cells := line.cells(section))[1] != NOTHING]
+    return _table(rows, f"{section['hosts']} hosts", "s", "yardstick", "s", "ratio") if rows else ""
+
+
 def growth(results: Results) -> str:
     """Return the time per host of each row at two numbers of hosts, in milliseconds.
 

@@ -3,7 +3,7 @@
     BENCH_HOSTS=1000 BENCH_ROUNDS=30 python -m bench.watch
 
 The log lines of the watcher have timestamps, which give the time of each stage. The yardstick is a
-`pic up` for one changed host of the same stack.
+`pic up --full` for one changed host of the same stack.
 """
 
 import contextlib
@@ -37,8 +37,8 @@ from pic.core.errors import ClusterError
 from pic.core.json_values import mapping
 from pic.settings.parse import Settings
 
-QUIET, FACTOR = 2.0, 1.2
-PASSES, IDLE_SECONDS, RESYNC_SECONDS = 3, 60, 5
+QUIET, FACTOR = 2.0, 0.45
+PASSES, IDLE_SECONDS, RESYNC_SECONDS = 3, 30, 5
 START, READ, DEPLOY = "starting a run", "reading the cluster", "deploying"
 ENDS = ("Done:", "Nothing to do")
 STAGES = (
@@ -82,7 +82,7 @@ class Watcher:
     def rest(self) -> None:
         """Wait until every run has ended, and the watcher has evaluated its effects."""
         Deadline(300).until(lambda: self.count(*ENDS) >= self.count(START) > 0, "end of the runs")
-        sleep(2 * QUIET)
+        sleep(1.25 * QUIET)
 
     def processor(self) -> float:
         """Return the processor seconds that it has used."""
@@ -205,7 +205,6 @@ class Figures:
         resync_cpu: The processor seconds of one resync without changes.
         passes: The times of the yardstick.
         taken: For each round, the seconds of every stage and the total.
-        quiet: The quiet period of the watcher.
     """
 
     hosts: int
@@ -215,7 +214,6 @@ class Figures:
     resync_cpu: float
     passes: list[float]
     taken: list[list[float]]
-    quiet: float = QUIET
 
     @property
     def one_pass(self) -> float:
@@ -260,8 +258,8 @@ def measure(stage: Stage, rounds: int) -> Figures:
 
 
 def passes(stage: Stage) -> list[float]:
-    """Return the seconds of `pic up` for one changed host, without a watcher."""
-    words = (str(stage.project.python), "-m", "pic", "up", "--stack", commands.STACK)
+    """Return the seconds of `pic up --full` for one changed host, without a watcher."""
+    words = (str(stage.project.python), "-m", "pic", "up", "--full", "--stack", commands.STACK)
     times = []
     for number in range(PASSES):
         stage.change_ingress(f"/pass-{number}")
@@ -275,19 +273,19 @@ def report(figures: Figures) -> str:
         [name, *(f"{figures.column(index, part):.2f}" for part in (0.5, 0.95))]
         for index, name in enumerate(STAGES)
     ]
-    limit, p95 = QUIET + FACTOR * figures.one_pass, figures.column(-1, 0.95)
+    limit, p95 = FACTOR * figures.one_pass, figures.column(-1, 0.95)
     memory = figures.rss_mb["watch"]["tree"]
+    most = 48 if figures.hosts <= 1000 else 120
     load, resync = figures.idle_cpu, figures.resync_cpu
     goals = [
         ["object exists, p95", f"<= {limit:.2f} s", f"{p95:.2f} s", _met(p95 <= limit)],
-        ["memory, idle", "< 64 MiB", f"{memory} MiB", _met(memory < 64)],
+        ["memory, idle", f"< {most} MiB", f"{memory} MiB", _met(memory < most)],
         ["processor, idle", "< 1 %", f"{load:.2%}", _met(load < 0.01)],
         ["processor, one resync", "< 0.1 s", f"{resync} s", _met(resync < 0.1)],
     ]
     return "\n\n".join(
         [
-            f"quiet period {QUIET:g} s; "
-            f"pic up for one of {figures.hosts} hosts {figures.one_pass} s",
+            f"pic up --full for one of {figures.hosts} hosts {figures.one_pass} s",
             tabulate(stages, ["from Ingress to object", "p50 s", "p95 s"]),
             tabulate(goals, ["", "goal", "measured", ""]),
         ]
@@ -305,7 +303,7 @@ def run() -> None:
     tools = toolchain.resolve(echo=lambda line: print(line, file=sys.stderr))
     with open_stage(tools, hosts) as stage:
         figures = measure(stage, rounds)
-    path = write("watch.json", asdict(figures))
+    path = write(f"watch-{hosts}.json", asdict(figures))
     print("", report(figures), f"\nThe figures are in {path}.", sep="\n")
 
 

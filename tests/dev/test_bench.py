@@ -167,14 +167,27 @@ def test_a_goal_is_met_up_to_its_limit() -> None:
         ("noop.engine_processes", "met"),
         ("engine_noop.ratio", "met"),
         ("engine_noop.ratio_refresh", "met"),
-        ("one_change.ratio", "met"),
+        ("one_change.ratio", "NOT MET"),
         ("state_lost.ratio_to_cold", "NOT MET"),
         ("state_lost.generations_moved", "met"),
         ("growth.ratio", "met"),
         ("noop.requests", "met"),
         ("engine_noop.requests", "met"),
         ("rss_mb.watch.tree", "not measured"),
+        ("destroy.ratio", "met"),
+        *((it.path, "not measured") for it in goals.GOALS if it.path.startswith("large.")),
     ]
+
+
+def test_a_large_stack_shows_what_fitted_into_its_time() -> None:
+    cut_short = Samples(10_000, {Row.COLD: [11.0], Row.NOOP: [2.0], Row.KUBECTL_DIFF: [10.0]})
+
+    results = {"large": figures.large(samples(1_000), cut_short)}
+
+    assert [it.verdict(results) for it in goals.GOALS if it.path.startswith("large.")] == [
+        *("not measured", "NOT MET", "not measured", "met", "not measured")
+    ]
+    assert [line.split()[-1] for line in tables.large(results).splitlines()[2:]] == ["-", "0.20"]
 
 
 def test_the_tables_show_every_figure() -> None:

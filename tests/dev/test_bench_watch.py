@@ -11,14 +11,14 @@ FIGURES = Figures(
     after_mb=MEMORY,
     idle_cpu=0.0007,
     resync_cpu=0.0025,
-    passes=[5.0, 4.0, 9.0],
+    passes=[15.0, 14.0, 19.0],
     taken=[[2.0, 0.5, 1.0, 2.0, 5.5], [2.0, 0.7, 1.0, 2.0, 5.7]],
 )
 
 
 def test_each_stage_and_each_goal_has_its_figure() -> None:
     assert report(FIGURES) == (
-        "quiet period 2 s; pic up for one of 1000 hosts 5.0 s\n"
+        "pic up --full for one of 1000 hosts 15.0 s\n"
         "\n"
         "from Ingress to object                 p50 s    p95 s\n"
         "-----------------------------------  -------  -------\n"
@@ -30,8 +30,8 @@ def test_each_stage_and_each_goal_has_its_figure() -> None:
         "\n"
         "                       goal       measured\n"
         "---------------------  ---------  ----------  ---\n"
-        "object exists, p95     <= 8.00 s  5.70 s      met\n"
-        "memory, idle           < 64 MiB   47.0 MiB    met\n"
+        "object exists, p95     <= 6.75 s  5.70 s      met\n"
+        "memory, idle           < 48 MiB   47.0 MiB    met\n"
         "processor, idle        < 1 %      0.07%       met\n"
         "processor, one resync  < 0.1 s    0.0025 s    met"
     )
