@@ -191,5 +191,5 @@ def _result(
         lines += ["", "The cluster lacks:", *(f"  {line}" for line in missing)]
         return BindResult("\n".join(lines), ClusterError.exit_code)
     lines += ["", "The cluster has all CRDs and permissions that pic needs. Next:"]
-    lines += [f"  pulumi stack init {file.stack}", f"  pulumi preview --stack {file.stack}"]
+    lines += [f"  pic diff --stack {file.stack}", f"  pic up --stack {file.stack}"]
     return BindResult("\n".join(lines), 0)

@@ -32,13 +32,7 @@ def add(verbs: Verbs, name: str, description: str, examples: str) -> argparse.Ar
         description: The text above the flags in `pic VERB --help`; an empty line ends a paragraph.
         examples: The indented command lines below the flags.
     """
-    verb = verbs.add_parser(
-        name,
-        help=SUMMARIES[name],
-        description=_wrapped(description),
-        epilog=f"examples:\n{examples}",
-        formatter_class=argparse.RawDescriptionHelpFormatter,
-    )
+    verb = add_plain(verbs, name, description, examples)
     verb.add_argument(
         "--stack",
         metavar="NAME",
@@ -64,6 +58,19 @@ def add(verbs: Verbs, name: str, description: str, examples: str) -> argparse.Ar
         choices=tuple(map(str, LogFormat)),
         help="print a log for programs on standard error, one line for each action",
     )
+    return verb
+
+
+def add_plain(verbs: Verbs, name: str, description: str, examples: str) -> argparse.ArgumentParser:
+    """Add the parser of a verb that is about no stack; arguments as in `add`."""
+    verb = verbs.add_parser(
+        name,
+        help=SUMMARIES[name],
+        description=_wrapped(description),
+        epilog=f"examples:\n{examples}",
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+    )
+    verb.set_defaults(quiet=False, verbose=False, log_format=None)
     return verb
 
 

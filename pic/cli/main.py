@@ -3,9 +3,11 @@
 import argparse
 import io
 import os
+import re
 import sys
 import traceback
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from difflib import get_close_matches
 from importlib import import_module
 from itertools import pairwise
 from typing import NoReturn
@@ -29,7 +31,7 @@ first steps:
   pic diff --stack prod      show what a deployment would change
   pic up --stack prod        deploy it
 
-Run pic VERB --help for the flags and examples of a verb."""
+Run pic VERB --help for the flags and examples of a verb, and pic help for guides."""
 EPILOG = "\n".join(
     [
         FIRST_STEPS,
@@ -56,13 +58,38 @@ class UsageError(Exception):
 class Parser(argparse.ArgumentParser):
     """Raises an error for invalid usage, where argparse would print it and exit."""
 
+    verb: argparse.ArgumentParser | None = None
+
     def error(self, message: str) -> NoReturn:
         """Raise the message of argparse.
 
         Raises:
             UsageError: Always.
         """
-        raise UsageError(self.prog, self.format_usage(), message)
+        raise UsageError(self.prog, self.format_usage(), self._with_nearest(message))
+
+    def _with_nearest(self, message: str) -> str:
+        if verb := re.match(r"argument VERB: invalid choice: '(.*?)'", message):
+            advice = _nearest(verb[1], SUMMARIES) or ": pic --help lists them"
+            return f"there is no verb {verb[1]}{advice}"
+        if self.verb and (flag := re.match(r"unrecognized arguments: .*?(--[\w-]+)", message)):
+            return message + _nearest(flag[1], re.findall(r"--[\w-]+", self.verb.format_usage()))
+        return message
+
+
+def _nearest(word: str, known: Iterable[str]) -> str:
+    near = get_close_matches(word, known, n=1, cutoff=0.7)
+    return f": did you mean {near[0]}?" if near else ""
+
+
+class _Version(argparse.Action):
+    """Prints the version. The action of argparse would need it at each start, which takes time."""
+
+    def __call__(self, parser: argparse.ArgumentParser, *_: object, **__: object) -> NoReturn:
+        from pic.core.version import installed_version  # noqa: PLC0415
+
+        print(f"pic {installed_version()}")
+        parser.exit()
 
 
 def parser(words: Sequence[str]) -> Parser:
@@ -79,10 +106,13 @@ def parser(words: Sequence[str]) -> Parser:
     verbs = top.add_subparsers(dest="verb", required=True, metavar="VERB", title="verbs")
     chosen = next((word for word in words if not word.startswith("-")), "")
     for name, summary in SUMMARIES.items():
-        if name == chosen:
+        if chosen in (name, "completion"):
             import_module(f"pic.cli.verbs.{name}").add(verbs)
         else:
             verbs.add_parser(name, help=summary)
+    top.add_argument("--version", action=_Version, nargs=0, help="print the version of pic")
+    top.set_defaults(parser=top)
+    top.verb = verbs.choices.get(chosen)
     return top
 
 

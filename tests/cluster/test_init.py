@@ -16,8 +16,8 @@ spec: {organizationRef: {name: acme}, siteName: home}
 """
 NEXT = """
 The cluster has all CRDs and permissions that pic needs. Next:
-  pulumi stack init prod
-  pulumi preview --stack prod
+  pic diff --stack prod
+  pic up --stack prod
 """
 
 Capture = pytest.CaptureFixture[str]
@@ -25,8 +25,9 @@ Capture = pytest.CaptureFixture[str]
 
 @pytest.fixture
 def cluster_id(control_plane: ControlPlane, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> str:
-    """Let pic run in an empty folder with the kubeconfig of the cluster; return its id."""
+    """Let pic run in an empty project with the kubeconfig of the cluster; return its id."""
     monkeypatch.chdir(tmp_path)
+    (tmp_path / "Pulumi.yaml").write_text("name: pic\n")
     monkeypatch.setenv("KUBECONFIG", str(control_plane.kubeconfig))
     command = ("get", "namespace", "kube-system", "--output=jsonpath={.metadata.uid}")
     return control_plane.kubectl(*command)

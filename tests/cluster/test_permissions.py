@@ -98,6 +98,7 @@ def pic(
 ) -> Callable[..., tuple[int, str]]:
     """Provide a function that runs pic as this account and returns exit code and output."""
     monkeypatch.chdir(tmp_path)
+    (tmp_path / "Pulumi.yaml").write_text("name: pic\n")
     monkeypatch.setenv("KUBECONFIG", str(account.kubeconfig))
 
     def run(*words: str) -> tuple[int, str]:
@@ -139,8 +140,8 @@ def test_the_documented_permissions_suffice_for_init(
         f"  pic:clusterId: {uid(account.plane)}\n"
         "\n"
         "The cluster has all CRDs and permissions that pic needs. Next:\n"
-        "  pulumi stack init prod\n"
-        "  pulumi preview --stack prod\n",
+        "  pic diff --stack prod\n"
+        "  pic up --stack prod\n",
     )
 
     assert eventually(lambda: pic("init", "--stack", "prod", *FLAGS), expected) == expected

@@ -202,6 +202,7 @@ def test_init_names_the_missing_crds(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     monkeypatch.chdir(tmp_path)
+    (tmp_path / "Pulumi.yaml").write_text("name: pic\n")
     monkeypatch.setenv("KUBECONFIG", str(bare_control_plane.kubeconfig))
 
     words = ["init", "--stack", "prod", "--tunnel-namespace", "tunnels"]

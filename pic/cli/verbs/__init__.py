@@ -5,7 +5,7 @@ from collections.abc import Mapping
 # The line of each verb in `pic --help`, in the order in which a new user needs them. The module of
 # a verb has its name.
 SUMMARIES: Mapping[str, str] = {
-    "init": "bind a stack to the current cluster: write its file, check the cluster",
+    "init": "write a project, and bind a stack to the current cluster",
     "doctor": "check everything that a run needs: tools, cluster, Pi-hole, backend",
     "plan": "print what should exist for the Ingresses; read-only, needs no Pulumi",
     "diff": "show what a deployment would change; read-only, needs no Pulumi",
@@ -20,4 +20,6 @@ SUMMARIES: Mapping[str, str] = {
     "snapshot": "save what the cluster contains, for plan and diff without credentials",
     "admission": "print an admission policy that refuses bad Ingresses at the API server",
     "destroy": "delete everything that the stack owns, after an acknowledgement",
+    "help": "show a page of the documentation, or list the pages",
+    "completion": "print the script that completes verbs and flags in a shell",
 }

@@ -1,4 +1,4 @@
-"""Implements `pic init`: writes the stack file, and checks the cluster."""
+"""Implements `pic init`: writes the project and the stack file, and checks the cluster."""
 
 import argparse
 import sys
@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from functools import partial
 from pathlib import Path
 
-from pic.cli import common
+from pic.cli import common, scaffold
 from pic.core.errors import SettingsError
 from pic.run import stack_config
 from pic.settings.parse import Tenants
@@ -21,6 +21,8 @@ def add(verbs: common.Verbs) -> None:
         "Write stacks/Pulumi.NAME.yaml with the id of the current cluster. From then on pic works"
         " with this cluster only, so a wrong kubeconfig cannot remove hosts. The settings of"
         " --config go into the file too, and an existing file keeps its other settings.\n\n"
+        "In a folder without Pulumi.yaml, also write the files of a project. No file that exists"
+        " is overwritten.\n\n"
         "Then list the CRDs and permissions that the cluster lacks, with exit code 5 if there are"
         " any. Nothing in the cluster changes.",
         "  pic init --stack prod\n"
@@ -45,6 +47,11 @@ def add(verbs: common.Verbs) -> None:
         " namespaces freely. many: the hosts of each namespace are protected from the people of"
         " the others (default: asked for on a terminal, else many)",
     )
+    verb.add_argument(
+        "--ci",
+        choices=tuple(scaffold.PIPELINES),
+        help="also write pipelines that review pull requests, and deploy on a schedule",
+    )
     verb.set_defaults(run=run)
 
 
@@ -65,6 +72,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     common.progress(options, "checking the cluster")
     ask = partial(_ask, options)
     result = bind.bind_stack(Path.cwd(), options.stack, overrides, environment, ask)
+    for line in scaffold.write(Path.cwd(), options.stack, options.ci):
+        print(line)
     print(result.text)
     return result.exit_code
 

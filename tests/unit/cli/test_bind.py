@@ -18,8 +18,8 @@ OTHER_CLUSTER = "22222222-2222-3333-4444-555555555555"
 HINT = "install the CRDs of the Pangolin operator, or check that this is the right cluster"
 READY = """
 The cluster has all CRDs and permissions that pic needs. Next:
-  pulumi stack init prod
-  pulumi preview --stack prod"""
+  pic diff --stack prod
+  pic up --stack prod"""
 
 
 class Cluster:

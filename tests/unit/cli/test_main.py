@@ -61,6 +61,8 @@ VERBS = (
     "snapshot",
     "admission",
     "destroy",
+    "help",
+    "completion",
 )
 
 

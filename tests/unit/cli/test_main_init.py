@@ -42,6 +42,7 @@ def test_init_writes_the_stack_file_and_prints_the_next_steps(
     root: Path, capsys: Capture, api: Api
 ) -> None:
     is_ready(api)
+    (root / "Pulumi.yaml").touch()
     words = ["init", "--stack", "prod", "--tunnel-namespace", "net", "--config", "context=here"]
     words += ["--register-namespace", "pic", "--tenants", "one"]
 
@@ -58,8 +59,8 @@ def test_init_writes_the_stack_file_and_prints_the_next_steps(
         f"  pic:stackId: {StackFile(root, 'prod').settings()['stackId']}\n"
         "\n"
         "The cluster has all CRDs and permissions that pic needs. Next:\n"
-        "  pulumi stack init prod\n"
-        "  pulumi preview --stack prod\n"
+        "  pic diff --stack prod\n"
+        "  pic up --stack prod\n"
     )
 
 

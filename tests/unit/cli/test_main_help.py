@@ -1,0 +1,60 @@
+"""Tests how the command line helps: version, typos, pages and completion."""
+
+import subprocess
+from importlib.metadata import version
+
+import pytest
+
+from pic.cli import main
+from tests.support.deploying import Capture
+from tests.support.fakes import run_pic
+
+
+def test_the_version_is_that_of_the_distribution(capsys: Capture) -> None:
+    with pytest.raises(SystemExit, match="0"):
+        main.main(["--version"])
+
+    assert capsys.readouterr() == (f"pic {version('pangolin-ingress-controller')}\n", "")
+
+
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        ("stauts", "there is no verb stauts: did you mean status?"),
+        ("fly", "there is no verb fly: pic --help lists them"),
+        ("up --stakc=prod", "unrecognized arguments: --stakc=prod: did you mean --stack?"),
+        ("help setings", "there is no page setings: did you mean settings?"),
+        ("help up", "there is no page up: run pic up --help"),
+        ("help ../README", "there is no page ../README: pic help lists the pages"),
+    ],
+)
+def test_a_typo_names_the_nearest_word(capsys: Capture, line: str, message: str) -> None:
+    code, out, err = run_pic(capsys, *line.split())
+
+    assert (code, out, err[-len(message) - 1 :]) == (2, "", f"{message}\n")
+
+
+def test_each_listed_page_is_shown_with_its_title(capsys: Capture) -> None:
+    listed = run_pic(capsys, "help")[1].partition("\n\n")[0]
+    titles = dict(line.split(maxsplit=1) for line in listed.splitlines())
+
+    pages = {name: run_pic(capsys, "help", name)[1] for name in titles}
+
+    assert {name: page.strip().splitlines()[0][2:] for name, page in pages.items()} == titles
+    assert titles["pipelines"] == "Pipelines"
+    assert "performance (pic help performance)" in pages["large-stacks"]
+
+
+@pytest.mark.parametrize(("typed", "offered"), [("sta", "status"), ("up --ack", "--acknowledge")])
+def test_bash_completes_verbs_and_flags(capsys: Capture, typed: str, offered: str) -> None:
+    script = run_pic(capsys, "completion", "bash")[1]
+    asking = f"COMP_WORDS=(pic {typed}); COMP_CWORD={len(typed.split())}; _shtab_pic"
+
+    answer = subprocess.check_output("bash", input=f"{script}{asking}; echo $COMPREPLY", text=True)
+
+    assert answer == f"{offered}\n"
+
+
+@pytest.mark.parametrize("shell", ["zsh", "fish"])
+def test_other_shells_get_the_flags_of_all_verbs(capsys: Capture, shell: str) -> None:
+    assert "allow-held" in run_pic(capsys, "completion", shell)[1]
