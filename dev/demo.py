@@ -86,17 +86,21 @@ class Demo:
         # only administrators may write.
         flags = ("--register-namespace", "kube-system", "--config", "tunnelNamespaces=.")
         say(self.run("pic", "init", "--stack", STACK, *flags).rstrip())
-        self.run("pulumi", "stack", "init", STACK)
 
     def first(self) -> None:
         """Deploy for the first time."""
-        self.report(self.run("pulumi", "up", "--yes", "--skip-preview"))
-        self.table()
+        for words in ("diff", "up --yes", "explain login.example.com"):
+            say(self.run("pic", *words.split()).rstrip())
+        print_command("pic", "status")
+        # It fails, since no operator makes the hosts ready.
+        say(self.project.pic("status", check=False).rstrip())
         self.expect(FIRST, "every public host has exactly one PangolinResource")
 
     def change(self) -> None:
         """Change a few Ingresses, preview the difference, and apply it."""
-        say("One Ingress gets another host, one loses a host, and one is deleted:")
+        say("The Pulumi CLI works on the same stack.")
+        self.run("pulumi", "stack", "select", STACK)
+        say("", "One Ingress gets another host, one loses a host, and one is deleted:")
         more = [{"op": "add", "path": "/spec/rules/-", "value": _rule("welcome.example.com")}]
         less = [{"op": "remove", "path": "/spec/rules/1"}]
         self.patch("one-host", ("hello",), "json", more)

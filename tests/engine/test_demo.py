@@ -64,8 +64,8 @@ def test_the_demo_proves_its_claims_and_leaves_nothing(tmp_path: Path) -> None:
 def test_an_interrupted_demo_leaves_nothing(tmp_path: Path) -> None:
     with demo(tmp_path) as process:
         assert process.stdout
-        command = "$ pulumi up --yes --skip-preview\n"
-        assert any(line == command for line in process.stdout), "it prints the pulumi command"
+        command = "$ pic up --yes\n"
+        assert any(line == command for line in process.stdout), "it prints the command"
         process.send_signal(signal.SIGINT)
         _, errors = process.communicate(timeout=60)
 
