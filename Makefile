@@ -4,6 +4,9 @@ PYTHON ?= python3
 VENV := .venv
 PY := $(VENV)/bin/python
 ARGS ?=
+MANIFESTS ?= dev/try
+PUBLISHING := .toolchain/publishing
+TRY := .toolchain/try
 MOTO := .toolchain/moto
 # Most tests of the engine wait for processes. Three workers keep two processors busy.
 WORKERS ?= 3
@@ -13,10 +16,13 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py tes
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help setup lock toolchain servers cluster pihole pangolin kubectl fmt lint test test-fast test-pangolin cases kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel tutorial docs-site lock toolchain servers cluster pihole pangolin kubectl fmt lint test test-fast test-pangolin cases kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
 
 help: ## Lists the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  \033[1m%-13s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+
+try: $(TRY)/.ready ## Shows what pic would expose for example files, with nothing but Python; MANIFESTS=FOLDER ARGS="--skip-broken"
+	$(TRY)/bin/python -m pic plan --offline --manifests $(MANIFESTS) $(ARGS)
 
 setup: $(VENV)/.ready ## Creates .venv with pinned packages; fast if nothing has changed
 
@@ -28,12 +34,33 @@ $(VENV)/.ready: requirements-dev.txt pyproject.toml
 	@$(PY) -m pip install --quiet --disable-pip-version-check --no-deps --no-build-isolation --editable .
 	@touch $@
 
-lock: setup ## Compiles the lock files from pyproject.toml and dev/moto.in
+lock: setup ## Compiles the lock files from pyproject.toml and dev/*.in
 	@for out in requirements.txt "requirements-dev.txt --extra dev"; do \
 	  $(VENV)/bin/uv pip compile --quiet --no-strip-extras --generate-hashes --no-header --no-annotate --python-version 3.11 \
 	    --exclude-newer "$$(date -u -d '7 days ago' +%Y-%m-%d)" --constraint dev/constraints.txt pyproject.toml --output-file $$out; done
-	@$(VENV)/bin/uv pip compile --quiet --no-strip-extras --generate-hashes --no-header --no-annotate --python-version 3.11 \
-	  --exclude-newer "$$(date -u -d '7 days ago' +%Y-%m-%d)" dev/moto.in --output-file dev/moto.txt
+	@for name in moto publishing; do \
+	  $(VENV)/bin/uv pip compile --quiet --no-strip-extras --generate-hashes --no-header --no-annotate --python-version 3.11 \
+	    --exclude-newer "$$(date -u -d '7 days ago' +%Y-%m-%d)" dev/$$name.in --output-file dev/$$name.txt; done
+
+$(PUBLISHING)/.ready: dev/publishing.txt
+$(TRY)/.ready: requirements.txt
+$(PUBLISHING)/.ready $(TRY)/.ready:
+	@echo "installing $^ into $(@D), which takes about half a minute"
+	@test -x $(@D)/bin/python || $(PYTHON) -m venv $(@D)
+	@$(@D)/bin/python -m pip install --quiet --disable-pip-version-check --no-compile --require-hashes -r $^
+	@touch $@
+
+wheel: $(PUBLISHING)/.ready ## Builds the wheel and the source archive into dist/, and checks them
+	@rm -rf dist
+	@$(PUBLISHING)/bin/python -m build --no-isolation
+	@$(PUBLISHING)/bin/twine check --strict dist/*
+
+tutorial: toolchain ## Types what docs/tutorial.md says: installs the wheel outside the checkout, and deploys with it
+	@$(PY) -m pytest -q tests/installed
+
+docs-site: setup $(PUBLISHING)/.ready ## Builds the documentation into site/; a broken link or a page outside the navigation fails it
+	@$(PY) -m dev.docs_site
+	@$(PUBLISHING)/bin/mkdocs build --strict
 
 toolchain: setup ## Finds or builds the Pulumi engine, its Kubernetes plugin and the control plane
 	@$(PY) -m dev.toolchain
@@ -71,8 +98,8 @@ lint: setup ## Runs ruff, mypy and the import contracts, and counts the "no cove
 	@$(VENV)/bin/lint-imports --no-logo
 	@$(PY) -m dev.marks
 
-test: toolchain servers ## Runs every test, and measures the coverage of pic/
-	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup --cov --cov-report=term
+test: toolchain servers ## Runs every test but that of the tutorial, and measures the coverage of pic/
+	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup --ignore tests/installed --cov --cov-report=term
 
 test-fast: setup ## Runs the tests that need neither a cluster nor the engine
 	@$(PY) -m pytest -q -n $(WORKERS) --dist worksteal tests/unit tests/scenarios tests/program tests/deploy tests/dev tests/docs tests/support
@@ -140,10 +167,12 @@ demo-pihole: setup ## Shows the Pi-hole target on a temporary cluster, in less t
 	@$(PY) -m dev.pihole fetch
 	@$(PY) -m dev.demo_pihole
 
-ci: setup ## Runs lint, test and cases, as .ci/run does
+ci: setup ## Runs lint, test, cases, tutorial and docs-site, as .ci/run does
 	@$(MAKE) --no-print-directory lint
 	@$(MAKE) --no-print-directory test
 	@$(MAKE) --no-print-directory cases
+	@$(MAKE) --no-print-directory tutorial
+	@$(MAKE) --no-print-directory docs-site
 
 clean: ## Removes everything that the targets create in the checkout
-	rm -rf $(VENV) .toolchain .pytest_cache .mypy_cache .ruff_cache .coverage htmlcov bench/out
+	rm -rf $(VENV) .toolchain .pytest_cache .mypy_cache .ruff_cache .coverage htmlcov bench/out dist site

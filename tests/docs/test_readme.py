@@ -1,4 +1,4 @@
-"""Checks the README: its first example prints what pic prints, and its exit codes are complete."""
+"""Checks the README: its review prints what pic prints, and its exit codes are complete."""
 
 import os
 import re
@@ -26,7 +26,7 @@ SETTINGS = {"tunnelNamespace": "pangolin"}
 
 @pytest.fixture
 def project(tmp_path: Path) -> Path:
-    """A project folder with the stack, the snapshot and the branch of the first example."""
+    """A project folder with the stack, the snapshot and the branch of the review."""
     StackFile(tmp_path, "prod").merge({"clusterId": "cluster-1", **SETTINGS})
     settings, _ = parse(SETTINGS, {})
     documents = yaml.safe_load_all((DATA / "live.yaml").read_text(encoding="utf-8"))
@@ -37,8 +37,8 @@ def project(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def test_the_first_example_prints_what_pic_prints(project: Path) -> None:
-    command, _, expected = README.split("```console\n$ ")[1].partition("\n")
+def test_the_review_prints_what_pic_prints(project: Path) -> None:
+    command, _, expected = README.split("```console\n$ ")[2].partition("\n")
     program, *arguments = shlex.split(command)
 
     result = subprocess.run(

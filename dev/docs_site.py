@@ -1,0 +1,90 @@
+"""Prepares the pages for MkDocs: `make docs-site`.
+
+The pages are written to be read in the repository. On the site, links to other files lead to the
+repository, each block of commands says whether a test runs it, and there are screenshots.
+"""
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+from collections.abc import Mapping
+from pathlib import Path
+
+from dev import browser
+from dev.workspace import ROOT
+from pic.core.pages import REPOSITORY
+
+OUT = ROOT / ".toolchain" / "site"
+TESTED, SCREENSHOT = "<!-- tested -->\n", "<!-- screenshot -->\n"
+_OTHERS = {
+    "README.md": "index.md",
+    "deploy/ci/README.md": "pipelines.md",
+    "CONTRIBUTING.md": "contributing.md",
+    "CHANGELOG.md": "changelog.md",
+}
+_LINK = re.compile(r"(?<=\]\()(?!https?:)[^)#\s]+")
+_COMMANDS = re.compile(f"({TESTED})?(```(?:console|sh|shell|bash))$", re.MULTILINE)
+# GitHub lets a list follow its sentence at once, and MkDocs does not.
+_TIGHT_LIST = re.compile(r"^([A-Z*`].*:\n)(?=- |1\. )", re.MULTILINE)
+
+
+def pages() -> dict[Path, str]:
+    """Return the path on the site of each page in the repository."""
+    docs = ROOT / "docs"
+    inside = {page: str(page.relative_to(docs)) for page in sorted(docs.rglob("*.md"))}
+    return inside | {ROOT / source: name for source, name in _OTHERS.items()}
+
+
+def converted(text: str, page: Path, names: Mapping[Path, str]) -> str:
+    """Return the text of a page as the site needs it."""
+
+    def link(match: re.Match[str]) -> str:
+        target = (page.parent / match[0]).resolve()
+        if target in names:
+            return os.path.relpath(names[target], Path(names[page]).parent)
+        # MkDocs reports a link that stays broken.
+        return f"{REPOSITORY}/blob/main/{target.relative_to(ROOT)}" if target.exists() else match[0]
+
+    def titled(match: re.Match[str]) -> str:
+        return f'{match[2]} title="{"Run" if match[1] else "Not run"} by a test"'
+
+    return _TIGHT_LIST.sub(r"\1\n", _COMMANDS.sub(titled, _LINK.sub(link, text)))
+
+
+def _example() -> str:
+    """Make the exposure page of the demo's Ingresses, and return the Markdown that shows it."""
+    page, examples = OUT / "example.html", sorted(ROOT.glob("dev/examples/0[1-5]-*"))
+    words = ("page", "--offline", "--out", page, "--manifests", *examples)
+    subprocess.run([sys.executable, "-m", "pic", *words], cwd=OUT, check=True)
+    if why := browser.missing():
+        print(f"docs-site: no screenshot: {why}")
+        return "[Open an example](example.html).\n"
+    with browser.browser() as window:
+        window.size(1200, 760)
+        window.open(page)
+        window.screenshot(OUT / "example.png")
+    return "[![The hosts of the demo on the exposure page](example.png)](example.html)\n"
+
+
+def _decisions() -> str:
+    records = sorted((ROOT / "docs" / "adr").glob("*.md"))
+    titles = {it.name: it.read_text(encoding="utf-8").splitlines()[0] for it in records}
+    lines = (f"- [{title.lstrip('#0123456789. ')}](adr/{name})\n" for name, title in titles.items())
+    return f"# Decisions\n\n{''.join(lines)}"
+
+
+def main() -> None:
+    """Write the pages into the folder that mkdocs.yml names."""
+    shutil.rmtree(OUT, ignore_errors=True)
+    (OUT / "adr").mkdir(parents=True)
+    names, example = pages(), _example()
+    for page, name in names.items():
+        text = converted(page.read_text(encoding="utf-8"), page, names)
+        (OUT / name).write_text(text.replace(SCREENSHOT, example), encoding="utf-8")
+    (OUT / "decisions.md").write_text(_decisions(), encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main()

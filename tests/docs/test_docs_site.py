@@ -1,0 +1,25 @@
+"""Tests what the site makes of a page."""
+
+from dev.docs_site import TESTED, converted, pages
+from dev.workspace import ROOT
+from pic.core.pages import REPOSITORY
+
+PAGE = ROOT / "docs" / "tutorial.md"
+
+
+def test_a_link_leads_to_a_page_or_to_the_repository() -> None:
+    assert converted("[a](../README.md#verbs) [b](../Makefile) [c](gone.md)", PAGE, pages()) == (
+        f"[a](index.md#verbs) [b]({REPOSITORY}/blob/main/Makefile) [c](gone.md)"
+    )
+
+
+def test_each_block_of_commands_says_whether_a_test_runs_it() -> None:
+    assert converted(f"{TESTED}```console\n```\n```sh\n```\n```yaml\n", PAGE, pages()) == (
+        '```console title="Run by a test"\n```\n```sh title="Not run by a test"\n```\n```yaml\n'
+    )
+
+
+def test_only_the_pages_that_tests_type_have_the_mark() -> None:
+    marked = [name for page, name in pages().items() if TESTED in page.read_text(encoding="utf-8")]
+
+    assert marked == ["tutorial.md", "index.md"]

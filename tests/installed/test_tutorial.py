@@ -1,0 +1,43 @@
+"""Types the commands of the tutorial into one shell, with the `python3` on PATH."""
+
+import re
+import shlex
+import subprocess
+from pathlib import Path
+
+from dev import toolchain
+from dev.controlplane import ControlPlane
+from dev.docs_site import TESTED
+from dev.workspace import ROOT, workspace
+
+PAGE = (ROOT / "docs" / "tutorial.md").read_text(encoding="utf-8")
+BLOCKS = "".join(re.findall(f"{TESTED}```console\n(.*?)```", PAGE, re.DOTALL))
+# Each is a command, and then lines of its output.
+STEPS = [step.splitlines() for step in f"\n{BLOCKS}".split("\n$ ")[1:]]
+NEXT = "the next command"
+
+
+def test_each_command_succeeds_and_prints_what_the_page_shows(tmp_path: Path) -> None:
+    tools = toolchain.resolve(echo=lambda _: None)
+    kubectl = shlex.join([*tools.controlplane.kubectl, f"--cache-dir={tmp_path}"])
+    script = [f'kubectl() {{ command {kubectl} "$@"; }}', f"cd {shlex.quote(str(ROOT))}"]
+    script += (f"echo {NEXT}; {command} || exit" for command, *_ in STEPS)
+    with (
+        ControlPlane(crds="targets", binaries=tools.controlplane) as plane,
+        workspace(tools, plane.kubeconfig, TMPDIR=str(tmp_path), PYTHONPATH="") as shell,
+    ):
+        printed = shell.run("bash", "-c", "\n".join(script)).stdout
+
+    outputs = (text.splitlines() for text in printed.split(NEXT)[1:])
+    seen = [
+        [command, *(line for line in lines if line in shown)]
+        for (command, *shown), lines in zip(STEPS, outputs, strict=True)
+    ]
+    assert seen == STEPS != [], printed
+
+
+def test_the_first_command_of_the_readme_prints_what_it_shows() -> None:
+    block = (ROOT / "README.md").read_text(encoding="utf-8").split("```")[1]
+    command, _, shown = block.removeprefix("console\n$ ").partition("\n")
+
+    assert shown in subprocess.check_output(command.split(), cwd=ROOT, encoding="utf-8")
