@@ -193,5 +193,5 @@ def test_the_overlay_in_the_documentation_can_be_built(plane: ControlPlane, tmp_
     assert container["image"] == "images.example/platform/pic:0.1.0"
     assert {
         container["envFrom"][0]["configMapRef"]["name"],
-        *(volume["configMap"]["name"] for volume in volumes if "configMap" in volume),
+        volumes[-1]["projected"]["sources"][0]["configMap"]["name"],
     } == config_maps

@@ -46,12 +46,16 @@ spec:
                 - name: PULUMI_CONFIG_PASSPHRASE
                   valueFrom:
                     secretKeyRef: {name: pic-secrets, key: passphrase}
+                # Without this key, the ConfigMap pic-backend names the backend.
+                - name: PULUMI_BACKEND_URL
+                  valueFrom:
+                    secretKeyRef: {name: pic-secrets, key: backend, optional: true}
                 # A soft limit on memory, for the engine and for its plugin, each. By default pic
                 # lets them use more memory to run faster.
                 - {name: GOMEMLIMIT, value: 300MiB}
                 - {name: GOGC, value: "100"}
               envFrom:
-                - configMapRef: {name: pic-backend}
+                - configMapRef: {name: pic-backend, optional: true}
                 # For example AWS_ACCESS_KEY_ID or PGPASSWORD.
                 - secretRef: {name: pic-backend-credentials, optional: true}
               resources:
@@ -69,4 +73,11 @@ spec:
             - name: tmp
               emptyDir: {sizeLimit: 1Gi}
             - name: stacks
-              configMap: {name: pic-stacks}
+              # One of the two must have the stack file.
+              projected:
+                sources:
+                  - configMap: {name: pic-stacks, optional: true}
+                  - secret:
+                      name: pic-secrets
+                      optional: true
+                      items: [{key: Pulumi.prod.yaml, path: Pulumi.prod.yaml}]
