@@ -65,7 +65,8 @@ docs-site: setup $(PUBLISHING)/.ready ## Builds the documentation into site/; a 
 toolchain: setup ## Finds or builds the Pulumi engine, its Kubernetes plugin and the control plane
 	@$(PY) -m dev.toolchain
 
-servers: $(MOTO)/.ready ## Installs moto, which simulates S3 in tests, and dnsmasq
+servers: $(MOTO)/.ready ## Installs moto, which simulates S3 in tests, dnsmasq and helm
+	@$(PY) -m dev.helm
 	@$(PY) -m dev.pihole fetch
 
 $(MOTO)/.ready: dev/moto.txt | $(VENV)/.ready
