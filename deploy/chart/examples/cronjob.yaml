@@ -1,0 +1,2 @@
+# Runs `pic up` every ten minutes.
+mode: cronjob

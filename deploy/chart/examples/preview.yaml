@@ -1,0 +1,2 @@
+# A read-only account for pipelines.
+mode: pipeline

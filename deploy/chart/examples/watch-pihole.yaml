@@ -1,0 +1,3 @@
+# A watcher for Pangolin and Pi-hole.
+pihole:
+  enabled: true

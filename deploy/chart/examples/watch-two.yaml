@@ -1,0 +1,3 @@
+# Two watchers. One acts, the other is on standby.
+watch:
+  replicas: 2

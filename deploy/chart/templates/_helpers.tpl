@@ -1,0 +1,33 @@
+{{/* The name and namespace of an object. Takes the root and the end of the name. */}}
+{{- define "pic.named" -}}
+name: {{ (first .).Release.Name }}-{{ last . }}
+namespace: {{ (first .).Release.Namespace | quote }}
+{{- end }}
+
+{{/* The account of the mode. */}}
+{{- define "pic.account" -}}
+{{ get (dict "watch" "watch" "cronjob" "up" "operator" "up" "pipeline" "preview") .Values.mode }}
+{{- end }}
+
+{{- define "pic.labels" -}}
+{app.kubernetes.io/name: pic, app.kubernetes.io/component: {{ include "pic.account" . }}}
+{{- end }}
+
+{{- define "pic.image" -}}
+{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+{{- with .Values.image.digest }}@{{ . }}{{ end }}
+{{- end }}
+
+{{/* The variables that must come from Secrets. */}}
+{{- define "pic.secrets" -}}
+PULUMI_CONFIG_PASSPHRASE: {name: {{ quote .Values.secret }}, key: passphrase}
+{{- if .Values.pihole.enabled }}
+PIHOLE_URL: {name: {{ quote .Values.pihole.secret }}, key: url}
+PIHOLE_PASSWORD: {name: {{ quote .Values.pihole.secret }}, key: password}
+{{- end }}
+{{- if .Values.pangolinApi.enabled }}
+PANGOLIN_URL: {name: {{ quote .Values.pangolinApi.secret }}, key: url}
+PANGOLIN_ORG: {name: {{ quote .Values.pangolinApi.secret }}, key: org}
+PANGOLIN_API_KEY: {name: {{ quote .Values.pangolinApi.secret }}, key: key}
+{{- end }}
+{{- end }}

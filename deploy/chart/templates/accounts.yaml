@@ -1,0 +1,23 @@
+{{- $accounts := append .Values.rbac.extraAccounts (include "pic.account" .) | uniq | sortAlpha }}
+{{- $namespaces := dict "apps" .Values.rbac.appNamespaces "tunnels" .Values.rbac.tunnelNamespaces }}
+{{- range $account := $accounts }}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata: {{- include "pic.named" (list $ $account) | nindent 2 }}
+{{- range $scope, $rules := include "pic.rules" $account | fromYaml }}
+{{- include "pic.role" (dict
+  "release" $.Release "name" (printf "%s-%s" $account $scope) "rules" $rules "accounts" (list $account)
+  "local" (has $scope (list "register" "lease")) "namespaces" (get $namespaces $scope)) }}
+{{- end }}
+{{- end }}
+
+{{- range $name, $rules := include "pic.optionalRules" . | fromYaml }}
+{{- /* A role that writes to Ingresses is only for their namespaces, and never for previews. */}}
+{{- $writes := has "patch" (first $rules).verbs }}
+{{- with ternary (without $accounts "preview") $accounts $writes }}
+{{- include "pic.role" (dict
+  "release" $.Release "name" $name "rules" $rules "accounts" .
+  "local" false "namespaces" (ternary $namespaces.apps list $writes)) }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,17 @@
+{{- /* Refuses values that contradict each other. The schema checks each value alone. */}}
+{{- $volume := .Values.state.volume.enabled }}
+{{- if and $volume (gt (int .Values.watch.replicas) 1) }}
+{{- fail "only one watcher can use a volume: set watch.replicas to 1, or use state.url" }}
+{{- end }}
+{{- if and $volume .Values.state.url }}
+{{- fail "the state has one place: set state.url or state.volume.enabled" }}
+{{- end }}
+{{- if and (or $volume .Values.stackFile) (has .Values.mode (list "operator" "pipeline")) }}
+{{- fail "state.volume and stackFile need the mode watch or cronjob" }}
+{{- end }}
+{{- if and (or .Values.monitoring.enabled .Values.monitoring.dashboard) (ne .Values.mode "watch") }}
+{{- fail "only the watcher has metrics: monitoring needs the mode watch" }}
+{{- end }}
+{{- if regexMatch "://[^/@]*:[^/@]*@|[?&]password=" (print .Values.state.url " " .Values.operator.repository) }}
+{{- fail "state.url or operator.repository contains a password: move it to a Secret" }}
+{{- end }}

@@ -1,0 +1,58 @@
+{{- if .Values.networkPolicy.enabled }}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ quote .Release.Name }}
+  namespace: {{ quote .Release.Namespace }}
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: pic
+  policyTypes: [Ingress, Egress]
+  ingress: []
+  egress:
+    - ports:
+        - {protocol: UDP, port: 53}
+        - {protocol: TCP, port: 53}
+    - ports:
+        - {protocol: TCP, port: 443}
+        - {protocol: TCP, port: 6443}
+{{- $postgres := or .Values.state.postgres (hasPrefix "postgres" .Values.state.url) }}
+{{- range $name, $ports := dict
+  "pihole" (ternary (list 80 443) list .Values.pihole.enabled)
+  "pangolin-api" (ternary (list 443 3003) list .Values.pangolinApi.enabled)
+  "postgres" (ternary (list 5432) list $postgres)
+  "extra" .Values.networkPolicy.extraPorts }}
+{{- if $ports }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "pic.named" (list $ $name) | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {app.kubernetes.io/name: pic}
+  policyTypes: [Egress]
+  egress:
+    - ports:
+        {{- range $ports }}
+        - {protocol: TCP, port: {{ . }}}
+        {{- end }}
+{{- end }}
+{{- end }}
+{{- if eq .Values.mode "watch" }}
+---
+# Opens the port for health and metrics to any pod, since Prometheus may run in any namespace.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "pic.named" (list $ "watch") | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {app.kubernetes.io/name: pic, app.kubernetes.io/component: watch}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - namespaceSelector: {}
+      ports:
+        - {protocol: TCP, port: 8080}
+{{- end }}
+{{- end }}

@@ -1,0 +1,81 @@
+{{- if eq .Values.mode "watch" }}
+{{- $labels := include "pic.labels" . }}
+{{- $several := gt (int .Values.watch.replicas) 1 }}
+apiVersion: apps/v1
+kind: Deployment
+metadata: {{- include "pic.named" (list $ "watch") | nindent 2 }}
+  labels: {{ $labels }}
+spec:
+  replicas: {{ .Values.watch.replicas }}
+  {{- if .Values.state.volume.enabled }}
+  strategy:
+    type: RollingUpdate
+    rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
+  {{- end }}
+  selector:
+    matchLabels: {{ $labels }}
+  template:
+    metadata:
+      labels: {{ $labels }}
+      {{- with print .Values.stackFile .Values.state.url }}
+      # A changed setting restarts the watcher.
+      annotations: {checksum/stack: {{ sha256sum . | quote }}}
+      {{- end }}
+    spec: {{- include "pic.pod" . | nindent 6 }}
+      terminationGracePeriodSeconds: 60
+      {{- if $several }}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {{ $labels }}
+      {{- end }}
+      containers:
+        - name: pic
+          args:
+            - watch
+            - --stack={{ .Values.stack }}
+            - --listen=:8080
+            - --log-format=json
+            - --leader-elect
+            {{- range .Values.pod.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
+          {{- include "pic.container" . | nindent 10 }}
+          ports:
+            - {name: http, containerPort: 8080}
+          startupProbe:
+            httpGet: {path: /healthz, port: http}
+            periodSeconds: 2
+            failureThreshold: 30
+          livenessProbe:
+            httpGet: {path: /healthz, port: http}
+            periodSeconds: 20
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: {path: /readyz, port: http}
+            periodSeconds: 10
+            timeoutSeconds: 5
+---
+apiVersion: v1
+kind: Service
+metadata: {{- include "pic.named" (list $ "watch") | nindent 2 }}
+  labels: {{ $labels }}
+spec:
+  selector: {{ $labels }}
+  ports:
+    - {name: http, port: 8080, targetPort: http}
+{{- if $several }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {{- include "pic.named" (list $ "watch") | nindent 2 }}
+spec:
+  minAvailable: 1
+  selector:
+    matchLabels: {{ $labels }}
+{{- end }}
+{{- end }}

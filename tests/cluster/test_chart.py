@@ -1,0 +1,71 @@
+"""Compares what helm renders from the chart with what kubectl builds from the overlays."""
+
+from pathlib import Path
+
+import pytest
+import yaml
+
+from dev.controlplane import ControlPlane
+from tests.support.helm import CHART, DEPLOY, Object, by_name, needs_helm, pod_of, render
+
+pytestmark = needs_helm
+EVERYTHING = {
+    "rbac": {
+        "extraAccounts": ["preview", "up"],
+        "defaultClass": True,
+        "gatewayApi": True,
+        "ingressStatus": True,
+    },
+    "pihole": {"enabled": True},
+    "pangolinApi": {"enabled": True},
+    "state": {"postgres": True},
+    "ingressClasses": ["pangolin", "pangolin-eu"],
+    "monitoring": {"enabled": True, "dashboard": True},
+}
+
+
+def in_order(objects: dict[str, Object]) -> dict[str, Object]:
+    for item in objects.values():
+        if item["kind"] in ("Deployment", "CronJob"):
+            pod = pod_of(item)
+            (container,) = pod["containers"]
+            for entries in (pod["volumes"], container["env"], container["volumeMounts"]):
+                entries.sort(key=lambda entry: entry["name"])
+    return objects
+
+
+def expected(plane: ControlPlane, folder: Path) -> dict[str, Object]:
+    """Return the objects of an overlay, with the differences that docs/helm.md lists."""
+    objects = by_name(plane.kubectl("kustomize", str(folder)))
+    del objects["Namespace//pic"]
+    for item in objects.values():
+        if "subjects" in item:
+            item["subjects"] = [
+                it for it in item["subjects"] if f"ServiceAccount/pic/{it['name']}" in objects
+            ]
+        if item["kind"] == "PersistentVolumeClaim":
+            item["metadata"]["annotations"] = {"helm.sh/resource-policy": "keep"}
+    return in_order(objects)
+
+
+@pytest.mark.parametrize("name", sorted(path.name for path in (DEPLOY / "overlays").iterdir()))
+def test_each_overlay_has_values_that_give_its_objects(
+    control_plane: ControlPlane, name: str
+) -> None:
+    objects = render(yaml.safe_load((CHART / "examples" / f"{name}.yaml").read_text()))
+
+    assert in_order(objects) == expected(control_plane, DEPLOY / "overlays" / name)
+
+
+def test_every_other_component_has_its_value(control_plane: ControlPlane, tmp_path: Path) -> None:
+    in_overlays = {"file-state", "namespaced", "two-replicas"}
+    components = {path.name for path in (DEPLOY / "components").iterdir()} - in_overlays
+    resources = ("overlays/watch", "roles/up", "roles/preview", "classes", "monitoring")
+    kustomization = {
+        "resources": [f"deploy/{name}" for name in resources],
+        "components": [f"deploy/components/{name}" for name in sorted(components)],
+    }
+    (tmp_path / "deploy").symlink_to(DEPLOY)
+    (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(kustomization))
+
+    assert in_order(render(EVERYTHING)) == expected(control_plane, tmp_path)

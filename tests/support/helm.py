@@ -1,0 +1,59 @@
+"""Runs the real helm on the chart, or skips the test."""
+
+import json
+import subprocess
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+
+from dev.helm import find
+from dev.toolchain.context import Context
+
+DEPLOY = Path(__file__).parents[2] / "deploy"
+CHART = DEPLOY / "chart"
+_PROGRAM = find(Context())
+
+Object = dict[str, Any]
+
+needs_helm = pytest.mark.skipif(
+    _PROGRAM is None, reason="needs helm: put it on PATH, or run `make servers` with micromamba"
+)
+
+
+class HelmError(Exception):
+    """Holds the output of a helm that has failed."""
+
+
+def helm(*words: str | Path, values: Object | None = None) -> str:
+    command = [str(_PROGRAM), *words, *(["--values=-"] if values else [])]
+    result = subprocess.run(
+        command, input=json.dumps(values), capture_output=True, text=True, check=False, timeout=120
+    )
+    if result.returncode:
+        raise HelmError(result.stdout + result.stderr)
+    return result.stdout
+
+
+def by_name(text: str) -> dict[str, Object]:
+    """Return the objects of a manifest by KIND/NAMESPACE/NAME."""
+    objects = [it for it in yaml.safe_load_all(text) if it]
+    named = {
+        f"{it['kind']}/{it['metadata'].get('namespace', '')}/{it['metadata']['name']}": it
+        for it in objects
+    }
+    assert len(named) == len(objects), "no object appears twice"
+    return named
+
+
+def render(values: Object, chart: Path = CHART) -> dict[str, Object]:
+    """Return the objects of the release pic in the namespace pic."""
+    return by_name(helm("template", "pic", chart, "--namespace=pic", values=values))
+
+
+def pod_of(workload: Object) -> Object:
+    """Return the pod spec of a Deployment or a CronJob."""
+    spec = workload["spec"]
+    pod: Object = spec.get("jobTemplate", {}).get("spec", spec)["template"]["spec"]
+    return pod
