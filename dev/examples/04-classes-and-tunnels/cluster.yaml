@@ -3,14 +3,14 @@ kind: IngressClass
 metadata:
   name: pangolin
 spec:
-  controller: pic.ingress.k8s.io/pic
+  controller: pangolin.ingress.k8s.io/pic
 ---
 apiVersion: networking.k8s.io/v1
 kind: IngressClass
 metadata:
   name: pangolin-eu
 spec:
-  controller: pic.ingress.k8s.io/pic
+  controller: pangolin.ingress.k8s.io/pic
 ---
 apiVersion: v1
 kind: Namespace

@@ -3,7 +3,7 @@ kind: IngressClass
 metadata:
   name: pangolin
 spec:
-  controller: pic.ingress.k8s.io/pic
+  controller: pangolin.ingress.k8s.io/pic
 ---
 apiVersion: v1
 kind: Namespace
