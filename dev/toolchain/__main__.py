@@ -6,6 +6,8 @@ import sys
 from collections.abc import Mapping
 
 from dev import toolchain
+from dev.toolchain import parallel
+from dev.toolchain.context import Context
 
 
 def exports(environment: Mapping[str, str]) -> str:
@@ -33,14 +35,16 @@ def main() -> int:
         if options.controlplane:
             toolchain.resolve_controlplane()
         else:
-            tools = toolchain.resolve(echo=_print_error if options.export else print)
+            context = Context(echo=_print_error if options.export else print)
+            with parallel.head_start(context, *parallel.capacity()):
+                tools = toolchain.resolve(context=context)
             if options.export:
                 print(exports(tools.environment()))
     except (toolchain.ToolchainError, OSError) as error:  # such as a cache that cannot be written
         print(f"toolchain: {error}", file=sys.stderr)
         return 1
     except KeyboardInterrupt:
-        print("toolchain: interrupted; unfinished files are removed", file=sys.stderr)
+        print("toolchain: interrupted; run it again to continue", file=sys.stderr)
         return 130
     return 0
 

@@ -58,7 +58,7 @@ def _build(context: Context, part: Part, go: golang.Go, target: Path) -> None:
     for stale in target.parent.glob(".half-*"):  # we hold the lock, so no process writes to it
         stale.unlink()
     half = target.with_name(f".half-{part.binary}")
-    slow = "this takes minutes if the Go caches are empty"
+    slow = f"{part.estimate} with empty Go caches"
     context.echo(f"{part.binary}: building with {go.version} ({slow})")
     progress = Progress(f"{part.binary}: building", context.echo, context.line_every)
     try:

@@ -46,7 +46,7 @@ def run(
     Raises:
         ToolchainError: The command takes longer than the limit.
     """
-    with tempfile.TemporaryFile() as log, _terminable():
+    with tempfile.TemporaryFile() as log, terminable():
         process = subprocess.Popen(
             command,
             env=dict(env),
@@ -93,7 +93,7 @@ def _signal_group(process: subprocess.Popen[bytes], number: signal.Signals) -> N
 
 
 @contextlib.contextmanager
-def _terminable() -> Iterator[None]:
+def terminable() -> Iterator[None]:
     """Let SIGTERM unwind the stack as Ctrl-C does; only the main thread can set that up."""
     if threading.current_thread() is not threading.main_thread():
         yield

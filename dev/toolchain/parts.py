@@ -14,6 +14,8 @@ class Part:
     binary: str
     # The linker sets them, because the published module has no version.
     variables: tuple[tuple[str, str], ...]
+    # Measured on two slow cores, from empty Go caches: first plugin, then CLI, then control plane.
+    seconds: int
     package: str = "."
     tags: tuple[str, ...] = ()
 
@@ -31,6 +33,12 @@ class Part:
             f"-s -w{stamps}",
         )
 
+    @property
+    def estimate(self) -> str:
+        """The time of a first build. All parts took 27 minutes; other builds took 15 and 32."""
+        least, most = (round(self.seconds / 60 * total / 27) for total in (15, 32))
+        return f"{least} to {most} minutes on two cores"
+
     def directory(self, modules: Path) -> Path:
         """Return the directory of the Go module."""
         return modules / self.module
@@ -43,6 +51,7 @@ _MAJOR, _MINOR, _ = versions.KUBERNETES.split(".")
 PULUMI_CLI = Part(
     module="pulumi-cli",
     binary="pulumi",
+    seconds=163,
     package="github.com/pulumi/pulumi/pkg/v3/cmd/pulumi",
     tags=("osusergo", "grpcnotrace"),
     variables=(
@@ -52,6 +61,7 @@ PULUMI_CLI = Part(
 KUBERNETES_PLUGIN = Part(
     module="kubernetes-plugin",
     binary="pulumi-resource-kubernetes",
+    seconds=833,
     variables=(
         (
             "github.com/pulumi/pulumi-kubernetes/provider/v4/pkg/version.Version",
@@ -62,6 +72,7 @@ KUBERNETES_PLUGIN = Part(
 CONTROLPLANE = Part(
     module="controlplane",
     binary="controlplane",
+    seconds=620,
     variables=(
         (f"{_BASE}.gitVersion", f"v{versions.KUBERNETES}"),
         (f"{_BASE}.gitMajor", _MAJOR),

@@ -45,7 +45,7 @@ def test_a_second_call_builds_nothing(machine: Machine) -> None:
     assert first.read_text() == "built\n"
     assert machine.builds() == ["controlplane"]
     assert machine.lines == [
-        "controlplane: building with go1.26.8 (this takes minutes if the Go caches are empty)",
+        "controlplane: building with go1.26.8 (6 to 12 minutes on two cores with empty Go caches)",
         "controlplane: built in 0 s, 0 MB",
     ]
 
@@ -161,7 +161,7 @@ def test_a_failed_build_shows_the_end_of_its_output_and_leaves_nothing(machine: 
 @pytest.mark.parametrize(
     ("number", "code", "message"),
     [
-        (signal.SIGINT, 130, "toolchain: interrupted; unfinished files are removed\n"),
+        (signal.SIGINT, 130, "toolchain: interrupted; run it again to continue\n"),
         (signal.SIGTERM, 143, ""),
     ],
 )

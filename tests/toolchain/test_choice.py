@@ -149,7 +149,7 @@ def test_after_a_failed_download_the_modules_are_built(machine: Machine) -> None
     assert [line for line in machine.lines if line.startswith("pulumi: ")] == [
         NO_PULUMI,
         NO_NETWORK,
-        "pulumi: building with go1.26.8 (this takes minutes if the Go caches are empty)",
+        "pulumi: building with go1.26.8 (2 to 3 minutes on two cores with empty Go caches)",
         "pulumi: built in 0 s, 0 MB",
         f"pulumi: {engine.bin} (from modules)",
     ]
