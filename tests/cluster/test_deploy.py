@@ -9,6 +9,7 @@ import pytest
 import yaml
 
 from dev.controlplane import ControlPlane, ControlPlaneError
+from dev.controlplane.api import RefusedError
 from tests.support.admin_api import api_of
 from tests.support.waiting import until
 
@@ -22,12 +23,21 @@ NAMESPACES = ("pic", "apps", "tunnels")
 Object = dict[str, Any]
 
 
+def serves_stacks(plane: ControlPlane) -> bool:
+    try:
+        return api_of(plane).has("/apis/pulumi.com/v1/stacks")
+    except RefusedError as error:
+        if error.status != 429:  # the answer while the storage of a new kind starts
+            raise
+        return False
+
+
 @pytest.fixture(scope="module")
 def plane(control_plane: ControlPlane) -> Iterator[ControlPlane]:
     """Provide a cluster with the namespaces of the overlays and the kind Stack."""
     control_plane.apply(STACKS)
     # `kubectl wait` fails if the definition has no conditions yet.
-    until(lambda: api_of(control_plane).has("/apis/pulumi.com/v1/stacks"), "Stacks are served")
+    until(lambda: serves_stacks(control_plane), "Stacks are served")
     for name in NAMESPACES:
         control_plane.kubectl("create", "namespace", name)
     yield control_plane
