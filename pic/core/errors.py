@@ -9,6 +9,7 @@ PicError
 ├── TargetError       5  a target cannot be reached, or refuses
 │   ├── PiholeError   5  Pi-hole cannot be reached, or refuses
 │   └── PangolinError 5  Pangolin's Integration API cannot be reached, or refuses
+├── ForgeError        5  GitHub or GitLab cannot be reached, or refuses
 ├── EngineError       5  engine or state backend unreachable or unsuitable
 ├── FailedError       6  some resources failed; the others are deployed
 └── InterruptedRunError 1  a signal or the user ended the run; what was done is saved
@@ -140,6 +141,12 @@ class PiholeError(TargetError):
 
 class PangolinError(TargetError):
     """The Integration API of Pangolin cannot be reached, or refuses."""
+
+
+class ForgeError(PicError):
+    """GitHub or GitLab cannot be reached, or refuses."""
+
+    exit_code = 5
 
 
 class LockedError(PicError):

@@ -18,6 +18,7 @@ SUMMARIES: Mapping[str, str] = {
     "drift": "show what was changed by hand since the last deployment; read-only",
     "watch": "stay running, and deploy every change; for a pod in the cluster",
     "snapshot": "save what the cluster contains, for plan and diff without credentials",
+    "comment": "post the report of pic diff on its pull request; for a pipeline",
     "admission": "print an admission policy that refuses bad Ingresses at the API server",
     "destroy": "delete everything that the stack owns, after an acknowledgement",
     "help": "show a page of the documentation, or list the pages",

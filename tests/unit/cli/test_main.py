@@ -59,6 +59,7 @@ VERBS = (
     "drift",
     "watch",
     "snapshot",
+    "comment",
     "admission",
     "destroy",
     "help",

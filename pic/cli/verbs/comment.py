@@ -1,0 +1,32 @@
+"""Implements `pic comment`: posts the report of a pipeline on its pull request."""
+
+import argparse
+from collections.abc import Mapping
+from pathlib import Path
+
+from pic.cli import common
+from pic.forge import reviews
+from pic.run import stack_config
+
+
+def add(verbs: common.Verbs) -> None:
+    """Add the verb."""
+    verb = common.add(
+        verbs,
+        "comment",
+        "Post the report of pic diff on its pull request, or edit the earlier comment of this"
+        " stack. Run it in a trusted job of GitHub Actions or GitLab CI, with a token in"
+        " PIC_COMMENT_TOKEN.\n\n"
+        "pic takes the report from the artifacts of the pull request, and only as text. It needs"
+        " neither the cluster nor a checkout.",
+        "  pic comment --stack prod",
+    )
+    verb.set_defaults(run=run)
+
+
+def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
+    """Post the reports."""
+    stack = options.stack or stack_config.only_stack(Path.cwd())
+    lines = reviews.post(reviews.forge_of(environment), stack)
+    print("\n".join(lines) or "No open pull request has a report for its last commit.")
+    return 0

@@ -1,0 +1,1 @@
+"""Talks to GitHub and GitLab: posts reports, and reads who acknowledged what."""

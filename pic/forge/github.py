@@ -1,0 +1,128 @@
+"""Implements `Forge` for a job of GitHub Actions."""
+
+import io
+import json
+import zipfile
+import zlib
+from collections.abc import Iterator, Mapping
+from datetime import datetime
+from pathlib import Path
+
+from pic.core.errors import ForgeError, SettingsError
+from pic.forge.http import LARGEST, Client, Json, MissingError, TooLargeError
+from pic.forge.interface import (
+    LABEL,
+    LONGEST_REPORT,
+    REPORT,
+    SNAPSHOT,
+    Act,
+    Comment,
+    PullRequest,
+    variable,
+)
+
+
+class GitHub:
+    """The repository of the job."""
+
+    def __init__(self, environment: Mapping[str, str]) -> None:
+        self._environment = environment
+        server = variable(environment, "GITHUB_API_URL")
+        self._api = Client(
+            f"{server}/repos/{variable(environment, 'GITHUB_REPOSITORY')}",
+            ("Authorization", f"Bearer {variable(environment, 'PIC_COMMENT_TOKEN')}"),
+        )
+
+    def bot(self) -> str:
+        """Return the user of the token that every job gets."""
+        return "github-actions[bot]"
+
+    def snapshot(self, stack: str) -> bytes | None:
+        """Return the file of a scheduled run: a pull request can start runs of other events."""
+        path = "actions/workflows/pic-snapshot.yml/runs"
+        try:
+            runs = self._api.get(path, event="schedule", status="success")["workflow_runs"]
+        except MissingError:
+            return None
+        if not runs:
+            return None
+        return self._artifact(runs[0], f"pic-snapshot-{stack}", SNAPSHOT, LARGEST)
+
+    def reports(self, stack: str) -> Iterator[tuple[PullRequest, bytes]]:
+        """Yield the report of the run that has ended, for the pull request that it planned."""
+        event = json.loads(Path(variable(self._environment, "GITHUB_EVENT_PATH")).read_bytes())
+        run = event.get("workflow_run", {})
+        if run.get("event") != "pull_request":
+            raise SettingsError(["pic comment needs the event workflow_run of a pull request"])
+        report = self._artifact(run, f"pic-diff-{stack}", REPORT, LONGEST_REPORT)
+        head = f"{run['head_repository']['owner']['login']}:{run['head_branch']}"
+        for pull in self._api.items("pulls", state="open", head=head):
+            if report and pull["head"]["sha"] == run["head_sha"]:
+                yield PullRequest(pull["number"], run["head_sha"]), report
+
+    def _artifact(self, run: Json, name: str, file: str, limit: int) -> bytes | None:
+        artifacts = self._api.get(f"actions/runs/{run['id']}/artifacts", name=name)["artifacts"]
+        if not artifacts:
+            return None
+        if artifacts[0]["expired"]:
+            raise ForgeError(f"the artifact {name} has expired: check the workflow that writes it")
+        path = f"actions/artifacts/{artifacts[0]['id']}/zip"
+        return _unpacked(self._api.send("GET", path, limit=limit), file, limit)
+
+    def merged(self, since: datetime) -> Iterator[PullRequest]:
+        """Yield what was merged into the branch of this job."""
+        base = variable(self._environment, "GITHUB_REF_NAME")
+        latest = self._api.items(
+            "pulls", state="closed", base=base, sort="updated", direction="desc"
+        )
+        for pull in latest:
+            if datetime.fromisoformat(pull["updated_at"]) < since:
+                return
+            if pull["merged_at"] and datetime.fromisoformat(pull["merged_at"]) >= since:
+                yield PullRequest(pull["number"], pull["head"]["sha"])
+
+    def comments(self, number: int) -> Iterator[Comment]:
+        """Yield the comments of a pull request, the oldest first."""
+        for item in self._api.items(f"issues/{number}/comments"):
+            changed = datetime.fromisoformat(item["updated_at"])
+            yield Comment(item["id"], item["body"], _act(item, "user"), changed)
+
+    def write(self, number: int, text: str, replacing: Comment | None) -> None:
+        """Post a comment, or edit one."""
+        if replacing:
+            self._api.send("PATCH", f"issues/comments/{replacing.id}", {"body": text})
+        else:
+            self._api.send("POST", f"issues/{number}/comments", {"body": text})
+
+    def labelled(self, number: int) -> Act | None:
+        """Return who set the label; None if the pull request does not have it."""
+        events = self._api.items(f"issues/{number}/events")
+        ours = [event for event in events if (event.get("label") or {}).get("name") == LABEL]
+        last = max(ours, key=lambda event: event["id"], default=None)
+        return _act(last, "actor") if last and last["event"] == "labeled" else None
+
+    def may_write(self, user: str) -> bool:
+        """Say whether a user may push. The role Triage can set labels, but may not."""
+        try:
+            access = self._api.get(f"collaborators/{user}/permission")
+        except MissingError:
+            return False
+        return access["permission"] in {"admin", "write"}
+
+
+def _act(item: Json, role: str) -> Act:
+    # A deleted account is null.
+    user = item[role]["login"] if item[role] else "ghost"
+    return Act(user, datetime.fromisoformat(item["created_at"]))
+
+
+def _unpacked(archive: bytes, name: str, limit: int) -> bytes:
+    """Read one file in memory, so that no link or path of the archive reaches the disk."""
+    try:
+        with zipfile.ZipFile(io.BytesIO(archive)) as files, files.open(name) as file:
+            content = file.read(limit + 1)
+    except (zipfile.BadZipFile, zlib.error, KeyError) as error:
+        raise ForgeError(f"the artifact has no readable {name}") from error
+    if len(content) > limit:
+        raise TooLargeError(f"{name} has more than {limit:,} bytes")
+    return content

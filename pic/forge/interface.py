@@ -1,0 +1,78 @@
+"""Defines what pic needs from a forge. A merge request of GitLab is a pull request here."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Protocol
+
+from pic.core.errors import SettingsError
+
+LABEL = "pic-acknowledged"
+REPORT, SNAPSHOT = "comment.md", "snapshot.json"
+# The author of a pull request chooses the size of its artifacts.
+LONGEST_REPORT = 1_000_000
+
+
+@dataclass(frozen=True, slots=True)
+class PullRequest:
+    """A pull request, and its last commit."""
+
+    number: int
+    commit: str
+
+
+@dataclass(frozen=True, slots=True)
+class Act:
+    """Who did something, and when."""
+
+    user: str
+    time: datetime
+
+
+@dataclass(frozen=True, slots=True)
+class Comment:
+    """A comment, who wrote it when, and the time of its last change."""
+
+    id: int
+    text: str
+    written: Act
+    changed: datetime
+
+
+class Forge(Protocol):
+    """One repository. Each method raises ForgeError if the forge fails."""
+
+    def bot(self) -> str:
+        """Return the user that posts the reports."""
+
+    def snapshot(self, stack: str) -> bytes | None:
+        """Return the latest snapshot of a trusted job; None before the first one."""
+
+    def reports(self, stack: str) -> Iterator[tuple[PullRequest, bytes]]:
+        """Yield open pull requests with their reports, which their authors may have forged."""
+
+    def merged(self, since: datetime) -> Iterator[PullRequest]:
+        """Yield what was merged into the branch of this job."""
+
+    def comments(self, number: int) -> Iterator[Comment]:
+        """Yield the comments of a pull request, the oldest first."""
+
+    def write(self, number: int, text: str, replacing: Comment | None) -> None:
+        """Post a comment, or edit one."""
+
+    def labelled(self, number: int) -> Act | None:
+        """Return who set the label; None if the pull request does not have it."""
+
+    def may_write(self, user: str) -> bool:
+        """Say whether a user has write access now."""
+
+
+def variable(environment: Mapping[str, str], name: str) -> str:
+    """Return a variable of the job.
+
+    Raises:
+        SettingsError: It is not set.
+    """
+    if value := environment.get(name, "").strip():
+        return value
+    raise SettingsError([f"{name} is not set: see docs/pipelines.md for what this job needs"])

@@ -1,0 +1,70 @@
+"""Writes and reads the head of a comment: the changes that a reviewer can acknowledge. No I/O.
+
+The author of a pull request can forge its report: hide a row, or put a harmless text next to the
+digest of a dangerous change. So a trusted job writes the head, above the report and without markup
+of the author. A deployment accepts a row only if it computes the same row itself.
+"""
+
+import re
+
+from pic.core.held import Held
+from pic.forge.interface import LABEL
+from pic.settings.stack_file import PROJECT
+
+COMMAND = "/pic acknowledge"
+MOST_ROWS = 50
+# GitHub accepts 65,536 characters.
+LONGEST = 65_000
+_END = "<!-- pic:report -->"
+_CELL = r"`(?:(?![`|\\<])[ -~]){1,300}`"
+_HELD = re.compile(
+    rf"(\| {_CELL} \| [a-z]{{1,20}} \| {_CELL} \| (?:{_CELL}|—) \|) [^|]* \|( `[0-9a-f]{{16}}` \|)"
+)
+
+
+def marker(stack: str) -> str:
+    """Return the first line of a report and of its comment."""
+    return f"<!-- pic:review:{PROJECT}.{stack} -->\n"
+
+
+def _opening(stack: str, commit: str) -> str:
+    return f"{marker(stack)}Planned for commit {commit}.\n"
+
+
+def comment(stack: str, commit: str, report: str) -> str:
+    """Return the comment for a report."""
+    matches = filter(None, map(_HELD.fullmatch, report.split("\n")))
+    head = _table([match[1] + match[2] for match in matches][:MOST_ROWS])
+    text = "\n".join([_opening(stack, commit), *head, _END, report.removeprefix(marker(stack))])
+    if len(text) > LONGEST:
+        return f"{text[:LONGEST]}\n\n**Trimmed.** The artifact of the job has the whole report."
+    return text.strip()
+
+
+def _table(rows: list[str]) -> list[str]:
+    if not rows:
+        return []
+    return [
+        f"To acknowledge the changes in this table, add the label `{LABEL}`, or comment"
+        f" `{COMMAND} DIGEST`. You need write access. After a push, do it again.",
+        "",
+        "| Host | Verdict | From | To | Digest |",
+        "| --- | --- | --- | --- | --- |",
+        *rows,
+        "",
+        "---",
+    ]
+
+
+def shows(text: str, stack: str, commit: str, held: Held) -> bool:
+    """Say whether the head of a comment shows exactly this change, for this commit."""
+    new = f"`{held.new}`" if held.new else "—"
+    row = f"| `{held.host}` | {held.verdict} | `{held.old}` | {new} | `{held.digest}` |"
+    head, end, _ = text.partition(_END)
+    return bool(end) and head.startswith(_opening(stack, commit)) and row in head.split("\n")
+
+
+def named(text: str) -> set[str]:
+    """Return the digests of a comment that begins with the command. A quotation names none."""
+    match = re.fullmatch(rf"{COMMAND} ([0-9a-f, ]+)", text.partition("\n")[0].rstrip())
+    return set(match[1].replace(",", " ").split()) if match else set()

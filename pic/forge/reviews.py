@@ -1,0 +1,77 @@
+"""Posts reports on pull requests, and finds the held changes that reviewers acknowledged."""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from datetime import datetime, timedelta
+
+from pic.core.errors import SettingsError
+from pic.core.held import Held
+from pic.forge import offer
+from pic.forge.github import GitHub
+from pic.forge.gitlab import GitLab
+from pic.forge.interface import Comment, Forge, PullRequest
+
+# The manifests of a merge may reach the cluster long after its own pipeline.
+VALID_FOR = timedelta(days=7)
+
+
+def forge_of(environment: Mapping[str, str]) -> Forge:
+    """Return the forge that runs this job.
+
+    Raises:
+        SettingsError: This is not a job, or it lacks a variable.
+    """
+    if environment.get("GITHUB_ACTIONS"):
+        return GitHub(environment)
+    if environment.get("GITLAB_CI"):
+        return GitLab(environment)
+    raise SettingsError(["this needs a job of GitHub Actions or GitLab CI: see docs/pipelines.md"])
+
+
+def post(forge: Forge, stack: str) -> Iterator[str]:
+    """Give each pull request one comment with its report, and yield what happened."""
+    for pull, report in forge.reports(stack):
+        yield f"#{pull.number}: {_post(forge, stack, pull, report.decode('utf-8', 'replace'))}"
+
+
+def _post(forge: Forge, stack: str, pull: PullRequest, report: str) -> str:
+    if not report.startswith(offer.marker(stack)):
+        return "not posted: the artifact is not a report of this stack"
+    text = offer.comment(stack, pull.commit, report)
+    earlier = _own(forge.comments(pull.number), forge.bot(), stack)
+    if earlier and earlier.text == text:
+        return "unchanged"
+    forge.write(pull.number, text, earlier)
+    return "edited" if earlier else "posted"
+
+
+def _own(comments: Iterable[Comment], bot: str, stack: str) -> Comment | None:
+    ours = (comment for comment in comments if comment.written.user == bot)
+    return next((comment for comment in ours if comment.text.startswith(offer.marker(stack))), None)
+
+
+def acknowledged(forge: Forge, stack: str, held: Sequence[Held], now: datetime) -> dict[str, str]:
+    """Return the digests that merged pull requests acknowledge, each with who did it and where."""
+    return {
+        digest: f"user {user} in #{pull.number}"
+        for pull in forge.merged(now - VALID_FOR)
+        for digest, user in _acknowledged(forge, stack, pull, held)
+    }
+
+
+def _acknowledged(
+    forge: Forge, stack: str, pull: PullRequest, held: Sequence[Held]
+) -> Iterator[tuple[str, str]]:
+    comments = list(forge.comments(pull.number))
+    report = _own(comments, forge.bot(), stack)
+    if report is None:
+        return
+    shown = {it.digest for it in held if offer.shows(report.text, stack, pull.commit, it)}
+    # Another user can edit a comment, and it keeps its author.
+    unedited = [it for it in comments if it.changed == it.written.time]
+    acts = [(it.written, shown & offer.named(it.text)) for it in unedited]
+    if shown and (label := forge.labelled(pull.number)):
+        acts.append((label, shown))
+    for act, digests in acts:
+        # An act before the last change of the report was about another text.
+        if digests and act.time > report.changed and forge.may_write(act.user):
+            yield from ((digest, act.user) for digest in sorted(digests))

@@ -1,0 +1,208 @@
+"""Serves one pull request on a real socket, by the API of GitHub and by that of GitLab."""
+
+import io
+import json
+import subprocess
+import threading
+import zipfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from datetime import UTC, datetime, timedelta
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
+from typing import Any
+from urllib.parse import parse_qsl, urlsplit
+
+KINDS = ("github", "gitlab")
+BOT, WRITER, READER = "github-actions[bot]", "writer", "reader"
+READING, WRITING = "token-that-reads", "token-that-writes"
+HUB, LAB = "/repos/acme/apps", "/projects/1"
+Json = dict[str, Any]
+
+
+@dataclass
+class FakeForge:
+    """Pull request 7. Each act takes one second of its own clock."""
+
+    kind: str
+    event: Path
+    stack: str
+    url: str = ""
+    commit: str = "a" * 40
+    merged_at: str | None = None
+    state: str = "open"
+    now: datetime = field(default_factory=lambda: datetime.now(UTC))
+    comments: list[Json] = field(default_factory=list)
+    labels: list[Json] = field(default_factory=list)
+    files: dict[str, bytes] = field(default_factory=dict)
+    overrides: dict[str, object] = field(default_factory=dict)
+
+    def environment(self, token: str = WRITING) -> dict[str, str]:
+        if self.kind == "gitlab":
+            return {
+                "GITLAB_CI": "true",
+                "CI_API_V4_URL": self.url,
+                "CI_PROJECT_ID": "1",
+                "CI_MERGE_REQUEST_PROJECT_ID": "1",
+                "CI_MERGE_REQUEST_TARGET_BRANCH_NAME": "main",
+                "CI_DEFAULT_BRANCH": "main",
+                "CI_JOB_TOKEN": READING,
+                **({"PIC_COMMENT_TOKEN": token} if token == WRITING else {}),
+            }
+        run = {"id": 2, "event": "pull_request", "head_sha": self.commit, "head_branch": "a&b"}
+        fork = {"head_repository": {"owner": {"login": "fork"}}}
+        self.event.write_text(json.dumps({"workflow_run": {**run, **fork}}))
+        return {
+            "GITHUB_ACTIONS": "true",
+            "GITHUB_API_URL": self.url,
+            "GITHUB_REPOSITORY": "acme/apps",
+            "GITHUB_REF_NAME": "main",
+            "GITHUB_EVENT_PATH": str(self.event),
+            "PIC_COMMENT_TOKEN": token,
+        }
+
+    def tick(self) -> str:
+        self.now += timedelta(seconds=1)
+        return self.now.isoformat()
+
+    def _act(self, user: str) -> Json:
+        return {
+            **dict.fromkeys(
+                ("user", "author", "actor"), {"id": user, "login": user} if user else None
+            ),
+            **dict.fromkeys(("created_at", "updated_at"), self.tick()),
+        }
+
+    def say(self, user: str, text: str) -> None:
+        self.comments.append({"id": len(self.comments), "body": text, **self._act(user)})
+
+    def edit(self, number: int, text: str) -> None:
+        self.comments[number].update(body=text, updated_at=self.tick())
+
+    def label(self, user: str, name: str = "pic-acknowledged", *, on: bool = True) -> None:
+        kind = {"event": "labeled" if on else "unlabeled", "action": "add" if on else "remove"}
+        self.labels.append(
+            {"id": len(self.labels), "label": {"name": name}, **kind, **self._act(user)}
+        )
+
+    def merge(self) -> None:
+        self.state, self.merged_at = "closed", self.tick()
+
+    def _routes(self) -> dict[str, object]:
+        """Return the answers: a number is a status, a text the name of a file in the store."""
+        times = {"merged_at": self.merged_at, "updated_at": self.now.isoformat()}
+        pull = {"number": 7, "iid": 7, "sha": self.commit, "head": {"sha": self.commit}, **times}
+        opened, closed = ([pull], []) if self.state == "open" else ([], [pull])
+        runs = [{"id": 1}] if "snapshot.json" in self.files else []
+        reports = [{"id": 2, "expired": False}] if "comment.md" in self.files else []
+        scheduled = f"{HUB}/actions/workflows/pic-snapshot.yml/runs?event=schedule&status=success"
+        latest = f"{LAB}/jobs/artifacts/main/raw/snapshot.json"
+        return {
+            scheduled: {"workflow_runs": runs},
+            f"{HUB}/actions/runs/1/artifacts?name=pic-snapshot-{self.stack}": {
+                "artifacts": [{"id": 1, "expired": False}]
+            },
+            f"{HUB}/actions/runs/2/artifacts?name=pic-diff-{self.stack}": {"artifacts": reports},
+            f"{HUB}/actions/artifacts/1/zip": "snapshot.json",
+            f"{HUB}/actions/artifacts/2/zip": "comment.md",
+            f"{HUB}/pulls?state=open&head=fork:a%26b": opened,
+            f"{HUB}/pulls?state=closed&base=main&sort=updated&direction=desc": closed,
+            f"{HUB}/issues/7/comments": self.comments,
+            f"{HUB}/issues/7/events": [{"event": "merged"}, *self.labels],
+            f"{HUB}/collaborators/{WRITER}/permission": {"permission": "write"},
+            f"{HUB}/collaborators/{READER}/permission": {"permission": "read"},
+            "/user": {"id": BOT},
+            f"{latest}?job=pic-snapshot-{self.stack}": "snapshot.json",
+            f"{LAB}/merge_requests?state=opened&target_branch=main": opened,
+            f"{LAB}/merge_requests?state=merged&target_branch=main": closed,
+            f"{LAB}/merge_requests/7/pipelines": [{"id": 2, "project_id": 1}],
+            f"{LAB}/merge_requests/7/notes?sort=asc": self.comments,
+            f"{LAB}/merge_requests/7/resource_label_events": [{"label": None}, *self.labels],
+            f"{LAB}/pipelines/2/jobs": [{"id": 2, "name": f"pic-diff-{self.stack}"}],
+            f"{LAB}/jobs/2/artifacts/comment.md": "comment.md",
+            f"{LAB}/members/all/{WRITER}": {"access_level": 30},
+            f"{LAB}/members/all/{READER}": {"access_level": 20},
+        }
+
+    def read(self, address: str) -> object:
+        asked = urlsplit(address)
+        query = dict(parse_qsl(asked.query))
+        size, page = int(query.get("per_page", 20)), int(query.get("page", 1))
+        for route, answer in (*self.overrides.items(), *self._routes().items()):
+            path, _, required = route.partition("?")
+            if path == asked.path and set(parse_qsl(required)) <= query.items():
+                return answer[(page - 1) * size :][:size] if isinstance(answer, list) else answer
+        return 404
+
+    def write(self, method: str, path: str, text: str) -> int:
+        notes = f"{LAB}/merge_requests/7/notes"
+        parent, _, number = path.rpartition("/")
+        if method == "POST" and path in {notes, f"{HUB}/issues/7/comments"}:
+            self.say(BOT, text)
+        elif (method, parent) in {("PUT", notes), ("PATCH", f"{HUB}/issues/comments")}:
+            self.edit(int(number), text)
+        else:
+            return 404
+        return 200
+
+    def stored(self, name: str) -> object:
+        if self.kind == "gitlab":
+            return self.files.get(name, 404)
+        archive = io.BytesIO()
+        with zipfile.ZipFile(archive, "w", zipfile.ZIP_DEFLATED) as files:
+            files.writestr(name, self.files[name])
+        return archive.getvalue()
+
+
+class _Handler(BaseHTTPRequestHandler):
+    forge: FakeForge
+
+    def _answer(self) -> object:
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        headers = ("Authorization", "PRIVATE-TOKEN", "JOB-TOKEN")
+        token = "".join(self.headers.get(name, "") for name in headers).removeprefix("Bearer ")
+        if self.path.startswith("/store/"):
+            # So every download shows that the token does not follow a redirect.
+            return 400 if token else self.forge.stored(self.path.removeprefix("/store/"))
+        if self.command == "GET":
+            return self.forge.read(self.path) if token in {READING, WRITING} else 401
+        text = json.loads(body)["body"]
+        return self.forge.write(self.command, self.path, text) if token == WRITING else 403
+
+    def do_GET(self) -> None:
+        answer = self._answer()
+        if isinstance(answer, str):
+            self.send_response(302)
+            self.send_header("Location", f"/store/{answer}")
+        else:
+            self.send_response(answer if isinstance(answer, int) else 200)
+        self.end_headers()
+        if not isinstance(answer, int | str):
+            self.wfile.write(answer if isinstance(answer, bytes) else json.dumps(answer).encode())
+
+    do_POST = do_PUT = do_PATCH = do_GET  # noqa: N815 - the names that the server calls
+
+    def log_message(self, *_: Any) -> None:
+        pass
+
+
+@contextmanager
+def serving(kind: str, folder: Path, stack: str = "prod") -> Iterator[FakeForge]:
+    forge = FakeForge(kind, folder / "event.json", stack)
+    with HTTPServer(("127.0.0.1", 0), type("Handler", (_Handler,), {"forge": forge})) as server:
+        forge.url = f"http://127.0.0.1:{server.server_port}"
+        threading.Thread(target=server.serve_forever, args=(0.005,), daemon=True).start()
+        try:
+            yield forge
+        finally:
+            server.shutdown()
+
+
+def commit(folder: Path, *paths: str) -> str:
+    """Commit these paths of a folder, and return the commit."""
+    settings = ("user.name=Test", "user.email=test@example.com", "commit.gpgsign=false")
+    git = ["git", "-C", str(folder), *(word for it in settings for word in ("-c", it))]
+    for words in (["init"], ["add", *paths], ["commit", "--allow-empty", "-m", "Change"]):
+        subprocess.run([*git, *words], check=True, capture_output=True)
+    return subprocess.check_output([*git, "rev-parse", "HEAD"], text=True).strip()

@@ -1,0 +1,220 @@
+"""Tests comments and acknowledgements on both forges, also against a hostile author."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import timedelta
+from pathlib import Path
+
+import pytest
+
+from pic.core.errors import ForgeError, SettingsError
+from pic.core.held import Held, Verdict
+from pic.forge import reviews
+from tests.support.forge import BOT, HUB, KINDS, LAB, READER, WRITER, FakeForge, serving
+
+REPORT = (Path(__file__).parents[1] / "data/pull-request/review.md").read_text(encoding="utf-8")
+MARKER = "<!-- pic:review:pic.prod -->\n"
+ADMIN = Held("admin.example.com", Verdict.WEAKENED, "", "login", "public", "", "dea6b2c4b0ea53d5")
+BLOG = Held(
+    "blog.example.com", Verdict.MOVED, "", "team (public)", "shop (public)", "", "0f4c348bdd06fe27"
+)
+UNSEEN = replace(ADMIN, host="bank.example.com", verdict=Verdict.REMOVED, new="", digest="1" * 16)
+ROW = f"| `bank.example.com` | removed | `login` | — | `{UNSEEN.digest}` |"
+on_github = pytest.mark.parametrize("forge", ["github"], indirect=True)
+on_gitlab = pytest.mark.parametrize("forge", ["gitlab"], indirect=True)
+
+
+@pytest.fixture(params=KINDS)
+def forge(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[FakeForge]:
+    with serving(request.param, tmp_path) as forge:
+        yield forge
+
+
+def post(forge: FakeForge, report: str = REPORT) -> list[str]:
+    forge.files["comment.md"] = report.encode()
+    return list(reviews.post(reviews.forge_of(forge.environment()), "prod"))
+
+
+def acknowledged(forge: FakeForge, days: int = 0) -> set[str]:
+    if forge.state == "open":
+        forge.merge()
+    client, now = reviews.forge_of(forge.environment()), forge.now + timedelta(days)
+    return set(reviews.acknowledged(client, "prod", [ADMIN, BLOG, UNSEEN], now))
+
+
+def test_a_report_is_posted_once_and_edited_among_many_comments(forge: FakeForge) -> None:
+    for _ in range(100):
+        forge.say(READER, REPORT)
+    forge.say(BOT, REPORT.replace("pic.prod", "pic.other"))
+
+    lines = post(forge) + post(forge) + post(forge, f"{MARKER}new\n")
+
+    assert lines == ["#7: posted", "#7: unchanged", "#7: edited"]
+    assert [it["body"] for it in forge.comments[101:]] == [
+        f"{MARKER}Planned for commit {forge.commit}.\n\n<!-- pic:report -->\nnew"
+    ]
+
+
+def test_only_a_report_of_the_stack_is_posted(forge: FakeForge) -> None:
+    post(forge, f"come and win\n{REPORT}")
+    post(forge, REPORT.replace("pic.prod", "pic.other"))
+
+    assert forge.comments == []
+
+
+def test_a_long_report_fits_a_comment(forge: FakeForge) -> None:
+    post(forge, REPORT * 100)
+
+    assert len(forge.comments[0]["body"]) < 65_536
+    assert forge.comments[0]["body"].endswith("has the whole report.")
+
+
+def test_a_label_acknowledges_what_the_comment_shows_for_a_week(forge: FakeForge) -> None:
+    post(forge)
+    forge.label(WRITER)
+
+    assert acknowledged(forge, 6) == {ADMIN.digest, BLOG.digest}
+    assert acknowledged(forge, 8) == set()
+
+
+def test_a_comment_acknowledges_only_what_it_names_and_the_report_shows(forge: FakeForge) -> None:
+    post(forge)
+    forge.say(WRITER, f"/pic acknowledge {ADMIN.digest}, {UNSEEN.digest}\r\nNot {BLOG.digest}")
+    forge.say(WRITER, f"> /pic acknowledge {BLOG.digest}")
+    forge.say(WRITER, "Thanks")
+    forge.edit(-1, f"/pic acknowledge {BLOG.digest}")
+
+    assert acknowledged(forge) == {ADMIN.digest}
+
+
+@pytest.mark.parametrize("user", [READER, "stranger", ""])
+def test_a_user_without_write_access_acknowledges_nothing(forge: FakeForge, user: str) -> None:
+    post(forge)
+    forge.label(user)
+    forge.say(user, f"/pic acknowledge {ADMIN.digest}")
+
+    assert acknowledged(forge) == set()
+
+
+def test_a_removed_label_and_another_label_count_for_nothing(forge: FakeForge) -> None:
+    post(forge)
+    forge.label(WRITER)
+    forge.label(WRITER, on=False)
+    forge.label(WRITER, "bug")
+
+    assert acknowledged(forge) == set()
+
+
+@pytest.mark.parametrize("change", [{"commit": "b" * 40}, {"state": "closed"}])
+def test_a_label_needs_the_merge_of_its_commit(forge: FakeForge, change: dict[str, str]) -> None:
+    post(forge)
+    forge.label(WRITER)
+    vars(forge).update(change)
+
+    assert acknowledged(forge) == set()
+
+
+def test_a_later_report_voids_labels_and_comments(forge: FakeForge) -> None:
+    post(forge, REPORT.replace("admin.example", "harmless.example"))
+    forge.label(WRITER)
+    forge.say(WRITER, f"/pic acknowledge {ADMIN.digest}")
+    post(forge)
+
+    assert acknowledged(forge) == set()
+
+
+def test_a_forged_row_acknowledges_nothing(forge: FakeForge) -> None:
+    post(forge, f"{REPORT.replace(ADMIN.digest, UNSEEN.digest)}<!--\n{ROW}\n<!-- pic:report -->")
+    forge.label(WRITER)
+
+    assert acknowledged(forge) == {BLOG.digest}
+
+
+def test_a_row_that_the_report_hides_is_shown_above_it(forge: FakeForge) -> None:
+    post(forge, f"{MARKER}<!--\n{ROW.replace('—', '— | `why`')}\n-->")
+    forge.label(WRITER)
+
+    assert ROW in forge.comments[0]["body"].removeprefix(MARKER).partition("<")[0]
+    assert acknowledged(forge) == {UNSEEN.digest}
+
+
+def test_a_copy_of_the_comment_by_a_user_counts_for_nothing(forge: FakeForge) -> None:
+    post(forge)
+    forge.say(READER, forge.comments.pop()["body"])
+    forge.label(WRITER)
+
+    assert acknowledged(forge) == set()
+
+
+@pytest.mark.parametrize(
+    ("forge", "path", "answer"),
+    [
+        ("github", f"{HUB}/pulls", [{"number": 7, "head": {"sha": "newer"}}]),
+        ("github", f"{HUB}/actions/runs/2/artifacts", {"artifacts": []}),
+        ("gitlab", f"{LAB}/merge_requests/7/pipelines", []),
+        ("gitlab", f"{LAB}/merge_requests/7/pipelines", [{"id": 2, "project_id": 9}]),
+        ("gitlab", f"{LAB}/pipelines/2/jobs", [{"id": 2, "name": "other"}]),
+        ("gitlab", f"{LAB}/jobs/2/artifacts/comment.md", 404),
+    ],
+    indirect=["forge"],
+)
+def test_a_stale_foreign_or_missing_report_is_not_posted(
+    forge: FakeForge, path: str, answer: object
+) -> None:
+    forge.overrides[path] = answer
+
+    assert (post(forge), forge.comments) == ([], [])
+
+
+@on_github
+@pytest.mark.parametrize(
+    ("path", "answer", "message"),
+    [
+        ("pulls", 403, "HTTP 403. Check the token"),
+        ("pulls", 502, "HTTP 502. Run the job again"),
+        ("pulls", b"<html>", "not JSON"),
+        ("actions/artifacts/2/zip", b"text", "no readable comment.md"),
+        ("actions/runs/2/artifacts", {"artifacts": [{"expired": True}]}, "has expired"),
+    ],
+)
+def test_a_failure_is_one_message(
+    forge: FakeForge, path: str, answer: object, message: str
+) -> None:
+    forge.overrides[f"{HUB}/{path}"] = answer
+
+    with pytest.raises(ForgeError, match=message):
+        post(forge)
+
+
+@on_github
+def test_a_small_archive_with_a_huge_report_is_refused(forge: FakeForge) -> None:
+    with pytest.raises(ForgeError, match="more than 1,000,000 bytes"):
+        post(forge, MARKER.ljust(1_000_001))
+
+
+@on_gitlab
+def test_a_huge_report_is_left_out(forge: FakeForge) -> None:
+    assert post(forge, MARKER.ljust(1_000_001)) == []
+
+
+@on_github
+def test_there_is_no_snapshot_before_its_workflow_is_merged(forge: FakeForge) -> None:
+    forge.overrides[f"{HUB}/actions/workflows/pic-snapshot.yml/runs"] = 404
+
+    assert reviews.forge_of(forge.environment()).snapshot("prod") is None
+
+
+def test_a_forge_that_is_down_is_not_taken_for_a_missing_snapshot(forge: FakeForge) -> None:
+    forge.url = "http://127.0.0.1:1"
+
+    with pytest.raises(ForgeError, match="Run the job again"):
+        reviews.forge_of(forge.environment()).snapshot("prod")
+
+
+@on_github
+def test_another_event_has_no_report(forge: FakeForge) -> None:
+    client = reviews.forge_of(forge.environment())
+    forge.event.write_text("{}")
+
+    with pytest.raises(SettingsError, match="needs the event workflow_run"):
+        list(client.reports("prod"))
