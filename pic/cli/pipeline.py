@@ -1,0 +1,187 @@
+"""Runs one job of the GitHub Action or the GitLab component: inputs in, a command line out."""
+
+import contextlib
+import io
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable, Iterator, Mapping, MutableMapping
+from dataclasses import dataclass, field
+from datetime import UTC, datetime
+from pathlib import Path
+
+from pic.cli import main, reporting
+from pic.core.errors import PicError, SettingsError
+from pic.forge import offer, reviews
+from pic.forge.interface import REPORT, SNAPSHOT, variable
+
+REVIEWED = "reviewed"
+NO_SNAPSHOT = (
+    "> [!WARNING]\n> There is no snapshot of the cluster yet, so this plan is from the files alone."
+    " It lacks what is live: removals, held changes, conflicts and the verdict of the guard."
+    " Run this check again after the first scheduled snapshot.\n\n"
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Job:
+    """The variables of a job, and the folder for its artifacts."""
+
+    environment: Mapping[str, str] = field(repr=False)
+    stack: str
+    out: Path
+
+    def input(self, name: str) -> str:
+        """Return an input; empty if it is not set."""
+        return self.environment.get(f"PIC_INPUT_{name.upper()}", "").strip()
+
+    def pic(self, verb: str, *flags: str, acknowledge: str = "") -> int:
+        """Run a verb. Only `comment` gets the token of the forge."""
+        environment = dict(self.environment)
+        if verb != "comment":
+            environment.pop("PIC_COMMENT_TOKEN", None)
+        given = (acknowledge, self.input("acknowledge"), environment.get("PIC_ACKNOWLEDGE"))
+        environment["PIC_ACKNOWLEDGE"] = ",".join(it for it in given if it and it != REVIEWED)
+        return main.main([verb, f"--stack={self.stack}", *flags], environment)
+
+    def summarise(self, text: str) -> None:
+        """Add Markdown to the page of the job, where the forge has one."""
+        if path := self.environment.get(reporting.SUMMARY):
+            with Path(path).open("a", encoding="utf-8") as file:
+                file.write(text)
+
+
+def run(environment: MutableMapping[str, str]) -> int:
+    """Run the job and return its exit code. The token leaves the environment that tools inherit."""
+    variables = dict(environment)
+    environment.pop("PIC_COMMENT_TOKEN", None)
+    try:
+        out = Path(variables.get("PIC_INPUT_OUT", "")).resolve()
+        job = Job(variables, variable(variables, "PIC_INPUT_STACK"), out)
+        return _chosen(job)(job)
+    except PicError as error:
+        print(f"pic: {error}", file=sys.stderr)
+        return error.exit_code
+
+
+def _chosen(job: Job) -> Callable[[Job], int]:
+    if job.environment.get("GITHUB_EVENT_NAME") == "pull_request_target":
+        raise SettingsError(["pull_request_target gives secrets to forks: use pull_request"])
+    if job.input("verb") not in VERBS:
+        raise SettingsError([f"the input verb must be one of {', '.join(VERBS)}"])
+    return VERBS[job.input("verb")]
+
+
+def _git(*words: str) -> bytes:
+    result = subprocess.run(["git", *words], capture_output=True, check=False)  # noqa: S603, S607 - the runner's git, without a shell
+    if result.returncode:
+        problem = result.stderr.decode(errors="replace").strip()
+        raise SettingsError([f"{problem}: check the inputs stack and base, and the fetch depth"])
+    return result.stdout
+
+
+@contextlib.contextmanager
+def _in_base(job: Job) -> Iterator[list[str]]:
+    """Work in a checkout of the target branch, and yield the flags that name the branch's files."""
+    branch = Path.cwd()
+    with tempfile.TemporaryDirectory(prefix="pic-") as folder:
+        base = f"{folder}/base"
+        _git("worktree", "add", "--detach", "--", base, job.input("base"))
+        try:
+            with contextlib.chdir(base):
+                yield _file_flags(job, branch)
+        finally:
+            _git("worktree", "remove", "--force", base)
+
+
+def _manifests(job: Job) -> list[str]:
+    return [line.strip() for line in job.input("manifests").splitlines() if line.strip()]
+
+
+def _file_flags(job: Job, branch: Path) -> list[str]:
+    # A project may have settings and no manifests.
+    Path("../empty.yaml").touch()
+    paths = [str(branch / path) for path in _manifests(job)] or ["../empty.yaml"]
+    flags = [f"--{name}={job.input(name)}" for name in ("namespace", "render") if job.input(name)]
+    return [*flags, "--manifests", *paths]
+
+
+def _base_flags(job: Job) -> list[str]:
+    paths = [path for path in _manifests(job) if Path(path).exists()]
+    return ["--base", *paths] if paths else []
+
+
+def _stack_file(job: Job) -> Path:
+    return Path("stacks", f"Pulumi.{job.stack}.yaml")
+
+
+def _diff(job: Job) -> int:
+    snapshot = reviews.forge_of(job.environment).snapshot(job.stack)
+    # The branch's settings do no harm in a job without secrets. git follows no link.
+    settings = _git("show", f"HEAD:{_stack_file(job)}")
+    with _in_base(job) as files:
+        _stack_file(job).parent.mkdir(exist_ok=True)
+        _stack_file(job).write_bytes(settings)
+        if snapshot is None:
+            return _plan_offline(job, files)
+        Path("..", SNAPSHOT).write_bytes(snapshot)
+        report = ("--output=markdown", f"--out={job.out / REPORT}")
+        return job.pic("diff", f"--snapshot=../{SNAPSHOT}", *report, *files, *_base_flags(job))
+
+
+def _plan_offline(job: Job, files: list[str]) -> int:
+    with contextlib.redirect_stdout(io.StringIO()) as plan:
+        code = job.pic("plan", "--offline", "--output=markdown", *files)
+    if code == 0:
+        report = offer.marker(job.stack) + NO_SNAPSHOT + plan.getvalue()
+        reporting.write(report, str(job.out / REPORT))
+        job.summarise(report)
+    return code
+
+
+def _preview(job: Job) -> int:
+    # The target's settings count: a branch could name a kubeconfig that runs a program.
+    with _in_base(job) as files:
+        if not _stack_file(job).exists():
+            print(f"The target branch has no stack {job.stack} yet: there is nothing to preview.")
+            return 0
+        return job.pic("preview", *files, *_base_flags(job))
+
+
+def _up(job: Job) -> int:
+    digests = _reviewed(job) if job.input("acknowledge") == REVIEWED else {}
+    for digest, origin in digests.items():
+        print(f"{digest} is acknowledged by {origin}")
+    return job.pic("up", f"--report={job.out / 'report.json'}", acknowledge=",".join(digests))
+
+
+def _reviewed(job: Job) -> dict[str, str]:
+    """Return what reviewers acknowledged. A forge that fails must not stop the other changes."""
+    words = ["diff", f"--stack={job.stack}", "--quiet"]
+    try:
+        held = reporting.compare(main.parser(words).parse_args(words), job.environment).changes.held
+        if not held:
+            return {}
+        forge = reviews.forge_of(job.environment)
+        return reviews.acknowledged(forge, job.stack, held, datetime.now(UTC))
+    except PicError as error:
+        print(f"pic: no review counts in this run: {error}", file=sys.stderr)
+        return {}
+
+
+def _drift(job: Job) -> int:
+    with contextlib.redirect_stdout(io.StringIO()) as report:
+        code = job.pic("drift", "--expect-no-changes")
+    print(report.getvalue(), end="")
+    job.summarise("".join(f"    {line}\n" for line in report.getvalue().splitlines()))
+    return code
+
+
+VERBS: Mapping[str, Callable[[Job], int]] = {
+    "diff": _diff,
+    "preview": _preview,
+    "comment": lambda job: job.pic("comment"),
+    "up": _up,
+    "drift": _drift,
+    "snapshot": lambda job: job.pic("snapshot", f"--out={job.out / SNAPSHOT}"),
+}

@@ -1,0 +1,187 @@
+"""Tests the jobs of the action and the component, in a real Git repository."""
+
+import json
+import os
+import shutil
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from pic.cli import pipeline
+from pic.settings.stack_file import StackFile
+from tests.support.api import Api, fill_cluster, ingress, live_object
+from tests.support.deploying import UseEngine
+from tests.support.fakes import ENVIRONMENT, FakeEngine
+from tests.support.forge import KINDS, WRITER, FakeForge, commit, serving
+
+Capture = pytest.CaptureFixture[str]
+pytestmark = pytest.mark.usefixtures("api")
+on_both = pytest.mark.parametrize("forge", KINDS, indirect=True)
+
+
+@pytest.fixture
+def forge(request: pytest.FixtureRequest, root: Path) -> Iterator[FakeForge]:
+    with serving(getattr(request, "param", "github"), root) as forge:
+        yield forge
+
+
+def job(forge: FakeForge, verb: str, **inputs: str) -> int:
+    given = {"verb": verb, "stack": "prod", "base": "HEAD^1", "manifests": "deploy", **inputs}
+    environment = {
+        **forge.environment(),
+        **{f"PIC_INPUT_{name.upper()}": value for name, value in given.items()},
+        **(
+            {"GITHUB_STEP_SUMMARY": str(Path("summary").resolve())}
+            if forge.kind == "github"
+            else {}
+        ),
+        "KUBECONFIG": str(Path(ENVIRONMENT["KUBECONFIG"]).resolve()),
+    }
+    code = pipeline.run(environment)
+    assert "PIC_COMMENT_TOKEN" not in environment
+    files = (Path("comment.md"), Path("snapshot.json"))
+    forge.files.update({path.name: path.read_bytes() for path in files if path.exists()})
+    return code
+
+
+def push(host: str = "app.example.com") -> None:
+    Path("deploy").mkdir(exist_ok=True)
+    Path("deploy/web.json").write_text(json.dumps(ingress("web", host)))
+    commit(Path.cwd(), "deploy", "stacks", "Pulumi.yaml")
+
+
+@pytest.fixture
+def weakened(api: Api, root: Path, engines: UseEngine) -> None:
+    """The live host has a login, and its Ingress asks for none."""
+    live = live_object("app.example.com")
+    live["spec"]["httpConfig"]["sso"] = True
+    fill_cluster(api, [ingress("web", "app.example.com")], live)
+    engines(FakeEngine(root, None))
+    push()
+    push()
+
+
+@on_both
+def test_the_first_pull_request_gets_a_plan_that_says_what_it_lacks(
+    forge: FakeForge, root: Path
+) -> None:
+    commit(root)
+    push("new.example.com")
+
+    assert [job(forge, verb) for verb in ("diff", "preview", "comment")] == [0, 0, 0]
+    assert pipeline.NO_SNAPSHOT in forge.comments[0]["body"]
+    assert "`new.example.com`" in forge.comments[0]["body"]
+
+
+@on_both
+@pytest.mark.usefixtures("weakened")
+def test_a_held_change_goes_through_after_label_and_merge(
+    forge: FakeForge, capsys: Capture
+) -> None:
+    assert [job(forge, verb) for verb in ("snapshot", "diff", "comment")] == [0, 0, 0]
+    forge.label(WRITER)
+    assert job(forge, "up", acknowledge="reviewed") == 8
+    forge.merge()
+
+    assert (job(forge, "up"), job(forge, "up", acknowledge="reviewed")) == (8, 0)
+    assert "is acknowledged by user writer in #7\n" in capsys.readouterr().out
+
+
+@pytest.mark.usefixtures("weakened")
+def test_a_forge_that_is_down_holds_the_change_until_its_digest_is_given(
+    forge: FakeForge, capsys: Capture
+) -> None:
+    forge.url = "http://127.0.0.1:1"
+
+    assert job(forge, "up", acknowledge="reviewed") == 8
+    assert "no review counts" in capsys.readouterr().err
+    (held,) = json.loads(Path("report.json").read_text())["held"]
+    assert job(forge, "up", acknowledge=held["digest"]) == 0
+
+
+def test_up_does_not_ask_the_forge_if_nothing_is_held(
+    forge: FakeForge, root: Path, engines: UseEngine, capsys: Capture
+) -> None:
+    engines(FakeEngine(root, None))
+    forge.url = "http://127.0.0.1:1"
+
+    assert job(forge, "up", acknowledge="reviewed") == 0
+    assert "no review counts" not in capsys.readouterr().err
+
+
+@pytest.mark.usefixtures("weakened")
+def test_a_branch_that_deletes_everything_is_refused_with_a_report(
+    forge: FakeForge, root: Path
+) -> None:
+    shutil.rmtree("deploy")
+    commit(root, "deploy")
+
+    assert (job(forge, "snapshot"), job(forge, "diff")) == (0, 3)
+    assert b"The guard refuses" in forge.files["comment.md"]
+
+
+@pytest.mark.usefixtures("weakened")
+def test_only_the_job_without_secrets_reads_the_settings_of_the_branch(
+    forge: FakeForge, root: Path
+) -> None:
+    StackFile(root, "prod").merge({"maxRemovals": "wrong"})
+    push()
+
+    assert (job(forge, "diff"), job(forge, "preview"), forge.files) == (2, 0, {})
+
+
+@pytest.mark.usefixtures("weakened")
+def test_settings_that_are_a_link_are_not_followed(forge: FakeForge, root: Path) -> None:
+    settings = root / "stacks/Pulumi.prod.yaml"
+    settings.symlink_to(settings.rename(root / "outside"))
+    push()
+
+    assert job(forge, "diff") == 2
+
+
+@pytest.mark.usefixtures("weakened")
+def test_a_folder_is_rendered(
+    forge: FakeForge, root: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (root / "helm").touch(0o755)
+    (root / "helm").write_text('#!/bin/sh\nsed "s/app.example/$4.example/" "$2/web.json"')
+    monkeypatch.setenv("PATH", str(root), prepend=os.pathsep)
+
+    assert job(forge, "diff", render="helm", namespace="shop") == 0
+    assert b"`shop.example.com`" in forge.files["comment.md"]
+
+
+@pytest.mark.usefixtures("weakened")
+def test_a_project_without_manifests_gets_a_report(forge: FakeForge) -> None:
+    assert [job(forge, verb, manifests="") for verb in ("diff", "snapshot", "diff")] == [0, 0, 0]
+
+
+@pytest.mark.usefixtures("weakened")
+def test_a_base_that_was_not_fetched_is_an_error(forge: FakeForge, capsys: Capture) -> None:
+    assert job(forge, "diff", base="HEAD~5") == 2
+    assert "the fetch depth" in capsys.readouterr().err
+
+
+def test_drift_is_in_the_log_and_on_the_page_of_the_job(
+    forge: FakeForge, root: Path, engines: UseEngine, capsys: Capture
+) -> None:
+    engines(FakeEngine(root, {}))
+
+    job(forge, "drift")
+
+    assert Path("summary").read_text().split() == capsys.readouterr().out.split() != []
+
+
+@pytest.mark.parametrize(
+    ("variables", "message"),
+    [
+        ({"PIC_INPUT_STACK": ""}, "PIC_INPUT_STACK is not set"),
+        ({"PIC_INPUT_VERB": "destroy"}, "must be one of diff, preview"),
+        ({"GITHUB_EVENT_NAME": "pull_request_target"}, "gives secrets to forks"),
+        ({}, "needs a job of GitHub Actions or GitLab CI"),
+    ],
+)
+def test_a_wrong_job_is_refused(variables: dict[str, str], message: str, capsys: Capture) -> None:
+    assert pipeline.run({"PIC_INPUT_STACK": "prod", "PIC_INPUT_VERB": "comment", **variables}) == 2
+    assert message in capsys.readouterr().err
