@@ -25,14 +25,6 @@ concurrency:
   group: pic-up-prod
   cancel-in-progress: false
 
-defaults:
-  run:
-    # An explicit bash runs with pipefail; the default shell does not.
-    shell: bash
-
-env:
-  STACK: prod
-
 jobs:
   up:
     if: ${{ github.ref == 'refs/heads/main' }}
@@ -42,43 +34,15 @@ jobs:
     environment: pic-write
     permissions:
       contents: read
+      pull-requests: read # to find acknowledgements
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with: {persist-credentials: false}
+      - uses: pangolin-ingress-controller/pic@0000000000000000000000000000000000000000 # a commit of pic
         with:
-          persist-credentials: false
-      - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065 # v5.6.0
-        with:
-          python-version: "3.12"
-      - name: Install the locked packages
-        run: |
-          python -m venv .venv
-          .venv/bin/pip install --require-hashes --requirement requirements.txt
-      # Without a command, this action only installs the CLI.
-      - uses: pulumi/actions@8582a9e8cc630786854029b4e09281acd6794b58 # v6.6.1
-        with:
-          pulumi-version: 3.274.1
-      - name: Kubeconfig
-        env:
-          KUBECONFIG_DATA: ${{ secrets.KUBECONFIG_WRITE }}
-        run: |
-          umask 077
-          printf '%s\n' "$KUBECONFIG_DATA" > "$RUNNER_TEMP/kubeconfig"
-      - name: Up
-        env:
-          KUBECONFIG: ${{ runner.temp }}/kubeconfig
-          PULUMI_BACKEND_URL: ${{ secrets.PULUMI_BACKEND_URL }}
-          PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
-          # An empty value counts as no acknowledgement.
-          PIC_ACKNOWLEDGE: ${{ inputs.acknowledge }}
-        run: .venv/bin/python -m pic up --stack "$STACK" --report "$RUNNER_TEMP/report.json"
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
-        if: ${{ !cancelled() }}
-        with:
-          name: pic-report
-          path: ${{ runner.temp }}/report.json
-          if-no-files-found: ignore
-          retention-days: 14
-      # A self-hosted runner keeps its disk.
-      - name: Remove the kubeconfig
-        if: ${{ always() }}
-        run: rm -f "$RUNNER_TEMP/kubeconfig"
+          verb: up
+          stack: prod
+          acknowledge: ${{ inputs.acknowledge || 'reviewed' }}
+          kubeconfig: ${{ secrets.KUBECONFIG_WRITE }}
+          backend-url: ${{ secrets.PULUMI_BACKEND_URL }}
+          passphrase: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}

@@ -1,0 +1,176 @@
+# The GitLab component of pic. docs/pipelines.md explains its inputs, schedules and secrets.
+spec:
+  inputs:
+    repository:
+      description: The Git URL of pic.
+    commit:
+      description: The commit of pic to install.
+      regex: ^[0-9a-f]{40}$
+    verb:
+      description: The jobs to add. Either all, or some of diff, comment, up, drift and snapshot.
+      default: all
+      regex: ^((all|diff|comment|up|drift|snapshot),? ?)+$
+    stack:
+      description: The stack, with its settings in stacks/Pulumi.NAME.yaml.
+      regex: ^[A-Za-z0-9_.-]+$
+    manifests:
+      description: The file or folder with the manifests.
+      default: deploy
+    changes:
+      description: Other files that start a review, such as the base of a kustomization.
+      default: deploy/**/*
+    namespace:
+      description: The namespace of the objects that name none.
+      default: default
+    render:
+      description: Renders the folder. The image must contain the tool.
+      default: ""
+      options: ["", helm, kustomize]
+    base:
+      description: The commit to compare with.
+      default: $CI_MERGE_REQUEST_DIFF_BASE_SHA
+    comment:
+      description: Whether to post reports as comments.
+      default: "true"
+      options: ["true", "false"]
+    acknowledge:
+      description: Digests with commas, or "reviewed" for the labels and comments of merged requests.
+      default: reviewed
+    cache:
+      description: Whether to keep the downloaded packages between runs.
+      default: "true"
+      options: ["true", "false"]
+    image:
+      description: An image with Python and git, for the jobs that need no engine.
+      default: python:3.12.12-bookworm
+    stage:
+      description: The stage of the jobs.
+      default: deploy
+---
+.pic-$[[ inputs.stack ]]:
+  stage: $[[ inputs.stage ]]
+  image: $[[ inputs.image ]]
+  timeout: 15m
+  # A killed engine leaves its lock, and objects that the state does not contain.
+  interruptible: false
+  # The scripts, caches and artifacts of other jobs stay away from the secrets of these.
+  before_script: []
+  after_script: []
+  cache: []
+  dependencies: []
+  variables:
+    PIC_SOURCE: $[[ inputs.repository ]]
+    PIC_SOURCE_COMMIT: $[[ inputs.commit ]]
+    PIC_INPUT_STACK: $[[ inputs.stack ]]
+  script:
+    - folder=$(mktemp -d)
+    - git init --quiet "$folder/pic"
+    - git -C "$folder/pic" fetch --quiet --depth 1 -- "$PIC_SOURCE" "$PIC_SOURCE_COMMIT"
+    - git -C "$folder/pic" checkout --quiet --detach "$PIC_SOURCE_COMMIT"
+    - if [ "${PIC_CACHE:-}" = true ]; then export PIP_CACHE_DIR="$PWD/.pic-cache"; fi
+    - sh "$folder/pic/deploy/ci/install.sh" "$folder/venv"
+    - '"$folder/venv/bin/python" -I "$folder/pic/deploy/ci/job.py"'
+
+.pic-engine-$[[ inputs.stack ]]:
+  extends: .pic-$[[ inputs.stack ]]
+  image:
+    name: pulumi/pulumi-python-3.12:3.274.1
+    # The entrypoint of the image is the CLI, which cannot run a job script.
+    entrypoint: [""]
+
+# Writes what the cluster contains to a file. pic-diff plans merge requests from it, without credentials.
+pic-snapshot-$[[ inputs.stack ]]:
+  extends: .pic-$[[ inputs.stack ]]
+  rules:
+    - {if: '"$[[ inputs.verb ]]" !~ /all|snapshot/', when: never}
+    - if: $CI_PIPELINE_SOURCE == "schedule" && $PIC_JOB == "snapshot" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  environment:
+    name: pic-read
+    action: access
+  variables:
+    PIC_INPUT_VERB: snapshot
+  artifacts:
+    # The file contains names of hosts and Services, but no Secrets and no foreign annotations.
+    access: developer
+    expire_in: 3 days
+    paths: [snapshot.json]
+
+# Reports what a merge request would change. It has no secrets and cannot reach the cluster. For a fork
+# it runs only in the fork: in this project it would have the token of the member who started it.
+pic-diff-$[[ inputs.stack ]]:
+  extends: .pic-$[[ inputs.stack ]]
+  rules:
+    - {if: '"$[[ inputs.verb ]]" !~ /all|diff/', when: never}
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event" && $CI_PROJECT_ID == $CI_MERGE_REQUEST_SOURCE_PROJECT_ID
+      changes: ["$[[ inputs.manifests ]]", "$[[ inputs.manifests ]]/**/*", "$[[ inputs.changes ]]", "stacks/**/*"]
+  variables:
+    PIC_INPUT_VERB: diff
+    PIC_INPUT_MANIFESTS: $[[ inputs.manifests ]]
+    PIC_INPUT_NAMESPACE: $[[ inputs.namespace ]]
+    PIC_INPUT_RENDER: $[[ inputs.render ]]
+    PIC_INPUT_BASE: $[[ inputs.base ]]
+    # The job needs the commit that the merge request branched from.
+    GIT_DEPTH: "0"
+    PIC_CACHE: $[[ inputs.cache ]]
+  # A cache is an archive that the runner unpacks, so only the job without secrets uses one.
+  cache:
+    key: pic-$[[ inputs.commit ]]
+    paths: [.pic-cache]
+  artifacts:
+    # Also after a refusal: the report says what the guard refused.
+    when: always
+    expose_as: pic diff
+    expire_in: 3 days
+    paths: [comment.md]
+
+# Posts the report of each open merge request as a comment, and later edits that comment. It runs code
+# of the default branch only: a job of a merge request runs code of its author, who could read the token.
+pic-comment-$[[ inputs.stack ]]:
+  extends: .pic-$[[ inputs.stack ]]
+  rules:
+    - {if: '"$[[ inputs.verb ]]" !~ /all|comment/', when: never}
+    - {if: '"$[[ inputs.comment ]]" != "true"', when: never}
+    - if: $CI_PIPELINE_SOURCE == "schedule" && $PIC_JOB == "comment" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  environment:
+    name: pic-comment
+    action: access
+  variables:
+    PIC_INPUT_VERB: comment
+    GIT_STRATEGY: none
+
+# Deploys what the Ingresses ask for. Only this job may write to the cluster and to the state.
+pic-up-$[[ inputs.stack ]]:
+  extends: .pic-engine-$[[ inputs.stack ]]
+  rules:
+    - {if: '"$[[ inputs.verb ]]" !~ /all|up/', when: never}
+    - if: $CI_PIPELINE_SOURCE == "schedule" && $PIC_JOB == "up" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+      changes: ["$[[ inputs.manifests ]]", "$[[ inputs.manifests ]]/**/*", "$[[ inputs.changes ]]", "stacks/**/*"]
+    # To let refused changes through, run a pipeline by hand with the variable PIC_ACKNOWLEDGE.
+    - if: $CI_PIPELINE_SOURCE == "web" && $PIC_ACKNOWLEDGE && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  # One run at a time: a second one waits.
+  resource_group: pic-up-$[[ inputs.stack ]]
+  timeout: 1h
+  environment:
+    name: pic-write
+  variables:
+    PIC_INPUT_VERB: up
+    PIC_INPUT_ACKNOWLEDGE: $[[ inputs.acknowledge ]]
+  artifacts:
+    when: always
+    access: developer
+    expire_in: 2 weeks
+    paths: [report.json]
+
+# Raises an alarm if deployed objects were changed by hand. Exit code 7 fails the pipeline, and GitLab
+# notifies the owner of the schedule.
+pic-drift-$[[ inputs.stack ]]:
+  extends: .pic-engine-$[[ inputs.stack ]]
+  rules:
+    - {if: '"$[[ inputs.verb ]]" !~ /all|drift/', when: never}
+    - if: $CI_PIPELINE_SOURCE == "schedule" && $PIC_JOB == "drift" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  environment:
+    name: pic-read
+    action: access
+  variables:
+    PIC_INPUT_VERB: drift
