@@ -81,10 +81,6 @@ def _has_gateways(settings: Settings) -> bool:
     return settings.exposes and settings.reads(HTTP_ROUTE)
 
 
-def _always(_: Settings) -> bool:
-    return True
-
-
 def _exposes(settings: Settings) -> bool:
     return settings.exposes
 
@@ -244,7 +240,7 @@ NAMESPACE_KIND = Kind(
     "",
     "namespaces",
     "to see which namespaces are being deleted",
-    needed=_always,
+    needed=lambda _: True,
     namespaced=False,
 )
 BY_NAME = {kind.name: kind for kind in (*KINDS, NAMESPACE_KIND)}

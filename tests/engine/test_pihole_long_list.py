@@ -50,7 +50,8 @@ def test_an_upgrade_from_a_line_for_each_name_with_an_old_marker_loses_no_name(
 def _shared(registry: Registry) -> int:
     """Return how many names the stack has on the lines after those of others, which are few."""
     lines = [parse(text) for text in registry.pihole.lines[len(FOREIGN) :]]
-    assert 0 < len(lines) < 20
+    # The exact number depends on how the names fall into batches.
+    assert 0 < len(lines) < (OLD + NEW) / 5
     marker = registry.markers[0].strip().removeprefix("# ")
     assert {line.comment for line in lines if line} == {
         f"{marker}*{len(line.names)}" for line in lines if line

@@ -41,7 +41,10 @@ def test_21_a_namespace_with_many_new_hosts_leaves_others_their_events(
         if entry["name"] != "cluster"
     }
     every = ["afterCreate", "afterDelete", "afterUpdate", "beforeDelete"]
-    assert bound == {**{host: ["beforeDelete"] for host in hosts}, "quiet.example.com": every}
+    assert bound == {
+        **{host: ["afterDelete", "beforeDelete"] for host in hosts},
+        "quiet.example.com": every,
+    }
     assert registered.log == [
         ("INFO", "100 hosts change at once in prod, so pic posts no Events for them")
     ]

@@ -149,7 +149,7 @@ class HookRecorder(FakeEngine):
     ("count", "hooks"),
     [
         (EVENTS_A_RUN, ["afterCreate", "afterDelete", "afterUpdate", "beforeDelete"]),
-        (EVENTS_A_RUN + 1, ["beforeDelete"]),
+        (EVENTS_A_RUN + 1, ["afterDelete", "beforeDelete"]),
     ],
 )
 def test_a_large_import_posts_no_events(tmp_path: Path, count: int, hooks: list[str]) -> None:

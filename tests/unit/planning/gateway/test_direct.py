@@ -14,6 +14,7 @@ from dev.gateway_api.objects import (
     rule,
 )
 from pic.core.model import TunnelRef
+from pic.planning.gateway import direct
 from tests.support.routes import (
     EXPOSED,
     World,
@@ -130,3 +131,11 @@ def test_the_largest_route_loses_no_match() -> None:
     plan = reference.plan([gateway(), largest], "pangolin", "*/*")
 
     assert [len(it.spec.targets) for it in plan.resources] == [16 * 64] * 16
+
+
+def test_a_backend_that_is_no_service_is_refused_and_no_service_of_its_name_is_used() -> None:
+    bucket = route(rule(backendRefs=[{**WEB, "group": "example.org", "kind": "Bucket"}]))
+    world = World()
+
+    assert world.see(gateway(), bucket) == {}
+    assert [list(direct.backends(it.route)) for it in world.snapshot.ingresses if it.route] == [[]]
