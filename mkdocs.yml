@@ -28,7 +28,10 @@ nav:
   - tutorial.md
   - How-to guides:
       - deploying.md
+      - helm.md
       - pipelines.md
+      - pipeline-secrets.md
+      - runners.md
       - reviewing.md
       - operating.md
       - troubleshooting.md
@@ -67,3 +70,4 @@ nav:
       - performance.md
       - decisions.md
       - contributing.md
+      - releasing.md

@@ -20,7 +20,7 @@ OUT = ROOT / ".toolchain" / "site"
 TESTED, SCREENSHOT = "<!-- tested -->\n", "<!-- screenshot -->\n"
 _OTHERS = {
     "README.md": "index.md",
-    "deploy/ci/README.md": "pipelines.md",
+    "deploy/ci/README.md": "pipeline-secrets.md",
     "CONTRIBUTING.md": "contributing.md",
     "CHANGELOG.md": "changelog.md",
 }

@@ -32,7 +32,7 @@ def add(verbs: common.Verbs) -> None:
 def run(options: argparse.Namespace, _environment: Mapping[str, str]) -> int:
     """Show the page, or the list of pages."""
     pages = {path.stem: path for path in shipped.ROOT.glob("docs/*.md")}
-    pages |= dict(zip(["pipelines"], shipped.ROOT.glob("deploy/ci/README.md"), strict=False))
+    pages |= dict(zip(["pipeline-secrets"], shipped.ROOT.glob("deploy/ci/README.md"), strict=False))
     if options.topic is None:
         lines = [f"{name:<31} {_title(pages[name])}" for name in sorted(pages)]
         print(*lines, f"\nThe newest pages are at {DOCS}", sep="\n")
