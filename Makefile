@@ -58,7 +58,7 @@ wheel: $(PUBLISHING)/.ready ## Builds the wheel and the source archive into dist
 tutorial: toolchain ## Types what docs/tutorial.md says: installs the wheel outside the checkout, and deploys with it
 	@$(PY) -m pytest -q tests/installed
 
-docs-site: setup $(PUBLISHING)/.ready ## Builds the documentation into site/; a broken link or a page outside the navigation fails it
+docs-site: setup $(PUBLISHING)/.ready ## Builds the documentation into site/, where search needs a web server; a broken link or a page outside the navigation fails it
 	@$(PY) -m dev.docs_site
 	@$(PUBLISHING)/bin/mkdocs build --strict
 

@@ -57,12 +57,12 @@ def _example() -> str:
     """Make the exposure page of the demo's Ingresses, and return the Markdown that shows it."""
     page, examples = OUT / "example.html", sorted(ROOT.glob("dev/examples/0[1-5]-*"))
     words = ("page", "--offline", "--out", page, "--manifests", *examples)
-    subprocess.run([sys.executable, "-m", "pic", *words], cwd=OUT, check=True)
+    subprocess.run([sys.executable, "-m", "pic", *map(str, words)], cwd=OUT, check=True)
     if why := browser.missing():
         print(f"docs-site: no screenshot: {why}")
         return "[Open an example](example.html).\n"
     with browser.browser() as window:
-        window.size(1200, 760)
+        window.size(1500, 800)
         window.open(page)
         window.screenshot(OUT / "example.png")
     return "[![The hosts of the demo on the exposure page](example.png)](example.html)\n"

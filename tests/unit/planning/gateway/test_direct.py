@@ -133,9 +133,9 @@ def test_the_largest_route_loses_no_match() -> None:
     assert [len(it.spec.targets) for it in plan.resources] == [16 * 64] * 16
 
 
-def test_a_backend_that_is_no_service_is_refused_and_no_service_of_its_name_is_used() -> None:
-    bucket = route(rule(backendRefs=[{**WEB, "group": "example.org", "kind": "Bucket"}]))
+def test_a_rule_without_a_backend_is_refused_and_names_no_service() -> None:
+    empty = route(rule(backendRefs=[]))
     world = World()
 
-    assert world.see(gateway(), bucket) == {}
+    assert world.see(gateway(), empty) == {}
     assert [list(direct.backends(it.route)) for it in world.snapshot.ingresses if it.route] == [[]]
