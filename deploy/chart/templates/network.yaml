@@ -39,6 +39,22 @@ spec:
         {{- end }}
 {{- end }}
 {{- end }}
+{{- if eq .Values.mode "operator" }}
+---
+# The operator may run in any namespace. It calls the agent in the pod, which checks its token.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "pic.named" (list $ "workspace") | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {app.kubernetes.io/name: pic, app.kubernetes.io/component: up}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - namespaceSelector: {}
+      ports:
+        - {protocol: TCP, port: 50051}
+{{- end }}
 {{- if eq .Values.mode "watch" }}
 ---
 # Opens the port for health and metrics to any pod, since Prometheus may run in any namespace.

@@ -5,4 +5,5 @@ resources:
   - ../../base
   - ../../roles/up
   - delegate.yaml
+  - network.yaml
   - stack.yaml
