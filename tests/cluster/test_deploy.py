@@ -39,7 +39,9 @@ def plane(control_plane: ControlPlane) -> Iterator[ControlPlane]:
     # `kubectl wait` fails if the definition has no conditions yet.
     until(lambda: serves_stacks(control_plane), "Stacks are served")
     for name in NAMESPACES:
-        control_plane.kubectl("create", "namespace", name)
+        # Other tests of this control plane leave the namespaces of the scenarios behind.
+        if not api_of(control_plane).has(f"/api/v1/namespaces/{name}"):
+            control_plane.kubectl("create", "namespace", name)
     yield control_plane
     # No controller here removes the finalizer of a volume that is not in use.
     unprotected = ("-p", '{"metadata":{"finalizers":null}}', "--type=merge")
