@@ -13,6 +13,7 @@ from tests.engine.recorder import record
 from tests.engine.stage import Stage
 
 NOTHING = "Nothing to do: everything is as it was deployed.\n"
+NEW = "^/new(/|$)"
 REFUSAL = Answer(422, status(422, "Invalid", "it is invalid"))
 
 
@@ -28,7 +29,7 @@ def large(strict_stage: Stage) -> Stage:
 
 
 def path_of(stage: Stage, word: str) -> str:
-    return str(stage.object(word)["spec"]["targets"][0]["path"])
+    return str(stage.object(word)["spec"]["targets"][0].get("path", "/"))
 
 
 def test_the_next_pass_finishes_one_that_failed_half_way(
@@ -58,16 +59,18 @@ def test_the_next_pass_finishes_one_that_failed_half_way(
     assert sorted((it["host"], it["class"]) for it in reported["failures"]) == [
         (large.host(word), "invalid") for word in "bc"
     ]
-    assert (path_of(large, "a"), path_of(large, "b")) == ("/new", "/")
+    assert (path_of(large, "a"), path_of(large, "b")) == (NEW, "/")
 
+    assert "initErrors" in large.state_file.read_text()
     # The outputs have the digest of the whole plan by now, as if the pass had succeeded.
     proxy.rule = forward
     recorder.steps()
     assert large.pic("up", PATH=path).code == 0
 
-    assert recorder.targets == list(map(large.host, ("b", "c", "standing-0")))
-    assert (path_of(large, "b"), large.object("standing-0")["spec"]["enabled"]) == ("/new", True)
-    assert large.remembered == sorted(large.identities().keys() - {large.host("c")})
+    assert recorder.targets == [], "an unfinished update takes a full pass"
+    assert (path_of(large, "b"), large.object("standing-0")["spec"]["enabled"]) == (NEW, True)
+    assert large.remembered == sorted(large.identities())
+    assert large.host("c") not in large.remembered
     assert large.pic("up").out == NOTHING
 
 

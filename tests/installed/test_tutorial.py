@@ -25,9 +25,11 @@ def test_each_command_succeeds_and_prints_what_the_page_shows(tmp_path: Path) ->
     with (
         ControlPlane(crds="targets", binaries=tools.controlplane) as plane,
         workspace(tools, plane.kubeconfig, TMPDIR=str(tmp_path), PYTHONPATH="") as shell,
+        shell.start("bash", "-c", "\n".join(script)) as process,
     ):
-        printed = shell.run("bash", "-c", "\n".join(script)).stdout
+        printed, _ = process.communicate(timeout=900)
 
+    assert process.returncode == 0, printed
     outputs = (text.splitlines() for text in printed.split(NEXT)[1:])
     seen = [
         [command, *(line for line in lines if line in shown)]

@@ -47,3 +47,9 @@ def test_the_cli_reads_any_other(tmp_path: Path, files: dict[str, str]) -> None:
 @pytest.mark.parametrize("url", ["s3://bucket", "https://pulumi.example"])
 def test_the_cli_reads_a_backend_for_which_pic_has_no_credentials(url: str) -> None:
     assert checkpoint.read(url, "prod", {}) is None
+
+
+def test_the_cli_reports_a_state_that_cannot_be_read(tmp_path: Path) -> None:
+    (tmp_path / ".pulumi" / "stacks" / "pic" / "prod.json").mkdir(parents=True)
+
+    assert checkpoint.read(f"file://{tmp_path}", "prod", {}) is None
