@@ -7,7 +7,7 @@ import pytest
 
 from tests.engine.runner import Runner
 from tests.engine.stage import Stage
-from tests.support.forge import BOT, KINDS, WRITER, commit, serving
+from tests.support.forge import KINDS, WRITER, commit, serving
 
 SSO = "pangolin.ingress.k8s.io/sso"
 
@@ -28,9 +28,11 @@ def test_a_label_opens_the_reviewed_host_and_no_other(
     commit(project, "deploy")
     with serving(kind, tmp_path, stage.name) as forge:
         runner = Runner(stage, forge, tmp_path)
-        forge.say(BOT, f"<!-- pic:review:{stage.label} -->\nAn earlier report")
 
         assert list(map(runner.job, ("snapshot", "diff", "comment"))) == [0, 0, 0], runner.log
+        [posted] = forge.comments
+        posted["body"] = f"<!-- pic:review:{stage.label} -->\nAn earlier report"
+        assert runner.job("comment") == 0, runner.log
         assert ["1 change held" in comment["body"] for comment in forge.comments] == [True]
 
         forge.label(WRITER)
