@@ -6,13 +6,14 @@ the guard refuses any other cluster.
 
 import secrets
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
 
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.cluster.review_access import CRDS, is_allowed, served_kinds
 from pic.core.errors import ClusterError, SettingsError
+from pic.core.frozen import frozen
 from pic.run.targets import permissions_for_up
 from pic.settings.kinds import BY_NAME, PANGOLIN, TUNNEL, register_namespace
 from pic.settings.parse import Settings, Tenants, parse
@@ -26,7 +27,7 @@ TUNNELS_QUESTION = """All tunnels are in namespace {}. Every host may use them.
 Can only the platform team create tunnels there? [y/N] """
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class BindResult:
     """The output of `pic init`, and its exit code."""
 

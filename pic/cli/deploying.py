@@ -6,7 +6,7 @@ import json
 import signal
 import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -21,6 +21,7 @@ from pic.core.errors import (
     SettingsError,
     TargetError,
 )
+from pic.core.frozen import frozen
 from pic.core.model import Plan
 from pic.core.notices import Level, Reason
 from pic.engine.outcome import Failure, Outcome, counts_as_text
@@ -44,7 +45,7 @@ _REPORT_IT = "set pic:fullHours to 0, and report this as a defect of pic"
 _MOST_NAMES = 5  # of what failed for one cause
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Deployment:
     """A stack, its engine, and everything that is known before the engine runs."""
 

@@ -6,12 +6,13 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Callable, Iterator, Mapping, MutableMapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from datetime import UTC, datetime
 from pathlib import Path
 
 from pic.cli import main, reporting
 from pic.core.errors import PicError, SettingsError
+from pic.core.frozen import frozen
 from pic.forge import offer, reviews
 from pic.forge.interface import REPORT, SNAPSHOT, variable
 
@@ -23,7 +24,7 @@ NO_SNAPSHOT = (
 )
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Job:
     """The variables of a job, and the folder for its artifacts."""
 

@@ -6,8 +6,9 @@ The lines about DNS records have the messages and fields of the Pi-hole operator
 
 import logging
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 
+from pic.core.frozen import frozen
 from pic.core.ingress import Ingress, Owner
 from pic.core.model import RECORD_TYPE, LiveResource, Plan, Record, Resource, is_host, record_id
 from pic.core.notices import Level, Notice, Reason
@@ -32,7 +33,7 @@ RESULTS: Mapping[str, str] = {
 }
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class LogLine:
     """One line of the log.
 
@@ -46,7 +47,7 @@ class LogLine:
     fields: Mapping[str, str] = field(default_factory=dict)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class LogContext:
     """What the log has to know of a run: the plan, the changes, and the Ingresses behind them.
 

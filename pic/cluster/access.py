@@ -7,13 +7,14 @@ the service account of a pod. pic:kubeconfig replaces KUBECONFIG, and pic:contex
 import os
 import re
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
 
 from pic.cluster import endpoint, kubeconfig, static_access
 from pic.cluster.endpoint import Access
 from pic.cluster.pinned import Pinned, no_access_error, pin
 from pic.core.errors import ClusterError
+from pic.core.frozen import frozen
 from pic.settings.parse import Settings
 
 SERVICE_ACCOUNT = Path("/var/run/secrets/kubernetes.io/serviceaccount")
@@ -22,7 +23,7 @@ IN_CLUSTER = "in-cluster"  # the name of the context that stands for a service a
 _HEADER = re.compile(r"[ -~]*")
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class ClusterAccess:
     """The cluster of a run, and how to read the credentials for it.
 

@@ -1,11 +1,12 @@
 """Names a collection of the API server. No I/O."""
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
+from pic.core.frozen import frozen
 from pic.settings.kinds import Kind
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Listing:
     """A collection that a run lists: one kind, in one namespace or in all of them.
 

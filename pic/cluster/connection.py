@@ -19,6 +19,7 @@ from pic.cluster import endpoint
 from pic.cluster.access import SERVICE_ACCOUNT, ClusterAccess, resolve
 from pic.cluster.pinned import no_access_error
 from pic.core.errors import ClusterError
+from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
 from pic.core.register import timestamp
 from pic.settings.parse import Settings
@@ -69,7 +70,7 @@ class Transport(Protocol):
         """
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Timeouts:
     """How long to wait for an API server, in seconds, and how often to retry.
 
@@ -131,7 +132,7 @@ class ServerClock:
         return timestamp(datetime.now(UTC) + self.ahead)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class ApiTransport:
     """Sends requests through a pool of connections."""
 

@@ -8,13 +8,14 @@ import socket
 import ssl
 import tempfile
 from collections.abc import Mapping
-from dataclasses import dataclass
 from ipaddress import ip_address, ip_network
 from pathlib import Path
 from typing import Any
 
 import urllib3
 from urllib3.util.ssl_ import create_urllib3_context
+
+from pic.core.frozen import frozen
 
 # As many as the threads that send requests at once: readers of a snapshot, or hooks of a run.
 CONNECTIONS = 16
@@ -31,7 +32,7 @@ KEEP_ALIVE = [
 ]
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Access:
     """The address of one API server and the credentials for it.
 

@@ -6,8 +6,8 @@ controller writes one for the classes of pic.
 
 import ipaddress
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
 
+from pic.core.frozen import frozen
 from pic.core.ingress import Ingress
 from pic.core.model import Plan
 from pic.planning import selection
@@ -18,7 +18,7 @@ from pic.settings.parse import Settings
 FIELD_MANAGER = "pic-status"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class IngressAddress:
     """The address that the status of an Ingress should have; an empty one stands for none."""
 

@@ -6,7 +6,7 @@ resource version, and anything less raises an error that names the scope and a r
 
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import TypeVar
 from urllib.parse import urlencode
 
@@ -23,6 +23,7 @@ from pic.cluster.connection import (
 )
 from pic.core import names
 from pic.core.errors import ClusterError
+from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.core.operator_objects import Schema
 from pic.settings.kinds import (
@@ -307,7 +308,7 @@ def read_served(listing: Listing, read: Callable[[Listing], T]) -> T | None:
     return None
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class ListPage:
     """One page of a listing.
 

@@ -5,8 +5,8 @@ The annotation informs users. With the interface dns-local it also says which re
 """
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
 
+from pic.core.frozen import frozen
 from pic.core.ingress import Ingress
 from pic.core.model import Plan, Record
 from pic.planning.dns_requests import MANAGED_HOSTS
@@ -17,7 +17,7 @@ from pic.settings.parse import Settings, TargetName
 FIELD_MANAGER = "pic-pihole"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class HostsAnnotation:
     """The annotation that an Ingress should have; without hosts it should have none."""
 

@@ -13,6 +13,7 @@ import yaml
 
 from pic.core import yaml_text
 from pic.core.errors import ClusterError
+from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
 from pic.core.yaml_text import YamlError
 
@@ -22,7 +23,7 @@ _PATHS = ("certificate-authority", "client-certificate", "client-key", "tokenFil
 _CLUSTER, _USER = "cluster", "user"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Pinned:
     """One context of a kubeconfig, with absolute paths.
 

@@ -3,11 +3,11 @@
 import json
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
 
 from pic.cluster import readiness
 from pic.cluster.readiness import ReadyState
 from pic.core import columns
+from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, string_map, text
 from pic.core.model import LiveResource
 from pic.core.visible import blanked
@@ -26,7 +26,7 @@ NONE_LIVE = "No object of this stack is live."
 _OURS = (OwnerKind.OURS, OwnerKind.STRIPPED)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class StatusRow:
     """One PangolinResource of the stack with its status.
 
@@ -66,7 +66,7 @@ class StatusRow:
         return list(ReadyState).index(self.readiness), self.host, self.namespace, self.name
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class StatusReport:
     """The rows of a stack, in their order."""
 

@@ -11,6 +11,7 @@ from pic.cluster.listing import Listing, Transport
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core.errors import ClusterError, PicError, TargetError
+from pic.core.frozen import frozen
 from pic.core.json_values import mapping, sequence
 from pic.core.model import LiveResource
 from pic.planning.ownership import Ownership
@@ -23,7 +24,7 @@ FIRST_PAUSE, LONGEST_PAUSE, GROWTH = 1.0, 10.0, 1.5
 DELETION_PAUSE = 0.2
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Clock:
     """The clock of a wait, and where its progress goes.
 

@@ -5,9 +5,10 @@ pic has set there before.
 """
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Any, Protocol
 
+from pic.core.frozen import frozen
 from pic.core.json_values import Raw, sequence, text
 
 ALLOW, DENY, PASS = "allow", "deny", "pass"
@@ -17,7 +18,7 @@ OPENNESS = (DENY, PASS, ALLOW)
 _EVERYONE = frozenset({"0.0.0.0/0", "::/0", "/*", "ALL"})
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class AccessRule:
     """A rule that comes before the login; of several, the first that concerns a visitor counts.
 
@@ -52,7 +53,7 @@ def rule(line: str) -> AccessRule:
     return AccessRule(action, match, value)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Health:
     """A health check over HTTP.
 
@@ -68,7 +69,7 @@ class Health:
     enabled: bool = True
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Rewrite:
     """How the path of a request changes on its way.
 
@@ -100,7 +101,7 @@ class Asked(Protocol):
         """The whitelist."""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Access:
     """What a host says beyond its login, its block and its targets.
 

@@ -1,9 +1,9 @@
 """Holds the output and the exit code of a command of the Pulumi CLI."""
 
-from dataclasses import dataclass
+from pic.core.frozen import frozen
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class CommandResult:
     """The output and the exit code of a command, under the names that the Automation API reads.
 

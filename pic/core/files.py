@@ -1,10 +1,12 @@
 """Defines what pic reports about the manifest files that a plan comes from. No I/O."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
+
+from pic.core.frozen import frozen
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class SkippedFile:
     """A file that pic could not read, or a second object that differs from the first of its name.
 
@@ -19,7 +21,7 @@ class SkippedFile:
     problem: str
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class FilesRead:
     """What pic read from the files of `--manifests`.
 

@@ -3,10 +3,10 @@
 import json
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass
 from enum import StrEnum
 
 from pic.core.errors import EngineError, PicError, SettingsError
+from pic.core.frozen import frozen
 
 # Of the JSON: it changes when readers have to change.
 VERSION = 1
@@ -22,7 +22,7 @@ class CheckStatus(StrEnum):
     SKIPPED = "skipped"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Finding:
     """One line of the doctor.
 

@@ -3,8 +3,9 @@
 import hashlib
 import json
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
 from enum import StrEnum
+
+from pic.core.frozen import frozen
 
 # Digests of whole runs have 12 characters, so the length tells both apart.
 DIGEST_LENGTH = 16
@@ -27,7 +28,7 @@ class Verdict(StrEnum):
     RETARGETED = "retargeted"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Held:
     """One change that waits.
 

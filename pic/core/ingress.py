@@ -5,12 +5,13 @@ hosts and paths are not normalised, and a backend may not exist.
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import StrEnum
 from typing import TYPE_CHECKING
 
 from pic.core import names
 from pic.core.access import Rewrite
+from pic.core.frozen import frozen
 from pic.core.notices import Ref
 
 if TYPE_CHECKING:
@@ -20,7 +21,7 @@ if TYPE_CHECKING:
 FOREGROUND = "foregroundDeletion"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Deletion:
     """A deletion that Kubernetes has begun: the object goes once its finalizers are removed.
 
@@ -33,7 +34,7 @@ class Deletion:
     finalizers: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Owner:
     """An Ingress, an HTTPRoute or a Gateway that a resource or a record comes from.
 
@@ -68,7 +69,7 @@ class Owner:
         return f"{self.kind}/{self.name}"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class ServiceBackend:
     """A backend that is a Service, as an Ingress names it.
 
@@ -83,7 +84,7 @@ class ServiceBackend:
     namespace: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class ResourceBackend:
     """A backend that is not a Service, which pic cannot expose; `description` is `kind/name`."""
 
@@ -104,7 +105,7 @@ class PathType(StrEnum):
     IMPLEMENTATION_SPECIFIC = "ImplementationSpecific"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class IngressPath:
     """One path of a rule, as the Ingress has it.
 
@@ -124,7 +125,7 @@ class IngressPath:
     rewrite: Rewrite | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Rule:
     """One rule of an Ingress.
 
@@ -137,7 +138,7 @@ class Rule:
     paths: tuple[IngressPath, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Slips:
     """What is wrong with the way in which a file writes the annotations of an Ingress.
 
@@ -150,7 +151,7 @@ class Slips:
     repeated: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Ingress:
     """A source of hosts: an Ingress of any class, or an HTTPRoute in the same form (ADR 31).
 
@@ -232,7 +233,7 @@ class Ingress:
         return f"the oldest {self.kind}" if self.created else f"the first {self.kind} by name"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class IngressClass:
     """An IngressClass; `default` is whether it is marked as the default class of the cluster."""
 
@@ -240,7 +241,7 @@ class IngressClass:
     default: bool
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class ServicePort:
     """A port of a Service.
 
@@ -257,7 +258,7 @@ class ServicePort:
     protocol: str = "TCP"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Service:
     """A Service, as far as a backend depends on it.
 
@@ -279,7 +280,7 @@ class Service:
     addresses: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Namespace:
     """A namespace of the cluster.
 

@@ -12,12 +12,13 @@ has checked the types, and each docstring says what stands for an absent field.
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Protocol
 
 from pic.core.access import NO_ACCESS, Access, Health
 from pic.core.files import FilesRead
+from pic.core.frozen import frozen
 from pic.core.held import Held
 from pic.core.ingress import Deletion, Ingress, IngressClass, Namespace, Owner, Service
 from pic.core.notices import Notice
@@ -54,7 +55,7 @@ def is_host(urn: str) -> bool:
     return KIND in urn or PUBLIC_TYPE in urn
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class TunnelRef:
     """`spec.tunnelRef`; a `namespace` of None means the namespace of the PangolinResource."""
 
@@ -62,7 +63,7 @@ class TunnelRef:
     namespace: str | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class HttpConfig:
     """`spec.httpConfig`; None is an absent field.
 
@@ -82,7 +83,7 @@ class HttpConfig:
     domain_id: str | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Target:
     """One entry of `spec.targets`: where Pangolin sends the requests for a path.
 
@@ -108,7 +109,7 @@ class Target:
     health: Health | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Spec:
     """The fields of `spec` that pic writes; None is an absent field.
 
@@ -135,7 +136,7 @@ class Spec:
         return bool(self.http.sso or self.access.emails)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class LiveResource:
     """A PangolinResource in the cluster, ours or not, or a resource in Pangolin itself.
 
@@ -210,7 +211,7 @@ class Maker(StrEnum):
     OTHER_CLUSTER = "cluster"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class LiveRecord:
     """A DNS record in Pi-hole, ours or not.
 
@@ -237,7 +238,7 @@ class LiveRecord:
         return self.host, Family.of(self.ip)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Snapshot:
     """Everything that was read for one run. A kind is complete or the run ends.
 
@@ -288,7 +289,7 @@ class Snapshot:
     grants: tuple["Grant", ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Resource:
     """One host that should be exposed: a PangolinResource, or a resource in Pangolin itself.
 
@@ -318,7 +319,7 @@ class Resource:
         return self.namespace, self.name
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Record:
     """One DNS record that should exist in Pi-hole.
 
@@ -339,7 +340,7 @@ class Record:
         return self.host, Family.of(self.ip)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Plan:
     """Everything that should exist, and what the user should know about it.
 

@@ -7,6 +7,7 @@ Event of its Ingress (docs/notices.md).
 from dataclasses import dataclass, field
 from enum import StrEnum
 
+from pic.core.frozen import frozen
 from pic.core.names import INGRESS, source_key
 
 
@@ -153,7 +154,7 @@ class Ref:
         return str(self) if self.kind == INGRESS else self.title
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Notice:
     """One thing that users should know about an object.
 

@@ -1,10 +1,12 @@
 """Defines what pic reads of the other kinds of the operator, and of its CRD. No I/O."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
+
+from pic.core.frozen import frozen
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Tunnel:
     """A PangolinTunnel.
 
@@ -19,7 +21,7 @@ class Tunnel:
     status: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Organization:
     """A PangolinOrganization.
 
@@ -36,7 +38,7 @@ class Organization:
     exact: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Schema:
     """The features of the installed CRD of PangolinResource.
 

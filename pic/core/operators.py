@@ -1,7 +1,8 @@
 """Knows the Pangolin operators whose CRDs pic writes: how they are recognised, and their limits."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+
+from pic.core.frozen import frozen
 
 # Every known operator sets it on each PangolinResource.
 FINALIZER = "resource.pangolin.io/finalizer"
@@ -10,7 +11,7 @@ DEPLOYMENT_LABEL = "app.kubernetes.io/name=pangolin-operator"
 LIST_PAGE = 20
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class KnownOperator:
     """An operator that manages PangolinResources.
 

@@ -1,8 +1,8 @@
 """Describes PangolinResources that a branch writes by itself, so that no plan of pic has them."""
 
-from dataclasses import dataclass
 from enum import StrEnum
 
+from pic.core.frozen import frozen
 from pic.core.model import LiveResource
 
 
@@ -14,7 +14,7 @@ class OutsideChange(StrEnum):
     REMOVED = "removed"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class OutsideExposure:
     """A PangolinResource in the files of a branch.
 

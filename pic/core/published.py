@@ -5,13 +5,14 @@ resources of it.
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from pic.core.access import NO_ACCESS, Access, Health
+from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Site:
     """A site: the tunnel of `pic:defaultTunnel`, the classes and the annotations.
 
@@ -27,7 +28,7 @@ class Site:
     checks: bool = True
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Role:
     """A role of the organisation.
 
@@ -40,7 +41,7 @@ class Role:
     admin: bool = False
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class User:
     """A user of the organisation."""
 
@@ -49,7 +50,7 @@ class User:
     username: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Members:
     """Who can be named to pass a login."""
 
@@ -57,7 +58,7 @@ class Members:
     users: tuple[User, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class BaseDomain:
     """A base domain of the organisation.
 
@@ -71,7 +72,7 @@ class BaseDomain:
     exact: bool = False
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class PublicTarget:
     """What the list says of a target.
 
@@ -87,7 +88,7 @@ class PublicTarget:
     health: str = "unknown"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class PublicResource:
     """What the list says of a resource; neither its block nor its paths are in it.
 
@@ -109,7 +110,7 @@ class PublicResource:
     domain_id: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class DetailedTarget:
     """A target that was read on its own; everything from `path` on is as in a plan."""
 
@@ -126,7 +127,7 @@ class DetailedTarget:
     health: Health | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Detail:
     """What only a reading of the one resource shows.
 
@@ -146,7 +147,7 @@ class Detail:
     seen: Raw = field(default_factory=dict, compare=False, repr=False)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Published:
     """What one organisation has.
 
@@ -183,7 +184,7 @@ class Published:
         return next((it for it in self.domains if it.verified and it.base == base), None)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Known:
     """What pic remembers of an organisation, so that it need not ask for everything in each run.
 

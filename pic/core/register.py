@@ -9,11 +9,12 @@ Times are text in RFC 3339 and UTC, as the API server writes them, so they sort 
 
 import hashlib
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from datetime import UTC, datetime, timedelta
 from enum import StrEnum
 
 from pic.core.access import NO_ACCESS, Access
+from pic.core.frozen import frozen
 from pic.core.published import Known
 
 BUCKETS = "0123456789abcdef"
@@ -37,7 +38,7 @@ class GoneBy(StrEnum):
     ACKNOWLEDGED = "acknowledged"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class HostEntry:
     """What pic remembers of a public host.
 
@@ -80,7 +81,7 @@ class HostEntry:
         return self.namespace, self.name
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class RecordEntry:
     """What pic remembers of a DNS record.
 
@@ -105,7 +106,7 @@ class RecordEntry:
         return self.record.rpartition("/")[0]
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Bucket:
     """A sixteenth of the register, which is one ConfigMap.
 
@@ -134,7 +135,7 @@ class RegisterStatus(StrEnum):
     READ = "read"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Register:
     """The register of a stack.
 
@@ -159,7 +160,7 @@ class Register:
         return (*self.buckets, *((ORGANISATION,) if self.known else ()))
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class StateMemory:
     """What the engine's state knows of the last deployment.
 

@@ -5,9 +5,9 @@ A plan accounts for every Ingress that was read, so that none of them is silentl
 
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
 from enum import StrEnum
 
+from pic.core.frozen import frozen
 from pic.core.notices import Ref
 
 
@@ -38,7 +38,7 @@ class Ignored(StrEnum):
     NO_RECORDS = "NoRecordsRequested"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Stop:
     """The first rule that decided against something.
 
@@ -53,7 +53,7 @@ class Stop:
 NO_STOP = Stop()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class HostFate:
     """What became of one host that an Ingress asks for.
 
@@ -67,7 +67,7 @@ class HostFate:
     stop: Stop = NO_STOP
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Source:
     """What became of one Ingress.
 

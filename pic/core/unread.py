@@ -1,11 +1,10 @@
 """Defines what a run knows of what it could not read: an object, or a target. No I/O."""
 
-from dataclasses import dataclass
-
 from pic.core.errors import PangolinError, PiholeError
+from pic.core.frozen import frozen
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Unreadable:
     """An object that could not be parsed.
 
@@ -24,7 +23,7 @@ class Unreadable:
     created: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Unanswered:
     """A Pi-hole that did not return its records, and the reason.
 
@@ -36,7 +35,7 @@ class Unanswered:
     error: PiholeError
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Silent:
     """A Pangolin that did not say what it has, and the reason.
 

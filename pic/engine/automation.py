@@ -7,7 +7,7 @@ a CLI process of its own. pic knows what it needs by then, so these calls are le
 import logging
 import sys
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import cast
@@ -17,6 +17,7 @@ from pulumi import automation
 from pulumi.automation import LocalWorkspace, OutputMap, PulumiCommand, UpdateSummary
 
 from pic.core.errors import EngineError
+from pic.core.frozen import frozen
 from pic.engine.backend import run_records
 from pic.engine.pulumi_command import Command
 
@@ -28,7 +29,7 @@ AS_JSON = "PULUMI_OPTION_JSON"
 OVERRIDES = ("GOGC", "GOMEMLIMIT", "KUBECONFIG", "PULUMI_PARALLEL")
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Automation:
     """The API over the project in a folder.
 

@@ -4,9 +4,10 @@ It ignores Ingresses: what they request since that deployment is a change, not d
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from enum import StrEnum
 
+from pic.core.frozen import frozen
 from pic.core.model import Family, LiveRecord, LiveResource
 from pic.core.published import Published
 from pic.engine import public_state
@@ -38,7 +39,7 @@ class Kind(StrEnum):
     UNTRACKED = "untracked"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class DriftedObject:
     """A PangolinResource that differs from its declaration.
 
@@ -52,7 +53,7 @@ class DriftedObject:
     fields: tuple[FieldChange, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class DriftedRecord:
     """A DNS record that differs from its declaration.
 
@@ -67,7 +68,7 @@ class DriftedRecord:
     live: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Drift:
     """All objects and records that differ from the last deployment, sorted by host.
 

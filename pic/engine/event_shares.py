@@ -6,11 +6,11 @@ posts none for them: a plan shows many changes better. The other namespaces keep
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from operator import itemgetter
 
 from pic.cluster.events import EVENTS_A_RUN
 from pic.core import shares
+from pic.core.frozen import frozen
 from pic.core.ingress import Owner
 from pic.core.model import LiveRecord, Record, record_id
 from pic.planning.changes import Changes
@@ -22,7 +22,7 @@ Owners = Mapping[str, Sequence[Owner]]
 NAMED = 5
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class EventShares:
     """Which changes of a run become Events.
 

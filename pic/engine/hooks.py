@@ -7,7 +7,7 @@ still waits. So hooks send their requests in threads of their own, with a deadli
 import asyncio
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field
+from dataclasses import field
 from functools import partial
 from typing import Any, TypeVar
 
@@ -16,6 +16,7 @@ from pulumi import ResourceHook, ResourceHookArgs, ResourceHookBinding, Resource
 from pic.cluster import events, managed_fields
 from pic.cluster.events import EVENTS_A_RUN
 from pic.cluster.listing import PANGOLIN, StatusError, Transport
+from pic.core.frozen import frozen
 from pic.core.ingress import Owner
 from pic.core.json_values import Raw, mapping
 from pic.core.model import FIELD_MANAGER
@@ -33,7 +34,7 @@ T = TypeVar("T")
 ATTEMPTS = 3
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class RunContext:
     """What the hooks need to know of a run.
 
@@ -57,7 +58,7 @@ class RunContext:
     unpublish: bool = False
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Bindings:
     """The hooks of resources: `adopting` is for objects of the Go controller."""
 

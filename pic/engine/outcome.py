@@ -13,6 +13,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from pic.core.errors import FailureClass
+from pic.core.frozen import frozen
 from pic.core.json_values import mapping, text
 from pic.core.model import KIND, RECORD_TYPE, is_host
 from pic.run import targets
@@ -51,7 +52,7 @@ _NAMESPACE_GONE = re.compile(
 )
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Failure:
     """A resource that failed: the engine could not create, update or delete it.
 

@@ -7,7 +7,6 @@ import asyncio
 import gc
 import os
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 from types import MappingProxyType
@@ -25,6 +24,7 @@ from pic.core.errors import (
     TargetError,
     with_class,
 )
+from pic.core.frozen import frozen
 from pic.core.ingress import Owner
 from pic.core.notices import Level, Notice
 from pic.engine import completing, migrating, scope, stack_outputs, withholding
@@ -54,7 +54,7 @@ NOT_IN_TARGETS = (
 )
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Checks:
     """What a plain `pulumi up` does around the declarations.
 

@@ -1,14 +1,15 @@
 """Defines what a run of the engine did, as a deployment reports it."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from pic.core.errors import PicError, TargetError, with_class
+from pic.core.frozen import frozen
 from pic.engine.outcome import Failure, Outcome
 from pic.planning.changes import Changes
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class DeployResult:
     """What a run did.
 

@@ -7,10 +7,10 @@ and deletes the object only after the operator has processed that.
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
 from functools import partial
 
 from pic.cluster.listing import StatusError, Transport
+from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer, mapping, text
 from pic.core.model import FIELD_MANAGER
 
@@ -23,7 +23,7 @@ _WAY_OUT = "pic:unpublish off deletes it without"
 RunInThread = Callable[[Callable[[], Raw | None]], Awaitable[Raw | None]]
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Unpublisher:
     """Blocks one host.
 

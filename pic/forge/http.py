@@ -3,13 +3,14 @@
 import json
 import urllib.request
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import field
 from http.client import HTTPException
 from typing import Any
 from urllib.error import HTTPError
 from urllib.parse import urlencode
 
 from pic.core.errors import ForgeError
+from pic.core.frozen import frozen
 
 PAGE = 100
 SECONDS = 30.0
@@ -25,7 +26,7 @@ class TooLargeError(ForgeError):
     """An answer is larger than pic accepts."""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Client:
     """The address of an API, and the name and value of the header with its token."""
 

@@ -1,11 +1,11 @@
 """Defines what pic needs from a forge. A merge request of GitLab is a pull request here."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
 from datetime import datetime
 from typing import Protocol
 
 from pic.core.errors import SettingsError
+from pic.core.frozen import frozen
 
 LABEL = "pic-acknowledged"
 REPORT, SNAPSHOT = "comment.md", "snapshot.json"
@@ -13,7 +13,7 @@ REPORT, SNAPSHOT = "comment.md", "snapshot.json"
 LONGEST_REPORT = 1_000_000
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class PullRequest:
     """A pull request, and its last commit."""
 
@@ -21,7 +21,7 @@ class PullRequest:
     commit: str
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Act:
     """Who did something, and when."""
 
@@ -29,7 +29,7 @@ class Act:
     time: datetime
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Comment:
     """A comment, who wrote it when, and the time of its last change."""
 

@@ -23,6 +23,7 @@ from dataclasses import dataclass, field
 from threading import Lock
 
 from pic.core.errors import FailureClass, PangolinError
+from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError
 from pic.pangolin_api import answers, naming, parse, reading, steps
 from pic.pangolin_api.connection import Timeouts, api_key, open_connection
@@ -41,7 +42,7 @@ _WAYS_OUT = (
 )
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Server:
     """Where the Integration API is.
 

@@ -9,13 +9,14 @@ error message contains the key or a body.
 import json
 import ssl
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from urllib.parse import urlencode, urlsplit
 
 import urllib3
 from urllib3.util.ssl_ import create_urllib3_context
 
 from pic.core.errors import FailureClass, PangolinError
+from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.pangolin_api.patience import Patience
 
@@ -27,7 +28,7 @@ _DOWN = (502, 503, 504)  # what a proxy answers in place of a dead Pangolin
 _LONGEST_QUOTE = 200  # characters of an answer in a message
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Timeouts:
     """How long to wait, in seconds, and how often to try again.
 
@@ -48,7 +49,7 @@ class Timeouts:
     health: float = 30.0
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Answer:
     """An answer of any status.
 
@@ -91,7 +92,7 @@ def normalise(url: str) -> str:
     return url.rstrip("/").removesuffix(_PREFIX).rstrip("/")
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Connection:
     """Sends requests to one Integration API.
 

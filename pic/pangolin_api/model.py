@@ -2,10 +2,11 @@
 
 from dataclasses import dataclass, field
 
+from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Site:
     """A site: the tunnel of `pic:defaultTunnel`."""
 
@@ -16,7 +17,7 @@ class Site:
     online: bool
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Domain:
     """A base domain; only a host itself, and none below it, is possible for the kind `cname`."""
 
@@ -26,7 +27,7 @@ class Domain:
     verified: bool
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Role:
     """A role; the one of administrators has access to everything and cannot be named."""
 
@@ -35,7 +36,7 @@ class Role:
     is_admin: bool
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class User:
     """A user of the organisation."""
 
@@ -44,7 +45,7 @@ class User:
     username: str
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class ListedTarget:
     """What the list says of a target.
 
@@ -60,7 +61,7 @@ class ListedTarget:
     health: str
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class ListedSite:
     """What the list of resources says of a site.
 
@@ -73,7 +74,7 @@ class ListedSite:
     online: bool | None
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class ListedResource:
     """What the list says of a resource; neither block nor paths are in it.
 
@@ -98,7 +99,7 @@ class ListedResource:
     sites: tuple[ListedSite, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Health:
     """A health check over HTTP; only sites of the type newt check.
 
@@ -113,7 +114,7 @@ class Health:
     interval: int | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Target:
     """A target as it should be.
 
@@ -156,7 +157,7 @@ class Rule:
     enabled: bool = True
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Wanted:
     """A resource as it should be. What is None stays as it is in Pangolin.
 
@@ -191,7 +192,7 @@ class Wanted:
     headers: tuple[str, ...] | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class LiveTarget:
     """A target in Pangolin; `fields` are all that it has."""
 
@@ -199,7 +200,7 @@ class LiveTarget:
     fields: Raw
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Live:
     """A resource in Pangolin, read deeply.
 

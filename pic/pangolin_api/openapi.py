@@ -7,16 +7,16 @@ refuses a whole body for one field that it does not know.
 """
 
 from collections.abc import Iterator
-from dataclasses import dataclass
 
 from pic.core.errors import FailureClass, PangolinError
+from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 
 OLDEST = "1.16"
 WORDS = ("public-resource", "resource")  # the newest first
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Dialect:
     """What this Pangolin can do. A caller may keep it, because only an update changes it.
 

@@ -5,12 +5,13 @@ when it is as long as its own total, with each id once.
 """
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import TypeVar
 from urllib.parse import quote
 
 from pic.core.access import Asked
 from pic.core.errors import PangolinError
+from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence
 from pic.pangolin_api import answers, openapi, parse
 from pic.pangolin_api.connection import Connection
@@ -42,7 +43,7 @@ def dialect(connection: Connection) -> Dialect:
     return openapi.read(answer.body, connection.url)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Reader:
     """Reads one organisation.
 

@@ -10,9 +10,10 @@ ACCEPTs go for as long as the change takes, since then PASS only opens. No I/O.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from pic.core.errors import FailureClass, PangolinError
+from pic.core.frozen import frozen
 from pic.pangolin_api.model import Rule
 
 _STEP = 100  # leaves room for rules in between
@@ -22,7 +23,7 @@ LiveRule = tuple[int, Rule]  # the id of a rule, and the rule
 Pairs = tuple[tuple[int, LiveRule], ...]  # positions among the wanted rules, with the live ones
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Part:
     """What happens to rules at one time: some come first, and then some go."""
 
@@ -30,7 +31,7 @@ class Part:
     old: tuple[int, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Logins:
     """Whether a visitor has to log in whom no rule concerns.
 

@@ -11,12 +11,12 @@ before the login: `ACCEPT` opens, `DROP` closes, `PASS` asks for the login.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
 from ipaddress import IPv6Address
 from typing import TypeVar
 
 from pic.core import headers
 from pic.core.errors import FailureClass, PangolinError
+from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.pangolin_api import rules, targets
 from pic.pangolin_api.model import Live, Rule, Target, Wanted
@@ -31,7 +31,7 @@ _LAST_PRIORITY = 1000
 Member = TypeVar("Member", int, str)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Step:
     """One request.
 
@@ -46,7 +46,7 @@ class Step:
     body: Raw | None = None
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Steps:
     """All requests of an update, in this order.
 

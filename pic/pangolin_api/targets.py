@@ -5,8 +5,8 @@ sends a target only if something differs, and then the whole of it, with what ot
 """
 
 from collections.abc import Sequence
-from dataclasses import dataclass
 
+from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.pangolin_api.model import Health, LiveTarget, Target
 
@@ -14,7 +14,7 @@ DEFAULT_PRIORITY = 100  # with it, Pangolin decides by the kind of the path
 _KEY = ("siteId", "ip", "port", "method", "path", "pathMatchType")
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class TargetChanges:
     """What has to be done, in this order.
 

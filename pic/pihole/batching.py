@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from typing import TypeVar
 
 from pic.core.errors import FailureClass, PicError, PiholeError
+from pic.core.frozen import frozen
 from pic.core.model import LiveRecord
 from pic.pihole.protocol import Hosts, RecordEdit
 from pic.provider import INTERRUPTED
@@ -25,7 +26,7 @@ Records = tuple[LiveRecord, ...]
 T = TypeVar("T")
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Window:
     """How long a batch and a session stay open, in seconds.
 

@@ -4,9 +4,10 @@ import contextlib
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from pic.core.errors import FailureClass, PiholeError
+from pic.core.frozen import frozen
 from pic.core.model import LiveRecord
 from pic.pihole import hosts_lines
 from pic.pihole.dns_local import DnsLocal
@@ -24,7 +25,7 @@ TOKEN = "PIHOLE_API_TOKEN"  # noqa: S105 - the name of a variable
 Environment = Mapping[str, str]
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class SessionTimeouts:
     """How long to wait for other runs and for answers.
 
@@ -126,7 +127,7 @@ def logged_in(
         yield session
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Reading:
     """What Pi-hole has.
 

@@ -12,9 +12,10 @@ only for an edit that says so. Every other line is foreign, and stays as it is, 
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from pic.core.errors import FailureClass, PiholeError
+from pic.core.frozen import frozen
 from pic.core.model import Family, LiveRecord, Maker
 from pic.pihole.lines import Line, address_of, is_ours, name_of, parse, shared_line
 from pic.pihole.protocol import RecordEdit
@@ -28,7 +29,7 @@ SHOWN = 8  # characters of an id in a marker
 _OF_PIC = re.compile(r"k8s:(?P<cluster>[0-9A-Za-z-]+)(\.[0-9A-Za-z-]+)?(\*[0-9]+)?")
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Rules:
     """The rules for edits.
 
@@ -61,7 +62,7 @@ class Rules:
         return foreign_records.may_take_over(self.take_over, self.maker(line), alone=alone)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Change:
     """The change that one edit makes to the lines.
 
@@ -77,7 +78,7 @@ class Change:
     left: tuple[int, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Merged:
     """The lines after some edits.
 
@@ -195,7 +196,7 @@ def lost_lines(sent: Sequence[str], live: Sequence[str], marker: str) -> tuple[s
     return tuple(lost)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class _Lines:
     """The lines of one host and family, by position."""
 

@@ -12,10 +12,11 @@ import socket
 import ssl
 import threading
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from urllib.parse import urlsplit
 
 from pic.core.errors import FailureClass, PiholeError
+from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 
 # Bytes of an answer. It is far more than a list of records needs, and keeps a server that is not a
@@ -27,7 +28,7 @@ _LONGEST_QUOTE = 200  # characters of an answer in a message
 _one_at_a_time = threading.Lock()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Trust:
     """Which certificates the client accepts.
 
@@ -43,7 +44,7 @@ class Trust:
     insecure: bool = False
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class HttpTimeouts:
     """How long to wait, in seconds.
 
@@ -58,7 +59,7 @@ class HttpTimeouts:
     total: float = 60.0
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Response:
     """An answer of Pi-hole.
 

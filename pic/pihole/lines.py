@@ -3,9 +3,9 @@
 import ipaddress
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
 from functools import lru_cache
 
+from pic.core.frozen import frozen
 from pic.core.model import Family
 from pic.core.visible import is_visible
 
@@ -15,7 +15,7 @@ _PLAIN = re.compile(r"[A-Za-z0-9._-]+")
 _LONGEST_NAME, _LONGEST_LABEL = 255, 63
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Line:
     """The content of a line.
 

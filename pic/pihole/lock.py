@@ -12,18 +12,18 @@ import os
 import re
 import time
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
 from pathlib import Path
 
 from pic.core import private_folder
 from pic.core.errors import PiholeError
+from pic.core.frozen import frozen
 
 # NOFOLLOW and NONBLOCK: the folder is world-writable, so a link or a FIFO may wait at the path.
 _READING = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC
 _MODE = 0o644  # a user may lock a file as soon as they may read it
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class LockTimeouts:
     """How long to wait for the lock, in seconds.
 

@@ -7,9 +7,10 @@ new names of one address share lines as well.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from pic.core.errors import FailureClass, PiholeError
+from pic.core.frozen import frozen
 from pic.pihole import hosts_lines
 from pic.pihole.hosts_lines import Change, Merged, apply_changes
 from pic.pihole.http import encode
@@ -20,7 +21,7 @@ from pic.pihole.protocol import RecordEdit
 LARGEST_BODY = 65_000
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class ReplaceList:
     """A request that replaces the whole list.
 
@@ -32,7 +33,7 @@ class ReplaceList:
     by_line: Mapping[str, tuple[Change, ...]]
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Put:
     """A request that adds a line.
 
@@ -44,7 +45,7 @@ class Put:
     changes: tuple[Change, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class EditLines:
     """Requests for single lines: first all that add one, so a name always resolves.
 

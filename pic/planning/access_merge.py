@@ -6,10 +6,11 @@ opinion on a part that it does not name. About the parts that concern requests, 
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Any, TypeVar
 
 from pic.core.access import DENY, NO_ACCESS, Access, AccessRule, Health
+from pic.core.frozen import frozen
 from pic.core.model import Target
 from pic.core.notices import Reason
 from pic.core.operator_objects import Schema
@@ -155,7 +156,7 @@ def _names(claim: Claim, name: str) -> bool:
     return getattr(claim.options.access, part) is not None
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Can:
     """Leaves out what a target cannot do, where that is no protection, and reports it.
 

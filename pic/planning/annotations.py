@@ -6,12 +6,13 @@ generated from the table `KEYS`.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from difflib import get_close_matches
 from enum import StrEnum
 from typing import TypeVar
 
 from pic.core.access import NO_ACCESS, Access, Health, Rewrite
+from pic.core.frozen import frozen
 from pic.core.ingress import Ingress
 from pic.core.notices import Reason
 from pic.core.variables import not_filled_in
@@ -46,7 +47,7 @@ class Switch(StrEnum):
     UNREADABLE = "unreadable"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Key:
     """A known annotation, as the documentation shows it.
 
@@ -121,7 +122,7 @@ _PROTECTING = frozenset({"sso", "block-access"})
 _MOVING = frozenset({"domain-name", "subdomain"})
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class IngressOptions:
     """What the annotations of one Ingress ask for.
 

@@ -6,10 +6,11 @@ ends inside the cluster, where this name resolves. The scheme comes from the ann
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import NamedTuple
 
 from pic.core import names
+from pic.core.frozen import frozen
 from pic.core.ingress import Backend, ResourceBackend, Service, ServiceBackend, ServicePort
 from pic.core.model import Target
 from pic.core.notices import Reason
@@ -58,7 +59,7 @@ class Resolved(NamedTuple):
     scheme_origin: str = BY_ANNOTATION
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Resolver:
     """Resolves backends.
 

@@ -8,9 +8,10 @@ part of the changes, so that an acknowledgement covers exactly that (ADR 2).
 import hashlib
 import json
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from typing import NamedTuple
 
+from pic.core.frozen import frozen
 from pic.core.held import Held, acknowledging
 from pic.core.ingress import Owner
 from pic.core.model import LiveResource, Plan, Resource, Snapshot, Spec
@@ -26,7 +27,7 @@ DIGEST_LENGTH = 12
 _GAP = " (run pic up before the old one goes, or Kubernetes deletes the object with it)"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class FieldChange:
     """One field that differs; `None` means that the field is absent."""
 
@@ -35,7 +36,7 @@ class FieldChange:
     new: object
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Update:
     """A live object that a run changes in place."""
 
@@ -54,7 +55,7 @@ class Update:
         return f"{old[0].about.title} → {new[0].about.title}{_GAP if is_orphaned else ''}"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Move:
     """A host whose object moves to another namespace: deleted there, created here."""
 
@@ -62,7 +63,7 @@ class Move:
     live: LiveResource
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Waiting:
     """A resource whose name or host a live object has that Kubernetes is deleting."""
 
@@ -70,7 +71,7 @@ class Waiting:
     live: LiveResource
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Weakening:
     """A host that loses login or block, or lets more visitors pass.
 
@@ -95,7 +96,7 @@ class Noun(NamedTuple):
 HOSTS, DNS_RECORDS = Noun("host", "hosts"), Noun("DNS record", "DNS records")
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Part:
     """One part of the changes, as the guard counts it.
 
@@ -113,7 +114,7 @@ class Part:
     moves: bool = False
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Changes:
     """Everything that would change, each part sorted by host.
 

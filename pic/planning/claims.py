@@ -6,9 +6,9 @@ it. `pic.planning.contests` decides who gets a host that several Ingresses claim
 
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass
 
 from pic.core import names
+from pic.core.frozen import frozen
 from pic.core.ingress import Ingress, IngressPath, Rule
 from pic.core.model import LiveResource, TunnelRef
 from pic.core.notices import Reason
@@ -25,7 +25,7 @@ from pic.planning.tunnels import ResolvedTunnel, Tunnels, declared_tunnel
 from pic.settings.parse import Settings
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Claim:
     """One Ingress that asks for one public host.
 
@@ -57,7 +57,7 @@ class Claim:
         return names.object_name(owner.namespace, owner.name, self.host)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Contest:
     """A public host with the claims of the namespace that gets it, the oldest first.
 

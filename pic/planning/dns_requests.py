@@ -6,9 +6,9 @@ namespace.
 
 import ipaddress
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from typing import NamedTuple
 
+from pic.core.frozen import frozen
 from pic.core.ingress import Ingress, Owner
 from pic.core.model import LiveRecord
 from pic.core.notices import Reason
@@ -51,7 +51,7 @@ KEYS = (
 )
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class DnsRequest:
     """A host that an Ingress requests records for.
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from itertools import chain
 
+from pic.core.frozen import frozen
 from pic.core.held import Held
 from pic.core.model import LiveResource, Plan, Resource, Snapshot, TunnelRef
 from pic.core.notices import Notice, Ref
@@ -29,7 +30,7 @@ _DEFAULTS = Settings()
 DEFAULT, LIVE = "default", "live object"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Fact:
     """One value that planning used, and where it came from."""
 
@@ -38,7 +39,7 @@ class Fact:
     origin: str
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class PathFact:
     """One path of a host.
 
@@ -54,7 +55,7 @@ class PathFact:
     problem: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Claimant:
     """An Ingress that has a rule for a host, and what became of that."""
 
@@ -64,7 +65,7 @@ class Claimant:
     fate: HostFate
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Explanation:
     """Everything that decided about a host.
 

@@ -6,9 +6,9 @@ digest of the changes, lets exactly these changes through. It never allows anoth
 """
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
 
 from pic.core.errors import RefusedError
+from pic.core.frozen import frozen
 from pic.core.model import LiveResource
 from pic.planning.changes import Changes
 from pic.planning.limits import Limits
@@ -18,7 +18,7 @@ MAX_LISTED = 10
 BY_PULUMI = "PIC_ACKNOWLEDGE={} pulumi up"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Refusal:
     """One reason to refuse the changes.
 

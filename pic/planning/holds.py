@@ -8,11 +8,12 @@ held host stops no other, and a run that holds something still does the rest (do
 
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import cached_property
 from itertools import chain
 
 from pic.core import names
+from pic.core.frozen import frozen
 from pic.core.held import Held, Verdict, digest_of
 from pic.core.ingress import Ingress
 from pic.core.model import LiveResource, Resource, Target
@@ -32,7 +33,7 @@ _PARTS = {"roles": "roles", "users": "users", "emails": "whitelist", "rules": "r
 _ANNOTATIONS = {LOGIN: departures.SSO, BLOCK: departures.BLOCK}
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Candidate:
     """A change of a host that needs an acknowledgement.
 

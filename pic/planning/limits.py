@@ -1,17 +1,17 @@
 """Holds the limits of the guard, as the settings define them."""
 
 import math
-from dataclasses import dataclass
 from datetime import timedelta
 from fnmatch import fnmatchcase
 
+from pic.core.frozen import frozen
 from pic.settings.parse import Settings, Tenants
 
 _RETARGETED_RATIO = 0.3
 _RESERVED = timedelta(hours=24)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Limits:
     """How much a run may change without an acknowledgement."""
 

@@ -5,8 +5,9 @@ key does. So a look-alike that asks for protection protects, and every look-alik
 """
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
 from functools import lru_cache
+
+from pic.core.frozen import frozen
 
 
 def simplified(text: str) -> str:
@@ -29,7 +30,7 @@ def is_one_edit(text: str, other: str) -> bool:
     return swapped or other_rest[1:] in (rest, rest[1:]) or rest[1:] == other_rest
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class LookAlike:
     """A key that looks like one of ours.
 

@@ -5,9 +5,9 @@ Each index is made in one pass. Explaining every host of a large cluster then ta
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
 from typing import NamedTuple, TypeVar
 
+from pic.core.frozen import frozen
 from pic.core.ingress import Ingress
 from pic.core.model import Family, LiveResource, Plan, Resource, Snapshot
 from pic.core.sources import Ending, HostFate, Source
@@ -37,7 +37,7 @@ REMOVED = Change("removed", "a deployment removes it")
 UNREAD = Change("", "Pi-hole was not read")
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class RecordFact:
     """One DNS record of a host.
 

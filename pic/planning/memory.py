@@ -6,9 +6,10 @@ of an object decide (docs/promises.md).
 """
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 
 from pic.core import names
+from pic.core.frozen import frozen
 from pic.core.model import LiveResource, Snapshot
 from pic.core.register import (
     HostEntry,
@@ -27,7 +28,7 @@ from pic.settings.parse import Settings
 NO_REGISTER = Register()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Memory:
     """What pic remembers.
 

@@ -8,9 +8,10 @@ Holding needs a declaration, because the engine deletes what a program leaves ou
 """
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 
 from pic.core.access import Access
+from pic.core.frozen import frozen
 from pic.core.model import HttpConfig, LiveResource, Resource, Spec, Target, TunnelRef
 from pic.core.notices import Reason
 from pic.core.operator_objects import Schema
@@ -48,7 +49,7 @@ _BLOCKING = frozenset(
 )
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Merger:
     """Builds the resource of a contest; the attributes are what all contests share.
 

@@ -1,13 +1,12 @@
 """Collects what planning has to report, and turns it into sorted notices."""
 
-from dataclasses import dataclass
-
+from pic.core.frozen import frozen
 from pic.core.ingress import Ingress
 from pic.core.notices import Notice, Reason
 from pic.planning.trail import Trail
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Problem:
     """A notice before it has an object: a reason, its text, and the host that it is about.
 

@@ -5,10 +5,10 @@ is among its field managers, which the API server records in `metadata.managedFi
 may write objects can write both, so `pic.planning.memory` also asks the register.
 """
 
-from dataclasses import dataclass
 from enum import StrEnum
 
 from pic.core import names
+from pic.core.frozen import frozen
 from pic.core.model import LiveResource
 
 
@@ -33,7 +33,7 @@ class OwnerKind(StrEnum):
 USABLE = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED, OwnerKind.EARLIER})
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Ownership:
     """The rule that decides who owns an object.
 

@@ -5,9 +5,10 @@ it. The register knows since when each host has been exposed, and when it went. 
 """
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from enum import StrEnum
 
+from pic.core.frozen import frozen
 from pic.core.register import GoneBy, HostEntry, RecordEntry, Register
 from pic.planning.changes import FieldChange
 
@@ -21,7 +22,7 @@ class What(StrEnum):
     REMOVED = "removed"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Deployment:
     """One run of the engine.
 
@@ -44,7 +45,7 @@ class Deployment:
     acknowledged: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Happening:
     """One thing that happened to a host, or to one DNS record of it.
 
@@ -74,7 +75,7 @@ class Happening:
         return self.host, self.is_record
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Past:
     """Everything that pic can tell, the latest first.
 

@@ -10,12 +10,13 @@ that it is a regular expression.
 """
 
 import re
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from enum import Enum, auto
 from functools import lru_cache
 
 import re2
 
+from pic.core.frozen import frozen
 from pic.core.ingress import IngressPath, PathType
 
 LONGEST = 1024
@@ -62,7 +63,7 @@ class UnusablePathError(ValueError):
     """Reports a path that cannot be used; the text says why."""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class PathMatch:
     """How the proxy matches requests; `path`, `match` and `priority` are None for the whole host.
 

@@ -8,10 +8,11 @@ it is not that of the plan, `unclear` says so, and the run reads the resource on
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from pic.core import names
 from pic.core.access import Access
+from pic.core.frozen import frozen
 from pic.core.ingress import Ingress, Owner
 from pic.core.model import (
     HttpConfig,
@@ -37,7 +38,7 @@ _ANY = "pic-"
 _OURS = (OwnerKind.OURS, OwnerKind.STRIPPED)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Markers:
     """How the niceIds begin of the resources that pic made.
 
@@ -137,7 +138,7 @@ def _is_unclear(resource: Resource, live: LiveResource, memory: Memory) -> bool:
     return not is_known or any(differences(resource, live))
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class _Conversion:
     """Makes live resources of the rows of one organisation."""
 

@@ -1,13 +1,13 @@
 """Compares the DNS records in Pi-hole with the planned ones."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
 
+from pic.core.frozen import frozen
 from pic.core.model import Family, LiveRecord, Record, record_id
 from pic.planning import record_ownership
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class RecordUpdate:
     """A DNS record of ours whose live address differs from the planned one."""
 
@@ -15,7 +15,7 @@ class RecordUpdate:
     live: LiveRecord
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class RecordChanges:
     """What would change in Pi-hole, each part sorted by host, family and address.
 

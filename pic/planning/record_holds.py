@@ -1,8 +1,8 @@
 """Holds the changes of DNS records that need an acknowledgement, as `pic.planning.holds` does."""
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
 
+from pic.core.frozen import frozen
 from pic.core.held import Held, Verdict, digest_of
 from pic.core.ingress import Owner
 from pic.core.model import LiveRecord, Record, record_id
@@ -13,7 +13,7 @@ from pic.planning.request import PlanRequest
 from pic.planning.trail import Trail
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class RecordCandidate:
     """A change of a record that needs an acknowledgement.
 

@@ -6,9 +6,10 @@ counts it (`pic.planning.removals`).
 """
 
 from collections.abc import Collection, Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import TypeVar
 
+from pic.core.frozen import frozen
 from pic.core.model import LiveResource, Record, Resource, TunnelRef
 from pic.core.published import Known
 from pic.core.register import (
@@ -32,7 +33,7 @@ Entry = TypeVar("Entry", HostEntry, RecordEntry)
 _UNREAD = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Registrar:
     """Writes the next register.
 

@@ -6,13 +6,13 @@ what the others may remove: it counts for all at most up to its own limit.
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass
 
+from pic.core.frozen import frozen
 from pic.core.register import GoneBy, HostEntry, RecordEntry, expired
 from pic.planning.memory import Memory
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Removal:
     """A host or a record that pic would remove now."""
 

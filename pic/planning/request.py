@@ -1,15 +1,15 @@
 """Defines what a plan depends on, and what plans a part of it."""
 
-from dataclasses import dataclass
 from typing import Protocol
 
+from pic.core.frozen import frozen
 from pic.core.model import Plan, Snapshot
 from pic.planning.memory import Memory
 from pic.planning.notice_log import NoticeLog
 from pic.settings.parse import Settings
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class PlanRequest:
     """Everything that a plan depends on.
 

@@ -5,10 +5,11 @@ cert-manager and canaries of ingress-nginx repeat the host of another Ingress, s
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from functools import cache, partial
 
 from pic.core.files import FilesRead
+from pic.core.frozen import frozen
 from pic.core.ingress import Ingress, IngressClass, IngressPath, ServiceBackend
 from pic.core.notices import Reason
 from pic.core.sources import Ignored, Stop
@@ -33,7 +34,7 @@ _TUNNEL = f"{annotations.PREFIX}tunnel-name"
 _SSO = f"{annotations.PREFIX}sso"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Selected:
     """An Ingress that pic exposes.
 

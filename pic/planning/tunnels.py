@@ -9,10 +9,10 @@ it takes the tunnel in the namespace of the Ingress, or else the only one of tha
 
 from collections import defaultdict
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
 from functools import partial
 
 from pic.core import names
+from pic.core.frozen import frozen
 from pic.core.model import LiveResource, Snapshot, TunnelRef
 from pic.core.notices import Reason
 from pic.core.operator_objects import Organization, Tunnel
@@ -29,7 +29,7 @@ class TunnelError(ProblemError):
     """Reports a tunnel that cannot be used now."""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class ResolvedTunnel:
     """A tunnel that exists and may be used.
 

@@ -6,11 +6,12 @@ acknowledgement is cheaper than an open host.
 """
 
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from itertools import combinations
 from typing import Any
 
 from pic.core.access import ALLOW, DENY, OPENNESS, PASS, Access, AccessRule
+from pic.core.frozen import frozen
 from pic.core.model import LiveResource, Resource, Spec
 from pic.core.register import HostEntry
 
@@ -18,7 +19,7 @@ from pic.core.register import HostEntry
 _NOUNS = {"roles": "role", "users": "user", "emails": "email"}
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Posture:
     """What decides who passes at a host.
 

@@ -1,11 +1,10 @@
 """Tells the engine of a resource that exists, but is not yet as asked."""
 
-from dataclasses import dataclass
-
 from pulumi.provider.experimental.property_value import PropertyValue
 from pulumi.runtime.proto import provider_pb2, status_pb2
 
 from pic.core.errors import PicError, with_class
+from pic.core.frozen import frozen
 from pic.provider.values import Values
 
 # The key under which gRPC sends details of an error.
@@ -13,7 +12,7 @@ _DETAILS = "grpc-status-details-bin"
 _UNKNOWN = 2  # the code of gRPC, the same as that of the error itself
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Partial:
     """What a create or an update has left.
 

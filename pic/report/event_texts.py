@@ -7,9 +7,9 @@ outputs of the stack record the digests, so that a later run reports only what i
 import hashlib
 import json
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
 
 from pic.core import shares
+from pic.core.frozen import frozen
 from pic.core.ingress import Ingress, Owner
 from pic.core.notices import Level, Notice
 from pic.core.visible import visible
@@ -21,7 +21,7 @@ DIGEST_LENGTH = 16
 MAX_MESSAGE = 1000
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class EventText:
     """The warning that one Ingress gets for one reason."""
 

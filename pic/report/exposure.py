@@ -6,10 +6,10 @@ The page shows texts that anyone who can write an Ingress chooses. Every text is
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass
 from datetime import timedelta
 from enum import StrEnum
 
+from pic.core.frozen import frozen
 from pic.core.model import LiveResource, Resource
 from pic.core.notices import Level, Notice
 from pic.core.register import moment
@@ -61,7 +61,7 @@ _CHANGES = ("held", "removed", "moved", "changed", "new", "")
 ASIDE = frozenset({State.IGNORED, State.GONE})
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class HostRow:
     """One host of the page; an empty text stands for nothing.
 
@@ -91,7 +91,7 @@ class HostRow:
     story: tuple[Entry, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Exposure:
     """What a page shows.
 

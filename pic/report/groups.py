@@ -1,8 +1,8 @@
 """Groups many notices by reason, so that a report of them fits a screen."""
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
 
+from pic.core.frozen import frozen
 from pic.core.held import Held
 from pic.core.notices import Level, Notice, Reason
 from pic.planning.serialise import Json
@@ -12,7 +12,7 @@ FEW = 12
 FIRST = 3
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Group:
     """The notices of one level and one reason, in their order."""
 

@@ -6,11 +6,11 @@ code, where it is neither markup nor a mention, and nothing in it can end the co
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from dataclasses import dataclass
 from itertools import accumulate
 from operator import itemgetter
 
 from pic.core import shares
+from pic.core.frozen import frozen
 from pic.core.model import Plan
 from pic.core.sources import Source
 from pic.core.visible import visible
@@ -132,7 +132,7 @@ def _length(text: str) -> int:
     return len(text.encode("utf-16-le")) // 2
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class _Block:
     """A section as lines of Markdown.
 

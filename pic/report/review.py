@@ -6,9 +6,10 @@ docs/reviewing.md describes its parts and their order.
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from enum import StrEnum
 
+from pic.core.frozen import frozen
 from pic.core.held import Held
 from pic.core.model import LiveRecord, LiveResource, Plan, Record, Resource, Spec, record_id
 from pic.core.notices import Level, Notice, Reason, Ref
@@ -36,7 +37,7 @@ class Access(StrEnum):
     OFF = "off"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Opening:
     """A host that becomes public.
 
@@ -50,7 +51,7 @@ class Opening:
     remark: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Loss:
     """A host that loses protection, or lets more visitors pass.
 
@@ -67,7 +68,7 @@ class Loss:
     why: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Review:
     """Everything that a report shows.
 
@@ -133,7 +134,7 @@ class Review:
         return f"PIC_ACKNOWLEDGE={self.changes.digest}"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class StackRef:
     """Names a stack of a project."""
 

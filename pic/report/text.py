@@ -2,9 +2,9 @@
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
 
 from pic.core import columns, pages
+from pic.core.frozen import frozen
 from pic.core.held import Held, Verdict, acknowledging
 from pic.core.model import LiveResource, Plan, Record, Resource
 from pic.core.notices import Level, Notice
@@ -30,7 +30,7 @@ _WEAKENINGS = {
 }
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class View:
     """How much a reader wants to see.
 

@@ -1,8 +1,9 @@
 """Compares the cluster with and without the files of a branch, and builds the review of it."""
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 
+from pic.core.frozen import frozen
 from pic.core.model import Plan, Snapshot
 from pic.core.notices import Notice
 from pic.core.outside import OutsideExposure
@@ -21,7 +22,7 @@ from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.branch import Branch, propose
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Comparison:
     """The cluster with a branch laid over it, and what should then exist.
 

@@ -8,15 +8,15 @@ import shutil
 import signal
 import subprocess
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
 
 from pic.core.command_result import CommandResult
 from pic.core.errors import EngineError
+from pic.core.frozen import frozen
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class DoctorContext:
     """A project on this host.
 

@@ -1,10 +1,11 @@
 """Reads what an explanation is about, from the cluster, a snapshot file or manifest files."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from pic.cluster import status
 from pic.cluster.status import StatusReport, StatusRow
+from pic.core.frozen import frozen
 from pic.core.model import Plan, Snapshot
 from pic.core.register import Register
 from pic.planning.changes import Changes
@@ -20,7 +21,7 @@ from pic.snapshot.branch import Branch, propose
 from pic.snapshot.manifests import FileOptions
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Sources:
     """Where to read what is explained.
 
@@ -38,7 +39,7 @@ class Sources:
     snapshot: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class World:
     """What the question is asked about, and what the operator says about each object."""
 

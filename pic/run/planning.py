@@ -4,8 +4,9 @@ This module reads nothing and imports no client, so that a verb that works on fi
 """
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 
+from pic.core.frozen import frozen
 from pic.core.model import Plan, Snapshot
 from pic.planning import changes as comparing
 from pic.planning import publishing, record_ownership
@@ -19,7 +20,7 @@ from pic.run.targets.interface import Look, ReadTimeouts
 from pic.settings.parse import PiholeApi
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Closer:
     """Looks closer at what a first reading left open; without an environment, at nothing.
 

@@ -10,7 +10,7 @@ import socket
 import ssl
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from enum import StrEnum
 from functools import partial
 from threading import Timer
@@ -19,6 +19,7 @@ from urllib.parse import urlsplit
 from pic.cluster import status
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
+from pic.core.frozen import frozen
 from pic.report.review import Access
 
 MOST_HOSTS, AT_ONCE = 100, 8
@@ -57,7 +58,7 @@ _EXPECTED: Mapping[str, frozenset[Kind]] = {
 }
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Found:
     """What a host answers, and how pic knows."""
 

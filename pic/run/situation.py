@@ -5,10 +5,11 @@ same plan for the same cluster.
 """
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 
 from pic.cluster.listing import Transport
 from pic.core.errors import TargetError
+from pic.core.frozen import frozen
 from pic.core.model import LiveResource, Plan, Snapshot
 from pic.core.register import StateMemory
 from pic.planning import record_ownership
@@ -25,7 +26,7 @@ from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Situation:
     """Everything that a run has read and planned before it declares anything.
 

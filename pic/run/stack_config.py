@@ -1,10 +1,11 @@
 """Loads the settings of one run: the stack file, then the flags. Reports all problems at once."""
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
 
 from pic.core.errors import SettingsError
+from pic.core.frozen import frozen
 from pic.core.model import Plan
 from pic.core.names import label_value
 from pic.core.notices import Notice
@@ -16,7 +17,7 @@ from pic.settings.stack_file import PROJECT, StackFile, stacks
 OFFLINE_STACK = "offline"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class StackConfig:
     """The settings of one run, and which live objects are ours.
 

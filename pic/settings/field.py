@@ -1,9 +1,9 @@
 """Defines what a setting is, and the words that some settings allow. No I/O."""
 
 import re
-from dataclasses import dataclass
 from enum import StrEnum
 
+from pic.core.frozen import frozen
 from pic.settings import readers
 
 
@@ -91,7 +91,7 @@ class Scheme(StrEnum):
     HTTPS = "https"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Field:
     """One setting.
 

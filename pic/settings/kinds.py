@@ -6,10 +6,10 @@ that a branch is confined to all come from these rows. A new kind needs a row he
 """
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
 from functools import partial
 
 from pic.core import names
+from pic.core.frozen import frozen
 from pic.core.model import VERSION
 from pic.settings.fields import OWN_NAMESPACE
 from pic.settings.parse import Settings
@@ -93,7 +93,7 @@ def _has_default_class(settings: Settings) -> bool:
     return _exposes(settings) and "" in settings.ingress_classes
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Kind:
     """A kind that pic lists.
 

@@ -6,11 +6,12 @@ The rest of pic reads only `Settings`, so no other module has to check a value. 
 
 import difflib
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from datetime import timedelta
 from typing import Any
 
 from pic.core.errors import SettingsError
+from pic.core.frozen import frozen
 from pic.core.notices import Notice, Reason, Ref
 from pic.settings.field import (
     Field,
@@ -51,7 +52,7 @@ _CREDENTIALS = {
 }
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Settings:
     """The settings of a stack; the table FIELDS describes each of them.
 

@@ -5,8 +5,8 @@ The permissions to read come from `pic.settings.kinds`. Those to write come from
 """
 
 from collections.abc import Iterator
-from dataclasses import dataclass
 
+from pic.core.frozen import frozen
 from pic.settings.kinds import (
     NAMESPACE_KIND,
     needed_kinds,
@@ -18,7 +18,7 @@ from pic.settings.parse import ResourceSchema, Settings
 LEASES = "coordination.k8s.io"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Permission:
     """One verb on one resource.
 

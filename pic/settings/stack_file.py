@@ -6,13 +6,13 @@ Pulumi reads and writes the same file. The settings of pic are the keys of `conf
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass
 from pathlib import Path
 
 import yaml
 
 from pic.core import yaml_text
 from pic.core.errors import SettingsError
+from pic.core.frozen import frozen
 from pic.core.yaml_text import YamlError
 
 FOLDER = "stacks"
@@ -26,7 +26,7 @@ _PREFIX = f"{PROJECT}:"
 _STACK_NAME = re.compile(r"[A-Za-z0-9_.-]{1,100}")
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class StackFile:
     """The stack file of one stack.
 

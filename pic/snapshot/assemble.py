@@ -5,11 +5,12 @@ object that cannot be parsed becomes `Unreadable` and affects no other object. N
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from typing import TypeVar
 
 from pic.core import names
 from pic.core.files import FilesRead
+from pic.core.frozen import frozen
 from pic.core.ingress import Deletion, Ingress, Namespace
 from pic.core.json_values import MalformedError, Raw, text
 from pic.core.model import LiveRecord, LiveResource, Snapshot
@@ -41,7 +42,7 @@ T = TypeVar("T")
 Going = TypeVar("Going", Ingress, LiveResource)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class RawSnapshot:
     """Raw objects by kind. A kind that is not a key was not read.
 

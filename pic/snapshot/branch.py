@@ -7,11 +7,12 @@ that the branch deletes are missing.
 import os
 import sys
 from collections.abc import Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from typing import BinaryIO, TextIO
 
 from pic.core.errors import SettingsError
 from pic.core.files import FilesRead
+from pic.core.frozen import frozen
 from pic.core.model import Snapshot
 from pic.core.operator_objects import Schema
 from pic.core.outside import OutsideExposure
@@ -24,7 +25,7 @@ from pic.snapshot.manifest_files import STDIN
 from pic.snapshot.manifests import FileOptions
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Branch:
     """The manifest files of a branch, as paths of files and folders.
 
@@ -56,7 +57,7 @@ class Branch:
         return replace(self.options, guess=not self.deletes)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Proposal:
     """The cluster with and without a branch.
 

@@ -12,12 +12,12 @@ import errno
 import io
 import os
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
 from functools import partial
 from pathlib import Path, PurePath
 from typing import BinaryIO, TextIO
 
 from pic.core.errors import ManifestError
+from pic.core.frozen import frozen
 from pic.snapshot.bounded_reading import MIB, read_file, read_stream
 from pic.snapshot.file_filter import FileFilter
 
@@ -29,7 +29,7 @@ SMALLER = "pass only the objects that pic reads: Ingresses, Services, and object
 _MARKERS = frozenset({b"", b"---", b"..."})
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Limits:
     """The most that pic reads, in bytes.
 
@@ -49,7 +49,7 @@ LIMITS = Limits()
 Renderer = Callable[[str, int], tuple[str, bytes]]
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class _Source:
     """Something to read.
 
@@ -103,7 +103,7 @@ def contents(
         yield source.where, content
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class _Reading:
     """What all paths of a flag have in common: the arguments of `contents`."""
 

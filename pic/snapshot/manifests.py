@@ -7,12 +7,13 @@ Files may come from a pull request of a stranger. So YAML is read without PyYAML
 import json
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import PurePath
 from typing import BinaryIO, TextIO, TypeGuard
 
 from pic.core.errors import ManifestError
 from pic.core.files import FilesRead
+from pic.core.frozen import frozen
 from pic.core.json_values import text as as_text
 from pic.planning.annotations import LEGACY_CLASS
 from pic.settings.gateways import SourceName
@@ -31,7 +32,7 @@ _KINDS = {kind.name: kind for kind in KINDS}
 _INGRESS = _KINDS[INGRESS]
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class FileOptions:
     """How to read manifest files.
 
@@ -53,7 +54,7 @@ class FileOptions:
     sources: Sequence[str] = (SourceName.INGRESS,)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Document:
     """One Kubernetes object in a file.
 
@@ -66,7 +67,7 @@ class Document:
     body: Mapping[str, object]
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Manifests:
     """The objects in files.
 

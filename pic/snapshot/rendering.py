@@ -12,11 +12,11 @@ import signal
 import subprocess
 import threading
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
 from enum import StrEnum
 from typing import IO, cast
 
 from pic.core.errors import ManifestError
+from pic.core.frozen import frozen
 from pic.core.visible import blanked
 from pic.snapshot.bounded_reading import MIB
 
@@ -40,7 +40,7 @@ _COMMANDS: dict[Tool, Sequence[Sequence[str]]] = {
 }
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Rendering:
     """A way to render folders.
 

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field, replace
 from pic.cluster import listing, write_backs
 from pic.cluster.listing import Transport
 from pic.cluster.write_backs import WriteBack
+from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.core.model import LiveRecord, Plan
 from pic.core.operator_objects import Schema
@@ -36,7 +37,7 @@ from pic.watch.store import Store, UnpackedObjects, pack
 TIMEOUTS = ReadTimeouts(lock=1.0, connect=2.0, answer=5.0)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class TargetReading:
     """What the targets hold themselves, or why they could not be read, as in a `RawSnapshot`."""
 
@@ -67,7 +68,7 @@ Version = tuple[int, TargetReading, tuple[bytes, ...] | None]
 """The changes of the store so far, the records, and the namespaces."""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Evaluation:
     """The result of an evaluation.
 

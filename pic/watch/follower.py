@@ -10,7 +10,6 @@ import random
 import threading
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
 from typing import TYPE_CHECKING
 from urllib.parse import urlencode
 
@@ -23,6 +22,7 @@ from pic.cluster.listing import (
     read_served,
 )
 from pic.core.errors import ClusterError
+from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, integer, mapping, text
 from pic.core.logs import Log
 from pic.watch.problem_log import ProblemLog
@@ -38,7 +38,7 @@ PAGE_SIZE = 100
 RELIST_AFTER = 5
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class FollowerTimes:
     """How long a follower waits, in seconds.
 

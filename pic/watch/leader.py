@@ -13,6 +13,7 @@ from datetime import UTC, datetime, timedelta
 
 from pic.cluster.listing import StatusError, Timeouts, Transport
 from pic.core.errors import ClusterError
+from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, integer, mapping, text
 
 LEASES = "/apis/coordination.k8s.io/v1"
@@ -33,7 +34,7 @@ def _wall_clock() -> datetime:
     return datetime.now(UTC)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class LeaseTimes:
     """The times of an election, in seconds, under the names of client-go and with its defaults.
 
@@ -47,7 +48,7 @@ class LeaseTimes:
     renew_deadline: float = 10.0
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class _Lease:
     """A Lease as the API server returned it."""
 
@@ -81,7 +82,7 @@ class Leader:
     identity: str
     clock: Callable[[], float] = boot_clock
     wall: Callable[[], datetime] = _wall_clock
-    times: LeaseTimes = LeaseTimes()
+    times: LeaseTimes = field(default_factory=LeaseTimes)
     problem: str = field(default="", init=False)
     _renewed_at: float | None = field(default=None, init=False)
     _record: tuple[object, Raw] | None = field(default=None, init=False)

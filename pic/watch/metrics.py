@@ -1,7 +1,7 @@
 """Exposes metrics to Prometheus; each scrape builds them from plain values."""
 
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from prometheus_client import CollectorRegistry, ProcessCollector, generate_latest
 from prometheus_client.core import (
@@ -13,6 +13,8 @@ from prometheus_client.core import (
 )
 from prometheus_client.registry import Collector
 
+from pic.core.frozen import frozen
+
 # In seconds. A run takes from half a second to some minutes (docs/performance.md).
 BUCKETS = (0.5, 1.0, 2.5, 5.0, 10.0, 30.0, 60.0, 120.0, 300.0, 600.0)
 _BY_EXIT_CODE = {2: "settings", 3: "refused", 4: "locked", 5: "unreachable", 6: "failed"}
@@ -21,7 +23,7 @@ _BY_EXIT_CODE = {2: "settings", 3: "refused", 4: "locked", 5: "unreachable", 6: 
 OUTCOMES = ("changed", "unchanged", *_BY_EXIT_CODE.values(), "error")
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Histogram:
     """Durations in seconds, counted by `BUCKETS`; the last count is of the longer ones."""
 
@@ -41,7 +43,7 @@ class Histogram:
         return [(bound, sum(self.counts[: index + 1])) for index, bound in enumerate(bounds)]
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class MetricValues:
     """The values of all metrics.
 

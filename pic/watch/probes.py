@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from datetime import timedelta
 
 from pic.core.errors import FailureClass
+from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, mapping, sequence
 from pic.core.model import Plan
 from pic.core.notices import Level, Notice
@@ -16,7 +17,7 @@ LONGEST_BACKOFF = 300.0
 UNREACHABLE_EXIT_CODE = 5
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class MaxAges:
     """How old the last sign of life may be, in seconds.
 
@@ -44,7 +45,7 @@ class MaxAges:
 DEFAULT_MAX_AGES = MaxAges()
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Check:
     """One line of an answer."""
 

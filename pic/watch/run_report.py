@@ -5,15 +5,16 @@ one that only a user can fix.
 """
 
 import json
-from dataclasses import dataclass, field
+from dataclasses import field
 
 from pic.core.errors import FailedError, RefusedError, SettingsError
+from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
 
 RATE_LIMITED, INVALID = "rateLimited", "invalid"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class RunReport:
     """How a run ended.
 

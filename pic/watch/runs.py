@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from pic.core import logs
+from pic.core.frozen import frozen
 from pic.core.logs import Log
 from pic.watch import run_report
 from pic.watch.child_process import ChildProcess
@@ -14,7 +15,7 @@ from pic.watch.run_report import RunReport
 REPORT_FILE = "report.json"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class RunLimits:
     """How long a run may take, in seconds.
 
@@ -58,7 +59,7 @@ class Runs:
     environment: Mapping[str, str]
     log: Log
     wake: Callable[[], None]
-    limits: RunLimits = RunLimits()
+    limits: RunLimits = field(default_factory=RunLimits)
     _run: _Run | None = field(default=None, init=False)
 
     @property

@@ -6,9 +6,10 @@ All times are seconds of one clock that never goes back.
 """
 
 import math
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from enum import Enum
 
+from pic.core.frozen import frozen
 from pic.settings.parse import Settings
 from pic.watch.run_report import RunReport
 
@@ -24,7 +25,7 @@ class Action(Enum):
     RUN = "run"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Decision:
     """What the loop does now.
 
@@ -36,7 +37,7 @@ class Decision:
     until: float = NEVER
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Intervals:
     """How long the watcher waits, in seconds.
 
@@ -75,7 +76,7 @@ class Intervals:
         return min(self.quiet, max(self.leading, 0.001) * math.pow(2, min(burst - 1, 32)))
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Verdict:
     """The result of an evaluation.
 
@@ -92,7 +93,7 @@ class Verdict:
     removes: bool = field(default=False, compare=False)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class RunSuppression:
     """The work for which the watcher starts no further run.
 
@@ -118,7 +119,7 @@ class RunSuppression:
         return verdict.work == self.work and not self.repeatable and not resync
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class ScheduleState:
     """What has happened so far.
 

@@ -8,10 +8,11 @@ import json
 import math
 import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import overload
 
 from pic.cluster.listing import Listing
+from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, text
 from pic.snapshot import projection
 
@@ -36,7 +37,7 @@ def object_key(raw: Raw) -> str:
     return f"{text(metadata.get('namespace'))}/{text(metadata.get('name'))}"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class UnpackedObjects(Sequence[Raw]):
     """Unpacks objects one at a time, while a caller iterates over them."""
 
@@ -61,7 +62,7 @@ class UnpackedObjects(Sequence[Raw]):
         return (mapping(json.loads(packed), "object") for packed in self.packed)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Updates:
     """What has changed in the store since the last call of `Store.take_updates`.
 

@@ -4,13 +4,13 @@ import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack
-from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pic.cluster import listing
 from pic.cluster.listing import ApiTransport, Timeouts
 from pic.core import logs
+from pic.core.frozen import frozen
 from pic.core.logs import Log
 from pic.run.stack_config import StackConfig
 from pic.watch import follower, memory
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 TIMEOUTS = Timeouts(read=15.0, retries=0)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class WatchConfig:
     """The settings of a watcher.
 
@@ -53,7 +53,7 @@ class WatchConfig:
         return (sys.executable, "-m", "pic", *self.arguments, "--report", str(report))
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Dependencies:
     """The connections of a watcher to the cluster and to the process around it.
 

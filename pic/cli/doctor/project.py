@@ -1,10 +1,10 @@
 """Checks Pulumi.yaml, the environment of a run, and the stack file."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
 
 from pic.core import yaml_text
 from pic.core.findings import USAGE, Finding, failed, passed, run_check
+from pic.core.frozen import frozen
 from pic.core.json_values import mapping
 from pic.core.notices import Notice
 from pic.core.yaml_text import YamlError
@@ -18,7 +18,7 @@ PROJECT_FILE = "Pulumi.yaml"
 NAME = "project"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Stack:
     """The stack, as far as it could be read.
 

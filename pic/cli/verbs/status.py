@@ -2,7 +2,6 @@
 
 import argparse
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
 from functools import partial
 
 from pic.cli import common, reporting
@@ -10,6 +9,7 @@ from pic.cluster import status
 from pic.cluster.status import StatusReport
 from pic.core import columns
 from pic.core.errors import FailedError
+from pic.core.frozen import frozen
 from pic.core.held import Held
 from pic.core.sources import Source
 from pic.planning import guard
@@ -93,7 +93,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     return 0 if shown.report.is_ready else FailedError.exit_code
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class _Shown:
     """What the verb prints.
 

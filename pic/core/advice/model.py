@@ -1,7 +1,8 @@
 """Defines what the documentation says about a reason."""
 
-from dataclasses import dataclass
 from enum import StrEnum
+
+from pic.core.frozen import frozen
 
 
 class Fate(StrEnum):
@@ -15,7 +16,7 @@ class Fate(StrEnum):
     NONE = "n/a"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Advice:
     """What the documentation says about a reason: what happened, and what the user can do."""
 

@@ -11,11 +11,12 @@ import math
 import re
 import socket
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 from datetime import UTC, datetime
 from enum import Enum
 from pathlib import Path
 
+from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, integer, mapping, text
 from pic.engine.backend import processes
 from pic.engine.backend.processes import PROC, Fate
@@ -42,7 +43,7 @@ class Owner(Enum):
     UNKNOWN = "unknown"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Lock:
     """One lock, and the process that made it."""
 
@@ -55,7 +56,7 @@ class Lock:
         return f"{self.user}@{self.host} (pid {self.pid}) since {self.since:%Y-%m-%d %H:%M:%S} UTC"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Judge:
     """Judges the locks of one stack.
 

@@ -7,9 +7,10 @@ the boot, which no change of the time changes. Only Linux tells these (see proc(
 
 import os
 import time
-from dataclasses import dataclass
 from enum import Enum
 from pathlib import Path
+
+from pic.core.frozen import frozen
 
 PROC = Path("/proc")
 _CLI = "pulumi"
@@ -25,7 +26,7 @@ class Fate(Enum):
     UNKNOWN = "unknown"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Machine:
     """One boot of a machine, and one pid namespace of it: containers have others."""
 
@@ -33,7 +34,7 @@ class Machine:
     namespace: str
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Process:
     """One process of a machine.
 

@@ -19,6 +19,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from pic.core import private_folder, supervisor
+from pic.core.frozen import frozen
 from pic.core.json_values import mapping, text
 from pic.engine.backend import processes
 from pic.engine.backend.processes import PROC, Fate, Machine, Process
@@ -33,7 +34,7 @@ GRACE_SECONDS = 60.0
 _WITHOUT_LOCK = ("pre", "preview", "--preview-only", "--preview-only=true")
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class RunRecord:
     """A run of the engine on this machine.
 

@@ -1,8 +1,9 @@
 """Parses the state of a stack from the JSON of `pulumi stack export`."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 
+from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
 from pic.core.model import KIND, OBJECT, PUBLIC_TYPE, RECORD_TYPE
 from pic.run import register
@@ -12,7 +13,7 @@ _UNFINISHED = frozenset({"initErrors", "pendingReplacement", "taint"})
 PROVIDER_TYPE = "pulumi:providers:kubernetes"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class StateResource:
     """A PangolinResource in the state, or a resource in Pangolin itself.
 
@@ -34,7 +35,7 @@ class StateResource:
         return self.published or self.key
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class StateRecord:
     """A DNS record in the state.
 
@@ -49,7 +50,7 @@ class StateRecord:
     marker: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class StackState:
     """The state of a stack: its resources, outputs and records.
 

@@ -11,12 +11,12 @@ import os
 import pwd
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Protocol
 from urllib.parse import SplitResult, parse_qsl, unquote, urlsplit
 
 from pic.core.errors import EngineError
+from pic.core.frozen import frozen
 from pic.engine.backend.store_options import Query, bucket_options, table_options
 
 DISTRIBUTION = "pangolin-ingress-controller"
@@ -90,7 +90,7 @@ class NoStore:
         return 0
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class FolderStore:
     """A folder of this host. A `file://` backend has a file of attributes for each file."""
 
@@ -138,7 +138,7 @@ def folder(url: str, root: Path) -> FolderStore | None:
     return FolderStore(Path(f"{_folder(url, root)}/{prefix}.pulumi"))
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class BucketStore:
     """A bucket. S3 does not say which of the removed objects existed, so all of them count.
 
@@ -175,7 +175,7 @@ class BucketStore:
         return len(names)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class TableStore:
     """A table of a PostgreSQL database, with a row for each file.
 

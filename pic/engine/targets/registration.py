@@ -9,7 +9,7 @@ import asyncio
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextvars import copy_context
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -20,13 +20,14 @@ from pulumi.runtime.proto import resource_pb2
 from pulumi.runtime.resource import _create_provider_ref, _prepare_resource_hooks
 from pulumi.runtime.settings import get_monitor, handle_grpc_error
 
+from pic.core.frozen import frozen
 from pic.engine.hooks import Bindings
 from pic.run.targets.interface import Declaration, Declarations
 
 Request = resource_pb2.RegisterResourceRequest
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Batch:
     """The declarations of one target, with the provider and the hooks of its resources.
 
@@ -51,7 +52,7 @@ class Batch:
         return replace(self, declarations=replace(self.declarations, resources=selected))
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Order:
     """What is registered when.
 

@@ -1,9 +1,9 @@
 """Says what changes for each Ingress when it moves from another controller to pic."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass
 from fnmatch import fnmatchcase
 
+from pic.core.frozen import frozen
 from pic.core.ingress import Ingress, PathType
 from pic.planning import annotations, paths
 from pic.planning.annotations import Switch
@@ -14,7 +14,7 @@ from pic.planning.paths import Dialect
 from pic.planning.selection import class_of, ignored
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Move:
     """What changes for one Ingress.
 
@@ -40,7 +40,7 @@ class Move:
         return not self.guarded and any(it.effect is Effect.PROTECTS for it in self.found)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Moves:
     """What changes for the Ingresses of a controller, sorted by namespace and name.
 

@@ -6,9 +6,9 @@ where it plainly asks for nothing.
 
 import re
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
 from functools import cache, lru_cache
 
+from pic.core.frozen import frozen
 from pic.planning.foreign import clouds, nginx, proxies
 from pic.planning.foreign.words import Controller, Effect, Topic, Word
 
@@ -51,7 +51,7 @@ _PROTECTING = re.compile(
 _GUESSED = "its name says that it limits who may enter"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Found:
     """An annotation of another controller on an Ingress.
 
@@ -140,7 +140,7 @@ def find(key: str) -> tuple[Controller, Word] | None:
 _Match = tuple[Controller, Word]
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class _Index:
     """The table, for finding a row.
 

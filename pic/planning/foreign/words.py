@@ -6,8 +6,10 @@ what it does there. A name that ends in `*` stands for every name that begins li
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import StrEnum
+
+from pic.core.frozen import frozen
 
 _SSO = 'set `pangolin.ingress.k8s.io/sso: "true"` to require a login'
 # Only Pangolin itself can do these, not an operator.
@@ -60,7 +62,7 @@ class Topic(StrEnum):
     CLASS = "class"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Remedy:
     """What a topic means.
 
@@ -122,7 +124,7 @@ REMEDIES: Mapping[Topic, Remedy] = {
 }
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Word:
     """An annotation of a controller.
 
@@ -151,7 +153,7 @@ class Word:
         return self.here.replace("`", "")
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Controller:
     """A controller with its annotations.
 

@@ -8,12 +8,13 @@ resources as values, because only `pic/engine` may import Pulumi.
 
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import field
 from enum import Enum
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from pic.core.errors import TargetError
 from pic.core.findings import Finding
+from pic.core.frozen import frozen
 from pic.core.model import Plan, Snapshot
 from pic.planning.memory import Memory
 from pic.planning.notice_log import NoticeLog
@@ -30,7 +31,7 @@ if TYPE_CHECKING:
 AT_ONCE = 64
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class ReadTimeouts:
     """How long a run waits when it reads a target, in seconds.
 
@@ -45,7 +46,7 @@ class ReadTimeouts:
     answer: float
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Look:
     """How to look closer at what a list leaves open.
 
@@ -80,7 +81,7 @@ class HookSet(Enum):
     NONE = "none"
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Provider:
     """The Pulumi provider that manages the resources of a target.
 
@@ -95,7 +96,7 @@ class Provider:
     inputs: Mapping[str, Any]
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Declaration:
     """One resource as the engine gets it.
 
@@ -112,7 +113,7 @@ class Declaration:
     adopting: bool = False
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class Declarations:
     """Everything that a target declares in one run.
 

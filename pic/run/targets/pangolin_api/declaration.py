@@ -1,10 +1,10 @@
 """Declares planned hosts as resources of pic's own provider for Pangolin."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass
 
 from pic.core import names
 from pic.core.errors import FailureClass, PangolinError
+from pic.core.frozen import frozen
 from pic.core.model import OBJECT, PUBLIC_TYPE, LiveResource, Plan, Resource, Snapshot
 from pic.core.published import Published
 from pic.pangolin_api import inputs, naming
@@ -49,7 +49,7 @@ def provider(settings: Settings) -> Provider:
     return Provider("pangolin", "pangolin", given)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class _Rows:
     """What an organisation has, and the niceIds of its resources in both directions."""
 

@@ -6,10 +6,10 @@ The doctor logs in as a run does, reads only, and logs out again.
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
 
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.findings import UNREACHABLE, USAGE, Finding, failed, passed, run_check, skipped
+from pic.core.frozen import frozen
 from pic.core.json_values import mapping, sequence
 from pic.core.model import LiveRecord
 from pic.pihole import answers, connect, dns_local, hosts_lines, requests, v6
@@ -42,7 +42,7 @@ _OURS, _LEGACY, _OTHERS = "ours", "legacy", "others"
 _STATUS_BEFORE_LOGIN = (200, 401, 403)
 
 
-@dataclass(frozen=True, slots=True)
+@frozen
 class _Connection:
     """A Pi-hole, and what is needed to log in."""
 
