@@ -182,6 +182,7 @@ class Loop:
         if plan is not None:
             self._report(plan, evaluation.removals)
             # Planning needs memory that the watcher does not need while it waits.
+            del plan
             memory.trim()
         self._last_problem = ""
         verdict = evaluation.verdict

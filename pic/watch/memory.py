@@ -7,9 +7,15 @@ import contextlib
 import ctypes
 import gc
 
+from pic.planning import hosts, paths
+
 
 def trim() -> None:
     """Collect garbage, and make the allocator return its free pages."""
+    # Python returns memory by the MiB, and a single live object keeps its MiB. The entries of these
+    # caches are spread over all the memory of a plan.
+    for cached in (hosts.normalise, hosts.registrable, paths.translate):
+        cached.cache_clear()
     gc.collect()
     # glibc keeps freed memory for later allocations. malloc_trim returns it to the system. Other C
     # libraries, such as musl, do not have the function.

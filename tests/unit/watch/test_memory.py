@@ -1,0 +1,19 @@
+"""An idle watcher keeps nothing of its last plan."""
+
+import sys
+
+from pic.planning import hosts
+from pic.watch import memory
+
+
+def test_no_cache_keeps_a_host_after_trimming() -> None:
+    host = "WEB.example.com".lower()
+    references = sys.getrefcount(host)
+    memory.trim()
+    hosts.normalise(host)
+    hosts.registrable(host)
+    assert sys.getrefcount(host) > references
+
+    memory.trim()
+
+    assert sys.getrefcount(host) == references
