@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, TypeAlias
 
 from pic.cli.verbs import SUMMARIES
 from pic.core import logs, names
+from pic.core.errors import SettingsError
 from pic.core.logs import LogFormat
 
 if TYPE_CHECKING:
@@ -152,6 +153,27 @@ def load(
     stack = options.stack or (None if offline else stack_config.only_stack(Path.cwd()))
     config = stack_config.load(Path.cwd(), stack, options.config, environment)
     return stack or "", with_log_level(config)
+
+
+def deployable(
+    options: argparse.Namespace, environment: Mapping[str, str]
+) -> tuple[str, "StackConfig"]:
+    """Return the stack and the settings of a deployment.
+
+    Raises:
+        SettingsError: The settings are invalid, or this is not the folder of the project.
+    """
+    from pic.run import stack_config  # noqa: PLC0415 - pic --help does not need it
+
+    stack = options.stack or stack_config.only_stack(Path.cwd())
+    settings = stack_config.unparsed_settings(Path.cwd(), stack, options.config)
+    if getattr(options, "acknowledge", None):
+        settings["acknowledge"] = options.acknowledge
+    if not Path("Pulumi.yaml").is_file():
+        raise SettingsError(
+            ["Pulumi.yaml is not in this folder: run pic in the folder of the project"]
+        )
+    return stack, with_log_level(stack_config.deployable(settings, stack, environment))
 
 
 def with_log_level(config: "StackConfig") -> "StackConfig":

@@ -2,10 +2,10 @@
 
 from collections.abc import Mapping, Sequence
 
-from tabulate import MIN_PADDING, tabulate
-
 # Two spaces separate columns. A column is never narrower than this, even if the table gets wider.
 GAP, NARROWEST = 2, 8
+# What tabulate adds to the width of a header.
+MIN_PADDING = 2
 # The column that is wrapped last.
 WHOLE = "HOST"
 # Cells that say nothing.
@@ -22,6 +22,8 @@ def table(rows: Sequence[Row], width: int = 0) -> str:
             nothing, and then the widest columns are wrapped, that of the hosts last. With 0
             nothing is left out or wrapped, so that each row is one line for grep and the like.
     """
+    from tabulate import tabulate  # noqa: PLC0415 - a deployment prints no table
+
     if not rows:
         return ""
     limits = None

@@ -10,11 +10,10 @@ from pic.run.targets.interface import ReadTimeouts
 from pic.settings.parse import Settings
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.branch import Branch, propose
-from pic.snapshot.manifests import FileOptions
 
 if TYPE_CHECKING:
     from pic.cluster.listing import Transport
+    from pic.snapshot.manifests import FileOptions
 
 
 def read_cluster_or_file(
@@ -80,7 +79,7 @@ def live_snapshot(
     environment: Mapping[str, str],
     paths: Sequence[str] = (),
     snapshot_path: str = "",
-    options: FileOptions | None = None,
+    options: "FileOptions | None" = None,
 ) -> Snapshot:
     """Return the snapshot of the cluster, with manifest files laid over it.
 
@@ -95,6 +94,8 @@ def live_snapshot(
         ClusterError: The cluster could not be read completely.
         ManifestError: A file cannot be read.
     """
+    from pic.snapshot import branch, manifests  # noqa: PLC0415 - a deployment reads no files
+
     raw = read_cluster_or_file(settings, environment, snapshot_path)
-    branch = Branch(paths, options=options or FileOptions())
-    return assemble.snapshot(propose(raw, branch, settings).after)
+    files = branch.Branch(paths, options=options or manifests.FileOptions())
+    return assemble.snapshot(branch.propose(raw, files, settings).after)

@@ -6,7 +6,7 @@ object that cannot be parsed becomes `Unreadable` and affects no other object. N
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import field, replace
-from typing import TypeVar
+from typing import TYPE_CHECKING, TypeVar
 
 from pic.core import names
 from pic.core.files import FilesRead
@@ -35,7 +35,9 @@ from pic.settings.kinds import (
     TUNNEL,
 )
 from pic.snapshot import pangolin, parse, register
-from pic.snapshot.manifests import Manifests
+
+if TYPE_CHECKING:
+    from pic.snapshot.manifests import Manifests
 from pic.snapshot.pangolin import SCHEMA_TARGETS
 
 T = TypeVar("T")
@@ -73,7 +75,7 @@ class RawSnapshot:
     silent: Silent | None = None
 
 
-def from_manifests(read: Manifests, schema: Schema) -> RawSnapshot:
+def from_manifests(read: "Manifests", schema: Schema) -> RawSnapshot:
     """Sort the objects of files by kind, and keep what was read and where."""
     raw = from_documents((document.body for document in read.documents), schema)
     origins = {id(document.body): document.where for document in read.documents}
@@ -89,7 +91,7 @@ def from_documents(bodies: Iterable[Raw], schema: Schema) -> RawSnapshot:
     return RawSnapshot(objects, schema=schema)
 
 
-def with_namespaces(raw: RawSnapshot, read: Manifests) -> RawSnapshot:
+def with_namespaces(raw: RawSnapshot, read: "Manifests") -> RawSnapshot:
     """Add the Namespaces of files, since a listener may select routes by their labels."""
     bodies = [it.body for it in read.documents if it.body["kind"] == NAMESPACE]
     return replace(raw, objects={**raw.objects, NAMESPACE: [it for it in bodies if not _group(it)]})

@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pic.cli import common, deploying
+from pic.cli import common
 from pic.core import logs
 from pic.core.errors import SettingsError
 from pic.run.stack_config import StackConfig
@@ -137,7 +137,7 @@ def _watch(
     from pic.watch.runs import RunLimits  # noqa: PLC0415
     from pic.watch.schedule import Intervals  # noqa: PLC0415
 
-    stack, config = deploying.config(options, environment)
+    stack, config = common.deployable(options, environment)
     watch_config = watcher.WatchConfig(
         config,
         _arguments(options, stack, environment),
@@ -280,7 +280,7 @@ class _SettingsCheck:
             return False
         try:
             # The engine writes the file too, so another stamp need not mean other settings.
-            return deploying.config(self.options, self.environment) != self.current
+            return common.deployable(self.options, self.environment) != self.current
         except SettingsError as error:
             logs.log(logs.ERROR, f"keeping the current settings: {error}")
             return False

@@ -15,7 +15,7 @@ from urllib.request import urlopen
 
 import pytest
 
-from pic.cli import deploying, main
+from pic.cli import common, main
 from pic.cli.verbs import watch
 from pic.cluster.listing import CORE, NETWORKING, PANGOLIN
 from pic.core.errors import SettingsError
@@ -257,7 +257,7 @@ def test_runs_steal_locks_only_if_the_watcher_is_elected(
 @pytest.mark.usefixtures("api")
 def test_a_deleted_stack_file_changes_nothing(tmp_path: Path) -> None:
     options = main.parser(["watch", "--stack", "prod"]).parse_args(["watch", "--stack", "prod"])
-    current = deploying.config(options, {})
+    current = common.deployable(options, {})
     changed = watch._SettingsCheck(options, {}, current)  # noqa: SLF001
     file = StackFile(tmp_path, "prod")
     untouched = changed()
