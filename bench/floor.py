@@ -45,7 +45,7 @@ def declare(objects: list[Object]) -> None:
 def main(file: str) -> int:
     """Create the objects of a file, and return the exit code."""
     objects: list[Object] = json.loads(Path(file).read_text())["items"]
-    engine = Engine(Path.cwd(), commands.STACK, os.environ)
+    engine = Engine(Path.cwd(), commands.STACK, os.environ, hosts=len(objects))
     outcome = engine.up(lambda: declare(objects))
     print(f"{outcome.changed.get('create', 0)} created, {len(outcome.failures)} failed")
     return 1 if outcome.failures else 0

@@ -15,7 +15,7 @@ LEASH = Path(__file__).with_name("leash.py")
 TAIL_LINES = 12
 # With the default of Go, the API server takes an eighth longer for garbage collection. The limit
 # keeps several control planes within the memory of a small machine.
-ENVIRONMENT = {"GOGC": "400", "GOMEMLIMIT": "500MiB"}
+ENVIRONMENT = {"GOGC": "400", "GOMEMLIMIT": "2GiB"}
 
 
 class Spawner:

@@ -30,8 +30,7 @@ from pic.planning.serialise import present
 from pic.report import groups
 from pic.report import text as text_report
 from pic.report.review import held_json
-from pic.run import provenance, stack_config
-from pic.run.stack_config import StackConfig
+from pic.run import provenance
 from pic.settings.parse import TargetName, Unpublish
 
 if TYPE_CHECKING:
@@ -63,23 +62,6 @@ def add_acknowledge(verb: argparse.ArgumentParser) -> None:
     )
 
 
-def config(options: argparse.Namespace, environment: Mapping[str, str]) -> tuple[str, StackConfig]:
-    """Return the stack and the settings of a deployment.
-
-    Raises:
-        SettingsError: The settings are invalid, or this is not the folder of the project.
-    """
-    stack = options.stack or stack_config.only_stack(Path.cwd())
-    settings = stack_config.unparsed_settings(Path.cwd(), stack, options.config)
-    if getattr(options, "acknowledge", None):
-        settings["acknowledge"] = options.acknowledge
-    if not Path("Pulumi.yaml").is_file():
-        raise SettingsError(
-            ["Pulumi.yaml is not in this folder: run pic in the folder of the project"]
-        )
-    return stack, common.with_log_level(stack_config.deployable(settings, stack, environment))
-
-
 def prepare(
     options: argparse.Namespace, environment: Mapping[str, str], *, everything: bool = False
 ) -> Deployment:
@@ -101,7 +83,7 @@ def prepare(
     from pic.engine import driver  # noqa: PLC0415
     from pic.run import situation as situations  # noqa: PLC0415
 
-    stack, run_config = config(options, environment)
+    stack, run_config = common.deployable(options, environment)
     progress = Progress(options)
     settings = run_config.settings
     steal_after = settings.lock_timeout if getattr(options, "steal_locks", False) else None
@@ -118,6 +100,7 @@ def prepare(
     situation = situations.read_and_plan(run_config, transport, environment, everything=everything)
     guard.check_cluster(situation.snapshot.cluster_id, settings, access.pinned.place)
     progress.expect(situation.changes)
+    engine.hosts = situation.size
     return Deployment(engine, situation)
 
 

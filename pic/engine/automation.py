@@ -23,7 +23,10 @@ from pic.engine.pulumi_command import Command
 
 PARALLEL = 32  # steps at the same time: they wait for the API server, not for a processor
 # Otherwise the engine and its plugins spend a third of their time on garbage collection.
-GARBAGE_COLLECTION = {"GOGC": "800", "GOMEMLIMIT": "1GiB"}
+GOGC = "800"
+# A limit below what the engine keeps alive makes it collect all the time. With 10,000 hosts, 1 GiB
+# doubles its processor time (docs/performance.md).
+LEAST_MIB, MIB_PER_HOST = 1024, 0.3
 AS_JSON = "PULUMI_OPTION_JSON"
 # If this process has one of these variables, its value replaces pic's own.
 OVERRIDES = ("GOGC", "GOMEMLIMIT", "KUBECONFIG", "PULUMI_PARALLEL")
@@ -39,6 +42,7 @@ class Automation:
         record: The record of the run, to which the supervisor adds the process of the CLI.
         parallel: How many steps the engine takes at the same time.
         variables: What the providers get besides.
+        hosts: The size of the stack, which decides how much memory the engine may use.
     """
 
     root: Path
@@ -48,6 +52,7 @@ class Automation:
     record: Path | None = None
     parallel: int = PARALLEL
     variables: Mapping[str, str] = field(default_factory=dict, repr=False)
+    hosts: int = 0
 
     def run(self, operation: str, **arguments: object) -> None:
         """Run an operation to its end, whether it succeeds or fails.
@@ -84,7 +89,8 @@ class Automation:
                 "PULUMI_ENABLE_STREAMING_JSON_PREVIEW": "true",
                 "PULUMI_EXPERIMENTAL": "",
                 **({run_records.VARIABLE: str(self.record)} if self.record else {}),
-                **GARBAGE_COLLECTION,
+                "GOGC": GOGC,
+                "GOMEMLIMIT": f"{max(LEAST_MIB, round(self.hosts * MIB_PER_HOST))}MiB",
                 **self.variables,
                 **{key: value for key, value in self.environment.items() if key in OVERRIDES},
             },

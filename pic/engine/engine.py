@@ -48,6 +48,7 @@ class Engine:
             environment.
         message: What the history of the stack says about each deployment; empty leaves that to
             the CLI.
+        hosts: The size of the stack, which decides how much memory an operation may use.
         runtime_folder: Where runs keep their locks and records, the same for all of this user.
     """
 
@@ -60,6 +61,7 @@ class Engine:
     runtime_folder: Path = field(default_factory=private_folder.path)
     kubeconfig: Pinned | None = None
     message: str = ""
+    hosts: int = 0
     _contexts: frozenset[str] = frozenset()
     _prefetched: "Future[Raw | None] | None" = None
 
@@ -237,7 +239,7 @@ class Engine:
             given = environment, self.command, record.path, parallel
             variables = getattr(program, "variables", {})
             variables = {**variables, automation.AS_JSON: "false"} if display else variables
-            api = automation.Automation(self.root, self.stack, *given, variables)
+            api = automation.Automation(self.root, self.stack, *given, variables, self.hosts)
             try:
                 api.run(operation, on_output=add, on_error=errors.append, **arguments)
             except RuntimeError as error:

@@ -52,6 +52,11 @@ class Situation:
     closer: Closer = planning.BLIND
 
     @property
+    def size(self) -> int:
+        """The number of hosts that the engine handles: those that stay, come or go."""
+        return len(self.plan.resources) + len(self.changes.removed)
+
+    @property
     def settings(self) -> Settings:
         """The settings of the run."""
         return self.config.settings

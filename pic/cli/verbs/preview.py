@@ -3,7 +3,7 @@
 import argparse
 from collections.abc import Mapping
 
-from pic.cli import common, deploying, reporting
+from pic.cli import common, reporting
 from pic.cli.progress import Progress
 from pic.core import logs
 from pic.core.errors import SettingsError
@@ -40,7 +40,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     from pic.engine.withholding import withhold  # noqa: PLC0415
     from pic.run.situation import Situation  # noqa: PLC0415
 
-    stack, config = deploying.config(options, environment)
+    stack, config = common.deployable(options, environment)
     migrating.refuse(config.settings)
     comparison = reporting.compare(options, environment)
     access = listing.resolve(config.settings, environment)
@@ -51,6 +51,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     progress = Progress(options)
     progress.expect(situation.changes)
     engine = driver.engine_for(stack, environment, progress.step, access.pinned)
+    engine.hosts = situation.size
     common.progress(options, "asking the engine for a preview")
     if situation.changes.going:
         # The state decides what a run would leave as it is.

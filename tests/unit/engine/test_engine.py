@@ -160,10 +160,19 @@ def test_a_run_saves_its_state_once_and_reports_progress_for_each_event() -> Non
             "PULUMI_ENABLE_STREAMING_JSON_PREVIEW": "true",
             "PULUMI_EXPERIMENTAL": "",
             "GOGC": "800",
-            "GOMEMLIMIT": "1GiB",
+            "GOMEMLIMIT": "1024MiB",
             "KUBECONFIG": "/config",
         },
     )
+
+
+@pytest.mark.parametrize(("own", "limit"), [({}, "3000MiB"), ({"GOMEMLIMIT": "2GiB"}, "2GiB")])
+def test_a_large_stack_may_use_more_memory(own: dict[str, str], limit: str) -> None:
+    cli = FakeCli(CliAnswer(""))
+
+    Engine(Path("/project"), "prod", own, command=cli, hosts=10_000).up(empty_program)
+
+    assert cli.environment["GOMEMLIMIT"] == limit
 
 
 class KubeconfigCli(FakeCli):
