@@ -5,9 +5,11 @@ import signal
 
 signal.signal(signal.SIGINT, signal.SIG_DFL)  # an early Ctrl-C ends it without a traceback
 
+import gc
 import sys
 from pathlib import Path
 
+gc.disable()  # it lives for one run, and makes little garbage
 sys.path.insert(0, str(Path(__file__).parents[2]))
 
 from dev.languagehost.lean import skip_the_sdk
@@ -16,4 +18,5 @@ skip_the_sdk()
 
 from dev.languagehost.server import main
 
+gc.freeze()
 main()

@@ -4,7 +4,9 @@ Usage: `child.py PARENT path|module TARGET ARGUMENTS...`. It is a script and imp
 repository, because it runs in the interpreter of the program.
 """
 
+import atexit
 import ctypes
+import gc
 import os
 import runpy
 import signal
@@ -34,6 +36,9 @@ def _put_first(directory: Path) -> None:
 def main() -> None:
     """Tie this process to its parent, then run the target as if it were started directly."""
     die_with_parent(int(sys.argv[1]))
+    # Most objects come from imports and stay. Collecting them takes a fifth of a short program.
+    gc.set_threshold(200_000)
+    atexit.register(gc.freeze)
     kind, target = sys.argv[2:4]
     sys.argv = sys.argv[3:]
     if kind == "module":

@@ -6,6 +6,7 @@ then calls it with gRPC until the deployment ends.
 """
 
 import asyncio
+import gc
 import os
 import signal
 import sys
@@ -110,4 +111,6 @@ def run(provider: Provider) -> None:
         sys.stdout.write(f"{port}\n")
         sys.stdout.flush()
 
+    # The engine waits for this process to end, and Python would first collect all its modules.
+    gc.freeze()
     asyncio.run(serve(provider, announce, os.getppid()))
