@@ -16,11 +16,13 @@ from dev.controlplane.processes import Deadline
 from dev.pangolin import verified_domain
 from dev.toolchain import Toolchain
 from dev.workspace import ROOT, Workspace, workspace
+from pic.core.names import BUCKET_LABEL
 from pic.settings.stack_file import StackFile
 
 NAMESPACE, DOMAIN = "bench", "example.com"
 NAIVE = ROOT / "bench" / "naive"
 RESOURCES = f"/apis/tunnel.pangolin.io/v1alpha1/namespaces/{NAMESPACE}/pangolinresources"
+REGISTER = f"/api/v1/namespaces/kube-system/configmaps?labelSelector={BUCKET_LABEL}"
 EVENTS = f"/api/v1/namespaces/{NAMESPACE}/events"
 ENOUGH_SECONDS = 120
 
@@ -81,8 +83,8 @@ class Stage:
         shutil.rmtree(self.naive.path)
 
     def wipe(self) -> None:
-        """Remove every object and the whole state, without the engine."""
-        for path in (RESOURCES, EVENTS):
+        """Remove every object, the register and the whole state, without the engine."""
+        for path in (RESOURCES, EVENTS, REGISTER):
             self.plane.kubectl("delete", "--raw", path)
         Deadline(ENOUGH_SECONDS).until(lambda: not self.live(), "deletion of all objects")
         self.lose_state()
