@@ -134,8 +134,9 @@ def unchanged(situation: Situation, outputs: Raw) -> bool:
     wanted = fingerprint.deployment(situation)
     if situation.snapshot.silent:
         # Without an answer of Pangolin, its hosts are in no plan, and stay as they are.
-        deployment, wanted = {"deployed": deployment["deployed"]}, {"deployed": wanted["deployed"]}
-    return deployment == wanted
+        return deployment["deployed"] == wanted["deployed"]
+    is_repaired = outputs.get(fingerprint.DEEP_READ) == fingerprint.deep_read(situation.plan)
+    return is_repaired and deployment == wanted
 
 
 def destroy(engine: Engine, situation: Situation, tell: Tell) -> DeployResult:

@@ -13,7 +13,15 @@ from pic.run.situation import Situation
 
 # They change with every plan, and tell a reader of a preview nothing.
 BOOKKEEPING = frozenset(
-    {"digest", "deployed", "told", remembering.OUTPUT, scope.MEANS, scope.SINCE}
+    {
+        "digest",
+        "deployed",
+        "told",
+        fingerprint.DEEP_READ,
+        remembering.OUTPUT,
+        scope.MEANS,
+        scope.SINCE,
+    }
 )
 
 
@@ -28,6 +36,8 @@ def of(situation: Situation) -> dict[str, object]:
     }
     if scope.is_large(situation):
         outputs[scope.MEANS] = scope.means(situation)
+    if read := fingerprint.deep_read(plan):
+        outputs[fingerprint.DEEP_READ] = read
     if plan.register:
         buckets = plan.register.buckets.items()
         outputs[remembering.OUTPUT] = {digit: bucket.serial for digit, bucket in buckets}

@@ -18,6 +18,8 @@ from pic.run import targets
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
 
+DEEP_READ = "deepRead"
+
 
 def deployment(situation: Situation) -> dict[str, object]:
     """Return the stack outputs that identify a deployment of this situation."""
@@ -45,6 +47,15 @@ def conditions(situation: Situation) -> dict[str, object]:
     for target in targets.active(settings):
         result.update(target.conditions(settings))
     return result
+
+
+def deep_read(plan: Plan) -> str | None:
+    """Return the output `DEEP_READ`: when pic last read all of Pangolin; None for other targets.
+
+    The register has this time before a run repairs what it has found, and the outputs have it
+    afterwards. So they differ if the run was killed.
+    """
+    return plan.register.known.read if plan.register and plan.register.known else None
 
 
 def digest(plan: Plan, settings: Settings, going: Iterable[LiveResource] = ()) -> str:

@@ -8,7 +8,8 @@ import pytest
 from dev.controlplane import ControlPlane
 from dev.pangolin_api import Fault, Moment, Pangolin
 from dev.toolchain import Toolchain
-from tests.engine.published import PublicStage, public_stage
+from tests.engine.killing import kill_run
+from tests.engine.published import PublicStage, after_writes, public_stage
 from tests.engine.stage import PicRun
 
 NOTHING = "Nothing to do: everything is as it was deployed.\n"
@@ -242,3 +243,20 @@ def test_the_next_run_sends_a_block_that_failed(public: PublicStage) -> None:
     runs = stage.pic("up"), stage.pic("up")
 
     assert ([run.code for run in runs], public.reach("www")) == ([6, 0], "blocked"), runs
+
+
+def test_the_next_run_finishes_a_repair_that_was_killed(public: PublicStage) -> None:
+    stage = public.stage
+    stage.ingress("web", "www", annotations={"pangolin.ingress.k8s.io/block-access": "true"})
+    stage.pic("up")
+    (row,) = public.pangolin.store.resources.values()
+    row["blockAccess"] = False
+    stage.settings(deepReadHours=0)
+    public.pangolin.inject(Fault("hang", method="POST"))
+    kill_run(stage, after_writes(public, 1), "engine")
+    assert public.reach("www") == "open"
+    stage.settings(deepReadHours=24)
+
+    run = stage.pic("up")
+
+    assert (run.code, public.reach("www")) == (0, "blocked"), run

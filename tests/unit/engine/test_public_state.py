@@ -12,7 +12,16 @@ from pic.core.model import PUBLIC_TYPE, LiveResource
 from pic.core.notices import Reason
 from pic.core.published import Published
 from pic.core.register import HostEntry, Register
-from pic.engine import drift, driver, inline, public_state, remembering, repair, withholding
+from pic.engine import (
+    drift,
+    driver,
+    inline,
+    public_state,
+    remembering,
+    repair,
+    stack_outputs,
+    withholding,
+)
 from pic.engine.backend import state as states
 from pic.engine.backend.state import StackState
 from pic.engine.outcome import Outcome
@@ -199,6 +208,15 @@ def test_hosts_are_kept_as_the_state_has_them_while_pangolin_does_not_answer(
     }
     assert driver.unchanged(silent, outputs)
     assert not driver.unchanged(silent, {**outputs, "deployed": {}})
+
+
+def test_a_deep_read_counts_only_once_its_run_has_ended(publisher: Publisher) -> None:
+    publisher.deploy()
+    situation = publisher.situation()
+    outputs = stack_outputs.of(situation)
+
+    assert driver.unchanged(situation, outputs)
+    assert not driver.unchanged(situation, outputs | {"deepRead": "2020-01-01T00:00:00Z"})
 
 
 def test_a_resource_with_another_marker_is_left_alone(publisher: Publisher) -> None:
