@@ -4,6 +4,7 @@ The secrets are those in tests/support/planted.py. The locks and records of runs
 folder.
 """
 
+import gc
 from collections.abc import Generator, Iterator
 from pathlib import Path
 
@@ -52,6 +53,11 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
             item.add_marker(pytest.mark.no_cover)
     if hasattr(config, "workerinput"):
         items.sort(key=_turn)
+
+
+def pytest_collection_finish() -> None:
+    # The watcher's tests collect garbage often, and would walk all 7,000 tests each time.
+    gc.freeze()
 
 
 def _is_measured(item: pytest.Item) -> bool:

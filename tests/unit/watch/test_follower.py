@@ -11,6 +11,7 @@ from pic.cluster.connection import Credentials, Stream
 from pic.cluster.listing import ApiTransport, Listing, Timeouts
 from pic.core import logs
 from pic.core.errors import ClusterError
+from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.settings import kinds
 from pic.watch.follower import Follower, FollowerTimes, following
@@ -309,7 +310,7 @@ class LateStream(Stream):
         self.closed = True
 
 
-@dataclass(frozen=True)
+@frozen
 class LateTransport(ApiTransport):
     """An API server that opens a watch only after the follower was stopped."""
 
