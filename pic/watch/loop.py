@@ -59,6 +59,7 @@ class Loop:
     settings_changed: Callable[[], bool] = lambda: False
     state: ScheduleState = field(default_factory=ScheduleState)
     _leading: bool | None = field(default=None, init=False)
+    _has_planned: bool = field(default=False, init=False)
     _last_problem: str = field(default="", init=False)
     _reported_held: frozenset[str] = field(default=frozenset(), init=False)
     _due_at: dict[str, float] = field(default_factory=dict, init=False)
@@ -99,6 +100,10 @@ class Loop:
         check_at = self._check_run()
         self._take_updates()
         until = self._act()
+        # Only now: the plan is gone, and a run has not waited for this.
+        if self._has_planned:
+            self._has_planned = False
+            memory.trim()
         return min(until, check_at, *self._due_at.values())
 
     def _hold_lease(self) -> None:
@@ -163,7 +168,8 @@ class Loop:
             if decision.action is Action.WAIT:
                 return decision.until
             if decision.action is Action.EVALUATE:
-                self._evaluate()
+                with memory.uncollected():
+                    self._evaluate()
             else:
                 self._start_run()
 
@@ -181,9 +187,7 @@ class Loop:
             return
         if plan is not None:
             self._report(plan, evaluation.removals)
-            # Planning needs memory that the watcher does not need while it waits.
-            del plan
-            memory.trim()
+            self._has_planned = True
         self._last_problem = ""
         verdict = evaluation.verdict
         self.state = schedule.after_evaluation(self.state, now, verdict, self.intervals)

@@ -6,14 +6,14 @@ docs/performance.md has the figures.
 import contextlib
 import ctypes
 import gc
+from collections.abc import Iterator
 
 from pic.planning import hosts, paths
 
 
 def trim() -> None:
     """Collect garbage, and make the allocator return its free pages."""
-    # Python returns memory by the MiB, and a single live object keeps its MiB. The entries of these
-    # caches are spread over all the memory of a plan.
+    # One live object keeps its page, and these entries are spread over all pages of a plan.
     for cached in (hosts.normalise, hosts.registrable, paths.translate):
         cached.cache_clear()
     gc.collect()
@@ -21,6 +21,16 @@ def trim() -> None:
     # libraries, such as musl, do not have the function.
     with contextlib.suppress(AttributeError):
         ctypes.CDLL(None).malloc_trim(0)
+
+
+@contextlib.contextmanager
+def uncollected() -> Iterator[None]:
+    """Collect no garbage within the block: a plan makes many objects, and needs nearly all."""
+    gc.disable()
+    try:
+        yield
+    finally:
+        gc.enable()
 
 
 def freeze() -> None:
