@@ -51,10 +51,10 @@ class Rounds:
         """Measure the rows that have a goal first, and only the quick ones more than once."""
         stage, project = self.stage, self.stage.project
         self.first(events=False, row=Row.COLD)
-        stage.save_objects()
         for number in range(rounds):
             self._up(Row.NOOP)
             self.change(f"/round-{number}")
+        stage.save_objects()
         self._time(Row.KUBECTL_DIFF, commands.kubectl_diff(project, stage.objects))
         # The first run after a deployment is as quick as a later one, if it writes the state once.
         self._time(Row.ENGINE_NOOP, commands.first_engine_up(project))

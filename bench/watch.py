@@ -83,6 +83,8 @@ class Watcher:
         """Wait until every run has ended, and the watcher has evaluated its effects."""
         Deadline(300).until(lambda: self.count(*ENDS) >= self.count(START) > 0, "end of the runs")
         sleep(1.25 * QUIET)
+        # A plan of 10,000 hosts takes longer than that.
+        Deadline(300).until(lambda: idle(self, 0.2) < 0.1, "end of the evaluation")
 
     def processor(self) -> float:
         """Return the processor seconds that it has used."""
@@ -181,7 +183,7 @@ def add_ingress(
     return [*taken, arrivals.times[host] - began]
 
 
-def idle(watcher: Watcher, seconds: int) -> float:
+def idle(watcher: Watcher, seconds: float) -> float:
     """Return the processor seconds per second while nothing happens."""
     before = watcher.processor()
     sleep(seconds)
