@@ -42,13 +42,15 @@ TARGETS = OBJECTS, PUBLISHED = "pangolin", "pangolin-api"
 TARGET = os.environ.get("CHAOS_TARGET") or OBJECTS
 PAUSE_SECONDS, DOWN_SECONDS = 0.15, 2.0
 # After a leader was killed, the next one has to wait 15 s for the Lease.
-LEADER_KILL_SECONDS, KILL_SECONDS = (10.0, 20.0), (5.0, 14.0)
+LEADER_KILL_SECONDS, KILL_SECONDS = (15.0, 35.0), (5.0, 25.0)
 CUT_SECONDS, BACK_SECONDS = (5.0, 10.0), 20.0
 # The longest time from the last fault to a settled state: the longest backoff, and two runs.
 SETTLE_SECONDS, QUIET_SECONDS = 300.0, 5.0
 # What the attacker knows is renewed so often. While the others settle, he attacks more slowly.
 LOOK_SECONDS, SLOW_ATTACK_SECONDS = (0.5, 1.5), (1.0, 3.0)
 SPOIL_SECONDS = (0.2, 2.0)
+# Owners work in bursts, so that some passes have few changes and are targeted.
+CYCLE_SECONDS, BUSY_SECONDS = 15.0, 5.0
 LAST_RUNS = 3
 
 Range = tuple[float, float]
@@ -127,7 +129,8 @@ class Chaos:
             Repeated(self.target.spoil, SPOIL_SECONDS),
         ]
         while (now := monotonic() - start) < seconds:
-            self.world.act()
+            if now % CYCLE_SECONDS < BUSY_SECONDS:
+                self.world.act()
             self.attacker.act()
             self.replicas.restart_ended()
             for action in repeated:
@@ -325,6 +328,11 @@ def run(seconds: float, seed: int, target_name: str) -> int:
         )
         chaos.deploy()
         chaos.fail_everything(seconds)
+        runs = replicas.count_runs(watchers.logs)
+        print_line(f"runs during the faults: {format_counts(runs) or 'none'}")
+        if runs["started"] < seconds / 60:
+            print_line("less than one run in a minute proves nothing: use an idle machine")
+            return 1
         with watchers.running(2, elected=True):
             settled = chaos.settle()
         return conclude(chaos, settled=settled)

@@ -18,7 +18,8 @@ from dev.controlplane.faults import (
 )
 
 # The percentage of requests that get a fault. The engine sends many, and one fault ends its run.
-PERCENT, ENGINE_PERCENT = 8.0, 2.0
+# With more, most runs end while they read, and never change anything.
+PERCENT, ENGINE_PERCENT = 4.0, 1.0
 SLOWEST_SECONDS = 2.0
 WEIGHTS = {"500": 3, "429": 2, "reset": 3, "answer lost": 2, "slow": 4, "truncated": 3, "kind": 2}
 

@@ -113,7 +113,8 @@ def command(project: Workspace, *, elected: bool) -> list[str]:
     election = (
         ["--leader-elect", "--lease-namespace", PLATFORM] if elected else ["--no-leader-elect"]
     )
-    return [str(project.python), "-m", "pic", *words, *election]
+    # The attacks never pause. With the default, each watcher is killed while it waits for quiet.
+    return [str(project.python), "-m", "pic", *words, *election, "--config", "quietMaxMs=100"]
 
 
 def child_pid(supervisor: int) -> int | None:
