@@ -328,14 +328,20 @@ def run(seconds: float, seed: int, target_name: str) -> int:
         )
         chaos.deploy()
         chaos.fail_everything(seconds)
-        runs = replicas.count_runs(watchers.logs)
-        print_line(f"runs during the faults: {format_counts(runs) or 'none'}")
-        if runs["started"] < seconds / 60:
-            print_line("less than one run in a minute proves nothing: use an idle machine")
-            return 1
+        check_runs(watchers, seconds)
         with watchers.running(2, elected=True):
             settled = chaos.settle()
         return conclude(chaos, settled=settled)
+
+
+def check_runs(watchers: Replicas, seconds: float) -> None:
+    """Print how the runs have ended so far, and exit if they are too few to prove anything."""
+    runs = replicas.count_runs(watchers.logs)
+    print_line(f"runs during the faults: {format_counts(runs) or 'none'}")
+    for line in replicas.crashes(watchers.logs):
+        print_line(line)
+    if runs["started"] < seconds / 60:
+        sys.exit("chaos: less than one run in a minute proves nothing: use an idle machine")
 
 
 def child(rng: random.Random) -> random.Random:

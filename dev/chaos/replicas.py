@@ -4,6 +4,7 @@ import contextlib
 import json
 import os
 import random
+import re
 import signal
 import subprocess
 import sys
@@ -136,6 +137,12 @@ def count_runs(logs: Path) -> Counter[str]:
                 entry = json.loads(line)
                 counts.update(_run_events(entry.get("msg", ""), entry.get("exit_code")))
     return counts
+
+
+def crashes(logs: Path) -> Iterator[str]:
+    """Yield the lines in the logs with which runs have ended with exit code 1."""
+    for log in sorted(logs.glob("watch-*.log")):
+        yield from re.findall(r'.*"exit_code": 1\b.*', log.read_text(errors="replace"))
 
 
 def _run_events(message: str, code: object) -> Iterator[str]:
