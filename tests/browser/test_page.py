@@ -34,6 +34,18 @@ const table = document.getElementById("table");
 const outside = table.offsetWidth - table.parentElement.offsetWidth;
 return Math.max(page.scrollWidth - page.clientWidth, outside);
 """
+BROKEN_WORDS = """
+const texts = document.createTreeWalker(document.getElementById("table"), NodeFilter.SHOW_TEXT);
+const [broken, range] = [[], new Range()];
+while (texts.nextNode()) {
+  for (const word of texts.currentNode.data.matchAll(/[A-Z]?[a-z0-9]+/g)) {
+    range.setStart(texts.currentNode, word.index);
+    range.setEnd(texts.currentNode, word.index + word[0].length);
+    if (range.getClientRects().length > 1) broken.push(word[0]);
+  }
+}
+return broken;
+"""
 AXE = "return axe.run().then((it) => it.violations.map((one) => [one.id, one.nodes[0].html]))"
 
 
@@ -210,3 +222,16 @@ def test_axe_finds_no_barrier(
         window.run("for (const it of document.querySelectorAll('details')) it.open = true")
         window.run(axe)
         assert window.run(AXE) == [], name
+
+
+def test_a_long_name_breaks_between_its_words(window: Browser, tmp_path: Path) -> None:
+    row = HostRow(
+        host="handbook.engineering.internal.europe.company.example.com",
+        state=State.READY,
+        backends=("/ → http://handbook.engineering.svc.cluster.local:8080",),
+        notices=("DomainNotVerified",),
+    )
+    window.size(1200)
+    window.open(written(tmp_path, page.render(Exposure("Hosts", (row,)))))
+
+    assert (window.run(BROKEN_WORDS), hosts(window)) == ([], [row.host])

@@ -86,7 +86,16 @@
     button.type = "button";
     button.dataset.index = host.index;
     button.setAttribute("aria-expanded", "false");
+    // A screen reader would take each place to break for a space.
+    button.setAttribute("aria-label", head.textContent);
     head.replaceChildren(button);
+    host.row.querySelectorAll("button, div").forEach(offerBreaks);
+  }
+
+  // A browser knows no place to break a name, and would split a port such as 8080.
+  function offerBreaks(holder) {
+    const words = holder.textContent.match(/[./:]*[A-Z]*[^./:A-Z]*/g).filter(Boolean);
+    holder.replaceChildren(...words.flatMap((word) => [element("wbr", ""), word]).slice(1));
   }
 
   function toggle(button) {
