@@ -15,6 +15,7 @@ from xdist.scheduler import LoadScopeScheduling
 
 from pic.core import private_folder
 from tests.support.planted import leaks
+from tests.support.systems import System, simulate
 
 HERE = Path(__file__).parent
 # Tests of these folders cover every branch of pic/. Tracing any others would only slow them down.
@@ -82,6 +83,16 @@ def _runtime_folder(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv(private_folder.VARIABLE, str(folder))
         yield
+
+
+@pytest.fixture(scope="session")
+def macos(tmp_path_factory: pytest.TempPathFactory) -> System:
+    return simulate("darwin", tmp_path_factory.mktemp("system"))
+
+
+@pytest.fixture(scope="session")
+def windows(tmp_path_factory: pytest.TempPathFactory) -> System:
+    return simulate("win32", tmp_path_factory.mktemp("system"))
 
 
 @pytest.hookimpl(wrapper=True)
