@@ -6,6 +6,7 @@ than everything else in a watcher.
 
 import socket
 import ssl
+import sys
 import tempfile
 from collections.abc import Mapping
 from ipaddress import ip_address, ip_network
@@ -20,13 +21,17 @@ from pic.core.frozen import frozen
 # As many as the threads that send requests at once: readers of a snapshot, or hooks of a run.
 CONNECTIONS = 16
 _HOST, _PORT = "KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"
+if sys.platform == "darwin":
+    _IDLE = socket.TCP_KEEPALIVE
+else:
+    _IDLE = socket.TCP_KEEPIDLE
 # Detects within a minute that the peer has disappeared, even while no request is in progress. A
 # watch may be silent for long, and a load balancer drops idle connections without a reset.
 # TCP_NODELAY is the default of urllib3, which these options replace.
 KEEP_ALIVE = [
     (socket.IPPROTO_TCP, socket.TCP_NODELAY, 1),
     (socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1),
-    (socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, 30),
+    (socket.IPPROTO_TCP, _IDLE, 30),
     (socket.IPPROTO_TCP, socket.TCP_KEEPINTVL, 10),
     (socket.IPPROTO_TCP, socket.TCP_KEEPCNT, 3),
 ]

@@ -6,12 +6,12 @@ clock how long the record has stayed the same. The holder gives up sooner than t
 before its last write. See docs/monitoring.md.
 """
 
-import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 
 from pic.cluster.listing import StatusError, Timeouts, Transport
+from pic.core.clock import boot_clock
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, integer, mapping, text
@@ -22,12 +22,6 @@ TIMEOUTS = Timeouts(connect=1.0, read=3.0, retry_after=1, backoff=0.2, retries=1
 # `_read` handles a 404 for the Lease. Any other 404 means that the namespace is missing.
 PERMANENT_STATUSES = (401, 403, 404)
 CONFLICT = 409
-
-
-def boot_clock() -> float:
-    """Return seconds that no adjustment of the clock changes, and that include suspend."""
-    # CLOCK_MONOTONIC stops during suspend, and then a holder would not notice that it has expired.
-    return time.clock_gettime(time.CLOCK_BOOTTIME)
 
 
 def _wall_clock() -> datetime:
@@ -71,7 +65,8 @@ class Leader:
 
     Attributes:
         identity: Identifies this process. Two processes with one identity would both lead.
-        clock: Seconds that never go back.
+        clock: Seconds that never go back, and that include suspend: otherwise a holder would not
+            notice that it has expired.
         wall: The time that is written into the Lease, for people only.
         problem: Why the last attempt failed; empty if it succeeded.
     """

@@ -18,7 +18,7 @@ def trim() -> None:
         cached.cache_clear()
     gc.collect()
     # glibc keeps freed memory for later allocations. malloc_trim returns it to the system. Other C
-    # libraries, such as musl, do not have the function.
+    # libraries, such as musl and that of macOS, do not have the function.
     with contextlib.suppress(AttributeError):
         ctypes.CDLL(None).malloc_trim(0)
 

@@ -6,10 +6,10 @@ the boot, which no change of the time changes. Only Linux tells these (see proc(
 """
 
 import os
-import time
 from enum import Enum
 from pathlib import Path
 
+from pic.core.clock import boot_clock
 from pic.core.frozen import frozen
 
 PROC = Path("/proc")
@@ -72,7 +72,7 @@ def start_of(pid: int, proc: Path = PROC) -> int | None:
 
 def age(start: int) -> float:
     """Return for how many seconds a process has existed. The time of day plays no part in it."""
-    return time.clock_gettime(time.CLOCK_BOOTTIME) - start / os.sysconf("SC_CLK_TCK")
+    return boot_clock() - start / os.sysconf("SC_CLK_TCK")
 
 
 def is_cli(pid: int, proc: Path = PROC) -> bool:

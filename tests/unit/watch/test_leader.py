@@ -6,8 +6,9 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from pic.cluster.listing import StatusError
+from pic.core.clock import boot_clock
 from pic.core.errors import ClusterError
-from pic.watch.leader import Leader, LeaseTimes, boot_clock
+from pic.watch.leader import Leader, LeaseTimes
 from tests.support.leases import (
     NO_ANSWER,
     PATH,
