@@ -8,6 +8,9 @@ parent. It ends them when the program ends, when it receives SIGTERM, and when i
 even by SIGKILL. They have a few seconds for that, because a plugin may hold a session of Pi-hole.
 SIGINT is left to the program: a terminal sends it to the whole process group.
 
+Other systems, such as macOS, have no subreaper. There it looks for the processes below it and in
+its session, so its caller must start it in a session of its own.
+
 If the variable PIC_RUN_RECORD names a file, the program adds a line with its pid and its start to
 that file before it begins: whoever finds a lock of this program later can tell whether it runs.
 """
@@ -17,6 +20,7 @@ import ctypes
 import os
 import signal
 import sys
+import time
 
 PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER = 1, 36
 # The time between SIGTERM and SIGKILL, and between one SIGKILL and the next.
@@ -25,7 +29,12 @@ GRACE_SECONDS, REPEAT_SECONDS = 3.0, 0.1
 # just before a blocking waitpid: Python runs handlers between two of its own instructions only.
 WAITED_FOR = (signal.SIGCHLD, signal.SIGTERM)
 Mask = tuple[int, ...]
+# The parent and the session of each process.
+Table = dict[int, tuple[int, int]]
 RECORD = "PIC_RUN_RECORD"
+# How late a supervisor that is no subreaper notices an end, at worst.
+POLL_SECONDS = 0.02
+PS = "/bin/ps"
 
 
 def main(arguments: list[str], calls: "SystemCalls") -> None:
@@ -48,7 +57,7 @@ def main(arguments: list[str], calls: "SystemCalls") -> None:
     finally:
         # A second SIGTERM must not interrupt the end of the children.
         signal.signal(signal.SIGTERM, signal.SIG_IGN)
-        end_children(child, calls)
+        calls.end_all(child)
     sys.exit(code if code >= 0 else 128 - code)
 
 
@@ -141,6 +150,91 @@ class SystemCalls:
         pids = [int(name) for name in os.listdir("/proc") if name.isdigit()]  # noqa: PTH208 - pathlib is slow to import
         return [pid for pid in pids if parent_of(pid) == os.getpid()]
 
+    def end_all(self, program: int) -> None:
+        """End the program and every process that it has left."""
+        end_children(program, self)
+
+
+class PortableCalls(SystemCalls):
+    """Does without prctl and /proc, by asking again and again."""
+
+    def __init__(self) -> None:
+        self._parent = self.parent()
+
+    def set_option(self, option: int, value: int) -> None:
+        """Set nothing: the other methods make up for the options."""
+
+    def next_end(self) -> tuple[int, int]:
+        """Wait until a child ends; exit on SIGTERM, and when the parent has ended."""
+        while True:
+            pid, status = self.wait(-1, os.WNOHANG)
+            if pid:
+                return pid, status
+            if signal.SIGTERM in signal.sigpending() or self.parent() != self._parent:
+                sys.exit(128 + signal.SIGTERM)
+            time.sleep(POLL_SECONDS)
+
+    def end_all(self, program: int) -> None:
+        """End the same processes as `end_children`, with the same signals in the same order."""
+        family, asked = Family(os.getpid()), {program}
+        # Before the program ends: nothing else ties a child in another session to it.
+        living = family.among(process_table())
+        with contextlib.suppress(ChildProcessError):
+            if self.wait(program, os.WNOHANG) == (0, 0):
+                self.kill(program, signal.SIGKILL)
+                self.wait(program, 0)
+        deadline = time.monotonic() + GRACE_SECONDS
+        while living and time.monotonic() < deadline:
+            orphans = {pid for pid, parent in living.items() if parent not in living}
+            self._send(orphans - asked, signal.SIGTERM)
+            asked |= orphans
+            time.sleep(POLL_SECONDS)
+            living = family.among(process_table())
+        killed: set[int] = set()
+        # Once each, or a process of another user would keep this one here for ever.
+        while stubborn := living.keys() - killed:
+            self._send(stubborn, signal.SIGKILL)
+            killed |= stubborn
+            living = family.among(process_table())
+
+    def _send(self, pids: set[int], number: signal.Signals) -> None:
+        for pid in sorted(pids):
+            with contextlib.suppress(ProcessLookupError, PermissionError):
+                self.kill(pid, number)
+
+
+class Family:
+    """The processes below one process, and those in a session that one of them has begun.
+
+    An orphan loses its parent, but keeps its session, which has the pid of its first process.
+    """
+
+    def __init__(self, root: int) -> None:
+        self._root, self._known = root, {root}
+
+    def among(self, table: Table) -> dict[int, int]:
+        """Return the members in a table, each with its parent, and remember them."""
+        while new := {pid for pid in table.keys() - self._known if self._known & {*table[pid]}}:
+            self._known |= new
+        return {pid: table[pid][0] for pid in (self._known & table.keys()) - {self._root}}
+
+
+def process_table() -> Table:
+    """Return the running processes of this machine; none if ps cannot run."""
+    import subprocess  # noqa: PLC0415 - slow to import, and Linux does without it
+
+    table: Table = {}
+    with contextlib.suppress(OSError):
+        # In a group of its own, so that a SIGINT for the program does not cut the list short.
+        command = [PS, "-A", "-o", "pid=", "-o", "ppid=", "-o", "stat="]
+        listed = subprocess.run(command, capture_output=True, process_group=0, check=False)  # noqa: S603 - a fixed command
+        for pid, parent, state in map(bytes.split, listed.stdout.splitlines()):
+            # The column for the session shows 0 on macOS. ps itself has ended, so it is left out.
+            with contextlib.suppress(OSError):
+                if not state.startswith(b"Z"):
+                    table[int(pid)] = (int(parent), os.getsid(int(pid)))
+    return table
+
 
 def parent_of(pid: int) -> int:
     """Return the pid of the parent of a process; 0 if the process has ended."""
@@ -159,4 +253,4 @@ def stat_fields(pid: int) -> list[str]:
 
 
 if __name__ == "__main__":
-    main(sys.argv[1:], SystemCalls())
+    main(sys.argv[1:], SystemCalls() if sys.platform == "linux" else PortableCalls())

@@ -17,7 +17,7 @@ from pathlib import Path
 from types import FrameType
 from typing import IO, TYPE_CHECKING, TypeAlias
 
-from pic.core import supervisor
+from pic.core import process_group, supervisor
 from pic.core.command_result import CommandResult
 from pic.core.errors import EngineError
 
@@ -47,6 +47,7 @@ class Command:
     def __init__(
         self, environment: Mapping[str, str] = os.environ, platform: str = sys.platform
     ) -> None:
+        del platform  # callers may pass it, but every system has the supervisor
         path = shutil.which("pulumi", path=environment.get("PATH", os.defpath))
         if not path:
             raise EngineError(
@@ -55,7 +56,6 @@ class Command:
             )
         self.command = path
         self._environment = environment
-        self._platform = platform
         self.interrupted = False
         self.code = 0
 
@@ -80,8 +80,9 @@ class Command:
         on_error: OnOutput | None = None,
     ) -> CommandResult:
         """Run a command to its end and return what it printed, whatever its exit code."""
+        supervised = (sys.executable, "-I", "-S", SUPERVISOR, str(os.getpid()))
         process = subprocess.Popen(
-            [*_supervisor(self._platform), self.command, "--non-interactive", *args],
+            [*supervised, self.command, "--non-interactive", *args],
             cwd=cwd,
             env={**self._environment, **additional_env, "PULUMI_AUTOMATION_API": "true"},
             stdin=subprocess.DEVNULL,
@@ -106,11 +107,10 @@ class Command:
             nonlocal count
             count += 1
             self.interrupted = True
-            with contextlib.suppress(ProcessLookupError):
-                if count > PATIENCE_SIGNALS:
-                    process.terminate()
-                else:
-                    os.killpg(process.pid, signal.SIGINT)
+            if count > PATIENCE_SIGNALS:
+                process.terminate()
+            else:
+                process_group.interrupt(process)
 
         # Python allows only the main thread to set signal handlers.
         if threading.current_thread() is not threading.main_thread():
@@ -122,14 +122,6 @@ class Command:
         finally:
             for number, handler in handlers.items():
                 signal.signal(number, handler)
-
-
-def _supervisor(platform: str) -> tuple[str, ...]:
-    """Return the start of a command line that runs the rest of it under the supervisor."""
-    # The supervisor needs /proc and prctl, which only Linux has.
-    if platform != "linux":
-        return ()
-    return (sys.executable, "-I", "-S", SUPERVISOR, str(os.getpid()))
 
 
 def _read(

@@ -8,9 +8,7 @@ The main thread must start the child. The supervisor asks the kernel for a signa
 ends, and for Linux the parent is the thread that started it.
 """
 
-import contextlib
 import os
-import signal
 import subprocess
 import sys
 import threading
@@ -18,7 +16,7 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import IO
 
-from pic.core import logs, supervisor
+from pic.core import logs, process_group, supervisor
 from pic.core.logs import Log
 
 SUPERVISOR = str(Path(supervisor.__file__))
@@ -66,8 +64,7 @@ class ChildProcess:
     def interrupt(self) -> None:
         """Ask the child to stop; an engine then saves what it has done so far."""
         # The signal goes to the whole group, because the supervisor does not pass SIGINT on.
-        with contextlib.suppress(ProcessLookupError):
-            os.killpg(self._process.pid, signal.SIGINT)
+        process_group.interrupt(self._process)
 
     def terminate(self) -> int:
         """End the child and all that it started, and return its exit code."""

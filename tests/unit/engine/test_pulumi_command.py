@@ -2,7 +2,6 @@
 
 import os
 import signal
-import sys
 import threading
 from collections.abc import Callable
 from pathlib import Path
@@ -25,10 +24,10 @@ WAITS = "sleep 20 & echo $!\nuntil wait; do :; done"
 def make_command(tmp_path: Path) -> MakeCommand:
     """Return a function that makes a command whose CLI is a shell script."""
 
-    def make_command(script: str, platform: str = sys.platform, **variables: str) -> Command:
+    def make_command(script: str, **variables: str) -> Command:
         folder = write_executable(tmp_path / "bin" / "pulumi", f"#!/bin/sh\n{script}\n").parent
         path = f"{folder}:{os.environ['PATH']}"
-        return Command({**os.environ, "PATH": path, **variables}, platform)
+        return Command({**os.environ, "PATH": path, **variables})
 
     return make_command
 
@@ -131,16 +130,6 @@ def test_a_thread_that_cannot_handle_signals_runs_commands_as_well(
     thread.join()
 
     assert list(map(output_of, results)) == [(0, "done\n", "")]
-
-
-def test_other_systems_than_linux_have_no_supervisor(
-    make_command: MakeCommand, tmp_path: Path
-) -> None:
-    command = make_command("echo $PPID", platform="darwin")
-
-    result = command.run([], str(tmp_path), {})
-
-    assert output_of(result) == (0, f"{os.getpid()}\n", "")
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,27 @@
+"""Sends signals to a child that leads a process group, and to the rest of that group."""
+
+import contextlib
+import os
+import signal
+import subprocess
+import sys
+from typing import AnyStr
+
+
+def interrupt(leader: "subprocess.Popen[AnyStr]") -> None:
+    """Ask the processes of a group to stop, if any is left."""
+    _send(leader.pid, signal.SIGINT)
+
+
+def kill(leader: "subprocess.Popen[AnyStr]") -> None:
+    """Kill the processes of a group, if any is left. On Windows, kill only its leader."""
+    if sys.platform == "win32":
+        leader.kill()
+    else:
+        _send(leader.pid, signal.SIGKILL)
+
+
+def _send(group: int, number: signal.Signals) -> None:
+    # macOS answers EPERM for a group whose processes have all ended, but are not yet waited for.
+    with contextlib.suppress(ProcessLookupError, PermissionError):
+        os.killpg(group, number)
