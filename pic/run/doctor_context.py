@@ -5,12 +5,12 @@ Each command of the CLI has a time limit and never prompts, so the doctor always
 
 import os
 import shutil
-import signal
 import subprocess
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 from pathlib import Path
 
+from pic.core import process_group
 from pic.core.command_result import CommandResult
 from pic.core.errors import EngineError
 from pic.core.frozen import frozen
@@ -69,7 +69,7 @@ class DoctorContext:
         try:
             stdout, stderr = process.communicate(timeout=self.seconds)
         except subprocess.TimeoutExpired as error:
-            os.killpg(process.pid, signal.SIGKILL)
+            process_group.kill(process)
             process.communicate()
             command = " ".join(("pulumi", *arguments[:2]))
             raise EngineError(f"`{command}` did not answer within {self.seconds:g} s") from error

@@ -5,16 +5,15 @@ argument, and bounds its time and its output. The tool runs with the permissions
 files of strangers only where there are no secrets (docs/reviewing.md).
 """
 
-import contextlib
 import os
 import shutil
-import signal
 import subprocess
 import threading
 from collections.abc import Callable, Sequence
 from enum import StrEnum
 from typing import IO, cast
 
+from pic.core import process_group
 from pic.core.errors import ManifestError
 from pic.core.frozen import frozen
 from pic.core.visible import blanked
@@ -89,7 +88,7 @@ def _output(argv: Sequence[str], where: str, limit: int, seconds: float) -> byte
 
     def stop() -> None:
         late.set()
-        _kill(process)
+        process_group.kill(process)
 
     timer = threading.Timer(seconds, stop)
     with process:
@@ -101,7 +100,7 @@ def _output(argv: Sequence[str], where: str, limit: int, seconds: float) -> byte
         finally:
             timer.cancel()
             if process.poll() is None:
-                _kill(process)
+                process_group.kill(process)
     if len(output) > limit:
         raise ManifestError(where, f"its output is larger than {limit // MIB} MiB")
     if late.is_set():
@@ -123,12 +122,6 @@ def _started(argv: Sequence[str], where: str) -> "subprocess.Popen[bytes]":
         )
     except OSError as error:
         raise ManifestError(where, f"cannot be started: {error.strerror or error}") from error
-
-
-def _kill(process: "subprocess.Popen[bytes]") -> None:
-    # The group exists until the last process in it has ended.
-    with contextlib.suppress(ProcessLookupError, PermissionError):
-        os.killpg(process.pid, signal.SIGKILL)
 
 
 class _Tail:

@@ -1,9 +1,7 @@
 """Checks a provider of pic: can the engine find it, and does it start with this Python?"""
 
-import contextlib
 import os
 import select
-import signal
 import subprocess
 import sys
 import tempfile
@@ -11,6 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import IO, cast
 
+from pic.core import process_group
 from pic.core.findings import USAGE, Finding, failed, passed
 from pic.run.doctor_context import DoctorContext
 
@@ -53,8 +52,7 @@ def _start_problem(file: Path, context: DoctorContext) -> str:
         with process:
             output = _first_output(cast(IO[bytes], process.stdout), context.seconds)
             # It has no work to finish, because no request was sent to it.
-            with contextlib.suppress(ProcessLookupError):
-                os.killpg(process.pid, signal.SIGKILL)
+            process_group.kill(process)
         errors.seek(0)
         error_lines = errors.read().decode(errors="replace").strip().splitlines()
     # A provider prints the port that it listens on. The engine waits for that.
