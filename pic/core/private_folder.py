@@ -6,6 +6,7 @@ depend on a login session, as XDG_RUNTIME_DIR does: a cron job has none, and a l
 
 import os
 import stat
+import sys
 import tempfile
 from collections.abc import Mapping
 from pathlib import Path
@@ -19,7 +20,9 @@ _OTHERS = 0o077  # a bit such as setgid, which a volume passes on, opens it to n
 
 def shared(environment: Mapping[str, str] = os.environ) -> Path:
     """Return the folder that holds the private folders: that of PIC_RUNTIME_DIR, or a temporary."""
-    return Path(environment.get(VARIABLE) or tempfile.gettempdir())
+    # On macOS each user has another TMPDIR, and a cron job has none.
+    temporary = "/tmp" if sys.platform == "darwin" else None  # noqa: S108 - `prepare` checks the owner
+    return Path(environment.get(VARIABLE) or temporary or tempfile.gettempdir())
 
 
 def path(environment: Mapping[str, str] = os.environ) -> Path:
