@@ -122,7 +122,8 @@ def kubeconfig_files(settings: Settings, environment: Mapping[str, str]) -> Sequ
 
 def home_file(environment: Mapping[str, str]) -> Path:
     """Return the kubeconfig in the home directory, which need not exist."""
-    return Path(environment.get("HOME", "")) / ".kube" / "config"
+    # Windows has the second variable only.
+    return Path(environment.get("HOME") or environment.get("USERPROFILE", "")) / ".kube" / "config"
 
 
 def plugin_problems(
