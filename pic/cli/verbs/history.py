@@ -10,6 +10,7 @@ from difflib import get_close_matches
 from pathlib import Path
 
 from pic.cli import common, screen
+from pic.core import windows
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.register import Register
 from pic.core.visible import visible
@@ -119,6 +120,7 @@ def past_of(
         last: How many deployments to read.
         remarks: What could not be read so far.
     """
+    windows.refuse("reading the history of a stack")
     # These imports take a tenth of a second, which the other verbs save.
     from pic.engine.backend import history  # noqa: PLC0415
     from pic.engine.backend import past as backend  # noqa: PLC0415
