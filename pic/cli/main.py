@@ -14,7 +14,7 @@ from typing import NoReturn
 
 from pic.cli import common
 from pic.cli.verbs import SUMMARIES
-from pic.core import logs, pages
+from pic.core import logs, pages, windows
 from pic.core.errors import EXIT_CODES, INTERRUPTED, PicError, RefusedError, SettingsError
 from pic.core.logs import LogFormat
 
@@ -40,6 +40,8 @@ EPILOG = "\n".join(
         *(f"  {code:<4} {meaning}" for code, meaning in EXIT_CODES.items()),
     ]
 )
+# These start the engine, read its backend, or write the shell scripts of its plugins.
+UNIX_VERBS = ("init", "doctor", "preview", "up", "history", "drift", "watch", "destroy")
 
 
 class UsageError(Exception):
@@ -172,6 +174,8 @@ def _log_format(value: str | None) -> LogFormat | None:
 
 def _run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     try:
+        if options.verb in UNIX_VERBS:
+            windows.refuse(f"pic {options.verb}")
         exit_code: int = options.run(options, environment)
         sys.stdout.flush()
     except PicError as error:

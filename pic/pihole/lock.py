@@ -6,7 +6,6 @@ folder of one user. The kernel releases the lock when its holder dies.
 """
 
 import contextlib
-import fcntl
 import hashlib
 import os
 import re
@@ -14,12 +13,10 @@ import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from pic.core import private_folder
+from pic.core import private_folder, windows
 from pic.core.errors import PiholeError
 from pic.core.frozen import frozen
 
-# NOFOLLOW and NONBLOCK: the folder is world-writable, so a link or a FIFO may wait at the path.
-_READING = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC
 _MODE = 0o644  # a user may lock a file as soon as they may read it
 
 
@@ -50,7 +47,9 @@ def hold_lock(url: str, timeouts: LockTimeouts | None = None) -> Iterator[None]:
 
     Raises:
         PiholeError: Another run holds the lock for too long, or the lock file cannot be opened.
+        SettingsError: This is Windows.
     """
+    windows.refuse("working with Pi-hole")
     path = lock_path(url)
     timeouts = timeouts or LockTimeouts()
     try:
@@ -86,11 +85,13 @@ def holder(table: str, inode: int) -> int | None:
 
 
 def _open(path: Path) -> int:
+    # NOFOLLOW and NONBLOCK: the folder is world-writable, so a link or a FIFO may wait at the path.
+    reading = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC
     # Without O_CREAT at first: in a world-writable folder, Linux may refuse O_CREAT for a file of
     # another user, even if the file exists (fs.protected_regular in proc(5)).
     with contextlib.suppress(FileNotFoundError):
-        return os.open(path, _READING)
-    handle = os.open(path, _READING | os.O_CREAT, _MODE)
+        return os.open(path, reading)
+    handle = os.open(path, reading | os.O_CREAT, _MODE)
     os.fchmod(handle, _MODE)  # undoes a umask that would keep other users from reading the file
     return handle
 
@@ -110,6 +111,8 @@ def _acquire(handle: int, url: str, timeouts: LockTimeouts) -> None:
 
 
 def _try_lock(handle: int) -> bool:
+    import fcntl  # noqa: PLC0415 - Windows does not have it
+
     try:
         fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:

@@ -1,0 +1,135 @@
+"""Runs the command line and the Pulumi program on a simulated Windows and a simulated macOS."""
+
+import os
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from dev.workspace import ROOT
+from pic.cli.verbs import SUMMARIES
+from pic.settings.stack_file import StackFile
+from tests.support.api import CLUSTER, REMEMBERING, fill_cluster, ingress, serving
+from tests.support.systems import System
+
+WSL = "needs WSL on Windows: install pic in the Windows Subsystem for Linux\n"
+HOST = "app.example.com"
+OFFLINE = f"--offline --manifests {ROOT / 'dev' / 'try'}"
+REFUSED = ("init", "doctor", "preview", "up", "history", "drift", "watch", "destroy")
+# Command lines, each with a word of its output.
+RUNNING = {
+    "--version": "pic ",
+    "up --help": "--acknowledge",
+    "help": "limits",
+    "completion bash": "destroy",
+    "comment --help": "usage",
+    f"plan {OFFLINE}": "shop.example.com",
+    f"page {OFFLINE}": "shop.example.com",
+    "plan": HOST,
+    "diff": HOST,
+    "status": HOST,
+    f"explain {HOST}": HOST,
+    "snapshot": HOST,
+    "admission": "ValidatingAdmissionPolicy",
+}
+
+
+@pytest.fixture
+def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
+    """Provide a stack whose cluster is in the kubeconfig of a user of Windows."""
+    StackFile(tmp_path, "prod").merge({"clusterId": CLUSTER, **REMEMBERING})
+    (tmp_path / ".kube").mkdir()
+    monkeypatch.delenv("HOME", raising=False)
+    monkeypatch.setenv("USERPROFILE", str(tmp_path))
+    with serving() as api:
+        fill_cluster(api, [ingress("web", HOST)])
+        api.kubeconfig(tmp_path / ".kube" / "config")
+        yield tmp_path
+
+
+def test_every_verb_is_tried_on_windows() -> None:
+    assert {*SUMMARIES} - {*REFUSED} - {line.split()[0] for line in RUNNING} == set()
+
+
+@pytest.mark.parametrize("verb", REFUSED)
+def test_on_windows_a_verb_that_cannot_run_names_wsl_and_writes_nothing(
+    windows: System, tmp_path: Path, verb: str
+) -> None:
+    done = windows.run("-m", "pic", verb, "--stack", "prod", cwd=tmp_path)
+
+    assert (done.returncode, done.stdout, done.stderr) == (2, "", f"pic: pic {verb} {WSL}")
+    assert list(tmp_path.iterdir()) == []
+
+
+@pytest.mark.parametrize(("line", "word"), RUNNING.items(), ids=lambda it: it.partition(" /")[0])
+def test_on_windows_a_verb_without_the_engine_runs(
+    windows: System, project: Path, line: str, word: str
+) -> None:
+    done = windows.run("-m", "pic", *line.split(), cwd=project)
+
+    assert (done.returncode, word in done.stdout) == (0, True), done.stderr
+
+
+def test_on_windows_the_page_of_a_live_stack_names_wsl(windows: System, project: Path) -> None:
+    done = windows.run("-m", "pic", "page", cwd=project)
+
+    assert (done.returncode, done.stderr) == (2, f"pic: reading the history of a stack {WSL}")
+
+
+def test_on_windows_a_stack_with_a_pihole_names_wsl(
+    windows: System, project: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    settings = {"piholeUrl": "http://127.0.0.1:1", "piholeTargetIp": "192.0.2.1"}
+    StackFile(project, "prod").merge({"targets": ["pangolin", "pihole"], **settings})
+    monkeypatch.setenv("PIHOLE_PASSWORD", "unused")
+
+    done = windows.run("-m", "pic", "diff", cwd=project)
+
+    assert (done.returncode, done.stderr) == (2, f"pic: working with Pi-hole {WSL}")
+
+
+def test_on_windows_the_watcher_does_not_start_itself_again(windows: System) -> None:
+    code = "from pic.cli.allocator import choose_allocator; choose_allocator(['watch'], {}, print)"
+
+    assert windows.output(code) == ""
+
+
+def test_on_windows_the_program_fails_with_the_error_that_pulumi_shows_alone(
+    windows: System,
+) -> None:
+    done = windows.run(ROOT / "__main__.py")
+
+    assert done.stderr.endswith(f"RunError: the Pulumi program of pic {WSL}")
+
+
+def test_on_macos_every_module_can_be_imported(macos: System) -> None:
+    code = """
+import importlib, pkgutil, pic
+names = [it.name for it in pkgutil.walk_packages(pic.__path__, "pic.")]
+print(all(map(importlib.import_module, names)), "pic.cluster.endpoint" in names)
+"""
+
+    assert macos.output(code) == "True True"
+
+
+def test_on_macos_a_silent_connection_is_probed_after_30_seconds(macos: System) -> None:
+    code = """
+import socket
+from pic.cluster.endpoint import KEEP_ALIVE
+with socket.socket() as connection:
+    for option in KEEP_ALIVE:
+        connection.setsockopt(*option)
+    print(connection.getsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPALIVE))
+"""
+
+    assert macos.output(code) == "30"
+
+
+def test_on_macos_the_folder_of_locks_does_not_depend_on_the_login(
+    macos: System, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("TMPDIR", str(tmp_path))
+
+    folder = macos.output("from pic.core import private_folder; print(private_folder.path({}))")
+
+    assert Path(folder).parts == ("/", "tmp", f"pic-{os.getuid()}")
