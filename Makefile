@@ -34,13 +34,14 @@ $(VENV)/.ready: requirements-dev.txt pyproject.toml
 	@$(PY) -m pip install --quiet --disable-pip-version-check --no-deps --no-build-isolation --editable .
 	@touch $@
 
+# The platform is named, so that every machine writes the same files.
+lock: COMPILE = $(VENV)/bin/uv pip compile --quiet --no-strip-extras --generate-hashes --no-header --no-annotate \
+  --python-version 3.11 --python-platform linux \
+  --exclude-newer "$$($(PY) -c 'import time; print(time.strftime("%Y-%m-%d", time.gmtime(time.time() - 7 * 86400)))')"
 lock: setup ## Compiles the lock files from pyproject.toml and dev/*.in
 	@for out in requirements.txt "requirements-dev.txt --extra dev"; do \
-	  $(VENV)/bin/uv pip compile --quiet --no-strip-extras --generate-hashes --no-header --no-annotate --python-version 3.11 \
-	    --exclude-newer "$$(date -u -d '7 days ago' +%Y-%m-%d)" --constraint dev/constraints.txt pyproject.toml --output-file $$out; done
-	@for name in moto publishing; do \
-	  $(VENV)/bin/uv pip compile --quiet --no-strip-extras --generate-hashes --no-header --no-annotate --python-version 3.11 \
-	    --exclude-newer "$$(date -u -d '7 days ago' +%Y-%m-%d)" dev/$$name.in --output-file dev/$$name.txt; done
+	  $(COMPILE) --constraint dev/constraints.txt pyproject.toml --output-file $$out || exit; done
+	@for name in moto publishing; do $(COMPILE) dev/$$name.in --output-file dev/$$name.txt || exit; done
 
 $(PUBLISHING)/.ready: dev/publishing.txt
 $(TRY)/.ready: requirements.txt
@@ -92,10 +93,11 @@ fmt: setup ## Formats the code
 	@$(VENV)/bin/ruff format .
 	@$(VENV)/bin/ruff check --fix .
 
-lint: setup ## Runs ruff, mypy and the import contracts, and counts the "no cover" marks
+lint: setup ## Runs ruff, mypy for Linux and for macOS, and the import contracts, and counts the "no cover" marks
 	@$(VENV)/bin/ruff check .
 	@$(VENV)/bin/ruff format --check .
 	@$(VENV)/bin/mypy
+	@$(VENV)/bin/mypy --platform darwin --cache-dir .mypy_cache/darwin pic dev __main__.py
 	@$(VENV)/bin/lint-imports --no-logo
 	@$(PY) -m dev.marks
 
