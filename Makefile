@@ -16,7 +16,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py tes
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel tutorial docs-site lock toolchain servers cluster pihole pangolin kubectl fmt lint test test-fast test-pangolin cases kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel tutorial docs-site lock toolchain servers cluster pihole pangolin kubectl fmt lint test test-fast test-pangolin record-pangolin cases kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
 
 help: ## Lists the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  \033[1m%-13s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -83,7 +83,7 @@ pihole: setup ## Runs a simulated Pi-hole in the foreground, and prints its URL,
 	@$(PY) -m dev.pihole fetch
 	@$(PY) -m dev.pihole $(ARGS)
 
-pangolin: setup ## Runs a simulated Pangolin API in the foreground, and prints its URL and key; ARGS="--slow"
+pangolin: setup ## Runs a simulated Pangolin API in the foreground, and prints its URL and key; ARGS="--slow --version 1.22"
 	@$(PY) -m dev.pangolin_api $(ARGS)
 
 kubectl: setup ## Runs kubectl against that control plane: make kubectl ARGS="get ingress -A"
@@ -110,6 +110,10 @@ test-fast: setup ## Runs the tests that need neither a cluster nor the engine
 test-pangolin: toolchain ## Runs tests against the real Pangolin of PANGOLIN_TEST_URL, PANGOLIN_TEST_ORG and PANGOLIN_TEST_KEY
 	@test -n "$$PANGOLIN_TEST_URL" || { echo "test-pangolin: set PANGOLIN_TEST_URL: see CONTRIBUTING.md"; exit 1; }
 	@$(PY) -m pytest -q -n 0 -rs $(REAL) $(ARGS)
+
+record-pangolin: setup ## Records the answers of that Pangolin, which the simulated one must then give; VERSION=1.22.0
+	@test -n "$(VERSION)" || { echo "record-pangolin: name the server's version: make record-pangolin VERSION=1.22.0"; exit 1; }
+	@$(PY) -m dev.pangolin_api.recording tests/dev/recordings/pangolin-$(VERSION).jsonl
 
 cases: setup ## Runs the cases in every folder ../shared/cases*, if there is one
 	@failed=0; for folder in $(wildcard ../shared/cases*); do \

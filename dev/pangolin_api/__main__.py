@@ -1,6 +1,6 @@
 """Runs the simulator in the foreground.
 
-python -m dev.pangolin_api [--version 1.15|1.18|1.22] [--tls] [--slow]
+python -m dev.pangolin_api [--version 1.22] [--tls] [--slow]
 """
 
 import argparse
@@ -10,16 +10,16 @@ import signal
 from threading import Event
 
 from dev.controlplane.echo import echo
-from dev.pangolin_api import MEASURED, V1_15, V1_18, V1_22, Moment, Pangolin
+from dev.pangolin_api import MEASURED, NEWEST, PROFILES, V1_15, V1_16, Moment, Pangolin, label
 from dev.pangolin_api.server import ORG
 
-_VERSIONS = {f"{major}.{minor}": (major, minor) for major, minor in (V1_15, V1_18, V1_22)}
+_VERSIONS = {label(version): version for version in (V1_15, V1_16, *PROFILES)}
 
 
 def main() -> None:
     """Run until Ctrl-C; print each write and what the proxy serves after it."""
     parser = argparse.ArgumentParser(prog="python -m dev.pangolin_api")
-    parser.add_argument("--version", choices=sorted(_VERSIONS), default="1.18")
+    parser.add_argument("--version", choices=sorted(_VERSIONS), default=label(NEWEST))
     parser.add_argument("--tls", action="store_true", help="serve HTTPS, for 127.0.0.1")
     parser.add_argument("--slow", action="store_true", help="take as long as a real Pangolin")
     options = parser.parse_args()

@@ -2,15 +2,19 @@
 
 import re
 from collections.abc import Callable
-from dataclasses import dataclass
+from contextlib import suppress
+from copy import deepcopy
+from dataclasses import dataclass, replace
 
-from dev.pangolin_api import schema
 from dev.pangolin_api.access import Access
+from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.listing import Listing
 from dev.pangolin_api.messages import Answer, Refusal, Request, no_route, success
+from dev.pangolin_api.openapi import document
+from dev.pangolin_api.profiles import V1_19, V1_22, Version
 from dev.pangolin_api.resources import Resources
-from dev.pangolin_api.schema import V1_22, Version
-from dev.pangolin_api.store import Key, Store
+from dev.pangolin_api.store import Key
+from dev.pangolin_api.tampering import without_fields
 from dev.pangolin_api.targets import Targets
 
 # A handler gets the id in the path and the request; for rules, the path holds the second id.
@@ -26,15 +30,20 @@ class _Route:
 
 
 class Api:
-    """The handlers, and the keys that may call them."""
+    """The handlers, and the keys that may call them.
 
-    def __init__(self, store: Store, version: Version, dashboard: str) -> None:
-        self._store = store
-        self._version = version
+    Attributes:
+        ignored: The fields and actions that it accepts without applying them.
+    """
+
+    def __init__(self, installation: Installation) -> None:
+        self._installation = installation
+        self._store, self._version = installation.store, installation.version
         self._routes = [
-            _Route(method, _pattern(path, version), action, handler)
-            for method, path, action, handler in _table(store, version, dashboard)
+            _Route(method, _pattern(path, self._version), action, handler)
+            for method, path, action, handler in _table(installation)
         ]
+        self.ignored: set[str] = set()
 
     def is_public(self, request: Request) -> bool:
         """Say whether a request needs no key, and so costs no argon2."""
@@ -47,8 +56,8 @@ class Api:
             Refusal: It is refused.
         """
         if request.method == "GET" and self.is_public(request):
-            document = schema.document(self._version)
-            return Answer(200, document if "openapi" in request.path else {"message": "Healthy"})
+            is_document = "openapi" in request.path
+            return Answer(200, document(self._version) if is_document else {"message": "Healthy"})
         if not request.path.startswith("/v1/"):
             return no_route(request)
         key = self._key(request.authorization)
@@ -58,15 +67,24 @@ class Api:
                 self._authorise(key, match[1], match[2])
                 if route.action not in key.actions:
                     raise Refusal(403, "Key does not have permission perform this action")
-                return route.handler(match[2], request)
+                return self._handle(route, match[2], request)
         return no_route(request)
+
+    def _handle(self, route: _Route, name: str, request: Request) -> Answer:
+        applied = without_fields(request, self.ignored)
+        if applied is request and route.action not in self.ignored:
+            return route.handler(name, request)
+        # A copy answers, so that nothing in the answer betrays what was left out.
+        answer = Api(replace(self._installation, store=deepcopy(self._store))).answer(request)
+        if route.action not in self.ignored:
+            with suppress(Refusal):  # nothing may be left of the body
+                route.handler(name, applied)
+        return answer
 
     def _key(self, authorization: str) -> Key:
         kind, _, token = authorization.partition(" ")
         if kind != "Bearer" or not token:
             raise Refusal(401, "API key required")
-        if "." not in token:
-            raise Refusal(500, "An error occurred checking API key")
         name, _, secret = token.partition(".")
         key = self._store.keys.get(name)
         if key is None or key.secret != secret:
@@ -112,11 +130,10 @@ def _pattern(path: str, version: Version) -> re.Pattern[str]:
     return re.compile(f"/v1/{first}/{tail}" if rest else f"/v1/{first}()")
 
 
-def _table(store: Store, version: Version, dashboard: str) -> list[tuple[str, str, str, Handler]]:
-    listing = Listing(store, version)
-    resources = Resources(store, version, dashboard)
-    targets = Targets(store, version)
-    access = Access(store)
+def _table(installation: Installation) -> list[tuple[str, str, str, Handler]]:
+    store, listing, access = installation.store, Listing(installation), Access(installation)
+    resources, targets = Resources(installation), Targets(installation)
+    policies = ("GET", "resource/{}/policies", "getResourcePolicy", access.policies)
     return [
         ("GET", "orgs", "listOrgs", lambda _, __: success({"orgs": sorted(store.orgs)}, "Orgs")),
         ("GET", "org/{}/domains", "listOrgDomains", listing.domains),
@@ -142,4 +159,5 @@ def _table(store: Store, version: Version, dashboard: str) -> list[tuple[str, st
         ("POST", "resource/{}/users", "setResourceUsers", access.set_users),
         ("GET", "resource/{}/whitelist", "getResourceWhitelist", access.whitelist),
         ("POST", "resource/{}/whitelist", "setResourceWhitelist", access.set_whitelist),
+        *([policies] if installation.version >= V1_19 else []),
     ]

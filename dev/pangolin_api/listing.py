@@ -1,106 +1,85 @@
 """Lists what an organisation has, page by page, with the silent defaults of Pangolin."""
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Sequence
 
-from dev.pangolin_api.messages import Answer, Refusal, Request, Row, success
-from dev.pangolin_api.schema import PAGES, V1_22, Version
-from dev.pangolin_api.store import Store
+from dev.pangolin_api import bodies, rows, schema
+from dev.pangolin_api.installation import Installation
+from dev.pangolin_api.messages import Answer, Request, Row, success
+from dev.pangolin_api.profiles import V1_22
 
-_ROW = ("resourceId", "niceId", "name", "fullDomain", "domainId", "ssl", "sso", "enabled", "http")
-_LOCKS = ("protocol", "proxyPort", "wildcard", "passwordId", "pincodeId", "headerAuthId")
-_QUERY = frozenset({"page", "pageSize", "query", "sort_by", "order", "enabled", "authState"})
+_SEARCHED = ("name", "niceId", "fullDomain", "email")
 
 
 class Listing:
     """The lists of an organisation; an unknown one is empty."""
 
-    def __init__(self, store: Store, version: Version) -> None:
-        self._store = store
-        self._version = version
+    def __init__(self, installation: Installation) -> None:
+        self._installation = installation
+        self._store, self._version = installation.store, installation.version
 
     def domains(self, org: str, request: Request) -> Answer:
         """List domains, with limit and offset."""
-        return offset_page("domains", self._of(org, self._store.domains.values()), request.query)
+        domains = [rows.without(row, "orgId") for row in _of(org, self._store.domains.values())]
+        schema.check_keys(request.query, bodies.OFFSETS)
+        return offset_page("domains", domains, request)
 
     def roles(self, org: str, request: Request) -> Answer:
-        """List roles, with limit and offset."""
-        return offset_page("roles", self._of(org, self._store.roles.values()), request.query)
+        """List roles."""
+        return self._page("roles", _of(org, self._store.roles.values()), request, rows.role)
 
     def users(self, org: str, request: Request) -> Answer:
-        """List users, with limit and offset."""
-        return offset_page("users", self._of(org, self._store.users.values()), request.query)
+        """List users."""
+        return self._page("users", _of(org, self._store.users.values()), request, rows.user)
 
     def sites(self, org: str, request: Request) -> Answer:
-        """List sites, with pages."""
-        return self._page("sites", self._of(org, self._store.sites.values()), request.query)
+        """List sites."""
+        sites = _of(org, self._store.sites.values())
+        return self._page("sites", sites, request, lambda row: rows.site(row, self._version))
 
     def resources(self, org: str, request: Request) -> Answer:
-        """List resources by name; the rows lack most of what a target has."""
-        query = request.query
-        if self._version >= V1_22 and not _QUERY.issuperset(query):
-            raise Refusal(400, "Validation error: Unrecognized key in query")
-        wanted = query.get("query", "").lower()
-        rows = [
-            row
-            for row in self._of(org, self._store.resources.values())
-            if any(wanted in str(row[name]).lower() for name in ("name", "niceId", "fullDomain"))
-        ]
-        rows.sort(key=lambda row: row["name"])
+        """List resources; the rows lack most of what a target has."""
         targets: dict[int, list[Row]] = {}
         for target in self._store.targets.values():
             targets.setdefault(target["resourceId"], []).append(target)
         return self._page(
-            "resources", rows, query, lambda row: self._row(row, targets.get(row["resourceId"], []))
+            "resources",
+            _of(org, self._store.resources.values()),
+            request,
+            lambda row: rows.listed(self._installation, row, targets.get(row["resourceId"], [])),
         )
 
-    def _row(self, row: Row, targets: Sequence[Row]) -> Row:
-        states = {target["hcHealth"] for target in targets}
-        sites = {target["siteId"] for target in targets}
-        return {
-            **{name: row[name] for name in (*_ROW, *_LOCKS)},
-            "whitelist": row["emailWhitelistEnabled"],
-            "health": states.pop() if len(states) == 1 else "unknown",
-            "sites": [
-                {name: self._store.sites[site][name] for name in ("siteId", "niceId", "online")}
-                for site in sorted(sites & self._store.sites.keys())
-            ],
-            "targets": [
-                {
-                    **{name: target[name] for name in ("targetId", "siteId", "ip", "port")},
-                    "enabled": target["enabled"],
-                    "healthStatus": target["hcHealth"],
-                }
-                for target in targets
-            ],
-        }
-
     def _page(
-        self,
-        name: str,
-        rows: Sequence[Row],
-        query: Mapping[str, str],
-        made: Callable[[Row], Row] = lambda row: row,
+        self, kind: str, table: Sequence[Row], request: Request, shown: Callable[[Row], Row]
     ) -> Answer:
-        if self._version < PAGES:
-            return offset_page(name, [made(row) for row in rows], query)
-        size = _positive(query.get("pageSize", ""), 20)
-        page = _positive(query.get("page", ""), 1)
-        chosen = rows[size * (page - 1) : size * page]
-        pagination = {"total": len(rows), "pageSize": size, "page": page}
-        data = {name: [made(row) for row in chosen], "pagination": pagination}
-        return success(data, f"{name.capitalize()} retrieved successfully")
+        query, known = request.query, bodies.query(kind, self._version)
+        if kind == "users" or self._version >= V1_22:
+            schema.check_keys(query, known)
+        if known == bodies.OFFSETS:
+            return offset_page(kind, [shown(row) for row in table], request)
+        wanted = query.get("query", "").lower()
+        found = [
+            row
+            for row in sorted(table, key=lambda row: row["name"] or "")
+            if any(wanted in (row.get(name) or "").lower() for name in _SEARCHED)
+        ]
+        size, page = _positive(query.get("pageSize", ""), 20), _positive(query.get("page", ""), 1)
+        data = {
+            kind: [shown(row) for row in found[size * (page - 1) : size * page]],
+            "pagination": {"total": len(found), "pageSize": size, "page": page},
+        }
+        return success(data, f"{kind.capitalize()} retrieved successfully")
 
-    def _of(self, org: str, rows: Iterable[Row]) -> list[Row]:
-        return [row for row in rows if row["orgId"] == org]
 
-
-def offset_page(name: str, rows: Sequence[Row], query: Mapping[str, str]) -> Answer:
+def offset_page(kind: str, table: Sequence[Row], request: Request, title: str = "") -> Answer:
     """Return a page of the lists that have a limit and an offset."""
-    limit = _strict(query.get("limit", "1000"), 1)
-    offset = _strict(query.get("offset", "0"), 0)
-    pagination = {"total": len(rows), "limit": limit, "offset": offset}
-    data = {name: rows[offset : offset + limit], "pagination": pagination}
-    return success(data, f"{name.capitalize()} retrieved successfully")
+    limit, offset = _strict(request, "limit", "1000"), _strict(request, "offset", "0")
+    pagination = {"total": len(table), "limit": limit, "offset": offset}
+    data = {kind: table[offset : offset + limit], "pagination": pagination}
+    return success(data, f"{title or kind.capitalize()} retrieved successfully")
+
+
+def _of(org: str, table: Iterable[Row]) -> list[Row]:
+    return [row for row in table if row["orgId"] == org]
 
 
 def _positive(text: str, default: int) -> int:
@@ -108,7 +87,8 @@ def _positive(text: str, default: int) -> int:
     return int(text) if text.isdigit() and int(text) > 0 else default
 
 
-def _strict(text: str, least: int) -> int:
-    if not text.isdigit() or int(text) < least:
-        raise Refusal(400, "Validation error: Invalid input: expected number")
+def _strict(request: Request, name: str, default: str) -> int:
+    text = request.query.get(name, default)
+    if not text.isdigit():
+        raise schema.invalid(at=name)
     return int(text)

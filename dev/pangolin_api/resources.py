@@ -2,93 +2,121 @@
 
 import re
 
-from dev.pangolin_api import schema
-from dev.pangolin_api.domains import full_domain, refuse_taken
+from dev.pangolin_api import bodies, rows, schema
+from dev.pangolin_api.domains import check_subdomain, full_domain, refuse_taken, unlicensed
+from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.messages import Answer, Refusal, Request, Row, success
-from dev.pangolin_api.schema import Version
-from dev.pangolin_api.store import Store
+from dev.pangolin_api.policies import FLAGS
+from dev.pangolin_api.profiles import V1_19, V1_22, V1_24, V1_27
 
-_TLS_NAME = re.compile(r"([a-zA-Z0-9_-]+\.)*[a-zA-Z0-9_-]+")
 _HEADER = re.compile(r"[a-zA-Z0-9!#$%&'*+\-.^_`|~]+")
-_HEADER_VALUE = re.compile(r"[\t\x20-\x7E]*")
+_HEADER_VALUE = re.compile(r"(?!.*\{\{[^}]+\}\})[\t\x20-\x7E]*")
+_HEADERS = ("headers", "requestHeaders", "responseHeaders")
 
 
 class Resources:
     """The handlers of resources."""
 
-    def __init__(self, store: Store, version: Version, dashboard: str) -> None:
-        self._store = store
-        self._version = version
-        self._dashboard = dashboard
+    def __init__(self, installation: Installation) -> None:
+        self._installation = installation
+        self._store, self._version = installation.store, installation.version
 
     def create(self, org: str, request: Request) -> Answer:
-        """Create a resource with login and without targets; it has no router yet."""
-        body = schema.check(request.json, schema.create_fields(self._version))
-        if body.get("http") is False:
-            raise Refusal(400, "The simulator has no TCP and UDP resources")
+        """Create a resource with a login and without targets; from 1.19 the answer hides it."""
         if org not in self._store.orgs:
             raise Refusal(404, f"Organization with ID {org} not found")
+        mode = self._mode(request.json)
+        body = schema.check(request.json, bodies.create(self._version))
+        check_subdomain(self._installation, body.get("subdomain"))
         host = full_domain(self._store, body["domainId"], body.get("subdomain"))
-        refuse_taken(self._store, host, None, self._dashboard, self._version)
-        row = self._store.resource(
-            org,
-            name=body["name"],
-            domainId=body["domainId"],
-            subdomain=body.get("subdomain"),
-            fullDomain=host,
-            stickySession=body.get("stickySession", False),
-            postAuthPath=body.get("postAuthPath"),
-        )
-        self._attach_admin(org, row["resourceId"])
-        return success(row, "Http resource created successfully", 201)
-
-    def _attach_admin(self, org: str, resource: int) -> None:
+        refuse_taken(self._installation, host, None)
+        columns = rows.without(body, "http", "protocol") | {"fullDomain": host, "mode": mode}
         roles = self._store.roles.values()
         admins = [role["roleId"] for role in roles if role["orgId"] == org and role["isAdmin"]]
-        if not admins:
-            # The resource stays: the transaction is not atomic on SQLite.
-            raise Refusal(404, "Admin role not found")
-        self._store.role_resources.append((admins[0], resource))
+        number = self._store.resource(org, **columns)["resourceId"]
+        self._store.inline[number].roles, self._store.own[number].roles = admins[:1], admins[:1]
+        return success(self._row(number, is_bare=True), "Http resource created successfully", 201)
+
+    def _mode(self, body: object) -> str:
+        sent = body if isinstance(body, dict) else {}
+        if self._version < V1_19 and not isinstance(sent.get("http"), bool):
+            raise Refusal(400, "http field is required")
+        if "mode" not in sent and not ("http" in sent and "protocol" in sent):
+            raise Refusal(400, "mode is required when deprecated fields are not provided")
+        if sent.get("http") is False:
+            raise Refusal(400, "The simulator has no TCP and UDP resources")
+        return str(sent.get("mode", "http"))
 
     def get(self, name: str, _: Request) -> Answer:
-        """Return all columns."""
-        row = self._store.resources[int(name)]
-        return success({**row, "headers": row["headers"] or []}, "Resource retrieved successfully")
+        """Return all columns; under a shared policy, the flags are not those that count."""
+        row = self._row(int(name), is_read=True)
+        if V1_19 <= self._version < V1_22 and row["resourcePolicyId"] is None:
+            row |= {flag: row[flag] or None for flag in FLAGS}
+        return success(row, "Resource retrieved successfully")
+
+    def _row(self, number: int, *, is_read: bool = False, is_bare: bool = False) -> Row:
+        is_own = is_bare and self._version >= V1_19
+        flags = (self._store.own[number] if is_own else self._store.written(number)).flags
+        return rows.resource(self._installation, number, rows.only(flags, *FLAGS), is_read=is_read)
 
     def update(self, name: str, request: Request) -> Answer:
         """Update the fields that are sent; a subdomain alone does not move the host."""
-        row = self._store.resources[int(name)]
-        body = schema.check(request.json, schema.UPDATE)
-        self._check(row, body)
+        number, row = int(name), self._store.resources[int(name)]
+        body = schema.check(request.json, bodies.update(self._version))
+        _check(body)
+        check_subdomain(self._installation, body.get("subdomain"))
+        self._leave_policy(row, body)
+        self._refuse_name(row, body.get("niceId"))
         if body.get("domainId"):
             host = full_domain(self._store, body["domainId"], body.get("subdomain"))
-            refuse_taken(self._store, host, int(name), self._dashboard, self._version)
+            refuse_taken(self._installation, host, number)
             row["fullDomain"] = host
-        row.update({key: value for key, value in body.items() if not key.startswith("maint")})
-        return success(row, "HTTP resource updated successfully")
+        # The policy that the resource had before this request decides where the flags land.
+        self._store.own[number].flags |= dict.fromkeys(() if row["resourcePolicyId"] else FLAGS)
+        written = self._store.written(number)
+        written.flags.update({flag: body[flag] for flag in FLAGS if flag in body})
+        row.update(self._columns(body))
+        is_bare = self._version < V1_22 or not written.number
+        return success(self._row(number, is_bare=is_bare), "HTTP resource updated successfully")
 
-    def _check(self, row: Row, body: Row) -> None:
-        if not body:
-            message = "At least one field must be provided for update"
-            raise Refusal(400, f"Validation error: {message}")
-        for field in ("tlsServerName", "setHostHeader"):
-            if body.get(field) and not _TLS_NAME.fullmatch(body[field]):
-                raise Refusal(400, f"Validation error: Invalid {field}. Use domain name format")
-        for header in body.get("headers") or ():
-            text = f"{header['name']}{header['value']}"
-            is_legal = _HEADER.fullmatch(header["name"]) and _HEADER_VALUE.fullmatch(
-                header["value"]
-            )
-            if not is_legal or re.search(r"\{\{[^}]+\}\}", text):
-                raise Refusal(400, "Validation error: Header names and values must be plain")
-        if any(
-            other["niceId"] == body.get("niceId") and other["orgId"] == row["orgId"]
+    def _leave_policy(self, row: Row, body: Row) -> None:
+        wanted = body.get("resourcePolicyId")
+        if wanted is not None and not self._installation.licensed:
+            raise unlicensed("Resource policies")
+        if wanted is not None and wanted not in self._store.shared:
+            raise Refusal(404, f"Resource policy with ID {wanted} not found")
+        # Before 1.25, an update that omits the id erases the rows as one that changes it.
+        counts = "resourcePolicyId" in body or self._version < V1_27
+        if counts and wanted != row["resourcePolicyId"]:
+            self._store.erase_own(row["resourceId"])
+
+    def _refuse_name(self, row: Row, nice_id: str | None) -> None:
+        if nice_id and any(
+            other["niceId"] == nice_id and other["orgId"] == row["orgId"] and other is not row
             for other in self._store.resources.values()
-            if other is not row
         ):
-            raise Refusal(409, f'A resource with niceId "{body["niceId"]}" already exists')
+            raise Refusal(409, f'A resource with niceId "{nice_id}" already exists')
+
+    def _columns(self, body: Row) -> Row:
+        columns = rows.without(body, *FLAGS, "requestHeaders")
+        if self._version >= V1_24 and body.keys() & {"headers", "requestHeaders"}:
+            joined = [*(body.get("headers") or ()), *(body.get("requestHeaders") or ())]
+            columns["headers"] = joined or None
+        paid = () if self._installation.licensed else [it for it in body if "maintenance" in it]
+        return rows.without(columns, *paid)
 
     def delete(self, name: str, _: Request) -> Answer:
         """Delete a resource; its routers are gone at once."""
         self._store.delete_resource(int(name))
         return success(None, "Resource deleted successfully")
+
+
+def _check(body: Row) -> None:
+    if not body:
+        raise schema.invalid("At least one field must be provided for update")
+    for field in ("tlsServerName", "setHostHeader"):
+        if body.get(field) and not bodies.NAME.fullmatch(body[field]):
+            raise schema.invalid(f"Invalid {field}")
+    for header in (it for field in _HEADERS for it in body.get(field) or ()):
+        if not (_HEADER.fullmatch(header["name"]) and _HEADER_VALUE.fullmatch(header["value"])):
+            raise schema.invalid("Invalid header")

@@ -1,33 +1,24 @@
-"""Computes what the proxy of Pangolin serves, and whom it lets in.
+"""Computes what the proxy of Pangolin serves.
 
 Traefik gets one router for each resource, path, match and rewrite. A text in a rule is not escaped,
-so a backtick in a path can add another host. Badger then applies block, rules and login.
+so a backtick in a path can add another host. Badger then looks the access up by the host alone.
 """
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from fnmatch import fnmatchcase
-from ipaddress import ip_address, ip_network
-from typing import Literal
+from urllib.parse import unquote
 
 from dev.pangolin_api.messages import Row
+from dev.pangolin_api.store import Store
+from dev.pangolin_api.visitors import Access, Gate, Reach, Visitor
 
-Access = Literal["open", "login", "blocked"]
-Reach = Literal["open", "login", "denied", "blocked", "nothing"]
 KEY_LENGTH = 50
 _MATCHERS = {"exact": "Path", "prefix": "PathPrefix", "regex": "PathRegexp"}
 _PRIORITIES = {"exact": 115, "prefix": 113, "regex": 112}
 _TERM = re.compile(r"(Host|PathRegexp|PathPrefix|Path)\(`([^`]*)`\)|(\|\|)")
-
-
-@dataclass(frozen=True)
-class Visitor:
-    """Who asks: an address, and what Pangolin knows of it."""
-
-    ip: str = "203.0.113.7"
-    country: str = "NL"
-    asn: str = "AS64500"
+# Go's named groups and its flags for a whole expression.
+_NOT_JAVASCRIPT = re.compile(r"(?<!\\)\(\?(P<|[-imsU]+\))")
 
 
 @dataclass(frozen=True)
@@ -37,9 +28,8 @@ class Route:
     Attributes:
         host: The host of its resource.
         rule: The rule of Traefik, such as ``Host(`a.example.com`) && PathPrefix(`/x`)``.
-        backends: Method, address and port of each target in the pool, sorted.
-        access: What Badger asks a visitor whom no rule concerns.
-        rules: The rules that count, sorted by priority.
+        backends: Method, address and port of each target in the pool, sorted; none is a 503.
+        gate: The access of its host.
         resource_id: The resource.
     """
 
@@ -47,27 +37,34 @@ class Route:
     rule: str
     priority: int
     backends: tuple[str, ...]
-    access: Access
-    rules: tuple[tuple[str, str, str], ...] = ()
+    gate: Gate
     resource_id: int = 0
 
+    @property
+    def access(self) -> Access:
+        """What Badger asks a visitor whom no rule concerns."""
+        return self.gate.access
+
     def serves(self, host: str, path: str) -> bool:
-        """Say whether the rule matches a request."""
+        """Say whether the rule matches a request; Traefik decodes its path first."""
         return any(
-            all(_matches(kind, value, host.lower(), path) for kind, value in terms)
+            all(_matches(kind, value, host.lower(), unquote(path)) for kind, value in terms)
             for terms in _alternatives(self.rule)
         )
 
     def reach(self, path: str, visitor: Visitor) -> Reach:
-        """Say how far a visitor gets."""
-        if self.access == "blocked":
-            return "blocked"
-        for action, match, value in self.rules:
-            if _concerns(match, value, path, visitor):
-                if action == "PASS":
-                    break
-                return "open" if action == "ACCEPT" else "denied"
-        return self.access
+        """Say how far a visitor of its host gets."""
+        return self.gate.reach(path, visitor) if self.backends else "nothing"
+
+
+def reach(routes: Sequence[Route], host: str, path: str, visitor: Visitor | None) -> Reach:
+    """Say how far a visitor gets at a host and a path."""
+    matching = [route for route in routes if route.serves(host, path)]
+    first = max(matching, key=lambda route: (route.priority, len(route.rule)), default=None)
+    if first is None or not first.backends:
+        return "nothing"
+    gates = (route.gate for route in routes if route.host == host.lower())
+    return next(gates, Gate("blocked")).reach(path, visitor or Visitor())
 
 
 def _alternatives(rule: str) -> Iterator[list[tuple[str, str]]]:
@@ -93,78 +90,69 @@ def _matches(kind: str, value: str, host: str, path: str) -> bool:
             return re.search(value, path) is not None
 
 
-def _concerns(match: str, value: str, path: str, visitor: Visitor) -> bool:
-    match match:
-        case "CIDR":
-            return ip_address(visitor.ip) in ip_network(value, strict=False)
-        case "IP":
-            return visitor.ip == value
-        case "PATH":
-            parts, wanted = path.strip("/").split("/"), value.strip("/").split("/")
-            return _glob(parts, wanted)
-        case "COUNTRY":
-            return value in {visitor.country, "ALL"}
-        case _:
-            return value in {visitor.asn, "ALL"}
-
-
-def _glob(parts: Sequence[str], pattern: Sequence[str]) -> bool:
-    if not pattern or not parts:
-        return not parts and all(segment == "*" for segment in pattern)
-    if pattern[0] == "*":  # any number of segments
-        return any(_glob(parts[at:], pattern[1:]) for at in range(len(parts) + 1))
-    return fnmatchcase(parts[0], pattern[0]) and _glob(parts[1:], pattern[1:])
-
-
-def routes_of(
-    resources: Iterable[Row], targets: Iterable[Row], rules: Iterable[Row], sites: Mapping[int, Row]
-) -> tuple[Route, ...]:
+def routes_of(store: Store) -> tuple[Route, ...]:
     """Return the routers of all resources, sorted by host, priority and rule."""
+    resources, sites = store.resources, store.sites
     pools: dict[int, list[Row]] = {}
-    for target in targets:
-        if target["enabled"] and target["hcHealth"] != "unhealthy" and target["siteId"] in sites:
+    for target in store.targets.values():
+        if target["enabled"] and target["siteId"] in sites:
             pools.setdefault(target["resourceId"], []).append(target)
-    ruled: dict[int, list[Row]] = {}
-    for rule in rules:
-        ruled.setdefault(rule["resourceId"], []).append(rule)
-    routers = [
-        route
-        for resource in resources
-        if resource["enabled"] and resource["fullDomain"]
-        for route in _routers(
-            resource, pools.get(resource["resourceId"], ()), ruled.get(resource["resourceId"], ())
-        )
-    ]
+    gates: dict[str, Gate] = {}
+    routers: list[Route] = []
+    for number, resource in resources.items():
+        host = resource["fullDomain"]
+        if host not in gates:  # of two resources of one host, Badger finds the older one
+            gates[host] = Gate.of(store.in_force(number), is_blocked=resource["blockAccess"])
+        if resource["enabled"] and host and resource["mode"] == "http":
+            routers += [
+                Route(
+                    host,
+                    _rule(host, it[0]),
+                    _priority(it[0]),
+                    _pool(it, sites),
+                    gates[host],
+                    number,
+                )
+                for it in _groups(number, pools.get(number, ()))
+            ]
     return tuple(sorted(routers, key=lambda route: (route.host, -route.priority, route.rule)))
 
 
-def _routers(resource: Row, pool: Sequence[Row], rules: Sequence[Row]) -> Iterator[Route]:
+def _groups(resource: int, targets: Sequence[Row]) -> list[list[Row]]:
     groups: dict[str, list[Row]] = {}
     # The target with the highest priority decides for all that share its path.
-    for target in sorted(pool, key=lambda row: -(row["priority"] or 100)):
-        groups.setdefault(_key(resource, target), []).append(target)
-    for group in groups.values():
-        yield Route(
-            host=resource["fullDomain"],
-            rule=_rule(resource, group[0]),
-            priority=_priority(group[0]),
-            backends=tuple(sorted(_backend(target) for target in group)),
-            access=_access(resource),
-            rules=_counting(rules) if resource["applyRules"] else (),
-            resource_id=resource["resourceId"],
-        )
+    for target in sorted(targets, key=lambda row: -(row["priority"] or 100)):
+        if _is_routed(target):
+            groups.setdefault(_key(resource, target), []).append(target)
+    # Of two routers whose names are equal after the cut, the later one replaces the earlier.
+    named = {
+        re.sub("[^a-zA-Z0-9]+", "-", key[:KEY_LENGTH]).strip("-"): it for key, it in groups.items()
+    }
+    return list(named.values())
 
 
-def _key(resource: Row, target: Row) -> str:
-    names = ("path", "pathMatchType", "rewritePath", "rewritePathType")
-    parts = [str(resource["resourceId"]), *(target[name] for name in names if target[name])]
-    return re.sub(r"-+", "-", re.sub(r"[^a-zA-Z0-9-]", "-", "-".join(parts)))[:KEY_LENGTH]
+def _is_routed(target: Row) -> bool:
+    rewrite, kind = target["rewritePath"], target["rewritePathType"]
+    if not (target["path"] and target["pathMatchType"]):
+        return not (rewrite or kind)
+    if not (rewrite and kind):
+        return kind == "stripPrefix" or not (rewrite or kind)
+    # With a rewrite, Pangolin tries the expression in JavaScript, though Traefik runs it in Go.
+    return target["pathMatchType"] != "regex" or not _NOT_JAVASCRIPT.search(target["path"])
 
 
-def _rule(resource: Row, target: Row) -> str:
-    host = f"Host(`{resource['fullDomain']}`)"
+def _key(resource: int, target: Row) -> str:
+    path = re.sub("[^a-zA-Z0-9]", lambda it: f"{ord(it[0]):x}", target["path"] or "")
+    others = (target[name] for name in ("pathMatchType", "rewritePath", "rewritePathType"))
+    return "-".join(filter(None, (str(resource), path, *others)))
+
+
+def _rule(host: str, target: Row) -> str:
     path, match = target["path"], target["pathMatchType"]
-    return f"{host} && {_MATCHERS[match]}(`{path}`)" if path and match else host
+    if not (path and match):
+        return f"Host(`{host}`)"
+    slash = "" if match == "regex" or path.startswith("/") else "/"
+    return f"Host(`{host}`) && {_MATCHERS[match]}(`{slash}{path}`)"
 
 
 def _priority(target: Row) -> int:
@@ -174,18 +162,8 @@ def _priority(target: Row) -> int:
     return 1 if path == "/" else _PRIORITIES[match]
 
 
-def _backend(target: Row) -> str:
-    return f"{target['method']}://{target['ip']}:{target['port']}"
-
-
-def _access(resource: Row) -> Access:
-    if resource["blockAccess"]:
-        return "blocked"
-    names = ("sso", "emailWhitelistEnabled", "passwordId", "pincodeId", "headerAuthId")
-    return "login" if any(resource[name] for name in names) else "open"
-
-
-def _counting(rules: Iterable[Row]) -> tuple[tuple[str, str, str], ...]:
-    enabled = (rule for rule in rules if rule["enabled"])
-    ordered = sorted(enabled, key=lambda rule: (rule["priority"], rule["ruleId"]))
-    return tuple((rule["action"], rule["match"], rule["value"]) for rule in ordered)
+def _pool(group: Sequence[Row], sites: Mapping[int, Row]) -> tuple[str, ...]:
+    # Sites that are offline leave the pool only while another one is online.
+    online = [it for it in group if sites[it["siteId"]].get("online")] or group
+    serving = [it for it in online if it["hcHealth"] != "unhealthy" and it["method"]]
+    return tuple(sorted(f"{it['method']}://{it['ip']}:{it['port']}" for it in serving))

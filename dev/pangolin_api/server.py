@@ -16,16 +16,19 @@ from dev.controlplane.workdir import WorkDir
 from dev.pangolin_api import tls
 from dev.pangolin_api.api import Api
 from dev.pangolin_api.faults import Fault, Faults
+from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.listener import Listener
 from dev.pangolin_api.messages import Answer, Refusal, Request
-from dev.pangolin_api.routes import Reach, Route, Visitor, routes_of
-from dev.pangolin_api.schema import V1_18, Version
+from dev.pangolin_api.profiles import NEWEST, Version
+from dev.pangolin_api.routes import Route, reach, routes_of
 from dev.pangolin_api.store import ACTIONS, Key, Store
+from dev.pangolin_api.tampering import Alter
+from dev.pangolin_api.targets import is_checked
+from dev.pangolin_api.visitors import Reach, Visitor
 
 ORG = "home"
 MEASURED = 0.028  # seconds for which argon2 verifies a key, one request at a time
 HANG = 600  # seconds
-_ORDER = {"nothing": 0, "blocked": 1, "denied": 2, "login": 3, "open": 4}
 
 
 @dataclass(frozen=True)
@@ -60,7 +63,7 @@ class Moment:
 
     def reach(self, host: str, path: str = "/", visitor: Visitor | None = None) -> Reach:
         """Say how far a visitor gets, as `Pangolin.reach` does."""
-        return _reach(self.routes, host, path, visitor)
+        return reach(self.routes, host, path, visitor)
 
 
 @dataclass(kw_only=True)
@@ -72,6 +75,10 @@ class Pangolin:
 
     Attributes:
         version: What it speaks, as one of the constants of `dev.pangolin_api`.
+        licensed: Whether its API lets a resource get a shared policy or a wildcard. `Store.attach`
+            needs no licence, and a policy that is attached counts without one.
+        postgres: Whether the flags of its list are booleans from 1.19 on too, and not 0 and 1.
+        alter: Changes each answer before it is sent; see `each_row`.
         tls: Whether it serves HTTPS, with the certificate `ca`.
         pace: The seconds for which it verifies a key, one request at a time; 0 does not wait.
         watch: Called after each request, before its answer is sent.
@@ -80,7 +87,10 @@ class Pangolin:
         busy: The seconds that it has worked so far, waiting for clients not included.
     """
 
-    version: Version = V1_18
+    version: Version = NEWEST
+    licensed: bool = False
+    postgres: bool = False
+    alter: Alter | None = None
     tls: bool = False
     pace: float = 0.0
     watch: Callable[[Moment], None] | None = None
@@ -95,7 +105,9 @@ class Pangolin:
         self.domain_id = self.store.domain(ORG, "example.com")
         self.site_id = self.store.site(ORG, "Home")
         self.allow(self.key, ORG)
-        self._api = Api(self.store, self.version, self.dashboard)
+        self._api = Api(
+            Installation(self.store, self.version, self.dashboard, self.licensed, self.postgres)
+        )
         self._faults = Faults()
         self._change = RLock()
         self._argon2 = Lock()
@@ -145,18 +157,17 @@ class Pangolin:
     def routes(self) -> tuple[Route, ...]:
         """What the proxy serves now."""
         with self._change:
-            tables = (self.store.resources, self.store.targets, self.store.rules)
-            resources, targets, rules = (list(table.values()) for table in tables)
-            return routes_of(resources, targets, rules, self.store.sites)
+            return routes_of(self.store)
 
     def reach(self, host: str, path: str = "/", visitor: Visitor | None = None) -> Reach:
         """Say how far a visitor gets at a host and a path now.
 
         Returns:
-            "nothing" if no router matches, "blocked" if the resource blocks all, "denied" if a rule
-            drops the visitor, "login" if Pangolin asks for one, and "open" if the backend answers.
+            "nothing" if no router with a backend matches, "blocked" if the resource blocks all,
+            "denied" if a rule drops the visitor, "login" if Pangolin asks for one that the visitor
+            lacks, and "open" if the backend answers.
         """
-        return _reach(self.routes, host, path, visitor)
+        return reach(self.routes, host, path, visitor)
 
     def allow(self, key: str, org: str | None, actions: Collection[str] = ACTIONS) -> None:
         """Accept a key of an organisation, or a root key, for some actions."""
@@ -166,6 +177,13 @@ class Pangolin:
     def forbid(self, *actions: str) -> None:
         """Untick actions of the key."""
         self.store.keys[self.key.partition(".")[0]].actions -= set(actions)
+
+    def ignore(self, *names: str) -> None:
+        """Answer as usual from now on, but apply neither these fields of bodies nor these actions.
+
+        Each call replaces the last one, so `ignore()` ends it.
+        """
+        self._api.ignored = set(names)
 
     def inject(self, fault: Fault) -> None:
         """Inject a fault into some of the next requests."""
@@ -189,14 +207,21 @@ class Pangolin:
             body: Sent as JSON.
         """
         content = b"" if body is None else json.dumps(body).encode()
-        with self._change:
-            return self._answer(Request(method, f"/v1{path}", f"Bearer {self.key}", content))
+        return self.answer(Request(method, f"/v1{path}", f"Bearer {self.key}", content))
+
+    def answer(self, request: Request) -> Answer:
+        """Answer a request as it is, without the network, the log and the watch."""
+        try:
+            with self._change:
+                return self._api.answer(request)
+        except Refusal as refusal:
+            return refusal.answer
 
     def report_health(self, state: Literal["healthy", "unhealthy"]) -> None:
         """Let newt report the health of all targets that it checks."""
         with self._change:
             for row in self.store.targets.values():
-                if row["hcEnabled"]:
+                if is_checked(row) and self.store.sites[row["siteId"]]["type"] == "newt":
                     row["hcHealth"] = state
 
     def die(self, reason: str) -> None:
@@ -233,7 +258,9 @@ class Pangolin:
                 self.busy += self.pace
         with self._change:
             started = time.perf_counter()
-            answer = self._answer(request) if fault is None or fault.effect else None
+            answer = self.answer(request) if fault is None or fault.effect else None
+            if answer is not None and self.alter is not None:
+                answer = self.alter(request, answer)
             if fault is not None:
                 answer = fault.answer if fault.kind == "answer" else None
             entry = LogEntry(
@@ -247,12 +274,6 @@ class Pangolin:
             self._spoil(fault, request)
         return answer
 
-    def _answer(self, request: Request) -> Answer:
-        try:
-            return self._api.answer(request)
-        except Refusal as refusal:
-            return refusal.answer
-
     def _spoil(self, fault: Fault, request: Request) -> None:
         match fault.kind:
             case "die":
@@ -261,14 +282,3 @@ class Pangolin:
                 self._over.wait(HANG)
             case _:
                 pass
-
-
-def _reach(routes: Sequence[Route], host: str, path: str, visitor: Visitor | None) -> Reach:
-    matching = [route for route in routes if route.serves(host, path)]
-    if not matching:
-        return "nothing"
-    first = max(matching, key=lambda route: (route.priority, len(route.rule)))
-    # Two routers that are equal for Traefik: either may serve, so the more open one counts.
-    equal = [r for r in matching if (r.priority, r.rule) == (first.priority, first.rule)]
-    results = [route.reach(path, visitor or Visitor()) for route in equal]
-    return max(results, key=_ORDER.__getitem__)

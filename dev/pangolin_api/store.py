@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from uuid import UUID
 
 from dev.pangolin_api.messages import Row
+from dev.pangolin_api.policies import FLAGS, LOCKS, Policy, in_force
 
 ACTIONS = (
     "listOrgDomains",
@@ -30,6 +31,7 @@ ACTIONS = (
     "setResourceUsers",
     "getResourceWhitelist",
     "setResourceWhitelist",
+    "getResourcePolicy",
 )
 
 
@@ -48,7 +50,14 @@ class Key:
 
 
 class Store:
-    """The tables, each by the id of its rows."""
+    """The tables, each by the id of its rows.
+
+    Attributes:
+        resources: Each row also has the flags of the inline policy.
+        inline: The inline policy of each resource.
+        own: The columns and rows of each resource that policies have replaced.
+        shared: The shared policies, by their id.
+    """
 
     def __init__(self) -> None:
         self.keys: dict[str, Key] = {}
@@ -59,12 +68,79 @@ class Store:
         self.users: dict[str, Row] = {}
         self.resources: dict[int, Row] = {}
         self.targets: dict[int, Row] = {}
-        self.rules: dict[int, Row] = {}
-        self.role_resources: list[tuple[int, int]] = []
-        self.user_resources: list[tuple[str, int]] = []
-        self.whitelist: list[tuple[str, int]] = []
+        self.inline: dict[int, Policy] = {}
+        self.own: dict[int, Policy] = {}
+        self.shared: dict[int, Policy] = {}
         self._last: dict[str, int] = {}
         self._random = random.Random(7)  # noqa: S311 - names and ports, no secrets
+
+    @property
+    def rules(self) -> dict[int, Row]:
+        """The rules of all inline policies, to read."""
+        return {
+            key: row | {"resourceId": number}
+            for number, it in self.inline.items()
+            for key, row in it.rules.items()
+        }
+
+    @property
+    def role_resources(self) -> list[tuple[int, int]]:
+        """The roles of all inline policies, each with its resource, to read."""
+        return [(role, number) for number, it in self.inline.items() for role in it.roles]
+
+    @property
+    def user_resources(self) -> list[tuple[str, int]]:
+        """The users of all inline policies, each with its resource, to read."""
+        return [(user, number) for number, it in self.inline.items() for user in it.users]
+
+    @property
+    def whitelist(self) -> list[tuple[str, int]]:
+        """The emails of all inline policies, each with its resource, to read."""
+        return [(email, number) for number, it in self.inline.items() for email in it.emails]
+
+    def written(self, resource: int) -> Policy:
+        """Return the place that the routes of a resource read and write."""
+        is_shared = self.resources[resource]["resourcePolicyId"] is not None
+        return (self.own if is_shared else self.inline)[resource]
+
+    def deciding(self, resource: int) -> Policy:
+        """Return the shared policy of a resource, or else the inline one."""
+        shared = self.resources[resource]["resourcePolicyId"]
+        return self.inline[resource] if shared is None else self.shared[shared]
+
+    def in_force(self, resource: int) -> Policy:
+        """Return what the proxy uses for a resource."""
+        return in_force(self.deciding(resource), self.own[resource])
+
+    def policy(self, **flags: object) -> Policy:
+        """Add a shared policy that lets everyone in, unless its flags say otherwise."""
+        off = {"sso": False, "emailWhitelistEnabled": False, "applyRules": False}
+        policy = Policy(dict.fromkeys((*FLAGS, *LOCKS)) | off | flags, self.next_id("policy"))
+        self.shared[policy.number] = policy
+        return policy
+
+    def rule(self, policy: Policy, action: str, match: str, value: str, priority: int = 1) -> Row:
+        """Add a rule to a policy; the rules of a resource's own count separately."""
+        number = self.next_id("rule" if policy.number else "own rule")
+        row = {"action": action, "match": match, "value": value, "priority": priority}
+        policy.rules[number] = {"ruleId": number, "enabled": True, **row}
+        return policy.rules[number]
+
+    def attach(self, resource: int, policy: Policy | None) -> None:
+        """Put a resource under a shared policy, or with None take it back, as the dashboard can."""
+        self.resources[resource]["resourcePolicyId"] = policy.number if policy else None
+        self.erase_own(resource)
+
+    def erase_own(self, resource: int) -> None:
+        """Erase a resource's own rules, members and passwords; the administrators stay."""
+        own = self.own[resource]
+        admins = [role for role in own.roles if self.roles[role]["isAdmin"]]
+        self.own[resource] = Policy(own.flags | dict.fromkeys(LOCKS), roles=admins)
+
+    def migrate(self, resource: int) -> None:
+        """Make a resource one from before 1.19: its present members are also in its own rows."""
+        inline, own = self.inline[resource], self.own[resource]
+        own.roles, own.users = list(inline.roles), list(inline.users)
 
     def next_id(self, table: str) -> int:
         """Return the next id of a table, which is never used again."""
@@ -83,7 +159,7 @@ class Store:
         self.roles[role] = {
             "roleId": role,
             "orgId": org,
-            "isAdmin": is_admin,
+            "isAdmin": is_admin or None,
             "name": name,
             "description": f"The role {name}",
         }
@@ -140,8 +216,7 @@ class Store:
             "domainId": None,
             "subdomain": None,
             "fullDomain": None,
-            "http": True,
-            "protocol": "tcp",
+            "mode": "http",
             "proxyPort": None,
             "ssl": True,
             "sso": True,
@@ -153,6 +228,8 @@ class Store:
             "tlsServerName": None,
             "setHostHeader": None,
             "headers": None,
+            "responseHeaders": None,
+            "resourcePolicyId": None,
             "skipToIdpId": None,
             "postAuthPath": None,
             "wildcard": False,
@@ -162,16 +239,13 @@ class Store:
             **columns,
         }
         self.resources[number] = row
+        self.inline[number], self.own[number] = Policy(row, self.next_id("policy")), Policy()
         return row
 
     def delete_resource(self, resource: int) -> None:
         """Delete a resource with all that belongs to it."""
-        del self.resources[resource]
+        del self.resources[resource], self.inline[resource], self.own[resource]
         self.targets = {k: row for k, row in self.targets.items() if row["resourceId"] != resource}
-        self.rules = {k: row for k, row in self.rules.items() if row["resourceId"] != resource}
-        self.role_resources = [pair for pair in self.role_resources if pair[1] != resource]
-        self.user_resources = [pair for pair in self.user_resources if pair[1] != resource]
-        self.whitelist = [pair for pair in self.whitelist if pair[1] != resource]
 
     def targets_of(self, resource: int) -> list[Row]:
         """Return the targets of a resource, oldest first."""

@@ -11,10 +11,11 @@ from dev.chaos.published import WAITING, published
 from dev.chaos.routes import RouteEvent, RouteJudgement, RouteWitness, judge
 from dev.chaos.world import IngressSpec, manifest
 from dev.pangolin_api import Pangolin, Route
+from dev.pangolin_api.visitors import Gate
 from tests.support.pangolin_api import HOST, Caller
 
-OPEN = Route(HOST, f"Host(`{HOST}`)", 100, ("http://app.shop.svc.cluster.local:80",), "open")
-LOGIN = replace(OPEN, access="login")
+OPEN = Route(HOST, f"Host(`{HOST}`)", 100, ("http://app.shop.svc.cluster.local:80",), Gate("open"))
+LOGIN = replace(OPEN, gate=Gate("login"))
 STOLEN = replace(OPEN, backends=(f"http://app.{HOSTILE}.svc.cluster.local:80",))
 BELOW = replace(OPEN, rule=f"{OPEN.rule} && PathPrefix(`/p`)")
 REMOVAL = "DELETE /resource/1"
@@ -40,9 +41,9 @@ def test_a_host_that_follows_its_ingress_late_is_no_error() -> None:
     ("asked", "routes"),
     [
         ([asks(1, login=True)], [OPEN, LOGIN]),
-        ([asks(1, block=True)], [LOGIN, replace(OPEN, access="blocked")]),
+        ([asks(1, block=True)], [LOGIN, replace(OPEN, gate=Gate("blocked"))]),
         ([asks(1), asks(2, login=True)], [LOGIN, OPEN, LOGIN]),
-        ([asks(1), asks(2, login=True, path="/p")], [BELOW, replace(BELOW, access="login")]),
+        ([asks(1), asks(2, login=True, path="/p")], [BELOW, replace(BELOW, gate=Gate("login"))]),
         ([asks(1, path="/p")], [OPEN, BELOW]),
     ],
     ids=["late login", "late block", "login lost", "path before its login", "whole host"],

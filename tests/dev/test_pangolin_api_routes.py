@@ -10,11 +10,16 @@ from urllib.request import Request, urlopen
 
 import pytest
 
-from dev.pangolin_api import Fault, Moment, Pangolin, Visitor
+from dev.pangolin_api import V1_22, Fault, Moment, Pangolin, Visitor
 from dev.workspace import ROOT
 from tests.support.pangolin_api import HOST, Caller
 from tests.support.pangolin_server import serve
 from tests.support.waiting import is_gone
+
+CHECK = {"hcEnabled": True, "hcHostname": "10.0.0.1", "hcPort": 80, "hcInterval": 30} | {
+    "hcPath": "/up",
+    "hcMethod": "GET",
+}
 
 
 @pytest.fixture
@@ -85,27 +90,69 @@ def test_equal_paths_share_a_router_with_the_highest_priority(call: Caller) -> N
     ]
 
 
-def test_long_paths_of_a_host_collide(call: Caller) -> None:
+def test_of_two_long_paths_with_a_common_start_one_is_lost(call: Caller) -> None:
     resource = call.create()
-    for end in "ab":
-        call.target(resource, path=f"/{'x' * 60}{end}", pathMatchType="exact")
-    assert len(call.server.routes) == 1
+    # The id, a hyphen and the encoded slash count, too.
+    paths = [
+        f"/{letter * length}{end}" for letter, length in (("x", 45), ("y", 46)) for end in "12"
+    ]
+    for path in paths:
+        call.target(resource, path=path, pathMatchType="exact")
+    assert [call.server.reach(HOST, it) for it in paths] == ["login", "login", "nothing", "login"]
 
 
-def test_a_backtick_in_a_path_takes_another_host(call: Caller) -> None:
+def test_an_expression_that_javascript_refuses_has_no_route_if_it_is_rewritten(
+    call: Caller,
+) -> None:
     resource = call.create()
-    update(call, resource, sso=False)
-    call.target(resource, path="/x`) || Host(`victim.example.com", pathMatchType="prefix")
-    assert call.server.reach("victim.example.com", "/any") == "open"
+    call.target(resource, path="^/a/(?P<n>.+)", pathMatchType="regex")
+    rewrite = {"rewritePath": "/$1", "rewritePathType": "regex"}
+    call.target(resource, path="^/b/(?P<n>.+)", pathMatchType="regex", **rewrite)
+    call.target(resource, path="^/c/(.+)", pathMatchType="regex", **rewrite)
+    assert [call.server.reach(HOST, f"/{it}/x") for it in "abc"] == ["login", "nothing", "login"]
+
+
+def test_a_path_with_a_percent_sign_does_not_match_itself(call: Caller) -> None:
+    call.target(call.create(), path="/my%20files", pathMatchType="prefix")
+    assert call.server.reach(HOST, "/my%20files") == "nothing"
+
+
+def test_before_1_27_a_backtick_in_a_path_takes_another_host() -> None:
+    with Pangolin(version=V1_22) as server:
+        call = Caller(server)
+        call.target(call.create("victim"), ip="10.0.0.9")
+        call.target(call.create(), path="/x`) || Host(`victim.example.com", pathMatchType="prefix")
+        serving = [it for it in server.routes if it.serves("victim.example.com", "/any")]
+    assert [(it.host, it.priority) for it in serving] == [(HOST, 113), ("victim.example.com", 100)]
 
 
 def test_an_unhealthy_or_disabled_target_is_not_in_the_pool(call: Caller) -> None:
     resource = call.create()
-    call.target(resource, hcEnabled=True)
+    call.target(resource, **CHECK)
     call.target(resource, enabled=False)
     assert call.server.reach(HOST) == "nothing"
     call.server.report_health("healthy")
     assert call.server.reach(HOST) == "login"
+
+
+@pytest.mark.parametrize("lacking", ["hcPort", "hcInterval", "hcPath", "hcMethod"])
+def test_a_health_check_that_lacks_a_field_never_becomes_healthy(
+    call: Caller, lacking: str
+) -> None:
+    call.target(call.create(), **{**CHECK, lacking: None})
+    call.server.report_health("healthy")
+    assert call.server.reach(HOST) == "nothing"
+
+
+@pytest.mark.parametrize("match", ["COUNTRY", "ASN"])
+def test_a_rule_for_all_skips_private_sources(call: Caller, match: str) -> None:
+    resource = call.create()
+    call.target(resource)
+    update(call, resource, sso=False, applyRules=True)
+    rule = {"action": "DROP", "match": match, "value": "ALL", "priority": 1}
+    call("PUT", f"/resource/{resource}/rule", rule)
+    visitors = [Visitor(ip) for ip in ("203.0.113.7", "172.18.0.1", "100.64.0.1")]
+    assert [call.server.reach(HOST, "/", it) for it in visitors] == ["denied", "open", "open"]
 
 
 @pytest.mark.parametrize(
@@ -116,6 +163,7 @@ def test_an_unhealthy_or_disabled_target_is_not_in_the_pool(call: Caller) -> Non
         ("COUNTRY", "NL", "/"),
         ("ASN", "AS64500", "/"),
         ("PATH", "/api/*", "/api/v1/x"),
+        ("PATH", "/admin/*", "/admin"),
         ("PATH", "/a*", "/abc"),
     ],
 )
@@ -148,17 +196,12 @@ def test_a_path_rule_of_another_path_concerns_none(call: Caller) -> None:
     ]
 
 
-def test_the_more_open_of_two_resources_with_one_rule_counts(call: Caller) -> None:
-    for sso in (True, False):
-        resource = call.create()
-        update(call, resource, sso=sso)
-        call.target(resource)
-        call.server.store.resources[resource]["fullDomain"] = HOST
-        if sso:
-            call.server.store.resources[resource]["fullDomain"] = "moved.example.com"
-    for row in call.server.store.resources.values():
-        row["fullDomain"] = HOST
-    assert call.server.reach(HOST) == "open"
+def test_of_two_resources_of_a_host_the_older_one_decides_who_passes() -> None:
+    with Pangolin(version=V1_22) as server:
+        call = Caller(server)
+        update(call, call.create(), sso=False)
+        call.target(call.create())
+        assert server.reach(HOST) == "open"
 
 
 def test_the_watch_sees_the_routes_after_every_request(server: Pangolin) -> None:
@@ -217,7 +260,7 @@ def test_a_hanging_request_does_not_stop_the_others(call: Caller) -> None:
 
 
 def test_each_request_with_a_key_takes_its_time() -> None:
-    with serve(pace=0.02) as server:
+    with Pangolin(pace=0.02) as server:
         call = Caller(server)
         call("GET", "/org/home/sites")
         call.full("GET", "/")

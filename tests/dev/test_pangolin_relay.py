@@ -1,13 +1,14 @@
 """The relay that lets tests run against a real Pangolin: here that is a second simulated one."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 
 import pytest
 
-from dev.pangolin_api import V1_22, Fault, Pangolin
+from dev.pangolin_api import PROFILES, V1_18, V1_22, Fault, Pangolin, Version
+from dev.pangolin_api.real import KEY, ORG, URL, Real, UnfitError
 from tests.support.pangolin_api import HOST, Caller, Witness
 from tests.support.pangolin_client import client_of, wanted
-from tests.support.pangolin_server import CA, KEY, ORG, URL, serve
+from tests.support.pangolin_server import serve
 
 
 @pytest.fixture
@@ -26,25 +27,25 @@ def real() -> Iterator[Pangolin]:
 
 
 @pytest.fixture
-def environment(real: Pangolin) -> Mapping[str, str]:
-    return {URL: f"{real.url}/v1/", ORG: "acme", KEY: "acme.secret"}
+def acme(real: Pangolin) -> Real | None:
+    return Real.of({URL: f"{real.url}/v1/", ORG: "acme", KEY: "acme.secret"})
 
 
 def test_without_a_url_the_server_is_simulated() -> None:
-    assert type(serve({}, version=V1_22)) is Pangolin
+    assert type(serve(Real.of({}), version=V1_22)) is Pangolin
 
 
 def test_a_host_is_published_in_the_real_one_and_goes_with_the_test(
-    real: Pangolin, environment: Mapping[str, str]
+    real: Pangolin, acme: Real
 ) -> None:
-    with serve(environment) as server:
+    with serve(acme) as server:
         server.watch = witness = Witness(closed={HOST: "/"})
         resource = client_of(server).create(wanted())
 
         assert (resource, server.reach(HOST), server.writes[0]) == (
             1,
             "login",
-            "PUT /org/home/resource",
+            "PUT /org/home/public-resource",
         )
         assert list(server.store.resources) == list(server.store.targets) == [1]
         assert server.store.targets[1]["siteId"] == server.site_id
@@ -54,8 +55,8 @@ def test_a_host_is_published_in_the_real_one_and_goes_with_the_test(
     assert [row["niceId"] for row in real.store.resources.values()] == ["theirs"]
 
 
-def test_tests_see_the_names_that_the_simulated_one_has(environment: Mapping[str, str]) -> None:
-    with serve(environment) as server, Pangolin() as simulated:
+def test_tests_see_the_names_that_the_simulated_one_has(acme: Real) -> None:
+    with serve(acme) as server, Pangolin() as simulated:
         for path in ("domains?limit=10", "sites?page=1&pageSize=10"):
             real, expected = (Caller(it)("GET", f"/org/home/{path}") for it in (server, simulated))
             hidden = {"pagination": None}
@@ -64,39 +65,68 @@ def test_tests_see_the_names_that_the_simulated_one_has(environment: Mapping[str
         assert server.store.rules == {}
 
 
-def test_an_id_that_no_test_has_seen_is_the_id_of_nothing(
-    real: Pangolin, environment: Mapping[str, str]
-) -> None:
-    with serve(environment) as server:
+def test_an_id_that_no_test_has_seen_is_the_id_of_nothing(real: Pangolin, acme: Real) -> None:
+    with serve(acme) as server:
         assert Caller(server)("DELETE", "/resource/1")[0] == 404
 
     assert list(real.store.resources) == [1]
 
 
-def test_faults_happen_between_client_and_relay(environment: Mapping[str, str]) -> None:
-    with serve(environment) as server:
+def test_faults_happen_between_client_and_relay(acme: Real) -> None:
+    with serve(acme) as server:
         server.inject(Fault("answer", status=500, body="no"))
         assert Caller(server)("GET", "/org/home/sites")[0] == 500
         assert Caller(server)("GET", "/org/home/sites")[0] == 200
 
 
-def test_an_organisation_that_is_in_use_is_refused(
-    real: Pangolin, environment: Mapping[str, str]
-) -> None:
+def test_an_organisation_that_is_in_use_is_refused(real: Pangolin, acme: Real) -> None:
     real.store.resource("acme", name="mine", fullDomain="mine.corp.test", niceId="mine")
 
-    with pytest.raises(AssertionError, match="acme must have no resources"), serve(environment):
+    with pytest.raises(UnfitError, match="acme must have no resources"), serve(acme):
         pass
 
 
+def test_what_an_earlier_test_left_behind_is_deleted(real: Pangolin, acme: Real) -> None:
+    with serve(acme):
+        pass
+    real.store.resource("acme", name="late", fullDomain="late.corp.test")
+
+    with serve(acme) as server:
+        assert server.store.resources == {}
+
+
+@pytest.mark.parametrize("version", PROFILES)
+def test_tests_run_at_the_version_of_the_real_one(version: Version) -> None:
+    with Pangolin(version=version) as real:
+        assert serve(Real(real.url, "home", real.key)).version == version
+
+
+def test_a_watcher_asks_only_for_what_a_request_has_changed(real: Pangolin, acme: Real) -> None:
+    with serve(acme) as server:
+        call = Caller(server)
+        for name in "abc":
+            call.target(call.create(name))
+        assert len(server.routes) == 3
+        server.watch = witness = Witness(reachable={"b.example.com": "/"})
+        real.log.clear()
+
+        call("DELETE", "/target/2")
+
+        assert witness.violations == ["b.example.com/ is not reachable after DELETE /target/2"]
+        assert [str(it).partition("?")[0] for it in real.log] == [
+            "DELETE /target/2",
+            "GET /resource/3/targets",
+        ]
+
+
 def test_the_members_of_an_organisation_have_the_names_that_tests_give_them(
-    real: Pangolin, environment: Mapping[str, str]
+    real: Pangolin, acme: Real
 ) -> None:
     owner = real.store.user("acme", "owner@corp.test")
     real.store.role("acme", "Devs")
     want = wanted(users=frozenset(["user-1"]), roles=frozenset([3]), emails=frozenset(["b@x.test"]))
 
-    with serve(environment) as server:
+    with serve(acme) as server:
         assert server.store.user("home", "ann@example.com") == "user-1"
         assert server.store.role("home", "Devs") == 3
         client_of(server).create(want)
@@ -112,19 +142,21 @@ def test_the_members_of_an_organisation_have_the_names_that_tests_give_them(
             server.store.user("home", "b@x.test")
 
 
-def test_health_is_what_a_test_reports(environment: Mapping[str, str]) -> None:
-    with serve(environment) as server:
+def test_health_is_what_a_test_reports(acme: Real) -> None:
+    with serve(acme) as server:
         call = Caller(server)
-        call.target(call.create(), hcEnabled=True, hcPath="/up", hcHostname="10.0.0.1")
+        call.target(
+            call.create(), hcEnabled=True, hcMode="tcp", hcHostname="a", hcPort=1, hcInterval=9
+        )
         assert server.reach(HOST) == "nothing"
         server.report_health("healthy")
         assert server.reach(HOST) == "login"
 
 
-def test_what_only_a_simulated_one_can_do_is_skipped(environment: Mapping[str, str]) -> None:
-    with pytest.raises(pytest.skip.Exception, match="can be told its version"):
-        serve(environment, version=V1_22)
-    with serve({**environment, CA: ""}) as server:
+def test_what_only_a_simulated_one_can_do_is_skipped(acme: Real) -> None:
+    with pytest.raises(pytest.skip.Exception, match=r"about Pangolin 1\.18, not 1\.27"):
+        serve(acme, version=V1_18)
+    with serve(acme) as server:
         client_of(server).create(wanted())
         for act in (
             lambda: server.store.user("other", "a@example.com"),
@@ -133,5 +165,5 @@ def test_what_only_a_simulated_one_can_do_is_skipped(environment: Mapping[str, s
             lambda: server.store.targets[1].__setitem__("port", 1),
             lambda: server.store.targets.__delitem__(1),
         ):
-            with pytest.raises(pytest.skip.Exception, match="a real Pangolin has no"):
+            with pytest.raises(pytest.skip.Exception, match="only the simulated Pangolin"):
                 act()

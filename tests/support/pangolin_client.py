@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from dev.pangolin_api import V1_18, Pangolin
+from dev.pangolin_api import Pangolin, Version
 from pic.core.errors import FailureClass, PangolinError
 from pic.pangolin_api import naming
 from pic.pangolin_api.client import Client, Server, connect
@@ -40,7 +40,7 @@ def client_of(
 
 
 @contextmanager
-def pangolin(version: tuple[int, int] = V1_18) -> Iterator[tuple[Pangolin, Client]]:
+def pangolin(version: Version | None = None) -> Iterator[tuple[Pangolin, Client]]:
     with serve(version=version) as server:
         client = client_of(server)
         server.log.clear()

@@ -6,8 +6,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from dev.pangolin_api import V1_18, Pangolin
-from dev.pangolin_api.schema import Version
+from dev.pangolin_api import Pangolin, Version
 from pic.cluster import listing
 from pic.core.names import STACK_LABEL
 from pic.core.register import Register
@@ -134,7 +133,7 @@ class Publisher:
 
 
 @contextmanager
-def publishing(folder: Path, version: Version = V1_18, **others: Any) -> Iterator[Publisher]:
+def publishing(folder: Path, version: Version | None = None, **others: Any) -> Iterator[Publisher]:
     with serving() as api, serve(version=version) as server:
         api.kubeconfig(folder / "config")
         yield Publisher(api, server, folder, others)

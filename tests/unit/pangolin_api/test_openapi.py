@@ -3,7 +3,7 @@
 import pytest
 
 from dev.pangolin_api import V1_15, V1_18, V1_22
-from dev.pangolin_api.schema import document
+from dev.pangolin_api.openapi import document
 from pic.core.errors import FailureClass
 from pic.pangolin_api import openapi
 from tests.support.pangolin_client import fails

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from dev.pangolin_api import V1_18
-from dev.pangolin_api.schema import document
+from dev.pangolin_api.openapi import document
 from pic.core.errors import FailureClass
 from pic.pangolin_api import openapi
 from pic.pangolin_api.model import Live, LiveTarget, Rule, Target, Wanted

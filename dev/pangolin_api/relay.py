@@ -5,23 +5,22 @@ request on and translates names: the organisation is `home`, its base domain `ex
 `home`, and all ids count from 1. What a test would do in the database of the simulator skips it.
 """
 
-import http.client
 import json
 import re
-import ssl
 from collections.abc import Callable, Mapping
-from contextlib import closing
 from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import urlsplit
 
 from dev.pangolin_api.messages import Answer, Request
+from dev.pangolin_api.real import Real, UnfitError
 from dev.pangolin_api.server import ORG
+from dev.pangolin_api.tampering import objects
+from dev.pangolin_api.targets import is_checked
 
 BASE, DOMAIN = "example.com", "domain1"
 # An id that no test has seen must not be the id of anything real.
 NOWHERE = 10**9
-SECONDS = 30
 
 _KINDS = {
     "resourceId": "resource",
@@ -32,56 +31,7 @@ _KINDS = {
     "roleIds": "role",
 }
 _ID = re.compile(r"/(resource|public-resource|target|rule)/(\d+)")
-_WORDS = re.compile(r"(Resource|Target) with ID (\d+)")
-_PASSED_ON = ("Retry-After", "Location")
-
-
-def listing(org: str, kind: str) -> str:
-    """Return the path of a list with all rows; the lists page in two ways."""
-    has_pages = kind in {"resources", "sites"}
-    return f"/org/{org}/{kind}?{'page=1&pageSize=1000' if has_pages else 'limit=1000&offset=0'}"
-
-
-@dataclass(frozen=True)
-class Real:
-    """A real Pangolin, and an organisation for tests, which has no resources.
-
-    Attributes:
-        ca: A file with the authority of its certificate, if the machine does not know it.
-    """
-
-    url: str
-    org: str
-    key: str = field(repr=False)
-    ca: str | None = None
-
-    def send(self, request: Request) -> Answer:
-        """Send a request and return its answer."""
-        place = urlsplit(self.url)
-        with closing(self._connection(place.scheme, place.netloc)) as connection:
-            headers = {"Content-Type": "application/json"}
-            if request.authorization:
-                headers["Authorization"] = request.authorization
-            connection.request(request.method, request.target, request.body or None, headers)
-            response = connection.getresponse()
-            text = response.read().decode()
-            is_json = "json" in (response.getheader("Content-Type") or "")
-            kept = {it: response.headers[it] for it in _PASSED_ON if it in response.headers}
-        return Answer(response.status, json.loads(text) if is_json else text, kept)
-
-    def rows(self, kind: str) -> list[dict[str, Any]]:
-        """List what the organisation has of a kind, under its own names."""
-        target = f"/v1{listing(self.org, kind)}"
-        body = self.send(Request("GET", target, f"Bearer {self.key}")).body
-        assert isinstance(body, Mapping), body
-        listed: list[dict[str, Any]] = body["data"][kind]  # type: ignore[index]
-        return listed
-
-    def _connection(self, scheme: str, place: str) -> http.client.HTTPConnection:
-        if scheme == "http":
-            return http.client.HTTPConnection(place, timeout=SECONDS)
-        context = ssl.create_default_context(cafile=self.ca)
-        return http.client.HTTPSConnection(place, timeout=SECONDS, context=context)
+_WORDS = re.compile(r"(Resource|Target|Site|rule) with ID (\d+)")
 
 
 @dataclass
@@ -109,30 +59,41 @@ class Relay:
     """Answers requests as the simulator does, by asking the real Pangolin.
 
     Attributes:
-        roles: The roles that tests see.
         health: What newt is said to report; empty if a test has said nothing.
 
     Raises:
-        AssertionError: The organisation has resources, or no site or base domain.
+        UnfitError: The organisation has resources, or no site or base domain.
     """
 
     def __init__(self, real: Real) -> None:
         self._real, self._names = real, Names()
-        self._base, self._domain, self._site = BASE, DOMAIN, 0
-        self._words: dict[str, str] = {}
         self._people: dict[str, str] = {}
-        self.roles = {"Admin", "Member"}
+        self._checked: dict[int, bool] = {}
         self.health = ""
-        assert self._rows("resources") == [], f"organisation {real.org} must have no resources"
-        domains = [row for row in self._rows("domains") if row["verified"]]
-        sites = self._rows("sites")
-        assert domains, f"organisation {real.org} needs a verified base domain"
-        assert sites, f"organisation {real.org} needs a site"
-        self._rows("roles")  # the simulator numbers them in this order, too
+        domains, sites = (
+            [row for row in real.rows("domains") if row["verified"]],
+            real.rows("sites"),
+        )
+        if not (domains and sites):
+            raise UnfitError(f"organisation {real.org} needs a verified base domain and a site")
+        real.clear()
         self._base, self._domain = domains[0]["baseDomain"], domains[0]["domainId"]
-        self._site = self._names.real("site", sites[0]["siteId"])
+        self._site = sites[0]["siteId"]
         self._names.seen["site"] = [self._site]
         self._words = {sites[0]["niceId"]: "home", sites[0]["name"]: "Home"}
+        for name in ("Admin", "Member"):
+            self.show(name)
+
+    def show(self, role: str) -> int:
+        """Let tests see a role of the organisation, and return the id that it has for them.
+
+        Raises:
+            LookupError: The organisation has no such role.
+        """
+        for row in self._real.rows("roles"):
+            if row["name"] == role:
+                return self._names.shown("role", row["roleId"])
+        raise LookupError
 
     def lend(self, email: str) -> str:
         """Let a user of the organisation have an email, and return the id that tests see.
@@ -140,7 +101,7 @@ class Relay:
         Raises:
             LookupError: All users with an email are lent.
         """
-        for row in self._real.rows("users"):
+        for row in sorted(self._real.rows("users"), key=lambda row: bool(row["isOwner"])):
             if row["email"] and row["id"] not in self._people:
                 self._people[row["id"]] = f"user-{len(self._people) + 1}"
                 self._words[row["email"]] = email
@@ -160,29 +121,21 @@ class Relay:
             body = json.dumps(_translated(json.loads(body), self._sent)).encode()
         answer = self._real.send(Request(request.method, target, request.authorization, body))
         if isinstance(answer.body, str):
-            return Answer(answer.status, self._told(answer.body), answer.headers)
+            page = answer.body.replace(f"/org/{self._real.org}/", f"/org/{ORG}/")
+            return Answer(answer.status, self._told(page), answer.headers)
         if "openapi" in target:
             return answer
         shown = _translated(self._own(urlsplit(target).path, answer.body), self._returned)
+        self._report_health(shown)
         return Answer(answer.status, shown, answer.headers)
 
-    def data(self, path: str) -> Any:
-        """Return what a read of a path below `/v1` answers, in the words of the tests."""
-        request = Request("GET", f"/v1{path}", f"Bearer {self._real.key}")
-        body = self.answer(request).body
-        assert isinstance(body, Mapping), body
-        assert body.get("data"), body
-        return body["data"]
-
-    def clear(self) -> None:
-        """Delete the resources that tests have made: the organisation had none before."""
-        for row in self._rows("resources"):
-            path = f"/v1/resource/{row['resourceId']}"
-            self.answer(Request("DELETE", path, f"Bearer {self._real.key}"))
-
-    def _rows(self, kind: str) -> list[dict[str, Any]]:
-        rows: list[dict[str, Any]] = self.data(listing(ORG, kind))[kind]
-        return rows
+    def _report_health(self, body: object) -> None:
+        """Stand in for newt, which tests do not run."""
+        for row in objects(body):
+            if "hcInterval" in row:
+                self._checked[row["targetId"]] = is_checked(row)
+            if self.health and self._checked.get(row.get("targetId", 0)):
+                row.update({it: self.health for it in ("hcHealth", "healthStatus") if it in row})
 
     def _told(self, text: str) -> str:
         """Translate the ids in a message."""
@@ -212,8 +165,6 @@ class Relay:
                 return ORG if value == self._real.org else value
             case "id" | "userId":
                 return self._people.get(value, value)
-            case "hcHealth" | "healthStatus" if self.health and value != "unknown":
-                return self.health
             case _ if key in _KINDS:
                 return self._names.shown(_KINDS[key], value)
             case _:
@@ -228,11 +179,11 @@ class Relay:
         keep = {
             "sites": lambda row: row["siteId"] == self._site,
             "domains": lambda row: row["domainId"] == self._domain,
-            "roles": lambda row: row["name"] in self.roles,
+            "roles": lambda row: row["roleId"] in self._names.seen["role"],
             "users": lambda row: row["id"] in self._people,
         }.get(kind)
         data = body.get("data")
-        if not keep or not self._site or not data:
+        if not keep or not data:
             return body
         rows = [*filter(keep, data[kind])]
         pagination = {**data.get("pagination", {}), "total": len(rows)}

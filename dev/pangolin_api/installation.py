@@ -1,0 +1,17 @@
+"""Holds what the handlers know of the Pangolin that they simulate."""
+
+from dataclasses import dataclass
+
+from dev.pangolin_api.profiles import Version
+from dev.pangolin_api.store import Store
+
+
+@dataclass(frozen=True)
+class Installation:
+    """A database and how Pangolin is set up around it; `Pangolin` explains the attributes."""
+
+    store: Store
+    version: Version
+    dashboard: str
+    licensed: bool
+    postgres: bool

@@ -1,0 +1,44 @@
+"""Describes who may pass: the three places where Pangolin keeps it, and what the proxy uses."""
+
+from dataclasses import dataclass, field
+
+from dev.pangolin_api.messages import Row
+
+FLAGS = ("sso", "emailWhitelistEnabled", "applyRules", "skipToIdpId")
+LOCKS = ("passwordId", "pincodeId", "headerAuthId")
+
+
+@dataclass
+class Policy:
+    """One place that says who may pass.
+
+    A resource has an inline policy, perhaps a shared one, and its own columns and rows from before
+    there were policies. Before 1.19, the inline policy stands for the one place that there is.
+
+    Attributes:
+        flags: `FLAGS` and `LOCKS`; those of an inline policy are in the row of its resource.
+        number: Its id; 0 for a resource's own columns and rows.
+    """
+
+    flags: Row = field(default_factory=lambda: dict.fromkeys((*FLAGS, *LOCKS)))
+    number: int = 0
+    rules: dict[int, Row] = field(default_factory=dict)
+    roles: list[int] = field(default_factory=list)
+    users: list[str] = field(default_factory=list)
+    emails: list[str] = field(default_factory=list)
+
+
+def in_force(policy: Policy, own: Policy) -> Policy:
+    """Return what the proxy uses: the flags of the policy, and the rows of both, the own first."""
+    last = max([0, *(rule["priority"] for rule in own.rules.values())])
+    later = [{**rule, "priority": last + rule["priority"]} for rule in policy.rules.values()]
+    rules = sorted([*own.rules.values(), *later], key=lambda rule: rule["priority"])
+    flags = {name: policy.flags[name] for name in FLAGS}
+    return Policy(
+        flags | {name: policy.flags[name] or own.flags[name] for name in LOCKS},
+        policy.number,
+        dict(enumerate(rules)),
+        own.roles + policy.roles,
+        own.users + policy.users,
+        policy.emails,
+    )

@@ -1,0 +1,127 @@
+"""Records what a real Pangolin answers to the script, and replays that against the simulator.
+
+python -m dev.pangolin_api.recording FILE
+
+It asks the Pangolin of PANGOLIN_TEST_URL through the relay, so names and ids are those of the
+simulator. A recording has one exchange a line.
+"""
+
+import argparse
+import json
+import os
+import re
+from collections.abc import Callable, Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+from dev.pangolin_api import script
+from dev.pangolin_api.messages import Answer, Request, Row
+from dev.pangolin_api.outline import outline
+from dev.pangolin_api.profiles import Version
+from dev.pangolin_api.real import Real
+from dev.pangolin_api.relay import Relay
+from dev.pangolin_api.server import ORG, Pangolin
+
+EMAIL, ROLE = "ann@example.com", "Devs"
+# Secrets, random values, and ids that the relay does not translate: only their type is kept.
+_RANDOM = re.compile(
+    "resourceGuid|authToken|internalPort|(defaultR|r)esourcePolicyId|whiteListId|targetHealthCheckId"
+)
+# These tell how one installation is set up, and may be null in another.
+_LOCAL = re.compile(
+    "description|orgName|pubKey|subnet|address|megabytes.*|newt.*|(remoteE|e)xitNode.*|dateCreated"
+    "|certResolver|preferWildcardCert|emailVerified|isOwner|twoFactorEnabled|ssh.*"
+    "|resourceCount"
+)
+
+
+def exchange(answer: Callable[[Request], Answer], own_key: str, sent: Row) -> Row:
+    """Send the request of an exchange, and return the exchange with its answer."""
+    method, path = sent["request"].split(" ")
+    key, body = sent.get("key", own_key), json.dumps(sent["body"]) if "body" in sent else ""
+    got = answer(Request(method, f"/v1{path}", f"Bearer {key}" if key else "", body.encode()))
+    if isinstance(got.body, str):
+        shown: object = "".join(re.findall("<pre>(.*)</pre>", got.body))
+    else:
+        shown = outline(got.body) if "openapi" in path else _masked(got.body)
+    return {**sent, "status": got.status, "answer": shown}
+
+
+def record(real: Real) -> list[Row]:
+    """Run the script against a real Pangolin, and leave no resource there."""
+    relay = Relay(real)
+    relay.show(ROLE)
+    relay.lend(EMAIL)
+    exchanges: list[Row] = []
+
+    def send(method: str, path: str, body: object = None, key: str | None = None) -> Any:
+        sent = {"request": f"{method} {path}", "body": body, "key": key}
+        given = {name: value for name, value in sent.items() if value is not None}
+        exchanges.append(exchange(relay.answer, real.key, given))
+        answer = exchanges[-1]["answer"]
+        return answer.get("data") if isinstance(answer, dict) else None
+
+    try:
+        script.run(send)
+    finally:
+        real.clear()
+    return exchanges
+
+
+def differences(exchanges: list[Row], version: Version) -> Iterator[str]:
+    """Replay a recording against a profile, and say where the simulator answers otherwise."""
+    server = Pangolin(version=version)
+    server.store.role(ORG, ROLE)
+    server.store.user(ORG, EMAIL)
+    for line, real in enumerate(exchanges, 1):
+        simulated = exchange(server.answer, server.key, real)
+        for difference in _compared(real, simulated, ""):
+            yield f"line {line}, {real['request']}: {difference}"
+
+
+def _compared(real: object, simulated: object, at: str) -> Iterator[str]:
+    if isinstance(real, list) and isinstance(simulated, list):
+        real, simulated = dict(enumerate(real)), dict(enumerate(simulated))
+    if isinstance(real, dict) and isinstance(simulated, dict):
+        for name in {**real, **simulated}:
+            pair = (it.get(name, "(absent)") for it in (real, simulated))
+            yield from _compared(next(pair), next(pair), f"{at}/{name}")
+    elif json.dumps(real) != json.dumps(simulated):  # for Python, 1 equals true
+        yield f"{at} is {json.dumps(real)}, but {json.dumps(simulated)} in the simulator"
+
+
+def _masked(value: object, name: str = "") -> object:
+    if _LOCAL.fullmatch(name):
+        return "<any>"
+    if isinstance(value, Mapping):
+        of_user = {"roles": "<any>"} if "isOwner" in value and "roles" in value else {}
+        return {key: _masked(part, key) for key, part in value.items()} | of_user
+    if name == "message" and re.match("Validation error: (?!Unrecognized)", str(value)):
+        # No client reads the wording, but a person needs the field.
+        return " at ".join(["Validation error", *re.findall(r' at "(\w+)', str(value))[:1]])
+    if isinstance(value, list):
+        return [_masked(part) for part in value]
+    is_made_up = isinstance(value, str) and (
+        (name == "niceId" and not value.startswith(("pic-", "home")))
+        or value.startswith("default policy for")
+    )
+    if value is not None and (is_made_up or _RANDOM.fullmatch(name)):
+        return f"<{type(value).__name__}>"
+    return value
+
+
+def main() -> None:
+    """Write a recording."""
+    parser = argparse.ArgumentParser(prog="python -m dev.pangolin_api.recording")
+    parser.add_argument("file", type=Path)
+    file = parser.parse_args().file
+    real = Real.of(os.environ)
+    if real is None:
+        parser.error("set PANGOLIN_TEST_URL: see CONTRIBUTING.md")
+    lines = [json.dumps(it, separators=(",", ":")) for it in record(real)]
+    file.write_text("".join(f"{line}\n" for line in lines))
+    print(f"{file}: {len(lines)} exchanges")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,110 @@
+"""Decides how far a visitor gets at a host: first the block, then the rules, then the login."""
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from ipaddress import ip_address, ip_network
+from typing import Literal, Self
+from urllib.parse import unquote
+
+from dev.pangolin_api.policies import LOCKS, Policy
+
+Access = Literal["open", "login", "blocked"]
+Reach = Literal["open", "login", "denied", "blocked", "nothing"]
+# What a browser gets. A block and a rule that drops look alike, and neither is a 403.
+STATUS: dict[Reach, int] = {"open": 200, "login": 302, "denied": 401, "blocked": 401}
+_PRIVATE = [
+    *map(ip_network, ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10")),
+    *map(ip_network, ("127.0.0.0/8", "169.254.0.0/16", "::1/128", "fc00::/7", "fe80::/10")),
+]
+
+
+@dataclass(frozen=True)
+class Visitor:
+    """Who asks: an address, and what Pangolin knows of it.
+
+    Attributes:
+        user: The id of the user who is signed in, if one is.
+        roles: The ids of that user's roles.
+        email: An address at which the visitor can read a mailed code.
+    """
+
+    ip: str = "203.0.113.7"
+    country: str = "NL"
+    asn: str = "AS64500"
+    user: str = ""
+    roles: tuple[int, ...] = ()
+    email: str = ""
+
+
+@dataclass(frozen=True)
+class Gate:
+    """What the proxy knows of a host's access.
+
+    Attributes:
+        access: What it asks of a visitor whom no rule concerns.
+        rules: Action, match and value of the rules that count, in their order.
+        members: The roles and users that pass the login.
+        emails: The addresses that pass it.
+    """
+
+    access: Access
+    rules: tuple[tuple[str, str, str], ...] = ()
+    members: frozenset[int | str] = frozenset()
+    emails: frozenset[str] = frozenset()
+
+    @classmethod
+    def of(cls, policy: Policy, *, is_blocked: bool) -> Self:
+        """Return the gate of the policy that is in force."""
+        if is_blocked:
+            return cls("blocked")
+        flags = policy.flags
+        has_login = any(flags[name] for name in ("sso", "emailWhitelistEnabled", *LOCKS))
+        rules = [it for it in policy.rules.values() if it["enabled"] and flags["applyRules"]]
+        return cls(
+            "login" if has_login else "open",
+            tuple((rule["action"], rule["match"], rule["value"]) for rule in rules),
+            frozenset([*policy.roles, *policy.users] if flags["sso"] else ()),
+            frozenset(policy.emails if flags["emailWhitelistEnabled"] else ()),
+        )
+
+    def reach(self, path: str, visitor: Visitor) -> Reach:
+        """Say how far a visitor gets."""
+        for action, match, value in self.rules:
+            if _concerns(match, value, path, visitor):
+                if action == "PASS":
+                    break
+                return "open" if action == "ACCEPT" else "denied"
+        addresses = {visitor.email, f"*@{visitor.email.partition('@')[2]}"}
+        is_known = self.members & {visitor.user, *visitor.roles} or self.emails & addresses
+        return "open" if is_known else self.access
+
+
+def _concerns(match: str, value: str, path: str, visitor: Visitor) -> bool:
+    address = ip_address(visitor.ip)
+    match match:
+        case "CIDR":
+            return address in ip_network(value, strict=False)
+        case "IP":
+            return visitor.ip == value
+        case "PATH":
+            return _glob(_segments(unquote(path)), _segments(value))
+        case "COUNTRY" | "COUNTRY_IS_NOT" | "ASN" if value in {"ALL", "AS0"}:
+            return match != "COUNTRY_IS_NOT" and not any(address in it for it in _PRIVATE)
+        case "COUNTRY" | "COUNTRY_IS_NOT":
+            return (value.upper() == visitor.country) == (match == "COUNTRY")
+        case _:  # a visitor has no region and no method here
+            return match == "ASN" and value.upper() == visitor.asn
+
+
+def _segments(path: str) -> list[str]:
+    return [segment for segment in path.split("/") if segment]
+
+
+def _glob(parts: Sequence[str], pattern: Sequence[str]) -> bool:
+    if not pattern or not parts:
+        return not parts and all(segment == "*" for segment in pattern)
+    if pattern[0] == "*":  # any number of segments, so /admin/* is /admin too
+        return any(_glob(parts[at:], pattern[1:]) for at in range(len(parts) + 1))
+    first = ".*".join(map(re.escape, pattern[0].split("*")))
+    return re.fullmatch(first, parts[0]) is not None and _glob(parts[1:], pattern[1:])
