@@ -24,8 +24,6 @@ LONGEST = 1024
 MOST_SHOWN = 100
 # The CRD allows priorities from 1 to 1000.
 HIGHEST_PRIORITY = 1000
-# Older Pangolin releases distinguish the paths of a host by this many characters (docs/limits.md).
-KEY_LENGTH = 50
 # The priorities below every Exact and Prefix path, and above the target of the whole host.
 _EXPRESSIONS = (104, 103, 102, 101)
 
@@ -34,7 +32,6 @@ _QUOTED = re.compile(r"[\\.+*?()|\[\]{}^$]")
 # of its proxy, so a backtick in it could add a rule for the host of another namespace.
 _PRINTABLE = re.compile(r"[!-_a-~]*")
 _NAMES = {"`": "a backtick", " ": "a space", "\t": "a tab", "\n": "a line break"}
-_ENCODED = {code: f"{code:x}" for code in range(128) if not chr(code).isalnum()}
 # The API server refuses these sequences in Exact and Prefix paths, except `?` and `#`. Those two
 # end the path of a URL, so no request could match.
 _UNCLEAR = re.compile(r"//|[?#]|%2f|/\.\.?(/|$)", re.IGNORECASE)
@@ -144,11 +141,6 @@ def shown(path: IngressPath) -> str:
     text = path.path or "/"
     text = text if len(text) <= MOST_SHOWN else f"{text[:MOST_SHOWN]}…"
     return f"path {text} ({path.where})" if path.where else f"path {text}"
-
-
-def proxy_key(path: str) -> str:
-    """Return the key by which older Pangolin releases distinguish the paths of a host."""
-    return path[:KEY_LENGTH].translate(_ENCODED)[:KEY_LENGTH]
 
 
 def _route(path: str, match: str, normalised: str, *, exact: bool = False) -> PathMatch:

@@ -12,7 +12,7 @@ from pic.core.ingress import Ingress, IngressPath, PathType
 from pic.core.model import Target
 from pic.core.notices import Reason
 from pic.core.variables import not_filled_in
-from pic.planning import paths, rewriting
+from pic.planning import paths, rewriting, routers
 from pic.planning.annotations import PREFIX
 from pic.planning.backends import BackendError, Resolver
 from pic.planning.claims import Claim
@@ -140,11 +140,17 @@ class Routes:
         except BackendError as error:
             self._flaw(claim, self._located(error.problem, where))
             return
+        if (path.rewrite or options.rewrite) and (why := routers.unrewritable(match)):
+            self._flaw(claim, Problem(Reason.INVALID_PATH, f"{where} {why}", self.host))
+            return
         for bare, remark, origin in resolved:
             if remark:
                 self.notices.add(claim.ingress, self._located(remark, where))
             matching = match.path, match.match, match.priority
-            target = Target(bare.ip, bare.port, bare.method, *matching, health=options.health)
+            check = options.health
+            if check and check.port == bare.port:
+                check = replace(check, port=None)  # as a live check is read
+            target = Target(bare.ip, bare.port, bare.method, *matching, health=check)
             target = rewriting.applied(target, match, path.rewrite or options.rewrite)
             self.routes.append(Route(target, match, claim.ingress, where, origin))
 
@@ -183,10 +189,32 @@ def order(target: Target) -> Order:
     return -(target.priority or 0), target.path or "", target.match or "", target.ip, target.port
 
 
-def report_ambiguity(routes: Routes) -> None:
-    """Report paths that the proxy may confuse, or match in any order."""
+def targets(routes: Routes, *, in_pangolin: bool) -> tuple[Target, ...]:
+    """Return the targets in their order, and report those that the proxy may not serve as asked.
+
+    Args:
+        routes: The routes of a host.
+        in_pangolin: Whether pic writes them to Pangolin itself, and so knows what becomes of them.
+    """
     _report_ties(routes)
-    _report_collisions(routes)
+    found = [route.target for route in routes.routes]
+    if in_pangolin:
+        _report_tcp_checks(routes)
+        found = routers.served(found)
+    else:
+        _report_collisions(routes)
+    return tuple(sorted(found, key=order))
+
+
+def _report_tcp_checks(routes: Routes) -> None:
+    for route in routes.routes:
+        check = route.target.health
+        if check and check.path != "/" and check.port is None and route.target.method == "h2c":
+            message = (
+                f"the tunnel cannot ask a backend of h2c for {check.path}, and checks only that its"
+                f" port is open: set {PREFIX}health-check-port to one that speaks HTTP/1.1"
+            )
+            routes.notices.add(route.ingress, Problem(Reason.TARGET_CANNOT, message, routes.host))
 
 
 def _report_ties(routes: Routes) -> None:
@@ -207,14 +235,14 @@ def _report_collisions(routes: Routes) -> None:
     by_key: dict[str, list[Route]] = defaultdict(list)
     for route in routes.routes:
         if route.target.path is not None:
-            by_key[paths.proxy_key(route.target.path)].append(route)
+            by_key[routers.key(route.target)].append(route)
     for same_key in by_key.values():
         texts = sorted({str(route.target.path) for route in same_key})
         for route in same_key if len(texts) > 1 else ():
             others = [it.written for it in same_key if it.target.path != route.target.path]
             message = (
-                f"older Pangolin releases confuse {route.written} with {', '.join(sorted(others))}:"
-                f" upgrade Pangolin, or make them differ in the first {paths.KEY_LENGTH} characters"
+                f"Pangolin may confuse {route.written} with {', '.join(sorted(others))}, and serve"
+                " only one of them: make them differ earlier"
             )
             routes.notices.add(
                 route.ingress, Problem(Reason.PATH_KEY_COLLISION, message, routes.host)

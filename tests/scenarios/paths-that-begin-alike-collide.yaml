@@ -1,5 +1,4 @@
-what: Paths with the same first 50 encoded characters get a warning, because older Pangolin releases
-  confuse them.
+what: Long paths that begin alike get a warning, because Pangolin serves only one of them.
 area: paths
 manifests: |
   apiVersion: networking.k8s.io/v1
@@ -69,13 +68,13 @@ plan:
     reason: PathKeyCollision
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'older Pangolin releases confuse path /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/one
-      (spec.rules[0].http.paths[0]) with path /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/two (spec.rules[0].http.paths[1]):
-      upgrade Pangolin, or make them differ in the first 50 characters'
+    message: 'Pangolin may confuse path /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/one
+      (spec.rules[0].http.paths[0]) with path /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/two (spec.rules[0].http.paths[1]),
+      and serve only one of them: make them differ earlier'
   - level: Warning
     reason: PathKeyCollision
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'older Pangolin releases confuse path /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/two
-      (spec.rules[0].http.paths[1]) with path /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/one (spec.rules[0].http.paths[0]):
-      upgrade Pangolin, or make them differ in the first 50 characters'
+    message: 'Pangolin may confuse path /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/two
+      (spec.rules[0].http.paths[1]) with path /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/one (spec.rules[0].http.paths[0]),
+      and serve only one of them: make them differ earlier'

@@ -11,7 +11,6 @@ from pic.planning.paths import (
     Dialect,
     PathMatch,
     UnusablePathError,
-    proxy_key,
     quote,
     shown,
     translate,
@@ -148,11 +147,6 @@ def test_a_path_that_the_proxy_would_misread_is_refused(
 def test_only_characters_with_a_meaning_are_quoted() -> None:
     assert quote("\\.+*?()|[]{}^$") == "\\\\\\.\\+\\*\\?\\(\\)\\|\\[\\]\\{\\}\\^\\$"
     assert quote("/a-b_c~d%20&e=f@g:h,i;j!k'l\"") == "/a-b_c~d%20&e=f@g:h,i;j!k'l\""
-
-
-def test_the_key_of_older_proxies_is_the_beginning_of_the_encoded_path() -> None:
-    assert proxy_key("/a-b") == "2fa2db"
-    assert proxy_key("/" + "a" * 60) == "2f" + "a" * 48
 
 
 @pytest.mark.parametrize(
