@@ -33,7 +33,7 @@ EXAMPLES: Mapping[str, str] = {
     "sso-roles": "Developers",
     "sso-users": "ann@example.com",
     "whitelist-emails": "*@example.com",
-    "rules": "- deny country XX",
+    "rules": "- deny country AQ",
     "host-header": "inner.example.com",
     "tls-server-name": "inner.example.com",
     "sticky-session": "true",

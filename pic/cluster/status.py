@@ -41,6 +41,7 @@ class StatusRow:
         access: Who can open the host by the live object; empty if it cannot be read.
         path: A path that the host serves by its live object; empty if pic knows none.
         probe: What a request over HTTPS has found; empty without `--probe`.
+        ruled: Whether rules decide by address or path, so that a visitor may be refused.
     """
 
     host: str
@@ -54,6 +55,7 @@ class StatusRow:
     access: str = ""
     path: str = ""
     probe: str = ""
+    ruled: bool = False
 
     @property
     def key(self) -> tuple[str, str]:

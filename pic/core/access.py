@@ -58,7 +58,7 @@ class Health:
     """A health check over HTTP.
 
     Attributes:
-        interval: Seconds; None leaves it to Pangolin.
+        interval: Seconds; None keeps that of the live check, and else takes 30.
         port: None checks the port of the target.
         enabled: False ends a check.
     """

@@ -156,6 +156,8 @@ class LiveResource:
         going: The deletion of the object or of its namespace; None if neither is being deleted.
         published: The id of a resource in Pangolin itself; 0 for an object in the cluster.
         shallow: Whether only what the list of Pangolin shows is known: of the targets, the address.
+        policy: The id of the shared policy of Pangolin that decides who passes; 0 for none.
+        unread: Why pic does not know who passes. Then `spec` has what pic remembers.
     """
 
     namespace: str
@@ -173,6 +175,8 @@ class LiveResource:
     going: Deletion | None = None
     published: int = 0
     shallow: bool = False
+    policy: int = 0
+    unread: str = ""
 
     @property
     def key(self) -> tuple[str, str]:

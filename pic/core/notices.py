@@ -22,6 +22,7 @@ class Reason(StrEnum):
     """Every reason that a notice can have; also the reason of its Event."""
 
     # Alerts and scripts use these names, so they never change. The form is that of Kubernetes.
+    ACCESS_NOT_MANAGED = "AccessNotManaged"
     ACKNOWLEDGEMENT_UNUSED = "AcknowledgementUnused"
     ANNOTATION_CONFLICT = "AnnotationConflict"
     ANNOTATION_NOT_TEXT = "AnnotationNotText"

@@ -52,10 +52,15 @@ class User:
 
 @frozen
 class Members:
-    """Who can be named to pass a login."""
+    """Who can be named to pass a login.
+
+    Attributes:
+        unread: Why Pangolin did not list its `roles` or its `users`, by that word.
+    """
 
     roles: tuple[Role, ...] = ()
     users: tuple[User, ...] = ()
+    unread: Mapping[str, str] = field(default_factory=dict)
 
 
 @frozen
@@ -95,8 +100,12 @@ class PublicResource:
     Attributes:
         nice_id: Marks ours: `pic.pangolin_api.naming` makes it.
         host: Its public host in small letters.
-        whitelist: Whether a list of emails opens its login.
+        sso: The login that the proxy uses; None if the list does not say it.
+        whitelist: The same for the list of emails.
         domain_id: The id of its base domain; empty if that does not exist any more.
+        locks: Whether it has a password, a PIN or header authentication.
+        ssl: Whether it is served over HTTPS.
+        http: Whether it carries HTTP, and not SSH or the like.
     """
 
     id: int
@@ -104,10 +113,13 @@ class PublicResource:
     name: str
     host: str
     enabled: bool = True
-    sso: bool = True
+    sso: bool | None = True
     targets: tuple[PublicTarget, ...] = ()
-    whitelist: bool = False
+    whitelist: bool | None = False
     domain_id: str = ""
+    locks: bool = False
+    ssl: bool = True
+    http: bool = True
 
 
 @frozen
@@ -133,18 +145,22 @@ class Detail:
 
     Attributes:
         domain_id: The id of its base domain.
-        block: Whether Pangolin blocks all access.
+        block: Whether Pangolin blocks all access; None, like `sso`, if it does not say.
         access: The parts of access as code that were read.
         seen: What the provider needs of it, as `pic.pangolin_api.seen` writes it.
+        policy: The id of the shared policy that decides who passes; 0 for none.
+        hides_users: Whether more users may pass than `access` has.
     """
 
     enabled: bool
-    sso: bool
-    block: bool
+    sso: bool | None
+    block: bool | None
     domain_id: str
     targets: tuple[DetailedTarget, ...] = ()
     access: Access = NO_ACCESS
     seen: Raw = field(default_factory=dict, compare=False, repr=False)
+    policy: int = 0
+    hides_users: bool = False
 
 
 @frozen
@@ -160,6 +176,7 @@ class Published:
         remembered: Whether sites and base domains are those that pic remembers.
         due: Whether it is time to read all of ours on their own.
         time: When the first of `details` was read, in whole seconds since the epoch.
+        unread: Why pic does not know who passes at a resource that it has asked about, by its id.
     """
 
     url: str = ""
@@ -173,6 +190,7 @@ class Published:
     remembered: bool = field(default=False, compare=False)
     due: bool = False
     time: int = field(default=0, compare=False)
+    unread: Mapping[int, str] = field(default_factory=dict)
 
     def site_named(self, text: str) -> tuple[Site, ...]:
         """Return the sites with a niceId, or else with a name: one, none, or an ambiguity."""

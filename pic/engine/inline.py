@@ -88,4 +88,6 @@ def _variables(situation: Situation) -> Mapping[str, str]:
 def _parallel(situation: Situation) -> int:
     """Return how many steps at once suit a run: the provider of records batches its steps."""
     has_records = bool(situation.plan.records or situation.changes.records)
-    return RECORDS_AT_ONCE if has_records else PARALLEL
+    # A host that pauses for the caches of Pangolin must not keep another one from beginning.
+    pausing = len(situation.changes.updated) if situation.settings.publishes else 0
+    return (RECORDS_AT_ONCE if has_records else PARALLEL) + pausing

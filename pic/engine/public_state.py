@@ -33,7 +33,8 @@ def _spec(wanted: Wanted, published: Published) -> Spec:
         tunnel=TunnelRef(publishing.site_name(published, sites.pop())) if sites else None,
         http=HttpConfig(sso=wanted.sso, block_access=wanted.block),
         targets=tuple(sorted(targets, key=routes.order)),
-        access=access.of_wanted(wanted, published.members),
+        # What that deployment ended is no longer pic's, and so is not read.
+        access=access.of_wanted(wanted, published.members).kept,
     )
 
 

@@ -79,6 +79,8 @@ def stale(
         if last is None:
             continue
         live = by_identity.get(last.identity)
+        if live and live.shallow and live.unread:
+            continue  # its refresh would fail too, and end the run for all others
         wanted = resource if owner_references else replace(resource, owners=())
         if live is None or (any(differences(wanted, live)) and _same(wanted, last, declared)):
             urns.append(last.urn)

@@ -6,6 +6,8 @@
   the properties of a resource;
 - `removing` deletes resources, and looks that they are gone;
 - `client` creates, updates and deletes one resource in an order that is safe at every point;
+- `updating` sends the requests of one resource, and reads back what is in force;
+- `readback` says, as values, how that differs from what was asked for;
 - `steps` decides, as values, which requests an update takes and in which order;
 - `reading` lists what the organisation has, and reads one resource with its targets and rules;
 - `organisation` and `naming` find sites and domains, and recognise what is ours, as values;

@@ -9,7 +9,8 @@ from typing import Any, TypedDict
 
 from pic.core import headers
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
-from pic.pangolin_api.model import Health, Live, Rule, Wanted
+from pic.pangolin_api import targets
+from pic.pangolin_api.model import WHITELIST, Health, Live, Rule, Wanted
 
 RULES, ROLES, USERS, EMAILS = "rules", "roleIds", "userIds", "emails"
 HOST_HEADER, TLS_NAME, STICKY = "setHostHeader", "tlsServerName", "stickySession"
@@ -167,13 +168,13 @@ def ending(before: Raw, properties: Raw) -> dict[str, object]:
 def of_live(live: Live, asked: Raw) -> dict[str, object]:
     """Return the properties that a live resource has, of those that are asked for."""
     parts, fields = decode(asked), live.fields
-    is_ruled = fields.get("applyRules") is True
-    rules = sorted((rule.priority, number, rule) for number, rule in live.rules if rule.enabled)
-    emails = live.emails if fields.get("emailWhitelistEnabled") is True else ()
+    emails = live.emails if live.flag(WHITELIST) else ()
+    # What Pangolin does not show is as pic has written it.
+    users = live.users | (parts["users"] or set()) if live.hides_users else live.users
     found: dict[str, object] = {
-        RULES: [_rule(rule) for _, _, rule in rules] if is_ruled else [],
+        RULES: [*map(_rule, live.rules_in_force)],
         ROLES: sorted(live.roles),
-        USERS: sorted(live.users),
+        USERS: sorted(users),
         EMAILS: sorted(emails),
         HEADERS: list(headers.lines(fields.get(HEADERS))),
         HOST_HEADER: text(fields.get(HOST_HEADER)),
@@ -216,7 +217,7 @@ def live_health(row: Raw, asked: Health) -> Raw:
         row: The target.
         asked: What is asked for; what it leaves to Pangolin is not shown.
     """
-    if row.get("hcEnabled") is not True:
+    if not targets.is_checked(row):
         return {"enabled": False}
     port, interval = integer(row.get("hcPort")), integer(row.get("hcInterval"))
     is_own = port == integer(row.get("port"))

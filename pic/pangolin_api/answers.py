@@ -5,11 +5,19 @@ import re
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.pangolin_api.connection import KEY, Answer
-from pic.pangolin_api.errors import ConflictError, GoneError, NoRouteError
+from pic.pangolin_api.errors import ConflictError, GoneError, NoRouteError, RejectedError
 
 _LONGEST_QUOTE = 200  # characters of a message of Pangolin
 _WHERE = "in the dashboard of Pangolin under Organization > API Keys"
 
+# The actions that the dashboard does not label with their own words.
+_LABELS = {
+    "listOrgDomains": "List Organization Domains",
+    "listResourceRoles": "List Allowed Resource Roles",
+    "setResourceRoles": "Set Allowed Resource Roles",
+    "getResourceWhitelist": "Get Resource Email Whitelist",
+    "setResourceWhitelist": "Set Resource Email Whitelist",
+}
 _REMEDIES = {
     FailureClass.RATE_LIMITED: ". Wait before the next run",
     FailureClass.TEMPORARY: ". See the log of Pangolin, and run pic again",
@@ -43,7 +51,7 @@ def data(answer: Answer, request: str, action: str) -> Raw:
 
 def broken(request: str, problem: str) -> PangolinError:
     """Return the error for an answer with a form that pic does not know."""
-    return PangolinError(
+    return RejectedError(
         f"the answer to {request} is not as pic knows it: {problem}. Check the version of Pangolin",
         kind=FailureClass.INVALID,
     )
@@ -64,7 +72,7 @@ def _error(answer: Answer, request: str, action: str) -> PangolinError:
         )
     if answer.status == 403:
         return _forbidden(message, action)
-    classes = {404: GoneError, 409: ConflictError}
+    classes = {400: RejectedError, 404: GoneError, 409: ConflictError, 500: RejectedError}
     kind = _kind(answer.status)
     return classes.get(answer.status, PangolinError)(
         f"Pangolin answers {request} with {answer.status}: {message}{_REMEDIES.get(kind, '')}",
@@ -79,19 +87,22 @@ def _kind(status: int) -> FailureClass:
     return FailureClass.TEMPORARY if status >= 500 else FailureClass.INVALID
 
 
+def label(action: str) -> str:
+    """Return what the dashboard calls an action of a key."""
+    return _LABELS.get(action) or re.sub(r"(?<=[a-z])(?=[A-Z])", " ", action).title()
+
+
 def _forbidden(message: str, action: str) -> PangolinError:
     if "permission" in message:
-        label = re.sub(r"(?<=[a-z])(?=[A-Z])", " ", action).title()
-        remedy = f'the key in {KEY} may not {action}: tick "{label}" for it {_WHERE}'
-    elif "organization" in message or "root access" in message:
+        remedy = f'the key in {KEY} may not {action}: tick "{label(action)}" for it {_WHERE}'
+        return RejectedError(remedy, kind=FailureClass.AUTH)
+    if "organization" in message or "root access" in message:
         remedy = (
             f"the key in {KEY} has no access here ({message}): set pic:pangolinOrg to the"
             " organisation of the key, or use a key of that organisation"
         )
-    else:
-        remedy = f"Pangolin refuses {action}: {message}"
-        return PangolinError(remedy, kind=FailureClass.INVALID)
-    return PangolinError(remedy, kind=FailureClass.AUTH)
+        return PangolinError(remedy, kind=FailureClass.AUTH)
+    return RejectedError(f"Pangolin refuses {action}: {message}", kind=FailureClass.INVALID)
 
 
 def _message(answer: Answer) -> str:

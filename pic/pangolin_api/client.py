@@ -7,7 +7,7 @@ from many threads; four requests are in flight at most.
 - `client.create(wanted)` publishes a host. It looks for the host first, in one list that all
   creates share. It takes over what a killed create of ours has left, and refuses the host of anyone
   else. Pangolin may answer a second create of a host with success, so nothing relies on its 409.
-- `client.update(live, wanted)` sends what differs, in the order of `steps`. `live` comes from
+- `client.update(live, wanted)` sends what differs, as `updating` says. `live` comes from
   `client.reader.live`, or from what the caller remembers, which saves two requests.
 - `client.delete(id)` unpublishes, and tolerates that the resource does not exist. `removing` looks
   besides that it is gone.
@@ -18,7 +18,7 @@ call continues from there.
 """
 
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from threading import Lock
 
@@ -31,10 +31,8 @@ from pic.pangolin_api.errors import ConflictError, GoneError, UnfinishedError, i
 from pic.pangolin_api.model import ListedResource, Live, Wanted
 from pic.pangolin_api.openapi import Dialect
 from pic.pangolin_api.reading import Reader
-from pic.pangolin_api.steps import Step, Steps
+from pic.pangolin_api.updating import ATTEMPTS, Update, backoff
 
-ATTEMPTS = 3
-_POLL = 1.0  # seconds between two looks at the health of a target
 # Only the plan knows whose the resource is. To delete that of an operator ends a live route.
 _WAYS_OUT = (
     "pic leaves it as it is. Run pic diff, which says whose it is and what to do: pic takes over"
@@ -128,7 +126,7 @@ class Client:
 
     Attributes:
         reader: Reads it.
-        sleep: Waits between attempts.
+        sleep: Waits between attempts, and for the caches of the proxy.
     """
 
     reader: Reader
@@ -158,7 +156,7 @@ class Client:
                 attempt += 1
                 rows = self._after_failure(error, wanted, attempt)
             else:
-                return self._finish(live, wanted)
+                return self._finish_new(live, wanted)
         return self._take_over(rows, wanted)
 
     def _after_failure(
@@ -168,7 +166,7 @@ class Client:
         is_taken = isinstance(error, ConflictError)
         if not is_taken and not is_passing(error):
             raise error
-        self._pause(error, attempt)
+        self.sleep(backoff(self.reader.connection.timeouts, error, attempt))
         rows = self.reader.at(wanted.host)
         if not rows and is_taken:
             raise ConflictError(
@@ -225,13 +223,7 @@ class Client:
     def _take_over(self, rows: tuple[ListedResource, ...], wanted: Wanted) -> int:
         """Take over the resource of a host, if it is ours."""
         ours = [row for row in rows if naming.is_ours(row, wanted.nice_id)]
-        others = [row for row in rows if row not in ours]
-        if others:
-            names = ", ".join(sorted(f"{row.nice_id} ({row.name})" for row in others))
-            raise ConflictError(
-                f"host {wanted.host}: another resource of Pangolin has it, {names}. {_WAYS_OUT}",
-                kind=FailureClass.INVALID,
-            )
+        _refuse_others([row for row in rows if row not in ours], wanted)
         # The one with our marker counts; otherwise the oldest.
         first = min(ours, key=lambda row: (row.nice_id != wanted.nice_id, row.id))
         live = self.reader.live(first.id, wanted)
@@ -243,77 +235,41 @@ class Client:
                 self.delete(row.id)
         return first.id
 
-    def _finish(self, live: Live, wanted: Wanted) -> int:
+    def _finish_new(self, live: Live, wanted: Wanted) -> int:
+        """Finish a resource that this call has made, unless another one was first.
+
+        Pangolin 1.22 accepts a second resource of a host, so its silence proves nothing.
+        """
         try:
-            self._bring_about(live, wanted)
+            return self._finish(live, wanted, is_new=True)
+        except UnfinishedError as error:
+            if not isinstance(error.__cause__, ConflictError):
+                raise
+            older = tuple(row for row in self.reader.at(wanted.host) if row.id < live.id)
+            if not older:
+                raise
+        self.delete(live.id)
+        # One without a marker is no leftover: whoever made it is still at work.
+        _refuse_others([row for row in older if row.nice_id != wanted.nice_id], wanted)
+        return self._take_over(older, wanted)
+
+    def _finish(self, live: Live, wanted: Wanted, *, is_new: bool = False) -> int:
+        try:
+            Update(self.reader, self.sleep, live, wanted, is_new=is_new).run()
         except GoneError:
             raise
         except PangolinError as error:
             raise UnfinishedError(live.id, error) from error
         return live.id
 
-    def _bring_about(self, live: Live, wanted: Wanted) -> None:
-        attempt = 0
-        while True:
-            try:
-                return self._send(live.id, steps.plan(live, wanted, self.reader.dialect))
-            except PangolinError as error:
-                attempt += 1
-                if attempt == ATTEMPTS or not is_passing(error):
-                    raise
-                self._pause(error, attempt)
-            live = self._look(live.id, wanted)
 
-    def _look(self, resource: int, wanted: Wanted) -> Live:
-        live = self.reader.live(resource, wanted)
-        if live is None:
-            raise GoneError(
-                f"host {wanted.host}: its resource {resource} was deleted meanwhile",
-                kind=FailureClass.TEMPORARY,
-            )
-        return live
-
-    def _send(self, resource: int, change: Steps) -> None:
-        for step in (*change.tighten, *change.new):
-            self._step(resource, step)
-        if change.wait_for_health:
-            self._wait_for_health(resource, {step.path for step in change.old})
-        for step in (*change.old, *change.loosen):
-            self._step(resource, step)
-
-    def _step(self, resource: int, step: Step) -> None:
-        is_target = step.path.startswith("/target/")
-        path = step.path if is_target else f"{self.reader.path(resource)}{step.path}"
-        try:
-            self.reader.request(step.method, path, step.action, step.body)
-        except GoneError:
-            # A retry of a delete whose answer was lost, or someone else was faster.
-            if step.method != "DELETE":
-                raise
-
-    def _wait_for_health(self, resource: int, old: set[str]) -> None:
-        """Wait until the new targets are in the pool, because the old ones are about to go."""
-        waited = 0.0
-        while True:
-            live = self.reader.live(resource)
-            targets = live.targets if live else ()
-            rows = [row.fields for row in targets if f"/target/{row.id}" not in old]
-            if all(row.get("hcHealth") != "unhealthy" for row in rows if row.get("hcEnabled")):
-                return
-            if waited >= self.reader.connection.timeouts.health:
-                raise PangolinError(
-                    f"a new target is not healthy after {waited:g} s, so the old one stays; check"
-                    " the path of its health check",
-                    kind=FailureClass.INVALID,
-                )
-            self.sleep(_POLL)
-            waited += _POLL
-
-    def _pause(self, error: PangolinError, attempt: int) -> None:
-        timeouts = self.reader.connection.timeouts
-        after = error.retry_after
-        backoff = timeouts.backoff * 2 ** (attempt - 1)
-        self.sleep(backoff if after is None else min(float(after), timeouts.retry_after))
+def _refuse_others(others: Sequence[ListedResource], wanted: Wanted) -> None:
+    if others:
+        names = ", ".join(sorted(f"{row.nice_id} ({row.name})" for row in others))
+        raise ConflictError(
+            f"host {wanted.host}: another resource of Pangolin has it, {names}. {_WAYS_OUT}",
+            kind=FailureClass.INVALID,
+        )
 
 
 def _refuse(wanted: Wanted) -> None:

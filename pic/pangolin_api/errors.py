@@ -4,6 +4,8 @@ PangolinError
 ├── GoneError         the resource, target or rule does not exist
 ├── ConflictError     another resource has the host or the niceId
 ├── NoRouteError      this Pangolin does not have the route
+├── RejectedError     Pangolin lives, and rejects this very request
+├── NotInForceError   Pangolin has accepted a change of access, and does not use it
 ├── GivenUpError      Pangolin counts as dead, so the request was not sent
 └── UnfinishedError   a resource of ours is not yet as wanted
 """
@@ -21,6 +23,14 @@ class ConflictError(PangolinError):
 
 class NoRouteError(PangolinError):
     """The server does not have the route; it says nothing about the object."""
+
+
+class RejectedError(PangolinError):
+    """Pangolin lives, and rejects this very request. Others may succeed."""
+
+
+class NotInForceError(PangolinError):
+    """Pangolin has accepted a change of access, but its proxy would not use it."""
 
 
 class GivenUpError(PangolinError):

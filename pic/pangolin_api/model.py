@@ -1,9 +1,16 @@
 """Defines the values of this package: what an organisation has, what is live and what is wanted."""
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from pic.core.errors import PangolinError
 from pic.core.frozen import frozen
-from pic.core.json_values import Raw
+from pic.core.json_values import Raw, integer
+
+# The switches of a resource that decide who passes.
+SSO, WHITELIST, RULED = "sso", "emailWhitelistEnabled", "applyRules"
+BLOCK, ENABLED = "blockAccess", "enabled"
+POLICY = "resourcePolicyId"
 
 
 @frozen
@@ -80,10 +87,12 @@ class ListedResource:
 
     Attributes:
         host: `fullDomain` in small letters; empty for resources without one.
-        sso: Since 1.22, the login that policies result in.
-        whitelist: Whether a list of emails opens the login.
+        sso: The login that the proxy uses, also under a shared policy; None if it is unknown.
+        whitelist: The same for the list of emails.
         locks: Whether it has a password, a PIN or header authentication.
         sites: Those of its targets.
+        ssl: Whether it is served over HTTPS.
+        mode: `http`, or what else it carries, such as `ssh`.
     """
 
     id: int
@@ -91,21 +100,23 @@ class ListedResource:
     name: str
     host: str
     enabled: bool
-    sso: bool
-    whitelist: bool
+    sso: bool | None
+    whitelist: bool | None
     locks: bool
     targets: tuple[ListedTarget, ...]
     domain_id: str = ""
     sites: tuple[ListedSite, ...] = ()
+    ssl: bool = True
+    mode: str = "http"
 
 
 @frozen
 class Health:
-    """A health check over HTTP; only sites of the type newt check.
+    """A health check; only sites of the type newt check.
 
     Attributes:
         port: None checks the port of the target.
-        interval: Seconds; None leaves it to Pangolin.
+        interval: Seconds; None keeps that of the live check, and else takes the default.
     """
 
     enabled: bool = True
@@ -191,6 +202,11 @@ class Wanted:
     emails: frozenset[str] | None = None
     headers: tuple[str, ...] | None = None
 
+    @property
+    def has_login(self) -> bool:
+        """Whether visitors have to log in, by `sso` or with a code sent by email."""
+        return self.sso or bool(self.emails)
+
 
 @frozen
 class LiveTarget:
@@ -210,6 +226,8 @@ class Live:
         rules: With their ids. Empty, like the next three, if they were not read.
         roles: Without the one of administrators.
         emails: Kept while the whitelist is off.
+        hides_users: Whether more users may pass than `users` has.
+        unread: The parts that were asked for and could not be read, each with the error.
     """
 
     id: int
@@ -220,3 +238,21 @@ class Live:
     roles: frozenset[int] = frozenset()
     users: frozenset[str] = frozenset()
     emails: frozenset[str] = field(default_factory=frozenset)
+    hides_users: bool = False
+    unread: Mapping[str, PangolinError] = field(default_factory=dict)
+
+    def flag(self, name: str) -> bool | None:
+        """Return a switch; None if Pangolin does not say whether it is on."""
+        value = self.fields.get(name)
+        return value if isinstance(value, bool) else None
+
+    @property
+    def policy(self) -> int | None:
+        """The id of the shared policy that decides who passes; None if the resource does."""
+        return integer(self.fields.get(POLICY))
+
+    @property
+    def rules_in_force(self) -> tuple[Rule, ...]:
+        """The rules that the proxy uses, in the order in which they count."""
+        rows = sorted((rule.priority, number, rule) for number, rule in self.rules if rule.enabled)
+        return tuple(rule for _, _, rule in rows) if self.flag(RULED) else ()

@@ -43,4 +43,5 @@ def is_ours(resource: ListedResource, nice: str) -> bool:
 def is_unfinished(resource: ListedResource) -> bool:
     """Say whether a resource is what a killed create leaves: named by its host, without targets."""
     is_marked = resource.nice_id.startswith(_MARK)
-    return resource.name == resource.host and not resource.targets and not is_marked
+    is_bare = resource.name == resource.host and not resource.targets
+    return is_bare and not is_marked and resource.mode == "http"

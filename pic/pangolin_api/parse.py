@@ -7,6 +7,11 @@ import json
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
 from pic.pangolin_api.model import (
+    BLOCK,
+    ENABLED,
+    RULED,
+    SSO,
+    WHITELIST,
     Domain,
     ListedResource,
     ListedSite,
@@ -18,6 +23,17 @@ from pic.pangolin_api.model import (
     Site,
     User,
 )
+
+# Pangolin 1.24 renamed the request headers. Past this module they have the older name.
+HEADERS, REQUEST_HEADERS = "headers", "requestHeaders"
+
+
+def flag(value: object) -> bool | None:
+    """Return a switch; None for anything else, which must never count as off.
+
+    On SQLite, the switches that Pangolin computes in a query arrive as 0 and 1.
+    """
+    return bool(value) if isinstance(value, int) and value in (0, 1) else None
 
 
 def number(row: Raw, name: str) -> int:
@@ -43,7 +59,7 @@ def site(row: Raw) -> Site:
         text(row.get("niceId")),
         text(row.get("name")),
         text(row.get("type")),
-        row.get("online") is True,
+        flag(row.get("online")) is True,
     )
 
 
@@ -53,13 +69,13 @@ def domain(row: Raw) -> Domain:
         identifier(row, "domainId"),
         text(row.get("baseDomain")).lower(),
         text(row.get("type")),
-        row.get("verified") is True,
+        flag(row.get("verified")) is True,
     )
 
 
 def role(row: Raw) -> Role:
     """Parse a row of the list of roles, of the organisation or of a resource."""
-    return Role(number(row, "roleId"), text(row.get("name")), row.get("isAdmin") is True)
+    return Role(number(row, "roleId"), text(row.get("name")), flag(row.get("isAdmin")) is True)
 
 
 def user(row: Raw) -> User:
@@ -76,9 +92,9 @@ def listed(row: Raw) -> ListedResource:
         nice_id=text(row.get("niceId")),
         name=text(row.get("name")),
         host=text(row.get("fullDomain")).lower(),
-        enabled=row.get("enabled") is True,
-        sso=row.get("sso") is True,
-        whitelist=row.get("whitelist") is True,
+        enabled=flag(row.get("enabled")) is not False,
+        sso=flag(row.get("sso")),
+        whitelist=flag(row.get("whitelist")),
         locks=any(row.get(name) is not None for name in locks),
         targets=tuple(
             _listed_target(mapping(target, "targets[]"))
@@ -88,14 +104,15 @@ def listed(row: Raw) -> ListedResource:
         sites=tuple(
             _listed_site(mapping(site, "sites[]")) for site in sequence(row.get("sites"), "sites")
         ),
+        ssl=flag(row.get("ssl")) is not False,
+        mode=text(row.get("mode")) or "http",
     )
 
 
 def _listed_site(row: Raw) -> ListedSite:
-    online = row.get("online")
     # The list of resources has had both names.
     nice_id = text(row.get("niceId")) or text(row.get("siteNiceId"))
-    return ListedSite(number(row, "siteId"), nice_id, online if isinstance(online, bool) else None)
+    return ListedSite(number(row, "siteId"), nice_id, flag(row.get("online")))
 
 
 def _listed_target(row: Raw) -> ListedTarget:
@@ -104,21 +121,36 @@ def _listed_target(row: Raw) -> ListedTarget:
         integer(row.get("siteId")) or 0,
         text(row.get("ip")),
         integer(row.get("port")) or 0,
-        row.get("enabled") is True,
+        flag(row.get("enabled")) is not False,
         text(row.get("healthStatus")) or "unknown",
     )
 
 
 def live(row: Raw) -> Live:
     """Parse a resource, without its targets and rules."""
-    return Live(number(row, "resourceId"), text(row.get("fullDomain")).lower(), row)
+    switches = {name: flag(row.get(name)) for name in (SSO, WHITELIST, RULED, BLOCK, ENABLED)}
+    headers = _headers(row.get(REQUEST_HEADERS) or row.get(HEADERS))
+    fields = {**row, **switches, HEADERS: headers}
+    return Live(number(row, "resourceId"), text(row.get("fullDomain")).lower(), fields)
 
 
 def target(row: Raw) -> LiveTarget:
-    """Parse a target; some versions send its headers as a text of JSON."""
-    headers = row.get("hcHeaders")
-    decoded = json.loads(headers) if isinstance(headers, str) and headers else headers
-    return LiveTarget(number(row, "targetId"), {**row, "hcHeaders": decoded or None})
+    """Parse a target."""
+    switches = {
+        "enabled": flag(row.get("enabled")) is not False,
+        "hcEnabled": flag(row.get("hcEnabled")) is True,
+    }
+    fields = {**row, **switches, "hcHeaders": _headers(row.get("hcHeaders"))}
+    return LiveTarget(number(row, "targetId"), fields)
+
+
+def _headers(value: object) -> object:
+    """Return a list of headers, or None; some answers have it as a text of JSON."""
+    try:
+        return (json.loads(value) if isinstance(value, str) and value else value) or None
+    except ValueError:
+        # The error would quote the text, which may hold a credential.
+        raise MalformedError("its headers are no JSON") from None
 
 
 def rule(row: Raw) -> tuple[int, Rule]:
@@ -128,7 +160,7 @@ def rule(row: Raw) -> tuple[int, Rule]:
         text(row.get("action")),
         text(row.get("match")),
         text(row.get("value")),
-        row.get("enabled") is not False,
+        flag(row.get("enabled")) is not False,
     )
 
 

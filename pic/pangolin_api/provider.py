@@ -16,7 +16,7 @@ from pulumi.provider.experimental import provider as sdk
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw, text
-from pic.pangolin_api import access_inputs, inputs, resource
+from pic.pangolin_api import access_inputs, inputs, readback, resource
 from pic.pangolin_api.client import Client, Server
 from pic.pangolin_api.errors import GoneError, UnfinishedError
 from pic.pangolin_api.removing import Removals
@@ -27,8 +27,9 @@ from pic.provider.values import plain, wrapped
 
 # Connects to the organisation that the engine configured.
 Connect = Callable[[Server], Client]
-# The client has four requests in flight. More calls wait there, and share their looks.
-_CALLS = 32
+# The client has four requests in flight. More calls wait there, and share their looks and their
+# pauses. The engine decides how many come at once.
+_CALLS = 4096
 T = TypeVar("T")
 
 
@@ -101,6 +102,10 @@ class Pangolin(sdk.Provider):
             return sdk.ReadResponse("")
         if not resource.is_same(live.host, text(live.fields.get("niceId")), state):
             return sdk.ReadResponse("")
+        if state and readback.unknown(live, asked):
+            # What is unread must not enter the state as absent. The update says what is wrong.
+            left = resource.unfinished(given or state, state)
+            return sdk.ReadResponse(request.resource_id, wrapped(left), request.inputs)
         found = resource.live_outputs(live, known)
         back = resource.live_inputs(found, given)
         return sdk.ReadResponse(request.resource_id, wrapped(found), wrapped(back))

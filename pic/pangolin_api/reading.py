@@ -4,19 +4,22 @@ A list has two forms of paging. Both fall back to defaults without an error, so 
 when it is as long as its own total, with each id once.
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from typing import TypeVar
 from urllib.parse import quote
 
 from pic.core.access import Asked
-from pic.core.errors import PangolinError
+from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence
 from pic.pangolin_api import answers, openapi, parse
 from pic.pangolin_api.connection import Connection
-from pic.pangolin_api.errors import GoneError
+from pic.pangolin_api.errors import GoneError, NoRouteError, RejectedError
 from pic.pangolin_api.model import (
+    RULED,
+    SSO,
+    WHITELIST,
     Domain,
     ListedResource,
     Live,
@@ -27,6 +30,7 @@ from pic.pangolin_api.model import (
 from pic.pangolin_api.openapi import Dialect
 
 PAGE = 1000
+POLICY_ACTION = "getResourcePolicy"
 _ATTEMPTS = 3  # a list whose rows move between pages is read again
 Row = TypeVar("Row")
 
@@ -41,6 +45,14 @@ def dialect(connection: Connection) -> Dialect:
     if answer.status >= 400 or answer.body is None:
         answers.data(answer, "GET /openapi.json", "")
     return openapi.read(answer.body, connection.url)
+
+
+def as_listed(live: Live, rows: Iterable[ListedResource]) -> Live:
+    """Return a resource with the login that the list shows, which is the one of the proxy."""
+    row = next((row for row in rows if row.id == live.id), None)
+    listed = {SSO: row.sso, WHITELIST: row.whitelist} if row else {}
+    known = {name: value for name, value in listed.items() if value is not None}
+    return replace(live, fields={**live.fields, **known})
 
 
 @frozen
@@ -77,11 +89,11 @@ class Reader:
 
     def roles(self) -> tuple[Role, ...]:
         """Return every role."""
-        return self._offsets(f"{self.org_path}/roles", "roles", "listRoles", parse.role)
+        return self._members("roles", "listRoles", parse.role)
 
     def users(self) -> tuple[User, ...]:
         """Return every user."""
-        return self._offsets(f"{self.org_path}/users", "users", "listUsers", parse.user)
+        return self._members("users", "listUsers", parse.user)
 
     def resources(self, search: str = "") -> tuple[ListedResource, ...]:
         """Return every resource, ours or not, by a request for each 1,000.
@@ -100,17 +112,35 @@ class Reader:
     def live(self, resource: int, wanted: Asked | None = None) -> Live | None:
         """Read a resource with its targets, and with what `wanted` says of rules and access.
 
+        A part that Pangolin rejects is in `Live.unread`, so that the rest can still be done.
+
         Returns:
             None if Pangolin does not have it.
         """
-        path = self.path(resource)
         try:
-            live = self._made(self.request("GET", path, "getResource"), parse.live, f"GET {path}")
-            targets = self._offsets(f"{path}/targets", "targets", "listTargets", parse.target)
-            live = replace(live, targets=targets)
-            return live if wanted is None else self._with_access(live, wanted)
+            live = self.resource(resource)
+            if live.policy is not None or None in (live.flag(SSO), live.flag(WHITELIST)):
+                live = as_listed(live, self.at(live.host))
+            path = f"{self.path(resource)}/targets"
+            live = replace(
+                live, targets=self._offsets(path, "targets", "listTargets", parse.target)
+            )
+            return live if wanted is None else self.with_access(live, wanted)
         except GoneError:
             return None
+
+    def resource(self, resource: int) -> Live:
+        """Read the fields of a resource, by one request.
+
+        Raises:
+            GoneError: Pangolin does not have it.
+        """
+        path = self.path(resource)
+        live = self._made(self.request("GET", path, "getResource"), parse.live, f"GET {path}")
+        if live.policy is None:
+            return live
+        # Under a shared policy the answer has switches that the proxy ignores.
+        return replace(live, fields={**live.fields, SSO: None, WHITELIST: None, RULED: None})
 
     def exists(self, resource: int) -> bool:
         """Say whether Pangolin has a resource, by one request."""
@@ -129,24 +159,65 @@ class Reader:
         """Return the path of a resource."""
         return f"/{self.dialect.word}/{resource}"
 
-    def _with_access(self, live: Live, wanted: Asked) -> Live:
-        path = self.path(live.id)
-        if wanted.rules is not None:
-            rows = self._offsets(f"{path}/rules", "rules", "listResourceRules", parse.rule)
-            live = replace(live, rules=rows)
-        if wanted.roles is not None:
-            roles = self._all(f"{path}/roles", "roles", "listResourceRoles", parse.role)
-            ids = frozenset(role.id for role in roles if not role.is_admin)
-            live = replace(live, roles=ids)
-        if wanted.users is not None:
-            users = self._all(f"{path}/users", "users", "listResourceUsers", parse.user)
-            live = replace(live, users=frozenset(user.id for user in users))
-        if wanted.emails is not None:
-            emails = self._all(
-                f"{path}/whitelist", "whitelist", "getResourceWhitelist", parse.email
-            )
-            live = replace(live, emails=frozenset(emails))
+    def with_access(self, live: Live, wanted: Asked) -> Live:
+        """Return a resource with the parts that are asked for; none under a shared policy."""
+        parts = {
+            "rules": (wanted.rules, self._with_rules),
+            "roles": (wanted.roles, self._with_roles),
+            "users": (wanted.users, self._with_users),
+            "emails": (wanted.emails, self._with_emails),
+        }
+        for name, (asked, read) in parts.items():
+            if asked is not None and live.policy is None:
+                try:
+                    live = read(live, self.path(live.id))
+                except RejectedError as error:
+                    live = replace(live, unread={**live.unread, name: error})
         return live
+
+    def _with_rules(self, live: Live, path: str) -> Live:
+        rows = self._offsets(f"{path}/rules", "rules", "listResourceRules", parse.rule)
+        return replace(live, rules=rows)
+
+    def _with_roles(self, live: Live, path: str) -> Live:
+        roles = self._all(f"{path}/roles", "roles", "listResourceRoles", parse.role)
+        return replace(live, roles=frozenset(role.id for role in roles if not role.is_admin))
+
+    def _with_users(self, live: Live, path: str) -> Live:
+        """Read the users of the resource and those of its own policy: the proxy lets in both.
+
+        From 1.19 to 1.22, Pangolin writes the second kind and lists the first.
+        """
+        users = self._all(f"{path}/users", "users", "listResourceUsers", parse.user)
+        hidden = False
+        if live.fields.get("defaultResourcePolicyId") is not None:
+            try:
+                users += self._users_of_policy(f"{path}/policies")
+            except (RejectedError, NoRouteError):
+                # Keys that were made for an earlier pic lack the action.
+                hidden = True
+        return replace(live, users=frozenset(user.id for user in users), hides_users=hidden)
+
+    def _users_of_policy(self, path: str) -> list[User]:
+        policy = self.request("GET", path, POLICY_ACTION).get("defaultPolicy")
+        return self._rows(policy if isinstance(policy, dict) else {}, "users", path, parse.user)[0]
+
+    def _with_emails(self, live: Live, path: str) -> Live:
+        emails = self._all(f"{path}/whitelist", "whitelist", "getResourceWhitelist", parse.email)
+        return replace(live, emails=frozenset(emails))
+
+    def _members(self, name: str, action: str, make: Callable[[Raw], Row]) -> tuple[Row, ...]:
+        """List roles or users. Before 1.18 they page by offset, and refuse the other form.
+
+        To try costs only those versions a request; to ask openapi.json would cost all of them one.
+        """
+        path = f"{self.org_path}/{name}"
+        try:
+            return self._pages(path, name, action, make)
+        except RejectedError as error:
+            if error.kind is not FailureClass.INVALID or "pageSize" not in str(error):
+                raise
+        return self._offsets(path, name, action, make)
 
     def _pages(
         self,
@@ -211,6 +282,8 @@ class Reader:
     def _rows(
         self, data: Raw, name: str, path: str, make: Callable[[Raw], Row]
     ) -> tuple[list[Row], int]:
+        if not isinstance(data.get(name), list):
+            raise answers.broken(f"GET {path}", f"it has no list {name}")
         try:
             rows = [make(mapping(row, name)) for row in sequence(data.get(name), name)]
             total = integer(mapping(data.get("pagination"), "pagination").get("total"))

@@ -9,25 +9,52 @@ import json
 from collections.abc import Callable, Mapping
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
-from pic.pangolin_api.model import Live, LiveTarget, Wanted
+from pic.pangolin_api.model import (
+    BLOCK,
+    ENABLED,
+    POLICY,
+    RULED,
+    SSO,
+    WHITELIST,
+    Live,
+    LiveTarget,
+    Wanted,
+)
 
 VARIABLE = "PIC_PANGOLIN_SEEN"
 _FRESH = 60.0  # seconds
 # Linux limits a variable to 128 KiB. A run that changes more than a few hosts reads them again.
 _MOST = 20
 _LONGEST = 100_000
-# They may hold secrets, so a step that needs them reads them itself.
-_HEADERS = "headers"
-_HEADERS_OF_TARGET = "hcHeaders"
+# Any other field may hold a secret, such as a header or the token of a target.
+_OF_RESOURCE = frozenset(
+    {
+        *("niceId", "name", "ssl", "stickySession", "setHostHeader", "tlsServerName"),
+        *(SSO, WHITELIST, RULED, BLOCK, ENABLED, POLICY),
+    }
+)
+_OF_TARGET = frozenset(
+    {
+        *("siteId", "ip", "port", "method", "mode", "enabled", "priority"),
+        *("path", "pathMatchType", "rewritePath", "rewritePathType"),
+        *("hcEnabled", "hcPath", "hcScheme", "hcMode", "hcHostname", "hcPort", "hcMethod"),
+        *("hcInterval", "hcUnhealthyInterval", "hcTimeout", "hcFollowRedirects", "hcStatus"),
+        *("hcTlsServerName", "hcHealthyThreshold", "hcUnhealthyThreshold"),
+    }
+)
 
 
 def encode(live: Live) -> Raw:
-    """Return what the provider needs of a resource, as JSON; nothing of one with secrets."""
-    if any(target.fields.get(_HEADERS_OF_TARGET) for target in live.targets):
+    """Return what the provider needs of a resource, as JSON; nothing if it needs a secret."""
+    # An update of a target without its headers would remove them.
+    if any(target.fields.get("hcHeaders") for target in live.targets):
         return {}
-    fields = {name: value for name, value in live.fields.items() if name != _HEADERS}
-    targets = [{"id": target.id, "fields": target.fields} for target in live.targets]
-    return {"host": live.host, "fields": fields, "targets": targets}
+    targets = [{"id": it.id, "fields": _only(it.fields, _OF_TARGET)} for it in live.targets]
+    return {"host": live.host, "fields": _only(live.fields, _OF_RESOURCE), "targets": targets}
+
+
+def _only(fields: Raw, names: frozenset[str]) -> Raw:
+    return {name: value for name, value in fields.items() if name in names}
 
 
 def variables(url: str, rows: Mapping[int, Raw], time: int) -> dict[str, str]:

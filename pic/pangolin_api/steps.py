@@ -18,15 +18,13 @@ from pic.core import headers
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
-from pic.pangolin_api import rules, targets
-from pic.pangolin_api.model import Live, Rule, Target, Wanted
+from pic.pangolin_api import parse, rules, targets
+from pic.pangolin_api.model import BLOCK, ENABLED, RULED, SSO, WHITELIST, Live, Rule, Target, Wanted
 from pic.pangolin_api.openapi import Dialect
 from pic.pangolin_api.rules import Logins, RuleChange
 from pic.pangolin_api.targets import TargetChanges
 
 METHODS = ("http", "https", "h2c")
-# The two kinds of login that pic manages, by their fields.
-SSO, WHITELIST = "sso", "emailWhitelistEnabled"
 _LAST_PRIORITY = 1000
 Member = TypeVar("Member", int, str)
 
@@ -52,6 +50,7 @@ class Steps:
 
     Attributes:
         wait_for_health: Whether the new targets must be healthy before `old` is sent.
+        closes: Whether `tighten` changes who may pass; `loosen` always does.
     """
 
     tighten: tuple[Step, ...] = ()
@@ -59,6 +58,7 @@ class Steps:
     old: tuple[Step, ...] = ()
     loosen: tuple[Step, ...] = ()
     wait_for_health: bool = False
+    closes: bool = False
 
     @property
     def all(self) -> tuple[Step, ...]:
@@ -112,7 +112,8 @@ def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
     tighten, loosen = access.tighten(), access.loosen()
     if not live.targets:
         tighten, loosen = _merged([*tighten, *loosen]), []
-    tighten, loosen = _with_neutral(tighten, loosen, _neutral(live, wanted))
+    closes = bool(tighten)
+    tighten, loosen = _with_neutral(tighten, loosen, _neutral(live, wanted, dialect))
     for body in [*_updates(tighten), *_updates(loosen)]:
         _check(body, dialect.update, "a resource")
     for body in [*change.creates, *(body for _, body in change.updates)]:
@@ -123,7 +124,21 @@ def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
         tuple(Step("DELETE", f"/target/{target}", "deleteTarget") for target in change.deletes),
         tuple(loosen),
         change.wait_for_health,
+        closes,
     )
+
+
+def protection(live: Live, wanted: Wanted) -> Raw:
+    """Return the fields by which a block or a first login arrives, whatever else fails."""
+    fields: dict[str, object] = {}
+    if wanted.block and not live.flag(BLOCK):
+        fields[BLOCK] = True
+    if not wanted.enabled and live.flag(ENABLED) is not False:
+        fields[ENABLED] = False
+    has_login = live.flag(SSO) or live.flag(WHITELIST)
+    if wanted.has_login and not has_login and live.policy is None:
+        fields[SSO if wanted.sso else WHITELIST] = True
+    return fields
 
 
 def _new_targets(change: TargetChanges) -> Iterator[Step]:
@@ -173,7 +188,7 @@ def _joined(steps: list[Step], fields: Raw) -> list[Step]:
     return [*steps[:at], *_update({**fields, **bodies[0]}), *steps[at + 1 :]]
 
 
-def _neutral(live: Live, wanted: Wanted) -> Raw:
+def _neutral(live: Live, wanted: Wanted, dialect: Dialect) -> Raw:
     flags = {"ssl": wanted.ssl, "stickySession": wanted.sticky}
     hosts = {"setHostHeader": wanted.host_header, "tlsServerName": wanted.tls_server_name}
     fields: dict[str, object] = {
@@ -185,6 +200,8 @@ def _neutral(live: Live, wanted: Wanted) -> Raw:
     if wanted.headers is not None:
         fields["headers"] = headers.rows(wanted.headers) or None
     changed = _changed(live, fields)
+    if parse.HEADERS in changed and parse.REQUEST_HEADERS in dialect.update:
+        changed[parse.REQUEST_HEADERS] = changed.pop(parse.HEADERS)
     if live.host != wanted.host:
         # A subdomain without its domain changes nothing, without an error.
         changed |= {"subdomain": wanted.subdomain, "domainId": wanted.domain_id}
@@ -210,6 +227,12 @@ def _check(body: Raw, fields: frozenset[str], what: str) -> None:
         )
 
 
+def _is_on(live: Live, switch: str, wanted: object) -> bool:
+    """Return a switch. An unknown one counts as the opposite of what is wanted, so it is sent."""
+    known = live.flag(switch)
+    return (wanted is not None and not wanted) if known is None else known
+
+
 def _kinds(*, sso: bool, whitelist: bool) -> set[str]:
     return ({SSO} if sso else set()) | ({WHITELIST} if whitelist else set())
 
@@ -223,10 +246,10 @@ class _Access:
     def __init__(self, live: Live, wanted: Wanted) -> None:
         self._live = live
         self._wanted = wanted
-        self._is_ruled = live.fields.get("applyRules") is True
-        has_whitelist = live.fields.get(WHITELIST) is True
+        self._is_ruled = _is_on(live, RULED, wanted.rules)
+        has_whitelist = _is_on(live, WHITELIST, wanted.emails)
         wants_whitelist = has_whitelist if wanted.emails is None else bool(wanted.emails)
-        self._before = _kinds(sso=live.fields.get(SSO) is True, whitelist=has_whitelist)
+        self._before = _kinds(sso=_is_on(live, SSO, wanted.sso), whitelist=has_whitelist)
         self._after = _kinds(sso=wanted.sso, whitelist=wants_whitelist)
         self._between = self._before or self._after
         if self._before and self._after:
@@ -242,7 +265,7 @@ class _Access:
         fields = self._switched(self._before, self._between)
         if self._wanted.block or (WHITELIST in fields and self._has_old_emails()):
             fields |= _changed(self._live, {"blockAccess": True})
-        if not self._wanted.enabled and self._live.fields.get("enabled") is True:
+        if not self._wanted.enabled and self._live.flag(ENABLED) is not False:
             fields["enabled"] = False
         if self._starts_rules() and self._has_closing_rule():
             fields["applyRules"] = True
@@ -260,10 +283,10 @@ class _Access:
             first = {WHITELIST: True}
             first |= {"blockAccess": True} if self._has_old_emails() else {}
         fields = self._switched(self._between | first.keys(), self._after)
-        was_blocked = self._live.fields.get("blockAccess") is True or self._has_old_emails()
+        was_blocked = self._live.flag(BLOCK) is not False or self._has_old_emails()
         if was_blocked and not self._wanted.block:
             fields["blockAccess"] = False
-        if self._wanted.enabled and self._live.fields.get("enabled") is False:
+        if self._wanted.enabled and not self._live.flag(ENABLED):
             fields["enabled"] = True
         if self._starts_rules() and not self._has_closing_rule():
             fields["applyRules"] = True
@@ -319,6 +342,9 @@ class _Access:
     def _members(self, *, before: bool) -> list[Step]:
         roles = _replaced(self._live.roles, self._wanted.roles, before=before)
         users = _replaced(self._live.users, self._wanted.users, before=before)
+        if self._live.hides_users:
+            # Whom pic cannot see, it cannot take away in any other way.
+            users = self._wanted.users if before else None
         steps = []
         if roles is not None:
             steps.append(Step("POST", "/roles", "setResourceRoles", {"roleIds": sorted(roles)}))

@@ -11,6 +11,7 @@ from pic.core.json_values import Raw
 from pic.pangolin_api.model import Health, LiveTarget, Target
 
 DEFAULT_PRIORITY = 100  # with it, Pangolin decides by the kind of the path
+DEFAULT_INTERVAL = 30  # seconds; Pangolin has no default, and runs no check without one
 _KEY = ("siteId", "ip", "port", "method", "path", "pathMatchType")
 
 
@@ -46,13 +47,15 @@ def compare(
         fields: The fields of a target that this Pangolin has.
     """
     rest = list(live)
-    is_checked = False
+    has_checks = False
     creates: list[Raw] = []
     updates: list[tuple[int, Raw]] = []
     for target in dict.fromkeys(wanted):
         body = _body(target)
         match = next((row for row in rest if _is_same(row.fields, body)), None)
-        is_checked |= bool(body.get("hcEnabled", match and match.fields.get("hcEnabled")))
+        has_checks |= bool(body.get("hcEnabled", match and match.fields.get("hcEnabled")))
+        if body.get("hcEnabled") and not (match and match.fields.get("hcInterval")):
+            body = {"hcInterval": DEFAULT_INTERVAL, **body}
         if match is None:
             creates.append(body)
             continue
@@ -61,7 +64,7 @@ def compare(
             kept = {name: match.fields[name] for name in fields & match.fields.keys()}
             updates.append((match.id, {**kept, **body}))
     deletes = tuple(row.id for row in rest)
-    return TargetChanges(tuple(creates), tuple(updates), deletes, is_checked and bool(deletes))
+    return TargetChanges(tuple(creates), tuple(updates), deletes, has_checks and bool(deletes))
 
 
 def _is_same(fields: Raw, body: Raw) -> bool:
@@ -103,13 +106,26 @@ def _health(target: Target, health: Health) -> Raw:
     if not health.enabled:
         return {"hcEnabled": False}
     interval = {} if health.interval is None else {"hcInterval": health.interval}
+    port = health.port or target.port
     return {
         "hcEnabled": True,
         "hcPath": health.path,
-        "hcPort": health.port or target.port,
+        "hcPort": port,
         "hcHostname": target.ip,
         "hcScheme": "https" if target.method == "https" else "http",
-        "hcMode": "http",
+        "hcMode": _mode(target.method, is_own=port == target.port),
         "hcMethod": "GET",
         **interval,
     }
+
+
+def _mode(method: object, *, is_own: bool) -> str:
+    # newt asks by HTTP/1.1, which a backend of h2c need not speak.
+    return "tcp" if method == "h2c" and is_own else "http"
+
+
+def is_checked(fields: Raw) -> bool:
+    """Say whether a live target has a health check that can succeed."""
+    needs_tcp = _mode(fields.get("method"), is_own=fields.get("hcPort") == fields.get("port"))
+    is_possible = needs_tcp == "http" or fields.get("hcMode") == "tcp"
+    return fields.get("hcEnabled") is True and bool(fields.get("hcInterval")) and is_possible

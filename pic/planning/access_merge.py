@@ -178,6 +178,12 @@ class Can:
         if self.schema.access:
             who = "a site that is no newt"
             cannot = [] if self._checks(claim) else [it for it in cannot if it == "health"]
+        if self.schema.access and (rule := _spares_private(claim.options.access.rules or ())):
+            message = (
+                f"{rule} does not refuse private addresses, such as that of a proxy before"
+                " Pangolin: to refuse everyone else, end the rules with deny path /*"
+            )
+            self.notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
         if not cannot:
             return claim
         names = ", ".join(name for part in cannot for name in _written(claim, part))
@@ -189,6 +195,14 @@ class Can:
         tunnel = claim.tunnel.ref.name if isinstance(claim.tunnel, ResolvedTunnel) else ""
         sites = self.published.site_named(tunnel) if self.published else ()
         return all(site.checks for site in sites)
+
+
+def _spares_private(rules: Sequence[AccessRule]) -> AccessRule | None:
+    """Return a rule that reads as if it refused all others, unless another one does that."""
+    denied = [rule for rule in rules if rule.action == DENY]
+    if any(rule.value in ("/*", "0.0.0.0/0") for rule in denied):
+        return None
+    return next((rule for rule in denied if rule.value == "ALL"), None)
 
 
 def _asks(options: IngressOptions, part: str) -> bool:

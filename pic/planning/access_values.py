@@ -11,6 +11,7 @@ from ipaddress import ip_address, ip_network
 import yaml
 
 from pic.core.access import ALLOW, DENY, PASS, AccessRule
+from pic.planning.countries import COUNTRIES
 
 MOST_RULES = 100
 MOST_EMAILS = 50  # Pangolin takes no longer whitelist
@@ -20,10 +21,13 @@ STRIP = "stripPrefix"
 _MOST_SHOWN = 60
 _MOST_TEXT = 64 * 1024
 _ACTIONS = (ALLOW, DENY, PASS)
-_EMAIL = re.compile(r"(\*|[^@\s*,]+)@[\w.-]+\.[a-z]{2,}", re.ASCII)
-_NAME = re.compile(r"([a-zA-Z0-9_-]+\.)*[a-zA-Z0-9_-]+")
-_GLOB = re.compile(r"/[-\w.~/%*?&=+!$'(),;:@]*", re.ASCII)
-_COUNTRY = re.compile(r"[A-Z]{2}|ALL")
+_EMAIL = re.compile(
+    r"\*@[\w.-]+\.[a-z]{2,}|([\w'+-]+\.)*[\w'+-]*[\w+-]@([a-z0-9][a-z0-9-]*\.)+[a-z]{2,}", re.ASCII
+)
+_LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?"
+HOST_NAME = rf"(?:{_LABEL}\.)*{_LABEL}"
+_NAME = re.compile(HOST_NAME)
+_GLOB = re.compile(r"(?!.*//)/([-\w.~/*&=+!$'(),;:@]|%[0-9A-Fa-f]{2})*", re.ASCII)
 _ASN = re.compile(r"(?:AS)?(\d{1,10})")
 # ASCII without the space and the backtick, which would end the rule of the proxy.
 _PATH = re.compile(r"/[!-_a-~]*")
@@ -90,6 +94,8 @@ def _checked(at: int, action: str, match: str, value: str) -> AccessRule:
         raise UnusableError(f"{where}, {action[:_MOST_SHOWN]!r} is not {_either(_ACTIONS)}")
     if match not in _VALUES:
         raise UnusableError(f"{where}, {match[:_MOST_SHOWN]!r} is not {_either(tuple(_VALUES))}")
+    if match in ("ip", "cidr") and "%" in value:
+        raise UnusableError(f"{where}, {value[:_MOST_SHOWN]!r} has a zone: leave it out")
     try:
         return AccessRule(action, match, _VALUES[match](value))
     except ValueError as error:
@@ -123,13 +129,15 @@ def _ip(value: str) -> str:
 
 def _glob(value: str) -> str:
     if not _GLOB.fullmatch(value):
-        raise ValueError("no path: it must begin with /, and may have * as a wildcard")
+        raise ValueError(
+            "no path: it begins with /, may have * as a wildcard, and has no ? and no //"
+        )
     return value
 
 
 def _country(value: str) -> str:
-    if not _COUNTRY.fullmatch(value.upper()):
-        raise ValueError("no country: write two letters, such as DE, or ALL")
+    if value.upper() not in COUNTRIES:
+        raise ValueError("no country: write its code of ISO 3166, such as DE or GB, or ALL")
     return value.upper()
 
 
@@ -149,6 +157,11 @@ _VALUES: Mapping[str, Callable[[str], str]] = {
     "country": _country,
     "asn": _asn,
 }
+
+
+def is_possible(rule: AccessRule) -> bool:
+    """Say whether a rule can concern a visitor; an earlier pic let through some that cannot."""
+    return rule.match != "country" or rule.value in COUNTRIES
 
 
 def host_name(text: str) -> str:

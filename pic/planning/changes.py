@@ -371,6 +371,8 @@ def _published_differences(resource: Resource, live: LiveResource) -> Iterator[F
     new, old = views.in_pangolin(resource.spec, live.spec, shallow=live.shallow)
     for path, (planned, found) in views.unequal(new, old, "spec"):
         yield FieldChange(path, found, planned)
+    if live.unread:
+        yield FieldChange("spec.access", "unknown", new["access"])
 
 
 def spec_changes(new: Spec, old: Spec) -> Iterator[FieldChange]:

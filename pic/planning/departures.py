@@ -12,9 +12,9 @@ from pic.core import names
 from pic.core.ingress import Ingress
 from pic.core.model import HttpConfig, LiveResource, Record, Resource, record_id
 from pic.core.notices import Ref
-from pic.core.register import RecordEntry
+from pic.core.register import HostEntry, RecordEntry
 from pic.core.sources import Ignored
-from pic.planning import annotations, record_ownership
+from pic.planning import annotations, forms, record_ownership
 from pic.planning.inventory import Inventory
 from pic.planning.request import PlanRequest
 from pic.planning.trail import Key, Trail, Why, join
@@ -128,6 +128,16 @@ def unasked(resource: Resource, ingresses: Mapping[Key, Ingress], names_: Collec
     keys = [owner.about.key for owner in resource.owners]
     asking = [ingresses[key] for key in keys if key in ingresses]
     return join(_says(ingress, name) for name in sorted(names_, reverse=True) for ingress in asking)
+
+
+def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
+    """Return why a host would lose its login, where that may be none that pic has set."""
+    if live is None or not live.published or not forms.is_unconfirmed(entry.form):
+        return reason
+    return (
+        f"{reason}. If none ever did, this is the login that Pangolin gives each new host, which an"
+        " earlier pic left on by mistake"
+    )
 
 
 def _says(ingress: Ingress, name: str) -> Why:

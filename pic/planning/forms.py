@@ -13,6 +13,10 @@ from pic.core.model import Spec
 from pic.planning import routes, serialise
 
 _LENGTH = 12  # hexadecimal digits
+# The first releases read no access back, and wrote no prefix. So each of their hosts is read once.
+_PREFIX = "2-"
+# Is the form of no plan, so the host is read in every run.
+UNSETTLED = f"{_PREFIX}unsettled"
 
 
 def form(spec: Spec) -> str:
@@ -20,6 +24,11 @@ def form(spec: Spec) -> str:
     content: list[object] = [
         serialise.target(target) for target in sorted(spec.targets, key=routes.order)
     ]
-    # Without access as code, the text is the one of earlier versions.
     content += filter(None, [access.as_json(spec.access.kept)])
-    return hashlib.sha256(json.dumps(content, sort_keys=True).encode()).hexdigest()[:_LENGTH]
+    digest = hashlib.sha256(json.dumps(content, sort_keys=True).encode()).hexdigest()
+    return f"{_PREFIX}{digest[:_LENGTH]}"
+
+
+def is_unconfirmed(text: str) -> bool:
+    """Say whether a release wrote a form that left Pangolin's own login on at a new host."""
+    return bool(text) and not text.startswith(_PREFIX)

@@ -170,6 +170,7 @@ class HostGuard:
                 reason = (
                     f"no Ingress asks for its {lost} any more{f': {why.text}' if why.text else ''}"
                 )
+                reason = departures.of_login(reason, entry, live) if LOGIN in lost else reason
                 change = (lost, _protection(resource))
                 yield self._candidate(Verdict.WEAKENED, entry, change, reason, (live, resource))
 

@@ -1,7 +1,7 @@
 """Words what keeps a host from being published where pic changes Pangolin itself. No I/O."""
 
-from pic.core.model import LiveResource
-from pic.core.notices import Reason
+from pic.core.model import LiveResource, Resource
+from pic.core.notices import Notice, Reason, Ref
 from pic.core.published import PublicResource
 from pic.planning.claims import Claim, Contest
 from pic.planning.notice_log import Problem
@@ -55,6 +55,24 @@ def taking_over(host: str, row: PublicResource) -> str:
         f"pic takes over {row.nice_id} ({row.name}) of Pangolin, which an operator made for {host}:"
         " it gets a niceId of pic, and its object is forgotten"
     )
+
+
+def unmanaged(resource: Resource, live: LiveResource) -> Notice:
+    """Return that a shared policy decides who passes at a host, or that pic cannot tell."""
+    message = f"pic does not know who passes at {resource.host}: {live.unread}"
+    if not live.unread:
+        message = (
+            f"{shared_policy(live)}, so pic sets no access there but a block: to let the"
+            " annotations decide, detach the policy in the dashboard of Pangolin"
+        )
+    about = resource.owners[0].about if resource.owners else Ref("Resource", *resource.key)
+    return Notice(Reason.ACCESS_NOT_MANAGED, about, message, resource.host)
+
+
+def shared_policy(live: LiveResource) -> str:
+    """Return which shared policy decides at a host."""
+    has = "with" if live.spec.http.sso else "without"
+    return f"shared policy {live.policy} of Pangolin, {has} sso, decides who passes at {live.host}"
 
 
 def offline(site: str) -> str:

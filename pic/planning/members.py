@@ -16,6 +16,10 @@ def problem(access: Access, published: Published | None, host: str) -> Problem |
     """Return which role or user does not exist; None if all do, or if nothing says it."""
     if published is None or published.members is None:
         return None
+    for part, why in published.members.unread.items():
+        if getattr(access, part):
+            message = f"sso-{part} cannot be set, since pic cannot list the {part}: {why}"
+            return Problem(Reason.ACCESS_NOT_MANAGED, message, host)
     text = next(_problems(access, published.members, published.org), None)
     return Problem(Reason.INVALID_ANNOTATION, text, host) if text else None
 

@@ -154,6 +154,10 @@ class Merger:
         if self.schema.access and not any(claim.blocked for claim in contest.claims):
             access = members.known(self._access(contest), self.published)
             spec = replace(spec, access=access.over(spec.access))
+        elif self.schema.access and not spec.has_login:
+            # A whitelist is a login too, and closes a public host whatever else is wrong.
+            emails = access_merge.merged(contest.claims).emails
+            spec = replace(spec, access=Access(emails=emails).over(spec.access))
         spec = replace(spec, http=self._protected(spec.http, contest))
         return replace(self._resource(contest, contest.claims, spec, live.name), held=True)
 
@@ -169,6 +173,8 @@ class Merger:
             http,
             sso=bool(http.sso)
             or any(option.sso for option in options)
+            # The login of a shared policy is not pic's to remove.
+            or bool(contest.live and contest.live.policy and contest.live.spec.http.sso)
             # Of two whitelists without an address in common, neither opens the host.
             or access_merge.merged(contest.claims).emails == (),
             block_access=bool(http.block_access) or any(option.block_access for option in options),
@@ -340,8 +346,7 @@ class Merger:
     def _targets(self, head: Claim, routing: Routes) -> tuple[Target, ...]:
         if self.schema.single_target:
             return (self._single(routing),)
-        routes.report_ambiguity(routing)
-        targets = tuple(sorted((route.target for route in routing.routes), key=routes.order))
+        targets = routes.targets(routing, in_pangolin=self.settings.publishes)
         backends = {(target.ip, target.port, target.method) for target in targets}
         mixes = self.settings.path_routing is PathRouting.WARN and not self.settings.publishes
         if len(backends) > 1 and mixes:

@@ -9,21 +9,31 @@ it is not that of the plan, `unclear` says so, and the run reads the resource on
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
+from typing import Any
 
 from pic.core import names
 from pic.core.access import Access
 from pic.core.frozen import frozen
+from pic.core.held import Verdict
 from pic.core.ingress import Ingress, Owner
 from pic.core.model import (
     HttpConfig,
     LiveResource,
+    Plan,
     Resource,
     Snapshot,
     Spec,
     Target,
     TunnelRef,
 )
-from pic.core.published import Detail, DetailedTarget, PublicResource, PublicTarget, Published
+from pic.core.published import (
+    Detail,
+    DetailedTarget,
+    Members,
+    PublicResource,
+    PublicTarget,
+    Published,
+)
 from pic.core.register import HostEntry
 from pic.planning import hosts, routes
 from pic.planning.changes import differences
@@ -91,26 +101,29 @@ def unmoved(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[s
     return {live.host: live for live in snapshot.operated if live.host not in moved}
 
 
-def unclear(
-    snapshot: Snapshot, planned: Iterable[Resource], memory: Memory, *, everything: bool
-) -> tuple[int, ...]:
+def unclear(snapshot: Snapshot, plan: Plan, memory: Memory, *, everything: bool) -> tuple[int, ...]:
     """Return the ids of our resources that have to be read on their own, sorted.
 
     Args:
         snapshot: With the live resources.
-        planned: What should exist, after the guard has judged it.
+        plan: What should exist, after the guard has judged it.
         memory: What pic remembers of the hosts.
         everything: Whether to read all of ours, for a comparison that trusts nothing.
     """
-    by_key = {live.key: live for live in snapshot.live if live.published and live.shallow}
+    rejected = snapshot.published.unread if snapshot.published else {}
+    shallow = (live for live in snapshot.live if live.published and live.shallow)
+    by_key = {live.key: live for live in shallow if live.published not in rejected}
+    # A login that the guard keeps may be that of a shared policy, which the list does not show.
+    weakened = {it.host for it in plan.held if it.verdict is Verdict.WEAKENED}
     if everything:
         ours = [live for live in by_key.values() if live.labels]
         return tuple(sorted(live.published for live in ours))
     return tuple(
         sorted(
             live.published
-            for resource in planned
-            if (live := by_key.get(resource.key)) and _is_unclear(resource, live, memory)
+            for resource in plan.resources
+            if (live := by_key.get(resource.key))
+            and (resource.host in weakened or _is_unclear(resource, live, memory))
         )
     )
 
@@ -180,12 +193,12 @@ class _Conversion:
         """Say whether an operator made it for an object of ours, whose host moves."""
         is_marked = row.nice_id.startswith(self.markers.any)
         is_ours = any(live.host == row.host for live in self.snapshot.operated)
-        return self.markers.migrates and is_ours and not is_marked
+        return self.markers.migrates and is_ours and not is_marked and row.http
 
     def _is_unfinished(self, row: PublicResource) -> bool:
         """Say whether a run of ours was killed that had made it, but not marked it."""
         # The register is written before. Without targets, it is not public.
-        is_bare = row.name == row.host and not row.targets
+        is_bare = row.name == row.host and not row.targets and row.http
         is_marked = row.nice_id.startswith(self.markers.any)
         return is_bare and not is_marked and row.host in self.memory.register.hosts
 
@@ -222,6 +235,8 @@ class _Conversion:
             spec=self._spec(row, entry, detail),
             published=row.id,
             shallow=detail is None,
+            policy=detail.policy if detail else 0,
+            unread=self.published.unread.get(row.id) or ("" if detail else _unlisted(row)),
         )
 
     def _spec(self, row: PublicResource, entry: HostEntry, detail: Detail | None) -> Spec:
@@ -234,8 +249,20 @@ class _Conversion:
             tunnel=TunnelRef(site_name(self.published, sites.pop())) if len(sites) == 1 else None,
             http=self._http(row, entry, detail),
             targets=tuple(sorted(map(_target, targets), key=routes.order)),
-            access=detail.access if detail else _remembered(row, entry),
+            access=self._access(detail, entry) if detail else _remembered(row, entry),
         )
+
+    def _access(self, detail: Detail, entry: HostEntry) -> Access:
+        """Return what was read, and what pic has set where Pangolin does not show it."""
+        access, unlisted = detail.access, (self.published.members or Members()).unread
+        if detail.policy:
+            return access
+        if detail.hides_users and access.users is not None:
+            users = {*access.users, *(entry.access.users or ())}
+            access = replace(access, users=tuple(sorted(users)))
+        # Without the lists of the organisation, its roles and users are only ids.
+        unnamed: dict[str, Any] = dict.fromkeys(unlisted)
+        return replace(access, **unnamed).over(replace(entry.access, checked=None))
 
     def _http(self, row: PublicResource, entry: HostEntry, detail: Detail | None) -> HttpConfig:
         domains = {domain.id: domain.base for domain in self.published.domains}
@@ -243,12 +270,15 @@ class _Conversion:
         base = base or hosts.suffix_of(row.host, tuple(domains.values())) or row.host
         # Pangolin creates each resource with a login, which no Ingress has asked for.
         is_made = bool(row.targets) or row.nice_id.startswith(self.markers.any)
-        sso = (detail or row).sso if is_made else entry.sso
+        # The list has the login that the proxy uses. What neither says is as pic has set it.
+        flags = (row.sso, detail.sso if detail else None, entry.sso or not entry.form)
+        sso = next(it for it in flags if it is not None) if is_made else entry.sso
+        block = detail.block if detail else None
         return HttpConfig(
             base,
             hosts.subdomain(row.host, base),
             sso=sso,
-            block_access=detail.block if detail else entry.block_access,
+            block_access=entry.block_access if block is None else block,
             domain_id=detail.domain_id if detail else None,
         )
 
@@ -270,7 +300,13 @@ class _Conversion:
 
 def _remembered(row: PublicResource, entry: HostEntry) -> Access:
     """Return what pic has set, except where the list contradicts it."""
-    return entry.access if row.whitelist else replace(entry.access, emails=())
+    return replace(entry.access, emails=()) if row.whitelist is False else entry.access
+
+
+def _unlisted(row: PublicResource) -> str:
+    """Return why the list leaves open who passes; empty if it does not."""
+    is_silent = None in (row.sso, row.whitelist)
+    return "the list of Pangolin does not say whether it has a login" if is_silent else ""
 
 
 def site_name(published: Published, number: int) -> str:

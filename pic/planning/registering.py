@@ -24,7 +24,7 @@ from pic.core.register import (
     bucket_of,
     expired,
 )
-from pic.planning.forms import form
+from pic.planning import forms
 from pic.planning.inventory import Inventory
 from pic.planning.memory import Memory
 from pic.settings.parse import Settings
@@ -105,11 +105,20 @@ class Registrar:
                     old.tunnel if old else tunnel_of(resource),
                     sso=any(it.sso for it in http),
                     block_access=any(it.block_access for it in http),
-                    form=form(resource.spec) if self.settings.publishes else "",
+                    form=self._form(resource) if self.settings.publishes else "",
                     access=resource.spec.access.kept,
                     tenants=resource.tenants or (old.tenants if old else ()),
                 ),
             )
+
+    def _form(self, resource: Resource) -> str:
+        old = self.memory.register.hosts.get(resource.host)
+        if old and forms.is_unconfirmed(old.form) and resource.host in self.waiting:
+            # It tells the next run why the host is held.
+            return old.form
+        if any(live.policy or live.unread for live in self.inventory.ours_for(resource.host)):
+            return forms.UNSETTLED
+        return forms.form(resource.spec)
 
     def _records(self, records: Mapping[str, Record]) -> Iterator[tuple[str, RecordEntry]]:
         for name, record in records.items():

@@ -14,6 +14,7 @@ from pic.core.access import ALLOW, DENY, OPENNESS, PASS, Access, AccessRule
 from pic.core.frozen import frozen
 from pic.core.model import LiveResource, Resource, Spec
 from pic.core.register import HostEntry
+from pic.planning.access_values import is_possible
 
 # How a phrase names one value of each part that lists who may pass.
 _NOUNS = {"roles": "role", "users": "user", "emails": "email"}
@@ -40,7 +41,9 @@ class Posture:
     def known(cls, entry: HostEntry, live: LiveResource | None) -> "Posture":
         """Return that of a host: what pic has set counts, and else what is live."""
         spec = live.spec if live else Spec()
-        return cls(entry.sso or bool(spec.http.sso), entry.access.over(spec.access))
+        access = entry.access.over(spec.access)
+        rules = access.rules and tuple(filter(is_possible, access.rules))
+        return cls(entry.sso or bool(spec.http.sso), replace(access, rules=rules))
 
     @property
     def has_login(self) -> bool:

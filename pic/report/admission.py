@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from pic.core import names
 from pic.planning import annotations, dns_requests, foreign_classes, selection
-from pic.planning.access_values import REWRITES
+from pic.planning.access_values import HOST_NAME, REWRITES
 from pic.report import cel
 from pic.settings.parse import Settings, TargetName
 
@@ -282,7 +282,7 @@ def _matching(pattern: str) -> str:
     return f"{{}}.matches({cel.whole(pattern)})"
 
 
-_SOME_NAME, _HEADER = "{}.matches('[^,[:space:]]')", r"(?:[a-zA-Z0-9_-]+\.)*[a-zA-Z0-9_-]+"
+_SOME_NAME = "{}.matches('[^,[:space:]]')"
 _IS_SWITCH = f"{{}}.lowerAscii() in {cel.texts(sorted(_TRUE | _FALSE))}"
 _NO_ADDRESS = f"!{{}}.matches({cel.text(cel.LIKE_ADDRESS)})"
 
@@ -301,8 +301,8 @@ _GRAMMAR = (
     ("sso-users", _SOME_NAME, "names, separated by commas"),
     ("whitelist-emails", "{}.contains('@')", "email addresses, separated by commas"),
     ("rules", "{} != ''", "a list of rules"),
-    ("host-header", _matching(_HEADER), "a host name"),
-    ("tls-server-name", _matching(_HEADER), "a host name"),
+    ("host-header", _matching(HOST_NAME), "a host name"),
+    ("tls-server-name", _matching(HOST_NAME), "a host name"),
     ("sticky-session", _IS_SWITCH, "true or false"),
     ("health-check-path", _matching("/[!-_a-~]*"), "a path that begins with /"),
     ("health-check-interval", _matching("[0-9]{1,5}s?"), "a number of seconds"),

@@ -29,8 +29,9 @@ NOT_ASKED = "not asked"
 SENT = {"User-Agent": "pic-probe", "Accept": "*/*", "Connection": "close"}
 
 # Badger redirects to a page below this path of the dashboard (verifySession.ts of Pangolin), and
-# refuses with 403. Traefik answers with this page where no router matches.
+# refuses with 401 and this text. Traefik answers with this page where no router matches.
 _LOGIN_PATH = "/auth/resource/"
+_REFUSED = b"Unauthorized"
 _NO_ROUTE = b"404 page not found"
 _GATEWAY = (502, 503, 504)
 
@@ -139,7 +140,8 @@ def judge(code: int, location: str, start: bytes) -> Found:
     is_redirect = 300 <= code < 400
     if is_redirect and urlsplit(location).path.startswith(_LOGIN_PATH):
         return Found(Kind.LOGIN, str(code))
-    if code == http.HTTPStatus.FORBIDDEN:
+    is_badger = code == http.HTTPStatus.UNAUTHORIZED and start.strip() == _REFUSED
+    if is_badger or code == http.HTTPStatus.FORBIDDEN:
         return Found(Kind.REFUSED, str(code))
     if code == http.HTTPStatus.NOT_FOUND and start == _NO_ROUTE:
         return Found(Kind.NOTHING, f"{code}, no route")
@@ -168,7 +170,10 @@ def _reason(error: Exception) -> str:
 
 def _judged(row: StatusRow, found: Found) -> StatusRow:
     row = replace(row, probe=str(found))
-    if found.kind in _EXPECTED.get(row.access, frozenset(Kind)):
+    # A login that has no page, such as a basic one, refuses too.
+    may_refuse = row.ruled or row.access == Access.LOGIN
+    is_expected = found.kind in _EXPECTED.get(row.access, frozenset(Kind))
+    if is_expected or (may_refuse and found.kind is Kind.REFUSED):
         return row
     message = "; ".join(filter(None, (row.message, _problem(row, found))))
     return replace(row, readiness=ReadyState.ERROR, message=message)

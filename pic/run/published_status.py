@@ -1,13 +1,14 @@
 """Reports what Pangolin itself says of our hosts, for `pic status` and `pic up --wait`."""
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from pic.cluster import status
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
-from pic.core.model import LiveResource, Snapshot
+from pic.core.model import LiveResource, Resource, Snapshot, Spec
 from pic.core.published import PublicResource, Published
+from pic.planning import in_pangolin
 from pic.planning.inventory import Inventory
 from pic.planning.memory import recall
 from pic.planning.served_path import served_path
@@ -27,16 +28,32 @@ def read_again(situation: Situation) -> StatusReport:
     Raises:
         TargetError: Pangolin does not answer.
     """
-    return build_report(situation.config, _listed(situation))
+    # The list has neither paths nor policies, so this looks as closely as a run does.
+    closer = replace(situation.closer, everything=False)
+    snapshot, plan = planning.planned(situation.config, _listed(situation), closer)
+    if snapshot.silent:
+        raise snapshot.silent.error
+    return build_report(situation.config, snapshot, plan.resources)
 
 
-def build_report(config: StackConfig, snapshot: Snapshot) -> StatusReport:
-    """Return a report on our hosts in Pangolin; an empty one if it was not read."""
+def build_report(
+    config: StackConfig, snapshot: Snapshot, planned: Iterable[Resource] = ()
+) -> StatusReport:
+    """Return a report on our hosts in Pangolin; an empty one if it was not read.
+
+    Args:
+        config: The settings of the run.
+        snapshot: What was read.
+        planned: The plan for it. A host that was not read on its own has the paths of the plan.
+    """
     published = snapshot.published or Published()
     rows = {row.id: row for row in published.resources}
     memory = recall(snapshot, config.ownership, config.settings)
     ours = (live for live in Inventory(snapshot.live, memory).ours if live.published)
-    return status.sort_rows(_row(live, rows[live.published], published) for live in ours)
+    specs = {resource.key: resource.spec for resource in planned}
+    return status.sort_rows(
+        _row(live, rows[live.published], published, specs.get(live.key, Spec())) for live in ours
+    )
 
 
 def still_published(situation: Situation, hosts: Collection[str]) -> tuple[str, ...]:
@@ -67,15 +84,45 @@ def _listed(situation: Situation) -> Snapshot:
     return planning.decided(config, now)
 
 
-def _row(live: LiveResource, row: PublicResource, published: Published) -> StatusRow:
-    problems = [*_problems(row), *_offline(row, published)]
+def _row(live: LiveResource, row: PublicResource, published: Published, planned: Spec) -> StatusRow:
+    problems = [*_problems(row), *_offline(row, published), *_of_access(live, row, planned)]
     blocked = bool(live.spec.http.block_access)
     phase = DISABLED if not row.enabled else BLOCKED if blocked else PUBLISHED
     readiness = min((it[0] for it in problems), key=_severity, default=ReadyState.READY)
     message = "; ".join(problem[1] for problem in problems)
-    url = f"https://{live.host}"
-    shown = {"url": url, "access": access(live.spec).value, "path": served_path(live.spec.targets)}
-    return StatusRow(live.host, *live.key, readiness, phase, message, **shown)
+    return StatusRow(
+        live.host,
+        *live.key,
+        readiness,
+        phase,
+        message,
+        url=f"{'https' if row.ssl else 'http'}://{live.host}",
+        access=_access(live, row),
+        path=served_path((planned if live.shallow else live.spec).targets),
+        ruled=bool(live.spec.access.rules or live.policy),
+    )
+
+
+def _access(live: LiveResource, row: PublicResource) -> str:
+    """Return who can open a host, also by what someone has set in the dashboard."""
+    if live.unread:
+        return ""
+    has_login = bool(live.spec.http.sso or row.whitelist or row.locks)
+    return access(replace(live.spec, http=replace(live.spec.http, sso=has_login))).value
+
+
+def _of_access(
+    live: LiveResource, row: PublicResource, planned: Spec
+) -> Iterator[tuple[ReadyState, str]]:
+    if live.unread:
+        yield ReadyState.ERROR, f"pic does not know who passes: {live.unread}"
+    if live.policy:
+        is_short = planned.access.kept.protects or (planned.http.sso and not live.spec.http.sso)
+        yield ReadyState.ERROR if is_short else ReadyState.READY, in_pangolin.shared_policy(live)
+    if row.locks:
+        yield ReadyState.READY, "it has a password, a PIN or a basic login that pic did not set"
+    if not row.ssl:
+        yield ReadyState.ERROR, "HTTPS is switched off in Pangolin: switch it on in the dashboard"
 
 
 def _severity(state: ReadyState) -> int:

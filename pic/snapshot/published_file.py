@@ -44,6 +44,7 @@ def _members(members: Members) -> dict[str, object]:
     return {
         "roles": [[it.id, it.name, it.admin] for it in members.roles],
         "users": [[it.id, it.email, it.username] for it in members.users],
+        **({"unread": dict(members.unread)} if members.unread else {}),
     }
 
 
@@ -55,7 +56,8 @@ def _resource(row: PublicResource) -> dict[str, object]:
         "host": row.host,
         "enabled": row.enabled,
         "sso": row.sso,
-        **({"whitelist": True} if row.whitelist else {}),
+        **({} if row.whitelist is False else {"whitelist": row.whitelist}),
+        **({} if row.http else {"http": False}),
         "targets": [[it.ip, it.port, it.site, it.enabled, it.health] for it in row.targets],
     }
 
@@ -90,7 +92,10 @@ def _published(body: Raw) -> Published:
 
 def _read_members(body: Raw) -> Members:
     roles = organisation.rows_of(body, "roles", _role)
-    return Members(tuple(roles), tuple(organisation.rows_of(body, "users", _user)))
+    users = organisation.rows_of(body, "users", _user)
+    unread = mapping(body.get("unread"), "unread")
+    parts = {part: text(unread[part]) for part in ("roles", "users") if part in unread}
+    return Members(tuple(roles), tuple(users), parts)
 
 
 def _role(row: Sequence[object]) -> Role:
@@ -109,10 +114,15 @@ def _read_resource(value: object) -> PublicResource:
         text(body.get("name")),
         text(body.get("host")),
         organisation.flag(body.get("enabled")),
-        organisation.flag(body.get("sso")),
+        _known(body.get("sso")),
         tuple(organisation.rows_of(body, "targets", _target)),
-        organisation.flag(body.get("whitelist")),
+        _known(body.get("whitelist", False)),
+        http=body.get("http") is not False,
     )
+
+
+def _known(value: object) -> bool | None:
+    return value if isinstance(value, bool) else None
 
 
 def _target(row: Sequence[object]) -> PublicTarget:

@@ -11,7 +11,7 @@ manifests: |
     annotations:
       pangolin.ingress.k8s.io/sso-roles: Developers
       pangolin.ingress.k8s.io/whitelist-emails: "*@example.net"
-      pangolin.ingress.k8s.io/rules: "- deny country XX"
+      pangolin.ingress.k8s.io/rules: "- deny country AQ"
   spec:
     ingressClassName: pangolin
     rules:

@@ -14,7 +14,7 @@ manifests: |
       pangolin.ingress.k8s.io/sso-roles: "Ops, Developers"
       pangolin.ingress.k8s.io/rules: |
         - allow cidr 10.0.0.0/8
-        - deny country XX
+        - deny country AQ
       pangolin.ingress.k8s.io/host-header: one.example.net
       pangolin.ingress.k8s.io/whitelist-emails: a@example.net
   spec:
@@ -91,7 +91,7 @@ plan:
         roles:
         - Developers
         rules:
-        - deny country XX
+        - deny country AQ
         - deny country YY
         - allow cidr 10.0.0.0/8
         hostHeader: one.example.net

@@ -29,9 +29,10 @@ AREAS = {
 }
 
 # These notices come from settings and state, which are not part of a plan.
-# A scenario has no Pangolin, so nothing is taken over there: `test_migration` shows that reason.
+# A scenario has no Pangolin, so nothing is taken over there, and no policy decides.
 NOT_PLANNED = frozenset(
     {
+        Reason.ACCESS_NOT_MANAGED,
         Reason.NO_LONGER_OURS,
         Reason.RESOURCE_TAKEN_OVER,
         Reason.SETTING_DIFFERS,

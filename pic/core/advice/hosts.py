@@ -6,6 +6,12 @@ from pic.core.advice.model import Advice, Fate
 from pic.core.notices import Reason
 
 ADVICE: Mapping[Reason, Advice] = {
+    Reason.ACCESS_NOT_MANAGED: Advice(
+        "A shared policy of Pangolin decides who passes at the host, or Pangolin does not say who "
+        "does. pic writes no access there but a block.",
+        "Detach the policy in the dashboard, or do what the message says. While the host may be "
+        "more open than asked, its backends stay as they are.",
+    ),
     Reason.ACKNOWLEDGEMENT_UNUSED: Advice(
         "An acknowledgement fits nothing that waits: it was used, or the change is another one.",
         "Remove it from pic:acknowledge. If something waits, acknowledge its present digest.",
@@ -231,9 +237,9 @@ ADVICE: Mapping[Reason, Advice] = {
         " not, give each backend its own host.",
     ),
     Reason.PATH_KEY_COLLISION: Advice(
-        "Several paths of the host have the same first 50 characters. Older Pangolin releases "
-        "confuse them.",
-        "Upgrade Pangolin, or make the paths differ earlier.",
+        "Several long paths of the host begin alike. Pangolin names their routes by the first "
+        "characters, and serves only one of them.",
+        "Make the paths differ earlier, or use the target pangolin-api, which tells them apart.",
     ),
     Reason.PATH_PATTERN: Advice(
         "A path is written in the way of another controller. `/*` at the end of an "
@@ -335,7 +341,7 @@ ADVICE: Mapping[Reason, Advice] = {
         "Run pic init, which writes pic:stackId into the stack file.",
     ),
     Reason.TARGET_CANNOT: Advice(
-        "The Ingress asks for something that the target cannot do. It is no protection.",
+        "The Ingress asks for something that the target cannot do, or does only in part.",
         "Remove the annotation, or use the target pangolin-api. The host goes without it. A host "
         "that needs a TLS server name to reach its Gateway is held.",
     ),

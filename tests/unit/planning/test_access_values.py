@@ -77,18 +77,18 @@ def test_rules_are_lines_or_lists_in_their_order_and_each_of_them_once() -> None
         ("- deny ip 10.0.0", "a list of rules, but in rule 1, '10.0.0' is no IP address"),
         (
             "- deny path admin",
-            "a list of rules, but in rule 1, 'admin' is no path: it must begin with /, and may have"
-            " * as a wildcard",
+            "a list of rules, but in rule 1, 'admin' is no path: it begins with /, may have * as"
+            " a wildcard, and has no ? and no //",
         ),
         (
             "- deny path /a`b",
-            "a list of rules, but in rule 1, '/a`b' is no path: it must begin with /, and may have"
-            " * as a wildcard",
+            "a list of rules, but in rule 1, '/a`b' is no path: it begins with /, may have * as"
+            " a wildcard, and has no ? and no //",
         ),
         (
             "- deny country Germany",
-            "a list of rules, but in rule 1, 'Germany' is no country: write two letters, such as"
-            " DE, or ALL",
+            "a list of rules, but in rule 1, 'Germany' is no country: write its code of ISO 3166,"
+            " such as DE or GB, or ALL",
         ),
         (
             "- deny asn 0",
@@ -126,5 +126,28 @@ def test_emails_are_in_small_letters_and_at_most_fifty() -> None:
     ],
 )
 def test_what_pangolin_would_misread_is_unusable(parse: Callable[[str], object], text: str) -> None:
+    with pytest.raises(UnusableError):
+        parse(text)
+
+
+@pytest.mark.parametrize(
+    ("parse", "text"),
+    [
+        (values.rules, "- deny country XX"),
+        (values.rules, "- deny country UK"),
+        (values.rules, "- deny path /a//b"),
+        (values.rules, "- deny path /a?b"),
+        (values.rules, "- deny path /100%"),
+        (values.rules, "- deny ip fe80::1%eth0"),
+        (values.emails, "a..b@example.com"),
+        (values.emails, "a=b@example.com"),
+        (values.emails, "ann@under_score.example.com"),
+        (values.host_name, "under_score.example.com"),
+        (values.host_name, "-a.example.com"),
+    ],
+)
+def test_what_pangolin_would_refuse_is_refused_while_planning(
+    parse: Callable[[str], object], text: str
+) -> None:
     with pytest.raises(UnusableError):
         parse(text)

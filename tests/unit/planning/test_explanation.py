@@ -40,14 +40,14 @@ def facts(explanation: Explanation) -> dict[str, tuple[str, str]]:
 
 
 def test_access_as_code_is_shown_as_it_is_written() -> None:
-    rules = "- allow cidr 10.0.0.0/8\n\n- deny country XX\n"
+    rules = "- allow cidr 10.0.0.0/8\n\n- deny country AQ\n"
 
     found = facts(explained(ingress(A, sso_roles="Devs", rules=rules)))
 
     origin = f"annotation {PREFIX}{{}} of prod/web"
     assert found["sso"] == ("true", origin.format("sso-roles"))
     assert found["sso-roles"] == ("Devs", origin.format("sso-roles"))
-    assert found["rules"] == ("- allow cidr 10.0.0.0/8, - deny country XX", origin.format("rules"))
+    assert found["rules"] == ("- allow cidr 10.0.0.0/8, - deny country AQ", origin.format("rules"))
 
 
 def test_an_ingress_that_cannot_be_read_says_only_that() -> None:

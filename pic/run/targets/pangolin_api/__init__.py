@@ -74,9 +74,11 @@ class PangolinApi(Target):
         everything = look.everything or (published.due and look.timeouts is None)
         # The lists may change the plan, so they come first.
         lists = known.needs_lists(published, plan, everything=everything)
-        ids = publishing.unclear(snapshot, plan.resources, look.memory, everything=everything)
+        ids = publishing.unclear(snapshot, plan, look.memory, everything=everything)
         ids += tuple(
-            it.published for it in snapshot.live if it.shallow and it.published in look.also
+            it.published
+            for it in snapshot.live
+            if it.shallow and it.published in look.also and it.published not in published.unread
         )
         if not lists and not ids:
             return snapshot
@@ -110,7 +112,10 @@ class PangolinApi(Target):
         """Return one resource for each public host."""
         planned = resources.plan(request, notices)
         moving = publishing.taken_over(request.snapshot, planned)
+        unmanaged = {it.key: it for it in request.snapshot.live if it.policy or it.unread}
         for resource in planned:
+            if live := unmanaged.get(resource.key):
+                notices.put(in_pangolin.unmanaged(resource, live))
             if row := moving.get(resource.host):
                 message = in_pangolin.taking_over(resource.host, row)
                 about = Ref("PangolinResource", *resource.key)

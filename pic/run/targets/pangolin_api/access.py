@@ -1,15 +1,15 @@
 """Translates access as code between what planning says and what Pangolin has."""
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import TypedDict, TypeVar
+from dataclasses import replace
+from typing import Any, TypedDict, TypeVar
 
 from pic.core import headers
-from pic.core.access import Access, AccessRule, Health
-from pic.core.errors import FailureClass, PangolinError
+from pic.core.access import NO_ACCESS, Access, AccessRule, Health
 from pic.core.json_values import Raw, integer, text
 from pic.core.model import Target
 from pic.core.published import Members
-from pic.pangolin_api import model
+from pic.pangolin_api import model, targets
 from pic.planning import members as naming
 
 Id = TypeVar("Id", int, str)
@@ -27,6 +27,8 @@ def of(live: model.Live, asked: Access, known: Members | None) -> Access:
         known: The roles and users, for their names.
     """
     fields = live.fields
+    unread: dict[str, Any] = dict.fromkeys(_unread(live))
+    asked = replace(asked, **unread)
     return Access(
         None if asked.roles is None else _sorted(naming.role_name(known, it) for it in live.roles),
         None if asked.users is None else _sorted(naming.user_name(known, it) for it in live.users),
@@ -39,22 +41,29 @@ def of(live: model.Live, asked: Access, known: Members | None) -> Access:
     )
 
 
+def _unread(live: model.Live) -> Iterator[str]:
+    """Yield the parts of which Pangolin has not said what is in force."""
+    yield from live.unread
+    if live.policy is not None:
+        yield from ("roles", "users", "emails", "rules")
+    if live.flag(model.RULED) is None:
+        yield "rules"
+    if live.flag(model.WHITELIST) is None:
+        yield "emails"
+
+
 def _sorted(names: Iterable[str]) -> tuple[str, ...]:
     return tuple(sorted(names))
 
 
 def _emails(live: model.Live) -> tuple[str, ...]:
     # Pangolin keeps the addresses while the whitelist is off.
-    is_on = live.fields.get("emailWhitelistEnabled") is True
-    return tuple(sorted(live.emails)) if is_on else ()
+    return tuple(sorted(live.emails)) if live.flag(model.WHITELIST) else ()
 
 
 def rules(live: model.Live) -> tuple[AccessRule, ...]:
     """Return the rules of a resource that are in force, in the order in which they count."""
-    if live.fields.get("applyRules") is not True:
-        return ()
-    rows = sorted((rule.priority, number, rule) for number, rule in live.rules if rule.enabled)
-    return tuple(_rule(rule) for _, _, rule in rows)
+    return tuple(map(_rule, live.rules_in_force))
 
 
 def _rule(rule: model.Rule) -> AccessRule:
@@ -82,6 +91,9 @@ def health(row: Raw) -> Health | None:
     """Return the health check of a target; None if it has none."""
     if row.get("hcEnabled") is not True:
         return None
+    if not targets.is_checked(row):
+        # It never succeeds, so it must equal no check that is asked for.
+        return Health(path="")
     port = integer(row.get("hcPort"))
     is_own = port == integer(row.get("port"))
     path = text(row.get("hcPath")) or "/"
@@ -101,17 +113,23 @@ class Fields(TypedDict):
     headers: tuple[str, ...] | None
 
 
-def wanted(access: Access, known: Members | None) -> Fields:
+def wanted(access: Access, known: Members | None, live: Access = NO_ACCESS) -> Fields:
     """Return the fields of a wanted resource that say the same.
 
-    Raises:
-        PangolinError: A role or a user is not known.
+    Args:
+        access: What is planned.
+        known: The roles and users of the organisation.
+        live: What the resource has, which stays where roles or users could not be listed.
     """
     who = known or Members()
     roles, users, emails = access.roles, access.users, access.emails
+    if roles and "roles" in who.unread:
+        roles = live.roles
+    if users and "users" in who.unread:
+        users = live.users
     return {
-        "roles": None if roles is None else frozenset(_ids(roles, who, naming.role_id)),
-        "users": None if users is None else frozenset(_ids(users, who, naming.user_id)),
+        "roles": None if roles is None else _ids(roles, who, naming.role_id),
+        "users": None if users is None else _ids(users, who, naming.user_id),
         "emails": None if emails is None else frozenset(emails),
         "rules": None if access.rules is None else tuple(numbered(access.rules)),
         "host_header": access.host_header,
@@ -123,15 +141,10 @@ def wanted(access: Access, known: Members | None) -> Fields:
 
 def _ids(
     names: Sequence[str], known: Members, find: Callable[[Members, str], Id | None]
-) -> Iterator[Id]:
-    for name in names:
-        found = find(known, name)
-        if found is None:
-            raise PangolinError(
-                f"the role or user {name} is not in the organisation any more: run pic again",
-                kind=FailureClass.INVALID,
-            )
-        yield found
+) -> frozenset[Id]:
+    """Return the ids. A held host may remember one who is deleted, and so lets no one pass."""
+    ids = (find(known, name) for name in names)
+    return frozenset(it for it in ids if it is not None)
 
 
 def numbered(rules: Sequence[AccessRule]) -> Iterator[model.Rule]:

@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 
 from pic.core import names
+from pic.core.access import NO_ACCESS
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.model import OBJECT, PUBLIC_TYPE, LiveResource, Plan, Resource, Snapshot
@@ -10,20 +11,25 @@ from pic.core.published import Published
 from pic.pangolin_api import inputs, naming
 from pic.pangolin_api.model import Target, Wanted
 from pic.planning import publishing
+from pic.planning.changes import differences
 from pic.run.targets.interface import Declaration, Declarations, HookSet, Provider
 from pic.run.targets.pangolin_api import access
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 
 DELETE_TIMEOUT = "5m"
+_NO_DOMAIN = "none"
 # The provider has four requests in flight. More registrations only wait there.
 AT_ONCE = 32
+# Hosts that pause for the caches of the proxy come on top, so that all of them pause together.
+MOST_PAUSING = 4000
 
 
 def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
     """Return the declarations of all hosts of a plan. The engine imports those that are live."""
     rows = _Rows.of(snapshot.published or Published())
     live = {it.key: it for it in snapshot.live if it.published}
+    pausing = sum(_switches(it, live[it.key]) for it in plan.resources if it.key in live)
     return Declarations(
         PUBLIC_TYPE,
         "",  # Pulumi.yaml names the plugin, so no version is needed.
@@ -31,8 +37,16 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarat
         HookSet.PUBLIC,
         DELETE_TIMEOUT,
         [_declaration(it, rows, live.get(it.key)) for it in plan.resources],
-        AT_ONCE,
+        AT_ONCE + min(pausing, MOST_PAUSING),
     )
+
+
+def _switches(resource: Resource, live: LiveResource) -> bool:
+    """Say whether access and targets change together, so that the provider has to pause."""
+    if live.shallow:
+        return False
+    paths = (field.path for field in differences(resource, live))
+    return len({path.startswith(("spec.targets", "spec.tunnelRef")) for path in paths}) == 2
 
 
 def provider(settings: Settings) -> Provider:
@@ -87,7 +101,10 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
     base = http.domain_name or ""
     host = f"{http.subdomain}.{base}" if http.subdomain else base
     domain = http.domain_id or getattr(published.domain_named(base), "id", "")
-    placed = publishing.placed(published, resource, live.published if live else 0)
+    number = live.published if live else 0
+    placed, detail = publishing.placed(published, resource, number), published.details.get(number)
+    # Only a move needs the id, so a host that has lost its base domain can still be closed.
+    domain = domain or (_NO_DOMAIN if live else "")
     if not domain or placed is None:
         missing = "site" if domain else "base domain"
         raise PangolinError(
@@ -117,7 +134,7 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
         sso=bool(http.sso),
         block=bool(http.block_access),
         enabled=spec.enabled is not False,
-        **access.wanted(spec.access, published.members),
+        **access.wanted(spec.access, published.members, detail.access if detail else NO_ACCESS),
     )
 
 

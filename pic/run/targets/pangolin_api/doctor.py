@@ -24,7 +24,8 @@ KEY, SITES, DOMAINS, RESOURCES = (
     "pangolin domains",
     "pangolin resources",
 )
-AFTER = (KEY, SITES, DOMAINS, RESOURCES)
+MEMBERS = "pangolin members"
+AFTER = (KEY, MEMBERS, SITES, DOMAINS, RESOURCES)
 CONNECT_SECONDS = 5.0
 _MOST_NAMES = 5
 _NOT_TRIED = "updateResource, deleteResource, createTarget, updateTarget, deleteTarget, getResource"
@@ -76,6 +77,7 @@ def _organisation(reader: Reader, settings: Settings) -> Iterator[Finding]:
         yield failed(KEY, message, exit_code=USAGE)
     else:
         yield from run_check(KEY, lambda: _rights(reader, resources, settings))
+    yield _members(reader)
     yield _sites(sites, settings)
     yield _domains(domains)
     ours = [row for row in resources if _is_ours(row, settings)]
@@ -122,6 +124,17 @@ def _missing(reader: Reader, action: str, request: tuple[str, str]) -> str:
     except PangolinError as error:
         return str(error) if error.kind is FailureClass.AUTH else ""
     return ""
+
+
+def _members(reader: Reader) -> Finding:
+    """List roles and users, which only `sso-roles` and `sso-users` need."""
+    try:
+        roles, users = reader.roles(), reader.users()
+    except PangolinError as error:
+        if error.kind is FailureClass.AUTH:
+            return skipped(MEMBERS, f"sso-roles and sso-users cannot be used: {error}")
+        return _failed(MEMBERS, error)
+    return passed(MEMBERS, f"pic can list {len(roles)} roles and {len(users)} users")
 
 
 def _sites(sites: Sequence[Site], settings: Settings) -> Finding:

@@ -5,6 +5,7 @@ import time
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
+from functools import partial
 
 from pic.core.access import Access
 from pic.core.errors import FailureClass, PangolinError
@@ -22,10 +23,10 @@ from pic.core.published import (
     Site,
     User,
 )
-from pic.pangolin_api import client, model, seen
+from pic.pangolin_api import client, model, readback, seen
 from pic.pangolin_api.client import Client, Server
 from pic.pangolin_api.connection import IN_FLIGHT, Timeouts
-from pic.pangolin_api.errors import NoRouteError
+from pic.pangolin_api.errors import NoRouteError, RejectedError
 from pic.pangolin_api.openapi import Dialect
 from pic.pangolin_api.reading import Reader
 from pic.run.targets.interface import Look, ReadTimeouts
@@ -184,9 +185,19 @@ def _proven_sites(known: Known, rows: Sequence[model.ListedResource]) -> tuple[S
 
 
 def _members(reader: Reader) -> Members:
-    roles = (Role(row.id, row.name, row.is_admin) for row in reader.roles())
-    users = (User(row.id, row.email, row.username) for row in reader.users())
-    return Members(tuple(roles), tuple(users))
+    """List roles and users. Without them, only the hosts that name some have to wait."""
+    roles: tuple[Role, ...] = ()
+    users: tuple[User, ...] = ()
+    unread: dict[str, str] = {}
+    try:
+        roles = tuple(Role(row.id, row.name, row.is_admin) for row in reader.roles())
+    except RejectedError as error:
+        unread["roles"] = str(error)
+    try:
+        users = tuple(User(row.id, row.email, row.username) for row in reader.users())
+    except RejectedError as error:
+        unread["users"] = str(error)
+    return Members(roles, users, unread)
 
 
 def detailed(
@@ -195,7 +206,7 @@ def detailed(
     """Return the same with the details of some resources, by two requests for each.
 
     Each part of access as code that is asked for takes one more. A resource that does not exist
-    any more is left out.
+    any more is left out. What Pangolin rejects of one resource is in `Published.unread`.
 
     Args:
         published: What is known so far.
@@ -204,24 +215,40 @@ def detailed(
         look: How to read it.
 
     Raises:
-        PangolinError: One of them cannot be read.
+        PangolinError: Pangolin does not answer, or the key may read no resource.
     """
     reader = connect(settings, look.environment, look.timeouts, Dialect(published.word)).reader
     started = time.time()
     with ThreadPoolExecutor(IN_FLIGHT) as pool:
-        lives = list(pool.map(reader.live, asked, asked.values()))
-    details = {
-        live.id: _detail(live, access.of(live, asked[live.id], published.members))
-        for live in lives
-        if live
-    }
-    gone = asked.keys() - details.keys()
+        answers = list(pool.map(partial(_live, reader), asked, asked.values()))
+    details: dict[int, Detail] = {}
+    unread: dict[int, str] = {}
+    for (number, parts), live in zip(asked.items(), answers, strict=True):
+        if isinstance(live, str):
+            unread[number] = live
+        elif live:
+            details[number] = _detail(live, access.of(live, parts, published.members))
+            # Of one without targets, the next update sends every switch that is unknown.
+            if (live.targets or live.unread) and (why := readback.unknown(live, parts)):
+                unread[number] = why
+    gone = asked.keys() - details.keys() - unread.keys()
     return replace(
         published,
         resources=tuple(row for row in published.resources if row.id not in gone),
         details={**published.details, **details},
         time=published.time or int(started),
+        unread={**published.unread, **unread},
     )
+
+
+def _live(reader: Reader, number: int, asked: Access) -> model.Live | str | None:
+    """Return a resource, or why Pangolin rejects this one; None if it is gone."""
+    try:
+        return reader.live(number, asked)
+    except RejectedError as error:
+        if error.kind is FailureClass.AUTH:
+            raise
+        return str(error)
 
 
 def _site(row: model.Site) -> Site:
@@ -238,22 +265,34 @@ def _resource(row: model.ListedResource) -> PublicResource:
         PublicTarget(target.ip, target.port, target.site_id, target.enabled, target.health)
         for target in row.targets
     )
-    flags = (row.enabled, row.sso)
     return PublicResource(
-        row.id, row.nice_id, row.name, row.host, *flags, targets, row.whitelist, row.domain_id
+        row.id,
+        row.nice_id,
+        row.name,
+        row.host,
+        enabled=row.enabled,
+        sso=row.sso,
+        targets=targets,
+        whitelist=row.whitelist,
+        domain_id=row.domain_id,
+        locks=row.locks,
+        ssl=row.ssl,
+        http=row.mode == "http",
     )
 
 
 def _detail(live: model.Live, asked: Access) -> Detail:
     fields = live.fields
     return Detail(
-        fields.get("enabled") is True,
-        fields.get("sso") is True,
-        fields.get("blockAccess") is True,
+        live.flag(model.ENABLED) is not False,
+        live.flag(model.SSO),
+        live.flag(model.BLOCK),
         text(fields.get("domainId")),
         tuple(_detailed_target(target.fields) for target in live.targets),
         asked,
         seen=seen.encode(live),
+        policy=live.policy or 0,
+        hides_users=live.hides_users,
     )
 
 
