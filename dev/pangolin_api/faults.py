@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from threading import Lock
 from typing import Literal
 
-from dev.pangolin_api.messages import Answer, Request
+from dev.pangolin_api.messages import Answer, Request, plain
 
 Kind = Literal["answer", "drop", "hang", "die"]
 
@@ -24,7 +24,8 @@ class Fault:
             "die" ends the server.
         effect: Whether the request takes effect before the fault.
         method: The method of the requests; None matches any.
-        path: A regular expression that matches somewhere in path and query.
+        path: A regular expression that matches somewhere in path and query; `/resource` also
+            matches `/public-resource`.
         skip: The number of matching requests that succeed first.
         times: The number of requests that fail after that.
         status: The status of "answer".
@@ -50,7 +51,8 @@ class Fault:
     def matches(self, request: Request) -> bool:
         """Return whether the fault applies to a request."""
         has_method = self.method in {None, request.method}
-        return has_method and re.search(self.path, request.target) is not None
+        targets = (request.target, plain(request.target))
+        return has_method and any(re.search(self.path, target) for target in targets)
 
 
 class Faults:

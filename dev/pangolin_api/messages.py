@@ -9,6 +9,11 @@ from urllib.parse import parse_qs, unquote, urlsplit
 Row = dict[str, Any]
 
 
+def plain(path: str) -> str:
+    """Return a path as all versions have it: with `resource` for `public-resource`."""
+    return path.replace("/public-resource", "/resource")
+
+
 @dataclass(frozen=True)
 class Request:
     """One request.

@@ -18,7 +18,7 @@ from dev.pangolin_api.api import Api
 from dev.pangolin_api.faults import Fault, Faults
 from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.listener import Listener
-from dev.pangolin_api.messages import Answer, Refusal, Request
+from dev.pangolin_api.messages import Answer, Refusal, Request, plain
 from dev.pangolin_api.profiles import NEWEST, Version
 from dev.pangolin_api.routes import Route, reach, routes_of
 from dev.pangolin_api.store import ACTIONS, Key, Store
@@ -45,8 +45,8 @@ class LogEntry:
     body: bytes = b""
 
     def __str__(self) -> str:
-        """Return the method and the path, without the version of the API."""
-        return f"{self.method} {self.path.removeprefix('/v1')}"
+        """Return the method and the path, without `/v1`, and in the same words on each version."""
+        return f"{self.method} {plain(self.path).removeprefix('/v1')}"
 
 
 @dataclass(frozen=True)

@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterator
 from copy import deepcopy
 from dataclasses import replace
 
-from dev.pangolin_api.messages import Answer, Request, Row
+from dev.pangolin_api.messages import Answer, Request, Row, plain
 
 Alter = Callable[[Request, Answer], Answer]
 
@@ -19,11 +19,13 @@ def each_row(field: str, change: Callable[[Row], object], request: str = "") -> 
     Args:
         field: The field, at any depth.
         change: Changes such an object in place; it gets a copy.
-        request: A regular expression that matches somewhere in "METHOD path?query".
+        request: A regular expression that matches somewhere in "METHOD path?query", as for
+            a `Fault`.
     """
 
     def alter(asked: Request, answer: Answer) -> Answer:
-        if not re.search(request, f"{asked.method} {asked.target}") or "openapi" in asked.path:
+        lines = (f"{asked.method} {it}" for it in (asked.target, plain(asked.target)))
+        if "openapi" in asked.path or not any(re.search(request, line) for line in lines):
             return answer
         body = deepcopy(answer.body)
         for row in [it for it in objects(body) if field in it]:

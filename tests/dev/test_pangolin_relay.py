@@ -45,7 +45,7 @@ def test_a_host_is_published_in_the_real_one_and_goes_with_the_test(
         assert (resource, server.reach(HOST), server.writes[0]) == (
             1,
             "login",
-            "PUT /org/home/public-resource",
+            "PUT /org/home/resource",
         )
         assert list(server.store.resources) == list(server.store.targets) == [1]
         assert server.store.targets[1]["siteId"] == server.site_id
