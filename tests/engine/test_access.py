@@ -18,7 +18,7 @@ from tests.engine.stage import PicRun
 from tests.engine.test_pangolin_api import acknowledgement, last_line
 
 NOTHING = "Nothing to do: everything is as it was deployed.\n"
-OFFICE, STRANGER, BANNED = Visitor("10.1.2.3"), Visitor("203.0.113.7"), Visitor(country="XX")
+OFFICE, STRANGER, BANNED = Visitor("10.1.2.3"), Visitor("203.0.113.7"), Visitor(country="AQ")
 PATHS = ("/", "/health")
 ORDER = ("nothing", "blocked", "denied", "login", "open")
 Seen = tuple[str, str, Visitor]  # a host, a path and a visitor
@@ -95,7 +95,7 @@ class Bench:
         return self.public.pangolin.reach(self.public.stage.host(word), path, visitor)
 
 
-RULES = "- allow cidr 10.0.0.0/8\n- deny country XX"
+RULES = "- allow cidr 10.0.0.0/8\n- deny country AQ"
 MADE = {
     "ruled": {"sso": "true", "rules": RULES, "sticky-session": "true"},
     "members": {"sso-roles": "Devs,Member", "sso-users": "ann@example.com", "rewrite-path": "/app"},
@@ -108,7 +108,7 @@ CHANGED = {
     "mailed": {**MADE["mailed"], "health-check-path": "/ready", "tls-server-name": "in.example"},
 }
 TIGHTER = {
-    "ruled": {"sso": "true", "rules": "- deny country XX\n- deny ip 203.0.113.7"},
+    "ruled": {"sso": "true", "rules": "- deny country AQ\n- deny ip 203.0.113.7"},
     "members": {"sso-roles": "Devs", "backend-scheme": "https", "health-check-port": "8080"},
     "mailed": {"whitelist-emails": "ann@example.com", "sso": "false"},
 }

@@ -21,7 +21,7 @@ INVALID, AUTH = FailureClass.INVALID, FailureClass.AUTH
             403,
             "Key does not have permission perform this action",
             AUTH,
-            'may not listOrgDomains: tick "List Org Domains" for it in the dashboard',
+            'may not listOrgDomains: tick "List Organization Domains" for it in the',
         ),
         (403, "Key does not have access to this organization", AUTH, "set pic:pangolinOrg"),
         (403, "Key does not have root access", AUTH, "set pic:pangolinOrg"),

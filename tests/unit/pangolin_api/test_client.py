@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from dev.pangolin_api import V1_22, Fault, Pangolin
+from dev.pangolin_api import V1_22, Fault, Pangolin, Version
 from pic.core.errors import FailureClass
 from pic.pangolin_api.client import Client
 from pic.pangolin_api.errors import ConflictError, GoneError, UnfinishedError
@@ -20,6 +20,7 @@ from tests.support.pangolin_client import (
     pangolin,
     wanted,
 )
+from tests.support.pangolin_server import on_each_profile
 
 BOTH = (TARGET, replace(TARGET, port=81, path="/api", match="prefix"))
 
@@ -38,8 +39,9 @@ def rows(server: Pangolin) -> list[tuple[str, bool, int]]:
     ]
 
 
-def test_a_host_gets_its_login_before_its_first_target() -> None:
-    with pangolin() as (server, client):
+@on_each_profile
+def test_a_host_gets_its_login_before_its_first_target(version: Version) -> None:
+    with pangolin(version) as (server, client):
         resource = client.create(wanted(targets=BOTH))
         assert server.writes == [
             "PUT /org/home/resource",
@@ -56,11 +58,13 @@ def test_many_hosts_share_one_list_and_have_four_requests_in_flight() -> None:
     with pangolin() as (server, client), ThreadPoolExecutor(8) as pool:
         list(pool.map(lambda host: client.create(wanted(host)), hosts))
         reads = [str(entry) for entry in server.log if entry.method == "GET"]
-        assert reads == ["GET /org/home/resources?page=1&pageSize=1000"]
+        whole = "GET /org/home/resources?page=1&pageSize=1000"
+        assert sorted(reads) == sorted([whole, *(f"{whole}&query={host}" for host in hosts)])
         assert (len(server.writes), server.most_at_once <= 4) == (36, True)
 
 
-def test_nothing_is_sent_if_nothing_differs() -> None:
+@on_each_profile
+def test_nothing_is_sent_if_nothing_differs(version: Version) -> None:
     everything = wanted(
         targets=(
             replace(BOTH[1], rewrite="/", rewrite_type="stripPrefix", priority=7, health=Health()),
@@ -74,7 +78,7 @@ def test_nothing_is_sent_if_nothing_differs() -> None:
         users=frozenset(["user-1"]),
         emails=frozenset(["a@example.com"]),
     )
-    with pangolin() as (server, client):
+    with pangolin(version) as (server, client):
         server.store.user("home", "a@example.com")
         resource = client.create(everything)
         server.log.clear()
@@ -92,19 +96,22 @@ def test_a_new_target_comes_before_the_old_one_goes() -> None:
         assert witness.violations == []
 
 
-def test_a_changed_target_is_sent_whole_with_what_others_have_set() -> None:
-    with pangolin() as (server, client):
+@on_each_profile
+def test_a_changed_target_is_sent_whole_with_what_others_have_set(version: Version) -> None:
+    with pangolin(version) as (server, client):
         resource = client.create(wanted())
-        server.store.targets[1].update(hcEnabled=True, hcPath="/up", hcHeaders=[], hcTimeout=9)
+        check = {"hcEnabled": True, "hcHostname": "a", "hcPath": "/up", "hcTimeout": 9}
+        server.ask("POST", "/target/1", {"siteId": 1, "ip": TARGET.ip, "hcHeaders": [], **check})
         bring(client, resource, wanted(targets=(replace(TARGET, priority=5),)))
         row = server.store.targets[1]
         names = ("priority", "hcEnabled", "hcPath", "hcTimeout")
         assert [row[name] for name in names] == [5, True, "/up", 9]
 
 
-def test_an_old_target_stays_until_the_new_one_is_healthy() -> None:
+@on_each_profile
+def test_an_old_target_stays_until_the_new_one_is_healthy(version: Version) -> None:
     checked = wanted(targets=(replace(OTHER, health=Health(path="/up")),))
-    with pangolin() as (server, client):
+    with pangolin(version) as (server, client):
         resource = client.create(wanted())
         server.watch = witness = Witness(reachable={HOST: "/"})
         client.sleep = lambda _: server.report_health("healthy")
@@ -166,8 +173,8 @@ def test_the_host_of_another_organisation_is_refused() -> None:
             client.create(wanted())
 
 
-@pytest.mark.parametrize("version", [(1, 18), V1_22])
-def test_a_create_of_ours_that_was_killed_is_taken_over(version: tuple[int, int]) -> None:
+@on_each_profile
+def test_a_create_of_ours_that_was_killed_is_taken_over(version: Version) -> None:
     with pangolin(version) as (server, client):
         server.inject(Fault("die", effect=True, method="PUT"))
         server.watch = witness = Witness(closed={HOST: "/"})
@@ -180,9 +187,10 @@ def test_a_create_of_ours_that_was_killed_is_taken_over(version: tuple[int, int]
         assert witness.violations == []
 
 
+@on_each_profile
 @pytest.mark.parametrize("kind", ["drop", "hang"])
-def test_a_create_whose_answer_is_lost_is_not_sent_again(kind: str) -> None:
-    with pangolin(V1_22) as (server, _):
+def test_a_create_whose_answer_is_lost_is_not_sent_again(kind: str, version: Version) -> None:
+    with pangolin(version) as (server, _):
         client = client_of(server, IMPATIENT)
         server.inject(Fault(kind, effect=True, method="PUT", path="resource$"))  # type: ignore[arg-type]
         client.create(wanted())
@@ -212,8 +220,9 @@ def test_a_create_that_never_succeeds_ends() -> None:
         assert len(server.writes) == 3
 
 
-def test_a_host_that_another_client_takes_meanwhile_is_looked_up() -> None:
-    with pangolin() as (server, client):
+@on_each_profile
+def test_a_host_that_another_client_takes_meanwhile_is_looked_up(version: Version) -> None:
+    with pangolin(version) as (server, client):
         client.catalogue.may_have(HOST)
         other = client_of(server)
         resource = other.create(wanted())
@@ -221,8 +230,9 @@ def test_a_host_that_another_client_takes_meanwhile_is_looked_up() -> None:
         assert len(server.store.resources) == 1
 
 
-def test_a_second_create_of_one_client_looks_again() -> None:
-    with pangolin(V1_22) as (_, client):
+@on_each_profile
+def test_a_second_create_of_one_client_looks_again(version: Version) -> None:
+    with pangolin(version) as (_, client):
         resource = client.create(wanted())
         assert client.create(wanted()) == resource
         client.delete(resource)
@@ -279,7 +289,7 @@ def test_a_target_that_someone_else_deletes_first_is_no_failure() -> None:
         resource = client.create(wanted())
         live = client.reader.live(resource)
         assert live
-        del server.store.targets[1]
+        server.ask("DELETE", "/target/1")
         client.update(live, wanted(targets=(OTHER,)))
         assert list(server.store.targets) == [2]
 
@@ -320,14 +330,16 @@ def test_a_missing_action_names_itself_and_where_to_tick_it() -> None:
         assert server.reach(HOST) == "nothing"
 
 
-def test_a_resource_that_was_edited_in_the_dashboard_is_repaired() -> None:
-    with pangolin() as (server, client):
+@on_each_profile
+def test_a_resource_that_was_edited_in_the_dashboard_is_repaired(version: Version) -> None:
+    with pangolin(version) as (server, client):
         resource = client.create(wanted())
-        row = server.store.resources[resource]
-        row.update(sso=False, name="mine", skipToIdpId=7, fullDomain="x.example.com")
+        edited = {"sso": False, "name": "mine", "subdomain": "x", "domainId": server.domain_id}
+        server.ask("POST", f"/resource/{resource}", {**edited, "postAuthPath": "/start"})
         bring(client, resource, wanted())
-        names = ("sso", "name", "skipToIdpId", "fullDomain")
-        assert [row[name] for name in names] == [True, HOST, 7, HOST]
+        row = server.store.resources[resource]
+        names = ("sso", "name", "postAuthPath", "fullDomain")
+        assert [row[name] for name in names] == [True, HOST, "/start", HOST]
 
 
 def test_a_conflict_of_the_marker_is_reported() -> None:

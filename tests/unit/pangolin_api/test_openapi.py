@@ -2,7 +2,7 @@
 
 import pytest
 
-from dev.pangolin_api import V1_15, V1_18, V1_22
+from dev.pangolin_api import NEWEST, V1_15, V1_16, V1_18, V1_19, V1_22
 from dev.pangolin_api.openapi import document
 from pic.core.errors import FailureClass
 from pic.pangolin_api import openapi
@@ -13,7 +13,13 @@ URL = "https://api.example.com"
 
 @pytest.mark.parametrize(
     ("version", "word", "has_mode"),
-    [(V1_18, "resource", False), (V1_22, "public-resource", True)],
+    [
+        (V1_16, "resource", False),
+        (V1_18, "resource", False),
+        (V1_19, "resource", True),
+        (V1_22, "public-resource", True),
+        (NEWEST, "public-resource", True),
+    ],
 )
 def test_the_newest_word_and_the_fields_are_read(
     version: tuple[int, int],

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from dev.pangolin_api import V1_15, Fault, Pangolin
+from dev.pangolin_api.messages import plain
 from pic.pangolin_api.model import Wanted
 from pic.pangolin_api.provider import Pangolin as Provider
 from tests.support.pangolin_api import HOST, Caller, Witness
@@ -232,7 +233,7 @@ def test_a_create_that_fails_half_way_leaves_its_id_to_the_engine() -> None:
         server.watch = witness = Witness(closed={HOST: "/"})
         server.inject(Fault("answer", path="/target", times=99, status=400, body={"message": "no"}))
         message, left = with_provider(server, act)
-        assert message == "Pangolin answers PUT /resource/1/target with 400: no [invalid]"
+        assert plain(message) == "Pangolin answers PUT /resource/1/target with 400: no [invalid]"
         assert (left["id"], left["reasons"], server.reach(HOST)) == ("1", [message], "nothing")
         server.heal()
         assert with_provider(server, finish) == ["targets"]
@@ -318,7 +319,7 @@ def test_a_server_that_is_too_old_or_another_one_is_named() -> None:
         said: str = with_provider(server, lambda calls: failure(calls.create(properties())))
         return said
 
-    with serve(version=V1_15) as server:
+    with Pangolin(version=V1_15) as server:
         assert "is older than 1.16, which pic needs" in message(server)
     with serve() as server:
         html = "<html>not here</html>"

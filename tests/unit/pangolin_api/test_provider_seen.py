@@ -31,12 +31,16 @@ def seen_on(server: Pangolin) -> Seen:
     return Seen(seen.variables(server.url, {1: seen.encode(live)}, 0), lambda: 1.0)
 
 
-def test_an_update_sends_only_the_change(server: Pangolin) -> None:
+def test_an_update_sends_only_the_change_and_reads_it_back(server: Pangolin) -> None:
     given = seen_on(server)
 
     with_provider(server, lambda calls: calls.update("1", properties(), AFTER), given=given)
 
-    assert list(map(str, server.log)) == ["GET /openapi.json", "POST /resource/1"]
+    assert list(map(str, server.log)) == [
+        "GET /openapi.json",
+        "POST /resource/1",
+        "GET /org/home/resources?page=1&pageSize=1000&query=app.example.com",
+    ]
 
 
 def test_what_was_deleted_meanwhile_is_found_out(server: Pangolin) -> None:

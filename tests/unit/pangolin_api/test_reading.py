@@ -4,19 +4,21 @@ from dataclasses import replace
 
 import pytest
 
-from dev.pangolin_api import V1_15, V1_22, Fault
+from dev.pangolin_api import V1_15, Fault, Pangolin, Version
 from pic.core.errors import FailureClass
 from pic.pangolin_api.client import Server, connect
 from pic.pangolin_api.connection import KEY, Timeouts
 from pic.pangolin_api.model import Domain, ListedTarget, Role, Rule, Site, User
 from tests.support.pangolin_api import HOST, Caller
 from tests.support.pangolin_client import QUICK, client_of, fails, pangolin, wanted
-from tests.support.pangolin_server import serve
+from tests.support.pangolin_server import on_each_profile, serve
 
 
 @pytest.mark.parametrize(("count", "requests"), [(430, 1), (1001, 2)])
 def test_every_resource_is_listed_by_a_request_for_each_1000(count: int, requests: int) -> None:
-    with pangolin() as (server, client):
+    with Pangolin() as server:
+        client = client_of(server)
+        server.log.clear()
         for index in range(count):
             server.store.resource("home", name="same", fullDomain=f"app-{index}.example.com")
         assert len({row.id for row in client.reader.resources()}) == count
@@ -49,12 +51,13 @@ def test_a_list_of_another_form_is_reported() -> None:
     body: dict[str, object] = {"data": {"sites": {}}}
     with pangolin() as (server, client):
         server.inject(Fault("answer", status=200, body=body))
-        with fails(FailureClass.INVALID, "sites is a map, not a list"):
+        with fails(FailureClass.INVALID, "it has no list sites"):
             client.reader.sites()
 
 
-def test_what_an_organisation_has_is_listed() -> None:
-    with pangolin() as (server, client):
+@on_each_profile
+def test_what_an_organisation_has_is_listed(version: Version) -> None:
+    with pangolin(version) as (server, client):
         server.store.user("home", "a@example.com")
         reader = client.reader
         assert (reader.sites(), reader.domains(), reader.roles(), reader.users()) == (
@@ -65,8 +68,8 @@ def test_what_an_organisation_has_is_listed() -> None:
         )
 
 
-@pytest.mark.parametrize("version", [(1, 18), V1_22])
-def test_a_host_is_looked_up_as_a_whole(version: tuple[int, int]) -> None:
+@on_each_profile
+def test_a_host_is_looked_up_as_a_whole(version: Version) -> None:
     with pangolin(version) as (server, client):
         call = Caller(server)
         call.target(call.create())
@@ -76,7 +79,10 @@ def test_a_host_is_looked_up_as_a_whole(version: tuple[int, int]) -> None:
         assert [(row.host, row.targets) for row in rows] == [(HOST, (target,))]
 
 
-def test_a_resource_is_read_with_two_requests_and_its_access_if_it_matters() -> None:
+@on_each_profile
+def test_a_resource_is_read_with_two_requests_and_its_access_if_it_matters(
+    version: Version,
+) -> None:
     rule = Rule(1, "DROP", "IP", "192.0.2.1")
     want = wanted(
         rules=(rule,),
@@ -84,7 +90,7 @@ def test_a_resource_is_read_with_two_requests_and_its_access_if_it_matters() -> 
         users=frozenset(["user-1"]),
         emails=frozenset(["a@example.com"]),
     )
-    with pangolin() as (server, client):
+    with pangolin(version) as (server, client):
         server.store.user("home", "a@example.com")
         resource = client.create(want)
         server.log.clear()
@@ -115,7 +121,7 @@ def test_the_name_of_an_organisation_is_quoted() -> None:
 
 
 def test_a_server_that_is_too_old_is_refused_with_one_request() -> None:
-    with serve(version=V1_15) as server:
+    with Pangolin(version=V1_15) as server:
         with fails(FailureClass.INVALID, "is older than 1.16"):
             client_of(server)
         assert [str(entry) for entry in server.log] == ["GET /openapi.json"]

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from dev.pangolin_api import V1_18
+from dev.pangolin_api import NEWEST
 from dev.pangolin_api.openapi import document
 from pic.core.errors import FailureClass
 from pic.pangolin_api import openapi
@@ -14,7 +14,7 @@ from pic.pangolin_api.steps import Step, plan, problems
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_client import OTHER, TARGET, fails, wanted
 
-DIALECT = openapi.read(document(V1_18), "")
+DIALECT = openapi.read(document(NEWEST), "")
 OLD = LiveTarget(
     1,
     {"siteId": 1, "ip": "10.0.0.1", "port": 80, "method": "http", "enabled": True, "priority": 100},
@@ -23,12 +23,13 @@ ACCEPT, DROP, PASS = (
     Rule(at, action, "IP", "192.0.2.1") for at, action in enumerate(("ACCEPT", "DROP", "PASS"))
 )
 PASS0, ACCEPT9 = replace(PASS, priority=0), replace(ACCEPT, priority=9)
+OFF = {"blockAccess": False, "emailWhitelistEnabled": False, "applyRules": False}
 SWAP = ["PUT /target", "DELETE /target/1"]
 
 
 def live(fields: dict[str, object] | None = None, **parts: Any) -> Live:
     own = {"niceId": wanted().nice_id, "name": HOST, "sso": True, "enabled": True}
-    return replace(Live(1, HOST, {**own, **(fields or {})}, (OLD,)), **parts)
+    return replace(Live(1, HOST, {**OFF, **own, **(fields or {})}, (OLD,)), **parts)
 
 
 def short(step: Step) -> str:
@@ -163,7 +164,7 @@ def test_rules_get_their_effect_only_when_all_that_close_exist() -> None:
 
 
 def test_a_resource_without_targets_gets_one_update_before_its_first_target() -> None:
-    new = Live(1, HOST, {"sso": True, "enabled": True, "name": HOST, "niceId": "calm-otter"})
+    new = Live(1, HOST, {**OFF, "sso": True, "enabled": True, "name": HOST, "niceId": "calm-otter"})
     emails = frozenset(["a"])
     want = wanted(sso=False, block=True, emails=emails, rules=(ACCEPT,))
     assert [short(step) for step in plan(new, want, DIALECT).all] == [

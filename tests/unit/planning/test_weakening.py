@@ -5,7 +5,7 @@ from itertools import permutations, product
 import pytest
 
 from dev.pangolin_api import Visitor
-from dev.pangolin_api.routes import Route
+from dev.pangolin_api.visitors import Gate
 from pic.core.access import OPENNESS, Access, AccessRule, rule
 from pic.core.model import HttpConfig, Resource, Spec
 from pic.planning import weakening
@@ -23,8 +23,8 @@ ORDER = ("denied", "login", "open")
 def outcomes(rules: tuple[AccessRule, ...], *, login: bool) -> list[int]:
     """Return how far each visitor gets on the server, the least being 0."""
     sent = tuple((WORDS[it.action], it.match.upper(), it.value) for it in rules)
-    route = Route("a.example.com", "", 1, (), "login" if login else "open", sent)
-    return [ORDER.index(route.reach("/", visitor)) for visitor in VISITORS]
+    gate = Gate("login" if login else "open", sent)
+    return [ORDER.index(gate.reach("/", visitor)) for visitor in VISITORS]
 
 
 def posture(rules: tuple[AccessRule, ...], *, sso: bool) -> Posture:

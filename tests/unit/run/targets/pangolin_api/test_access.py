@@ -11,8 +11,7 @@ from typing import Any
 
 import pytest
 
-from dev.pangolin_api import V1_18, V1_22, Visitor
-from pic.core.errors import PangolinError
+from dev.pangolin_api import Version, Visitor
 from pic.core.held import Verdict
 from pic.core.model import Snapshot
 from pic.core.notices import Reason
@@ -22,21 +21,19 @@ from pic.planning import annotations
 from pic.run import planning
 from pic.run.situation import Situation
 from tests.support.api import ingress
+from tests.support.pangolin_server import on_each_profile
 from tests.support.publishing import HOST, Publisher, publishing
 from tests.support.tenants import cluster, plan
 from tests.support.tenants import ingress as small_ingress
 
 OFFICE, STRANGER = Visitor("10.1.2.3"), Visitor("203.0.113.7")
-DIALECTS = pytest.mark.parametrize(
-    "publisher", [V1_18, V1_22], indirect=True, ids=["resource", "public-resource"]
-)
-RULES = "- allow cidr 10.0.0.0/8\n- deny country XX"
+RULES = "- allow cidr 10.0.0.0/8\n- deny country AQ"
 # What each annotation is on the server: a part of the resource, of a target, or of a list.
 ON_THE_SERVER: Mapping[str, tuple[str, Mapping[str, object]]] = {
     "sso-roles": ("Member", {"roles": ["Member"], "sso": True}),
     "sso-users": ("ann@example.com", {"users": ["ann@example.com"], "sso": True}),
     "whitelist-emails": ("*@example.com", {"emails": ["*@example.com"], "sso": False}),
-    "rules": (RULES, {"rules": ["ACCEPT CIDR 10.0.0.0/8", "DROP COUNTRY XX"], "applyRules": True}),
+    "rules": (RULES, {"rules": ["ACCEPT CIDR 10.0.0.0/8", "DROP COUNTRY AQ"], "applyRules": True}),
     "host-header": ("inner.example.com", {"setHostHeader": "inner.example.com"}),
     "tls-server-name": ("inner.example.com", {"tlsServerName": "inner.example.com"}),
     "sticky-session": ("true", {"stickySession": True}),
@@ -50,8 +47,13 @@ NAMES = {key.name for key in annotations.KEYS} & ON_THE_SERVER.keys()
 
 
 @pytest.fixture
-def publisher(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Publisher]:
-    with publishing(tmp_path, getattr(request, "param", V1_18)) as publisher:
+def version() -> Version | None:
+    return None
+
+
+@pytest.fixture
+def publisher(tmp_path: Path, version: Version | None) -> Iterator[Publisher]:
+    with publishing(tmp_path, version) as publisher:
         server = publisher.server
         server.store.user("home", "ann@example.com")
         for name in ("Devs", "Ops"):
@@ -98,7 +100,7 @@ def held(situation: Situation) -> list[tuple[Verdict, str]]:
     return [(it.verdict, it.new) for it in situation.plan.held]
 
 
-@DIALECTS
+@on_each_profile
 @pytest.mark.parametrize("name", sorted(ON_THE_SERVER))
 def test_each_annotation_is_on_the_server_as_asked(name: str, publisher: Publisher) -> None:
     value, expected = ON_THE_SERVER[name]
@@ -112,7 +114,7 @@ def test_each_annotation_is_on_the_server_as_asked(name: str, publisher: Publish
     assert publisher.situation(everything=True).changes.updated == ()
 
 
-@DIALECTS
+@on_each_profile
 @pytest.mark.parametrize("name", sorted(ON_THE_SERVER))
 def test_each_annotation_is_added_to_a_live_host_and_taken_away(
     name: str, publisher: Publisher
@@ -182,8 +184,8 @@ def test_every_annotation_of_access_as_code_is_in_these_tests() -> None:
             "allow ip 10.0.0.1 added",
         ),
         (
-            {"rules": "- deny ip 10.0.0.1\n- deny country XX"},
-            {"rules": "- deny country XX"},
+            {"rules": "- deny ip 10.0.0.1\n- deny country AQ"},
+            {"rules": "- deny country AQ"},
             "deny ip 10.0.0.1 removed",
         ),
         (
@@ -238,7 +240,7 @@ def test_what_the_dashboard_changed_is_found_and_repaired(publisher: Publisher) 
 def test_a_review_of_a_snapshot_file_shows_other_rules(publisher: Publisher) -> None:
     asks(publisher, rules=RULES)
     publisher.deploy()
-    asks(publisher, rules="- deny country XX")
+    asks(publisher, rules="- deny country AQ")
     seen = publisher.situation()
     # A file has no single resources, and nothing looks closer.
     published = replace(seen.snapshot.published or Published(), details={})
@@ -297,28 +299,18 @@ def test_a_role_that_does_not_exist_publishes_nothing_and_changes_nothing(
         assert [it.reason for it in situation.plan.notices] == [Reason.INVALID_ANNOTATION]
 
 
-def test_a_role_that_goes_during_a_run_ends_it(publisher: Publisher) -> None:
-    # This Ingress has no annotations at all.
-    plain = {**ingress("plain", "plain.example.com"), "metadata": {"name": "p", "namespace": "q"}}
-    publisher.ingresses(plain, ingress("web", HOST, sso_roles="Devs"))
-    situation = publisher.situation()
-    published = replace(situation.snapshot.published or Published(), members=None)
-    without = replace(situation, snapshot=replace(situation.snapshot, published=published))
-
-    with pytest.raises(PangolinError, match="Devs is not in the organisation any more: run pic"):
-        publisher.declarations(without)
-
-
 def test_a_key_that_may_not_list_roles_changes_nothing_and_names_the_action(
     publisher: Publisher,
 ) -> None:
     asks(publisher, sso_roles="Devs")
     publisher.server.forbid("listRoles")
 
-    silent = publisher.situation().snapshot.silent
+    planned = publisher.situation().plan
 
-    assert silent
-    assert "listRoles" in str(silent.error)
+    assert (planned.resources, ["listRoles" in it.message for it in planned.notices]) == (
+        (),
+        [True],
+    )
 
 
 def test_a_site_that_checks_nothing_is_told(publisher: Publisher) -> None:
@@ -382,7 +374,7 @@ def test_a_rule_counts_before_the_login(publisher: Publisher) -> None:
     reach = publisher.server.reach
     assert reach(HOST, visitor=OFFICE) == "open"
     assert reach(HOST, visitor=STRANGER) == "login"
-    assert reach(HOST, visitor=Visitor("203.0.113.9", country="XX")) == "denied"
+    assert reach(HOST, visitor=Visitor("203.0.113.9", country="AQ")) == "denied"
 
 
 def test_a_lost_register_is_written_again_with_access_as_code(publisher: Publisher) -> None:

@@ -11,7 +11,7 @@ from pic.run.situation import Situation
 from tests.support.api import ingress
 from tests.support.publishing import HOST, Publisher, publishing
 
-FULL = {"sso_roles": "Member", "rules": "- deny country XX", "host_header": "in.example.com"}
+FULL = {"sso_roles": "Member", "rules": "- deny country AQ", "host_header": "in.example.com"}
 
 
 @pytest.fixture
@@ -38,9 +38,9 @@ def on_the_server(publisher: Publisher) -> dict[str, Any]:
 @pytest.mark.parametrize(
     "options",
     [
-        {**FULL, "rules": "- alow country XX"},
-        {**FULL, "sso_roles": "Nobody", "rules": "- deny country XX"},
-        {"rules": "- alow country XX"},
+        {**FULL, "rules": "- alow country AQ"},
+        {**FULL, "sso_roles": "Nobody", "rules": "- deny country AQ"},
+        {"rules": "- alow country AQ"},
         {**FULL, "tunnel_name": "nowhere"},
     ],
 )
@@ -65,7 +65,7 @@ def test_a_host_without_its_tunnel_still_gets_a_stricter_rule(publisher: Publish
     held = deployed(publisher, **{**FULL, "rules": stricter, "tunnel_name": "nowhere"})
 
     assert [it.reason for it in held.plan.notices] == [Reason.TUNNEL_NOT_FOUND]
-    assert on_the_server(publisher)["rules"] == [("DROP", "XX"), ("DROP", "192.0.2.1")]
+    assert on_the_server(publisher)["rules"] == [("DROP", "AQ"), ("DROP", "192.0.2.1")]
 
 
 def test_what_the_dashboard_has_set_is_not_taken_over_while_a_host_is_held(

@@ -12,7 +12,7 @@ from tests.support.api import ingress
 from tests.support.publishing import HOST, Publisher, publishing
 
 SSO, ROLE, MAIL = {"sso": "true"}, {"sso_roles": "Member"}, {"whitelist_emails": "a@example.com"}
-ALLOW = {"rules": "- allow ip 10.0.0.1"}
+ALLOW = {"rules": "- allow ip 192.0.2.1"}
 
 
 @pytest.fixture
@@ -27,8 +27,8 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
         ((MAIL, SSO), Access(emails=()), {"sso", "whitelist-emails"}),
         ((MAIL | SSO, SSO), Access(emails=()), {"whitelist-emails"}),
         ((MAIL, ROLE), Access(roles=(), emails=()), {"sso", "sso-roles", "whitelist-emails"}),
-        ((ALLOW | SSO, SSO), Access(rules=(rule("pass ip 10.0.0.1"),)), {"rules"}),
-        ((ALLOW | SSO, {}), Access(rules=(rule("allow ip 10.0.0.1"),)), {"sso"}),
+        ((ALLOW | SSO, SSO), Access(rules=(rule("pass ip 192.0.2.1"),)), {"rules"}),
+        ((ALLOW | SSO, {}), Access(rules=(rule("allow ip 192.0.2.1"),)), {"sso"}),
         ((MAIL, {}), Access(emails=("a@example.com",)), set()),
         ((ROLE, SSO), Access(roles=("Member",)), set()),
     ],
@@ -46,7 +46,7 @@ def test_only_those_pass_whom_both_let_pass(
 
 
 def test_a_login_that_joins_a_live_host_ends_the_ways_around_it(publisher: Publisher) -> None:
-    first = ingress("one", HOST, rules="- allow ip 10.0.0.1\n- deny country ALL", **MAIL)
+    first = ingress("one", HOST, rules="- allow ip 192.0.2.1\n- deny country ALL", **MAIL)
     publisher.ingresses(first)
     publisher.deploy()
     publisher.ingresses(first, ingress("two", HOST, **SSO))
@@ -54,15 +54,18 @@ def test_a_login_that_joins_a_live_host_ends_the_ways_around_it(publisher: Publi
     joined = publisher.deploy()
 
     server = publisher.server
-    reached = [server.reach(HOST, visitor=Visitor(ip)) for ip in ("10.0.0.1", "10.0.0.2")]
+    reached = [server.reach(HOST, visitor=Visitor(ip)) for ip in ("192.0.2.1", "192.0.2.2")]
     assert (joined.plan.held, reached) == ((), ["login", "denied"])
     assert not server.store.resources[publisher.id_of()]["emailWhitelistEnabled"]
     assert not publisher.situation().changes.needs_run
 
 
 def test_an_allow_that_becomes_a_pass_above_a_deny_waits(publisher: Publisher) -> None:
-    for rules in ("[deny country ALL, allow ip 10.0.0.1]", "[pass ip 10.0.0.1, deny country ALL]"):
+    for rules in (
+        "[deny country ALL, allow ip 192.0.2.1]",
+        "[pass ip 192.0.2.1, deny country ALL]",
+    ):
         publisher.ingresses(ingress("one", HOST, rules=rules, **SSO))
         publisher.deploy()
 
-    assert publisher.server.reach(HOST, visitor=Visitor("10.0.0.1")) == "denied"
+    assert publisher.server.reach(HOST, visitor=Visitor("192.0.2.1")) == "denied"

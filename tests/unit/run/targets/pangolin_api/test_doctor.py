@@ -12,6 +12,7 @@ from pic.pangolin_api.connection import KEY
 from pic.run.targets.pangolin_api import PangolinApi
 from tests.support.api import ingress
 from tests.support.doctor_contexts import FakeCheckout
+from tests.support.pangolin_server import serve
 from tests.support.publishing import HOST, publishing, settings_for
 
 NAMES = [
@@ -19,6 +20,7 @@ NAMES = [
     "pangolin api",
     "pangolin TLS",
     "pangolin key",
+    "pangolin members",
     "pangolin sites",
     "pangolin domains",
     "pangolin resources",
@@ -33,7 +35,7 @@ def checkout(tmp_path: Path) -> FakeCheckout:
 
 @pytest.fixture
 def server() -> Iterator[Pangolin]:
-    with Pangolin() as server:
+    with serve() as server:
         yield server
 
 
@@ -55,6 +57,7 @@ def test_everything_is_checked_without_a_write(checkout: FakeCheckout, server: P
         "pangolin api": f"{server.url} is an Integration API that pic knows",
         "pangolin TLS": "without TLS, pic sends the key as plain text",
         "pangolin key": RIGHTS,
+        "pangolin members": "pic can list 2 roles and 0 users",
         "pangolin sites": "1 of 1 are online",
         "pangolin domains": "verified: example.com",
         "pangolin resources": "0 belong to this stack, 0 do not",

@@ -6,20 +6,26 @@ from pathlib import Path
 
 import pytest
 
-from dev.pangolin_api import Moment, Pangolin
+from dev.pangolin_api import Moment, Pangolin, Version
 from pic.core.errors import FailureClass
 from pic.core.notices import Reason
 from pic.run.situation import Situation
 from tests.support.api import ingress
 from tests.support.pangolin_client import fails
+from tests.support.pangolin_server import on_each_profile
 from tests.support.publishing import HOST, Publisher, publishing
 
 LIST = "GET /org/home/resources?page=1&pageSize=1000"
 
 
 @pytest.fixture
-def publisher(tmp_path: Path) -> Iterator[Publisher]:
-    with publishing(tmp_path) as publisher:
+def version() -> Version | None:
+    return None
+
+
+@pytest.fixture
+def publisher(tmp_path: Path, version: Version | None) -> Iterator[Publisher]:
+    with publishing(tmp_path, version) as publisher:
         publisher.ingresses(ingress("web", HOST))
         yield publisher
 
@@ -80,6 +86,7 @@ def test_nothing_of_430_resources_is_overlooked(publisher: Publisher) -> None:
     assert [str(entry) for entry in publisher.server.log if "resources" in entry.path] == [LIST]
 
 
+@on_each_profile
 def test_a_host_that_someone_else_takes_between_list_and_create_is_theirs(
     publisher: Publisher,
 ) -> None:
@@ -87,7 +94,7 @@ def test_a_host_that_someone_else_takes_between_list_and_create_is_theirs(
     declaration = publisher.declarations(publisher.situation())[0]
 
     def take(moment: Moment) -> None:
-        if moment.after.path.startswith("/v1/org/home/resources"):
+        if str(moment.after) == LIST:
             server.watch = None
             add_by_hand(server, HOST)
 
