@@ -15,6 +15,7 @@ from pathlib import Path
 
 from dev.toolchain import Toolchain
 from pic.core import private_folder
+from pic.core.supervisor import PS
 
 ROOT = Path(__file__).resolve().parent.parent
 SHARED = ("Pulumi.yaml", "__main__.py", "pic", "plugins", "requirements.txt", ".venv")
@@ -112,9 +113,7 @@ class Workspace:
 
     def processes(self) -> list[int]:
         """List the processes of this project: those that have its backend in their environment."""
-        mark = f"PULUMI_BACKEND_URL=file://{self.state}".encode()
-        pids = (int(path.name) for path in Path("/proc").iterdir() if path.name.isdigit())
-        return [pid for pid in pids if mark in _environment_of(pid)]
+        return _with_variable(f"PULUMI_BACKEND_URL=file://{self.state}".encode())
 
     def end(self) -> None:
         """Kill the remaining processes of this project, and wait until they have ended."""
@@ -124,6 +123,18 @@ class Workspace:
                 with contextlib.suppress(ProcessLookupError):
                     os.kill(pid, signal.SIGKILL)
             time.sleep(0.01)
+
+
+def _with_variable(assignment: bytes) -> list[int]:
+    if sys.platform == "linux":
+        pids = (int(path.name) for path in Path("/proc").iterdir() if path.name.isdigit())
+        found = [pid for pid in pids if assignment in _environment_of(pid)]
+    else:
+        # With `e`, the variables follow the arguments, with spaces between them.
+        table = subprocess.check_output([PS, "axeww", "-o", "pid=", "-o", "command="])
+        rows = (row + b" " for row in table.splitlines())
+        found = [int(row.split()[0]) for row in rows if b" " + assignment + b" " in row]
+    return found
 
 
 def _environment_of(pid: int) -> list[bytes]:

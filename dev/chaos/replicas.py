@@ -17,6 +17,7 @@ from time import monotonic
 
 from dev.chaos.stage import PLATFORM, STACK
 from dev.workspace import SUPERVISOR, Workspace
+from pic.core.supervisor import process_table
 
 DOWN_SECONDS = (0.2, 2.0)
 STOP_SECONDS = 60.0
@@ -120,11 +121,8 @@ def command(project: Workspace, *, elected: bool) -> list[str]:
 
 def child_pid(supervisor: int) -> int | None:
     """Return the pid of the child of a supervisor; None if the child has ended."""
-    try:
-        words = Path(f"/proc/{supervisor}/task/{supervisor}/children").read_text().split()
-    except OSError:
-        return None
-    return int(words[0]) if words else None
+    children = (pid for pid, (parent, _) in process_table().items() if parent == supervisor)
+    return next(children, None)
 
 
 def count_runs(logs: Path) -> Counter[str]:

@@ -1,6 +1,7 @@
 """Reserves ports of 127.0.0.1 so that no other program can take them."""
 
 import socket
+import sys
 
 
 class ReservedPort:
@@ -9,6 +10,9 @@ class ReservedPort:
     To find a free port, close it and start a server on it would be a race. This socket stays bound
     with SO_REUSEPORT and never listens. A server of the same user that sets the same option can
     listen on the port, also after a restart.
+
+    That is how Linux shares a port. Elsewhere this socket could get the connections of the server,
+    or leave them unanswered, so the port is only found and not kept.
     """
 
     def __init__(self) -> None:
@@ -16,6 +20,8 @@ class ReservedPort:
         self._socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEPORT, 1)
         self._socket.bind(("127.0.0.1", 0))
         self.number: int = self._socket.getsockname()[1]
+        if sys.platform != "linux":
+            self.release()
 
     def release(self) -> None:
         """Close the socket, so that any program can take the port."""

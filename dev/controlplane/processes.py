@@ -3,15 +3,12 @@
 import os
 import signal
 import subprocess
-import sys
 from collections.abc import Callable, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from time import monotonic, sleep
 
 from dev.controlplane.errors import ControlPlaneError
 
-LEASH = Path(__file__).with_name("leash.py")
 TAIL_LINES = 12
 # With the default of Go, the API server takes an eighth longer for garbage collection. The limit
 # keeps several control planes within the memory of a small machine.
@@ -19,37 +16,49 @@ ENVIRONMENT = {"GOGC": "400", "GOMEMLIMIT": "2GiB"}
 
 
 class Spawner:
-    """Starts children from one thread that lives until `close`.
+    """Starts children that end at `close`, or with this process.
 
-    The kernel sends the parent-death signal when the *thread* that started the child ends, so the
-    child of a short-lived worker thread would die with that thread.
+    They join the process group of a shell, which waits for the end of a pipe and then kills the
+    group. The kernel closes the pipe even when SIGKILL ends this process. Ctrl-C does not reach the
+    group, so the owner ends its children itself.
     """
 
     def __init__(self) -> None:
-        self._thread = ThreadPoolExecutor(max_workers=1, thread_name_prefix="controlplane-spawner")
+        self._leash = subprocess.Popen(
+            ["/bin/sh", "-c", "read -r _; kill -s KILL 0"],
+            stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
+            process_group=0,
+        )  # fmt: skip
 
     def start(self, name: str, argv: Sequence[str], log: Path) -> "Child":
-        """Start a program with its output in a file."""
-        return self._thread.submit(Child, name, argv, log).result()
+        """Start a program with its output in a file.
+
+        Raises:
+            ControlPlaneError: The program cannot be run.
+        """
+        with log.open("ab") as output:
+            try:
+                process = subprocess.Popen(
+                    argv, stdin=subprocess.DEVNULL, stdout=output, stderr=output,
+                    env=ENVIRONMENT | os.environ, process_group=self._leash.pid,
+                )  # fmt: skip
+            except OSError as error:
+                raise ControlPlaneError(
+                    f"{name}: cannot run {argv[0]}: {error.strerror}"
+                ) from error
+        return Child(name, process, log)
 
     def close(self) -> None:
-        """End the thread, and with it every child that still runs."""
-        self._thread.shutdown()
+        """Kill every child that still runs."""
+        if self._leash.returncode is None:
+            self._leash.communicate()
 
 
 class Child:
     """Represents one running program."""
 
-    def __init__(self, name: str, argv: Sequence[str], log: Path) -> None:
-        self.name = name
-        self._log = log
-        leash = [sys.executable, "-I", "-S", str(LEASH), str(os.getpid())]
-        with log.open("ab") as output:
-            self.process = subprocess.Popen(
-                [*leash, *argv], stdin=subprocess.DEVNULL, stdout=output, stderr=output,
-                env=ENVIRONMENT | os.environ,
-                start_new_session=True,  # Ctrl-C reaches only the owner, which ends its children
-            )  # fmt: skip
+    def __init__(self, name: str, process: subprocess.Popen[bytes], log: Path) -> None:
+        self.name, self.process, self._log = name, process, log
 
     @property
     def pid(self) -> int:

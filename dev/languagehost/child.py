@@ -16,14 +16,14 @@ from pathlib import Path
 _PR_SET_PDEATHSIG = 1
 
 
-def die_with_parent(parent: int, death: signal.Signals = signal.SIGKILL) -> None:
-    """Let Linux send a signal when the parent ends; exit if it has already ended.
+def die_with_parent(parent: int, death: signal.Signals | None = None) -> None:
+    """Let Linux send a signal, or SIGKILL, when the parent ends; exit if it has already ended.
 
     Raises:
         SystemExit: The parent has ended.
     """
     if sys.platform == "linux":
-        ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, int(death), 0, 0, 0)
+        ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, int(death or signal.SIGKILL), 0, 0, 0)
     if os.getppid() != parent:
         sys.exit(1)
 

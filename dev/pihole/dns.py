@@ -1,7 +1,9 @@
 """Serves DNS from the lines of `dns.hosts`, with a real dnsmasq."""
 
 import os
+import signal
 import socket
+import sys
 import time
 from collections.abc import Sequence
 from pathlib import Path
@@ -21,6 +23,8 @@ FILE = "custom.list"
 ADDRESS = "127.0.0.1"
 ATTEMPTS = 5
 START_SECONDS = 20.0
+# dnsmasq watches a folder with inotify. Without that, it reads its files again on SIGHUP.
+WATCHES = sys.platform == "linux"
 
 
 def dnsmasq() -> Path | None:
@@ -80,6 +84,8 @@ class Resolver:
         new = self._work / f".{FILE}"
         new.write_text("".join(f"{line}\n" for line in lines))
         new.replace(self._names / FILE)
+        if self._child and not WATCHES:
+            self._child.process.send_signal(signal.SIGHUP)
 
     def ask(self, name: str, kind: str, seconds: float) -> list[str]:
         """Query the records of one kind; see `PiHole.ask`."""
@@ -111,8 +117,7 @@ class Resolver:
     def _command(self) -> list[str]:
         return [
             str(self._program),
-            # Keeps the user and stays in the foreground: a change of user would reset the signal
-            # that ends dnsmasq with its parent.
+            # Keeps the user, and stays in the process group that ends with its parent.
             "--no-daemon",
             "--conf-file=/dev/null",
             "--no-resolv",
@@ -121,7 +126,7 @@ class Resolver:
             f"--port={self.port}",
             f"--listen-address={ADDRESS}",
             "--bind-interfaces",
-            f"--hostsdir={self._names}",
+            f"--{'hostsdir' if WATCHES else 'addn-hosts'}={self._names}",
             *self._options,
         ]
 

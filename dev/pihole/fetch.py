@@ -3,6 +3,7 @@
 import shlex
 import shutil
 import subprocess
+import sys
 import tempfile
 from collections.abc import Sequence
 from pathlib import Path
@@ -21,7 +22,8 @@ def fetch() -> None:
         try:
             _fetch()
         except (OSError, subprocess.SubprocessError) as error:
-            echo(f"servers: no dnsmasq, so tests that ask DNS are skipped: {_reason(error)}")
+            reason = "run brew install dnsmasq" if sys.platform == "darwin" else _reason(error)
+            echo(f"servers: no dnsmasq, so tests that ask DNS are skipped: {reason}")
 
 
 def libraries(listing: str) -> list[str]:

@@ -216,10 +216,7 @@ def test_the_error_names_a_program_that_cannot_be_run(
     with pytest.raises(ControlPlaneError) as raised, ControlPlane(binaries=binaries):
         pass
 
-    assert str(raised.value) == (
-        "etcd ended while waiting for certificate:\n"
-        "  etcd: cannot run no-such-program: No such file or directory"
-    )
+    assert str(raised.value) == "etcd: cannot run no-such-program: No such file or directory"
     assert list(tmp_path.iterdir()) == []
 
 

@@ -9,11 +9,15 @@ import importlib
 import json
 import os
 import runpy
+import selectors
 import signal
+import socket
 import subprocess
 import sys
 import sysconfig
+import tempfile
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -28,12 +32,16 @@ def pretend() -> None:
     for name in LOADED_FIRST:
         importlib.import_module(name)
     sysconfig.get_config_vars()
+    # Windows makes a pair without AF_UNIX, which Linux cannot.
+    vars(socket).update(socketpair=partial(socket.socketpair, socket.AF_UNIX))
     for name, new, same_as in facts["has"]:
         module = importlib.import_module(name)
         setattr(module, new, getattr(module, same_as))
     for name, lacking in facts["lacks"].items():
         _remove(vars(importlib.import_module(name)), set(lacking))
-    importlib.reload(sys.modules["selectors"])  # it has chosen epoll
+    # These have chosen epoll and O_TMPFILE.
+    importlib.reload(selectors)
+    importlib.reload(tempfile)
     for name in facts["missing"]:
         sys.modules[name] = None  # type: ignore[assignment]
     vars(sys).update(platform=facts["platform"], executable=facts["python"])
