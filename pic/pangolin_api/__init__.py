@@ -4,9 +4,11 @@
 
 - `plugin` serves `provider`, the provider of the engine; `resource` and `inputs` define, as values,
   the properties of a resource;
+- `self_test` tries each kind of access on a resource of its own;
 - `removing` deletes resources, and looks that they are gone;
 - `client` creates, updates and deletes one resource in an order that is safe at every point;
 - `updating` sends the requests of one resource, and reads back what is in force;
+- `lag` says, as values, how long the proxy takes to follow;
 - `readback` says, as values, how that differs from what was asked for;
 - `steps` decides, as values, which requests an update takes and in which order;
 - `reading` lists what the organisation has, and reads one resource with its targets and rules;

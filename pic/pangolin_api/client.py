@@ -28,6 +28,7 @@ from pic.core.json_values import MalformedError
 from pic.pangolin_api import answers, naming, parse, reading, steps
 from pic.pangolin_api.connection import Timeouts, api_key, open_connection
 from pic.pangolin_api.errors import ConflictError, GoneError, UnfinishedError, is_passing
+from pic.pangolin_api.lag import NO_LAG, Lag
 from pic.pangolin_api.model import ListedResource, Live, Wanted
 from pic.pangolin_api.openapi import Dialect
 from pic.pangolin_api.reading import Reader
@@ -178,8 +179,16 @@ class Client:
             raise error
         return rows
 
-    def update(self, live: Live, wanted: Wanted) -> None:
+    def update(self, live: Live, wanted: Wanted, earlier: Lag = NO_LAG) -> Lag:
         """Make a live resource the wanted one; send nothing if nothing differs.
+
+        Args:
+            live: The resource, with the parts that `wanted` names.
+            wanted: What it should be.
+            earlier: How far the proxy may lag behind earlier changes.
+
+        Returns:
+            How far it lags behind now.
 
         Raises:
             GoneError: Pangolin does not have the resource.
@@ -187,7 +196,7 @@ class Client:
             PangolinError: Nothing was sent.
         """
         _refuse(wanted)
-        self._finish(live, wanted)
+        return self._finish(live, wanted, earlier)
 
     def delete(self, resource: int) -> None:
         """Unpublish a host: delete its resource with all that belongs to it, if it exists.
@@ -241,26 +250,29 @@ class Client:
         Pangolin 1.22 accepts a second resource of a host, so its silence proves nothing.
         """
         try:
-            return self._finish(live, wanted, is_new=True)
+            self._finish(live, wanted, is_new=True)
         except UnfinishedError as error:
             if not isinstance(error.__cause__, ConflictError):
                 raise
             older = tuple(row for row in self.reader.at(wanted.host) if row.id < live.id)
             if not older:
                 raise
+        else:
+            return live.id
         self.delete(live.id)
         # One without a marker is no leftover: whoever made it is still at work.
         _refuse_others([row for row in older if row.nice_id != wanted.nice_id], wanted)
         return self._take_over(older, wanted)
 
-    def _finish(self, live: Live, wanted: Wanted, *, is_new: bool = False) -> int:
+    def _finish(
+        self, live: Live, wanted: Wanted, earlier: Lag = NO_LAG, *, is_new: bool = False
+    ) -> Lag:
         try:
-            Update(self.reader, self.sleep, live, wanted, is_new=is_new).run()
+            return Update(self.reader, self.sleep, live, wanted, is_new=is_new).run(earlier)
         except GoneError:
             raise
         except PangolinError as error:
             raise UnfinishedError(live.id, error) from error
-        return live.id
 
 
 def _refuse_others(others: Sequence[ListedResource], wanted: Wanted) -> None:

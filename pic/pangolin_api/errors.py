@@ -30,7 +30,15 @@ class RejectedError(PangolinError):
 
 
 class NotInForceError(PangolinError):
-    """Pangolin has accepted a change of access, but its proxy would not use it."""
+    """Pangolin has accepted a change of access, but its proxy would not use it.
+
+    Attributes:
+        gaps: What differs, without what became of the host.
+    """
+
+    def __init__(self, message: str, gaps: str) -> None:
+        super().__init__(message, kind=FailureClass.INVALID)
+        self.gaps = gaps
 
 
 class GivenUpError(PangolinError):

@@ -7,6 +7,7 @@ preview sends Pangolin only the reads of a refresh or an import.
 import asyncio
 import contextlib
 import json
+import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from threading import Lock
@@ -16,7 +17,7 @@ from pulumi.provider.experimental import provider as sdk
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw, text
-from pic.pangolin_api import access_inputs, inputs, readback, resource
+from pic.pangolin_api import access_inputs, inputs, lag, readback, resource
 from pic.pangolin_api.client import Client, Server
 from pic.pangolin_api.errors import GoneError, UnfinishedError
 from pic.pangolin_api.removing import Removals
@@ -121,10 +122,11 @@ class Pangolin(sdk.Provider):
         number, state = resource.parse_id(request.resource_id), plain(request.olds)
         properties = plain(request.news)
         try:
-            await self._do(lambda link: _update(link, number, state, properties))
+            behind = await self._do(lambda link: _update(link, number, state, properties))
         except UnfinishedError as error:
             raise _partial(error, properties, state) from error
-        return sdk.UpdateResponse(wrapped(resource.outputs(properties)))
+        outputs = {**resource.outputs(properties), **lag.outputs(behind, time.time())}
+        return sdk.UpdateResponse(wrapped(outputs))
 
     async def delete(self, request: sdk.DeleteRequest) -> None:
         """Unpublish a host, and look that it is gone; one that is gone is fine."""
@@ -197,14 +199,16 @@ def _partial(error: UnfinishedError, properties: Raw, before: Raw) -> PartialErr
     return PartialError(left, error)
 
 
-def _update(link: Link, number: int, state: Raw, properties: Raw) -> None:
+def _update(link: Link, number: int, state: Raw, properties: Raw) -> lag.Lag:
     wanted, client = inputs.decode(access_inputs.ending(state, properties)), link.client
+    asked = inputs.decode(resource.outputs(properties))
+    earlier = lag.left(state, inputs.decode(state), asked, time.time())
     live = link.seen.take(client.reader.connection.url, number, wanted)
     if live is not None:
         # Where it has changed since, what follows finds out.
         with contextlib.suppress(GoneError):
             _refuse_another(number, live.host, text(live.fields.get("niceId")), state)
-            return client.update(live, wanted)
+            return client.update(live, wanted, earlier)
     live = client.reader.live(number, wanted)
     if live is None:
         raise GoneError(
@@ -212,7 +216,7 @@ def _update(link: Link, number: int, state: Raw, properties: Raw) -> None:
             kind=FailureClass.TEMPORARY,
         )
     _refuse_another(number, live.host, text(live.fields.get("niceId")), state)
-    return client.update(live, wanted)
+    return client.update(live, wanted, earlier)
 
 
 def _remove(link: Link, number: int, state: Raw) -> None:

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
 from pic.core.model import PUBLIC_TYPE
-from pic.pangolin_api import access_inputs, inputs, steps
+from pic.pangolin_api import access_inputs, inputs, lag, steps
 from pic.pangolin_api.access_inputs import HEALTH, HEALTH_TYPE
 from pic.pangolin_api.model import Live
 from pic.pangolin_api.targets import DEFAULT_PRIORITY
@@ -71,7 +71,7 @@ SCHEMA = {
             "description": "A public host. Its id is the resourceId of Pangolin.",
             "inputProperties": _FIELDS,
             "requiredInputs": [*_REQUIRED],
-            "properties": _FIELDS,
+            "properties": {**_FIELDS, lag.ACCESS_SETTLES: _NUMBER, lag.ROUTES_SETTLE: _NUMBER},
             "required": [*_REQUIRED],
         }
     },

@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw
-from pic.pangolin_api import readback, reading, steps
+from pic.pangolin_api import lag, readback, reading, steps
 from pic.pangolin_api.connection import Timeouts
 from pic.pangolin_api.errors import (
     ConflictError,
@@ -22,15 +22,13 @@ from pic.pangolin_api.errors import (
     RejectedError,
     is_passing,
 )
+from pic.pangolin_api.lag import NO_LAG, Lag
 from pic.pangolin_api.model import BLOCK, ENABLED, POLICY, SSO, WHITELIST, Live, Wanted
 from pic.pangolin_api.readback import Gap
 from pic.pangolin_api.reading import Reader
 from pic.pangolin_api.steps import Step, Steps
 
 ATTEMPTS = 3
-# Seconds, each with one to spare. Pangolin caches a resource and its rules for 5, and whether a
-# user may pass for 12. Traefik asks for routes every 5, and applies them within 2 more.
-ACCESS_CACHED, MEMBERS_CACHED, ROUTES_CACHED = 6.0, 13.0, 8.0
 _POLL = 1.0  # seconds between two looks at the health of a target
 _MEMBERS = ("/roles", "/users", "/whitelist")
 # A field of 1.25. Before, an update without the id of a shared policy erases the resource's own
@@ -71,14 +69,19 @@ class Update:
         self._is_closed = self._is_unconfirmed = self._block_changes = False
         self._access_pause = self._route_pause = 0.0
 
-    def run(self) -> None:
-        """Send what differs.
+    def run(self, earlier: Lag = NO_LAG) -> Lag:
+        """Send what differs, and return how far the proxy lags behind then.
+
+        Args:
+            earlier: How far it may lag behind already.
 
         Raises:
             GoneError: Pangolin does not have the resource.
             ConflictError: Another resource has its host or its niceId.
             PangolinError: It is not as wanted. The message says what protects it now.
         """
+        if self._live.targets:
+            self._access_pause, self._route_pause = earlier.access, earlier.routes
         try:
             self._attempts()
         except (GoneError, GivenUpError, NotInForceError):
@@ -89,6 +92,7 @@ class Update:
                 raise
             message = f"{error}. {protected}"
             raise PangolinError(message, kind=error.kind, retry_after=error.retry_after) from error
+        return Lag(self._access_pause, self._route_pause)
 
     def _attempts(self) -> None:
         attempt = 0
@@ -132,7 +136,7 @@ class Update:
         self._is_closed = True
         if moves:
             self._access_pause = self._pause(self._access_pause)
-            self._route_pause = ROUTES_CACHED if is_public else 0.0
+            self._route_pause = lag.ROUTES if is_public else 0.0
             self._move(change)
         if change.loosen:
             self._route_pause = self._pause(self._route_pause)
@@ -189,7 +193,7 @@ class Update:
         wanted = self._own()
         gaps = readback.gaps(self._in_force(wanted), wanted, is_final=is_final)
         if gaps:
-            raise NotInForceError(self._not_in_force(gaps), kind=FailureClass.INVALID)
+            raise self._not_in_force(gaps)
         self._is_unconfirmed = self._is_new = False
 
     def _in_force(self, wanted: Wanted) -> Live:
@@ -206,13 +210,16 @@ class Update:
         live = reading.as_listed(self._reader.resource(number), rows)
         return self._reader.with_access(live, wanted)
 
-    def _not_in_force(self, gaps: Sequence[Gap]) -> str:
-        is_open = any(gap.opens for gap in gaps)
-        fate = self._switch_off() if is_open else "It is no more open than asked"
-        return (
-            f"Pangolin has accepted the access of {self._wanted.host}, but"
-            f" {', '.join(gap.text for gap in gaps)}."
-            f" {fate if self._live.targets else 'It is not published'}. Run pic doctor --self-test"
+    def _not_in_force(self, gaps: Sequence[Gap]) -> NotInForceError:
+        fate = "It is not published"
+        if self._live.targets:
+            is_open = any(gap.opens for gap in gaps)
+            fate = self._switch_off() if is_open else "It is no more open than asked"
+        texts = ", ".join(gap.text for gap in gaps)
+        return NotInForceError(
+            f"Pangolin has accepted the access of {self._wanted.host}, but {texts}. {fate}. Run pic"
+            " doctor --self-test",
+            texts,
         )
 
     def _switch_off(self) -> str:
@@ -220,8 +227,6 @@ class Update:
 
         To disable comes first: the list shows it, and the run that succeeds takes it back.
         """
-        if not self._live.targets:
-            return ""
         for name, value, done in ((ENABLED, False, "disabled"), (BLOCK, True, "blocked")):
             with contextlib.suppress(PangolinError):
                 self._update({name: value})
@@ -275,4 +280,4 @@ class Update:
 
 def _cached(tighten: Sequence[Step]) -> float:
     """Return for how long the proxy may go on letting pass whom these requests keep out."""
-    return MEMBERS_CACHED if any(step.path in _MEMBERS for step in tighten) else ACCESS_CACHED
+    return lag.MEMBERS if any(step.path in _MEMBERS for step in tighten) else lag.ACCESS

@@ -27,6 +27,7 @@ class DoctorContext:
         host: The name of this host, as locks contain it.
         now: The current time, with a time zone.
         seconds: How long a command of the CLI, or an answer of a server, may take.
+        self_test: Whether to try on the target what pic writes there.
     """
 
     root: Path
@@ -36,6 +37,7 @@ class DoctorContext:
     host: str
     now: datetime
     seconds: float = 20.0
+    self_test: bool = False
 
     @property
     def pulumi(self) -> str | None:

@@ -37,7 +37,7 @@ manifests: |
     annotations:
       pangolin.ingress.k8s.io/sso-roles: "Developers, Sales"
       pangolin.ingress.k8s.io/rules: |
-        - deny country YY
+        - deny country BV
         - allow cidr 10.0.0.0/8
       pangolin.ingress.k8s.io/host-header: two.example.net
   spec:
@@ -92,7 +92,7 @@ plan:
         - Developers
         rules:
         - deny country AQ
-        - deny country YY
+        - deny country BV
         - allow cidr 10.0.0.0/8
         hostHeader: one.example.net
   records: []

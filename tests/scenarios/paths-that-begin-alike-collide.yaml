@@ -16,7 +16,7 @@ manifests: |
         - path: /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/two
           pathType: Prefix
           backend: {service: {name: web, port: {number: 80}}}
-        - path: /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/x
+        - path: /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/x
           pathType: Prefix
           backend: {service: {name: web, port: {number: 80}}}
 plan:
@@ -59,9 +59,9 @@ plan:
       - ip: web.shop.svc.cluster.local
         port: 80
         method: http
-        path: ^/kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/x(/|$)
+        path: ^/kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/x(/|$)
         pathMatchType: regex
-        priority: 198
+        priority: 184
   records: []
   notices:
   - level: Warning

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from pic.cli.doctor import backend, cluster, project, toolchain
-from pic.core.findings import Finding, as_json, as_text, exit_code
+from pic.core.findings import USAGE, Finding, as_json, as_text, exit_code, failed
 from pic.run import targets
 from pic.run.doctor_context import DoctorContext
 
@@ -24,5 +24,8 @@ def examine(context: DoctorContext) -> Iterator[Finding]:
     if stack.settings is not None:
         for target in targets.active(stack.settings):
             yield from target.examine(context, stack.settings)
+    if context.self_test and not (stack.settings and stack.settings.publishes):
+        remedy = "run it for a stack that has pangolin-api in pic:targets"
+        yield failed("self-test", "it tests Pangolin's Integration API", remedy, USAGE)
     has_project = not any(it.is_failure for it in of_project if it.name == project.NAME)
     yield from backend.examine(context, stack, has_project=has_project)

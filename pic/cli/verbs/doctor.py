@@ -1,8 +1,10 @@
 """Implements `pic doctor`: checks everything that a run needs."""
 
 import argparse
+import contextlib
+import signal
 import socket
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -15,14 +17,21 @@ def add(verbs: common.Verbs) -> None:
         verbs,
         "doctor",
         "Check the Pulumi CLI, the project, the stack, the cluster, Pi-hole and the state backend."
-        " This changes nothing and asks no questions. Each failed check comes with its remedy, and"
-        " does not stop the others.\n\n"
+        " This asks no questions, and changes nothing without --self-test. Each failed check comes"
+        " with its remedy, and does not stop the others.\n\n"
         "Exit codes: 0 if nothing failed; 2 if you have to change settings or the environment;"
         " 5 for any other failure.",
         "  pic doctor --stack prod\n"
+        "  pic doctor --stack prod --self-test    after an update of Pangolin\n"
         "  pic doctor --output json | jq '.checks[] | select(.verdict == \"fail\")'",
     )
     common.add_output(verb)
+    verb.add_argument(
+        "--self-test",
+        action="store_true",
+        help="with the target pangolin-api: create a resource without targets, set and remove each"
+        " kind of access, read each back, and delete the resource",
+    )
     verb.set_defaults(run=run)
 
 
@@ -38,10 +47,22 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         environment=environment,
         host=socket.gethostname(),
         now=datetime.now(UTC),
+        self_test=options.self_test,
     )
     findings = []
-    for finding in doctor.examine(context):
-        common.progress(options, f"checked {finding.name}")
-        findings.append(finding)
+    # The self-test cleans up after an interrupt, so SIGTERM has to be one too.
+    with _terminable() if options.self_test else contextlib.nullcontext():
+        for finding in doctor.examine(context):
+            common.progress(options, f"checked {finding.name}")
+            findings.append(finding)
     print(doctor.as_json(findings) if options.output == "json" else doctor.as_text(findings))
     return doctor.exit_code(findings)
+
+
+@contextlib.contextmanager
+def _terminable() -> Iterator[None]:
+    before = signal.signal(signal.SIGTERM, signal.default_int_handler)
+    try:
+        yield
+    finally:
+        signal.signal(signal.SIGTERM, before)

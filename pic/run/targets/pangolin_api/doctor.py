@@ -1,15 +1,16 @@
 """Checks Pangolin: does it answer, does it accept the key, and may pic do there what it has to?
 
 The doctor changes nothing. Where it has to know whether the key may write, it sends a request
-without content: Pangolin checks the key first, and then refuses the content.
+without content: Pangolin checks the key first, and then refuses the content. Only the
+self-test writes, to a resource of its own.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.findings import UNREACHABLE, USAGE, Finding, failed, passed, run_check, skipped
-from pic.pangolin_api import client, naming
-from pic.pangolin_api.client import Server
+from pic.pangolin_api import client, naming, self_test
+from pic.pangolin_api.client import Client, Server
 from pic.pangolin_api.connection import Timeouts
 from pic.pangolin_api.model import Domain, ListedResource, Site
 from pic.pangolin_api.reading import Reader
@@ -24,7 +25,7 @@ KEY, SITES, DOMAINS, RESOURCES = (
     "pangolin domains",
     "pangolin resources",
 )
-MEMBERS = "pangolin members"
+MEMBERS, SELF_TEST = "pangolin members", "self-test"
 AFTER = (KEY, MEMBERS, SITES, DOMAINS, RESOURCES)
 CONNECT_SECONDS = 5.0
 _MOST_NAMES = 5
@@ -42,14 +43,33 @@ def examine(context: DoctorContext, settings: Settings) -> Iterator[Finding]:
     server = Server(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
     timeouts = Timeouts(connect=CONNECT_SECONDS, read=context.seconds, retries=0)
     try:
-        reader = client.connect(server, context.environment, timeouts).reader
+        connected = client.connect(server, context.environment, timeouts)
     except PangolinError as error:
         yield _failed(REACHED, error)
-        yield from (skipped(name, "Pangolin does not answer") for name in (TLS, *AFTER))
+        names = (TLS, *AFTER, *[SELF_TEST] * context.self_test)
+        yield from (skipped(name, "Pangolin does not answer") for name in names)
         return
     yield passed(REACHED, f"{settings.pangolin_url} is an Integration API that pic knows")
     yield _tls(settings)
-    yield from _organisation(reader, settings)
+    yield from _organisation(connected.reader, settings)
+    if context.self_test:
+        yield from _self_test(connected, settings)
+
+
+def _self_test(connected: Client, settings: Settings) -> Iterator[Finding]:
+    try:
+        results = self_test.run(connected, settings.stack_id)
+    except PangolinError as error:
+        yield _failed(SELF_TEST, error)
+        return
+    for result in results:
+        name = f"{SELF_TEST}: {result.feature}"
+        if result.error:
+            yield _failed(name, result.error)
+        elif result.untried:
+            yield skipped(name, result.untried)
+        else:
+            yield passed(name, "reads back as asked")
 
 
 def _failed(name: str, error: PangolinError) -> Finding:

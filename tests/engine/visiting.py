@@ -1,0 +1,179 @@
+"""Backends on this machine, and visitors who reach them through the proxy of a real Pangolin."""
+
+import http.client
+import json
+import os
+import socket
+import socketserver
+import ssl
+from collections.abc import Iterator, Mapping
+from contextlib import closing, contextmanager
+from dataclasses import dataclass
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from threading import Event, Thread
+from typing import Any
+from urllib.parse import urlsplit
+
+from dev.pangolin_api import tls
+
+PROXY, PROXY_CA = "PANGOLIN_TEST_PROXY", "PANGOLIN_TEST_PROXY_CA"
+LOGIN, REFUSED, NO_ROUTE = "login", "refused", "no route"
+_BROWSER = {"User-Agent": "Mozilla/5.0", "Accept": "text/html"}
+
+
+class _Echo(BaseHTTPRequestHandler):
+    """Answers with the name of its backend, and with what has arrived."""
+
+    protocol_version = "HTTP/1.1"
+
+    def do_GET(self) -> None:
+        seen = [self.server.name, self.path]  # type: ignore[attr-defined]
+        if self.headers["Host"].startswith("inner."):
+            seen.append(self.headers["Host"])
+        body = " ".join([*seen, *filter(None, [self.headers["X-Stage"]])]).encode()
+        self.send_response(200)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_: Any) -> None:
+        pass
+
+
+class _H2c(socketserver.StreamRequestHandler):
+    """Speaks HTTP/2 without TLS and nothing else, as a server of gRPC does."""
+
+    def handle(self) -> None:
+        if self.rfile.read(24) != b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n":
+            return
+        headers, settings, data, end_headers = 1, 4, 0, 4
+        self._send(settings, 0, bytes(4))
+        while len(head := self.rfile.read(9)) == 9:
+            self.rfile.read(int.from_bytes(head[:3]))
+            if head[3] == settings and not head[4]:
+                self._send(settings, 1, bytes(4))
+            elif head[3] == headers:
+                self._send(headers, end_headers, head[5:], b"\x88")  # status 200
+                self._send(data, 1, head[5:], b"h2c")
+
+    def _send(self, kind: int, flags: int, stream: bytes, body: bytes = b"") -> None:
+        self.wfile.write(len(body).to_bytes(3) + bytes([kind, flags]) + stream + body)
+
+
+@contextmanager
+def backend(name: str, folder: Path) -> Iterator[int]:
+    """Serve on a free port; `tls` and `h2c` speak what they are called."""
+    with ThreadingHTTPServer(("127.0.0.1", 0), _H2c if name == "h2c" else _Echo) as server:
+        server.name = name  # type: ignore[attr-defined]
+        if name == "tls":
+            tls.make(folder)
+            server.socket = tls.context(folder).wrap_socket(server.socket, server_side=True)
+        Thread(target=server.serve_forever, daemon=True).start()
+        try:
+            yield server.server_port
+        finally:
+            server.shutdown()
+
+
+@dataclass(frozen=True)
+class Proxy:
+    """The HTTPS port of Pangolin's Traefik, which is asked whatever DNS says of a host."""
+
+    address: tuple[str, int]
+    context: ssl.SSLContext
+
+    @classmethod
+    def of(cls, environment: Mapping[str, str] = os.environ) -> "Proxy":
+        host, _, port = environment[PROXY].rpartition(":")
+        return cls((host, int(port)), ssl.create_default_context(cafile=environment.get(PROXY_CA)))
+
+    def connect(self, host: str) -> http.client.HTTPConnection:
+        def through_proxy(*_: object) -> socket.socket:
+            return socket.create_connection(self.address, timeout=10)
+
+        connection = http.client.HTTPSConnection(host, context=self.context)
+        connection._create_connection = through_proxy  # type: ignore[attr-defined]  # noqa: SLF001
+        return connection
+
+    def get(self, host: str, path: str, cookie: str = "") -> tuple[http.client.HTTPResponse, str]:
+        with closing(self.connect(host)) as connection:
+            connection.request("GET", path, headers={**_BROWSER, "Cookie": cookie})
+            response = connection.getresponse()
+            return response, response.read().decode()
+
+    def visit(self, host: str, path: str = "/", cookie: str = "") -> str:
+        """Return what the backend has answered, or what stopped the visitor."""
+        response, body = self.get(host, path, cookie)
+        if "/auth/resource/" in (response.getheader("Location") or ""):
+            return LOGIN
+        stopped = {401: REFUSED, 404: NO_ROUTE}
+        return (
+            body if response.status == 200 else stopped.get(response.status, f"{response.status}")
+        )
+
+    @contextmanager
+    def visited(self, host: str) -> Iterator[list[str]]:
+        """Visit a host five times a second, and collect the answers."""
+        answers: list[str] = []
+        done = Event()
+
+        def visit() -> None:
+            while not done.wait(0.2):
+                try:
+                    answers.append(self.visit(host))
+                except OSError as error:
+                    answers.append(type(error).__name__)
+
+        thread = Thread(target=visit)
+        thread.start()
+        try:
+            yield answers
+        finally:
+            done.set()
+            thread.join()
+
+
+@dataclass(frozen=True)
+class Member:
+    """A user of the organisation who is no administrator, and signs in as a browser would."""
+
+    email: str
+    password: str
+    dashboard: str
+    internal: str
+
+    @classmethod
+    def of(cls, environment: Mapping[str, str] = os.environ) -> "Member | None":
+        names = ("USER", "PASSWORD", "DASHBOARD", "INTERNAL")
+        values = [environment.get(f"PANGOLIN_TEST_{name}", "") for name in names]
+        return cls(*values) if all(values) else None
+
+    def __repr__(self) -> str:
+        return self.email
+
+    def visit(self, proxy: Proxy, host: str, resource: int) -> str:
+        """Sign in afresh, and return what the host answers then."""
+        login = {"email": self.email, "password": self.password}
+        session, _ = _post(self.dashboard, "/auth/login", login)
+        _, data = _post(self.internal, f"/resource/{resource}/get-exchange-token", {}, session)
+        if not data:
+            return REFUSED
+        response, _ = proxy.get(host, f"/?resource_session_request_param={data['requestToken']}")
+        return proxy.visit(host, cookie=_cookie(response))
+
+
+def _post(url: str, path: str, body: object, cookie: str = "") -> tuple[str, Any]:
+    place = urlsplit(url)
+    kind = http.client.HTTPSConnection if place.scheme == "https" else http.client.HTTPConnection
+    headers = {"Content-Type": "application/json", "X-CSRF-Token": "x-csrf-protection"}
+    with closing(kind(place.netloc, timeout=30)) as connection:
+        connection.request(
+            "POST", f"/api/v1{path}", json.dumps(body), {**headers, "Cookie": cookie}
+        )
+        response = connection.getresponse()
+        return _cookie(response), json.load(response)["data"]
+
+
+def _cookie(response: http.client.HTTPResponse) -> str:
+    return (response.getheader("Set-Cookie") or "").partition(";")[0]
