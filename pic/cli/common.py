@@ -162,9 +162,12 @@ def deployable(
 
     Raises:
         SettingsError: The settings are invalid, or this is not the folder of the project.
+        RefusedError: The project is not pic's.
     """
     from pic.run import stack_config  # noqa: PLC0415 - pic --help does not need it
+    from pic.settings import project_file  # noqa: PLC0415
 
+    project_file.refuse_foreign(Path.cwd())
     stack = options.stack or stack_config.only_stack(Path.cwd())
     settings = stack_config.unparsed_settings(Path.cwd(), stack, options.config)
     if getattr(options, "acknowledge", None):

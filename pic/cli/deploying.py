@@ -180,6 +180,8 @@ def conclude(options: argparse.Namespace, situation: "Situation", result: "Deplo
         print(_unpublished(situation, [live.host for live in result.changes.removed]))
     elif result.changes.removed and situation.settings.unpublish is Unpublish.OFF:
         print(STILL_SERVED)
+    if options.verbose and (counts := counts_as_text(result.outcome.bookkeeping)):
+        print(f"Of the register, the providers and the stack itself: {counts}.")
     # Before the result, so that a run with an error shows it too.
     _print_held(result)
     if result.error:
@@ -325,6 +327,7 @@ def write_report(
     }
     if result:
         body |= present({"fullAt": result.full_at or None, "unexpected": [*result.unexpected]})
+        body |= present({"bookkeeping": result.outcome.bookkeeping if result.outcome else {}})
     if situation and not error:
         body["deployed"] = _deployment(situation)
     Path(path).write_text(json.dumps(body, indent=2, ensure_ascii=False) + "\n")

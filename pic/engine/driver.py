@@ -58,6 +58,7 @@ def up(engine: Engine, situation: Situation, tell: Tell, *, full: bool = False) 
     Raises:
         PicError: The guard refuses, the stack is locked, or the engine cannot do its work.
     """
+    engine.obstacles().refuse(engine.stack)
     guard.check(situation.changes, situation.settings, UP_AGAIN)
     with engine.exclusive():
         outputs = engine.outputs()
@@ -75,6 +76,7 @@ def up(engine: Engine, situation: Situation, tell: Tell, *, full: bool = False) 
         # An interrupted first run leaves resources, but no outputs.
         if state is None:
             state = StackState() if outputs is None else engine.state()
+        state.obstacles.refuse(engine.stack)
         state = migrating.released(engine, situation, state, tell)
         situation = with_details(situation, repair.strays(situation.changes, state))
         try:
@@ -146,12 +148,14 @@ def destroy(engine: Engine, situation: Situation, tell: Tell) -> DeployResult:
         PicError: The guard refuses, the stack is locked, or the engine cannot do its work.
     """
     migrating.refuse(situation.settings)
+    engine.obstacles().refuse(engine.stack)
     removal = full_removal(situation)
     guard.check(removal, situation.settings, DESTROY_AGAIN)
     with engine.exclusive():
         if engine.outputs() is None:
             engine.create()
         state = engine.state()
+        state.obstacles.refuse(engine.stack)
         # Nothing is made here, so no host waits.
         situation = replace(withholding.withhold(situation, state), withheld={})
         try:

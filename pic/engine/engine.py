@@ -20,7 +20,17 @@ from pic.core.command_result import CommandResult
 from pic.core.errors import EngineError, InterruptedRunError, LockedError
 from pic.core.json_values import MalformedError, Raw, mapping
 from pic.engine import private_kubeconfig
-from pic.engine.backend import checkpoint, history, locks, place, run_records, state, stores
+from pic.engine.backend import (
+    checkpoint,
+    history,
+    locks,
+    obstacles,
+    place,
+    run_records,
+    state,
+    stores,
+)
+from pic.engine.backend.obstacles import Obstacles
 from pic.engine.backend.run_records import Recording
 from pic.engine.backend.state import StackState
 from pic.engine.display import Display
@@ -32,6 +42,8 @@ NO_STACK = 6  # the exit code of the CLI if the backend has no such stack
 NO_RESOURCE = "urn:pulumi:*::*::pic:index:Nothing::*"
 
 Program = Callable[[], None]
+# The outputs of a stack, which are None if the backend has no such stack, and its obstacles.
+_Summary = tuple[Raw | None, Obstacles]
 
 
 @dataclass
@@ -63,11 +75,11 @@ class Engine:
     message: str = ""
     hosts: int = 0
     _contexts: frozenset[str] = frozenset()
-    _prefetched: "Future[Raw | None] | None" = None
+    _prefetched: "Future[_Summary] | None" = None
 
     def prefetch_outputs(self) -> None:
         """Start to read the stack's outputs in the background."""
-        self._prefetched = ThreadPoolExecutor(1).submit(self._read_outputs)
+        self._prefetched = ThreadPoolExecutor(1).submit(self._summary)
 
     def outputs(self) -> Raw | None:
         """Return the stack's outputs; None when the backend has no such stack.
@@ -76,15 +88,25 @@ class Engine:
             EngineError: The backend cannot be read.
         """
         prefetched, self._prefetched = self._prefetched, None
-        return prefetched.result() if prefetched else self._read_outputs()
+        return (prefetched.result() if prefetched else self._summary())[0]
 
-    def _read_outputs(self) -> Raw | None:
-        if (outputs := checkpoint.outputs(self._checkpoint())) is not None:
-            return outputs
-        answer = self._run_cli("stack", "output", "--json")
-        if answer.code == NO_STACK:
-            return None
-        return _json(_checked(answer).stdout)
+    def obstacles(self) -> Obstacles:
+        """Return what keeps pic from running the engine, as far as names show it.
+
+        This takes no time after `prefetch_outputs`. The whole state shows all obstacles.
+
+        Raises:
+            EngineError: The backend cannot be read.
+        """
+        return (self._prefetched.result() if self._prefetched else self._summary())[1]
+
+    def _summary(self) -> _Summary:
+        content = self._checkpoint()
+        outputs = checkpoint.outputs(content)
+        if outputs is not None and obstacles.is_plain(content, outputs):
+            return outputs, Obstacles()
+        found = self._state_in(content)
+        return (found.outputs, found.obstacles) if found else (None, Obstacles())
 
     def state(self) -> StackState:
         """Return the state of the stack; an empty one if the backend has no such stack.
@@ -96,7 +118,10 @@ class Engine:
 
     def find_state(self) -> StackState | None:
         """Return the state of the stack; None if the backend has no such stack."""
-        exported = checkpoint.export(self._checkpoint())
+        return self._state_in(self._checkpoint())
+
+    def _state_in(self, content: bytes) -> StackState | None:
+        exported = checkpoint.export(content)
         if exported is None:
             answer = self._run_cli("stack", "export")
             if answer.code == NO_STACK:
@@ -201,7 +226,13 @@ class Engine:
         command = [*arguments, "--stack", self.stack]
         answer = self.command.run(command, str(self.root), {"PULUMI_SKIP_UPDATE_CHECK": "true"})
         self._check_interrupted()
+        if answer.code != 0:
+            self._check_whole(answer.stderr)
         return answer
+
+    def _check_whole(self, complaint: str) -> None:
+        if diagnosis := obstacles.diagnosis(self.stack, complaint):
+            raise EngineError(": ".join(diagnosis))
 
     def _check_interrupted(self) -> None:
         if self.command.interrupted:
@@ -271,6 +302,7 @@ class Engine:
         self._check_interrupted()
         if self.command.code == 0 or outcome.failures or outcome.pardoned:
             return
+        self._check_whole(stderr)
         owners = locks.parse(stderr)
         if owners is not None:
             raise self._locked(owners)

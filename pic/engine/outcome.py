@@ -16,6 +16,7 @@ from pic.core.errors import FailureClass
 from pic.core.frozen import frozen
 from pic.core.json_values import mapping, text
 from pic.core.model import KIND, RECORD_TYPE, is_host
+from pic.engine.backend.obstacles import is_bookkeeping
 from pic.run import targets
 
 _KIND = re.compile(r'\{"sequence":\d+,"timestamp":\d+,"(\w+)":')
@@ -148,14 +149,23 @@ class Outcome:
     def changed(self) -> dict[str, int]:
         """How many resources each operation changed, without those that failed.
 
-        Only PangolinResources and DNS records count, not the providers that they need.
+        Everything counts here that does not in `bookkeeping`, whether pic declares it or not.
         """
-        failed = {failure.host for failure in self._all_failures()}
+        return self._counts(bookkeeping=False)
+
+    @property
+    def bookkeeping(self) -> dict[str, int]:
+        """The same for the register, the providers of pic, and the stack itself."""
+        return self._counts(bookkeeping=True)
+
+    def _counts(self, *, bookkeeping: bool) -> dict[str, int]:
+        failed = set(self.failed_urns)
         counts = {
-            op: len({host_of(urn) for urn in urns if is_host(urn) or RECORD_TYPE in urn} - failed)
+            op: sum(is_bookkeeping(urn) == bookkeeping for urn in set(urns) - failed)
             for op, urns in sorted(self.steps.items())
+            if op not in UNCHANGED
         }
-        return {op: count for op, count in counts.items() if count and op not in UNCHANGED}
+        return {op: count for op, count in counts.items() if count}
 
     def hosts(self, *operations: str) -> tuple[str, ...]:
         """Return the hosts of the PangolinResources that went through some operations."""

@@ -12,6 +12,7 @@ NOW = datetime(2026, 1, 1, 12, tzinfo=UTC)
 HOST = "this-host"
 CLI = """#!/bin/sh
 echo "$*" >> {folder}/commands
+test "$2" != export || shift
 test ! -e {folder}/$1.hangs || sleep 600
 test ! -e {folder}/$1.err || cat {folder}/$1.err >&2
 test ! -e {folder}/$1.out || cat {folder}/$1.out
@@ -57,6 +58,7 @@ class FakeCheckout:
         self.answer("stack", json.dumps([{"name": "prod"}]))
         self.answer("whoami", json.dumps({"url": f"file://{self.root}/state"}))
         self.answer("config")
+        self.answer("export", "{}")
 
     def lock(self, name: str, content: str) -> None:
         """Write a lock of the stack `prod` into the backend."""

@@ -13,6 +13,7 @@ from pic.cli import main
 from pic.core.errors import EngineError
 from pic.core.json_values import Raw
 from pic.engine import driver
+from pic.engine.backend.obstacles import Obstacles
 from pic.engine.backend.state import StackState
 from pic.engine.engine import Engine
 from pic.engine.outcome import Outcome, host_of
@@ -62,6 +63,9 @@ class FakeEngine(Engine):
     def outputs(self) -> Raw | None:
         self.log.append("outputs")
         return self.stored_outputs
+
+    def obstacles(self) -> Obstacles:
+        return self.stored_state.obstacles
 
     def state(self) -> StackState:
         self.log.append("state")

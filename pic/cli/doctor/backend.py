@@ -12,14 +12,14 @@ from pic.cli.doctor.project import PROJECT_FILE, Stack
 from pic.core import private_folder
 from pic.core.findings import USAGE, Finding, failed, passed, run_check, skipped
 from pic.core.json_values import mapping, sequence, text
-from pic.engine.backend import locks, place, run_records, stores
+from pic.engine.backend import locks, obstacles, place, run_records, state, stores
 from pic.engine.backend.locks import Judge, Lock, Owner
 from pic.engine.backend.stores import FolderStore
 from pic.run.doctor_context import DoctorContext
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 
-CHECKS = ("passphrase", "locks")
+CHECKS = ("passphrase", "locks", "state")
 NO_STACK = 6  # the exit code of the Pulumi CLI if the backend has no such stack
 UNKNOWN_STACK = "the name of the stack is unknown"
 _VARIABLES = "PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE"
@@ -47,6 +47,7 @@ def examine(context: DoctorContext, stack: Stack, *, has_project: bool) -> Itera
         return
     yield from run_check("passphrase", lambda: _passphrase(context, stack))
     yield from run_check("locks", lambda: _locks(context, stack))
+    yield from run_check("state", lambda: _state(context, stack))
 
 
 def _url(context: DoctorContext) -> str:
@@ -59,7 +60,8 @@ def _backend(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
     result = context.run_pulumi("stack", "ls", "--json")
     if result.code != 0:
         remedy = "set PULUMI_BACKEND_URL, or run pulumi login"
-        yield failed("backend", result.reason, remedy)
+        diagnosis = obstacles.diagnosis(stack.name or "NAME", result.stderr)
+        yield failed("backend", *(diagnosis or (result.reason, remedy)))
         return
     stacks = sequence(json.loads(result.stdout), "stacks")
     names = {text(mapping(entry, "stack").get("name")) for entry in stacks}
@@ -70,6 +72,30 @@ def _backend(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
         yield passed("backend", f"{url} has no stack {stack.name} yet", advice)
     else:
         yield passed("backend", url)
+
+
+def _state(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
+    name = "state"
+    if not stack.name:
+        yield skipped(name, UNKNOWN_STACK)
+        return
+    result = context.run_pulumi("stack", "export", "--stack", stack.name)
+    if result.code == NO_STACK:
+        yield skipped(name, "the backend does not have the stack yet")
+        return
+    if result.code != 0:
+        other = result.reason, "check your access to the backend"
+        yield failed(name, *(obstacles.diagnosis(stack.name, result.stderr) or other))
+        return
+    found = state.read(mapping(json.loads(result.stdout), "state")).obstacles
+    if found.damage:
+        yield failed(name, *obstacles.damaged(stack.name, found.damage))
+    elif foreign := found.foreign:
+        more = f" and {len(foreign) - 1} more" if foreign[1:] else ""
+        advice = "deploy this stack with pulumi up: pic up, preview, watch and destroy refuse it"
+        yield passed(name, f"it has what pic does not declare: {foreign[0]}{more}", advice)
+    else:
+        yield passed(name, "it has only what pic declares")
 
 
 def _passphrase(context: DoctorContext, stack: Stack) -> Iterator[Finding]:

@@ -10,9 +10,9 @@ from pic.core.notices import Notice
 from pic.core.yaml_text import YamlError
 from pic.run import stack_config
 from pic.run.doctor_context import DoctorContext
+from pic.settings import project_file
 from pic.settings.parse import Settings, parse
-from pic.settings.readers import describe
-from pic.settings.stack_file import PROJECT, StackFile
+from pic.settings.stack_file import StackFile
 
 PROJECT_FILE = "Pulumi.yaml"
 NAME = "project"
@@ -50,10 +50,8 @@ def _project(context: DoctorContext) -> Iterator[Finding]:
         yield failed(name, f"{PROJECT_FILE} cannot be read: {error}", "repair it", USAGE)
         return
     project = mapping(content, PROJECT_FILE)
-    if (project_name := project.get("name")) != PROJECT:
-        # The names of settings and of resources begin with it.
-        message = f"{PROJECT_FILE} has the project name {describe(project_name)}"
-        yield failed(name, message, f"set name: {PROJECT}", USAGE)
+    if reason := project_file.foreign(project):
+        yield failed(name, f"{PROJECT_FILE} has {reason}", project_file.OWN_FOLDER, USAGE)
     elif mapping(project.get("options"), "options").get("refresh") != "always":
         advice = "set it, so that a plain pulumi up repairs objects that were changed by hand"
         yield passed(name, f"{PROJECT_FILE} does not have options.refresh: always", advice)

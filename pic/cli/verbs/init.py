@@ -1,14 +1,16 @@
 """Implements `pic init`: writes the project and the stack file, and checks the cluster."""
 
 import argparse
+import contextlib
 import sys
 from collections.abc import Mapping
 from functools import partial
 from pathlib import Path
 
 from pic.cli import common, scaffold
-from pic.core.errors import SettingsError
+from pic.core.errors import EngineError, SettingsError
 from pic.run import stack_config
+from pic.settings import project_file
 from pic.settings.parse import Tenants
 from pic.settings.stack_file import StackFile
 
@@ -22,7 +24,8 @@ def add(verbs: common.Verbs) -> None:
         " with this cluster only, so a wrong kubeconfig cannot remove hosts. The settings of"
         " --config go into the file too, and an existing file keeps its other settings.\n\n"
         "In a folder without Pulumi.yaml, also write the files of a project. No file that exists"
-        " is overwritten.\n\n"
+        " is overwritten. pic refuses a project or a stack that has other resources than its own."
+        "\n\n"
         "Then list the CRDs and permissions that the cluster lacks, with exit code 5 if there are"
         " any. Nothing in the cluster changes.",
         "  pic init --stack prod\n"
@@ -62,6 +65,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
     if not options.stack:
         raise SettingsError(["a new stack needs a name: run pic init --stack NAME"])
+    _refuse_foreign(StackFile(Path.cwd(), options.stack), environment)
     overrides = stack_config.overrides(options.config)
     if options.tunnel_namespace:
         overrides["tunnelNamespace"] = options.tunnel_namespace
@@ -76,6 +80,25 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         print(line)
     print(result.text)
     return result.exit_code
+
+
+def _refuse_foreign(file: StackFile, environment: Mapping[str, str]) -> None:
+    """Refuse a project or a state of which a part is not pic's.
+
+    Raises:
+        RefusedError: It has such a part.
+    """
+    from pic.engine.backend import history  # noqa: PLC0415 - as in run
+    from pic.engine.engine import Engine  # noqa: PLC0415
+    from pic.engine.pulumi_command import Command  # noqa: PLC0415
+
+    root = file.root
+    project_file.refuse_foreign(root)
+    if (root / scaffold.PROJECT_FILE).exists() and history.backend_url(root, environment):
+        # This verb needs neither CLI nor backend. The verbs that run the engine check again.
+        with contextlib.suppress(EngineError):
+            engine = Engine(root, file.stack, environment, command=Command(environment))
+            engine.state().obstacles.refuse(file.stack)
 
 
 TENANTS_QUESTION = """Who uses this cluster?

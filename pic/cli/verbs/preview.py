@@ -53,9 +53,11 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     engine = driver.engine_for(stack, environment, progress.step, access.pinned)
     engine.hosts = situation.size
     common.progress(options, "asking the engine for a preview")
+    state = engine.state()
+    state.obstacles.refuse(stack)
     if situation.changes.going:
         # The state decides what a run would leave as it is.
-        situation = withhold(situation, engine.state())
+        situation = withhold(situation, state)
     outcome = driver.preview(engine, situation)
     code = reporting.deliver(comparison.review, options, environment)
     if removals := repair.unplanned_removals(situation.snapshot, situation.plan, outcome):

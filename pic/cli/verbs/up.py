@@ -70,6 +70,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     try:
         with deploying.stoppable():
             deployment = deploying.prepare(options, environment)
+            # Before the question: no answer lets such a stack through.
+            deployment.engine.obstacles().refuse(deployment.engine.stack)
             deployment = deploying.settled(deployment, options, environment)
             asking.ask(deployment.situation, options, environment)
             result = _up(deployment, options)

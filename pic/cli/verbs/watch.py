@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 
 from pic.cli import common
 from pic.core import logs
-from pic.core.errors import SettingsError
+from pic.core.errors import RefusedError, SettingsError
 from pic.run.stack_config import StackConfig
 from pic.settings.stack_file import StackFile
 
@@ -281,7 +281,7 @@ class _SettingsCheck:
         try:
             # The engine writes the file too, so another stamp need not mean other settings.
             return common.deployable(self.options, self.environment) != self.current
-        except SettingsError as error:
+        except (SettingsError, RefusedError) as error:
             logs.log(logs.ERROR, f"keeping the current settings: {error}")
             return False
 

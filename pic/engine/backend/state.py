@@ -6,9 +6,11 @@ from dataclasses import field
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
 from pic.core.model import KIND, OBJECT, PUBLIC_TYPE, RECORD_TYPE
+from pic.engine.backend import obstacles
+from pic.engine.backend.obstacles import Obstacles
 from pic.run import register
 
-STACK_TYPE = "pulumi:pulumi:Stack"
+STACK_TYPE = obstacles.STACK_TYPE
 _UNFINISHED = frozenset({"initErrors", "pendingReplacement", "taint"})
 PROVIDER_TYPE = "pulumi:providers:kubernetes"
 
@@ -62,6 +64,8 @@ class StackState:
         inputs: What the last deployment declared, of all resources, by URN.
         engine: The version of the CLI that wrote it.
         is_settled: Whether the engine has nothing left to finish, such as a replacement.
+        obstacles: What keeps pic from running the engine on it. Resources of others are in
+            `inputs` too, and nowhere else.
     """
 
     resources: Mapping[str, StateResource] = field(default_factory=dict)
@@ -72,6 +76,7 @@ class StackState:
     inputs: Mapping[str, object] = field(default_factory=dict, compare=False)
     engine: str = field(default="", compare=False)
     is_settled: bool = field(default=False, compare=False)
+    obstacles: Obstacles = field(default=Obstacles(), compare=False)
 
     @property
     def unmarked_hosts(self) -> frozenset[str]:
@@ -94,18 +99,19 @@ def read(export: Raw) -> StackState:
     listed = sequence(deployment.get("resources") or [], "resources")
     # A resource that waits for its deletion has a successor with the same URN, so it is left out.
     entries = [entry for item in listed if not (entry := mapping(item, "resource")).get("delete")]
+    found = obstacles.of([mapping(item, "resource") for item in listed])
+    foreign = frozenset(found.resources)
+    own = [entry for entry in entries if entry.get("urn") not in foreign]
     resources = {
         text(entry.get("urn")).rpartition("::")[2]: _resource(entry)
-        for entry in entries
+        for entry in own
         if text(entry.get("type")).endswith(f":{KIND}") or entry.get("type") == PUBLIC_TYPE
     }
     records = {
-        text(entry.get("id")): _record(entry)
-        for entry in entries
-        if entry.get("type") == RECORD_TYPE
+        text(entry.get("id")): _record(entry) for entry in own if entry.get("type") == RECORD_TYPE
     }
     stack = next((entry for entry in entries if entry.get("type") == STACK_TYPE), {})
-    urns = [text(entry.get("urn")) for entry in entries if entry.get("type") == register.TYPE]
+    urns = [text(entry.get("urn")) for entry in own if entry.get("type") == register.TYPE]
     return StackState(
         resources,
         mapping(stack.get("outputs") or {}, "outputs"),
@@ -117,6 +123,7 @@ def read(export: Raw) -> StackState:
         is_settled=len(entries) == len(listed)
         and not deployment.get("pending_operations")
         and all(map(_UNFINISHED.isdisjoint, entries)),
+        obstacles=found,
     )
 
 

@@ -28,7 +28,7 @@ def test_a_preview_prints_the_report_and_that_the_engine_agrees(
     code, out, err = run_pic(capsys, "preview", *flags)
 
     assert (code, CREATED in out, err) == (0, True, message)
-    assert engine.log == [("preview", {HOST: ""})]
+    assert engine.log == ["state", ("preview", {HOST: ""})]
 
 
 def test_a_preview_warns_of_objects_that_the_engine_would_replace(

@@ -42,7 +42,7 @@ def test_init_writes_the_stack_file_and_prints_the_next_steps(
     root: Path, capsys: Capture, api: Api
 ) -> None:
     is_ready(api)
-    (root / "Pulumi.yaml").touch()
+    (root / "Pulumi.yaml").write_text("name: pic\n")
     words = ["init", "--stack", "prod", "--tunnel-namespace", "net", "--config", "context=here"]
     words += ["--register-namespace", "pic", "--tenants", "one"]
 

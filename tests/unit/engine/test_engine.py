@@ -16,7 +16,7 @@ from pic.core.errors import EngineError
 from pic.engine.backend.state import StackState
 from pic.engine.engine import Engine
 from pic.engine.outcome import Failure, Outcome
-from tests.support.deployed import A, state_resource, urn, wanted
+from tests.support.deployed import TYPE, A, state_resource, urn, wanted
 from tests.support.events import event_line, failure_event, message_event, step_event
 from tests.support.fake_cli import CliAnswer, FakeCli, empty_program, error_of, make_engine
 
@@ -40,11 +40,16 @@ class PreviewCli(FakeCli):
         return super().run(args, *others, **more)  # type: ignore[arg-type]
 
 
+def exporting(digest: str) -> CliAnswer:
+    stack = {"type": "pulumi:pulumi:Stack", "outputs": {"digest": digest}}
+    return CliAnswer(json.dumps({"deployment": {"resources": [stack]}}))
+
+
 def test_the_outputs_of_a_stack_are_read_in_the_folder_of_the_project() -> None:
-    cli = FakeCli(CliAnswer('{"digest": "abc"}\n'), CliAnswer(""))
+    cli = FakeCli(exporting("abc"), CliAnswer(""))
 
     assert make_engine(cli).outputs() == {"digest": "abc"}
-    assert cli.command_lines == ["stack output --json --stack prod"]
+    assert cli.command_lines == ["stack export --stack prod"]
     assert (cli.folder, cli.environment) == ("/project", ENVIRONMENT)
     assert make_engine(cli).outputs() == {}
 
@@ -55,15 +60,15 @@ def test_what_is_forgotten_leaves_the_state_and_no_file() -> None:
 
     make_engine(cli).forget(["a"])
 
-    exporting, importing = cli.command_lines
+    exported, importing = cli.command_lines
     words = importing.split()
-    assert exporting == "stack export --stack prod"
+    assert exported == "stack export --stack prod"
     assert (words[:3], words[4:]) == (["stack", "import", "--file"], ["--stack", "prod"])
     assert not Path(words[3]).exists()
 
 
 def test_prefetched_outputs_are_used_once() -> None:
-    cli = FakeCli(CliAnswer('{"digest": "abc"}\n'), CliAnswer('{"digest": "def"}\n'))
+    cli = FakeCli(exporting("abc"), exporting("def"))
     engine = make_engine(cli)
 
     engine.prefetch_outputs()
@@ -102,7 +107,7 @@ def test_a_backend_that_cannot_be_read_is_an_error(answer: CliAnswer, message: s
 
 def test_the_state_is_read_from_the_export_of_the_stack() -> None:
     state_entry = state_resource(wanted(A))
-    resource = {"urn": state_entry.urn, "type": "a:PangolinResource", "id": "prod/pic-a"}
+    resource = {"urn": state_entry.urn, "type": TYPE, "id": "prod/pic-a"}
     export = {"deployment": {"resources": [{**resource, "inputs": state_entry.inputs}]}}
 
     assert make_engine(FakeCli(CliAnswer(json.dumps(export)))).state() == StackState(

@@ -15,6 +15,7 @@ from pic.settings.parse import Settings
 from tests.support.deployed import CLUSTER, TYPE, URN, A, B, C, make_live, make_situation, wanted
 from tests.support.driving import ignore
 from tests.support.fakes import FakeEngine
+from tests.support.states import provider
 
 NOW, TOMORROW = "2026-11-28T12:00:00Z", "2026-11-29T12:00:00Z"
 STANDING = tuple(wanted(f"h{number}.example.com") for number in range(scope.FEW))
@@ -43,7 +44,7 @@ def deployment(**outputs: object) -> dict[str, Any]:
     ]
     resources = [
         {**stack, "outputs": stack_outputs.of(situation) | outputs},
-        {"urn": f"{URN}{states.PROVIDER_TYPE}::cluster", "type": states.PROVIDER_TYPE},
+        provider("kubernetes", "cluster", clusterIdentifier=CLUSTER),
         *hosts,
     ]
     return {"manifest": {"version": "v3.0.0"}, "resources": resources}

@@ -27,8 +27,9 @@ def checkout(tmp_path: Path) -> FakeCheckout:
 
 
 def findings(checkout: FakeCheckout, stack: str | None = "prod") -> list[Finding]:
-    """Return what the doctor finds in the backend of a checkout."""
-    return list(backend.examine(checkout.context(), Stack(stack), has_project=True))
+    """Return what the doctor finds in the backend of a checkout, except for the state."""
+    *found, _ = backend.examine(checkout.context(), Stack(stack), has_project=True)
+    return found
 
 
 def lock(pid: object, host: str = HOST, since: str = "2026-01-01T11:59:00.242815187Z") -> str:
@@ -54,7 +55,8 @@ def test_without_a_project_every_check_is_skipped(checkout: FakeCheckout) -> Non
     found = backend.examine(checkout.context(), Stack("prod"), has_project=False)
 
     assert list(found) == [
-        skipped(name, "the CLI needs Pulumi.yaml") for name in ("backend", "passphrase", "locks")
+        skipped(name, "the CLI needs Pulumi.yaml")
+        for name in ("backend", "passphrase", "locks", "state")
     ]
 
 

@@ -54,7 +54,12 @@ def findings(checkout: FakeCheckout, **environment: str) -> dict[str, Finding]:
         (
             "name: pac\n",
             {},
-            failed("project", "Pulumi.yaml has the project name 'pac'", "set name: pic", 2),
+            failed(
+                "project",
+                "Pulumi.yaml has the project name 'pac'",
+                "run pic init in an empty folder, which makes a project for pic",
+                2,
+            ),
         ),
         (
             None,

@@ -17,7 +17,7 @@ Capture = pytest.CaptureFixture[str]
 CHECKS = [
     *("pulumi", "plugin", "packages", "project", "experiments", "checkpoints", "stack"),
     *("cluster", "cluster id", "CRDs", "operator", "permissions"),
-    *("ingresses", "tunnels", "domains", "backend", "passphrase", "locks"),
+    *("ingresses", "tunnels", "domains", "backend", "passphrase", "locks", "state"),
 ]
 
 
@@ -45,7 +45,7 @@ def test_every_check_has_its_line_although_the_first_ones_fail(
     assert (code, err) == (5, "")
     lines = out.splitlines()
     assert [line[9:20].strip() for line in lines[:-2]] == CHECKS
-    assert lines[-2:] == ["", "8 passed, 2 failed, 8 skipped"]
+    assert lines[-2:] == ["", "9 passed, 2 failed, 8 skipped"]
 
 
 def test_wrong_settings_are_exit_code_2(checkout: FakeCheckout, capsys: Capture) -> None:

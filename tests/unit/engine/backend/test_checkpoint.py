@@ -10,7 +10,7 @@ from pic.engine.backend.state import STACK_TYPE
 from pic.engine.engine import Engine
 from tests.support.fake_cli import CliAnswer, FakeCli, make_engine
 
-STACK = {"urn": "stack", "type": STACK_TYPE, "outputs": {"from": "file"}}
+STACK = {"urn": "stack", "type": STACK_TYPE, "outputs": {"digest": "file"}}
 PLAIN = json.dumps({"version": 3, "checkpoint": {"latest": {"resources": [STACK]}}})
 
 
@@ -25,7 +25,13 @@ def engine_with(root: Path, files: dict[str, str], *answers: CliAnswer) -> Engin
 def test_a_plain_state_takes_no_cli(tmp_path: Path) -> None:
     engine = engine_with(tmp_path, {"prod.json": PLAIN})
 
-    assert engine.outputs() == engine.state().outputs == {"from": "file"}
+    assert engine.outputs() == engine.state().outputs == {"digest": "file"}
+
+
+def test_outputs_beyond_the_head_of_the_file_are_read_too(tmp_path: Path) -> None:
+    engine = engine_with(tmp_path, {"prod.json": PLAIN.replace("file", "long" * 20_000)})
+
+    assert engine.outputs() == {"digest": "long" * 20_000}
 
 
 @pytest.mark.parametrize(
@@ -35,13 +41,14 @@ def test_a_plain_state_takes_no_cli(tmp_path: Path) -> None:
         {"prod.json": PLAIN, "prod.json.gz": ""},
         {"prod.json": PLAIN.replace("3", "5")},
         {"prod.json": PLAIN[:-3]},
-        {"prod.json": PLAIN.replace(STACK_TYPE, "other")},
-        {"prod.json": PLAIN.replace("file", "long" * 20_000)},
         {"prod.json": '{"version": 3, "checkpoint": {}}'},
     ],
 )
 def test_the_cli_reads_any_other(tmp_path: Path, files: dict[str, str]) -> None:
-    assert engine_with(tmp_path, files, CliAnswer('{"from": "cli"}')).outputs() == {"from": "cli"}
+    exported = {"deployment": {"resources": [{**STACK, "outputs": {"digest": "cli"}}]}}
+    engine = engine_with(tmp_path, files, CliAnswer(json.dumps(exported)))
+
+    assert engine.outputs() == {"digest": "cli"}
 
 
 @pytest.mark.parametrize("url", ["s3://bucket", "https://pulumi.example"])

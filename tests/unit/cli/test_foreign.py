@@ -1,0 +1,106 @@
+"""Tests that the verbs refuse a project, and a state, that are not pic's alone."""
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from pic.engine.backend import state
+from pic.engine.backend.obstacles import Obstacles
+from tests.support import states
+from tests.support.api import Api
+from tests.support.deploying import Capture
+from tests.support.doctor_contexts import FakeCheckout
+from tests.support.fakes import FakeEngine, project, run_pic, use_engine
+
+VERBS = ("init", "preview", "up", "watch", "destroy")
+ENTRIES = (states.stack(), states.DEFAULT, states.NAMESPACE)
+NAMED = "has what pic does not declare:\n  kubernetes:core/v1:Namespace database\n"
+
+
+@pytest.fixture(autouse=True)
+def api(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Api]:
+    with project(tmp_path, monkeypatch) as server:
+        yield server
+
+
+def files(root: Path) -> dict[Path, bytes]:
+    return {path: path.read_bytes() for path in root.rglob("*") if path.is_file()}
+
+
+@pytest.mark.parametrize("verb", VERBS)
+@pytest.mark.parametrize(
+    ("name", "content", "reason"),
+    [
+        ("Pulumi.yaml", "name: infra", "the project name 'infra'"),
+        ("Pulumi.yml", "name: infra", "the project name 'infra'"),
+        ("Pulumi.json", '{"name": "pic", "runtime": {"name": "go"}}', "the runtime 'go'"),
+        ("Pulumi.yaml", "", "no project name"),
+    ],
+)
+def test_a_project_of_another_is_refused_and_stays_as_it_is(  # noqa: PLR0913
+    tmp_path: Path, capsys: Capture, verb: str, name: str, content: str, reason: str
+) -> None:
+    (tmp_path / name).write_text(content)
+    before = files(tmp_path)
+
+    assert run_pic(capsys, verb, "--stack", "live") == (
+        3,
+        "",
+        f"pic: This Pulumi project is not pic's: {name} has {reason}. pic runs its own program in"
+        " place of the project's, so the engine would delete the project's resources. Nothing was"
+        " changed. Deploy this project with pulumi up, and run pic init in an empty folder, which"
+        " makes a project for pic.\n",
+    )
+    assert files(tmp_path) == before
+
+
+def test_a_project_file_that_cannot_be_read_is_not_taken_for_pics(
+    tmp_path: Path, capsys: Capture
+) -> None:
+    (tmp_path / "Pulumi.yml").mkdir()
+
+    assert run_pic(capsys, "up") == (2, "", "pic: Pulumi.yml cannot be read: Is a directory\n")
+
+
+@pytest.mark.parametrize("verb", ["preview", "up", "destroy"])
+def test_a_state_with_a_namespace_starts_no_engine(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: Capture, verb: str
+) -> None:
+    engine = FakeEngine(tmp_path, {}, state.read(states.export(*ENTRIES)))
+    use_engine(monkeypatch, engine)
+
+    code, out, err = run_pic(capsys, verb)
+
+    assert (code, out, NAMED in err, {*engine.log} - {"state"}) == (3, "", True, set())
+
+
+class HastyEngine(FakeEngine):
+    """An engine whose first look at the state finds nothing."""
+
+    def obstacles(self) -> Obstacles:
+        return Obstacles()
+
+
+@pytest.mark.parametrize("verb", ["up", "destroy"])
+def test_the_whole_state_is_checked_again_under_the_lock(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: Capture, verb: str
+) -> None:
+    engine = HastyEngine(tmp_path, {}, state.read(states.export(*ENTRIES)))
+    use_engine(monkeypatch, engine)
+
+    code, _, err = run_pic(capsys, verb)
+
+    assert (code, NAMED in err, engine.log) == (3, True, ["exclusive", "outputs", "state"])
+
+
+def test_init_writes_nothing_for_a_stack_with_a_namespace(tmp_path: Path, capsys: Capture) -> None:
+    checkout = FakeCheckout(tmp_path)
+    checkout.make_healthy()
+    checkout.write(".pulumi/stacks/pic/prod.json", states.file(*ENTRIES))
+    before = files(tmp_path)
+    variables = {"PATH": str(checkout.cli.parent), "PULUMI_BACKEND_URL": f"file://{tmp_path}"}
+
+    code, _, err = run_pic(capsys, "init", "--stack", "prod", "--tenants", "one", **variables)
+
+    assert (code, NAMED in err, files(tmp_path)) == (3, True, before)
