@@ -174,12 +174,7 @@ def conclude(options: argparse.Namespace, situation: "Situation", result: "Deplo
     if result.unexpected:
         names = _listed(result.unexpected)
         logs.log(logs.ERROR, f"only a full pass found that {names} differed: {_REPORT_IT}")
-    if result.changes:
-        print(text_report.render_changes(result.changes))
-    if result.changes.removed and situation.settings.publishes:
-        print(_unpublished(situation, [live.host for live in result.changes.removed]))
-    elif result.changes.removed and situation.settings.unpublish is Unpublish.OFF:
-        print(STILL_SERVED)
+    _print_changes(situation, result)
     if options.verbose and (counts := counts_as_text(result.outcome.bookkeeping)):
         print(f"Of the register, the providers and the stack itself: {counts}.")
     # Before the result, so that a run with an error shows it too.
@@ -191,6 +186,15 @@ def conclude(options: argparse.Namespace, situation: "Situation", result: "Deplo
         raise FailedError(_failure_message(result.failures))
     print(f"Done: {counts_as_text(result.outcome.changed) or 'nothing changed'}.")
     _raise_unread(result)
+
+
+def _print_changes(situation: "Situation", result: "DeployResult") -> None:
+    if result.changes:
+        print(text_report.render_changes(result.changes))
+    if result.changes.removed and situation.settings.publishes:
+        print(_unpublished(situation, [live.host for live in result.changes.removed]))
+    elif result.changes.removed and situation.settings.unpublish is Unpublish.OFF:
+        print(STILL_SERVED)
 
 
 def _unpublished(situation: "Situation", hosts: Sequence[str]) -> str:

@@ -67,11 +67,11 @@ class Automation:
         """
         logging.getLogger("grpc._server").addFilter(_is_real_failure)
         try:
-            getattr(_Stack(self.stack, self._workspace()), operation)(**arguments)
+            getattr(_Stack(self.stack, self._workspace(operation)), operation)(**arguments)
         except automation.InvalidVersionError as error:
             raise EngineError(str(error)) from error
 
-    def _workspace(self) -> LocalWorkspace:
+    def _workspace(self, operation: str) -> LocalWorkspace:
         return LocalWorkspace(
             work_dir=str(self.root),
             # It has the methods of a PulumiCommand that the API calls.
@@ -81,8 +81,9 @@ class Automation:
                 "PULUMI_SKIP_CHECKPOINTS": "true",
                 "PULUMI_PARALLEL": str(self.parallel),
                 "PULUMI_OPTION_REFRESH": "false",
-                # A target that fails does not stop the others.
-                "PULUMI_CONTINUE_ON_ERROR": "true",
+                # A target that fails does not stop the others. But a destroy that goes on deletes
+                # the stack itself from the state, and the engine refuses what is left.
+                "PULUMI_CONTINUE_ON_ERROR": "false" if operation == "destroy" else "true",
                 # The Python that the plugins of pic run on.
                 "PIC_PYTHON": sys.executable,
                 AS_JSON: "true",

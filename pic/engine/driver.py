@@ -3,7 +3,7 @@
 If nothing has to be done, there is no pass, and Pulumi is not even imported.
 """
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from datetime import timedelta
 from pathlib import Path
@@ -11,18 +11,19 @@ from pathlib import Path
 from pic.cluster import write_backs
 from pic.cluster.pinned import Pinned
 from pic.core.json_values import Raw, sequence, text
-from pic.core.model import Plan, Record
+from pic.core.model import Plan
 from pic.engine import (
-    bulk_deletion,
     migrating,
     private_kubeconfig,
     remembering,
     repair,
     scope,
+    unread,
     withholding,
 )
 from pic.engine.backend import history
 from pic.engine.backend.state import StackState
+from pic.engine.destruction import Destruction, full_removal
 from pic.engine.engine import Engine
 from pic.engine.importing import import_ahead
 from pic.engine.outcome import Outcome
@@ -30,18 +31,12 @@ from pic.engine.passes import (
     UP_AGAIN,
     Passes,
     Tell,
-    counted,
-    declaring,
     preview,
-    releasing,
     result_of,
 )
 from pic.engine.pulumi_command import Command
 from pic.engine.result import DeployResult
-from pic.planning import changes as comparing
-from pic.planning import guard, record_ownership
-from pic.planning.changes import Changes
-from pic.planning.memory import recall
+from pic.planning import guard
 from pic.run import fingerprint
 from pic.run.situation import Situation, with_details
 from pic.settings.parse import Settings
@@ -141,74 +136,42 @@ def unchanged(situation: Situation, outputs: Raw) -> bool:
     return is_repaired and deployment == wanted
 
 
-def destroy(engine: Engine, situation: Situation, tell: Tell) -> DeployResult:
-    """Delete everything of ours in the cluster, even what the state does not have.
+def destroy(
+    engine: Engine, situation: Situation, tell: Tell, *, given_up: Collection[str] = ()
+) -> DeployResult:
+    """Delete everything of ours, even what the state does not have.
+
+    Args:
+        engine: The engine of the stack.
+        situation: What the run has read.
+        tell: Gets the progress.
+        given_up: The targets that are gone for good. The state only forgets what it has of them.
 
     Raises:
-        PicError: The guard refuses, the stack is locked, or the engine cannot do its work.
+        PicError: The guard refuses, a target was not read, the stack is locked, or the engine
+            cannot do its work.
     """
-    migrating.refuse(situation.settings)
+    settings = situation.settings
+    migrating.refuse(settings)
     engine.obstacles().refuse(engine.stack)
+    unread.check_given_up(settings, situation.unread_targets, given_up)
+    unread.refuse(situation.unread_targets, given_up)
     removal = full_removal(situation)
-    guard.check(removal, situation.settings, DESTROY_AGAIN)
+    guard.check(removal, settings, DESTROY_AGAIN.replace(" --", f"{unread.flags(given_up)} --"))
     with engine.exclusive():
         if engine.outputs() is None:
             engine.create()
         state = engine.state()
         state.obstacles.refuse(engine.stack)
-        # Nothing is made here, so no host waits.
-        situation = replace(withholding.withhold(situation, state), withheld={})
+        unread.refuse(unread.unlisted(settings, state), given_up)
         try:
-            passes = _removing_passes(engine, situation, removal, state, tell)
+            passes = Destruction(engine, situation, tell, given_up).passes(removal, state)
             result = result_of(removal, situation, passes)
         finally:
-            _prune(engine, situation.settings, tell)
+            _prune(engine, settings, tell)
         if not result.failures and not result.error:
             _write_back(situation, Plan(), tell)
-        return result
-
-
-def _removing_passes(
-    engine: Engine, situation: Situation, removal: Changes, state: StackState, tell: Tell
-) -> Iterator[Outcome]:
-    if bulk_deletion.suits(situation, removal):
-        tell(f"deleting {counted(len(removal.removed))}")
-        deleted, removal = bulk_deletion.delete(engine, situation.transport, removal, state)
-        yield deleted
-        state = engine.state()
-    yield _import_unknown(engine, situation, removal, state, tell)
-    tell("deleting")
-    yield releasing(situation).run(engine.destroy)
-
-
-def _import_unknown(
-    engine: Engine, situation: Situation, removal: Changes, state: StackState, tell: Tell
-) -> Outcome:
-    """Import what the state does not have, so that the engine can delete it."""
-    strays = repair.strays(removal, state)
-    records = repair.stray_records(removal, state, situation.settings)
-    if not strays and not records:
-        return Outcome()
-    tell(f"importing {counted(len(strays) + len(records))} that the state does not have")
-    situation = with_details(situation, removal.removed)
-    if situation.snapshot.silent:
-        raise situation.snapshot.silent.error
-    # What is deleted already must not come back.
-    left = {live.key for live in removal.removed}
-    detailed = tuple(live for live in full_removal(situation).removed if live.key in left)
-    plan = repair.as_live(replace(removal, removed=detailed), state)
-    # What the state has stays declared, or this pass would already delete it.
-    recorded = (Record(entry.host, entry.ip, ()) for entry in state.records.values())
-    plan = replace(plan, records=(*recorded, *records))
-    # Nothing is written to Ingresses about what is about to go.
-    settings = replace(situation.settings, pihole_annotate=False, ingress_status="")
-    importing = replace(
-        situation,
-        config=replace(situation.config, settings=settings),
-        plan=plan,
-        changes=Changes(removal.stack, removal.cluster_id),
-    )
-    return declaring(importing).run(engine.up)
+        return replace(result, unread_targets={})
 
 
 def _write_back(situation: Situation, plan: Plan, tell: Tell) -> None:
@@ -216,28 +179,6 @@ def _write_back(situation: Situation, plan: Plan, tell: Tell) -> None:
     ingresses = situation.snapshot.ingresses
     if stale := write_backs.stale(ingresses, plan, situation.settings):
         write_backs.write(situation.transport, stale, tell)
-
-
-def full_removal(situation: Situation) -> Changes:
-    """Return the changes that remove everything of ours.
-
-    Only the engine knows which of the records with the earlier marker it deletes.
-    """
-    config, snapshot = situation.config, situation.snapshot
-    memory = recall(snapshot, config.ownership, config.settings)
-    changes = comparing.between(snapshot, Plan(), config.label, memory)
-    unclear = tuple(filter(record_ownership.is_unclear, snapshot.records or ()))
-    records = replace(
-        changes.records,
-        live_count=changes.records.live_count + len(unclear),
-        removed=(*changes.records.removed, *unclear),
-    )
-    return replace(
-        changes,
-        records=records,
-        no_host_survives=bool(changes.removed),
-        no_record_survives=bool(records.removed),
-    )
 
 
 def _prune(engine: Engine, settings: Settings, tell: Tell) -> None:

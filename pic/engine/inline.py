@@ -13,6 +13,7 @@ from pic.engine.outcome import Outcome
 from pic.engine.scope import Scope
 from pic.run import targets
 from pic.run.situation import Situation
+from pic.run.targets.interface import Declarations
 from pic.run.targets.pihole.declaration import RECORDS_AT_ONCE
 
 
@@ -68,14 +69,15 @@ def declaring(situation: Situation, only: Scope | None = None) -> Program:
     return Program(declare, _parallel(situation), _variables(situation))
 
 
-def releasing(situation: Situation) -> Program:
-    """Return the program that only registers the hooks, which the engine needs to delete."""
-    return Program(
-        lambda hooks: program.release(
-            situation.config, situation.transport, hooks, situation.unread_targets
-        ),
-        _parallel(situation),
-    )
+def releasing(situation: Situation, kept: Declarations | None = None) -> Program:
+    """Return the program that registers the hooks, which the engine needs to delete, and `kept`."""
+
+    def release(hooks: Hooks) -> None:
+        program.release(situation.config, situation.transport, hooks, situation.unread_targets)
+        if kept and kept.resources:
+            program.keep(kept, hooks)
+
+    return Program(release, _parallel(situation))
 
 
 def _variables(situation: Situation) -> Mapping[str, str]:

@@ -23,6 +23,7 @@ from pic.planning import guard
 from pic.planning.changes import Changes
 from pic.run import fingerprint
 from pic.run.situation import Situation
+from pic.run.targets.interface import Declarations
 from pic.settings.parse import Settings
 
 if TYPE_CHECKING:
@@ -199,11 +200,11 @@ def declaring(situation: Situation, only: scope.Scope | None = None) -> "Program
     return inline.declaring(situation, only)
 
 
-def releasing(situation: Situation) -> "Program":
-    """Return the program that lets the engine delete everything."""
+def releasing(situation: Situation, kept: Declarations | None = None) -> "Program":
+    """Return the program that lets the engine delete everything but `kept`."""
     from pic.engine import inline  # noqa: PLC0415 - as above
 
-    return inline.releasing(situation)
+    return inline.releasing(situation, kept)
 
 
 def _deployed(outputs: Raw) -> Raw:

@@ -20,14 +20,12 @@ from pic.core import private_folder, shares
 from pic.core.errors import (
     PicError,
     RefusedError,
-    SettingsError,
     TargetError,
-    with_class,
 )
 from pic.core.frozen import frozen
 from pic.core.ingress import Owner
 from pic.core.notices import Level, Notice
-from pic.engine import completing, migrating, scope, stack_outputs, withholding
+from pic.engine import completing, migrating, scope, stack_outputs, unread, withholding
 from pic.engine.backend import history, place, run_records
 from pic.engine.engine import Engine
 from pic.engine.event_shares import event_shares
@@ -38,19 +36,20 @@ from pic.planning import dns_requests, guard
 from pic.planning.changes import Changes
 from pic.report import event_texts
 from pic.report import text as text_report
+from pic.run import register, stack_config
 from pic.run import situation as situations
-from pic.run import stack_config, targets
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
 from pic.run.targets.interface import Declarations, HookSet
+from pic.run.targets.pangolin import declaration
 from pic.settings.parse import Settings, Unpublish
 from pic.settings.stack_file import PROJECT
 
 RELEASE = "PIC_RELEASE"
 ALL_READ: Mapping[str, TargetError] = {}
-NOT_IN_TARGETS = (
-    "pic:targets does not have {0}. Put it back; to give it up, deploy once with it and with no"
-    " Ingress that asks for it"
+ONLY_DESTROY = (
+    f"{RELEASE}=1 is only for pulumi destroy: with it, an update would remove every host. Nothing"
+    f" was changed. Unset {RELEASE}, and run again"
 )
 
 
@@ -77,7 +76,7 @@ def run(
 ) -> None:
     """Declare what the cluster's Ingresses request. The entry point for `pulumi up`.
 
-    With PIC_RELEASE=1 it declares nothing and only registers the hooks, which a destroy needs.
+    With PIC_RELEASE=1 it only registers the hooks, which a destroy needs, and refuses an update.
 
     Args:
         environment: The environment of this process.
@@ -100,7 +99,9 @@ def run(
         cluster = resolve()
         transport = listing.connect_to(cluster)
         if environment.get(RELEASE) == "1":
-            release(config, transport, hooks, _unreachable_targets(config, environment))
+            release(config, transport, hooks)
+            unread.refuse(unread.probed(config, environment))
+            _refuse_update(config.settings)
         else:
             situation = situations.read_and_plan(config, transport, environment)
             situation = completing.settle(situation, environment)
@@ -134,7 +135,7 @@ def bind(situation: Situation, hooks: Hooks) -> None:
         situation.transport,
         situation.config.ownership,
         settings.events,
-        _unread_reasons(settings, situation.unread_targets),
+        unread.reasons(settings, situation.unread_targets),
         owners,
         _publishers(situation),
         event_shares(situation.changes, owners, situation.unrecorded).quiet
@@ -183,35 +184,40 @@ def release(
         RefusedError: This is another cluster.
     """
     settings = config.settings
-    reasons = _unread_reasons(settings, unread_targets)
+    reasons = unread.reasons(settings, unread_targets)
     unpublish = settings.unpublish is Unpublish.BLOCK
     context = RunContext(transport, config.ownership, settings.events, reasons, unpublish=unpublish)
     hooks.bind(context)
     guard.check_cluster(listing.read_cluster_id(transport, settings), settings)
 
 
-def _unreachable_targets(
-    config: StackConfig, environment: Mapping[str, str]
-) -> dict[str, TargetError]:
-    """Return the active targets that do not answer, without reading the cluster."""
-    settings = config.settings
-    reasons = {
-        str(target.name): target.probe(settings, environment, settings.cluster_id)
-        for target in targets.active(settings)
-    }
-    return {name: error for name, error in reasons.items() if error}
+def keep(declarations: Declarations, hooks: Hooks) -> None:
+    """Declare what has to stay while the engine deletes everything else."""
+    batch = _batch(declarations, hooks, {}, frozenset(), events=False)
+    pulumi.run(partial(_register_alone, batch))
 
 
-def _unread_reasons(
-    settings: Settings, unread_targets: Mapping[str, TargetError]
-) -> dict[str, str]:
-    """Return why this run does not know what a target holds, by target, as the hooks report it."""
-    inactive = {
-        str(target.name): with_class(SettingsError([NOT_IN_TARGETS.format(target.name)]))
-        for target in targets.TARGETS
-        if target not in targets.active(settings)
-    }
-    return {**inactive, **{name: with_class(error) for name, error in unread_targets.items()}}
+async def _register_alone(batch: Batch) -> None:
+    await registration.register(batch)
+
+
+def _refuse_update(settings: Settings) -> None:
+    """Fail any operation that would deploy, before it deletes what the program leaves out.
+
+    The engine does not tell a program its operation. But a destroy creates nothing, while an update
+    calls the hook of this ConfigMap before it would create it, and deletes nothing after a failure.
+    """
+
+    def refuse(_: pulumi.ResourceHookArgs) -> None:
+        raise RefusedError(ONLY_DESTROY)
+
+    hook = pulumi.ResourceHook("pic:release", refuse, pulumi.ResourceHookOptions(on_dry_run=True))
+    cluster = providers.provider_resource(declaration.provider(settings.cluster_id, settings))
+    binding = pulumi.ResourceHookBinding(before_create=[hook])
+    options = pulumi.ResourceOptions(provider=cluster, hooks=binding)
+    pulumi.CustomResource(
+        register.TYPE, "release", {"apiVersion": "v1", "kind": "ConfigMap"}, options
+    )
 
 
 def declare(

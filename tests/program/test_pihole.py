@@ -199,5 +199,13 @@ def test_a_release_checks_that_pihole_answers(api: Api, up: RunProgram, pihole: 
 
     registered = up(PIC_RELEASE="1")
 
-    assert (registered.error, registered.resources) == (None, [])
+    assert (registered.error, registered.names) == (None, ["cluster"])
     assert [item.method for item in pihole.log] == ["POST", "GET", "GET", "GET", "DELETE"]
+
+
+def test_a_release_that_cannot_read_pihole_deletes_nothing(api: Api, up: RunProgram) -> None:
+    serve_ingress(api, A)
+
+    registered = up(PIC_RELEASE="1", PIHOLE_PASSWORD="wrong")  # noqa: S106
+
+    assert str(registered.error).endswith("delete the rest: pic destroy --give-up pihole")

@@ -342,14 +342,16 @@ def test_a_preview_shows_no_digest_that_changes(
     assert run(preview=True).outputs == fresh
 
 
-def test_a_release_registers_only_the_hooks_and_reads_only_the_cluster_id(
+def test_a_release_declares_only_what_fails_an_update_and_reads_only_the_cluster_id(
     api: Api, run: RunProgram
 ) -> None:
     fill_cluster(api, [ingress("web", A)])
 
     registered = run(PIC_RELEASE="1")
 
-    assert registered == ProgramRun(hooks=HOOKS)
+    assert (registered.order, registered.outputs) == (["cluster", "release"], {})
+    assert registered.register[0]["hooks"] == {"beforeCreate": ["pic:release"]}
+    assert registered.hooks == [*HOOKS, "pic:release"]
     assert [request.path for request in api.requests] == [IDENTITY]
 
 

@@ -5,7 +5,9 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from pic.cli import common, deploying
+from pic.core.errors import FailedError
 from pic.core.model import Plan
+from pic.settings.parse import TargetName
 
 
 def add(verbs: common.Verbs) -> None:
@@ -16,11 +18,22 @@ def add(verbs: common.Verbs) -> None:
         "Delete every PangolinResource and every DNS record of the stack. Ingresses stay, and get"
         " an Event for each deleted host.\n\n"
         "The first call deletes nothing: it lists what it would delete, and ends with exit code 3"
-        " and a digest. A second call with that digest deletes exactly this.",
+        " and a digest. A second call with that digest deletes exactly this.\n\n"
+        "If a target does not answer, nothing is deleted: exit code 5. If a deletion fails, the"
+        " register stays, and a second destroy finishes the work.",
         "  pic destroy --stack old                              list everything, and the digest\n"
         "  pic destroy --stack old --acknowledge 3f1c9a5d0e77   delete it",
     )
     deploying.add_acknowledge(verb)
+    verb.add_argument(
+        "--give-up",
+        action="append",
+        default=[],
+        choices=tuple(map(str, TargetName)),
+        metavar="TARGET",
+        help="forget what pic made in a target that is gone for good, such as pihole, and delete"
+        " the rest; repeatable",
+    )
     verb.set_defaults(run=run)
 
 
@@ -34,6 +47,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         removal = replace(situation, plan=Plan(), changes=driver.full_removal(situation))
         deploying.log_start(removal)
         tell = deploying.progress_reporter(options)
-        result = driver.destroy(deployment.engine, situation, tell)
-        deploying.conclude(options, removal, result)
+        result = driver.destroy(deployment.engine, situation, tell, given_up=options.give_up)
+        try:
+            deploying.conclude(options, removal, result)
+        except FailedError as error:
+            raise FailedError(f"{error}\nCorrect that, and run pic destroy again.") from error
     return 0

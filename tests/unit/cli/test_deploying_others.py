@@ -134,7 +134,8 @@ def test_a_destroy_is_refused_first_and_then_prints_what_it_deleted(
     root: Path, capsys: Capture, engines: UseEngine, api: Api
 ) -> None:
     fill_cluster(api, [], live_object(OLD))
-    engines(FakeEngine(root, {}, None, Outcome(), Outcome({"delete": [urn(OLD)]})))
+    deleted = Outcome({"delete": [urn(OLD)]})
+    engines(FakeEngine(root, {}, None, Outcome({"same": [urn(OLD)]}), deleted, Outcome()))
 
     code, out, err = run_pic(capsys, "destroy")
     assert (code, out, err.rpartition(" ")[0]) == (

@@ -38,7 +38,7 @@ def files(root: Path) -> dict[Path, bytes]:
         ("Pulumi.yaml", "", "no project name"),
     ],
 )
-def test_a_project_of_another_is_refused_and_stays_as_it_is(  # noqa: PLR0913
+def test_a_project_of_another_is_refused_and_stays_as_it_is(  # noqa: PLR0913, PLR0917
     tmp_path: Path, capsys: Capture, verb: str, name: str, content: str, reason: str
 ) -> None:
     (tmp_path / name).write_text(content)

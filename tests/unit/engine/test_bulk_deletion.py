@@ -71,7 +71,7 @@ def destroy(kind: type[FakeEngine], root: Path) -> tuple[list[object], dict[str,
 
 def test_each_object_is_deleted_by_its_uid_and_the_engine_gets_the_rest(tmp_path: Path) -> None:
     assert destroy(Forgetting, tmp_path) == (
-        [("up", {HOSTS[0]: "prod/pic-h0", HOSTS[1]: "prod/pic-h1"}), ("destroy", {})],
+        [("up", {HOSTS[0]: "prod/pic-h0", HOSTS[1]: "prod/pic-h1"}), ("up", {}), ("destroy", {})],
         {
             f"DELETE {it.name}": {
                 "preconditions": {"uid": f"uid-of-{it.name}", "resourceVersion": "7"},
@@ -83,4 +83,4 @@ def test_each_object_is_deleted_by_its_uid_and_the_engine_gets_the_rest(tmp_path
 
 
 def test_a_locked_stack_is_left_to_the_engine(tmp_path: Path) -> None:
-    assert destroy(Locked, tmp_path) == ([("destroy", {})], {})
+    assert destroy(Locked, tmp_path) == ([("up", {}), ("destroy", {})], {})

@@ -33,7 +33,7 @@ def test_a_destroy_registers_only_the_hooks(tmp_path: Path) -> None:
     assert driver.destroy(engine, situation, messages.append) == DeployResult(
         driver.full_removal(situation), DONE
     )
-    assert engine.log == ["exclusive", "outputs", "state", ("destroy", {}), "done"]
+    assert engine.log == ["exclusive", "outputs", "state", ("up", {}), ("destroy", {}), "done"]
     assert messages == ["deleting"]
 
 
@@ -45,6 +45,7 @@ def test_a_destroy_imports_the_objects_that_the_state_does_not_have(tmp_path: Pa
 
     assert engine.log[3:] == [
         ("up", {A: "prod/pic-a", B: "prod/pic-b"}),
+        ("up", {}),
         ("destroy", {}),
         "done",
     ]
@@ -59,6 +60,7 @@ def test_a_destroy_creates_a_missing_stack(tmp_path: Path) -> None:
     assert engine.log == [
         *("exclusive", "outputs", "create", "state"),
         ("up", {A: "prod/pic-a"}),
+        ("up", {}),
         ("destroy", {}),
         "done",
     ]

@@ -9,7 +9,7 @@ import pytest
 from pic.core.errors import PiholeError, RefusedError
 from pic.core.held import Verdict
 from pic.core.ingress import Ingress, Owner
-from pic.core.model import LiveRecord, Plan, Record, Snapshot
+from pic.core.model import RECORD_TYPE, LiveRecord, Plan, Record, Snapshot
 from pic.core.unread import Unanswered
 from pic.engine import driver, inline, repair
 from pic.engine.backend.state import StackState, StateRecord
@@ -60,7 +60,9 @@ def own_record(host: str, ip: str = IP) -> LiveRecord:
 
 def make_state(*hosts: str) -> StackState:
     return StackState(
-        records={f"{host}/A": StateRecord(f"urn::{host}/A", host, IP) for host in hosts}
+        records={
+            f"{host}/A": StateRecord(f"urn::{RECORD_TYPE}::{host}/A", host, IP) for host in hosts
+        }
     )
 
 
@@ -230,7 +232,7 @@ def test_a_record_that_others_deleted_is_refreshed(tmp_path: Path) -> None:
 
     driver.up(engine, situation, ignore)
 
-    assert steps(engine) == [("refresh", f"urn::{A}/A"), ("up", {f"{A}/A": ""})]
+    assert steps(engine) == [("refresh", f"urn::{RECORD_TYPE}::{A}/A"), ("up", {f"{A}/A": ""})]
 
 
 def moved_pihole(root: Path, *outcomes: Outcome) -> tuple[FakeEngine, Situation]:
@@ -255,7 +257,7 @@ def test_records_move_to_another_pihole_in_two_passes(tmp_path: Path) -> None:
     assert steps(engine) == [
         ("preview", declared),
         ("up", declared),
-        ("refresh", f"urn::{A}/A"),
+        ("refresh", f"urn::{RECORD_TYPE}::{A}/A"),
         ("up", declared),
     ]
     assert result.outcome == Outcome({"same": ["one"], "refresh": ["one"], "create": ["two"]})
@@ -317,6 +319,7 @@ def test_a_destroy_imports_missing_records_and_removes_the_annotations(
     assert result.outcome == DONE
     assert steps(engine) == [
         ("up", {f"{A}/A": f"{A}/A", f"{B}/A": f"{B}/A"}),
+        ("up", {}),
         ("destroy", {}),
     ]
     assert written_annotations(situation) == [{}]

@@ -61,7 +61,8 @@ def test_25_the_result_of_a_deployment_that_cannot_start_has_what_the_adopting_p
 def test_25_the_result_of_a_destroy_has_what_it_imported(tmp_path: Path) -> None:
     situation = situation_to_destroy(A, B)
     imported, deleted = Outcome({"import": [urn(B)]}), Outcome({"delete": [urn(A), urn(B)]})
-    engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)), imported, deleted)
+    outcomes = imported, deleted, Outcome()
+    engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)), *outcomes)
 
     outcome = driver.destroy(engine, situation, ignore).outcome
 

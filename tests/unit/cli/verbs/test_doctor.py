@@ -68,4 +68,4 @@ def test_locks_are_compared_with_the_name_of_this_host(
         _, out, _ = doctor(capsys, checkout, "--output", "json", "--stack", "prod")
 
         os.killpg(cli.pid, signal.SIGKILL)
-    assert json.loads(out)["checks"][-1]["message"].endswith("that process is running")
+    assert json.loads(out)["checks"][-2]["message"].endswith("that process is running")

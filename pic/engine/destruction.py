@@ -1,0 +1,134 @@
+"""Runs the passes of the engine that a destroy needs.
+
+Hosts and records go in an update that declares only the register: there, a deletion that fails
+stops no other and leaves a valid state. The register and the stack go last, once all else is gone.
+"""
+
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass, replace
+
+from pic.core.model import Plan, Record
+from pic.core.register import Register
+from pic.engine import bulk_deletion, repair, unread, withholding
+from pic.engine.backend.state import StackState
+from pic.engine.engine import Engine
+from pic.engine.outcome import Outcome
+from pic.engine.passes import Tell, counted, declaring, releasing
+from pic.planning import changes as comparing
+from pic.planning import record_ownership
+from pic.planning.changes import Changes
+from pic.planning.memory import recall
+from pic.run import register
+from pic.run.situation import Situation, with_details
+from pic.settings.parse import TargetName
+
+
+def full_removal(situation: Situation) -> Changes:
+    """Return the changes that remove everything of ours.
+
+    Only the engine knows which of the records with the earlier marker it deletes.
+    """
+    config, snapshot = situation.config, situation.snapshot
+    memory = recall(snapshot, config.ownership, config.settings)
+    changes = comparing.between(snapshot, Plan(), config.label, memory)
+    unclear = tuple(filter(record_ownership.is_unclear, snapshot.records or ()))
+    records = replace(
+        changes.records,
+        live_count=changes.records.live_count + len(unclear),
+        removed=(*changes.records.removed, *unclear),
+    )
+    return replace(
+        changes,
+        records=records,
+        no_host_survives=bool(changes.removed),
+        no_record_survives=bool(records.removed),
+    )
+
+
+@dataclass
+class Destruction:
+    """The passes of one destroy.
+
+    Attributes:
+        given_up: The targets that are gone for good.
+    """
+
+    engine: Engine
+    situation: Situation
+    tell: Tell
+    given_up: Collection[str] = ()
+
+    def passes(self, removal: Changes, state: StackState) -> Iterator[Outcome]:
+        """Yield the outcome of each pass. The caller asks for no more after a failure."""
+        engine, situation = self.engine, self.situation
+        if forgotten := unread.urns(state, self.given_up):
+            engine.forget(forgotten)
+            yield Outcome(warnings=[self._forgot(len(forgotten))])
+            state = engine.state()
+        if bulk_deletion.suits(situation, removal):
+            self.tell(f"deleting {counted(len(removal.removed))}")
+            deleted, removal = bulk_deletion.delete(engine, situation.transport, removal, state)
+            yield deleted
+            state = engine.state()
+        kept = self._register(state)
+        yield (imported := self._import_unknown(removal, state, kept))
+        self.tell("deleting")
+        # The engine deletes only what the state has, so this pass imports a register that it lacks.
+        is_unknown = kept and not state.buckets.keys() >= {*kept.parts, *kept.unreadable}
+        if state.resources or state.records or imported.steps or is_unknown:
+            declared = register.declarations(
+                Plan(register=kept), situation.snapshot, situation.settings, situation.config.label
+            )
+            yield releasing(situation, declared).run(engine.up)
+        yield releasing(situation).run(engine.destroy)
+
+    def _forgot(self, count: int) -> str:
+        names = " and ".join(sorted(set(self.given_up)))
+        return (
+            f"pic has forgotten {counted(count)} of {names}, and deleted nothing there. If that"
+            " server comes back, it still has what pic made"
+        )
+
+    def _register(self, state: StackState) -> Register | None:
+        """Return the register as it is, unless this run has to leave it alone."""
+        situation = self.situation
+        stored = (situation.snapshot.registers or {}).get(situation.config.label)
+        if stored is None or state.buckets:
+            return stored
+        # Without a state, a destroy for some targets alone leaves the others, and what they need.
+        names = {*situation.settings.targets, *self.given_up}
+        left = [
+            *(() if names - {TargetName.PIHOLE} else stored.hosts.values()),
+            *(() if TargetName.PIHOLE in names else stored.records.values()),
+        ]
+        return stored if all(entry.gone for entry in left) else None
+
+    def _import_unknown(
+        self, removal: Changes, state: StackState, kept: Register | None
+    ) -> Outcome:
+        """Import what the state does not have, so that the engine can delete it."""
+        strays = repair.strays(removal, state)
+        records = repair.stray_records(removal, state, self.situation.settings)
+        if not strays and not records:
+            return Outcome()
+        self.tell(f"importing {counted(len(strays) + len(records))} that the state does not have")
+        # Nothing is made here, so no host waits.
+        situation = replace(withholding.withhold(self.situation, state), withheld={})
+        situation = with_details(situation, removal.removed)
+        unread.refuse(situation.unread_targets, self.given_up)
+        # What is deleted already must not come back.
+        left = {live.key for live in removal.removed}
+        detailed = tuple(live for live in full_removal(situation).removed if live.key in left)
+        plan = repair.as_live(replace(removal, removed=detailed), state)
+        # What the state has stays declared, or this pass would already delete it.
+        recorded = (Record(entry.host, entry.ip, ()) for entry in state.records.values())
+        plan = replace(plan, records=(*recorded, *records), register=kept)
+        # Nothing is written to Ingresses about what is about to go.
+        settings = replace(situation.settings, pihole_annotate=False, ingress_status="")
+        importing = replace(
+            situation,
+            config=replace(situation.config, settings=settings),
+            plan=plan,
+            changes=Changes(removal.stack, removal.cluster_id),
+        )
+        return declaring(importing).run(self.engine.up)

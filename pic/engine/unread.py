@@ -1,0 +1,93 @@
+"""Says what follows for deletions if a run has not read a target: unread is not empty."""
+
+from collections.abc import Collection, Mapping
+
+from pic.core.errors import FailureClass, SettingsError, TargetError, with_class
+from pic.engine.backend.state import StackState
+from pic.engine.outcome import target_of
+from pic.run import targets
+from pic.run.stack_config import StackConfig
+from pic.settings.parse import Settings
+
+NOT_IN_TARGETS = (
+    "pic:targets does not have {0}. Put it back; to give it up, deploy once with it and with no"
+    " Ingress that asks for it"
+)
+
+
+def probed(config: StackConfig, environment: Mapping[str, str]) -> dict[str, TargetError]:
+    """Return the active targets that do not answer, without reading the cluster."""
+    settings = config.settings
+    errors = {
+        str(target.name): target.probe(settings, environment, settings.cluster_id)
+        for target in targets.active(settings)
+    }
+    return {name: error for name, error in errors.items() if error}
+
+
+def reasons(settings: Settings, errors: Mapping[str, TargetError]) -> dict[str, str]:
+    """Return why this run does not know what a target holds, by target, as the hooks report it."""
+    inactive = {
+        name: with_class(SettingsError([NOT_IN_TARGETS.format(name)]))
+        for name in _inactive(settings)
+    }
+    return {**inactive, **{name: with_class(error) for name, error in errors.items()}}
+
+
+def unlisted(settings: Settings, state: StackState) -> dict[str, TargetError]:
+    """Return the targets of which the state has resources, and that `pic:targets` lacks."""
+    message = "the state has resources there, and pic:targets does not have it"
+    error = TargetError(message, kind=FailureClass.INVALID)
+    return {name: error for name in _inactive(settings) if urns(state, [name])}
+
+
+def urns(state: StackState, names: Collection[str]) -> list[str]:
+    """Return the hosts and records that the state has of some targets."""
+    every = [it.urn for it in state.resources.values()] + [it.urn for it in state.records.values()]
+    return [urn for urn in every if target_of(urn) in names]
+
+
+def refuse(errors: Mapping[str, TargetError], given_up: Collection[str] = ()) -> None:
+    """Refuse a destroy that has not read a target, unless the user gives that target up.
+
+    Raises:
+        TargetError: There is such a target.
+    """
+    left = {name: error for name, error in errors.items() if name not in given_up}
+    if not left:
+        return
+    causes = "".join(f"{name} was not read: {error}\n" for name, error in left.items())
+    command = f"pic destroy{flags([*given_up, *left])}"
+    first = next(iter(left.values()))
+    raise type(first)(
+        f"{causes}Nothing was deleted. Correct that, and run again. If {' or '.join(left)} is gone"
+        f" for good, forget what pic made there and delete the rest: {command}",
+        kind=first.kind,
+        retry_after=first.retry_after,
+    )
+
+
+def check_given_up(
+    settings: Settings, errors: Mapping[str, TargetError], given_up: Collection[str]
+) -> None:
+    """Refuse to give up a target that answers.
+
+    Raises:
+        SettingsError: There is such a target.
+    """
+    if answering := sorted({*given_up} - {*errors, *_inactive(settings)}):
+        raise SettingsError(
+            [
+                f"{name} answers, so pic can delete what it made there: leave out --give-up {name}"
+                for name in answering
+            ]
+        )
+
+
+def flags(given_up: Collection[str]) -> str:
+    """Return the flags that give targets up, each after a space."""
+    return "".join(f" --give-up {name}" for name in sorted(set(given_up)))
+
+
+def _inactive(settings: Settings) -> list[str]:
+    return [str(it.name) for it in targets.TARGETS if it not in targets.active(settings)]
