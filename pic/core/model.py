@@ -227,6 +227,7 @@ class LiveRecord:
             share, and nothing has shown that this stack made it. `pic.planning.record_ownership`
             decides. Until then `ours` is true.
         maker: Which other pic made it; always unknown if it is ours.
+        doubt: Why pic never removes it although it has our marker (`pic.planning.twins`).
     """
 
     host: str
@@ -235,6 +236,7 @@ class LiveRecord:
     alone: bool = True
     legacy: bool = False
     maker: Maker = Maker.UNKNOWN
+    doubt: str = ""
 
     @property
     def key(self) -> tuple[str, Family]:

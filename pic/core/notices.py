@@ -73,6 +73,7 @@ class Reason(StrEnum):
     PROTECTION_UNSUPPORTED = "ProtectionUnsupported"
     RECORD_CONFLICT = "RecordConflict"
     RECORD_EXISTS = "RecordExists"
+    RECORD_LEFT = "RecordLeft"
     RECORD_SHADOWED = "RecordShadowed"
     RECORD_TAKEN_OVER = "RecordTakenOver"
     RECORDS_LOST = "RecordsLost"

@@ -113,11 +113,13 @@ class Bucket:
     Attributes:
         stack_id: `pic:stackId` of the stack that wrote it; empty if that stack had none.
         serial: Rises with each write.
+        pihole: The URL of the Pi-hole that has its records; empty if it is unknown.
     """
 
     stack_id: str = ""
     cluster_id: str = ""
     serial: int = 0
+    pihole: str = ""
 
 
 class RegisterStatus(StrEnum):

@@ -41,7 +41,7 @@ def complete(situation: Situation, new_engine: NewEngine) -> Situation:
     # Only the state proves a record without a marker whose address the register does not have.
     unmarked = situation.settings.pihole_api is PiholeApi.DNS_LOCAL
     unclear = any(
-        record_ownership.is_unclear(record) or (unmarked and not record.ours)
+        record_ownership.is_unclear(record) or record.doubt or (unmarked and not record.ours)
         for record in situation.snapshot.records or ()
     )
     silent = situation.snapshot.silent is not None

@@ -7,31 +7,43 @@ stops no other and leaves a valid state. The register and the stack go last, onc
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace
 
+from pic.cluster import listing
+from pic.cluster.listing import Transport
+from pic.core.errors import RefusedError
 from pic.core.model import Plan, Record
-from pic.core.register import Register
+from pic.core.register import Register, RegisterStatus
 from pic.engine import bulk_deletion, repair, unread, withholding
 from pic.engine.backend.state import StackState
 from pic.engine.engine import Engine
 from pic.engine.outcome import Outcome
 from pic.engine.passes import Tell, counted, declaring, releasing
 from pic.planning import changes as comparing
-from pic.planning import record_ownership
+from pic.planning import record_ownership, twins
 from pic.planning.changes import Changes
 from pic.planning.memory import recall
 from pic.run import register
 from pic.run.situation import Situation, with_details
+from pic.run.stack_config import StackConfig
+from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import TargetName
+from pic.snapshot.register import read as read_registers
 
 
 def full_removal(situation: Situation) -> Changes:
     """Return the changes that remove everything of ours.
 
-    Only the engine knows which of the records with the earlier marker it deletes.
+    Only the engine knows which of the records with the earlier marker it deletes. A stack without a
+    register has only its marker to go by, so it lists all records with it that no twin has.
     """
     config, snapshot = situation.config, situation.snapshot
     memory = recall(snapshot, config.ownership, config.settings)
     changes = comparing.between(snapshot, Plan(), config.label, memory)
-    unclear = tuple(filter(record_ownership.is_unclear, snapshot.records or ()))
+    is_blind = memory.stored.status is not RegisterStatus.READ
+    unclear = tuple(
+        it
+        for it in snapshot.records or ()
+        if record_ownership.is_unclear(it) or (is_blind and it.doubt == twins.UNPROVEN)
+    )
     records = replace(
         changes.records,
         live_count=changes.records.live_count + len(unclear),
@@ -42,7 +54,26 @@ def full_removal(situation: Situation) -> Changes:
         records=records,
         no_host_survives=bool(changes.removed),
         no_record_survives=bool(records.removed),
+        namesake=situation.changes.namesake,
     )
+
+
+def refuse_shared(config: StackConfig, transport: Transport) -> None:
+    """Refuse a plain `pulumi destroy` that would delete records of another stack with our id.
+
+    Raises:
+        RefusedError: The registers of both have a record.
+    """
+    settings = config.settings
+    if TargetName.PIHOLE not in settings.targets:
+        return
+    registers = read_registers(listing.read_register(transport, settings).get(CONFIG_MAP, ()))
+    theirs = twins.records_of_twins(registers, config.ownership, settings)
+    if shared := theirs.keys() & registers.get(config.label, Register()).records.keys():
+        raise RefusedError(
+            f"Stack {theirs[min(shared)]} has the same pic:stackId, and these records too:"
+            f" {twins.listed(shared)}. Nothing was changed. Run pic destroy, which leaves them."
+        )
 
 
 @dataclass
@@ -61,9 +92,9 @@ class Destruction:
     def passes(self, removal: Changes, state: StackState) -> Iterator[Outcome]:
         """Yield the outcome of each pass. The caller asks for no more after a failure."""
         engine, situation = self.engine, self.situation
-        if forgotten := unread.urns(state, self.given_up):
-            engine.forget(forgotten)
-            yield Outcome(warnings=[self._forgot(len(forgotten))])
+        if forgotten := dict(self._to_forget(state)):
+            engine.forget([urn for urns in forgotten.values() for urn in urns])
+            yield Outcome(warnings=[*forgotten])
             state = engine.state()
         if bulk_deletion.suits(situation, removal):
             self.tell(f"deleting {counted(len(removal.removed))}")
@@ -82,12 +113,18 @@ class Destruction:
             yield releasing(situation, declared).run(engine.up)
         yield releasing(situation).run(engine.destroy)
 
-    def _forgot(self, count: int) -> str:
-        names = " and ".join(sorted(set(self.given_up)))
-        return (
-            f"pic has forgotten {counted(count)} of {names}, and deleted nothing there. If that"
-            " server comes back, it still has what pic made"
-        )
+    def _to_forget(self, state: StackState) -> Iterator[tuple[str, list[str]]]:
+        """Yield the URNs that leave the state without a deletion, with a warning that says why."""
+        for name in self.given_up:
+            if urns := unread.urns(state, [name]):
+                warning = (
+                    f"pic has forgotten {counted(len(urns))} of {name}, and deleted nothing there."
+                    " If that server comes back, it still has what pic made"
+                )
+                yield warning, urns
+        if shared := withholding.shared_records(self.situation, state):
+            warning = f"pic leaves the records that {shared[min(shared)].doubt}"
+            yield f"{warning}: {twins.listed(shared)}", [state.records[it].urn for it in shared]
 
     def _register(self, state: StackState) -> Register | None:
         """Return the register as it is, unless this run has to leave it alone."""

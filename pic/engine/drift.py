@@ -130,7 +130,8 @@ def find_records(
     declared = {(record.host, Family.of(record.ip)): record.ip for record in state.records.values()}
     addresses: dict[tuple[str, Family], list[str]] = {}
     for live in record_ownership.judged(records, state.unmarked_hosts):
-        if live.ours or (not marked and live.key in declared):
+        is_proven = live.ours and not live.doubt
+        if is_proven or ((live.doubt or not marked) and live.key in declared):
             addresses.setdefault(live.key, []).append(live.ip)
     # An interrupted update leaves two addresses of ours for one key, so each key has a list.
     drifted = (

@@ -25,7 +25,7 @@ from pic.core.errors import (
 from pic.core.frozen import frozen
 from pic.core.ingress import Owner
 from pic.core.notices import Level, Notice
-from pic.engine import completing, migrating, scope, stack_outputs, unread, withholding
+from pic.engine import completing, destruction, migrating, scope, stack_outputs, unread, withholding
 from pic.engine.backend import history, place, run_records
 from pic.engine.engine import Engine
 from pic.engine.event_shares import event_shares
@@ -101,6 +101,7 @@ def run(
         if environment.get(RELEASE) == "1":
             release(config, transport, hooks)
             unread.refuse(unread.probed(config, environment))
+            destruction.refuse_shared(config, transport)
             _refuse_update(config.settings)
         else:
             situation = situations.read_and_plan(config, transport, environment)

@@ -39,6 +39,11 @@ def needs_state(situation: Situation, outputs: Raw) -> bool:
         for digit, serial in written.items()
     ):
         return True
+    entries = stored.records
+    for record in snapshot.records or ():
+        entry = entries.get(record_id(record)) if record.ours else None
+        if (record.ours and record.doubt) or (entry and entry.gone):
+            return True
     unknown = (live for live in snapshot.live if live.managed and live.key not in memory.hosts)
     return any(memory.kind_of(live) in _DOUBTFUL for live in unknown)
 

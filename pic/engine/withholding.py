@@ -4,26 +4,48 @@ The engine would wait for the end of a deletion that Kubernetes has begun, or wr
 that is about to go. And it would fail to delete an object that someone has taken over since pic
 made it. So such an object stays declared exactly as the state has it, for which the engine makes no
 call, until a run finds it gone. An object that the state does not have is not declared at all.
+A DNS record stays in the same way while another stack with our id has it too.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pic.core.ingress import Deletion
-from pic.core.model import KIND, LiveResource
+from pic.core.model import KIND, LiveRecord, LiveResource, record_id
 from pic.core.notices import Notice, Reason, Ref
 from pic.engine.backend.state import StackState
 from pic.engine.outcome import Failure, target_of
 from pic.planning.deletions import description
 from pic.planning.ownership import OwnerKind
+from pic.planning.twins import UNPROVEN
 from pic.run.situation import Situation
 from pic.run.targets.interface import Declaration
+from pic.settings.parse import TargetName
 
 _OURS = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED})
 
 
 def withhold(situation: Situation, state: StackState) -> Situation:
     """Return a situation without what waits, and with what the state has of what must stay."""
+    situation = _with_hosts(situation, state)
+    planned = set(map(record_id, situation.plan.records))
+    # With the live address, since the twin may have changed it.
+    shared = [
+        Declaration(name, {"host": live.host, "ip": live.ip})
+        for name, live in sorted(shared_records(situation, state).items())
+        if name not in planned
+    ]
+    kept = {**situation.kept, str(TargetName.PIHOLE): shared}
+    return replace(situation, kept=kept) if shared else situation
+
+
+def shared_records(situation: Situation, state: StackState) -> dict[str, LiveRecord]:
+    """Return the records of the state that a stack with the same id has too, by their id."""
+    doubted = (it for it in situation.snapshot.records or () if it.doubt not in ("", UNPROVEN))
+    return {record_id(it): it for it in doubted if record_id(it) in state.records}
+
+
+def _with_hosts(situation: Situation, state: StackState) -> Situation:
     situation = _without_silent(situation, state)
     disowned = _disowned(situation, state)
     waiting = _without_waiting(situation, state)

@@ -124,6 +124,7 @@ class Changes:
         no_host_survives: Whether every host would go, which the guard refuses.
         no_record_survives: The same for the DNS records.
         other_stack_id: The id of another stack that wrote our register; empty if none has.
+        namesake: Another stack with our marker in Pangolin; empty without one.
         held: The changes that wait for an acknowledgement. They are in no other part.
         register: The buckets of the register that a run writes or deletes, by their digit.
         records: What would change in Pi-hole. Everything else here is in the cluster.
@@ -155,6 +156,7 @@ class Changes:
     # These say why and not what, so changes do not differ by them.
     departures: Mapping[tuple[str, str], str] = field(default_factory=dict, compare=False)
     weakenings: Mapping[str, str] = field(default_factory=dict, compare=False)
+    namesake: str = ""
 
     @property
     def digest(self) -> str:

@@ -59,7 +59,7 @@ def plan(
     records += [
         Record(record.host, record.ip, (), held=True)
         for record in _perhaps_wanted(live.all_of_ours(), snapshot, memory)
-        if record.host not in by_host
+        if record.host not in by_host and not record.doubt
     ]
     return tuple(sorted(records, key=lambda record: (*record.key, record.ip)))
 

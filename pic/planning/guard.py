@@ -146,6 +146,13 @@ def _stack(changes: Changes) -> Iterator[Refusal]:
             " is another one, rename this stack or set another pic:registerNamespace.",
             acknowledgeable=False,
         )
+    if changes.namesake:
+        yield Refusal(
+            f"Stack {changes.namesake} has the same pic:stackId and nearly the same name, so"
+            " Pangolin cannot tell their resources apart. If this stack is new, remove its"
+            " pic:stackId and run pic init. If it replaces that one, set pic:adoptFrom.",
+            acknowledgeable=False,
+        )
 
 
 def _losses(changes: Changes) -> Iterator[Refusal]:

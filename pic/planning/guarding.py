@@ -129,6 +129,7 @@ def _registrar(
         known=known.after(
             request.memory.stored, request.snapshot.published, request.settings, request.memory.now
         ),
+        pihole="" if request.snapshot.records is None else request.settings.pihole_url,
     )
 
 

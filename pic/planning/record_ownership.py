@@ -22,14 +22,15 @@ def is_unclear(record: LiveRecord) -> bool:
 
 
 def counted(records: Iterable[LiveRecord], planned: Collection[str]) -> Iterator[LiveRecord]:
-    """Yield our records, of those that are unclear only the planned ones.
+    """Yield our records, of those that are unclear or in doubt only the planned ones.
 
     Args:
         records: All records in Pi-hole.
         planned: The ids of the planned records.
     """
     for record in records:
-        if record.ours and (not is_unclear(record) or record_id(record) in planned):
+        is_sure = not is_unclear(record) and not record.doubt
+        if record.ours and (is_sure or record_id(record) in planned):
             yield record
 
 

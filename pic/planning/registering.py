@@ -43,6 +43,7 @@ class Registrar:
         used: Those with a change that this run lets through, since it is acknowledged.
         keeps_hosts: Whether the hosts stay as they are, since Pangolin did not answer.
         known: What to remember of the organisation in Pangolin.
+        pihole: The URL of the Pi-hole that this run has read; empty if it has read none.
     """
 
     memory: Memory
@@ -54,6 +55,7 @@ class Registrar:
     used: Collection[str] = ()
     keeps_hosts: bool = False
     known: Known | None = None
+    pihole: str = ""
 
     def register(
         self,
@@ -188,9 +190,12 @@ class Registrar:
                 old_hosts.get(digit, {}),
                 old_records.get(digit, {}),
             )
+            before = bucket.pihole if bucket else ""
+            pihole = (self.pihole or before) if in_records else before
+            unchanged = unchanged and pihole == before
             if bucket is None or not unchanged or not self._is_current(digit, bucket):
                 in_hosts, in_records = self._kept(in_hosts), self._kept(in_records)
-                bucket = self._renewed(digit, bucket or Bucket())
+                bucket = replace(self._renewed(digit, bucket or Bucket()), pihole=pihole)
             if in_hosts or in_records:
                 kept_hosts.update(in_hosts)
                 kept_records.update(in_records)

@@ -9,7 +9,7 @@ from dataclasses import field, replace
 from pic.core.frozen import frozen
 from pic.core.model import Plan, Snapshot
 from pic.planning import changes as comparing
-from pic.planning import publishing, record_ownership
+from pic.planning import publishing, record_ownership, twins
 from pic.planning.changes import Changes
 from pic.planning.memory import recall
 from pic.planning.publishing import Markers
@@ -99,15 +99,15 @@ def _with_records(config: StackConfig, snapshot: Snapshot) -> Snapshot:
     """Return a snapshot in which the register decides whose the DNS records are.
 
     Where there is a register, or the state was read, a record without a marker, or with the one of
-    earlier versions, is ours if one of them has it.
+    earlier versions, is ours if one of them has it. So is one that a twin may have made.
     """
-    is_local = config.settings.pihole_api is PiholeApi.DNS_LOCAL
-    if not any(record.legacy or is_local for record in snapshot.records or ()):
+    if not snapshot.records:
         return snapshot
     memory = recall(snapshot, config.ownership, config.settings)
-    if is_local:
+    if config.settings.pihole_api is PiholeApi.DNS_LOCAL:
         records = record_ownership.unmarked(snapshot, memory, config.settings)
         return replace(snapshot, records=records)
+    snapshot = replace(snapshot, records=twins.decided(snapshot, memory, config.settings))
     return replace(snapshot, records=record_ownership.remembered(snapshot, memory))
 
 
@@ -118,10 +118,11 @@ def plan_for(config: StackConfig, snapshot: Snapshot, trail: Trail | None = None
 
 def changes_for(config: StackConfig, snapshot: Snapshot, plan: Plan) -> Changes:
     """Return the difference between what is live and ours, and a plan."""
-    return comparing.between(
+    changes = comparing.between(
         snapshot,
         plan,
         config.label,
         recall(snapshot, config.ownership, config.settings),
         owner_references=config.settings.owner_references and not config.settings.publishes,
     )
+    return replace(changes, namesake=twins.namesake(snapshot, config.ownership, config.settings))

@@ -97,9 +97,8 @@ def _decoded(value: object) -> Raw:
 
 
 def _bucket(head: Raw) -> Bucket:
-    return Bucket(
-        text(head.get("stack")), text(head.get("cluster")), integer(head.get("serial")) or 0
-    )
+    serial, pihole = integer(head.get("serial")) or 0, text(head.get("pihole"))
+    return Bucket(text(head.get("stack")), text(head.get("cluster")), serial, pihole)
 
 
 def _host(host: str, value: Raw) -> Iterator[HostEntry]:
@@ -174,7 +173,9 @@ def _value(values: dict[str, dict[str, Raw]], host: str) -> dict[str, object]:
 
 
 def _head(bucket: Bucket) -> dict[str, object]:
-    return _present(stack=bucket.stack_id, cluster=bucket.cluster_id, serial=bucket.serial)
+    return _present(
+        stack=bucket.stack_id, cluster=bucket.cluster_id, serial=bucket.serial, pihole=bucket.pihole
+    )
 
 
 def _host_value(entry: HostEntry) -> dict[str, object]:

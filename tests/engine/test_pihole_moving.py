@@ -9,6 +9,7 @@ import pytest
 from dev.controlplane import ControlPlane
 from dev.pihole import PiHole
 from dev.toolchain import Toolchain
+from tests.engine.destroying import destroy
 from tests.engine.doctor import not_passed, run_doctor
 from tests.engine.records import MANUAL, Registry, set_registry
 from tests.engine.stage import PicRun
@@ -57,6 +58,25 @@ def test_a_new_pi_hole_gets_every_record_and_the_old_one_is_emptied_separately(
 
     assert stage.pic("destroy", "--acknowledge", digest).code == 0
     assert (registry.ours, len(stage.identities())) == ([], 2)
+
+
+def test_a_copy_of_the_stack_empties_the_old_pi_hole(
+    registry: Registry, plane: ControlPlane, tools: Toolchain
+) -> None:
+    stage = registry.stage
+    registry.register("web", "www")
+    stage.pic("up")
+    with (
+        PiHole(password=PASSWORD, records=MANUAL) as new_pihole,
+        set_registry(plane, tools, registry.pihole, ["pihole"]) as leaving,
+    ):
+        stage.settings(piholeUrl=new_pihole.url)
+        stage.pic("up")
+        leaving.stage.settings(stackId=stage.stack_id, registerNamespace=stage.name)
+
+        assert destroy(leaving.stage).code == 0
+        assert registry.ours == []
+        assert replace(registry, pihole=new_pihole).ours == registry.lines("www")
 
 
 def test_a_target_can_be_removed_once_no_ingress_wants_it(registry: Registry) -> None:

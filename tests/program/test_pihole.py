@@ -9,7 +9,7 @@ from pic.cluster.listing import NETWORKING
 from pic.core.model import RECORD_TYPE
 from tests.support.api import CLUSTER, STACK_ID, Answer, Api, fill_cluster, ingress
 from tests.support.engine import ProgramRun
-from tests.support.pihole_cluster import MARKER
+from tests.support.pihole_cluster import MARKER, remember
 from tests.support.programs import RunProgram, StateEngine
 
 A, B = "a.example.com", "b.example.com"
@@ -137,6 +137,7 @@ def test_a_record_that_the_state_does_not_have_causes_a_warning(
 ) -> None:
     serve_ingress(api, A)
     set_records(pihole, f"{IP} {A}", f"{IP} {B}")
+    remember(api, A, B)
 
     registered = up({"pic:events": "false"})
 

@@ -30,10 +30,12 @@ AREAS = {
 
 # These notices come from settings and state, which are not part of a plan.
 # A scenario has no Pangolin, so nothing is taken over there, and no policy decides.
+# Whose a record is, a run decides before it plans: `test_twins` shows the reason for that.
 NOT_PLANNED = frozenset(
     {
         Reason.ACCESS_NOT_MANAGED,
         Reason.NO_LONGER_OURS,
+        Reason.RECORD_LEFT,
         Reason.RESOURCE_TAKEN_OVER,
         Reason.SETTING_DIFFERS,
         Reason.UNTRACKED_ORPHAN,

@@ -5,9 +5,14 @@ from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
+from pic.core.names import BUCKET_LABEL, STACK_LABEL
+from pic.core.register import RecordEntry
 from pic.settings.parse import Settings, TargetName
+from pic.snapshot import register
+from tests.support import memories
 from tests.support.api import (
     CLUSTER,
+    REGISTER,
     REGISTER_NAMESPACE,
     STACK_ID,
     Api,
@@ -33,6 +38,17 @@ def serving_cluster(tmp_path: Path) -> Iterator[Api]:
         fill_cluster(api, [web])
         api.kubeconfig(tmp_path / "config")
         yield api
+
+
+def remember(api: Api, *hosts: str) -> None:
+    """Give the stack a register with a record for each host."""
+    entries = [RecordEntry(f"{host}/A", TARGET_IP, "prod") for host in hosts]
+    stored = memories.register(records=entries, cluster_id=CLUSTER)
+    labelled = (
+        {"metadata": {"labels": {STACK_LABEL: "pic.prod", BUCKET_LABEL: digit}}, "data": data}
+        for digit, data in register.data(stored).items()
+    )
+    api.set_objects(REGISTER, *labelled)
 
 
 def pihole_settings(url: str, **others: object) -> Settings:

@@ -273,6 +273,12 @@ ADVICE: Mapping[Reason, Advice] = {
         "Pi-hole already has the requested record, which this stack did not make.",
         "Nothing. The record stays unchanged, also when the Ingress is deleted.",
     ),
+    Reason.RECORD_LEFT: Advice(
+        "A DNS record has the marker of this stack, and no Ingress of it asks for the record. But "
+        "another stack with the same pic:stackId has it too, or may have made it. pic leaves it.",
+        "Nothing if another stack needs it. If that stack is gone, delete its register. Delete a "
+        "record that no stack has by hand. See docs/pihole.md.",
+    ),
     Reason.RECORD_SHADOWED: Advice(
         "Another setting of Pi-hole answers for the host: a CNAME in dns.cnameRecords, or a line "
         "in misc.dnsmasq_lines.",

@@ -21,6 +21,7 @@ from tests.support.pihole_cluster import (
     TARGET_IP,
     environment,
     pihole_settings,
+    remember,
     serving_cluster,
 )
 
@@ -40,8 +41,8 @@ def read_situation(tmp_path: Path, url: str) -> situations.Situation:
     return situations.read_and_plan(config, transport, variables)
 
 
-@pytest.mark.usefixtures("api")
-def test_a_situation_compares_the_records(tmp_path: Path) -> None:
+def test_a_situation_compares_the_records(tmp_path: Path, api: Api) -> None:
+    remember(api, "gone.lan")
     with PiHole(password=PASSWORD, records=[f"192.0.2.1 gone.lan {MARKER}"]) as pihole:
         situation = read_situation(tmp_path, pihole.url)
 

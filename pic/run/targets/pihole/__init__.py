@@ -8,7 +8,7 @@ from pic.core.errors import PiholeError, TargetError
 from pic.core.findings import Finding
 from pic.core.model import RECORD_TYPE, Plan, Snapshot
 from pic.core.unread import Unanswered
-from pic.planning import departures, dns_records, lost_records
+from pic.planning import departures, dns_records, lost_records, twins
 from pic.planning.notice_log import NoticeLog
 from pic.planning.request import PlanRequest
 from pic.run.targets.interface import Declarations, ReadTimeouts, Target
@@ -67,6 +67,9 @@ class Pihole(Target):
         """Return one record for each host and address family."""
         records = dns_records.plan(request.snapshot, request.settings, notices, request.memory)
         lost_records.report(request, records, notices)
+        live, url = request.snapshot.records or (), request.settings.pihole_url
+        for notice in twins.notices(live, records, url):
+            notices.put(notice)
         departures.record_of_records(request, records, notices.trail)
         return Plan(records=records)
 
