@@ -118,12 +118,12 @@ class Destruction:
         for name in self.given_up:
             if urns := unread.urns(state, [name]):
                 warning = (
-                    f"pic has forgotten {counted(len(urns))} of {name}, and deleted nothing there."
-                    " If that server comes back, it still has what pic made"
+                    f"the state has forgotten {counted(len(urns))} of {name}, and nothing was"
+                    " deleted there. If it comes back, it still has what pic made"
                 )
                 yield warning, urns
         if shared := withholding.shared_records(self.situation, state):
-            warning = f"pic leaves the records that {shared[min(shared)].doubt}"
+            warning = f"not deleted: the records that {shared[min(shared)].doubt}"
             yield f"{warning}: {twins.listed(shared)}", [state.records[it].urn for it in shared]
 
     def _register(self, state: StackState) -> Register | None:

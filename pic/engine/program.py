@@ -26,7 +26,7 @@ from pic.core.frozen import frozen
 from pic.core.ingress import Owner
 from pic.core.notices import Level, Notice
 from pic.engine import completing, destruction, migrating, scope, stack_outputs, unread, withholding
-from pic.engine.backend import history, place, run_records
+from pic.engine.backend import history, place, processes, run_records
 from pic.engine.engine import Engine
 from pic.engine.event_shares import event_shares
 from pic.engine.hooks import Hooks, RunContext
@@ -102,7 +102,7 @@ def run(
             release(config, transport, hooks)
             unread.refuse(unread.probed(config, environment))
             destruction.refuse_shared(config, transport)
-            _refuse_update(config.settings)
+            pulumi.run(partial(_refuse_update, config.settings))
         else:
             situation = situations.read_and_plan(config, transport, environment)
             situation = completing.settle(situation, environment)
@@ -202,23 +202,31 @@ async def _register_alone(batch: Batch) -> None:
     await registration.register(batch)
 
 
-def _refuse_update(settings: Settings) -> None:
+async def _refuse_update(settings: Settings) -> None:
     """Fail any operation that would deploy, before it deletes what the program leaves out.
 
     The engine does not tell a program its operation. But a destroy creates nothing, while an update
-    calls the hook of this ConfigMap before it would create it, and deletes nothing after a failure.
+    calls the hook of this ConfigMap before it would create it.
+
+    Raises:
+        pulumi.RunError: It is an update. One with `--continue-on-error` outlasts the hook alone.
     """
+    # With `--target`, an update skips the ConfigMap too.
+    is_update = processes.is_targeted_update(processes.arguments(processes.cli_above(os.getppid())))
 
     def refuse(_: pulumi.ResourceHookArgs) -> None:
+        nonlocal is_update
+        is_update = True
         raise RefusedError(ONLY_DESTROY)
 
     hook = pulumi.ResourceHook("pic:release", refuse, pulumi.ResourceHookOptions(on_dry_run=True))
     cluster = providers.provider_resource(declaration.provider(settings.cluster_id, settings))
     binding = pulumi.ResourceHookBinding(before_create=[hook])
     options = pulumi.ResourceOptions(provider=cluster, hooks=binding)
-    pulumi.CustomResource(
-        register.TYPE, "release", {"apiVersion": "v1", "kind": "ConfigMap"}, options
-    )
+    inputs = {"apiVersion": "v1", "kind": "ConfigMap"}
+    await pulumi.CustomResource(register.TYPE, "release", inputs, options).urn.future()
+    if is_update:
+        raise pulumi.RunError(ONLY_DESTROY)
 
 
 def declare(

@@ -37,7 +37,7 @@ def test_no_verb_deletes_a_namespace_of_the_user(stage: Stage, backend: dict[str
     rewrite(program, program.read_text() + NAMESPACE + OUTPUT)
     stage.ingress("web", "www")
     assert stage.up(**backend).code == 0
-    exported = stage.workspace.pulumi("stack", "export", **backend)
+    exported = stage.workspace.pulumi("stack", "export", check=True, **backend)
 
     runs = [stage.pic("up", **backend)]
     stage.ingress("web", "www", "shop")
@@ -48,7 +48,7 @@ def test_no_verb_deletes_a_namespace_of_the_user(stage: Stage, backend: dict[str
     assert {(run.code, run.out, f"{NAMED}  output url\n" in run.err) for run in runs} == {
         (3, "", True)
     }
-    assert stage.workspace.pulumi("stack", "export", **backend) == exported
+    assert stage.workspace.pulumi("stack", "export", check=True, **backend) == exported
     assert stage.up(**backend).hosts("create") == {stage.host("shop")}
     assert has_namespace(stage)
 
@@ -64,8 +64,7 @@ def test_the_verbs_work_again_once_the_namespace_has_left_the_state(stage: Stage
 
     run = stage.pic("up")
 
-    # The deletion is that of the default provider, which the engine had made for the Namespace.
-    assert (run.code, run.out.splitlines()[-1]) == (0, "Done: 1 created, 1 deleted.")
+    assert (run.code, run.out.splitlines()[-1]) == (0, "Done: 1 created.")
     assert has_namespace(stage)
 
 
@@ -74,11 +73,9 @@ def test_a_release_that_was_left_in_the_environment_removes_nothing(stage: Stage
     stage.pic("up")
     before = stage.objects(), stage.cluster.all("ConfigMap", stage.name), stage.remembered
     plain = ("up", "--yes", "--skip-preview")
+    commands = [plain, (*plain, "--continue-on-error"), (*plain, "--target", "**Resource**")]
 
-    answers = [
-        stage.pulumi(*command, PIC_RELEASE="1")
-        for command in (plain, (*plain, "--continue-on-error"), ("up", "--yes"), ("preview",))
-    ]
+    answers = [stage.pulumi(*it, PIC_RELEASE="1") for it in (*commands, plain[:2], ("preview",))]
 
     assert {(it.code, ONLY_DESTROY in it.printed) for it in answers} == {(1, True)}
     assert (stage.objects(), stage.cluster.all("ConfigMap", stage.name), stage.remembered) == before

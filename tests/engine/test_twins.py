@@ -16,7 +16,8 @@ NOTHING = "Nothing to do: everything is as it was deployed.\n"
 def twin(plane: ControlPlane, tools: Toolchain, registry: Registry) -> Iterator[Registry]:
     with set_registry(plane, tools, registry.pihole) as twin:
         first = registry.stage
-        twin.stage.settings(stackId=first.stack_id, registerNamespace=first.name)
+        # Each stage has a namespace of its own, and a move between them is not the subject here.
+        twin.stage.settings(stackId=first.stack_id, registerNamespace=first.name, tenants="one")
         yield twin
 
 

@@ -60,8 +60,7 @@ def _backend(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
     result = context.run_pulumi("stack", "ls", "--json")
     if result.code != 0:
         remedy = "set PULUMI_BACKEND_URL, or run pulumi login"
-        diagnosis = obstacles.diagnosis(stack.name or "NAME", result.stderr)
-        yield failed("backend", *(diagnosis or (result.reason, remedy)))
+        yield failed("backend", *(_damage(context, stack) or (result.reason, remedy)))
         return
     stacks = sequence(json.loads(result.stdout), "stacks")
     names = {text(mapping(entry, "stack").get("name")) for entry in stacks}
@@ -72,6 +71,14 @@ def _backend(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
         yield passed("backend", f"{url} has no stack {stack.name} yet", advice)
     else:
         yield passed("backend", url)
+
+
+def _damage(context: DoctorContext, stack: Stack) -> tuple[str, str] | None:
+    """Ask for this state alone: the list of stacks fails if any is damaged, and names none."""
+    if not stack.name:
+        return None
+    complaint = context.run_pulumi("stack", "export", "--stack", stack.name).stderr
+    return obstacles.diagnosis(stack.name, complaint)
 
 
 def _state(context: DoctorContext, stack: Stack) -> Iterator[Finding]:

@@ -6,6 +6,7 @@ the boot, which no change of the time changes. Only Linux tells these (see proc(
 """
 
 import os
+from collections.abc import Sequence
 from enum import Enum
 from pathlib import Path
 
@@ -99,6 +100,12 @@ def arguments(pid: int, proc: Path = PROC) -> tuple[str, ...]:
     except OSError:
         return ()
     return tuple(words[1:])
+
+
+def is_targeted_update(words: Sequence[str]) -> bool:
+    """Say whether a command line of the CLI deploys only some resources."""
+    is_targeted = any(word.startswith(("--target", "-t")) for word in words)
+    return is_targeted and {"destroy", "down", "dn", "refresh"}.isdisjoint(words)
 
 
 def _fields(pid: int, proc: Path) -> list[str]:

@@ -132,7 +132,7 @@ def test_a_target_that_is_given_up_is_forgotten(tmp_path: Path, situation: Situa
     assert (result.all_failures, result.outcome and result.outcome.warnings) == (
         (),
         [
-            "pic has forgotten 1 object of pihole, and deleted nothing there. If that server comes"
+            "the state has forgotten 1 object of pihole, and nothing was deleted there. If it comes"
             " back, it still has what pic made"
         ],
     )

@@ -61,9 +61,11 @@ def test_a_state_that_was_not_read_does_not_pass(
 
 
 def test_a_file_that_is_cut_off_is_no_matter_of_the_login(tmp_path: Path) -> None:
-    complaint = "error: failed to load checkpoint: unexpected end of JSON input"
+    checkout = FakeCheckout(tmp_path)
+    checkout.answer("stack", err="error: unexpected end of JSON input", code=1)
+    checkout.answer("export", err="error: failed to load checkpoint: end of JSON input", code=1)
 
-    assert examined(tmp_path, "stack", err=complaint, code=1)[0] == failed(
+    assert next(backend.examine(checkout.context(), Stack("prod"), has_project=True)) == failed(
         "backend",
         "the state of stack prod is damaged (its file is not whole)",
         "move .pulumi/stacks/pic/prod.json out of the backend, and run pic up, which finds what is"
