@@ -17,7 +17,7 @@ def test_the_doctor_passes_a_healthy_stack_and_detects_a_wrong_passphrase(stage:
     messages = {finding["name"]: finding["message"] for finding in findings}
 
     assert (code, not_passed(findings)) == (0, [])
-    assert len(findings) == 18
+    assert len(findings) == 19
     assert messages["pulumi"].endswith(f" at {stage.workspace.tools.pulumi}")
     assert messages["backend"] == f"file://{stage.workspace.state}"
     assert messages["locks"] == "no run holds a lock"
@@ -47,9 +47,9 @@ def test_the_doctor_reports_the_lock_of_a_live_run_and_of_a_dead_one(stage: Stag
     dead = run_doctor(stage)
 
     assert alive[0] == 0
-    assert alive[1][-1]["message"].endswith("; that process is running")
-    assert f"(pid {engine})" in alive[1][-1]["message"]
+    assert alive[1][-2]["message"].endswith("; that process is running")
+    assert f"(pid {engine})" in alive[1][-2]["message"]
     assert dead[0] == 5
     [(name, verdict, message)] = not_passed(dead[1])
     assert (name, verdict) == ("locks", "fail")
-    assert message == alive[1][-1]["message"].replace("is running", "has ended")
+    assert message == alive[1][-2]["message"].replace("is running", "has ended")

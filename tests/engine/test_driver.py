@@ -186,6 +186,8 @@ def test_a_failed_resource_is_reported_with_its_class_and_the_others_are_deploye
     assert (answer.code, set(stage.identities())) == (6, {stage.host("www")})
     message = content["failures"][0].pop("message")
     assert "no bad hosts here" in message
+    # The number of ConfigMaps in the register depends on the names of the hosts.
+    assert content.pop("bookkeeping").keys() == {"create"}
     assert content | {"error": None} == {
         "version": 1,
         "exitCode": 6,
