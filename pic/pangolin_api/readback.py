@@ -8,12 +8,11 @@ from collections.abc import Iterator
 
 from pic.core.access import Asked
 from pic.core.frozen import frozen
-from pic.pangolin_api.model import BLOCK, ENABLED, RULED, SSO, WHITELIST, Live, Rule, Wanted
+from pic.pangolin_api.model import BLOCK, ENABLED, SSO, WHITELIST, Live, Rule, Wanted
 
 _NOUNS = {
     SSO: "the login",
     WHITELIST: "the whitelist",
-    RULED: "the switch of the rules",
     BLOCK: "the block",
     ENABLED: "the host",
 }
@@ -37,9 +36,8 @@ def unknown(live: Live, wanted: Asked) -> str:
     """Return why pic does not know who passes at a host; empty if it does."""
     for part, error in live.unread.items():
         return f"pic cannot read its {part}: {error}"
-    needed = [SSO, BLOCK]
-    if live.policy is None:
-        needed += [WHITELIST] * (wanted.emails is not None) + [RULED] * (wanted.rules is not None)
+    # The switch of the rules is null on 1.19 while it is off. To send it once more does no harm.
+    needed = [SSO, BLOCK, *[WHITELIST] * (wanted.emails is not None)]
     silent = [name for name in needed if live.flag(name) is None]
     if not silent:
         return ""

@@ -5,7 +5,6 @@ when it is as long as its own total, with each id once.
 """
 
 from collections.abc import Callable, Iterable, Mapping
-from contextlib import suppress
 from dataclasses import replace
 from typing import TypeVar
 from urllib.parse import quote
@@ -178,11 +177,6 @@ class Reader:
 
     def _with_rules(self, live: Live, path: str) -> Live:
         rows = self._offsets(f"{path}/rules", "rules", "listResourceRules", parse.rule)
-        if live.flag(RULED) is None and live.fields.get("defaultResourcePolicyId") is not None:
-            # 1.19 gives null for a switch that is off; its policy tells. Else it stays unknown.
-            with suppress(RejectedError, NoRouteError):
-                ruled = parse.flag(self._policy(f"{path}/policies").get(RULED))
-                live = replace(live, fields={**live.fields, RULED: ruled})
         return replace(live, rules=rows)
 
     def _with_roles(self, live: Live, path: str) -> Live:
@@ -205,11 +199,8 @@ class Reader:
         return replace(live, users=frozenset(user.id for user in users), hides_users=hidden)
 
     def _users_of_policy(self, path: str) -> list[User]:
-        return self._rows(self._policy(path), "users", path, parse.user)[0]
-
-    def _policy(self, path: str) -> Raw:
         policy = self.request("GET", path, POLICY_ACTION).get("defaultPolicy")
-        return policy if isinstance(policy, dict) else {}
+        return self._rows(policy if isinstance(policy, dict) else {}, "users", path, parse.user)[0]
 
     def _with_emails(self, live: Live, path: str) -> Live:
         emails = self._all(f"{path}/whitelist", "whitelist", "getResourceWhitelist", parse.email)

@@ -38,8 +38,8 @@ def key(target: Target) -> str:
 def unrewritable(match: PathMatch) -> str:
     """Return why Pangolin would drop the route of a path with a rewrite; empty if it keeps it."""
     found = _FLAGS.findall(match.path or "") if match.match == "regex" else []
-    flags = next(filter(None, found), "")
-    return f"cannot be rewritten: Pangolin drops a rewrite with flags such as {flags}" * bool(flags)
+    flags: str = next(filter(None, found), "")
+    return flags and f"cannot be rewritten: Pangolin drops a rewrite with flags such as {flags}"
 
 
 def served(targets: Sequence[Target]) -> list[Target]:
@@ -68,12 +68,16 @@ def _decoded(escapes: re.Match[str]) -> str:
         text = unquote(escapes[0], errors="strict")
     except UnicodeDecodeError:
         return escapes[0]
-    return "".join(f"%{ord(it):02X}" if it in _RESERVED else _character(it) for it in text)
+    return "".join(map(_character, text))
 
 
 def _character(character: str) -> str:
-    code = ord(character)
-    return f"\\x{code:02x}" if code < 256 else f"\\x{{{code:x}}}"
+    code, encoded = ord(character), "".join(f"%{byte:02X}" for byte in character.encode())
+    if character in _RESERVED:
+        return encoded
+    # A router sees the decoded path, and a rewrite the encoded one.
+    decoded = f"\\x{code:02x}" if code < 256 else f"\\x{{{code:x}}}"
+    return f"(?:{decoded}|{encoded})"
 
 
 def _distinct(target: Target) -> Target:

@@ -218,7 +218,9 @@ def site(plane: ControlPlane, tools: Toolchain, tmp_path: Path) -> Iterator[Site
 def with_routes(site: Site) -> None:
     stage = site.stage
     stage.plane.install_gateway_api()
-    stage.settings(sources=["ingress", "httproute"], gateways=[f"{stage.name}/public"])
+    # No controller runs that would accept the routes.
+    entry = {"gateway": f"{stage.name}/public", "status": "ignore"}
+    stage.settings(sources=["ingress", "httproute"], gateways=[entry])
     site.gateway_api(gateway(key=f"{stage.name}/public"))
     services = {it["metadata"]["name"]: it for it in stage.cluster.all("Service", stage.name)}
     backends = [{"name": "a", "port": services["a"]["spec"]["ports"][0]["port"]}]

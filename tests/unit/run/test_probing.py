@@ -7,6 +7,7 @@ import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -146,8 +147,8 @@ def test_only_certificates_that_the_machine_trusts_count() -> None:
     assert opened._context.verify_mode is ssl.CERT_REQUIRED  # type: ignore[attr-defined]  # noqa: SLF001
 
 
-def row(access: str, host: str = HOST, **fields: str) -> StatusRow:
-    values = {"access": access, "path": "/", **fields}
+def row(access: str, host: str = HOST, **fields: Any) -> StatusRow:
+    values: dict[str, Any] = {"access": access, "path": "/", **fields}
     return StatusRow(host, "prod", host, ReadyState.READY, **values)
 
 
@@ -168,6 +169,8 @@ ANSWERS = {kind: Found(kind, "x") for kind in Kind}
         ),
         ("login", Kind.NOTHING, "a request over HTTPS finds nothing (x)"),
         ("blocked", Kind.REFUSED, ""),
+        ("login", Kind.REFUSED, ""),
+        ("public", Kind.REFUSED, "a request over HTTPS finds refused (x)"),
         ("off", Kind.NOTHING, ""),
         ("blocked", Kind.BACKEND, "a request over HTTPS finds backend (x)"),
         ("", Kind.BACKEND, ""),
@@ -225,3 +228,14 @@ def test_probes_are_a_column_where_there_are_any() -> None:
     assert "PROBE" not in as_text(without)
     assert as_json(report).count('"probe": "backend (200)"') == 1
     assert '"probe"' not in as_json(without)
+
+
+def test_the_refusal_of_badger_is_told_from_that_of_a_backend() -> None:
+    assert probing.judge(401, "", b"Unauthorized\n") == Found(Kind.REFUSED, "401")
+    assert probing.judge(401, "", b'{"error": "token"}') == Found(Kind.BACKEND, "401")
+
+
+def test_a_public_host_with_rules_may_refuse_this_machine() -> None:
+    report = StatusReport((row("public", ruled=True),))
+
+    assert probing.probed(lambda: report, lambda *_: ANSWERS[Kind.REFUSED]).is_ready

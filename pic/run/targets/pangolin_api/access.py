@@ -46,8 +46,6 @@ def _unread(live: model.Live) -> Iterator[str]:
     yield from live.unread
     if live.policy is not None:
         yield from ("roles", "users", "emails", "rules")
-    if live.flag(model.RULED) is None:
-        yield "rules"
     if live.flag(model.WHITELIST) is None:
         yield "emails"
 
