@@ -34,6 +34,7 @@ RATIO = 1.3  # of the time that the server works, at most
 MOST_REQUESTS = 6  # of a run that changes one host
 INGRESSES = f"/apis/networking.k8s.io/v1/namespaces/{NAMESPACE}/ingresses"
 REFUSED = 3
+SSO = "pangolin.ingress.k8s.io/sso"
 ERRORS = (BenchError, ControlPlaneError, toolchain.ToolchainError)
 _DIGEST = re.compile(r"--acknowledge ([0-9a-f]+)")
 
@@ -70,19 +71,24 @@ class Site:
     project: Workspace
     pangolin: Pangolin
 
-    def set_hosts(self, count: int, paths: Sequence[str] = ("/", "/api")) -> None:
+    def set_hosts(
+        self,
+        count: int,
+        paths: Sequence[str] = ("/", "/api"),
+        annotations: Mapping[str, str] | None = None,
+    ) -> None:
         """Let there be one Ingress for each host, with a target for each path."""
         self.plane.kubectl("delete", "--raw", INGRESSES)
-        items = [_ingress(number, paths) for number in range(count)]
+        items = [_ingress(number, paths, annotations or {}) for number in range(count)]
         self.plane.kubectl(
             *("apply", "--server-side", "--filename=-"),
             input=json.dumps({"apiVersion": "v1", "kind": "List", "items": items}),
         )
 
-    def set_login(self) -> None:
-        """Ask for a login at one host."""
-        words = ("annotate", "ingress", "app-0", "--namespace", NAMESPACE)
-        self.plane.kubectl(*words, "pangolin.ingress.k8s.io/sso=true")
+    def set_login(self, which: str = "app-0") -> None:
+        """Ask for a login at one host, or with `--all` at each."""
+        words = ("annotate", "ingress", which, "--namespace", NAMESPACE, "--overwrite")
+        self.plane.kubectl(*words, f"{SSO}=true")
 
     def quickly(self, *arguments: str) -> str:
         """Run pic while Pangolin verifies keys at once: a preparation, which is not measured."""
@@ -122,7 +128,9 @@ class Site:
         return len(list(self.project.state.rglob("*.history.json")))
 
 
-def _ingress(number: int, paths: Sequence[str]) -> Mapping[str, object]:
+def _ingress(
+    number: int, paths: Sequence[str], annotations: Mapping[str, str]
+) -> Mapping[str, object]:
     backends = [
         {
             "path": path,
@@ -135,7 +143,7 @@ def _ingress(number: int, paths: Sequence[str]) -> Mapping[str, object]:
     return {
         "apiVersion": "networking.k8s.io/v1",
         "kind": "Ingress",
-        "metadata": {"name": f"app-{number}", "namespace": NAMESPACE},
+        "metadata": {"name": f"app-{number}", "namespace": NAMESPACE, "annotations": annotations},
         "spec": {"ingressClassName": "pangolin", "rules": [rule]},
     }
 
@@ -147,8 +155,10 @@ def measure(site: Site, hosts: int, removed: int) -> dict[str, Run]:
     runs["nothing to do"] = site.measured("up")
     site.set_login()
     runs["one login"] = site.measured("up")
-    site.set_hosts(removed, ("/",))
-    site.set_login()
+    site.set_login("--all")
+    site.quickly("up")
+    runs["nothing to do, each host with a login"] = site.measured("up")
+    site.set_hosts(removed, ("/",), {SSO: "true"})
     site.quickly("up")
     refusal = site.pic("destroy", code=REFUSED)
     digest = _DIGEST.findall(refusal)[-1]
@@ -185,14 +195,14 @@ def open_site(tools: Toolchain) -> Iterator[Site]:
 
 def goals(runs: Mapping[str, Run]) -> Iterator[tuple[str, str, str, bool]]:
     """Yield each goal with its limit, the figure, and whether it is met."""
-    first, noop, one, removal = runs.items()
+    first, noop, one, logins, removal = runs.items()
     for name, run in (first, removal):
         limit, figure = f"{RATIO:g} x the server", f"{run.ratio:.2f} x"
         yield f"{name}: time", limit, figure, run.ratio <= RATIO
-    name, run = noop
-    yield f"{name}: requests", "1", f"{run.requests}", run.requests == 1
-    yield f"{name}: writes", "0", f"{run.writes}", run.writes == 0
-    yield f"{name}: engine", "no", "yes" if run.engine else "no", not run.engine
+    for name, run in (noop, logins):
+        yield f"{name}: requests", "1", f"{run.requests}", run.requests == 1
+        yield f"{name}: writes", "0", f"{run.writes}", run.writes == 0
+        yield f"{name}: engine", "no", "yes" if run.engine else "no", not run.engine
     name, run = one
     yield f"{name}: requests", f"{MOST_REQUESTS}", f"{run.requests}", run.requests <= MOST_REQUESTS
 

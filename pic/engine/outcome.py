@@ -36,6 +36,8 @@ REPLACEMENT_PARTS = ("delete-replaced", "replace")
 
 # `with_class` ends a message like this. Pi-hole's provider is another process, so the class of its
 # errors reaches pic only inside the message.
+# What the engine writes before the error of a resource that was changed in part.
+_ONE_ERROR = re.compile(r"\A1 error occurred:\s*\* ")
 _CLASS = re.compile(r" \[(invalid|auth|temporary|rateLimited)(?:, retry after (\d+) s)?\]\s*$")
 # Words of the API server's answers, which the messages of the Kubernetes plugin quote.
 _CLASSES = (
@@ -190,7 +192,7 @@ class Outcome:
     def _add_message(self, event: Mapping[str, object]) -> None:
         severity, message = event.get("severity"), without_colours(text(event.get("message")))
         if severity == "error":
-            self.errors.setdefault(text(event.get("urn")), []).append(message)
+            self.errors.setdefault(text(event.get("urn")), []).append(_ONE_ERROR.sub("", message))
         elif severity == "warning":
             self.warnings.append(message)
 

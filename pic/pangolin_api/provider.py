@@ -108,7 +108,8 @@ class Pangolin(sdk.Provider):
             left = resource.unfinished(given or state, state)
             return sdk.ReadResponse(request.resource_id, wrapped(left), request.inputs)
         found = resource.live_outputs(live, known)
-        back = resource.live_inputs(found, given)
+        # No update undoes a shared policy, so the inputs go on saying what was declared.
+        back = given if given and live.policy else resource.live_inputs(found, given)
         return sdk.ReadResponse(request.resource_id, wrapped(found), wrapped(back))
 
     async def update(self, request: sdk.UpdateRequest) -> sdk.UpdateResponse:

@@ -127,6 +127,7 @@ class _Test:
             self._id = error.resource
             raise
         self._check(self._wanted)
+        self._check_list(self._wanted)
 
     def _role(self) -> frozenset[object]:
         return frozenset([it.id for it in self._reader.roles() if not it.is_admin][:1])
@@ -152,6 +153,8 @@ class _Test:
                 wanted = replace(self._wanted, **{**left, **fields})
                 self._client.update(live, wanted)
                 self._check(wanted)
+                if "sso" in fields:
+                    self._check_list(wanted)
 
         return _tried(name, work)
 
@@ -161,15 +164,17 @@ class _Test:
             raise PangolinError(f"someone has deleted {wanted.host}: run the test again")
         return live
 
+    def _check_list(self, wanted: Wanted) -> None:
+        """Read the login as a run does that has nothing to do."""
+        if [row.sso for row in self._rows() if row.id == self._id] != [wanted.sso]:
+            raise _differs("its list of resources does not show that login")
+
     def _check(self, wanted: Wanted) -> None:
-        """Read back in both ways in which a run reads: the resource, and the list."""
         live = self._live(wanted)
-        listed = [row.sso for row in self._rows() if row.id == self._id]
         problems = [
             readback.unknown(live, wanted),
             *(gap.text for gap in readback.gaps(live, wanted)),
             *_of_requests(live, wanted),
-            "" if listed == [wanted.sso] else "its list of resources does not show that login",
         ]
         if any(problems):
             raise _differs(", ".join(filter(None, problems)))

@@ -12,13 +12,13 @@ CHANGE = Run(3.0, 0.2, 6, 1, engine=True)
 
 
 def unmet(*runs: Run) -> list[tuple[str, str]]:
-    named = dict(zip(("first", "noop", "one", "removal"), runs, strict=True))
+    named = dict(zip(("first", "noop", "one", "logins", "removal"), runs, strict=True))
     return [(what, measured) for what, _, measured, met in pangolin.goals(named) if not met]
 
 
 def test_good_figures_meet_every_goal(capsys: pytest.CaptureFixture[str]) -> None:
-    assert unmet(GOOD, NOOP, CHANGE, GOOD) == []
-    assert pangolin.report({"a": GOOD, "b": NOOP, "c": CHANGE, "d": GOOD})
+    assert unmet(GOOD, NOOP, CHANGE, NOOP, GOOD) == []
+    assert pangolin.report({"a": GOOD, "b": NOOP, "c": CHANGE, "d": NOOP, "e": GOOD})
     assert "a: time      1.3 x the server  1.30 x      met" in capsys.readouterr().out
 
 
@@ -26,7 +26,7 @@ def test_slow_runs_and_more_requests_do_not_meet_the_goals() -> None:
     slow = Run(14.0, 10.0, 100, 60, engine=True)
 
     assert unmet(
-        slow, Run(1.0, 0.1, 4, 1, engine=True), Run(3.0, 0.2, 7, 1, engine=True), slow
+        slow, Run(1.0, 0.1, 4, 1, engine=True), Run(3.0, 0.2, 7, 1, engine=True), NOOP, slow
     ) == [
         ("first: time", "1.40 x"),
         ("removal: time", "1.40 x"),

@@ -175,6 +175,16 @@ def test_drift_finds_what_the_dashboard_changed(publisher: Publisher) -> None:
     assert found(publisher, StackState()).startswith(f"? {HOST}")
 
 
+def test_what_a_deployment_has_ended_is_no_drift(publisher: Publisher) -> None:
+    publisher.ingresses(ingress("web", HOST, host_header="inner.example.com", sso_roles="Member"))
+    publisher.deploy()
+    publisher.ingresses(ingress("web", HOST, sso="true"))
+
+    state = state_of(publisher, publisher.deploy())
+
+    assert found(publisher, state) == "Nothing differs from the last deployment."
+
+
 def test_drift_compares_nothing_that_it_could_not_read(publisher: Publisher) -> None:
     state = state_of(publisher, publisher.deploy())
     publisher.server.die("a test")

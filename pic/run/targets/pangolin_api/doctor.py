@@ -69,7 +69,7 @@ def _self_test(connected: Client, settings: Settings) -> Iterator[Finding]:
         elif result.untried:
             yield skipped(name, result.untried)
         else:
-            yield passed(name, "reads back as asked")
+            yield passed(name, "works, as read back")
 
 
 def _failed(name: str, error: PangolinError) -> Finding:

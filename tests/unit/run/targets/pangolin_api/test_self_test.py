@@ -73,7 +73,8 @@ def test_the_feature_that_pangolin_does_not_apply_is_named(
 def test_a_list_that_hides_the_login_is_named(server: Pangolin) -> None:
     server.alter = each_row("sso", lambda row: row.pop("sso"), r"resources\?")
 
-    assert "its list of resources does not show that login" in failures(server)["login"]
+    why = "Pangolin accepts it, but its list of resources does not show that login"
+    assert failures(server) == {"public host": why, "login": why}
 
 
 @pytest.mark.parametrize(
