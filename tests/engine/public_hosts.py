@@ -78,7 +78,8 @@ class Publisher:
         return answer(process.returncode, printed, errors)
 
     def up(self, *arguments: str, **env: str) -> Answer:
-        return self.pulumi("up", "--yes", "--skip-preview", *arguments, **env)
+        # As in a run of pic, all hosts wait for the caches of the proxy at the same time.
+        return self.pulumi("up", "--yes", "--skip-preview", "--parallel=32", *arguments, **env)
 
     def ids(self) -> dict[str, int]:
         """Return the id of each resource in Pangolin, by host; no host has two."""

@@ -109,7 +109,9 @@ CHANGED = {
 }
 TIGHTER = {
     "ruled": {"sso": "true", "rules": "- deny country AQ\n- deny ip 203.0.113.7"},
-    "members": {"sso-roles": "Devs", "backend-scheme": "https", "health-check-port": "8080"},
+    # The rewrite stays: another path with a check would answer 503 until its first verdict.
+    "members": {"sso-roles": "Devs", "backend-scheme": "https", "health-check-port": "8080"}
+    | {"rewrite-path": "/app", "rewrite-type": "exact"},
     "mailed": {"whitelist-emails": "ann@example.com", "sso": "false"},
 }
 

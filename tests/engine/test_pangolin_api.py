@@ -91,12 +91,12 @@ def test_a_run_sends_few_requests(public: PublicStage) -> None:
         LIST,
         *("GET /resource/1", "GET /resource/1/targets"),
         OPENAPI,
-        "POST /resource/1",
+        *("POST /resource/1", LIST),
     ]
     stage.ingress("shop", "shop")
     assert requests(public) == [
         *(LIST, OPENAPI, LIST),
-        *("PUT /org/home/resource", "POST /resource/2", "PUT /resource/2/target"),
+        *("PUT /org/home/resource", "POST /resource/2", LIST, "PUT /resource/2/target"),
     ]
     stage.delete_ingress("shop")
     assert requests(public) == [

@@ -119,6 +119,17 @@ def test_an_old_target_stays_until_the_new_one_is_healthy(version: Version) -> N
         assert (witness.violations, list(server.store.targets)) == ([], [2])
 
 
+def test_a_new_path_with_a_check_has_no_backend_until_its_first_verdict() -> None:
+    """Its router exists at once, and outranks the one that served the path."""
+    checked = wanted(targets=(replace(BOTH[1], health=Health(path="/up")),))
+    with pangolin() as (server, client):
+        resource = client.create(wanted())
+        server.watch = witness = Witness(reachable={HOST: "/api"})
+        client.sleep = lambda _: server.report_health("healthy")
+        bring(client, resource, checked)
+        assert [reach for _, reach in witness.history] == ["login", "nothing", "login"]
+
+
 def test_an_old_target_stays_if_the_new_one_never_is_healthy() -> None:
     checked = wanted(targets=(replace(OTHER, health=Health()),))
     with pangolin() as (server, client):
