@@ -37,11 +37,11 @@ T = TypeVar("T")
 class Pangolin(sdk.Provider):
     """The provider of the public hosts of one organisation."""
 
-    def __init__(self, connect: Connect, seen: Seen | None = None) -> None:
+    def __init__(self, connect: Connect, seen: Seen | None = None, calls: int = _CALLS) -> None:
         self._connect = connect
         self._seen = seen or Seen({}, lambda: 0.0)
         self._link: Link | None = None
-        self._threads = ThreadPoolExecutor(_CALLS, thread_name_prefix="pangolin")
+        self._threads = ThreadPoolExecutor(calls, thread_name_prefix="pangolin")
         self._is_cancelled = False
 
     async def get_schema(self, request: sdk.GetSchemaRequest) -> sdk.GetSchemaResponse:

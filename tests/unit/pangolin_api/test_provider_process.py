@@ -45,14 +45,14 @@ def test_a_cancel_refuses_what_waits_and_finishes_what_has_begun() -> None:
         raise PangolinError("it was tried")
 
     async def act() -> list[BaseException | sdk.ReadResponse]:
-        provider = Provider(connect)
+        provider = Provider(connect, calls=32)
         args = values.wrapped({"url": "http://127.0.0.1:9", "org": "home"})
         await provider.configure(
             sdk.ConfigureRequest({}, args, accept_secrets=True, accept_resources=True)
         )
         reads = [
             asyncio.ensure_future(provider.read(sdk.ReadRequest(URN, "1", {}, {})))
-            for _ in range(4096 + 8)
+            for _ in range(40)
         ]
         await asyncio.to_thread(begun.wait)
         ending = asyncio.ensure_future(provider.cancel())
@@ -65,7 +65,7 @@ def test_a_cancel_refuses_what_waits_and_finishes_what_has_begun() -> None:
 
     interrupted = "the run ended before this was done: run pic again to finish"
     assert set(messages) == {"it was tried", interrupted}
-    assert messages.count(interrupted) >= 8, "no more than 4096 have begun"
+    assert messages.count(interrupted) >= 8, "no more than 32 have begun"
 
 
 def test_the_provider_returns_its_schema() -> None:
