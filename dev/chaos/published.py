@@ -12,7 +12,7 @@ from dev.chaos.judge import HOSTILE, Observation
 from dev.chaos.routes import RouteWitness
 from dev.chaos.target import Object, Verdict, format_counts
 from dev.chaos.world import DOMAIN
-from dev.pangolin_api import V1_18, V1_22, Fault, Pangolin
+from dev.pangolin_api import PROFILES, Fault, Pangolin
 from dev.pangolin_api.server import ORG
 from pic.core import names
 from pic.core.model import PUBLIC_TYPE
@@ -123,9 +123,9 @@ class Published:
 
 @contextmanager
 def published(rng: random.Random) -> Iterator[Published]:
-    """Run a Pangolin of either dialect. The newer one accepts a second resource for a host."""
+    """Run a Pangolin of any profile. Some of them accept a second resource for a host."""
     witness = RouteWitness()
-    with Pangolin(version=rng.choice((V1_18, V1_22)), watch=witness) as pangolin:
+    with Pangolin(version=rng.choice(PROFILES), watch=witness) as pangolin:
         pangolin.store.domain(ORG, DOMAIN)
         yield Published(pangolin, witness, rng)
 

@@ -12,7 +12,7 @@ from pic.core.notices import Reason
 from pic.run.situation import Situation
 from tests.support.api import ingress
 from tests.support.pangolin_client import fails
-from tests.support.pangolin_server import on_each_profile
+from tests.support.pangolin_server import REAL, on_each_profile
 from tests.support.publishing import HOST, Publisher, publishing
 
 LIST = "GET /org/home/resources?page=1&pageSize=1000"
@@ -66,7 +66,8 @@ def test_sites_and_domains_of_another_organisation_do_not_count(publisher: Publi
 
 def test_nothing_of_430_resources_is_overlooked(publisher: Publisher) -> None:
     """The server returns 20 rows unless it is asked for more."""
-    hosts = [f"app-{number}.example.com" for number in range(430)]
+    # A real one takes minutes for all of them, so it gets the last 25.
+    hosts = [f"app-{number}.example.com" for number in range(405 if REAL else 0, 430)]
     for host in hosts:
         add_by_hand(publisher.server, host)
     publisher.ingresses(ingress("web", HOST, hosts[-1]))
