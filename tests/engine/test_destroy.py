@@ -107,6 +107,20 @@ def test_an_object_that_is_not_deleted_stops_no_other_and_keeps_the_register(sta
     assert stage.objects() == []
 
 
+def test_a_plain_destroy_that_fails_can_be_finished(stage: Stage) -> None:
+    stage.ingress("web", "www")
+    stage.pic("up")
+    www = ("PangolinResource", stage.name, stage.object("www")["metadata"]["name"])
+    command = ("destroy", "--yes", "--skip-preview", "--run-program", "--refresh=false")
+    codes = []
+
+    for label in ("pic.other", stage.label):
+        stage.cluster.patch(*www, {"metadata": {"labels": {STACK_LABEL: label}}})
+        codes.append(stage.pulumi(*command, PIC_RELEASE="1").code)
+
+    assert (codes, in_state(stage), stage.objects(), register(stage)) == ([1, 0], [], [], {})
+
+
 def test_a_pihole_that_is_gone_is_given_up(registry: Registry) -> None:
     stage = registry.stage
     registry.register("web", "www")

@@ -124,7 +124,7 @@ def _foreign(entries: Sequence[Raw]) -> Iterator[str]:
         urn, kind = text(entry.get("urn")), text(entry.get("type"))
         if kind.startswith(_PROVIDER):
             # The engine makes a default provider by itself. What uses one is foreign anyway.
-            if urn not in providers and not urn.rpartition("::")[2].startswith("default"):
+            if urn not in providers and not re.search(r"::default(_\d.*)?$", urn):
                 yield urn
         elif kind != STACK_TYPE and not _is_declared(entry, providers):
             yield urn

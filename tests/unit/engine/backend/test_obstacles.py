@@ -44,6 +44,7 @@ OF_USERS = [
     [entry(TYPE, "mine.example.com", DEFAULT, id="prod/mine")],
     [MINE, entry(TYPE, "mine.example.com", MINE, id="prod/mine")],
     [provider("pihole", "mine", clusterId="c")],
+    [provider("aws", "default-region")],
 ]
 
 
