@@ -24,7 +24,7 @@ UNCHANGED = "Nothing to do: everything is as it was deployed.\n"
 @pytest.fixture(scope="module")
 def release(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Provide the package of that release."""
-    command = ["git", "archive", BEFORE, "pic"]
+    command = ["git", "archive", BEFORE, "pic", "__main__.py"]
     result = subprocess.run(command, cwd=ROOT, capture_output=True, check=False)
     if result.returncode:
         pytest.skip("the history of this checkout does not go back to the last release")
@@ -37,19 +37,23 @@ def release(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @contextmanager
 def released(stage: Stage, release: Path) -> Iterator[None]:
     """Run that release in the project of a stage, with settings that it knows."""
-    link, file = stage.workspace.path / "pic", stage.workspace.path / "stacks"
-    current, path = link.readlink(), file / f"Pulumi.{stage.name}.yaml"
+    links = [stage.workspace.path / name for name in ("pic", "__main__.py")]
+    path = stage.workspace.path / "stacks" / f"Pulumi.{stage.name}.yaml"
     content = yaml.safe_load(path.read_text())
     for name in ("stackId", "registerNamespace", "operatorLimit"):
         content["config"].pop(f"pic:{name}")
     path.write_text(yaml.safe_dump(content))
-    link.unlink()
-    link.symlink_to(release)
+    relink(links, release.parent)
     try:
         yield
     finally:
+        relink(links, ROOT)
+
+
+def relink(links: list[Path], folder: Path) -> None:
+    for link in links:
         link.unlink()
-        link.symlink_to(current)
+        link.symlink_to(folder / link.name)
 
 
 def without_labels(live: Object) -> Object:
