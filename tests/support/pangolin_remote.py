@@ -176,6 +176,10 @@ class RemoteStore:
             _no_database("way to insert a second resource of a host")
         body = {"name": columns.pop("name", host), "http": True, "protocol": "tcp"}
         body |= {"domainId": DOMAIN, "subdomain": host.removesuffix(f".{BASE}")}
+        if "mode" in columns:
+            if self._version < V1_19:
+                pytest.skip("resources have a mode from Pangolin 1.19 on")
+            body["mode"] = columns.pop("mode")
         created = self._send("PUT", f"/org/{ORG}/resource", body)
         path = f"/resource/{created['resourceId']}"
         return Row(self._send("POST", path, columns) if columns else created)
@@ -214,6 +218,8 @@ _NEEDS = {
     "domain": "second base domain",
     "domains": "base domain to change",
     "policy": "shared policy",
+    "attach": "shared policy",
+    "inline": "rows to write",
     "migrate": "resource from before 1.19",
 }
 

@@ -30,8 +30,8 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
     with publishing(tmp_path) as publisher:
         publisher.ingresses(ingress("web", HOST))
         publisher.deploy()
-        resource = publisher.server.store.resources[publisher.id_of()]
-        resource.update(niceId="dusty-mole", name="of an operator")
+        theirs = {"niceId": "dusty-mole", "name": "of an operator"}
+        publisher.server.ask("POST", f"/resource/{publisher.id_of()}", theirs)
         register = publisher.situation().plan.register
         assert register is not None
         entry = register.hosts[HOST]
@@ -67,11 +67,11 @@ def test_a_host_is_taken_over_and_its_deviations_are_told(publisher: Publisher) 
 
 
 def test_a_login_of_pangolin_stays_until_its_loss_is_acknowledged(publisher: Publisher) -> None:
-    [row] = publisher.server.store.resources.values()
-    row["sso"] = True
+    publisher.server.ask("POST", "/resource/1", {"sso": True})
 
     moved = publisher.deploy(targets=BOTH)
 
+    [row] = publisher.server.store.resources.values()
     assert [it.verdict for it in moved.plan.held] == [Verdict.WEAKENED]
     assert (publisher.server.reach(HOST), row["niceId"][:4]) == ("login", "pic-")
 

@@ -15,6 +15,7 @@ from pic.run import published_status
 from pic.run.situation import Situation
 from pic.run.targets.pangolin_api import PangolinApi
 from tests.support.api import ingress
+from tests.support.pangolin_server import REAL
 from tests.support.publishing import HOST, Publisher, publishing
 
 OTHER = "other.example.com"
@@ -22,7 +23,7 @@ OTHER = "other.example.com"
 
 @pytest.fixture
 def publisher(tmp_path: Path) -> Iterator[Publisher]:
-    with publishing(tmp_path, V1_22) as publisher:
+    with publishing(tmp_path, None if REAL else V1_22) as publisher:
         yield publisher
 
 
