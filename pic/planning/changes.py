@@ -374,7 +374,7 @@ def _published_differences(resource: Resource, live: LiveResource) -> Iterator[F
     for path, (planned, found) in views.unequal(new, old, "spec"):
         yield FieldChange(path, found, planned)
     if live.unread:
-        yield FieldChange("spec.access", "unknown", new["access"])
+        yield FieldChange("spec.access", "unknown", "as asked")
 
 
 def spec_changes(new: Spec, old: Spec) -> Iterator[FieldChange]:

@@ -28,9 +28,12 @@ def read_again(situation: Situation) -> StatusReport:
     Raises:
         TargetError: Pangolin does not answer.
     """
-    # The list has neither paths nor policies, so this looks as closely as a run does.
-    closer = replace(situation.closer, everything=False)
-    snapshot, plan = planning.planned(situation.config, _listed(situation), closer)
+    listed = _listed(situation)
+    # This looks as closely as a run does, and at each block and rule, which the list does not show.
+    guarded = (it for it in listed.live if it.spec.http.block_access or it.spec.access.rules)
+    also = frozenset(live.published for live in guarded)
+    closer = replace(situation.closer, everything=False, also=also)
+    snapshot, plan = planning.planned(situation.config, listed, closer)
     if snapshot.silent:
         raise snapshot.silent.error
     return build_report(situation.config, snapshot, plan.resources)
@@ -119,10 +122,22 @@ def _of_access(
     if live.policy:
         is_short = planned.access.kept.protects or (planned.http.sso and not live.spec.http.sso)
         yield ReadyState.ERROR if is_short else ReadyState.READY, in_pangolin.shared_policy(live)
+    elif lacking := _lacking(live, planned):
+        yield ReadyState.ERROR, f"it lacks the {lacking} that is asked for: run pic up --full"
     if row.locks:
         yield ReadyState.READY, "it has a password, a PIN or a basic login that pic did not set"
     if not row.ssl:
         yield ReadyState.ERROR, "HTTPS is switched off in Pangolin: switch it on in the dashboard"
+
+
+def _lacking(live: LiveResource, planned: Spec) -> str:
+    has = live.spec
+    lacks = {
+        "block": planned.http.block_access and not has.http.block_access,
+        "login": planned.has_login and not has.has_login,
+        "list of rules": planned.access.rules and planned.access.rules != has.access.rules,
+    }
+    return next((name for name, is_missing in lacks.items() if is_missing), "")
 
 
 def _severity(state: ReadyState) -> int:

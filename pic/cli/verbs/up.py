@@ -45,7 +45,8 @@ def add(verbs: common.Verbs) -> None:
     verb.add_argument(
         "--full",
         action="store_true",
-        help="let the engine compare every resource, even if few or none seem to differ",
+        help="read and compare every resource, even if few or none seem to differ; this repairs"
+        " all that pic drift shows",
     )
     verb.add_argument(
         "--allow-held",
@@ -69,7 +70,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         )
     try:
         with deploying.stoppable():
-            deployment = deploying.prepare(options, environment)
+            deployment = deploying.prepare(options, environment, everything=options.full)
             # Before the question: no answer lets such a stack through.
             deployment.engine.obstacles().refuse(deployment.engine.stack)
             deployment = deploying.settled(deployment, options, environment)

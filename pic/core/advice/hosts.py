@@ -139,8 +139,8 @@ ADVICE: Mapping[Reason, Advice] = {
     ),
     Reason.INVALID_ANNOTATION: Advice(
         "The value of an annotation cannot be read.",
-        "Correct the value. The message says what is allowed. Until then sso and block-access "
-        "count as true.",
+        "Correct the value. The message says what is allowed. An sso or a block-access that "
+        "cannot be read counts as true.",
         Fate.HELD,
     ),
     Reason.INVALID_HOST: Advice(

@@ -246,6 +246,26 @@ def test_a_status_shows_a_password_and_tls_from_the_dashboard(publisher: Publish
     assert (status(publisher).url, status(publisher).readiness) == (f"http://{HOST}", "error")
 
 
+@pytest.mark.parametrize(
+    ("options", "field"),
+    [
+        ({"block_access": "true"}, "blockAccess"),
+        ({"sso": "true"}, "sso"),
+        ({"rules": "- deny path /*"}, "applyRules"),
+    ],
+)
+def test_a_status_fails_for_protection_that_the_dashboard_has_lifted(
+    publisher: Publisher, options: dict[str, str], field: str
+) -> None:
+    deployed(publisher, **options)
+    assert status(publisher).readiness == "ready"
+
+    publisher.server.ask("POST", "/resource/1", {field: False})
+
+    row = status(publisher)
+    assert (row.access, row.readiness, row.message[:8]) == ("public", "error", "it lacks")
+
+
 def test_a_probe_asks_for_a_path_that_the_list_does_not_show(publisher: Publisher) -> None:
     body = ingress("web", HOST)
     body["spec"]["rules"][0]["http"]["paths"][0]["path"] = "/docs"
