@@ -150,6 +150,7 @@ class Detail:
         seen: What the provider needs of it, as `pic.pangolin_api.seen` writes it.
         policy: The id of the shared policy that decides who passes; 0 for none.
         hides_users: Whether more users may pass than `access` has.
+        role_ids: The roles of `access` by their ids, like `user_ids`: a name may not say which.
     """
 
     enabled: bool
@@ -161,6 +162,8 @@ class Detail:
     seen: Raw = field(default_factory=dict, compare=False, repr=False)
     policy: int = 0
     hides_users: bool = False
+    role_ids: frozenset[int] = frozenset()
+    user_ids: frozenset[str] = frozenset()
 
 
 @frozen

@@ -19,7 +19,8 @@ from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw, text
 from pic.pangolin_api import access_inputs, inputs, lag, readback, resource
 from pic.pangolin_api.client import Client, Server
-from pic.pangolin_api.errors import GoneError, UnfinishedError
+from pic.pangolin_api.errors import GoneError, RejectedError, UnfinishedError
+from pic.pangolin_api.model import ENABLED, SSO, WHITELIST, Live, LiveTarget, Wanted
 from pic.pangolin_api.removing import Removals
 from pic.pangolin_api.seen import Seen
 from pic.provider import INTERRUPTED, NOT_CONFIGURED, values
@@ -204,13 +205,20 @@ def _update(link: Link, number: int, state: Raw, properties: Raw) -> lag.Lag:
     wanted, client = inputs.decode(access_inputs.ending(state, properties)), link.client
     asked = inputs.decode(resource.outputs(properties))
     earlier = lag.left(state, inputs.decode(state), asked, time.time())
+    if why := text(properties.get(resource.UNREAD)):
+        return _protect(
+            client, number, state, wanted, PangolinError(why, kind=FailureClass.INVALID)
+        )
     live = link.seen.take(client.reader.connection.url, number, wanted)
     if live is not None:
         # Where it has changed since, what follows finds out.
         with contextlib.suppress(GoneError):
             _refuse_another(number, live.host, text(live.fields.get("niceId")), state)
             return client.update(live, wanted, earlier)
-    live = client.reader.live(number, wanted)
+    try:
+        live = client.reader.live(number, wanted)
+    except RejectedError as error:
+        return _protect(client, number, state, wanted, error)
     if live is None:
         raise GoneError(
             f"host {wanted.host}: its resource {number} was deleted in Pangolin: run pic again",
@@ -218,6 +226,19 @@ def _update(link: Link, number: int, state: Raw, properties: Raw) -> lag.Lag:
         )
     _refuse_another(number, live.host, text(live.fields.get("niceId")), state)
     return client.update(live, wanted, earlier)
+
+
+def _protect(
+    client: Client, number: int, state: Raw, wanted: Wanted, why: PangolinError
+) -> lag.Lag:
+    """Fail the update of a resource that only the list shows, but send its block and its login."""
+    row = client.catalogue.row(number)
+    if row is None:
+        raise why
+    _refuse_another(number, row.host, row.nice_id, state)
+    fields = {SSO: row.sso, WHITELIST: row.whitelist, ENABLED: row.enabled}
+    targets = tuple(LiveTarget(target.id, {}) for target in row.targets)
+    return client.update(Live(number, row.host, fields, targets, unread={"resource": why}), wanted)
 
 
 def _remove(link: Link, number: int, state: Raw) -> None:

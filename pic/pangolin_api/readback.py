@@ -103,8 +103,6 @@ def _login(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Gap]:
 
 
 def _members(live: Live, wanted: Wanted) -> Iterator[Gap]:
-    for part, error in live.unread.items():
-        yield Gap(f"its {part} cannot be read ({error})", opens=True)
     if wanted.roles is not None:
         yield from _listed("role", live.roles, wanted.roles, opens=wanted.sso)
     if wanted.users is not None:

@@ -18,6 +18,8 @@ from pic.planning import hosts
 HOST, TARGETS = "host", "targets"
 # pic's own note of whose the host is. Pangolin never sees it.
 OBJECT = "object"
+# Why the run could not read a host that has to stay as it is. Then only its protection is sent.
+UNREAD = "unread"
 _PLACE = ("domainId", "subdomain")
 _FLAGS = ("sso", "blockAccess", "enabled")
 _REQUIRED = (HOST, "niceId", "domainId", TARGETS)
@@ -53,6 +55,7 @@ _FIELDS: Mapping[str, Mapping[str, object]] = {
     },
     **access_inputs.FIELDS,
     OBJECT: {**_TEXT, "description": "The object that declares the host; not sent."},
+    UNREAD: {**_TEXT, "description": "Why pic has not read the host; then it is only protected."},
 }
 SCHEMA = {
     "name": "pangolin",
@@ -265,7 +268,7 @@ def is_same(host: str, nice_id: str, state: Raw) -> bool:
 
 
 def _normal(properties: Raw) -> dict[str, object]:
-    texts = {name: text(properties.get(name)) for name in (HOST, "niceId", *_PLACE, OBJECT)}
+    texts = {name: text(properties.get(name)) for name in (HOST, "niceId", *_PLACE, OBJECT, UNREAD)}
     return {
         **{name: value for name, value in texts.items() if value},
         "sso": properties.get("sso") is not False,

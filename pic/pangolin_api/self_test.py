@@ -171,6 +171,8 @@ class _Test:
 
     def _check(self, wanted: Wanted) -> None:
         live = self._live(wanted)
+        for error in live.unread.values():
+            raise error
         problems = [
             readback.unknown(live, wanted),
             *(gap.text for gap in readback.gaps(live, wanted)),

@@ -191,7 +191,10 @@ class Update:
             NotInForceError: It differs. Where it is more open, the host is switched off.
         """
         wanted = self._own()
-        gaps = readback.gaps(self._in_force(wanted), wanted, is_final=is_final)
+        live = self._in_force(wanted)
+        for error in live.unread.values():
+            raise error
+        gaps = readback.gaps(live, wanted, is_final=is_final)
         if gaps:
             raise self._not_in_force(gaps)
         self._is_unconfirmed = self._is_new = False

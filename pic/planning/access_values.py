@@ -161,7 +161,9 @@ _VALUES: Mapping[str, Callable[[str], str]] = {
 
 def is_possible(rule: AccessRule) -> bool:
     """Say whether a rule can concern a visitor; an earlier pic let through some that cannot."""
-    return rule.match != "country" or rule.value in COUNTRIES
+    if rule.match == "path":
+        return not re.search(r"\?|//|%(?![0-9A-Fa-f]{2})", rule.value)
+    return rule.value in COUNTRIES if rule.match == "country" else "%" not in rule.value
 
 
 def host_name(text: str) -> str:

@@ -25,6 +25,7 @@ _ESCAPES = re.compile(r"(?:%[0-9A-Fa-f]{2})+")
 # The proxy leaves these encoded.
 _RESERVED = "%:/?#[]@!$&'()*+,;="
 _NAMED_GROUP = re.compile(r"(\\.)|\(\?P<")
+_ADDED = re.compile(r"\(\?:[0-9a-f]{8}\)\{0\}|\(\?:\\x[0-9a-f{}]+\|([%0-9A-F]+)\)")
 _FLAGS = re.compile(r"\\.|(\(\?[-imsU]+[):])")
 
 
@@ -49,6 +50,11 @@ def served(targets: Sequence[Target]) -> list[Target]:
     for target in readable:
         paths[key(target)].add(target.path)
     return [_distinct(it) if len(paths[key(it)]) > 1 else it for it in readable]
+
+
+def unmarked(expression: str) -> str:
+    """Return an expression without what `served` has added to it."""
+    return _ADDED.sub(lambda it: it[1] or "", expression)
 
 
 def _readable(target: Target) -> Target:

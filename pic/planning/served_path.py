@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterable
 
 from pic.core.model import Target
+from pic.planning import routers
 
 ROOT, _BELOW = "/", "(/|$)"
 _ESCAPED = re.compile(r"\\(\W)")
@@ -22,7 +23,8 @@ def served_path(targets: Iterable[Target]) -> str:
 def _plain(target: Target) -> str:
     path = target.path or ROOT
     if target.match == "regex":
-        if not path.endswith(_BELOW):
+        end = next((it for it in (_BELOW, "$") if path.endswith(it)), None)
+        if end is None:
             return ""
-        path = _ESCAPED.sub(r"\1", path.removeprefix("^").removesuffix(_BELOW))
+        path = _ESCAPED.sub(r"\1", routers.unmarked(path).removeprefix("^").removesuffix(end))
     return path if _PLAIN.fullmatch(path) else ""

@@ -233,3 +233,14 @@ def test_headers_go_under_their_new_name_too() -> None:
         change(client, wanted(headers=()))
 
         assert "blue" not in repr(server.store.resources[1])
+
+
+def test_a_read_back_that_fails_for_a_moment_disables_nothing(
+    server: Pangolin, client: Client
+) -> None:
+    client.create(PUBLIC)
+    server.inject(Fault("answer", method="GET", path="/rules", skip=1, times=3, status=500))
+
+    change(client, wanted(sso=False, rules=DROP))
+
+    assert (server.reach(HOST), server.faults_left) == ("denied", [])

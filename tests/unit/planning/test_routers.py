@@ -6,6 +6,7 @@ import re2
 from pic.core.ingress import PathType
 from pic.core.model import Target
 from pic.planning import paths, routers
+from pic.planning.served_path import served_path
 
 LONG = "/" + "k" * 44
 
@@ -64,3 +65,9 @@ def test_an_expression_with_flags_cannot_be_rewritten(path: str, *, is_dropped: 
     match = paths.translate(path, PathType.IMPLEMENTATION_SPECIFIC, regex=True)
 
     assert bool(routers.unrewritable(match)) is is_dropped
+
+
+@pytest.mark.parametrize("kind", [PathType.PREFIX, PathType.EXACT])
+@pytest.mark.parametrize("asked", [("/caf%C3%A9",), (f"{LONG}1", f"{LONG}2")])
+def test_a_probe_finds_the_path_again(asked: tuple[str, ...], kind: PathType) -> None:
+    assert served_path(routers.served([target(it, kind) for it in asked])) == asked[0]

@@ -1,14 +1,15 @@
 """Translates access as code between what planning says and what Pangolin has."""
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any, TypedDict, TypeVar
 
 from pic.core import headers
-from pic.core.access import NO_ACCESS, Access, AccessRule, Health
+from pic.core.access import Access, AccessRule, Health
 from pic.core.json_values import Raw, integer, text
 from pic.core.model import Target
-from pic.core.published import Members
+from pic.core.published import Detail, Members
 from pic.pangolin_api import model, targets
 from pic.planning import members as naming
 
@@ -111,23 +112,20 @@ class Fields(TypedDict):
     headers: tuple[str, ...] | None
 
 
-def wanted(access: Access, known: Members | None, live: Access = NO_ACCESS) -> Fields:
+def wanted(access: Access, known: Members | None, live: Detail | None = None) -> Fields:
     """Return the fields of a wanted resource that say the same.
 
     Args:
         access: What is planned.
         known: The roles and users of the organisation.
-        live: What the resource has, which stays where roles or users could not be listed.
+        live: The resource. Its members stay where their names no longer say who they are.
     """
-    who = known or Members()
-    roles, users, emails = access.roles, access.users, access.emails
-    if roles and "roles" in who.unread:
-        roles = live.roles
-    if users and "users" in who.unread:
-        users = live.users
+    who, emails = known or Members(), access.emails
+    roles = {it: naming.role_name(who, it) for it in (live.role_ids if live else ())}
+    users = {it: naming.user_name(who, it) for it in (live.user_ids if live else ())}
     return {
-        "roles": None if roles is None else _ids(roles, who, naming.role_id),
-        "users": None if users is None else _ids(users, who, naming.user_id),
+        "roles": _ids(access.roles, partial(naming.role_id, who), roles, "roles" in who.unread),
+        "users": _ids(access.users, partial(naming.user_id, who), users, "users" in who.unread),
         "emails": None if emails is None else frozenset(emails),
         "rules": None if access.rules is None else tuple(numbered(access.rules)),
         "host_header": access.host_header,
@@ -138,11 +136,19 @@ def wanted(access: Access, known: Members | None, live: Access = NO_ACCESS) -> F
 
 
 def _ids(
-    names: Sequence[str], known: Members, find: Callable[[Members, str], Id | None]
-) -> frozenset[Id]:
+    names: Sequence[str] | None,
+    find: Callable[[str], Id | None],
+    live: Mapping[Id, str],
+    is_unlisted: bool,  # noqa: FBT001 - one caller
+) -> frozenset[Id] | None:
     """Return the ids. A held host may remember one who is deleted, and so lets no one pass."""
-    ids = (find(known, name) for name in names)
-    return frozenset(it for it in ids if it is not None)
+    if not names:
+        return None if names is None else frozenset()
+    ids: set[Id] = {it for it, name in live.items() if is_unlisted or name in names}
+    for name in names:
+        if (found := find(name)) is not None:
+            ids.add(found)
+    return frozenset(ids)
 
 
 def numbered(rules: Sequence[AccessRule]) -> Iterator[model.Rule]:

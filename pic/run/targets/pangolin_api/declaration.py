@@ -3,13 +3,13 @@
 from collections.abc import Mapping
 
 from pic.core import names
-from pic.core.access import NO_ACCESS
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.model import OBJECT, PUBLIC_TYPE, LiveResource, Plan, Resource, Snapshot
 from pic.core.published import Published
 from pic.pangolin_api import inputs, naming
 from pic.pangolin_api.model import Target, Wanted
+from pic.pangolin_api.resource import UNREAD
 from pic.planning import publishing
 from pic.planning.changes import differences
 from pic.run.targets.interface import Declaration, Declarations, HookSet, Provider
@@ -78,7 +78,8 @@ class _Rows:
 
 
 def _declaration(resource: Resource, rows: _Rows, live: LiveResource | None) -> Declaration:
-    if resource.held and live and live.shallow:
+    unread = live.unread if resource.held and live and live.shallow else None
+    if unread == "":
         # Its paths are unknown, so declaring it could open more than is open now.
         raise PangolinError(
             f"host {resource.host} has to stay as it is, but pic has not read all of it: run pic"
@@ -87,6 +88,8 @@ def _declaration(resource: Resource, rows: _Rows, live: LiveResource | None) -> 
         )
     wanted = _wanted(resource, rows, live)
     properties = {**inputs.encode(wanted), OBJECT: "/".join(resource.key)}
+    if unread:
+        properties[UNREAD] = unread
     import_id = str(live.published) if live and resource.adopts else ""
     return Declaration(resource.host, properties, import_id)
 
@@ -103,6 +106,8 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
     domain = http.domain_id or getattr(published.domain_named(base), "id", "")
     number = live.published if live else 0
     placed, detail = publishing.placed(published, resource, number), published.details.get(number)
+    if resource.held and live and live.shallow:
+        placed = []  # the provider leaves them
     # Only a move needs the id, so a host that has lost its base domain can still be closed.
     domain = domain or (_NO_DOMAIN if live else "")
     if not domain or placed is None:
@@ -134,7 +139,7 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
         sso=bool(http.sso),
         block=bool(http.block_access),
         enabled=spec.enabled is not False,
-        **access.wanted(spec.access, published.members, detail.access if detail else NO_ACCESS),
+        **access.wanted(spec.access, published.members, detail),
     )
 
 

@@ -293,6 +293,8 @@ def _detail(live: model.Live, asked: Access) -> Detail:
         seen=seen.encode(live),
         policy=live.policy or 0,
         hides_users=live.hides_users,
+        role_ids=live.roles,
+        user_ids=live.users,
     )
 
 

@@ -5,8 +5,9 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from grpc.aio import AioRpcError
 
-from dev.pangolin_api import V1_22, Fault, Visitor, each_row
+from dev.pangolin_api import V1_22, Fault, Pangolin, Visitor, each_row
 from pic.cluster.status import StatusRow
 from pic.core.access import Access, rule
 from pic.core.errors import PangolinError
@@ -14,7 +15,8 @@ from pic.core.notices import Reason
 from pic.run import published_status
 from pic.run.situation import Situation
 from pic.run.targets.pangolin_api import PangolinApi
-from tests.support.api import ingress
+from tests.support.api import ingress, serving
+from tests.support.pangolin_provider import with_provider
 from tests.support.pangolin_server import REAL
 from tests.support.publishing import HOST, Publisher, publishing
 
@@ -73,8 +75,11 @@ def test_a_login_that_an_ingress_drops_is_no_mistake_of_pic(publisher: Publisher
     assert "mistake" not in held.reason
 
 
-def test_a_country_that_never_existed_is_corrected_without_a_hold(publisher: Publisher) -> None:
-    as_released(publisher, deployed(publisher), access=Access(rules=(rule("deny country XX"),)))
+@pytest.mark.parametrize("line", ["deny country XX", "deny path /a?b", "deny ip fe80::1%eth0"])
+def test_a_rule_that_never_existed_is_corrected_without_a_hold(
+    publisher: Publisher, line: str
+) -> None:
+    as_released(publisher, deployed(publisher), access=Access(rules=(rule(line),)))
 
     assert deployed(publisher, rules="- deny country NL").plan.held == ()
     assert publisher.server.reach(HOST) == "denied"
@@ -227,6 +232,35 @@ def test_a_resource_that_cannot_be_read_stops_no_other(publisher: Publisher) -> 
     assert situation.unread_targets == {}
     assert Reason.ACCESS_NOT_MANAGED in reasons(situation)
     assert [it.inputs["blockAccess"] for it in publisher.declarations(situation)] == [True, False]
+
+
+def test_a_held_host_that_cannot_be_read_keeps_its_targets_and_gets_its_block(
+    publisher: Publisher,
+) -> None:
+    [state] = publisher.declarations(deployed(publisher))
+    server = publisher.server
+    server.inject(Fault("answer", method="GET", path="/1/targets", times=9, status=400))
+    publisher.ingresses(ingress("web", HOST, sso_roles="Unknown", block_access="true"))
+    [declared] = publisher.declarations(publisher.situation())
+    server.heal()
+    before = server.store.targets_of(1)
+
+    with pytest.raises(AioRpcError, match="pic cannot read its resource"):
+        with_provider(server, lambda calls: calls.update("1", state.inputs, declared.inputs))
+
+    assert (server.reach(HOST), server.store.targets_of(1)) == ("blocked", before)
+
+
+def test_a_user_stays_whose_email_a_second_user_gets(tmp_path: Path) -> None:
+    with serving() as api, Pangolin() as server:
+        api.kubeconfig(tmp_path / "config")
+        publisher = Publisher(api, server, tmp_path, {})
+        ann = Visitor(user=server.store.user("home", "ann@example.com"))
+        deployed(publisher, sso_users="ann@example.com")
+        server.store.user("home", "ann@example.com")
+
+        assert reasons(publisher.deploy()) == [Reason.INVALID_ANNOTATION]
+        assert server.reach(HOST, visitor=ann) == "open"
 
 
 def test_a_resource_of_another_mode_is_no_unfinished_create(publisher: Publisher) -> None:
