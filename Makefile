@@ -94,7 +94,7 @@ fmt: setup ## Formats the code
 	@$(VENV)/bin/ruff format .
 	@$(VENV)/bin/ruff check --fix .
 
-lint: setup ## Runs ruff, mypy for Linux and for macOS, and the import contracts, and counts the "no cover" marks
+lint: setup ## Runs ruff, mypy on the source for Linux and for macOS, and the import contracts, and counts the "no cover" marks
 	@$(VENV)/bin/ruff check .
 	@$(VENV)/bin/ruff format --check .
 	@$(VENV)/bin/mypy

@@ -1,5 +1,6 @@
 name: pic
 description: Exposes Kubernetes Ingresses through Pangolin
+requiredPulumiVersion: ">=3.227.0"
 runtime:
   name: python
   options:

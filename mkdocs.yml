@@ -60,6 +60,7 @@ nav:
       - permissions.md
       - capabilities.md
       - logs.md
+      - compatibility.md
       - httproute-reference.md
       - httproute-conformance.md
       - changelog.md

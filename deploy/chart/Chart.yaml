@@ -2,6 +2,6 @@ apiVersion: v2
 name: pic
 description: Exposes Ingresses and HTTPRoutes through Pangolin, and registers them in Pi-hole.
 type: application
-version: 0.1.0
-appVersion: 0.1.0
+version: 0.2.0
+appVersion: 0.2.0
 home: https://github.com/pangolin-ingress-controller/pic

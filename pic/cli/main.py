@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from difflib import get_close_matches
 from importlib import import_module
 from itertools import pairwise
+from types import ModuleType
 from typing import NoReturn
 
 from pic.cli import common
@@ -195,3 +196,12 @@ def _run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         logs.log(logs.ERROR, "unexpected error", error=traceback.format_exc(), exit_code=1)
         return 1
     return exit_code
+
+
+class _Command(ModuleType):
+    """Lets this module be called: the command of the first release calls `pic.cli.main()`."""
+
+    __call__ = staticmethod(main)
+
+
+sys.modules[__name__].__class__ = _Command

@@ -1,13 +1,19 @@
-"""Reads the installed version of pic."""
+"""Names the pic that runs: its release, and a digest of its source."""
 
-from importlib.metadata import PackageNotFoundError, version
+import hashlib
+from functools import cache
+from pathlib import Path
 
 DISTRIBUTION = "pangolin-ingress-controller"
+# The image and the pipelines run pic without installing it, so no metadata can say this.
+RELEASE = "0.2.0"
+_PACKAGE = Path(__file__).parents[1]
 
 
-def installed_version(distribution: str = DISTRIBUTION) -> str:
-    """Return the version of pic; `uninstalled` in a checkout that is not installed as a package."""
-    try:
-        return version(distribution)
-    except PackageNotFoundError:
-        return "uninstalled"
+@cache
+def installed_version(package: Path = _PACKAGE) -> str:
+    """Return a version such as `0.2.0+1f3a9c2e`, which is the same wherever one commit runs."""
+    digest = hashlib.sha256()
+    for name in sorted(path.relative_to(package).as_posix() for path in package.rglob("*.py")):
+        digest.update(b"\0".join((name.encode(), (package / name).read_bytes(), b"")))
+    return f"{RELEASE}+{digest.hexdigest()[:8]}"

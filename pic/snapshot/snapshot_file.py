@@ -19,6 +19,7 @@ from pic.core.published import Published
 from pic.core.unread import Silent, Unanswered
 from pic.planning import dns_requests
 from pic.settings import permissions
+from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import assemble, pangolin, privacy, projection, published_file
 from pic.snapshot.assemble import RawSnapshot
@@ -142,6 +143,7 @@ def read(path: str, settings: Settings, stdin: BinaryIO) -> RawSnapshot:
     """
     where = "stdin" if path == STDIN else path
     content = _decoded(where, _bytes(path, stdin))
+    content = _with_register(content, settings)
     _check_settings(where, content, settings)
     cluster_id = content.get("clusterId")
     if not isinstance(cluster_id, str):
@@ -193,6 +195,17 @@ def _decoded(where: str, data: str | bytes) -> Raw:
     if version != VERSION:
         _refuse(where, f"the file has version {json.dumps(version)}, but pic reads {VERSION}")
     return content
+
+
+def _with_register(content: Raw, settings: Settings) -> Raw:
+    """Give a file of the first release, which has no time, the register that it had: none yet."""
+    listings, objects = content.get("listings"), content.get("objects")
+    wanted = [name for name in listing_names(settings) if name.startswith("configmaps")]
+    if "now" in content or not isinstance(listings, list) or not isinstance(objects, dict):
+        return content
+    if CONFIG_MAP in objects or all(name in listings for name in wanted):
+        return content
+    return {**content, "listings": [*listings, *wanted], "objects": {**objects, CONFIG_MAP: []}}
 
 
 def _check_settings(where: str, content: Raw, settings: Settings) -> None:

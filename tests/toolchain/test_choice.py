@@ -57,7 +57,7 @@ def test_a_cli_that_is_too_old_is_not_used(machine: Machine, version: str, repor
 
     assert str(raised.value) == (
         f"pulumi: PIC_TOOLCHAIN=path, but pulumi on PATH has {reported}, "
-        "but 3.200 or newer is needed"
+        "but 3.227 or newer is needed"
     )
 
 

@@ -37,7 +37,7 @@ spec:
     spec:
       # The image from deploy/Containerfile. The `images` field of kustomize does not reach this one,
       # so patch it.
-      image: pic:0.1.0
+      image: pic:0.2.0
       podTemplate:
         metadata:
           labels: {app.kubernetes.io/name: pic, app.kubernetes.io/component: up}

@@ -10,7 +10,8 @@ from pic.run.doctor_context import DoctorContext
 
 Version = tuple[int, int, int]
 
-CLI_MINIMUM = (3, 200, 0)
+# The first with an exit code for a stack that does not exist. Pulumi.yaml demands the same.
+CLI_MINIMUM = (3, 227, 0)
 PLUGIN_MINIMUM, PLUGIN_END = (4, 25, 0), (5, 0, 0)
 PLUGIN, SDK = "resource-kubernetes", "pulumi-kubernetes"
 REQUIREMENTS = "requirements.txt"

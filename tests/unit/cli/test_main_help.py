@@ -1,20 +1,20 @@
 """Tests how the command line helps: version, typos, pages and completion."""
 
 import subprocess
-from importlib.metadata import version
 
 import pytest
 
 from pic.cli import main
+from pic.core.version import installed_version
 from tests.support.deploying import Capture
 from tests.support.fakes import run_pic
 
 
-def test_the_version_is_that_of_the_distribution(capsys: Capture) -> None:
+def test_the_version_is_printed(capsys: Capture) -> None:
     with pytest.raises(SystemExit, match="0"):
         main.main(["--version"])
 
-    assert capsys.readouterr() == (f"pic {version('pangolin-ingress-controller')}\n", "")
+    assert capsys.readouterr() == (f"pic {installed_version()}\n", "")
 
 
 @pytest.mark.parametrize(

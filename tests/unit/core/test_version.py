@@ -1,8 +1,23 @@
-"""The installed version of pic."""
+"""The version of pic."""
 
-from pic.core.version import installed_version
+import tomllib
+from pathlib import Path
+
+from dev.workspace import ROOT
+from pic.core.version import RELEASE, installed_version
 
 
-def test_the_version_of_a_missing_distribution_is_uninstalled() -> None:
-    assert installed_version() != "uninstalled"
-    assert installed_version("no-such-distribution") == "uninstalled"
+def version_of(folder: Path, source: str) -> str:
+    folder.mkdir()
+    (folder / "a.py").write_text(source)
+    return installed_version(folder)
+
+
+def test_the_version_tells_sources_apart_and_not_places(tmp_path: Path) -> None:
+    here, there = version_of(tmp_path / "here", "1"), version_of(tmp_path / "there", "1")
+
+    assert here == there != version_of(tmp_path / "later", "2")
+
+
+def test_the_release_is_that_of_the_distribution() -> None:
+    assert tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["version"] == RELEASE

@@ -13,7 +13,7 @@ from pic.core.findings import Finding, failed, passed, skipped
 from tests.support.doctor_contexts import FakeCheckout
 
 WANTED = metadata.version("pulumi-kubernetes")
-REMEDY = "install Pulumi 3.200.0 or newer"
+REMEDY = "install Pulumi 3.227.0 or newer"
 
 
 @pytest.fixture
@@ -37,7 +37,7 @@ def test_a_missing_cli_is_a_failure(checkout: FakeCheckout) -> None:
     )
 
 
-@pytest.mark.parametrize("output", ["v3.274.1\n", "3.200.0-dev.0+x"])
+@pytest.mark.parametrize("output", ["v3.274.1\n", "3.227.0-dev.0+x"])
 def test_a_new_enough_cli_passes(checkout: FakeCheckout, output: str) -> None:
     checkout.answer("version", output)
     number = output.strip().removeprefix("v").partition("-")[0]
