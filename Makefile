@@ -10,6 +10,8 @@ TRY := .toolchain/try
 MOTO := .toolchain/moto
 # Most tests of the engine wait for processes. Three workers keep two processors busy.
 WORKERS ?= 3
+# The markers of the tests that need more than Python.
+HEAVY := engine or cluster or browser
 # The modules whose server can be a real Pangolin. The tests of safety make thousands of changes, in the simulated one.
 REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py tests/unit/pangolin_api \
   tests/unit/run/targets/pangolin_api tests/engine/test_pangolin_provider.py tests/engine/test_visitors.py \
@@ -17,7 +19,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py tes
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel tutorial docs-site lock toolchain servers cluster pihole pangolin kubectl fmt lint test test-fast test-pangolin record-pangolin cases kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel tutorial docs-site lock toolchain servers cluster pihole pangolin kubectl fmt lint test test-fast test-all test-pangolin record-pangolin cases kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
 
 help: ## Lists the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  \033[1m%-13s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -102,11 +104,17 @@ lint: setup ## Runs ruff, mypy on the source for Linux and for macOS, and the im
 	@$(VENV)/bin/lint-imports --no-logo
 	@$(PY) -m dev.marks
 
-test: toolchain servers ## Runs every test but that of the tutorial, and measures the coverage of pic/
-	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup --ignore tests/installed --cov --cov-report=term
+test: setup ## Runs every test that needs nothing but Python, in a few minutes
+	@$(PY) -m pytest -q -n $(WORKERS) --dist worksteal -m "not ($(HEAVY))" --ignore tests/installed $(ARGS)
+	@echo "make test-all adds the tests on the real engine, the real API server and a browser, and the tutorial."
+	@echo "It also installs helm and dnsmasq, without which some tests here are skipped."
 
-test-fast: setup ## Runs the tests that need neither a cluster nor the engine
-	@$(PY) -m pytest -q -n $(WORKERS) --dist worksteal tests/unit tests/scenarios tests/program tests/deploy tests/dev tests/docs tests/support
+test-fast: test ## Is another name of test
+
+test-all: toolchain servers ## Runs every test once, with all that they need, and measures the coverage of pic/
+	@$(MAKE) --no-print-directory test ARGS="--cov --cov-report=term"
+	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY)" --ignore tests/installed
+	@$(MAKE) --no-print-directory tutorial
 
 test-pangolin: toolchain ## Runs tests against the real Pangolin of PANGOLIN_TEST_URL, PANGOLIN_TEST_ORG and PANGOLIN_TEST_KEY
 	@test -n "$$PANGOLIN_TEST_URL" || { echo "test-pangolin: set PANGOLIN_TEST_URL: see CONTRIBUTING.md"; exit 1; }
@@ -116,11 +124,8 @@ record-pangolin: setup ## Records the answers of that Pangolin, which the simula
 	@test -n "$(VERSION)" || { echo "record-pangolin: name the server's version: make record-pangolin VERSION=1.22.0"; exit 1; }
 	@$(PY) -m dev.pangolin_api.recording tests/dev/recordings/pangolin-$(VERSION).jsonl
 
-cases: setup ## Runs the cases in every folder ../shared/cases*, if there is one
-	@failed=0; for folder in $(wildcard ../shared/cases*); do \
-	  echo "cases: $$folder"; $(PY) $$folder/run_cases.py $$folder --project . --python $(PY) || failed=1; done; \
-	if test -z "$(wildcard ../shared/cases*)"; then echo "cases: ../shared/cases* does not exist, so no case runs"; fi; \
-	exit $$failed
+cases: setup ## Plans the inputs in tests/cases, which other tools got wrong; make test does that too
+	@$(PY) -m pytest -q tests/cases
 
 kills: setup toolchain ## Kills 20 deployments at random moments, 20 through a proxy, 20 of Pangolin itself and 20 migrations: one more run must repair each
 	@PIC_KILLS=20 $(PY) -m pytest -q tests/engine/test_killed.py tests/engine/test_killed_public.py tests/engine/test_migration.py
@@ -175,11 +180,9 @@ demo-pihole: setup ## Shows the Pi-hole target on a temporary cluster, in less t
 	@$(PY) -m dev.pihole fetch
 	@$(PY) -m dev.demo_pihole
 
-ci: setup ## Runs lint, test, cases, tutorial and docs-site, as .ci/run does
+ci: setup ## Runs lint, test-all with test in it, and docs-site, as .ci/run does
 	@$(MAKE) --no-print-directory lint
-	@$(MAKE) --no-print-directory test
-	@$(MAKE) --no-print-directory cases
-	@$(MAKE) --no-print-directory tutorial
+	@$(MAKE) --no-print-directory test-all
 	@$(MAKE) --no-print-directory docs-site
 
 clean: ## Removes everything that the targets create in the checkout

@@ -1,5 +1,7 @@
 """Asks pic's plans the requests of the conformance tests of the Gateway API."""
 
+import pytest
+
 from dev import docs
 from dev.gateway_api import reference
 from dev.gateway_api.conformance import Verdict, judge
@@ -7,6 +9,7 @@ from dev.gateway_api.expectations import Expectation
 from dev.gateway_api.objects import HOST, gateway, route, rule
 
 
+@pytest.mark.cluster  # Go downloads the requests, together with the CRDs of the control plane
 def test_no_request_gets_a_wrong_answer() -> None:
     page = docs.conformance_page()
 
