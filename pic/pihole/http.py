@@ -193,7 +193,8 @@ class Client:
         match error:
             case ssl.SSLCertVerificationError():
                 return self._untrusted(error)
-            case ssl.SSLEOFError() | ConnectionResetError():
+            # Which error a closed handshake is depends on the versions of Python and OpenSSL.
+            case ssl.SSLEOFError() | ssl.SSLZeroReturnError() | ConnectionResetError():
                 problem = "Pi-hole closed the connection without an answer"
                 advice = self._closed
             case ssl.SSLError():
