@@ -18,6 +18,7 @@ from pic.run.targets.pangolin_api import PangolinApi
 from tests.support.api import ingress, serving
 from tests.support.pangolin_provider import with_provider
 from tests.support.pangolin_server import REAL
+from tests.support.provider import Calls
 from tests.support.publishing import HOST, Publisher, publishing
 
 OTHER = "other.example.com"
@@ -103,6 +104,36 @@ def test_an_interval_from_the_dashboard_stays(publisher: Publisher) -> None:
     deployed(publisher, health_check_path="/ready")
 
     assert (row["hcPath"], row["hcInterval"]) == ("/ready", 7)
+
+
+def test_a_check_of_the_backends_own_port_settles(publisher: Publisher) -> None:
+    deployed(publisher, health_check_port="80")
+
+    assert not publisher.situation(everything=True).changes
+
+
+def test_a_rewrite_that_pangolin_would_drop_is_refused(publisher: Publisher) -> None:
+    body = ingress("web", HOST, path_regex="true", rewrite_path="/app")
+    [path] = body["spec"]["rules"][0]["http"]["paths"]
+    path.update(path="/(?i)docs", pathType="ImplementationSpecific")
+    publisher.ingresses(body)
+
+    situation = publisher.situation()
+
+    assert (reasons(situation), situation.plan.resources) == ([Reason.INVALID_PATH], ())
+
+
+def test_a_refresh_does_not_store_what_is_unread_as_absent(publisher: Publisher) -> None:
+    [state] = publisher.declarations(deployed(publisher, rules="- deny path /*"))
+    publisher.server.alter = each_row("sso", lambda row: row.pop("sso"))
+
+    async def refresh(calls: Calls) -> tuple[object, object]:
+        found = await calls.read("1", state.inputs, state.inputs)
+        return found["inputs"], (await calls.diff("1", found["properties"], state.inputs))[
+            "changes"
+        ]
+
+    assert with_provider(publisher.server, refresh) == (state.inputs, "DIFF_SOME")
 
 
 def test_all_countries_are_not_everyone(publisher: Publisher) -> None:
