@@ -38,9 +38,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     drifted = drift.find(deployment.engine.state(), situation)
     if options.output == "json":
         print(json.dumps(drift.as_json(drifted), indent=2, ensure_ascii=False))
-    else:
+    elif drifted or drifted.unread_targets or not situation.partly_unread:
         print(drift.as_text(drifted))
-    for error in situation.unread_targets.values():
+    for error in (*situation.unread_targets.values(), *situation.partly_unread.values()):
         # A job that raises an alarm must not report "nothing differs" without having looked.
         raise error
     return DIFFERENT if drifted and options.expect_no_changes else 0

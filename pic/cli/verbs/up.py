@@ -2,6 +2,7 @@
 
 import argparse
 from collections.abc import Mapping
+from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -76,6 +77,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
             deployment = deploying.settled(deployment, options, environment)
             asking.ask(deployment.situation, options, environment)
             result = _up(deployment, options)
+            # The other hosts are done by now, but the run must not end as a success.
+            unread = {**deployment.situation.partly_unread, **result.unread_targets}
+            result = replace(result, unread_targets=unread)
             deploying.conclude(options, deployment.situation, result)
             if options.wait:
                 _wait(deployment, options)

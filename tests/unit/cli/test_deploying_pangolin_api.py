@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from dev.pangolin_api import Fault
 from pic.cli import bind, deploying
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.core.errors import PangolinError
@@ -134,6 +135,21 @@ def test_a_silent_pangolin_is_the_error_of_the_run(capsys: Capture, publisher: P
             OPTIONS, situation, DeployResult(situation.changes, None, situation.unread_targets)
         )
     assert capsys.readouterr().out == ""
+
+
+@pytest.mark.parametrize("verb", ["up", "drift"])
+@pytest.mark.parametrize("path", ["/home/roles", "/resource/1$"], ids=["roles", "one resource"])
+def test_a_run_that_has_not_read_a_part_of_pangolin_is_no_success(
+    capsys: Capture, publisher: Publisher, monkeypatch: pytest.MonkeyPatch, verb: str, path: str
+) -> None:
+    publisher.ingresses(ingress("web", HOST, sso_roles="Member"))
+    publisher.deploy()
+    use_engine(monkeypatch, FakeEngine(publisher.folder, None, None, Outcome()))
+    publisher.server.inject(Fault("answer", method="GET", path=path, times=99, status=400))
+
+    code, out, err = pic(capsys, publisher, verb, *["--full"] * (verb == "up"))
+
+    assert (code, "pic has not read all of Pangolin" in err, "Nothing" in out) == (5, True, False)
 
 
 def test_a_diff_looks_closer(capsys: Capture, publisher: Publisher) -> None:
