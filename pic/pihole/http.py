@@ -163,7 +163,9 @@ class Client:
                     None if body is None else encode(body),
                     {**_HEADERS, **headers},
                 )
-                return self._receive(connection.getresponse())
+                # An answer that ends the connection owns the socket, also if it is read in part.
+                with connection.getresponse() as response:
+                    return self._receive(response)
         finally:
             connection.close()
 

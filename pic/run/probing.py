@@ -121,9 +121,9 @@ def _asked(connection: http.client.HTTPConnection, path: str, seconds: float) ->
     timer.start()
     try:
         connection.request("GET", path, headers=SENT)
-        response = connection.getresponse()
-        location = response.getheader("Location") or ""
-        return judge(response.status, location, response.read1(len(_NO_ROUTE)))
+        with connection.getresponse() as response:
+            location = response.getheader("Location") or ""
+            return judge(response.status, location, response.read1(len(_NO_ROUTE)))
     finally:
         timer.cancel()
         connection.close()
