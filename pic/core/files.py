@@ -35,6 +35,7 @@ class FilesRead:
         classes: The number of Ingresses by class, where an empty name stands for no class.
         kustomizations: The folders with a kustomization that nothing has rendered.
         routes: The number of HTTPRoutes, whether pic reads them or not.
+        namespaces: The namespaces that the files create.
     """
 
     partial: bool = False
@@ -46,6 +47,7 @@ class FilesRead:
     classes: Mapping[str, int] = field(default_factory=dict)
     kustomizations: tuple[str, ...] = ()
     routes: int = 0
+    namespaces: frozenset[str] = frozenset()
 
     @property
     def ingresses(self) -> int:

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from pic.core.files import FilesRead
 from pic.core.notices import Notice, Reason, Ref
+from pic.planning.notice_log import Problem
 from pic.settings.kinds import INGRESS_CLASS, ORGANIZATION, SERVICE, TUNNEL
 
 # What pic does where it cannot look at an object.
@@ -32,6 +33,7 @@ class Absences:
 
     def __init__(self, files: FilesRead | None = None) -> None:
         self.tolerated = files is not None and files.partial
+        self._created = files.namespaces if files else frozenset()
         self._absent: dict[str, set[Ref]] = {}
 
     def tolerates(self, kind: str, namespace: str, name: str) -> bool:
@@ -39,6 +41,21 @@ class Absences:
         if self.tolerated:
             self._absent.setdefault(kind, set()).add(Ref(kind, namespace, name))
         return self.tolerated
+
+    def doubt(self, reason: Reason, kind: str, namespace: str, name: str) -> Problem | None:
+        """Return a warning about an absent object, if the files create its namespace.
+
+        Such files most likely have all of it, so the name is a mistake. The host is planned all
+        the same: a review must not hide what may become public.
+        """
+        is_absent = Ref(kind, namespace, name) in self._absent.get(kind, ())
+        if not (is_absent and namespace in self._created):
+            return None
+        return Problem(
+            reason,
+            f"the files create namespace {namespace}, but no {kind} {name} in it: pic plans as if"
+            " it exists, unless you pass --complete",
+        )
 
     def notices(self) -> Iterator[Notice]:
         """Yield one notice for each kind, about the first absent object of that kind."""

@@ -48,7 +48,7 @@ class BackendError(ProblemError):
 
 
 class Resolved(NamedTuple):
-    """A target without a path, and perhaps a remark about how its scheme came about.
+    """A target without a path, and perhaps a remark about its Service or its scheme.
 
     Attributes:
         scheme_origin: What decided the scheme.
@@ -89,7 +89,11 @@ class Resolver:
             return self._unchecked(backend, namespace, scheme, "no Services were read")
         service = self.services.get((namespace, backend.service))
         if service is None and self.absences.tolerates(SERVICE, namespace, backend.service):
-            return self._unchecked(backend, namespace, scheme, "the Service is not in the files")
+            guess = self._unchecked(backend, namespace, scheme, "the Service is not in the files")
+            doubt = self.absences.doubt(
+                Reason.BACKEND_NOT_FOUND, SERVICE, namespace, backend.service
+            )
+            return guess._replace(remark=doubt or guess.remark)
         if service is None:
             raise BackendError(
                 Reason.BACKEND_NOT_FOUND,

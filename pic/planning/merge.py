@@ -292,6 +292,8 @@ class Merger:
         if isinstance(tunnel, Problem):
             self.notices.add(head.ingress, tunnel)
             self._stop(contest, tunnel)
+        elif tunnel and tunnel.doubt:
+            self.notices.add(head.ingress, tunnel.doubt)
         elif tunnel and tunnel.waiting:
             message = (
                 f"tunnel {tunnel.ref.name} is not ready (status: {tunnel.waiting}); its hosts are"

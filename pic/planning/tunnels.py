@@ -37,11 +37,13 @@ class ResolvedTunnel:
         organization: The organisation of the tunnel; None if organisations were not read or the
             tunnel names none.
         waiting: The status of a tunnel that is not ready, `none` without one; else empty.
+        doubt: Why a tunnel that manifest files lack is unlikely to exist.
     """
 
     ref: TunnelRef
     organization: Organization | None = None
     waiting: str = ""
+    doubt: Problem | None = None
 
 
 class Tunnels:
@@ -121,8 +123,9 @@ class Tunnels:
             _permit(tunnel_namespace, reference, search)
             search = (tunnel_namespace,)
         tunnel = self._locate(name, search, namespace)
+        doubt = self._absences.doubt(Reason.TUNNEL_NOT_FOUND, TUNNEL, tunnel.namespace, name)
         return ResolvedTunnel(
-            self._ref(tunnel, namespace), self._organization(tunnel), _waiting(tunnel)
+            self._ref(tunnel, namespace), self._organization(tunnel), _waiting(tunnel), doubt
         )
 
     def _locate(self, name: str, search: Sequence[str], namespace: str) -> Tunnel:

@@ -126,8 +126,15 @@ def read(
             classes=Counter(_class_of(it.body) for it in wanted if _kind(it.body) is _INGRESS),
             routes=sum(_kind(it.body) is _KINDS[HTTP_ROUTE] for it in found),
             kustomizations=tuple(filter_.kustomizations),
+            namespaces=frozenset(filter(None, (_created_namespace(it.body) for it in found))),
         ),
     )
+
+
+def _created_namespace(body: Mapping[str, object]) -> str:
+    metadata = body.get("metadata")
+    is_namespace = (body.get("apiVersion"), body.get("kind")) == ("v1", "Namespace")
+    return str(metadata.get("name") or "") if is_namespace and isinstance(metadata, Mapping) else ""
 
 
 def _is_wanted(document: Document, options: FileOptions) -> bool:

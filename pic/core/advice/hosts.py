@@ -200,7 +200,9 @@ ADVICE: Mapping[Reason, Advice] = {
         "An Ingress names an object that is not in the files of an offline plan. The files have "
         "other objects of its kind, but it may exist all the same, so pic goes on without it.",
         "Nothing, if the object exists in the cluster. Otherwise add it to the files. If the files "
-        "hold everything, pass --complete: what is missing is then an error of the Ingress.",
+        "hold everything, pass --complete: what is missing is then an error of the Ingress. If "
+        "the files create its namespace, the Ingress also gets BackendNotFound or TunnelNotFound, "
+        "and its host is planned all the same.",
     ),
     Reason.NOT_RENDERED: Advice(
         "A folder contains a kustomization. pic reads the other files as they are, without its "
