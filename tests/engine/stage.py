@@ -329,7 +329,7 @@ def _owner(live: Object) -> str:
 
 @contextmanager
 def open_stage(
-    plane: ControlPlane, tools: Toolchain, kubeconfig: Path | None = None, /, **extra: str
+    plane: ControlPlane, tools: Toolchain, kubeconfig: Path | None = None, /, name="", **extra: str
 ) -> Iterator[Stage]:
     """Prepare a stage with one namespace, a ready tunnel and an empty stack.
 
@@ -337,9 +337,10 @@ def open_stage(
         plane: The control plane.
         tools: The engine.
         kubeconfig: The kubeconfig of the commands, if it is not that of the control plane.
+        name: The name of namespace and stack; a random one by default.
         extra: Environment variables for every command.
     """
-    name = f"t{secrets.token_hex(4)}"
+    name = name or f"t{secrets.token_hex(4)}"
     with workspace(tools, kubeconfig or plane.kubeconfig, PULUMI_STACK=name, **extra) as project:
         stage = Stage(plane, Cluster(api_of(plane)), project, name)
         stage.settings(

@@ -1,54 +1,58 @@
-"""A project and a stack of each release work unedited with today's package, on the real engine."""
+"""What each release deployed works unedited with today's package, on the real engine."""
 
-import io
+import json
 import re
-import subprocess
-import tarfile
-from pathlib import Path
 
 import pytest
-import yaml
 
-from dev.workspace import ROOT
-from tests.engine.stage import Stage
+from tests.engine.deployments import RELEASES, World, restore
+from tests.engine.records import MANUAL
+from tests.support.json_keys import keys
 
-PROJECT = ("Pulumi.yaml", "__main__.py", "plugins")
-# The settings of a stage that each release does not know.
-RELEASES = {"4dd666e": ("stackId", "registerNamespace", "operatorLimit"), "3025fc0": ()}
+DEPLOYMENTS = sorted(path.parent for path in RELEASES.glob("*/*/state.json"))
 
 
-def unpack(commit: str, project: Path) -> None:
-    """Replace the files of a project by those of a release."""
-    command = ["git", "archive", commit, "pic", *PROJECT]
-    result = subprocess.run(command, cwd=ROOT, capture_output=True, check=False)
-    if result.returncode:
-        pytest.skip(f"the history of this checkout does not have {commit}")
-    for name in ("pic", *PROJECT):
-        (project / name).unlink()
-    with tarfile.open(fileobj=io.BytesIO(result.stdout)) as archive:
-        archive.extractall(project, filter="data")
+def live(world: World):
+    """Return all that an upgrade must leave as it is."""
+    objects = {}
+    for body in world.stage.objects():
+        body["spec"]["httpConfig"].pop("domainId", None)
+        objects[body["metadata"]["uid"]] = body["spec"]
+    routes = {
+        number: (row["niceId"], world.pangolin.reach(row["fullDomain"]))
+        for number, row in world.pangolin.store.resources.items()
+    }
+    return objects, routes, set(world.pihole.lines)
 
 
-@pytest.mark.parametrize("commit", RELEASES)
-def test_no_object_is_replaced_and_all_can_be_destroyed(stage: Stage, commit: str) -> None:
-    project = stage.workspace.path
-    unpack(commit, project)
-    path = project / "stacks" / f"Pulumi.{stage.name}.yaml"
-    content = yaml.safe_load(path.read_text())
-    for name in RELEASES[commit]:
-        del content["config"][f"pic:{name}"]
-    path.write_text(yaml.safe_dump(content))
-    stage.ingress("web", "www", annotations={"pangolin.ingress.k8s.io/sso": "true"})
-    assert stage.pic("up").code == 0
-    uid = stage.object("www")["metadata"]["uid"]
-    (project / "pic").rename(project / "released")
-    (project / "pic").symlink_to(ROOT / "pic")
+def is_kept(before, world: World) -> bool:
+    objects, routes, lines = live(world)
+    return (
+        before[0].items() <= objects.items()
+        and before[1].items() <= routes.items()
+        and before[2] <= lines
+    )
 
-    stage.ingress("shop", "shop")
-    assert stage.up().code == 0
-    stage.ingress("wiki", "wiki")
-    assert stage.pic("up").code == 0
 
-    assert (stage.object("www")["metadata"]["uid"], len(stage.objects())) == (uid, 3)
-    digest = re.findall(r"--acknowledge ([0-9a-f]+)", stage.pic("destroy").err)[-1]
-    assert (stage.pic("destroy", "--acknowledge", digest).code, stage.objects()) == (0, [])
+@pytest.mark.parametrize("folder", DEPLOYMENTS, ids=lambda path: path.name)
+def test_nothing_live_is_replaced_and_all_can_be_destroyed(plane, tools, folder, tmp_path) -> None:
+    with restore(plane, tools, folder) as world:
+        stage, before = world.stage, live(world)
+        assert (len(before[0]) + len(before[1]), len(before[2])) == (3, len(MANUAL) + 2)
+
+        plain = stage.up()
+        assert (plain.code, is_kept(before, world), world.pihole.writes) == (0, True, 0), plain
+        assert {op for op, _ in plain.steps} <= {"update"}
+
+        stage.ingress("wiki", "wiki")
+        stage.ingress("admin", "admin", annotations={"pihole.io/register": "true"})
+        held = stage.pic("up", "--report", str(tmp_path / "up.json"))
+        assert (held.code, is_kept(before, world)) == (8, True), "the old login is remembered"
+        assert sum(map(len, live(world)[:2])) == 4
+        old, new = (json.loads((it / "up.json").read_text()) for it in (folder, tmp_path))
+        assert set(keys(old | {"changed": {}})) <= set(keys(new))
+
+        digest = re.findall(r"--acknowledge ([0-9a-f]+)", stage.pic("destroy").err)[-1]
+        assert stage.pic("destroy", "--acknowledge", digest).code == 0
+        assert live(world) == ({}, {}, set(MANUAL))
+        assert stage.cluster.all("ConfigMap", stage.name) == []

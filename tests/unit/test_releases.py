@@ -4,7 +4,6 @@ import json
 import re
 import subprocess
 import sys
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -17,19 +16,10 @@ from pic.core.notices import Reason
 from pic.engine import program
 from pic.planning.annotations import NAMES
 from pic.settings.fields import FIELDS
+from tests.support.json_keys import keys
 
 RELEASES = sorted(path.parent for path in ROOT.glob("tests/releases/*/interface.json"))
 each_release = pytest.mark.parametrize("release", RELEASES, ids=lambda path: path.name)
-
-
-def keys(value: object, path: str = "") -> Iterator[str]:
-    """Yield the path of every key of a JSON value."""
-    if isinstance(value, dict):
-        for name, part in value.items():
-            yield f"{path}.{name}"
-            yield from keys(part, f"{path}.{name}")
-    for item in value if isinstance(value, list) else ():
-        yield from keys(item, f"{path}[]")
 
 
 @each_release
