@@ -1,7 +1,6 @@
-"""Checks the README: its review prints what pic prints, and its exit codes are complete."""
+"""Checks the README: its review prints what pic prints."""
 
 import os
-import re
 import shlex
 import subprocess
 import sys
@@ -12,14 +11,12 @@ import pytest
 import yaml
 
 from dev.workspace import ROOT
-from pic.core.errors import EXIT_CODES
 from pic.settings.parse import parse
 from pic.settings.stack_file import StackFile
 from pic.snapshot import assemble, snapshot_file
 from pic.snapshot.pangolin import SCHEMA_TARGETS
 
 README = (ROOT / "README.md").read_text(encoding="utf-8")
-OPERATING = (ROOT / "docs" / "operating.md").read_text(encoding="utf-8")
 DATA = Path(__file__).parent / "data"
 SETTINGS = {"tunnelNamespace": "pangolin"}
 
@@ -51,11 +48,3 @@ def test_the_review_prints_what_pic_prints(project: Path) -> None:
     )
 
     assert (result.returncode, result.stdout) == (0, expected.partition("```")[0])
-
-
-@pytest.mark.parametrize("page", [README, OPERATING], ids=["README", "operating"])
-def test_a_page_lists_every_exit_code(page: str) -> None:
-    section = page.partition("\n## Exit codes\n")[2].partition("\n## ")[0]
-    codes = re.findall(r"^\| (\d+) \|", section, re.MULTILINE)
-
-    assert [int(code) for code in codes] == list(EXIT_CODES)

@@ -1,0 +1,35 @@
+"""Checks that the pages name only settings and notices that exist, and explain each verdict."""
+
+import re
+
+import pytest
+
+from dev.workspace import ROOT
+from pic.core.held import Verdict
+from pic.core.notices import Reason
+from pic.settings.fields import FIELDS
+
+
+def page(name: str) -> str:
+    return (ROOT / "docs" / f"{name}.md").read_text(encoding="utf-8")
+
+
+HELD = page("operating").partition("\n## Held changes\n")[2].partition("\n## ")[0]
+
+
+@pytest.mark.parametrize("name", ["promises", "operating", "pihole"])
+def test_a_page_names_only_settings_that_exist(name: str) -> None:
+    named = set(re.findall(r"pic:([a-z][A-Za-z]+)", page(name)))
+
+    assert named - {row.key for row in FIELDS} - {"before"} == set()
+
+
+def test_the_promises_name_only_notices_that_exist() -> None:
+    named = set(re.findall(r"\(`([A-Z][A-Za-z]+)`\)", page("promises") + HELD))
+
+    assert named
+    assert named - set(Reason) == set()
+
+
+def test_the_page_on_operating_explains_each_verdict() -> None:
+    assert re.findall(r"^\| `([^`]+)` \|", HELD, re.MULTILINE) == list(Verdict)
