@@ -33,7 +33,7 @@ $(VENV)/.ready: requirements-dev.txt pyproject.toml
 	@echo "setup: installing the pinned packages into $(VENV)"
 	@$(PYTHON) -c 'import sys; sys.exit("setup: Python 3.11 or newer is needed, but this is " + sys.version.split()[0] + ": choose another with make PYTHON=…") if sys.version_info < (3, 11) else None'
 	@test -x $(PY) || $(PYTHON) -m venv $(VENV)
-	@$(PY) -m pip install --quiet --disable-pip-version-check --require-hashes -r requirements-dev.txt
+	@$(PY) -m pip install --quiet --disable-pip-version-check --no-compile --require-hashes -r requirements-dev.txt
 	@$(PY) -m pip install --quiet --disable-pip-version-check --no-deps --no-build-isolation --editable .
 	@touch $@
 
@@ -76,7 +76,7 @@ servers: $(MOTO)/.ready ## Installs moto, which simulates S3 in tests, dnsmasq a
 $(MOTO)/.ready: dev/moto.txt | $(VENV)/.ready
 	@echo "servers: installing moto into $(MOTO)"
 	@test -x $(MOTO)/bin/python || $(PYTHON) -m venv $(MOTO)
-	@$(MOTO)/bin/python -m pip install --quiet --disable-pip-version-check --require-hashes -r dev/moto.txt
+	@$(MOTO)/bin/python -m pip install --quiet --disable-pip-version-check --no-compile --require-hashes -r dev/moto.txt
 	@touch $@
 
 cluster: toolchain ## Runs a control plane in the foreground, and prints its KUBECONFIG; ARGS="--gateway-api"

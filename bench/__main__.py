@@ -99,7 +99,7 @@ def watcher(hosts: int) -> Mapping[str, object]:
 
 def run(options: Options) -> None:
     """Measure, print tables, and write the results."""
-    tools = toolchain.resolve(echo=lambda line: print(line, file=sys.stderr))
+    tools = toolchain.resolve_optimised()
     bench = Bench(options, tools)
     samples, observed = bench.main()
     growth = [bench.growing(hosts) for hosts in options.growth]

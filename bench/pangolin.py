@@ -237,7 +237,7 @@ def main() -> int:
     """Measure, print and write; return 1 if a goal is not met."""
     try:
         hosts, removed = number("BENCH_HOSTS", HOSTS), number("BENCH_REMOVED", REMOVED)
-        tools = toolchain.resolve(echo=lambda line: print(line, file=sys.stderr))
+        tools = toolchain.resolve_optimised()
         with open_site(tools) as site:
             runs = measure(site, hosts, removed)
     except ERRORS as error:

@@ -275,7 +275,7 @@ def main() -> int:
     try:
         sizes = numbers("BENCH_HOSTS", SIZES)
         rounds = numbers("BENCH_ROUNDS", (ROUNDS,))[0]
-        tools = toolchain.resolve(echo=lambda line: print(line, file=sys.stderr))
+        tools = toolchain.resolve_optimised()
         for count in sizes:
             with open_site(tools, count) as site:
                 results.append(measure(site, rounds))

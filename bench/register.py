@@ -82,7 +82,7 @@ def run() -> None:
     hosts = int(os.environ.get("BENCH_HOSTS", "10000"))
     rounds = int(os.environ.get("BENCH_ROUNDS", "5"))
     os.chdir(ROOT)
-    tools = toolchain.resolve(echo=lambda line: print(line, file=sys.stderr))
+    tools = toolchain.resolve_optimised()
     print(f"{hosts:,} hosts: this takes minutes", flush=True)
     with open_stage(tools, hosts) as stage:
         figures = measure(stage, rounds)

@@ -67,7 +67,9 @@ def measure(stage: Stage, kind: str, number: int) -> Iterator[tuple[str, float]]
 def run() -> None:
     """Measure, and print the medians with their ratio."""
     seconds: dict[str, dict[str, list[float]]] = defaultdict(lambda: defaultdict(list))
-    with open_stage(toolchain.resolve(), int(os.environ.get("BENCH_HOSTS", "1000"))) as stage:
+    with open_stage(
+        toolchain.resolve_optimised(), int(os.environ.get("BENCH_HOSTS", "1000"))
+    ) as stage:
         add_routes(stage)
         for number in range(int(os.environ.get("BENCH_ROUNDS", "3"))):
             for kind in PATHS:

@@ -302,7 +302,7 @@ def run() -> None:
     """Measure, print tables, and write the results."""
     hosts = int(os.environ.get("BENCH_HOSTS", "1000"))
     rounds = int(os.environ.get("BENCH_ROUNDS", "30"))
-    tools = toolchain.resolve(echo=lambda line: print(line, file=sys.stderr))
+    tools = toolchain.resolve_optimised()
     with open_stage(tools, hosts) as stage:
         figures = measure(stage, rounds)
     path = write(f"watch-{hosts}.json", asdict(figures))

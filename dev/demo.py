@@ -1,266 +1,127 @@
 """Shows on a real cluster what pic does: `python -m dev.demo`, or `make demo`.
 
 The Kubernetes API server, the Pulumi engine and the commands are real; all of them end with the
-demo. Each step checks what it claims.
+demo. Each step checks what it claims. The steps that need no engine come first, since another
+process may have to build it meanwhile.
 """
 
 import json
 import os
-import re
-import shlex
 import sys
-from collections.abc import Iterator, Mapping
-from contextlib import ExitStack, contextmanager
-from dataclasses import dataclass, field
+import tempfile
+from collections.abc import Mapping
+from contextlib import ExitStack
+from dataclasses import dataclass, replace
+from pathlib import Path
 from time import monotonic
 
 from dev import standalone, toolchain
 from dev.controlplane import ControlPlane, ControlPlaneError
-from dev.controlplane.processes import Deadline
-from dev.demo_text import diagnostics, summary
-from dev.pangolin import verified_domain
-from dev.workspace import ROOT, Workspace, workspace
+from dev.demo_steps import HELD, DemoError, Steps, say, step
+from dev.toolchain import background
+from dev.toolchain.context import Context
+from dev.workspace import ROOT, workspace
 
-STACK = "demo"
-EXAMPLES = (
-    "01-one-host",
-    "02-many-hosts-and-paths",
-    "03-duplicate-hosts-merged",
-    "04-classes-and-tunnels",
-    "05-login-and-block",
-)
-FIRST = {
-    *("hello.example.com", "shop.example.com", "shop-admin.example.com"),
-    *("shop-metrics.example.com", "wiki.example.com", "handbook.example.com", "world.example.com"),
-    *("world.example.eu", "lab.example.com", "classic.example.com", "open.example.com"),
-    *("login.example.com", "blocked.example.com", "unreadable.example.com"),
-}
-MISTAKEN = {
-    "classes": ("by-annotation", "by-class", "by-class-eu", "by-older-annotation"),
-    "login-and-block": ("blocked", "login", "unreadable"),
-}
-MISTAKEN_HOSTS = {
-    *("lab.example.com", "world.example.com", "world.example.eu", "classic.example.com"),
-    *("blocked.example.com", "login.example.com", "unreadable.example.com"),
-}
-COLUMNS = (
-    "NAMESPACE:.metadata.namespace,HOST:.spec.name,TUNNEL:.spec.tunnelRef.name,"
-    "LOGIN:.spec.httpConfig.sso,BLOCKED:.spec.httpConfig.blockAccess"
-)
+ADMIN, SHOP, WIKI = "admin.example.com", "shop.example.com", "wiki.example.com"
 SETTINGS = {
     "PULUMI_OPTION_COLOR": "never",
     "PULUMI_OPTION_NON_INTERACTIVE": "true",
     "PULUMI_OPTION_SUPPRESS_OUTPUTS": "true",
     "PULUMI_OPTION_SUPPRESS_PROGRESS": "true",
 }
-EXPECTED_ERRORS = (AssertionError, ControlPlaneError, toolchain.ToolchainError)
-
-
-class DemoError(Exception):
-    """Says which claim of a step is not true."""
+EXPECTED_ERRORS = (AssertionError, ControlPlaneError, DemoError, toolchain.ToolchainError)
 
 
 @dataclass(frozen=True)
-class Demo:
+class Demo(Steps):
     """Runs the steps in one cluster and one project."""
 
-    plane: ControlPlane
-    project: Workspace
-    shown: set[str] = field(default_factory=set)
+    def prepare(self) -> None:
+        """Create the Ingresses, and what they need."""
+        self.kubectl("apply", "--filename", "dev/demo.yaml", "--filename", "dev/try")
+        say("No Pangolin operator runs here, so the demo reports domain and tunnel as ready.")
+        self.report_ready("pangolin", "example.com")
+        say(self.kubectl("get", "ingress", "--namespace", "apps").rstrip())
 
-    def examples(self) -> None:
-        """Create the Ingresses of the examples."""
-        for example in EXAMPLES:
-            self.kubectl("apply", "--server-side", "--filename", f"dev/examples/{example}")
-        say("", "No Pangolin operator runs here, so the demo reports domains and tunnels as ready.")
-        self.plane.kubectl(
-            *("apply", "--server-side", "--subresource=status", "--filename=-"),
-            input=json.dumps({"apiVersion": "v1", "kind": "List", "items": [*self.statuses()]}),
-        )
-        say(self.kubectl("get", "ingress", "--all-namespaces").rstrip())
-        self.expect(set(), "no host is exposed yet")
+    def review(self) -> None:
+        """Bind a stack to the cluster, and show what it would do."""
+        self.pic("init", "--tunnel-namespace", "pangolin")
+        self.pic("plan")
+        self.pic("diff")
+        self.expect({}, "a review changes nothing")
 
-    def bind(self) -> None:
-        """Write the stack file."""
-        # Each example has a namespace with a tunnel of its own. The register needs a namespace that
-        # only administrators may write.
-        flags = ("--register-namespace", "kube-system", "--config", "tunnelNamespaces=.")
-        say(self.run("pic", "init", "--stack", STACK, *flags).rstrip())
-
-    def first(self) -> None:
+    def deploy(self) -> None:
         """Deploy for the first time."""
-        for words in ("diff", "up --yes", "explain login.example.com"):
-            say(self.run("pic", *words.split()).rstrip())
-        print_command("pic", "status")
-        # It fails, since no operator makes the hosts ready.
-        say(self.project.pic("status", check=False).rstrip())
-        self.expect(FIRST, "every public host has exactly one PangolinResource")
-
-    def change(self) -> None:
-        """Change a few Ingresses, preview the difference, and apply it."""
-        say("The Pulumi CLI works on the same stack.")
-        self.run("pulumi", "stack", "select", STACK)
-        say("", "One Ingress gets another host, one loses a host, and one is deleted:")
-        more = [{"op": "add", "path": "/spec/rules/-", "value": _rule("welcome.example.com")}]
-        less = [{"op": "remove", "path": "/spec/rules/1"}]
-        self.patch("one-host", ("hello",), "json", more)
-        self.patch("duplicate-hosts", ("wiki",), "json", less)
-        self.kubectl("delete", "ingress", "--namespace", "login-and-block", "open")
-        Deadline(30).until(
-            lambda: "open.example.com" not in self.hosts(), "deletion of open.example.com"
-        )
-        say(
-            "",
-            "Kubernetes has already deleted the PangolinResource of the deleted Ingress, because",
-            "the Ingress owned it. The other two changes show up in a preview:",
-        )
-        before = FIRST - {"open.example.com"}
-        self.report(self.run("pulumi", "preview", "--diff"))
-        self.expect(before, "a preview changes nothing")
-        self.report(self.run("pulumi", "up", "--yes", "--skip-preview"))
-        self.table()
-        self.expect(self.hosts_after_change, "only these two hosts have changed")
+        self.pic("up", "--yes")
+        self.expect({ADMIN: True, SHOP: False}, "each host has its PangolinResource")
 
     def mistake(self) -> None:
-        """Remove seven hosts by mistake; pic holds them."""
-        say("By mistake, seven Ingresses get another class:")
-        for namespace, names in MISTAKEN.items():
-            body = {"spec": {"ingressClassName": "nginx"}}
-            self.patch(namespace, names, "merge", body)
-        printed = self.run("pulumi", "up", "--yes", "--skip-preview")
-        self.report(printed)
-        self.expect(self.hosts_after_change, "nothing has changed: every host is still exposed")
-        match = re.search(r"PIC_ACKNOWLEDGE=([0-9a-f]+) pulumi up", printed)
-        if match is None:
-            raise DemoError("what is held has no acknowledgement to pass on")
-        say("", "If this was intended, the acknowledgement allows exactly these removals:")
-        acknowledged = self.run(
-            "pulumi", "up", "--yes", "--skip-preview", env={"PIC_ACKNOWLEDGE": match[1]}
+        """Expose another host, and drop a login with the same change."""
+        patch = '{"spec":{"ingressClassName":"pangolin"}}'
+        self.kubectl("patch", "ingress", "wiki", "--namespace", "apps", "--patch", patch)
+        sso = "pangolin.ingress.k8s.io/sso-"
+        self.kubectl("annotate", "ingress", "admin", "--namespace", "apps", sso)
+        self.pic("up", "--yes", code=HELD)
+        self.expect(
+            {ADMIN: True, SHOP: False, WIKI: False}, f"{WIKI} is exposed, {ADMIN} keeps its login"
         )
-        self.report(acknowledged)
-        self.table()
-        hosts = self.hosts_after_change - MISTAKEN_HOSTS
-        self.expect(hosts, "these seven hosts are removed, and no others")
 
-    @property
-    def hosts_after_change(self) -> set[str]:
-        """The hosts that `change` leaves."""
-        removed = {"handbook.example.com", "open.example.com"}
-        return (FIRST | {"welcome.example.com"}) - removed
+    def plain_pulumi(self) -> None:
+        """Put the login back, and remove a host with the Pulumi CLI."""
+        sso = "pangolin.ingress.k8s.io/sso=true"
+        self.kubectl("annotate", "ingress", "admin", "--namespace", "apps", sso)
+        off = "pangolin.ingress.k8s.io/enabled=false"
+        self.kubectl("annotate", "ingress", "shop", "--namespace", "apps", off)
+        printed = self.run("pulumi", "up", "--stack", self.stack, "--yes", "--skip-preview")
+        progress, title, summary = printed.rpartition("Resources:")
+        say("…", *(line for line in progress.splitlines() if " deleted (" in line))
+        say(title + summary.rstrip())
+        self.expect({ADMIN: True, WIKI: False}, f"{SHOP} is removed, and no other host")
 
-    def statuses(self) -> Iterator[Mapping[str, object]]:
-        """Yield the status that the operator would write for organizations and tunnels."""
-        answer = self.plane.kubectl(
-            *("get", "pangolinorganizations,pangolintunnels", "-A", "--output=json")
-        )
-        for item in json.loads(answer)["items"]:
-            status: dict[str, object] = {"status": "Ready"}
-            if item["kind"] == "PangolinOrganization":
-                status["domains"] = [_domain(item["spec"]["defaults"]["defaultDomain"])]
-            metadata = {key: item["metadata"][key] for key in ("name", "namespace")}
-            kind = {key: item[key] for key in ("apiVersion", "kind")}
-            yield {**kind, "metadata": metadata, "status": status}
+    def hosts(self) -> dict[str, bool]:
+        """Return the hosts of the live PangolinResources, and whether each has a login."""
+        items = json.loads(self.plane.kubectl("get", "pangolinresources", "-A", "-o=json"))["items"]
+        return {it["spec"]["name"]: it["spec"]["httpConfig"].get("sso", False) for it in items}
 
-    def hosts(self) -> list[str]:
-        """Return the hosts of the PangolinResources in the cluster."""
-        path = "jsonpath={.items[*].spec.name}"
-        return self.plane.kubectl("get", "pangolinresources", "-A", "--output", path).split()
-
-    def report(self, printed: str) -> None:
-        """Print a summary of the engine's output, without messages that were printed before."""
-        say(summary(printed, self.shown))
-        self.shown.update(diagnostics(printed))
-
-    def expect(self, expected: set[str], claim: str) -> None:
+    def expect(self, hosts: Mapping[str, bool], claim: str) -> None:
         """Check the hosts in the cluster, and print the claim that they prove."""
-        hosts = self.hosts()
-        if sorted(hosts) != sorted(expected):
-            names = ", ".join(sorted(hosts)) or "none"
-            raise DemoError(f"not true: {claim}; the hosts are {names}")
-        say("", f"✓ {claim}")
+        say("")
+        self.check(self.hosts() == hosts, claim)
 
-    def table(self) -> None:
-        """Print the PangolinResources in the cluster."""
-        columns = f"custom-columns={COLUMNS}"
-        command = ("get", "pangolinresources", "--all-namespaces", "--output", columns)
-        say(self.kubectl(*command).rstrip())
-
-    def patch(self, namespace: str, names: tuple[str, ...], how: str, body: object) -> None:
-        """Patch some Ingresses of a namespace."""
-        text = json.dumps(body, separators=(",", ":"))
-        self.kubectl(
-            *("patch", "ingress", *names, "--namespace", namespace, "--type", how, "--patch", text)
-        )
-
-    def kubectl(self, *arguments: str) -> str:
-        """Print and run a kubectl command."""
-        print_command("kubectl", *arguments)
-        return self.plane.kubectl(*arguments)
-
-    def run(self, *command: str, env: Mapping[str, str] | None = None) -> str:
-        """Print and run a command in the project."""
-        print_command(*(f"{key}={value}" for key, value in (env or {}).items()), *command)
-        words = command
-        if command[0] == "pic":
-            words = (str(self.project.python), "-m", *command)
-        return self.project.run(*words, env=env).stdout
-
-
-def _rule(host: str) -> Mapping[str, object]:
-    backend = {"service": {"name": "hello", "port": {"number": 80}}}
-    path = {"path": "/", "pathType": "Prefix", "backend": backend}
-    return {"host": host, "http": {"paths": [path]}}
-
-
-def _domain(base: str) -> Mapping[str, object]:
-    return {**verified_domain(base), "domainId": base.replace(".", "-")}
-
-
-def say(*lines: str) -> None:
-    """Print lines at once."""
-    print(*lines, sep="\n", flush=True)
-
-
-def print_command(*command: str) -> None:
-    """Print a command as a user would type it."""
-    typed = (word if word.startswith("PIC_") else shlex.quote(word) for word in command)
-    say("", f"$ {' '.join(typed)}")
-
-
-@contextmanager
-def step(title: str) -> Iterator[None]:
-    """Print the title of a step, and at its end how long it took."""
-    say("", f"━━ {title}")
-    began = monotonic()
-    yield
-    say(f"   ({monotonic() - began:.1f} s)")
+    def show(self) -> None:
+        """Print the hosts in the cluster."""
+        say(*(f"  {host:24}{'login' if sso else 'public'}" for host, sso in self.hosts().items()))
 
 
 def run() -> None:
     """Start everything, run the steps, and remove everything."""
     os.chdir(ROOT)
-    tools = toolchain.resolve(echo=lambda line: print(line, file=sys.stderr))
+    context = Context(echo=say)
     with ExitStack() as stack:
+        engine = stack.enter_context(background.engine(context))
         with step("Start a Kubernetes API server with the CRDs of the Pangolin operator"):
-            plane = stack.enter_context(ControlPlane(crds="targets", binaries=tools.controlplane))
+            binaries = toolchain.resolve_controlplane(context=context)
+            plane = stack.enter_context(ControlPlane(crds="targets", binaries=binaries))
+            empty = Path(stack.enter_context(tempfile.TemporaryDirectory()))
+            tools = toolchain.Toolchain(toolchain.Engine(empty, empty), binaries)
             project = stack.enter_context(workspace(tools, plane.kubeconfig, **SETTINGS))
-            demo = Demo(plane, project)
-        with step("Create the Ingresses of five example teams"):
-            demo.examples()
-        with step("Bind a stack to this cluster"):
-            demo.bind()
-        with step("Deploy: every public host gets a PangolinResource"):
-            demo.first()
-        with step("Change three Ingresses: preview the difference, then apply it"):
-            demo.change()
-        with step("Make a mistake: pic holds what would remove many hosts at once"):
+            Demo(plane, project).prepare()
+        with step("Review: this needs no engine"):
+            Demo(plane, project).review()
+        with step("Wait for the Pulumi engine"):
+            demo = Demo(plane, replace(project, tools=replace(tools, engine=engine())))
+        with step("Deploy"):
+            demo.deploy()
+        with step("Expose the wiki, and drop a login by mistake"):
             demo.mistake()
+        with step("Put the login back, and take the shop offline with plain Pulumi"):
+            demo.plain_pulumi()
 
 
 def main(environment: Mapping[str, str] = os.environ) -> int:
     """Run the demo and return its exit code."""
     began = monotonic()
-    code = standalone.main("demo", run, (DemoError, *EXPECTED_ERRORS), environment)
+    code = standalone.main("demo", run, EXPECTED_ERRORS, environment)
     if code == 0:
         seconds = monotonic() - began
         say("", f"The demo took {seconds:.0f} s. The cluster and the project are removed.")

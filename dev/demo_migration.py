@@ -4,9 +4,8 @@ import json
 from dataclasses import dataclass
 from typing import Any, ClassVar
 
-from dev.demo import say
 from dev.demo_public import PublicSteps
-from dev.demo_steps import REFUSED
+from dev.demo_steps import REFUSED, say
 from dev.pangolin import verified_domain
 from dev.pangolin_api.server import ORG
 

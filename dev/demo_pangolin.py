@@ -13,10 +13,9 @@ from time import monotonic
 
 from dev import standalone, toolchain
 from dev.controlplane import ControlPlane, ControlPlaneError
-from dev.demo import DemoError, say, step
 from dev.demo_migration import Migration
 from dev.demo_public import PublicSteps
-from dev.demo_steps import HELD
+from dev.demo_steps import HELD, DemoError, say, step
 from dev.pangolin_api import Pangolin
 from dev.pangolin_api.server import ORG
 from dev.workspace import ROOT, workspace

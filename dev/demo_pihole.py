@@ -4,7 +4,6 @@ API server, engine, commands and dnsmasq are real. Pi-hole is a simulation with 
 and crashes if two requests overlap, as Pi-hole does. Each step checks its own claims.
 """
 
-import json
 import os
 import re
 import shutil
@@ -14,10 +13,9 @@ from contextlib import ExitStack
 from dataclasses import dataclass
 from time import monotonic
 
-from dev import demo, standalone, toolchain
+from dev import standalone, toolchain
 from dev.controlplane import ControlPlane, ControlPlaneError
-from dev.demo import DemoError, say, step
-from dev.demo_steps import FAILED, HELD, REFUSED, Steps
+from dev.demo_steps import FAILED, HELD, REFUSED, DemoError, Steps, say, step
 from dev.pihole import PiHole, PiHoleError
 from dev.probing import Probe
 from dev.workspace import ROOT, workspace
@@ -48,11 +46,7 @@ class Demo(Steps):
     def prepare(self) -> None:
         """Bind a stack to the cluster and to Pi-hole, and create Ingresses."""
         self.kubectl("apply", "--server-side", "--filename", EXAMPLE)
-        statuses = [*demo.Demo(self.plane, self.project).statuses()]
-        self.plane.kubectl(
-            *("apply", "--server-side", "--subresource=status", "--filename=-"),
-            input=json.dumps({"apiVersion": "v1", "kind": "List", "items": statuses}),
-        )
+        self.report_ready(NAMESPACE, "example.com")
         self.pic("init", "--register-namespace", "kube-system", "--tunnel-namespace", NAMESPACE)
         say(
             "",

@@ -4,8 +4,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-from dev.demo import DemoError
-from dev.demo_steps import Steps
+from dev.demo_steps import DemoError, Steps
 from dev.pangolin_api import Moment, Pangolin
 
 

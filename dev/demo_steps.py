@@ -1,16 +1,43 @@
 """Runs the commands of a demo as a user would type them, prints them, and checks claims."""
 
+import json
 import shlex
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
+from time import monotonic
 from typing import ClassVar
 
 from dev.controlplane import ControlPlane
-from dev.demo import DemoError, print_command, say
+from dev.pangolin import verified_domain
 from dev.workspace import Workspace
 from pic.settings.stack_file import StackFile
 
 STACK = "demo"
 REFUSED, FAILED, HELD = 3, 6, 8  # exit codes of pic
+
+
+class DemoError(Exception):
+    """Says which claim of a step is not true."""
+
+
+def say(*lines: str) -> None:
+    """Print lines at once."""
+    print(*lines, sep="\n", flush=True)
+
+
+def print_command(*command: str) -> None:
+    """Print a command as a user would type it."""
+    say("", f"$ {shlex.join(command)}")
+
+
+@contextmanager
+def step(title: str) -> Iterator[None]:
+    """Print the title of a step, and at its end how long it took."""
+    say("", f"━━ {title}")
+    began = monotonic()
+    yield
+    say(f"   ({monotonic() - began:.1f} s)")
 
 
 @dataclass(frozen=True)
@@ -46,6 +73,16 @@ class Steps:
         """Print and run a kubectl command."""
         print_command("kubectl", *arguments)
         return self.plane.kubectl(*arguments)
+
+    def report_ready(self, namespace: str, domain: str) -> None:
+        """Write what the operator would report about the organization and tunnel of a namespace."""
+        for name, more in (
+            ("pangolinorganization/home", {"domains": [verified_domain(domain)]}),
+            ("pangolintunnel/default", {}),
+        ):
+            status = json.dumps({"status": {"status": "Ready", **more}})
+            place = ("--namespace", namespace, "--subresource=status")
+            self.plane.kubectl("patch", name, *place, "--type=merge", "--patch", status)
 
     def pic(self, verb: str, *arguments: str, code: int = 0) -> str:
         """Print and run a pic command, print its output, and check its exit code."""

@@ -16,7 +16,6 @@ def etcd(home: Path, client_port: int, peer_port: int) -> Flags:
         "listen-peer-urls": peer,
         "initial-advertise-peer-urls": peer,
         "initial-cluster": f"default={peer}",
-        "socket-reuse-port": "true",
         "unsafe-no-fsync": "true",
         "log-level": "error",
     }

@@ -8,8 +8,8 @@ class ReservedPort:
     """Keeps a free port bound until it is released.
 
     To find a free port, close it and start a server on it would be a race. This socket stays bound
-    with SO_REUSEPORT and never listens. A server of the same user that sets the same option can
-    listen on the port, also after a restart.
+    with SO_REUSEADDR and SO_REUSEPORT, and never listens. A server that sets one of them can listen
+    on the port, also after a restart: etcd sets the first, and the API server the second.
 
     That is how Linux shares a port. Elsewhere this socket could get the connections of the server,
     or leave them unanswered, so the port is only found and not kept.
@@ -17,7 +17,8 @@ class ReservedPort:
 
     def __init__(self) -> None:
         self._socket = socket.socket(socket.AF_INET, socket.SOCK_STREAM)
-        self._socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEPORT, 1)
+        for option in (socket.SO_REUSEADDR, socket.SO_REUSEPORT):
+            self._socket.setsockopt(socket.SOL_SOCKET, option, 1)
         self._socket.bind(("127.0.0.1", 0))
         self.number: int = self._socket.getsockname()[1]
         if sys.platform != "linux":

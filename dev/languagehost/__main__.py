@@ -1,4 +1,4 @@
-"""Starts the language host: `__main__.py [--parent PID] ENGINE`, by path, from any directory."""
+"""Starts the language host: `__main__.py --runner FILE [--parent PID] ENGINE`, from anywhere."""
 # ruff: noqa: E402 - the order matters: signals first, then paths, then the slow imports
 
 import signal

@@ -28,9 +28,10 @@ def main(arguments: Sequence[str] | None = None) -> None:
     parser = argparse.ArgumentParser(prog="pulumi-language-python", description=__doc__)
     parser.add_argument("engine", nargs="?", default="", help="address of the engine, HOST:PORT")
     parser.add_argument("--parent", type=int, default=os.getppid(), help="process id of the engine")
+    parser.add_argument("--runner", required=True, help="path of pulumi-language-python-exec")
     # The engine may pass flags that only its own language hosts know.
     options, _ = parser.parse_known_args(arguments)
-    _serve(options.engine, EndOfHost(options.parent))
+    _serve(options.engine, options.runner, EndOfHost(options.parent))
 
 
 class EndOfHost:
@@ -60,10 +61,10 @@ class EndOfHost:
                 return
 
 
-def _serve(engine: str, end: EndOfHost) -> None:
+def _serve(engine: str, runner: str, end: EndOfHost) -> None:
     children = Children()
     server = grpc.server(ThreadPoolExecutor(_CALLS_AT_ONCE), options=_OPTIONS)
-    add_LanguageRuntimeServicer_to_server(LanguageHost(engine, children), server)
+    add_LanguageRuntimeServicer_to_server(LanguageHost(engine, runner, children), server)
     port = server.add_insecure_port("127.0.0.1:0")
     server.start()
     print(port, flush=True)

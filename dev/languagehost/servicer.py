@@ -1,7 +1,7 @@
 """Answers the calls of the engine: the LanguageRuntime service for programs in Python.
 
-It runs and describes what is installed. It installs nothing, generates no code, and supports only
-the runtime option `virtualenv`.
+It describes what is installed, and starts programs with Pulumi's own runner. It installs nothing,
+generates no code, and supports only the runtime option `virtualenv`.
 """
 # ruff: noqa: N802, D102 - the gRPC protocol defines the methods and what they mean
 
@@ -25,15 +25,15 @@ from dev.languagehost import streams
 from dev.languagehost.children import Children
 from dev.languagehost.interpreters import Interpreter, InterpreterError
 
-_PROGRAM = str(Path(__file__).with_name("program.py"))
-_BAIL = 32  # as in program.py: the program has already reported its error
+_BAIL = 32  # the runner's exit code for a program whose error it has reported
 
 
 class LanguageHost(LanguageRuntimeServicer):
     """Implements the service. Each call names its program; the only state is the children."""
 
-    def __init__(self, engine: str, children: Children) -> None:
+    def __init__(self, engine: str, runner: str, children: Children) -> None:
         self._engine = engine
+        self._runner = runner
         self._children = children
 
     def Handshake(
@@ -96,7 +96,7 @@ class LanguageHost(LanguageRuntimeServicer):
         program = Path(request.info.program_directory, request.info.entry_point)
         with self._children.start(
             python.command,
-            ["path", _PROGRAM, json.dumps(self._spec(request)), str(program), *request.args],
+            ["path", self._runner, *self._flags(request), str(program), *request.args],
             cwd=request.pwd or request.info.program_directory,
             env=python.environment(os.environ) | _program_environment(request),
         ) as child:
@@ -130,17 +130,18 @@ class LanguageHost(LanguageRuntimeServicer):
         self._children.stop_all()
         return Empty()
 
-    def _spec(self, request: proto.RunRequest) -> dict[str, object]:
-        return {
+    def _flags(self, request: proto.RunRequest) -> list[str]:
+        values = {
             "project": request.project,
             "stack": request.stack,
             "parallel": request.parallel,
-            "dry_run": request.dryRun,
+            "dry_run": str(request.dryRun).lower(),
             "monitor": request.monitor_address,
             "engine": self._engine,
             "organization": request.organization,
             "root_directory": request.info.root_directory,
         }
+        return [f"--{name}={value}" for name, value in values.items() if value != ""]
 
     def _stop_with(self, context: grpc.ServicerContext, child: subprocess.Popen[bytes]) -> None:
         """End a child when the engine cancels its call."""

@@ -1,6 +1,6 @@
 """Finds, downloads or builds the development tools: a Pulumi engine and a control plane."""
 
-from dev.toolchain.choice import resolve, resolve_controlplane
+from dev.toolchain.choice import resolve, resolve_controlplane, resolve_optimised
 from dev.toolchain.errors import ToolchainError
 from dev.toolchain.model import ControlPlaneBinaries, Engine, Toolchain
 
@@ -11,4 +11,5 @@ __all__ = [
     "ToolchainError",
     "resolve",
     "resolve_controlplane",
+    "resolve_optimised",
 ]

@@ -6,7 +6,7 @@ import sys
 from collections.abc import Mapping
 
 from dev import toolchain
-from dev.toolchain import parallel
+from dev.toolchain import choice
 from dev.toolchain.context import Context
 
 
@@ -24,20 +24,16 @@ def _print_error(line: str) -> None:
 def main() -> int:
     """Resolve everything; an expected error prints only its message."""
     parser = argparse.ArgumentParser(prog="python -m dev.toolchain", description=__doc__)
-    parser.add_argument(
-        "--controlplane", action="store_true", help="resolve only the control plane"
-    )
+    parser.add_argument("--engine", action="store_true", help="resolve only the Pulumi engine")
     parser.add_argument(
         "--export", action="store_true", help="print the engine's environment as shell commands"
     )
     options = parser.parse_args()
     try:
-        if options.controlplane:
-            toolchain.resolve_controlplane()
+        if options.engine:
+            choice.resolve_engine(Context())
         else:
-            context = Context(echo=_print_error if options.export else print)
-            with parallel.head_start(context, *parallel.capacity()):
-                tools = toolchain.resolve(context=context)
+            tools = toolchain.resolve(echo=_print_error if options.export else print)
             if options.export:
                 print(exports(tools.environment()))
     except (toolchain.ToolchainError, OSError) as error:  # such as a cache that cannot be written

@@ -11,15 +11,16 @@ from dev.toolchain.progress import Progress
 
 _MEGA, _GIGA = 10**6, 10**9
 NEEDED_BYTES = 6 * _GIGA  # with empty caches: up to 4.5 GB of build cache, plus the modules
+_GOGC = "400"  # with the default, the compiler spends much of its time on garbage collection
 
 
 def cached(context: Context, part: Part) -> Path | None:
-    """Return the binary that an earlier build made from exactly these sources, if any.
-
-    Raises:
-        ToolchainError: Go is missing or too old; its version is part of the name of the build.
-    """
-    target = _target(context, part, golang.find(context, part))
+    """Return the binary that an earlier build made from exactly these sources, if any."""
+    try:
+        go = golang.find(context, part)
+    except ToolchainError:  # its version is part of the name of a build
+        return None
+    target = _target(context, part, go)
     return target if target.exists() else None
 
 
@@ -41,7 +42,10 @@ def ensure(context: Context, part: Part) -> Path:
 
 
 def _target(context: Context, part: Part, go: golang.Go) -> Path:
-    return context.cache / f"{part.module}-{go.key(part, context.modules)}" / part.binary
+    """Return the path of the binary. An optimised one serves everyone, once it exists."""
+    keys = (go.key(part, context.modules, optimised=it) for it in (True, False))
+    optimised, quick = (context.cache / f"{part.module}-{key}" / part.binary for key in keys)
+    return optimised if context.optimised or optimised.exists() else quick
 
 
 def _check_disk(context: Context, go: golang.Go) -> None:
@@ -58,13 +62,14 @@ def _build(context: Context, part: Part, go: golang.Go, target: Path) -> None:
     for stale in target.parent.glob(".half-*"):  # we hold the lock, so no process writes to it
         stale.unlink()
     half = target.with_name(f".half-{part.binary}")
-    slow = f"{part.estimate} with empty Go caches"
+    flags = part.flags(optimised=context.optimised)
+    slow = f"{part.estimate(optimised=context.optimised)} with empty Go caches"
     context.echo(f"{part.binary}: building with {go.version} ({slow})")
     progress = Progress(f"{part.binary}: building", context.echo, context.line_every)
     try:
         result = commands.run(
-            [go.command, "build", *part.flags, "-o", half, part.package],
-            env={**context.environ, "CGO_ENABLED": "0", "GOWORK": "off"},
+            [go.command, "build", *flags, "-o", half, part.package],
+            env={"GOGC": _GOGC, **context.environ, "CGO_ENABLED": "0", "GOWORK": "off"},
             cwd=part.directory(context.modules),
             progress=progress,
         )

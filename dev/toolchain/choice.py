@@ -1,18 +1,25 @@
 """Decides which toolchain to use, and reports which one and why."""
 
-from collections.abc import Callable
+import sys
+from collections.abc import Callable, Iterable
 from pathlib import Path
-from typing import assert_never
+from typing import TypeVar, assert_never
 
-from dev.toolchain import build, ways
+from dev.toolchain import kubernetes, ways
 from dev.toolchain.context import Context
 from dev.toolchain.errors import ToolchainError
 from dev.toolchain.model import ControlPlaneBinaries, Echo, Engine, Toolchain
-from dev.toolchain.parts import CONTROLPLANE
 from dev.toolchain.ways import Way
 
 _FORCE = "PIC_TOOLCHAIN"
-_ASSETS = "KUBEBUILDER_ASSETS"
+_Tool = TypeVar("_Tool")
+_CONTROL_PLANES: tuple[tuple[str, Callable[[Context], ControlPlaneBinaries | None]], ...] = (
+    ("path", kubernetes.on_path),
+    ("conda-forge", kubernetes.installed),
+    ("modules", kubernetes.built),
+    ("conda-forge", kubernetes.from_conda),
+    ("modules", kubernetes.from_modules),
+)
 
 
 def resolve(echo: Echo = print, context: Context | None = None) -> Toolchain:
@@ -25,6 +32,15 @@ def resolve(echo: Echo = print, context: Context | None = None) -> Toolchain:
     return Toolchain(resolve_engine(context), resolve_controlplane(context=context))
 
 
+def resolve_optimised() -> Toolchain:
+    """Return a toolchain for benchmarks, and report on standard error.
+
+    Raises:
+        ToolchainError: A part can be neither found nor built.
+    """
+    return resolve(context=Context(echo=lambda line: print(line, file=sys.stderr), optimised=True))
+
+
 def resolve_engine(context: Context) -> Engine:
     """Return a Pulumi engine by the way that PIC_TOOLCHAIN names, or by the first one that works.
 
@@ -33,7 +49,7 @@ def resolve_engine(context: Context) -> Engine:
     """
     match _forced(context):
         case None:
-            return _first(context)
+            return _first_engine(context)
         case Way.PATH:
             return _forced_way(context, Way.PATH, lambda: ways.on_path(context))
         case Way.DOWNLOAD:
@@ -67,9 +83,7 @@ def _forced_way(context: Context, way: Way, find: Callable[[], Engine]) -> Engin
     return _report(context, engine, f"{way.value}, as {_FORCE} is set")
 
 
-def _first(context: Context) -> Engine:
-    # Finished downloads and builds come first. A machine that has built once because it cannot
-    # download then does not retry the download in every run.
+def _first_engine(context: Context) -> Engine:
     attempts: tuple[tuple[str, Callable[[Context], Engine | None]], ...] = (
         ("path", ways.on_path),
         ("download", ways.downloaded),
@@ -77,20 +91,31 @@ def _first(context: Context) -> Engine:
         ("download", ways.download),
         ("modules", ways.from_modules),
     )
+    return _report(context, *_first(context, "pulumi", attempts))
+
+
+def _first(
+    context: Context, what: str, attempts: Iterable[tuple[str, Callable[[Context], _Tool | None]]]
+) -> tuple[_Tool, str]:
+    """Return the result and the name of the first attempt that has one.
+
+    Callers list finished downloads and builds before new ones. A machine that has built once
+    because it cannot download then does not retry the download in every run.
+    """
     reasons: list[str] = []
     for name, find in attempts:
         try:
-            engine = find(context)
+            tool = find(context)
         except ToolchainError as error:
             reason = f"{name}: {error}"
             if reason not in reasons:
-                context.echo(f"pulumi: skipped {reason}")
+                context.echo(f"{what}: skipped {reason}")
                 reasons.append(reason)
             continue
-        if engine is not None:
-            return _report(context, engine, name)
+        if tool is not None:
+            return tool, name
     raise ToolchainError(
-        "pulumi: no way to get an engine works\n" + "\n".join(f"  {line}" for line in reasons)
+        f"{what}: no way to get it works\n" + "\n".join(f"  {line}" for line in reasons)
     )
 
 
@@ -102,39 +127,15 @@ def _report(context: Context, engine: Engine, how: str) -> Engine:
 def resolve_controlplane(
     echo: Echo = print, context: Context | None = None
 ) -> ControlPlaneBinaries:
-    """Return the commands of a control plane: KUBEBUILDER_ASSETS if set, else our own build.
+    """Return the commands of a control plane: packaged programs if possible, else our own build.
 
     Raises:
-        ToolchainError: The assets are incomplete, or the build fails.
+        ToolchainError: KUBEBUILDER_ASSETS is incomplete, or no way works.
     """
     context = context or Context(echo=echo)
-    if assets := context.environ.get(_ASSETS):
-        context.echo(f"control plane: {assets} (from {_ASSETS})")
-        return _from_assets(context, Path(assets).absolute())
-    binary = build.ensure(context, CONTROLPLANE)
-    context.echo(f"control plane: {binary} (from modules, because {_ASSETS} is not set)")
-    return ControlPlaneBinaries(
-        etcd=(str(binary), "etcd"),
-        apiserver=(str(binary), "kube-apiserver"),
-        controller_manager=(str(binary), "kube-controller-manager"),
-        kubectl=(str(binary), "kubectl"),
-    )
-
-
-def _from_assets(context: Context, assets: Path) -> ControlPlaneBinaries:
-    servers = {name: assets / name for name in ("etcd", "kube-apiserver")}
-    missing = [name for name, path in servers.items() if not path.exists()]
-    asset = assets / "kubectl"
-    kubectl = asset if asset.exists() else context.which("kubectl")
-    if missing or kubectl is None:
-        names = ", ".join([*missing, *([] if kubectl else ["kubectl"])])
-        raise ToolchainError(
-            f"{_ASSETS} is {assets}, which has no {names}: add what is missing, or unset {_ASSETS}"
-        )
-    manager = assets / "kube-controller-manager"
-    return ControlPlaneBinaries(
-        etcd=(str(servers["etcd"]),),
-        apiserver=(str(servers["kube-apiserver"]),),
-        controller_manager=(str(manager),) if manager.exists() else None,
-        kubectl=(str(kubectl),),
-    )
+    if assets := context.environ.get(kubernetes.ASSETS):
+        binaries, how = kubernetes.from_assets(context, Path(assets).absolute()), kubernetes.ASSETS
+    else:
+        binaries, how = _first(context, "control plane", _CONTROL_PLANES)
+    context.echo(f"control plane: {Path(binaries.apiserver[0]).parent} (from {how})")
+    return binaries

@@ -4,7 +4,7 @@ import os
 import shutil
 import sys
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from dev.toolchain.model import Echo
@@ -33,6 +33,12 @@ class Context:
     python: str = sys.executable
     free: Callable[[Path], int] = free_bytes
     line_every: float = 30.0  # seconds between progress lines without a terminal
+    optimised: bool = False  # benchmarks need programs that are compiled as released ones are
+
+    @property
+    def silent(self) -> "Context":
+        """The same context without messages."""
+        return replace(self, echo=lambda _: None)
 
     @property
     def cache(self) -> Path:

@@ -24,10 +24,10 @@ class Go:
     platform: str
     caches: tuple[Path, ...]  # the directories that a build fills
 
-    def key(self, part: Part, modules: Path) -> str:
+    def key(self, part: Part, modules: Path, *, optimised: bool) -> str:
         """Return a digest of everything that affects the result of a build."""
         digest = hashlib.sha256()
-        for word in (self.version, self.platform, part.package, *part.flags):
+        for word in (self.version, self.platform, part.package, *part.flags(optimised=optimised)):
             digest.update(word.encode() + b"\0")
         for source in _sources(part.directory(modules)):
             digest.update(source.name.encode() + b"\0" + source.read_bytes() + b"\0")
@@ -55,6 +55,28 @@ def find(context: Context, part: Part) -> Go:
         platform=f"{variables['GOOS']}/{variables['GOARCH']}",
         caches=(Path(variables["GOCACHE"]), Path(variables["GOMODCACHE"])),
     )
+
+
+def download(context: Context, pinned: Path, module: str) -> Path:
+    """Return the folder of a module in Go's cache, in the version of the go.mod in `pinned`.
+
+    Raises:
+        ToolchainError: Go is missing, or the download fails or differs from go.sum.
+    """
+    go = context.which("go")
+    if go is None:
+        raise ToolchainError(f"{module} is a Go module: put go on PATH")
+    done = subprocess.run(
+        [go, "mod", "download", "-json", module],
+        cwd=pinned,
+        env={**context.environ, "GOWORK": "off"},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    if done.returncode:
+        raise ToolchainError(f"cannot download {module}: {done.stderr or done.stdout}")
+    return Path(json.loads(done.stdout)["Dir"])
 
 
 def _environment(command: Path, context: Context, part: Part, needed: str) -> dict[str, str]:

@@ -11,9 +11,10 @@ from dev.toolchain.context import Context
 from dev.toolchain.model import Engine, plugin_binary
 
 _HOST = Path("dev", "languagehost", "__main__.py")
+RUNNER = "pulumi-language-python-exec"  # a release of Pulumi has it beside the CLI too
 
 
-def lay_out(context: Context, cli: Path, plugin: Path) -> Engine:
+def lay_out(context: Context, cli: Path, runner: Path, plugin: Path) -> Engine:
     """Return an engine made of a built CLI, a built plugin and the language host of this checkout.
 
     All checkouts share one PULUMI_HOME. Each has its own directory for PATH, because its language
@@ -26,6 +27,7 @@ def lay_out(context: Context, cli: Path, plugin: Path) -> Engine:
     # Not a symlink: the engine looks for language hosts in the directory that its own path
     # resolves to, and warns in every run about a host that is only on PATH.
     link_or_copy(cli, bin_ / "pulumi")
+    link_or_copy(runner, bin_ / RUNNER)
     write_host(context, bin_ / "pulumi-language-python")
     return Engine(bin_, home)
 
@@ -42,9 +44,14 @@ def write_host(context: Context, script: Path) -> None:
     """Write the executable that starts the language host with this checkout's interpreter."""
     python = shlex.quote(context.python)
     program = shlex.quote(str(context.checkout / _HOST))
+    runner = shlex.quote(str(script.with_name(RUNNER)))
     choice = f": ${{PIC_LANGUAGE_HOST_PYTHON:={python}}}"
-    start = f'exec "$PIC_LANGUAGE_HOST_PYTHON" -P {program} --parent "$PPID" "$@"'
-    text = f"#!/bin/sh\n{choice}\n{start}\n"
+    start = f'exec "$PIC_LANGUAGE_HOST_PYTHON" -P {program} --parent "$PPID" --runner {runner} "$@"'
+    write(script, f"#!/bin/sh\n{choice}\n{start}\n")
+
+
+def write(script: Path, text: str) -> None:
+    """Write an executable atomically, unless it has this text."""
     if script.exists() and script.read_text() == text:
         return
     with _half(script) as half:

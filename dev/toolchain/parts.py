@@ -5,6 +5,10 @@ from pathlib import Path
 
 from dev.toolchain import versions
 
+# Inlining and debug information take much of the compiler's time. The standard library keeps its
+# inlining: it is small, and the programs spend most of their time in it.
+_QUICK = ("-gcflags=all=-dwarf=false -l", "-gcflags=std=-dwarf=false")
+
 
 @dataclass(frozen=True)
 class Part:
@@ -14,30 +18,28 @@ class Part:
     binary: str
     # The linker sets them, because the published module has no version.
     variables: tuple[tuple[str, str], ...]
-    # Measured on two slow cores, from empty Go caches: first plugin, then CLI, then control plane.
+    # Of a quick build on two cores, from empty Go caches: plugin, then CLI, then control plane.
     seconds: int
     package: str = "."
     tags: tuple[str, ...] = ()
 
-    @property
-    def flags(self) -> tuple[str, ...]:
-        """The arguments of `go build` that affect its result."""
+    def flags(self, *, optimised: bool) -> tuple[str, ...]:
+        """Return the arguments of `go build` that affect its result."""
         stamps = "".join(f" -X {name}={value}" for name, value in self.variables)
         tags = ("-tags", ",".join(self.tags)) if self.tags else ()
         return (
             "-trimpath",
             "-buildvcs=false",
             "-mod=readonly",
+            *(() if optimised else _QUICK),
             *tags,
             "-ldflags",
             f"-s -w{stamps}",
         )
 
-    @property
-    def estimate(self) -> str:
-        """The time of a first build. All parts took 27 minutes; other builds took 15 and 32."""
-        least, most = (round(self.seconds / 60 * total / 27) for total in (15, 32))
-        return f"{least} to {most} minutes on two cores"
+    def estimate(self, *, optimised: bool) -> str:
+        """Return the time of a first build."""
+        return f"about {round(self.seconds / 60) * (2 if optimised else 1)} minutes on two cores"
 
     def directory(self, modules: Path) -> Path:
         """Return the directory of the Go module."""

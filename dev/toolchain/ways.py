@@ -6,7 +6,7 @@ import subprocess
 from enum import Enum
 from pathlib import Path
 
-from dev.toolchain import build, commands, layout, versions
+from dev.toolchain import build, commands, golang, layout, versions
 from dev.toolchain.context import Context
 from dev.toolchain.errors import ToolchainError
 from dev.toolchain.lock import one_at_a_time
@@ -19,6 +19,7 @@ _INSTALL = Path(__file__).with_name("install.py")
 _LANGUAGE_HOST = "pulumi-language-python"
 _PLUGIN_INSTALL = ("plugin", "install", "resource", "kubernetes", versions.KUBERNETES_PLUGIN)
 _COMPLETE = ".complete"
+_SDK = "github.com/pulumi/pulumi/sdk/v3"
 
 
 class Way(Enum):
@@ -126,10 +127,10 @@ def built(context: Context) -> Engine | None:
     """Return the engine that an earlier build has left in the cache, if any.
 
     Raises:
-        ToolchainError: Go is missing or too old; its version is part of the name of the build.
+        ToolchainError: The module with the Python runner cannot be downloaded.
     """
-    plugin, cli = build.cached(context, KUBERNETES_PLUGIN), build.cached(context, PULUMI_CLI)
-    return layout.lay_out(context, cli, plugin) if cli and plugin else None
+    cached = all(build.cached(context, part) for part in (KUBERNETES_PLUGIN, PULUMI_CLI))
+    return from_modules(context) if cached else None
 
 
 def from_modules(context: Context) -> Engine:
@@ -139,4 +140,14 @@ def from_modules(context: Context) -> Engine:
         ToolchainError: Go is missing or too old, the disk is too full, or a build fails.
     """
     plugin = build.ensure(context, KUBERNETES_PLUGIN)
-    return layout.lay_out(context, build.ensure(context, PULUMI_CLI), plugin)
+    cli = build.ensure(context, PULUMI_CLI)
+    return layout.lay_out(context, cli, _runner(context, cli), plugin)
+
+
+def _runner(context: Context, cli: Path) -> Path:
+    """Keep Pulumi's Python runner beside the CLI: it is a file of the SDK's Go module."""
+    runner = cli.with_name(layout.RUNNER)
+    if not runner.exists():
+        sdk = golang.download(context, PULUMI_CLI.directory(context.modules), _SDK)
+        layout.write(runner, (sdk / "python" / "cmd" / layout.RUNNER).read_text())
+    return runner

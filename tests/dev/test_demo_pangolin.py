@@ -5,8 +5,8 @@ import pytest
 
 from dev import demo_pangolin
 from dev.controlplane import ControlPlane
-from dev.demo import DemoError
 from dev.demo_pangolin import Demo
+from dev.demo_steps import DemoError
 from dev.pangolin_api import Pangolin
 from dev.workspace import Workspace
 from tests.support.pangolin_api import Caller

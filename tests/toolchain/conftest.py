@@ -20,6 +20,7 @@ _SHELL = "#!/bin/sh\nPATH=/usr/bin:/bin\n"
 _GO = """
 case "$1" in
   env) cat {env} ;;
+  mod) echo '{{"Dir": "{sdk}"}}' ;;
   build)
     echo "$PWD" >> {builds}
     while [ "$1" != -o ]; do shift; done
@@ -73,8 +74,17 @@ class Machine:
             "GOMODCACHE": str(self.root / "gomodcache"),
         }
         (self.root / "go.json").write_text(json.dumps(variables))
+        self.program(layout.RUNNER, "", "sdk/python/cmd")
+        files = {name: self.root / name for name in ("builds", "sdk")}
+        self.program("go", _GO.format(env=self.root / "go.json", build=build, **files))
+
+    def conda(self, name: str = "micromamba", then: str = "") -> None:
+        """Put an installer on PATH that records its arguments after the prefix."""
+        programs = "helm etcd kube-apiserver kube-controller-manager kubectl"
         self.program(
-            "go", _GO.format(env=self.root / "go.json", builds=self.root / "builds", build=build)
+            name,
+            f'mkdir -p "$3/bin"; (cd "$3/bin"; touch {programs})\n'
+            f'shift 3; echo "$@" >> {self.root}/installs; {then}',
         )
 
     def clone(self, name: str = "clone", sources: Mapping[str, str] | None = None) -> None:
@@ -117,6 +127,7 @@ def engine_environment(tmp_path_factory: pytest.TempPathFactory) -> dict[str, st
     tools = toolchain.resolve(echo=lambda _: None)
     bin_ = tmp_path_factory.mktemp("bin")
     layout.link_or_copy(tools.pulumi.resolve(), bin_ / "pulumi")
+    layout.link_or_copy(tools.bin / layout.RUNNER, bin_ / layout.RUNNER)
     layout.write_host(Context(), bin_ / "pulumi-language-python")
     environ = {**os.environ, **tools.environment()}
     return environ | {"PATH": f"{bin_}{os.pathsep}{os.environ['PATH']}"}

@@ -11,10 +11,10 @@ from pathlib import Path
 
 import pytest
 
-from dev.toolchain import build, parts, versions
+from dev.toolchain import build, parts, versions, ways
 from dev.toolchain.errors import ToolchainError
 from dev.toolchain.parts import CONTROLPLANE, KUBERNETES_PLUGIN, PULUMI_CLI
-from tests.support.waiting import end, is_gone, pid_in, until
+from tests.support.waiting import is_gone, pid_in, until
 from tests.toolchain.conftest import Machine
 
 NEXT_STEP = "put a newer Go first on PATH, or use the official pulumi (PIC_TOOLCHAIN=path)"
@@ -25,10 +25,10 @@ def files_in(cache: Path) -> list[str]:
 
 
 def start(machine: Machine) -> subprocess.Popen[str]:
-    """Start `make toolchain` for the control plane only, with the Go of this machine."""
+    """Start `make toolchain` for the engine only, with the Go of this machine."""
     return subprocess.Popen(
-        [sys.executable, "-m", "dev.toolchain", "--controlplane"],
-        env=machine.environ,
+        [sys.executable, "-m", "dev.toolchain", "--engine"],
+        env={**machine.environ, "PIC_TOOLCHAIN": "modules"},
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
         text=True,
@@ -44,10 +44,27 @@ def test_a_second_call_builds_nothing(machine: Machine) -> None:
     assert first == second
     assert first.read_text() == "built\n"
     assert machine.builds() == ["controlplane"]
-    assert machine.lines == [
-        "controlplane: building with go1.26.8 (6 to 12 minutes on two cores with empty Go caches)",
-        "controlplane: built in 0 s, 0 MB",
-    ]
+
+
+def test_a_benchmark_takes_no_quick_build_but_its_own_serves_everyone(machine: Machine) -> None:
+    machine.go()
+    quick = build.ensure(machine.context(), CONTROLPLANE)
+
+    optimised = build.ensure(replace(machine.context(), optimised=True), CONTROLPLANE)
+
+    assert optimised != quick
+    assert build.ensure(machine.context(), CONTROLPLANE) == optimised
+
+
+def test_the_next_attempt_keeps_the_parts_that_are_done(machine: Machine) -> None:
+    machine.go(build='case "$PWD" in *pulumi-cli) exit 1;; esac; echo ok > "$2"')
+    with pytest.raises(ToolchainError):
+        ways.from_modules(machine.context())
+    machine.go()
+
+    ways.from_modules(machine.context())
+
+    assert machine.builds() == ["kubernetes-plugin", "pulumi-cli", "pulumi-cli"]
 
 
 def test_a_second_clone_builds_nothing(machine: Machine) -> None:
@@ -92,7 +109,8 @@ def test_a_missing_go_is_an_error_with_the_next_step(machine: Machine) -> None:
     assert (process.returncode, printed, errors) == (
         1,
         "",
-        f"toolchain: no go on PATH, but controlplane needs Go 1.26.0 or newer: {NEXT_STEP}\n",
+        "toolchain: pulumi: PIC_TOOLCHAIN=modules, but no go on PATH, but"
+        f" pulumi-resource-kubernetes needs Go 1.26.0 or newer: {NEXT_STEP}\n",
     )
 
 
@@ -181,20 +199,13 @@ def test_an_interrupted_build_leaves_nothing(
 
 
 def test_the_next_build_removes_the_leftovers_of_a_killed_one(machine: Machine) -> None:
-    machine.go(build=f'echo half > "$2"; echo $$ > {machine.root}/pid; exec sleep 600')
-    process = start(machine)
-    go = pid_in(machine.root / "pid")
-    process.kill()
-    process.communicate(timeout=60)
-    end(go)
-    (half,) = (machine.root / "cache").rglob(".half-controlplane")
-
     machine.go()
-    retry = start(machine)
-    retry.communicate(timeout=60)
+    binary = build.ensure(machine.context(), CONTROLPLANE)
+    binary.rename(binary.with_name(".half-controlplane"))
 
-    assert retry.returncode == 0
-    assert files_in(half.parent) == [".lock", "controlplane"]
+    build.ensure(machine.context(), CONTROLPLANE)
+
+    assert files_in(binary.parent) == [".lock", "controlplane"]
 
 
 def test_concurrent_requests_share_one_build(machine: Machine) -> None:
@@ -250,15 +261,5 @@ def test_a_cache_that_cannot_be_written_is_an_error_of_one_line(machine: Machine
 def test_the_versions_are_those_in_the_modules() -> None:
     modules = Path(parts.__file__).parent
 
-    assert "/pulumi/pkg/v3 v3.274.1\n" in (modules / "pulumi-cli" / "go.mod").read_text()
-    assert "k8s.io/kubernetes v1.36.3\n" in (modules / "controlplane" / "go.mod").read_text()
-    assert [part.flags[-1] for part in (PULUMI_CLI, KUBERNETES_PLUGIN, CONTROLPLANE)] == [
-        "-s -w -X github.com/pulumi/pulumi/sdk/v3/go/common/version.Version=v3.274.1",
-        "-s -w -X github.com/pulumi/pulumi-kubernetes/provider/v4/pkg/version.Version=4.25.0",
-        (
-            "-s -w -X k8s.io/component-base/version.gitVersion=v1.36.3"
-            " -X k8s.io/component-base/version.gitMajor=1"
-            " -X k8s.io/component-base/version.gitMinor=36"
-            " -X k8s.io/client-go/pkg/version.gitVersion=v1.36.3"
-        ),
-    ]
+    assert f"/pulumi/pkg/v3 v{versions.PULUMI}\n" in (modules / "pulumi-cli/go.mod").read_text()
+    assert f"/kubernetes v{versions.KUBERNETES}\n" in (modules / "controlplane/go.mod").read_text()

@@ -10,6 +10,7 @@ from dev.toolchain.errors import ToolchainError
 from dev.toolchain.model import ControlPlaneBinaries, Engine
 from tests.toolchain.conftest import Machine
 
+PROGRAMS = ("etcd", "kube-apiserver", "kube-controller-manager", "kubectl")
 NO_PULUMI = "pulumi: skipped path: no pulumi on PATH"
 NO_NETWORK = "pulumi: skipped download: the download of pulumi failed: no network"
 
@@ -146,13 +147,8 @@ def test_after_a_failed_download_the_modules_are_built(machine: Machine) -> None
 
     engine = resolve_engine(machine.context())
 
-    assert [line for line in machine.lines if line.startswith("pulumi: ")] == [
-        NO_PULUMI,
-        NO_NETWORK,
-        "pulumi: building with go1.26.8 (2 to 3 minutes on two cores with empty Go caches)",
-        "pulumi: built in 0 s, 0 MB",
-        f"pulumi: {engine.bin} (from modules)",
-    ]
+    assert machine.lines[:2] == [NO_PULUMI, NO_NETWORK]
+    assert machine.lines[-1] == f"pulumi: {engine.bin} (from modules)"
 
 
 def test_an_earlier_build_is_used_without_another_download_attempt(machine: Machine) -> None:
@@ -174,11 +170,11 @@ def test_the_error_when_no_way_works_has_the_reason_for_each(machine: Machine) -
         resolve_engine(machine.context())
 
     assert str(raised.value) == (
-        "pulumi: no way to get an engine works\n"
+        "pulumi: no way to get it works\n"
         "  path: no pulumi on PATH\n"
+        "  download: the download of pulumi failed: no network\n"
         "  modules: no go on PATH, but pulumi-resource-kubernetes needs Go 1.26.6 or newer: "
-        "put a newer Go first on PATH, or use the official pulumi (PIC_TOOLCHAIN=path)\n"
-        "  download: the download of pulumi failed: no network"
+        "put a newer Go first on PATH, or use the official pulumi (PIC_TOOLCHAIN=path)"
     )
 
 
@@ -211,15 +207,44 @@ def test_incomplete_envtest_binaries_are_an_error_that_names_the_missing_ones(
     )
 
 
-def test_without_envtest_binaries_one_built_binary_serves_as_every_part(machine: Machine) -> None:
+def test_programs_on_path_come_before_an_installation(machine: Machine) -> None:
+    machine.conda()
+    paths = [machine.program(name, "") for name in PROGRAMS]
+
+    binaries = resolve_controlplane(context=machine.context())
+
+    assert binaries == ControlPlaneBinaries(*((str(path),) for path in paths))
+    assert not (machine.root / "installs").exists()
+
+
+@pytest.mark.parametrize("installer", ["micromamba", "mamba", "conda"])
+def test_conda_forge_comes_before_a_build_and_is_asked_once(
+    machine: Machine, installer: str
+) -> None:
+    machine.conda(installer)
+    machine.go()
+    machine.program("kubectl", "")
+
+    first = resolve_controlplane(context=machine.context())
+
+    assert first == resolve_controlplane(context=machine.context())
+    (folder,) = (machine.root / "cache").glob("conda-*/env/bin")
+    assert first == ControlPlaneBinaries(*((str(folder / name),) for name in PROGRAMS))
+    (install,) = (machine.root / "installs").read_text().splitlines()
+    assert ("--override-channels --channel conda-forge " in install, machine.builds()) == (True, [])
+
+
+def test_after_a_failed_installation_one_built_binary_serves_as_every_part(
+    machine: Machine,
+) -> None:
+    machine.conda(then="exit 1")
     machine.go()
 
     binaries = resolve_controlplane(context=machine.context())
 
+    assert binaries == resolve_controlplane(context=machine.context())
+    assert len((machine.root / "installs").read_text().splitlines()) == 1
     (binary,) = (machine.root / "cache").glob("controlplane-*/controlplane")
-    assert machine.lines[-1] == (
-        f"control plane: {binary} (from modules, because KUBEBUILDER_ASSETS is not set)"
-    )
     assert binaries == ControlPlaneBinaries(
         etcd=(str(binary), "etcd"),
         apiserver=(str(binary), "kube-apiserver"),

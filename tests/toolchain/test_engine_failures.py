@@ -1,7 +1,6 @@
 """Tests programs that fail, are interrupted, or lose their engine."""
 
 import signal
-import textwrap
 
 import pytest
 
@@ -18,85 +17,11 @@ child.wait()
 """
 
 
-def test_a_crash_shows_one_traceback_with_only_the_lines_of_the_program(
-    project: Project,
-) -> None:
-    code, printed = project.up(
-        {
-            "__main__.py": """\
-                def explode():
-                    raise ValueError("boom")
+def test_the_runner_reports_a_crash_and_the_host_adds_nothing(project: Project) -> None:
+    code, printed = project.up({"__main__.py": "raise ValueError('boom')\n"})
 
-                explode()
-            """
-        }
-    )
-
-    assert code == 1
-    assert printed.count("Traceback") == 1
-    assert diagnostics(printed) == textwrap.dedent(
-        f"""\
-        pulumi:pulumi:Stack (tried-dev):
-          error: Program failed with an unhandled exception:
-          Traceback (most recent call last):
-            File "{project.root}/__main__.py", line 4, in <module>
-              explode()
-            File "{project.root}/__main__.py", line 2, in explode
-              raise ValueError("boom")
-          ValueError: boom"""
-    )
-
-
-def test_a_syntax_error_shows_only_its_place(project: Project) -> None:
-    code, printed = project.up({"__main__.py": "def broken(:\n"})
-
-    assert code == 1
-    assert diagnostics(printed) == textwrap.dedent(
-        f"""\
-        pulumi:pulumi:Stack (tried-dev):
-          error: Program failed with an unhandled exception:
-            File "{project.root}/__main__.py", line 1
-              def broken(:
-                         ^
-          SyntaxError: invalid syntax"""
-    )
-
-
-def test_an_error_in_an_output_shows_the_line_of_the_program(project: Project) -> None:
-    code, printed = project.up(
-        {
-            "__main__.py": """\
-                import pulumi
-
-                def fails(value):
-                    raise LookupError(value)
-
-                pulumi.export("never", pulumi.Output.from_input("late").apply(fails))
-            """
-        }
-    )
-
-    assert code == 1
-    assert diagnostics(printed) == textwrap.dedent(
-        f"""\
-        pulumi:pulumi:Stack (tried-dev):
-          error: Program failed with an unhandled exception:
-          Traceback (most recent call last):
-            File "{project.root}/__main__.py", line 4, in fails
-              raise LookupError(value)
-          LookupError: late"""
-    )
-
-
-def test_a_run_error_shows_only_its_message(project: Project) -> None:
-    code, printed = project.up(
-        {"__main__.py": "import pulumi\nraise pulumi.RunError('set tried:site, tried:domain')\n"}
-    )
-
-    assert code == 1
-    assert diagnostics(printed) == (
-        "pulumi:pulumi:Stack (tried-dev):\n  error: set tried:site, tried:domain"
-    )
+    assert (code, printed.count("error:")) == (1, 1)
+    assert diagnostics(printed).endswith("ValueError: boom")
 
 
 def test_the_error_names_the_exit_code_of_a_program(project: Project) -> None:

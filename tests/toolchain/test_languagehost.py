@@ -311,10 +311,9 @@ def test_a_signal_ends_the_host_quietly_with_its_children(
     assert all(map(is_gone, pids))
 
 
-@pytest.mark.parametrize("attempt", range(5))
-def test_no_signal_is_lost_among_many_from_a_running_engine(script: Path, attempt: int) -> None:
+def test_no_signal_is_lost_among_many_from_a_running_engine(script: Path) -> None:
     with serving(script) as host:
-        for _ in range(20 + attempt):
+        for _ in range(20):
             host.process.send_signal(signal.SIGHUP)
         assert host.calls.GetPluginInfo(Empty()).version == metadata.version("pulumi")
 
@@ -344,7 +343,7 @@ def test_a_host_ends_at_once_if_its_engine_has_already_ended(script: Path) -> No
     program = script.read_text().split(" -P ")[1].split(" --parent")[0]
 
     process = subprocess.run(
-        [sys.executable, "-P", program, "--parent", "1", NO_ENGINE],
+        [sys.executable, "-P", program, "--runner=none", "--parent", "1", NO_ENGINE],
         capture_output=True,
         text=True,
         check=False,

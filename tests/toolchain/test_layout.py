@@ -25,6 +25,7 @@ def test_every_part_is_where_the_engine_looks_for_it(machine: Machine) -> None:
     assert sorted(path.name for path in engine.bin.iterdir()) == [
         "pulumi",
         "pulumi-language-python",
+        "pulumi-language-python-exec",
     ]
     for executable in (*engine.bin.iterdir(), plugin):
         assert executable.is_file()
@@ -74,6 +75,8 @@ def test_the_language_host_starts_with_the_interpreter_that_wrote_its_script(
         str(program),
         "--parent",
         str(os.getpid()),
+        "--runner",
+        f"{script}-exec",
         "127.0.0.1:1",
     ]
 
