@@ -12,6 +12,8 @@ MOTO := .toolchain/moto
 WORKERS ?= 3
 # The markers of the tests that need more than Python.
 HEAVY := engine or cluster or browser
+# The folders that have only such tests. Each worker would import them just to leave them out.
+HEAVY_FOLDERS := tests/engine tests/cluster tests/browser
 # The modules whose server can be a real Pangolin. The tests of safety make thousands of changes, in the simulated one.
 REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py tests/unit/pangolin_api \
   tests/unit/run/targets/pangolin_api tests/engine/test_pangolin_provider.py tests/engine/test_visitors.py \
@@ -69,7 +71,8 @@ docs-site: setup $(PUBLISHING)/.ready ## Builds the documentation into site/, wh
 toolchain: setup ## Finds or builds the Pulumi engine, its Kubernetes plugin and the control plane
 	@$(PY) -m dev.toolchain
 
-servers: $(MOTO)/.ready ## Installs moto, which simulates S3 in tests, dnsmasq and helm
+servers: $(MOTO)/.ready ## Installs moto, which simulates S3 in tests, dnsmasq and helm; as root on Debian also PostgreSQL and Chromium
+	@dev/packages.sh
 	@$(PY) -m dev.helm
 	@$(PY) -m dev.pihole fetch
 
@@ -105,7 +108,8 @@ lint: setup ## Runs ruff, mypy on the source for Linux and for macOS, and the im
 	@$(PY) -m dev.marks
 
 test: setup ## Runs every test that needs nothing but Python, in a few minutes
-	@$(PY) -m pytest -q -n $(WORKERS) --dist worksteal -m "not ($(HEAVY))" --ignore tests/installed $(ARGS)
+	@$(PY) -m pytest -q -n auto --maxprocesses 4 --dist worksteal -m "not ($(HEAVY))" \
+	  $(addprefix --ignore ,$(HEAVY_FOLDERS) tests/installed) $(ARGS)
 	@echo "make test-all adds the tests on the real engine, the real API server and a browser, and the tutorial."
 	@echo "It also installs helm and dnsmasq, without which some tests here are skipped."
 
@@ -113,7 +117,7 @@ test-fast: test ## Is another name of test
 
 test-all: toolchain servers ## Runs every test once, with all that they need, and measures the coverage of pic/
 	@$(MAKE) --no-print-directory test ARGS="--cov --cov-report=term"
-	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY)" --ignore tests/installed
+	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY)" $(HEAVY_FOLDERS) tests/toolchain
 	@$(MAKE) --no-print-directory tutorial
 
 test-pangolin: toolchain ## Runs tests against the real Pangolin of PANGOLIN_TEST_URL, PANGOLIN_TEST_ORG and PANGOLIN_TEST_KEY
@@ -170,7 +174,7 @@ bench-watch: setup ## Times the watcher from Ingress to object, and measures it 
 docs: setup ## Writes the pages of docs/ that are generated from code
 	@$(PY) -m dev.docs
 
-demo: setup ## Shows pic on a temporary cluster, in about a minute
+demo: setup ## Shows pic on a temporary cluster with the real engine, and sets up both
 	@$(PY) -m dev.demo
 
 demo-pangolin: setup ## Shows the target pangolin-api on a temporary cluster, in less than a minute
