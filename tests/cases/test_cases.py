@@ -85,7 +85,7 @@ def check(plan: Json, expect: Json, errors: str) -> None:
 def test_a_case_is_planned_as_expected(
     path: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    case = yaml.safe_load(path.read_text(encoding="utf-8"))
+    case = yaml.load(path.read_text(encoding="utf-8"), yaml.CSafeLoader)
     expect = case["expect"]
     assert expect.keys() <= EXPECTED
 

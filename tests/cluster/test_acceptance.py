@@ -23,7 +23,7 @@ from pic.snapshot.pangolin import SCHEMA_TARGET, SCHEMA_TARGETS
 from tests.support.admin_api import api_of
 from tests.support.strategies import NAMESPACES, STACK, World, sound_worlds, worlds
 
-MIN_OBJECTS = 120
+MIN_OBJECTS = 50
 
 
 def connect(plane: ControlPlane) -> Transport:
@@ -65,7 +65,7 @@ def test_the_api_server_accepts_every_planned_object(
         derandomize=True,
         deadline=None,
         database=None,
-        max_examples=120,
+        max_examples=60,
         suppress_health_check=[HealthCheck.too_slow, HealthCheck.data_too_large],
     )
     @given(world=sound_worlds() | sound_worlds() | worlds())

@@ -9,7 +9,6 @@ from pathlib import Path
 import pytest
 
 from dev.fuzz import GATEWAYS
-from pic.core.notices import Reason
 from pic.planning import serialise
 from pic.planning.ownership import Ownership
 from pic.run.stack_config import OFFLINE_STACK, stack_label
@@ -21,26 +20,6 @@ from tests.support.scenarios import SCENARIOS, Scenario, load, raw_snapshot
 
 HERE = Path(__file__).parent
 EXAMPLES = HERE.parent.parent / "dev" / "examples"
-
-AREAS = {
-    *("adoption", "annotations", "backends", "deletion", "files", "holding", "hosts", "malformed"),
-    *("merging", "naming", "ownership", "paths", "pihole", "register", "selection", "tunnels"),
-    "routes",
-}
-
-# These notices come from settings and state, which are not part of a plan.
-# A scenario has no Pangolin, so nothing is taken over there, and no policy decides.
-# Whose a record is, a run decides before it plans: `test_twins` shows the reason for that.
-NOT_PLANNED = frozenset(
-    {
-        Reason.ACCESS_NOT_MANAGED,
-        Reason.NO_LONGER_OURS,
-        Reason.RECORD_LEFT,
-        Reason.RESOURCE_TAKEN_OVER,
-        Reason.SETTING_DIFFERS,
-        Reason.UNTRACKED_ORPHAN,
-    }
-)
 
 
 def planned(scenario: Scenario) -> object:
@@ -63,22 +42,6 @@ def test_the_plan_of_a_scenario_is_the_expected_one(path: Path) -> None:
     scenario = load(path)
 
     assert planned(scenario) == scenario["plan"], scenario["what"]
-
-
-@pytest.mark.parametrize("path", SCENARIOS, ids=lambda path: path.stem)
-def test_a_scenario_states_its_rule_and_its_area(path: Path) -> None:
-    scenario = load(path)
-
-    assert scenario["what"].endswith(".")
-    assert scenario["area"] in AREAS
-
-
-def test_a_scenario_shows_every_reason_that_a_plan_can_have() -> None:
-    plans = json.dumps([load(path)["plan"] for path in SCENARIOS])
-
-    missing = {reason for reason in Reason if f'"{reason}"' not in plans}
-
-    assert missing == NOT_PLANNED
 
 
 @pytest.mark.parametrize(

@@ -60,7 +60,7 @@ class Scenario(TypedDict, total=False):
 
 @cache
 def load(path: Path) -> Scenario:
-    scenario: Scenario = yaml.safe_load(path.read_text(encoding="utf-8"))
+    scenario: Scenario = yaml.load(path.read_text(encoding="utf-8"), yaml.CSafeLoader)
     unknown = scenario.keys() - Scenario.__annotations__
     assert not unknown, f"{path.name} has unknown keys {unknown}"
     return scenario

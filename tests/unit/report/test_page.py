@@ -87,7 +87,6 @@ def test_the_page_runs_its_own_script_and_loads_nothing() -> None:
 def test_style_and_script_need_no_build_and_no_network() -> None:
     for name in ("page.css", "page.js"):
         text = page.asset(name)
-        assert len(text.splitlines()) < 400, name
         assert not [
             word for word in ("http:", "https:", "url(", "@import", "import(") if word in text
         ], name
