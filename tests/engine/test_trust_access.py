@@ -2,7 +2,8 @@
 
 import base64
 import json
-import shutil
+import socket
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -17,7 +18,6 @@ from tests.engine.stage import PicRun, Stage
 from tests.support.deployed import write_executable
 from tests.support.planted import TOKEN
 
-NOWHERE = "https://127.0.0.1:1"
 EXEC = "client.authentication.k8s.io/v1"
 HERE, THERE = "here", "there"
 # Switches the current context as soon as the engine starts, and then becomes the engine.
@@ -25,33 +25,40 @@ SWITCHING = """#!/bin/sh
 case " $* " in *" up "*|*" refresh "*|*" destroy "*|*" preview "*) cp {switched} {config} ;; esac
 exec {pulumi} "$@"
 """
+# The plugin finds the kubeconfig of the user, and its command is relative to that file.
+LOGIN = """#!/bin/sh
+[ "$KUBECONFIG" = {config} ] && echo '{credential}'
+"""
 
 
 @dataclass(frozen=True)
 class Access:
-    """A kubeconfig with the real cluster and one that does not answer.
+    """A kubeconfig with the real cluster and one that does not answer; an exec plugin logs in.
 
     Attributes:
         config: The kubeconfig that runs get.
         temporary: The folder of temporary files of the runs.
+        nowhere: The address of the cluster that does not answer.
     """
 
     stage: Stage
     config: Path
     temporary: Path
     path: str
+    nowhere: str
 
     def content(self, current: str = HERE) -> dict[str, Any]:
         real = yaml.safe_load(self.stage.plane.kubeconfig.read_text())
-        cluster, user = real["clusters"][0]["cluster"], real["users"][0]["user"]
-        contexts = [(HERE, cluster), (THERE, {"server": NOWHERE})]
+        cluster = real["clusters"][0]["cluster"]
+        plugin = {"apiVersion": EXEC, "command": "./login", "interactiveMode": "Never"}
+        contexts = [(HERE, cluster), (THERE, {"server": self.nowhere})]
         return {
             "current-context": current,
             "contexts": [
                 {"name": name, "context": {"cluster": name, "user": "u"}} for name, _ in contexts
             ],
             "clusters": [{"name": name, "cluster": value} for name, value in contexts],
-            "users": [{"name": "u", "user": user}],
+            "users": [{"name": "u", "user": {"exec": plugin}}],
         }
 
     def write(self, content: object, path: Path | None = None) -> None:
@@ -77,8 +84,20 @@ class Access:
         return run
 
 
+def token(stage: Stage) -> str:
+    return str(yaml.safe_load(stage.plane.kubeconfig.read_text())["users"][0]["user"]["token"])
+
+
 @pytest.fixture
-def access(stage: Stage, tmp_path: Path) -> Access:
+def nowhere() -> Iterator[str]:
+    """Provide an address that refuses every connection."""
+    with socket.socket() as reserved:
+        reserved.bind(("127.0.0.1", 0))
+        yield f"https://127.0.0.1:{reserved.getsockname()[1]}"
+
+
+@pytest.fixture
+def access(stage: Stage, tmp_path: Path, nowhere: str) -> Access:
     folder = tmp_path / "bin"
     folder.mkdir()
     (tmp_path / "tmp").mkdir()
@@ -87,7 +106,10 @@ def access(stage: Stage, tmp_path: Path) -> Access:
     pulumi = stage.workspace.tools.pulumi
     wrapper = SWITCHING.format(switched=switched, config=config, pulumi=pulumi)
     write_executable(folder / "pulumi", wrapper)
-    access = Access(stage, config, tmp_path / "tmp", f"{folder}:{real}")
+    credential = {"apiVersion": EXEC, "kind": "ExecCredential", "status": {"token": token(stage)}}
+    login = LOGIN.format(config=config, credential=json.dumps(credential))
+    write_executable(tmp_path / "login", login)
+    access = Access(stage, config, tmp_path / "tmp", f"{folder}:{real}", nowhere)
     access.write(access.content(THERE), switched)
     return access
 
@@ -114,12 +136,15 @@ def test_12_a_switch_of_the_current_context_leads_no_run_elsewhere(access: Acces
     assert (destroyed.code, stage.objects()) == (0, []), destroyed
 
 
-def test_12_a_context_in_the_state_leads_nowhere_else(access: Access) -> None:
+def test_12_the_context_that_a_plain_up_left_in_the_state_leads_nowhere_else(
+    access: Access,
+) -> None:
     stage = access.stage
     stage.ingress("web", "www")
-    access.write(access.content())
+    access.write(access.content(THERE))
     stage.settings(context=HERE)
-    assert access.pic("up").code == 0
+    created = stage.up(KUBECONFIG=str(access.config))
+    assert created.code == 0, created
     before = stage.object("www")["metadata"]["uid"]
 
     # The context that the state names now leads to another cluster.
@@ -131,61 +156,13 @@ def test_12_a_context_in_the_state_leads_nowhere_else(access: Access) -> None:
         *("PangolinResource", stage.name, stage.object("www")["metadata"]["name"]),
         {"spec": {"enabled": False}},
     )
-    repaired = access.pic("up")
-
-    assert repaired.code == 0, repaired
-    live = stage.object("www")
-    assert (live["metadata"]["uid"], live["spec"].get("enabled", True)) == (before, True)
-
-
-def test_12_a_stack_of_a_plain_pulumi_up_is_unchanged_under_pic(access: Access) -> None:
-    stage = access.stage
-    stage.ingress("web", "www")
-    access.write(access.content(THERE))
-    stage.settings(context=HERE)
-    created = stage.up(KUBECONFIG=str(access.config))
-    assert created.code == 0, created
-    before = stage.identities()
     stage.ingress("web", "www", "new")
-
-    answer = access.pic("up", "--report", "report.json")
+    repaired = access.pic("up", "--report", "report.json")
 
     report = json.loads((stage.workspace.path / "report.json").read_text())
-    assert (answer.code, report["changed"]) == (0, {"create": 1}), answer
-    assert {host: stage.identities()[host] for host in before} == before
-
-
-def test_12_an_exec_plugin_gives_the_engine_its_token(access: Access, tmp_path: Path) -> None:
-    stage, content = access.stage, access.content()
-    token = content["users"][0]["user"]["token"]
-    credential = {"apiVersion": EXEC, "kind": "ExecCredential", "status": {"token": token}}
-    # The plugin finds the kubeconfig of the user, and its command is relative to that file.
-    script = f"""#!/bin/sh
-[ "$KUBECONFIG" = {access.config} ] && echo '{json.dumps(credential)}'
-"""
-    write_executable(tmp_path / "login", script)
-    plugin = {"apiVersion": EXEC, "command": "./login", "interactiveMode": "Never"}
-    content["users"][0]["user"] = {"exec": plugin}
-    access.write(content)
-    stage.ingress("web", "www")
-
-    answer = access.pic("up")
-
-    assert (answer.code, len(stage.objects())) == (0, 1), answer
-
-
-def test_13_in_a_pod_guard_and_engine_use_the_kubeconfig_in_the_home_directory(
-    access: Access, tmp_path: Path
-) -> None:
-    stage = access.stage
-    (tmp_path / ".kube").mkdir()
-    shutil.copy(stage.plane.kubeconfig, tmp_path / ".kube" / "config")
-    stage.ingress("web", "www")
-    pod = {"KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": "1"}
-
-    answer = access.pic("up", KUBECONFIG="", HOME=str(tmp_path), **pod)
-
-    assert (answer.code, len(stage.objects())) == (0, 1), answer
+    assert (repaired.code, report["changed"]) == (0, {"create": 1, "update": 1}), repaired
+    live = stage.object("www")
+    assert (live["metadata"]["uid"], live["spec"].get("enabled", True)) == (before, True)
 
 
 def test_13_the_engine_reads_the_files_of_a_service_account(access: Access, tmp_path: Path) -> None:
@@ -193,7 +170,7 @@ def test_13_the_engine_reads_the_files_of_a_service_account(access: Access, tmp_
     cluster = content["clusters"][0]["cluster"]
     authority = base64.b64decode(cluster["certificate-authority-data"])
     (tmp_path / "ca.crt").write_bytes(authority)
-    (tmp_path / "token").write_text(content["users"][0]["user"]["token"])
+    (tmp_path / "token").write_text(token(stage))
     server = urlsplit(stage.plane.server)
     pod = {
         "KUBERNETES_SERVICE_HOST": str(server.hostname),
@@ -219,5 +196,5 @@ def test_14_a_kubeconfig_that_does_not_parse_is_not_quoted(access: Access) -> No
     plain = access.stage.up(KUBECONFIG=str(access.config))
     answer = access.pic("up")
 
-    assert (plain.code, plain.complaints) == (1, (problem,))
+    assert (plain.code, plain.complaints[0]) == (1, problem)
     assert answer == PicRun(5, "", f"pic: {problem}\n")

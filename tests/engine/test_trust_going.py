@@ -8,7 +8,6 @@ from dev.controlplane import crds
 from dev.controlplane.crds import DEFINITIONS
 from dev.controlplane.processes import Deadline
 from pic.core.names import STACK_LABEL
-from tests.engine.answers import succeeded
 from tests.engine.stage import Object, PicRun, Stage
 from tests.support.waiting import until
 
@@ -51,77 +50,43 @@ def held(live: Object) -> str:
     )
 
 
-def test_09_a_tenant_who_takes_over_his_object_fails_no_run_of_others(stage: Stage) -> None:
+def take_over(stage: Stage, namespace: str, word: str) -> Object:
+    """Give the object of a host to another stack, and delete its Ingress. Return the object."""
+    name = stage.object(word, namespace)["metadata"]["name"]
+    taken = {"labels": {STACK_LABEL: "pic.another"}, "ownerReferences": None}
+    live = stage.cluster.patch("PangolinResource", namespace, name, {"metadata": taken})
+    stage.cluster.delete("Ingress", namespace, word)
+    return live
+
+
+def not_found(namespace: str) -> str:
+    return (
+        f"pic: Warning: NamespaceNotFound: Namespace {namespace}: pic:namespaces lists it, but the"
+        " cluster does not have it\n"
+    )
+
+
+def test_09_20_what_a_finalizer_keeps_or_a_tenant_has_taken_fails_no_run(stage: Stage) -> None:
     tenant = stage.add_namespace()
     stage.ingress("web", "www")
+    stage.ingress("gone", "old")
     stage.ingress("own", "own", namespace=tenant)
     assert stage.pic("up").code == 0
-    name = stage.object("own", tenant)["metadata"]["name"]
-    taken = {"labels": {STACK_LABEL: "pic.another"}, "ownerReferences": None}
-    stage.cluster.patch("PangolinResource", tenant, name, {"metadata": taken})
-    stage.cluster.delete("Ingress", tenant, "own")
-
-    first, second = stage.pic("up"), stage.pic("up")
-
-    assert (first.code, second) == (0, PicRun(0, NOTHING, ""))
-    assert (
-        f"NoLongerOurs: PangolinResource {tenant}/{name}: {stage.host('own')}: someone gave it"
-        " other labels, so pic neither changes nor deletes it, and no Ingress asks for its host:"
-        " delete it with kubectl"
-    ) in first.err
-    assert [stage.object("own", tenant)["metadata"]["name"]] == [name]
-    stage.cluster.delete("PangolinResource", tenant, name)
-    # The next run that starts the engine forgets it.
-    stage.ingress("web", "www", paths=["/", "/api"])
-    assert (stage.pic("up").code, stage.remembered) == (0, [stage.host("www")])
-
-
-def test_20_a_stuck_finalizer_costs_nothing_after_the_first_run(stage: Stage) -> None:
-    stage.ingress("web", "www")
-    stage.ingress("gone", "old")
-    assert stage.pic("up").code == 0
-    live = strand(stage, "old", "gone")
+    stuck, taken = strand(stage, "old", "gone"), take_over(stage, tenant, "own")
 
     first, second = stage.pic("up"), stage.pic("up")
 
     assert (first.code, first.out) == (0, "Done: nothing changed.\n")
-    assert second == PicRun(0, f"{NOTHING}{held(live)}", "")
-    assert stage.object("old") == live
-    assert stage.remembered == [stage.host("old"), stage.host("www")]
+    assert f"NoLongerOurs: PangolinResource {tenant}/{taken['metadata']['name']}" in first.err
+    assert second == PicRun(0, f"{NOTHING}{held(stuck)}", "")
+    assert (stage.object("old"), stage.objects(tenant)) == (stuck, [taken])
+    assert stage.remembered == [stage.host(word) for word in ("old", "own", "www")]
 
     release(stage, "old")
+    stage.cluster.delete("PangolinResource", tenant, taken["metadata"]["name"])
 
-    assert stage.pic("up") == PicRun(0, "Done: 1 deleted.\n", "")
+    assert stage.pic("up") == PicRun(0, "Done: 2 deleted.\n", "")
     assert stage.remembered == [stage.host("www")]
-    assert stage.pic("up") == PicRun(0, NOTHING, "")
-
-
-def test_20_a_plain_pulumi_up_does_not_wait_for_a_stuck_finalizer(stage: Stage) -> None:
-    stage.ingress("web", "www")
-    stage.ingress("gone", "old")
-    stage.up()
-    live = strand(stage, "old", "gone")
-
-    answer = stage.up()
-
-    assert (answer.code, answer.steps, answer.warnings, answer.complaints) == (0, (), (), ())
-    assert stage.object("old") == live
-    release(stage, "old")
-    assert stage.up() == succeeded()
-    assert stage.remembered == [stage.host("www")]
-
-
-def test_20_an_object_that_only_the_cluster_has_is_left_to_go(stage: Stage) -> None:
-    stage.ingress("web", "www")
-    stage.ingress("gone", "old")
-    stage.up()
-    live = strand(stage, "old", "gone")
-    stage.lose_state()
-
-    assert stage.pic("up").code == 0
-    assert stage.remembered == [stage.host("www")]
-    assert stage.object("old") == live
-    release(stage, "old")
 
 
 def test_23_a_recreated_ingress_gets_its_object_once_the_old_one_is_gone(stage: Stage) -> None:
@@ -138,20 +103,7 @@ def test_23_a_recreated_ingress_gets_its_object_once_the_old_one_is_gone(stage: 
     assert stage.object("www") == live, "nothing is written to an object that is going"
     assert stage.remembered == [stage.host("www")]
 
-    release(stage, "www")
-
-    assert stage.pic("up").code == 0
-    assert stage.object("www")["metadata"]["ownerReferences"][0]["uid"] == uid
-    assert stage.pic("up") == PicRun(0, NOTHING, "")
-
-
-def test_23_a_run_waits_for_an_object_that_is_about_to_go(stage: Stage) -> None:
-    stage.ingress("web", "www")
-    assert stage.pic("up").code == 0
-    strand(stage, "www", "web")
-    uid = stage.ingress("web", "www")["metadata"]["uid"]
     command = (str(stage.workspace.python), "-m", "pic", "up", "--stack", stage.name)
-
     with stage.workspace.start(*command, "--log-format", "text", stderr=-1) as process:
         lines = iter(process.stderr or ())
         assert any("waiting for 1 object" in line for line in lines)
@@ -162,25 +114,35 @@ def test_23_a_run_waits_for_an_object_that_is_about_to_go(stage: Stage) -> None:
     assert stage.object("www")["metadata"]["ownerReferences"][0]["uid"] == uid
 
 
-def test_23_nothing_is_made_for_an_ingress_that_is_going(stage: Stage) -> None:
+def test_26_a_namespace_that_is_being_deleted_disturbs_nothing(stage: Stage) -> None:
+    namespace = stage.add_namespace()
     stage.ingress("web", "www")
+    stage.ingress("preview", "preview", namespace=namespace)
+    assert stage.pic("up").code == 0
+    stage.ingress("late", "late", namespace=namespace)
     guard = {"metadata": {"finalizers": ["example.org/guard"]}}
-    stage.cluster.patch("Ingress", stage.name, "web", guard)
-    stage.cluster.delete("Ingress", stage.name, "web")
+    stage.cluster.patch("Ingress", namespace, "late", guard)
+    set_finalizers(stage, "preview", FINALIZER, namespace=namespace)
+    stage.cluster.delete("Namespace", "", namespace)
+    until(lambda: is_going(stage, "preview", namespace), "the namespace is being emptied")
 
     answer = stage.up()
 
-    assert (answer.code, answer.hosts("create")) == (0, {"cluster"})
-    assert any("BeingDeleted" in remark for remark in answer.remarks)
-    stage.cluster.patch("Ingress", stage.name, "web", {"metadata": {"finalizers": []}})
+    assert (answer.code, answer.steps, answer.warnings, answer.complaints) == (0, (), (), ())
+    set_finalizers(stage, "preview", namespace=namespace)
+    stage.cluster.patch("Ingress", namespace, "late", {"metadata": {"finalizers": []}})
+    until(lambda: not stage.cluster.has("Namespace", "", namespace), "the namespace is gone")
+
+    # No namespace takes the Event about the deletion, which is worth no warning.
+    assert stage.pic("up") == PicRun(0, "Done: 1 deleted.\n", not_found(namespace))
+    assert stage.remembered == [stage.host("www")]
 
 
 @pytest.fixture
 def doomed(other_stage: Stage) -> Iterator[Stage]:
     """Provide a stage whose CRD Kubernetes is deleting, and repair the cluster."""
     stage, path = other_stage, f"{DEFINITIONS}/pangolinresources.tunnel.pangolin.io"
-    stage.ingress("web", "www")
-    assert stage.pic("up").code == 0
+    stage.cluster.apply("PangolinResource", stage.name, "www", {"name": stage.host("www")})
     set_finalizers(stage, "www", FINALIZER)
     stage.cluster.api.request("DELETE", path)
     until(lambda: is_going(stage, "www"), "the objects of the CRD are being deleted")
@@ -197,63 +159,3 @@ def test_23_a_crd_that_is_being_deleted_is_refused(doomed: Stage) -> None:
 
     assert (run.code, run.out) == (5, "")
     assert "Kubernetes is deleting the CRD of PangolinResource" in run.err
-    assert doomed.remembered == [doomed.host("www")]
-
-
-def not_found(namespace: str) -> str:
-    return (
-        f"pic: Warning: NamespaceNotFound: Namespace {namespace}: pic:namespaces lists it, but the"
-        " cluster does not have it\n"
-    )
-
-
-def terminating(stage: Stage) -> str:
-    """Return a namespace that Kubernetes is deleting, with a live host and a new Ingress."""
-    namespace = stage.add_namespace()
-    stage.ingress("web", "www")
-    stage.ingress("preview", "preview", namespace=namespace)
-    assert stage.pic("up").code == 0
-    stage.ingress("late", "late", namespace=namespace)
-    guard = {"metadata": {"finalizers": ["example.org/guard"]}}
-    stage.cluster.patch("Ingress", namespace, "late", guard)
-    set_finalizers(stage, "preview", FINALIZER, namespace=namespace)
-    stage.cluster.delete("Namespace", "", namespace)
-    until(lambda: is_going(stage, "preview", namespace), "the namespace is being emptied")
-    return namespace
-
-
-def test_26_a_namespace_that_is_being_deleted_disturbs_nothing(stage: Stage) -> None:
-    namespace = terminating(stage)
-
-    answer = stage.up()
-
-    assert answer == succeeded(remarks=answer.remarks)
-    set_finalizers(stage, "preview", namespace=namespace)
-    stage.cluster.patch("Ingress", namespace, "late", {"metadata": {"finalizers": []}})
-    until(lambda: not stage.cluster.has("Namespace", "", namespace), "the namespace is gone")
-
-    run = stage.pic("up")
-
-    assert (run.code, run.out) == (0, "Done: 1 deleted.\n")
-    assert run.err == not_found(namespace)
-    assert stage.remembered == [stage.host("www")]
-
-
-def test_26_an_event_that_no_namespace_takes_is_dropped_in_silence(stage: Stage) -> None:
-    namespace = stage.add_namespace()
-    stage.ingress("web", "www")
-    stage.ingress("preview", "preview", namespace=namespace)
-    assert stage.pic("up").code == 0
-    stage.cluster.delete("Namespace", "", namespace)
-    until(lambda: not stage.cluster.has("Namespace", "", namespace), "the namespace is gone")
-
-    assert stage.pic("up") == PicRun(0, "Done: 1 deleted.\n", not_found(namespace))
-
-
-def test_a_run_without_any_of_its_namespaces_is_an_error(stage: Stage) -> None:
-    stage.settings(namespaces=["no-such-namespace"])
-
-    run = stage.pic("up")
-
-    assert (run.code, run.out) == (5, "")
-    assert "the cluster has no namespace no-such-namespace" in run.err

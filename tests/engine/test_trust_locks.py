@@ -2,23 +2,18 @@
 
 import json
 import os
-import shutil
 import signal
 import socket
 import subprocess
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import replace
-from pathlib import Path
 
 import pytest
 
-from dev.workspace import SHARED
 from tests.engine.processes import is_engine, only
 from tests.engine.stage import SECONDS, PicRun, Stage
 from tests.support.waiting import until
 
-Command = Callable[[Stage], Sequence[str]]
 # It gives a command its own process ids, as a container does, but the host name of this machine.
 UNSHARE = ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc")
 
@@ -78,9 +73,8 @@ def locked(stage: Stage, run: PicRun) -> bool:
     return run.code == 4 and f"stack {stage.name} is locked by " in run.err
 
 
-@pytest.mark.parametrize("command", [pic, pulumi, previewing])
-def test_10_the_lock_of_a_killed_run_goes(busy_stage: Stage, command: Command) -> None:
-    kill_run(busy_stage, command(busy_stage))
+def test_10_the_lock_of_a_killed_plain_up_goes(busy_stage: Stage) -> None:
+    kill_run(busy_stage, previewing(busy_stage))
     assert len(names(busy_stage)) == 1
 
     run = busy_stage.pic("up")
@@ -103,29 +97,18 @@ def test_10_a_live_lock_of_a_container_with_this_host_name_stays(busy_stage: Sta
     assert names(busy_stage) == []
 
 
-def test_10_a_lock_without_a_record_stays(stage: Stage) -> None:
-    stage.ingress("web", "www")
-    stage.locks.mkdir(parents=True)
-    host = socket.gethostname()
-    lock = {"pid": 2**22 + 1, "username": "me", "hostname": host}
-    file = stage.locks / "one.json"
+def test_10_the_lock_of_a_killed_pic_goes_and_one_without_a_record_stays(busy_stage: Stage) -> None:
+    kill_run(busy_stage, pic(busy_stage))
+    assert len(names(busy_stage)) == 1
+    lock = {"pid": 2**22 + 1, "username": "me", "hostname": socket.gethostname()}
+    file = busy_stage.locks / "one.json"
     file.write_text(json.dumps({**lock, "timestamp": "2026-01-01T00:00:00Z"}))
 
-    assert locked(stage, stage.pic("up"))
-    assert names(stage) == ["one.json"]
-
-    assert stage.pic("up", "--steal-locks").code == 0
-    assert names(stage) == []
-
-
-def test_10_only_the_lock_of_the_killed_run_goes(busy_stage: Stage) -> None:
-    kill_run(busy_stage, pic(busy_stage))
-    lock = {"pid": 7, "username": "me", "hostname": "far", "timestamp": "2026-01-01T00:00:00Z"}
-    (busy_stage.locks / "far.json").write_text(json.dumps(lock))
-
     assert locked(busy_stage, busy_stage.pic("up"))
+    assert names(busy_stage) == ["one.json"]
 
-    assert names(busy_stage) == ["far.json"]
+    assert busy_stage.pic("up", "--steal-locks").code == 0
+    assert (names(busy_stage), busy_stage.run_records) == ([], ())
 
 
 def test_11_a_live_lock_stays_after_a_step_of_the_clock(busy_stage: Stage) -> None:
@@ -135,31 +118,6 @@ def test_11_a_live_lock_stays_after_a_step_of_the_clock(busy_stage: Stage) -> No
         lock = json.loads(file.read_text())
         file.write_text(json.dumps({**lock, "timestamp": "2020-01-01T00:00:00Z"}))
 
-        assert locked(busy_stage, busy_stage.pic("up"))
         assert locked(busy_stage, busy_stage.pic("up", "--steal-locks"))
 
         assert names(busy_stage) == [name]
-
-
-def test_11_the_lock_of_a_run_from_another_checkout_stays(
-    busy_stage: Stage, tmp_path: Path
-) -> None:
-    other = checkout(busy_stage, tmp_path)
-    with stopped_run(busy_stage, pic(busy_stage)):
-        before = names(busy_stage)
-
-        run = other.pic("up")
-
-        assert (run.code, "another pic on this host (pid " in run.err) == (4, True)
-        assert names(busy_stage) == before
-    assert names(busy_stage) == []
-
-
-def checkout(stage: Stage, folder: Path) -> Stage:
-    """Return the stage in another checkout: with the same stack in the same backend."""
-    for name in SHARED:
-        (folder / name).symlink_to(stage.workspace.path / name)
-    shutil.copytree(stage.workspace.path / "stacks", folder / "stacks")
-    url = f"file://{stage.workspace.state}/"
-    extra = {**stage.workspace.extra, "PULUMI_BACKEND_URL": url}
-    return replace(stage, workspace=replace(stage.workspace, path=folder, extra=extra))

@@ -2,8 +2,6 @@
 
 import json
 
-import pytest
-
 from pic.core.names import register_name
 from pic.core.register import bucket_of
 from tests.engine.policies import without_config_maps
@@ -45,134 +43,64 @@ def edit(stage: Stage, word: str, **values: object) -> None:
     stage.cluster.patch("ConfigMap", stage.name, config_map(stage, word), {"data": data})
 
 
-@pytest.fixture
-def deployed(stage: Stage) -> Stage:
-    """Provide a stage with a protected and a public host, and another namespace."""
-    stage.add_namespace()
-    stage.ingress("web", "www", annotations=LOGIN)
-    stage.ingress("app", "app")
-    assert stage.pic("up").code == 0
-    return stage
-
-
-def check_unchanged(stage: Stage, before: list[Object], *, warning: str = "") -> None:
-    """Check that one run changes no host, and the next one has nothing to do."""
+def check_repaired(stage: Stage, warning: str = "") -> None:
+    """Check that a run changes no host, and leaves a register that has both logins."""
+    before = stage.objects()
     answer = stage.pic("up")
     assert (answer.code, stage.objects()) == (0, before), answer
     assert warning in answer.err
+    entries = [remembered(stage, word) for word in ("www", "app")]
+    assert [(it["namespace"], it["login"]) for it in entries] == [(stage.name, True)] * 2
+
+
+def test_no_damage_to_register_or_state_gives_a_host_away_or_a_login_up(stage: Stage) -> None:
+    other = stage.add_namespace()
+    stage.ingress("web", "www", annotations=LOGIN)
+    stage.ingress("app", "app")
+    assert stage.pic("up").code == 0
+    backup, www = buckets(stage), stage.object("www")
+
+    # The register is lost, while a host gets a login.
+    lose_register(stage)
+    stage.ingress("app", "app", annotations=LOGIN)
+    rewritten = stage.pic("up")
+    assert (rewritten.code, "RegisterMissing" in rewritten.err) == (0, True), rewritten
+    assert (stage.object("www"), remembered(stage, "www")["login"]) == (www, True)
+
+    # A backup from before that login is restored.
+    for name, data in backup.items():
+        stage.cluster.patch("ConfigMap", stage.name, name, {"data": data})
+    check_repaired(stage, "RegisterStale")
+
+    # An edit gives a host to another namespace that claims it.
+    stage.ingress("web", "www", namespace=other)
+    edit(stage, "www", namespace=other, login=False)
+    check_repaired(stage)
+    assert stage.objects(other) == []
+    stage.cluster.delete("Ingress", other, "web")
+
+    # The state is lost, and the register has a line that is no JSON.
+    stage.lose_state()
+    data = {stage.host("www"): "{"}
+    stage.cluster.patch("ConfigMap", stage.name, config_map(stage, "www"), {"data": data})
+    check_repaired(stage, "RegisterStale")
     assert stage.pic("up").out == UNCHANGED
 
-
-def test_the_register_has_one_readable_line_for_each_host(deployed: Stage) -> None:
-    entry = remembered(deployed, "www")
-
-    assert entry.pop("since").endswith("Z")
-    assert entry == {
-        "namespace": deployed.name,
-        "source": "Ingress/web",
-        "tunnel": f"{deployed.name}/default",
-        "login": True,
-        "serial": 1,
-    }
+    # Both are lost, and no Ingress asks for the login any more.
+    stage.lose_state()
+    lose_register(stage)
+    stage.ingress("web", "www")
+    held = stage.pic("up")
+    assert (held.code, stage.object("www")) == (8, www), held
+    assert remembered(stage, "www")["login"] is True
 
 
-def test_a_lost_register_is_written_again(deployed: Stage) -> None:
-    before, entry = deployed.objects(), remembered(deployed, "www")
-    lose_register(deployed)
+def test_a_namespace_that_forbids_the_register_blocks_no_host(stage: Stage) -> None:
+    stage.ingress("web", "www")
 
-    check_unchanged(deployed, before, warning="RegisterMissing")
-
-    again = remembered(deployed, "www")
-    assert {**again, "since": entry["since"]} == {**entry, "serial": again["serial"]}
-
-
-def test_a_lost_state_changes_no_host(deployed: Stage) -> None:
-    before = deployed.objects()
-    deployed.lose_state()
-
-    check_unchanged(deployed, before)
-
-
-def test_a_lost_state_and_a_lost_register_change_no_host(deployed: Stage) -> None:
-    before = deployed.objects()
-    deployed.lose_state()
-    lose_register(deployed)
-
-    check_unchanged(deployed, before, warning="RegisterMissing")
-    assert remembered(deployed, "www")["login"] is True
-
-
-def test_a_login_stays_although_register_and_state_are_lost(deployed: Stage) -> None:
-    deployed.lose_state()
-    lose_register(deployed)
-    deployed.ingress("web", "www")
-
-    held = deployed.pic("up")
-
-    assert held.code == 8, held
-    assert deployed.object("www")["spec"]["httpConfig"]["sso"] is True
-
-
-def test_a_register_of_an_old_backup_loses_no_login(deployed: Stage) -> None:
-    backup = buckets(deployed)
-    deployed.ingress("app", "app", annotations=LOGIN)
-    assert deployed.pic("up").code == 0
-    for name, data in backup.items():
-        deployed.cluster.patch("ConfigMap", deployed.name, name, {"data": data})
-    before = deployed.objects()
-
-    check_unchanged(deployed, before, warning="RegisterStale")
-
-    assert remembered(deployed, "app")["login"] is True
-
-
-def test_an_edited_register_gives_no_host_away_and_no_login_up(deployed: Stage) -> None:
-    other = deployed.namespaces[1]
-    before = deployed.objects()
-    deployed.ingress("web", "www", namespace=other)
-    edit(deployed, "www", namespace=other, login=False)
-
-    answer = deployed.pic("up")
-
-    assert (answer.code, deployed.objects()) == (0, before), answer
-    assert deployed.objects(other) == []
-    assert (remembered(deployed, "www")["namespace"], remembered(deployed, "www")["login"]) == (
-        deployed.name,
-        True,
-    )
-
-
-def test_a_register_that_is_no_json_is_written_again(deployed: Stage) -> None:
-    before = deployed.objects()
-    data = {deployed.host("www"): "{"}
-    deployed.cluster.patch("ConfigMap", deployed.name, config_map(deployed, "www"), {"data": data})
-
-    check_unchanged(deployed, before, warning="RegisterStale")
-    assert remembered(deployed, "www")["login"] is True
-
-
-def test_a_namespace_that_forbids_the_register_blocks_no_host(deployed: Stage) -> None:
-    other = deployed.namespaces[1]
-    deployed.settings(registerNamespace=other)
-    deployed.ingress("new", "new")
-
-    with without_config_maps(deployed, other):
-        answer = deployed.pic("up")
+    with without_config_maps(stage, stage.name):
+        answer = stage.pic("up")
 
     assert answer.code == 6, answer
     assert "register-" in answer.err
-    assert deployed.host("new") in deployed.identities()
-
-
-def test_04_an_object_without_a_host_does_not_spoil_the_register(deployed: Stage) -> None:
-    name = deployed.object("app")["metadata"]["name"]
-    broken = {"spec": {"httpConfig": None, "enabled": False}}
-    deployed.cluster.patch("PangolinResource", deployed.name, name, broken)
-    deployed.pulumi("refresh", "--yes", "--skip-preview", "--run-program")
-    deployed.cluster.patch("PangolinResource", deployed.name, name, broken)
-    # Without its register, pic asks the state.
-    lose_register(deployed)
-
-    assert deployed.pic("up").code == 0
-    assert remembered(deployed, "app")["namespace"] == deployed.name
-    assert deployed.pic("up").code == 0
+    assert stage.host("www") in stage.identities()

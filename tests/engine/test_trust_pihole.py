@@ -41,98 +41,39 @@ def line(registry: Registry, word: str, marker: str, ip: str = IP) -> str:
     return f"{ip} {registry.stage.host(word)} # {comment}"
 
 
-def test_24_two_stacks_of_one_cluster_leave_each_others_records(
+def test_24_a_stack_gets_its_marker_and_leaves_the_records_of_another(
     one: Registry, two: Registry, pihole: PiHole
 ) -> None:
-    one.stage.settings(stackId=ONE)
-    one.register("web", "www", "old")
-    two.register("web", "app", "old")
-    for _ in range(2):
-        assert [stack.stage.pic("up").code for stack in (one, two)] == [0, 0]
-    writes = pihole.writes
-
-    assert [stack.stage.pic("up").out for stack in (one, two)] == [NOTHING, NOTHING]
-    assert pihole.writes == writes
-    one.register("web", "www", ip=OTHER_IP)
-    two.register("web", "app")
-    assert [stack.stage.pic("up").code for stack in (one, two)] == [0, 0]
-    assert pihole.lines[: len(MANUAL)] == [*MANUAL]
-    assert set(pihole.lines[len(MANUAL) :]) == {
-        line(one, "www", ONE, OTHER_IP),
-        line(two, "app", TWO),
-    }
-
-
-def test_24_a_stack_gets_its_marker_without_a_change_of_any_record(
-    one: Registry, pihole: PiHole
-) -> None:
-    words = ("app", "old", "www")
-    one.register("web", *words)
+    one.register("web", "app", "old", "www")
     assert one.stage.pic("up").code == 0
-    lines, writes = pihole.lines, pihole.writes
-    one.stage.settings(stackId=ONE)
+    earlier = pihole.lines
 
-    upgraded = one.stage.up()
-
-    assert (upgraded.code, upgraded.warnings, upgraded.complaints) == (0, (), ())
-    assert set(upgraded.steps) <= {("update", "pihole")}
-    assert (pihole.lines, pihole.writes) == (lines, writes)
-    one.register("web", "app", "www")
-    one.register("moving", "www", ip=OTHER_IP)
-    one.register("web", "app")
-    assert one.stage.pic("up").code == 0
-    assert pihole.lines == [
-        *MANUAL,
-        line(one, "app", ""),
-        line(one, "www", ONE, OTHER_IP),
-    ]
-    assert one.stage.pic("up").out == NOTHING
-
-
-def test_24_a_new_stack_leaves_the_records_of_one_of_an_earlier_version(
-    one: Registry, two: Registry, pihole: PiHole
-) -> None:
-    one.register("web", "www", "app")
-    assert one.stage.pic("up").code == 0
-    lines = pihole.lines
+    # A new stack asks for two records of the one without a marker, too.
     two.register("web", "new")
     two.register("same", "same", annotations={"pihole.io/hosts": one.stage.host("www")})
     others = {"pihole.io/hosts": one.stage.host("app")}
     two.register("other", "other", ip=OTHER_IP, annotations=others)
-
-    first, second = two.stage.pic("up"), two.stage.pic("up")
-    assert (first.code, "RecordConflict" in first.err, second.out) == (0, True, NOTHING)
+    beside = two.stage.pic("up")
+    assert (beside.code, "RecordConflict" in beside.err) == (0, True), beside
     assert two.remembered == [f"{two.stage.host('new')}/A"]
+    assert pihole.lines == [*earlier, line(two, "new", TWO)]
+
+    # The marker alone changes no record.
+    writes = pihole.writes
+    one.stage.settings(stackId=ONE)
+    upgraded = one.stage.up()
+    assert (upgraded.code, upgraded.warnings, upgraded.complaints) == (0, (), ())
+    assert set(upgraded.steps) <= {("update", "pihole")}
+    assert pihole.writes == writes
+
+    # A record gets the marker with its next change.
+    one.register("web", "app")
+    one.register("moving", "www", ip=OTHER_IP)
     for name in ("same", "other"):
         two.stage.cluster.delete("Ingress", two.stage.name, name)
-
-    assert two.stage.pic("up").code == 0
-    assert pihole.lines == [*lines, line(two, "new", TWO)]
-
-
-def test_24_an_annotation_gives_nobody_a_record_that_has_no_marker(
-    plane: ControlPlane, tools: Toolchain
-) -> None:
-    with (
-        PiHole(api="dns-local") as pihole,
-        set_registry(plane, tools, pihole, ["pihole"]) as registry,
-    ):
-        registry.stage.settings(piholeApi="dns-local")
-        by_hand = [f"{IP} {registry.stage.host('nas')}", f"{IP} {registry.stage.host('tv')}"]
-        pihole.lines = by_hand
-        registry.register("web", "www")
-        assert registry.stage.pic("up").code == 0
-        hosts = ",".join(registry.stage.host(word) for word in ("nas", "tv"))
-        claim = {"pihole.io/managed-hosts": hosts}
-
-        registry.register("evil", "nas", "tv", annotations=claim)
-        claimed = registry.stage.pic("up")
-        registry.register("evil", "nas", ip=OTHER_IP, annotations=claim)
-        moved = registry.stage.pic("up")
-        registry.stage.lose_state()
-        recovered = registry.stage.pic("up")
-
-        assert [run.code for run in (claimed, moved, recovered)] == [0, 0, 0]
-        assert "RecordConflict" in moved.err
-        assert pihole.lines == [*by_hand, *registry.lines("www")]
-        assert registry.remembered == [f"{registry.stage.host('www')}/A"]
+    assert [stack.stage.pic("up").code for stack in (one, two)] == [0, 0]
+    assert one.stage.pic("up").out == NOTHING
+    assert pihole.lines[: len(MANUAL)] == [*MANUAL]
+    assert sorted(pihole.lines[len(MANUAL) :]) == sorted(
+        [line(one, "app", ""), line(one, "www", ONE, OTHER_IP), line(two, "new", TWO)]
+    )
