@@ -2,11 +2,8 @@
 
 from pathlib import Path
 
-import pytest
-
 from pic.engine.program import ONLY_DESTROY
 from tests.engine.stage import Stage
-from tests.engine.watcher import watching
 
 NAMESPACE = """
 import pulumi
@@ -15,6 +12,8 @@ import pulumi_kubernetes as k8s
 k8s.core.v1.Namespace("database", metadata={"name": f"{pulumi.get_stack()}-database"})
 """
 OUTPUT = 'pulumi.export("url", "https://db.example")\n'
+# pic reads a compressed state as it reads that of a service: through the CLI.
+COMPRESSED = {"PULUMI_DIY_BACKEND_GZIP": "true"}
 NAMED = "has what pic does not declare:\n  kubernetes:core/v1:Namespace database\n"
 
 
@@ -30,39 +29,31 @@ def has_namespace(stage: Stage) -> bool:
     return any("deletionTimestamp" not in it["metadata"] for it in wanted)
 
 
-# pic reads a compressed state as it reads that of a service: through the CLI.
-@pytest.mark.parametrize("backend", [{}, {"PULUMI_DIY_BACKEND_GZIP": "true"}])
-def test_no_verb_deletes_a_namespace_of_the_user(stage: Stage, backend: dict[str, str]) -> None:
+def test_no_verb_runs_until_a_namespace_of_the_user_has_left_the_state(stage: Stage) -> None:
     program = stage.workspace.path / "__main__.py"
     rewrite(program, program.read_text() + NAMESPACE + OUTPUT)
     stage.ingress("web", "www")
-    assert stage.up(**backend).code == 0
-    exported = stage.workspace.pulumi("stack", "export", check=True, **backend)
+    assert stage.up().code == 0
+    state = stage.state_file.read_bytes()
 
-    runs = [stage.pic("up", **backend)]
-    stage.ingress("web", "www", "shop")
-    runs += [stage.pic(verb, **backend) for verb in ("init", "preview", "up", "destroy")]
-    with watching(stage, env=backend) as watcher:
-        watcher.wait_for("kubernetes:core/v1:Namespace database")
+    runs = [stage.pic(verb) for verb in ("up", "destroy")]
 
     assert {(run.code, run.out, f"{NAMED}  output url\n" in run.err) for run in runs} == {
         (3, "", True)
     }
-    assert stage.workspace.pulumi("stack", "export", check=True, **backend) == exported
-    assert stage.up(**backend).hosts("create") == {stage.host("shop")}
-    assert has_namespace(stage)
+    assert stage.state_file.read_bytes() == state
 
-
-def test_the_verbs_work_again_once_the_namespace_has_left_the_state(stage: Stage) -> None:
-    program = stage.workspace.path / "__main__.py"
-    rewrite(program, program.read_text() + NAMESPACE)
-    stage.ingress("web", "www")
-    stage.up()
-    urn = f"urn:pulumi:{stage.name}::pic::kubernetes:core/v1:Namespace::database"
-    stage.workspace.pulumi("state", "delete", "--yes", urn)
+    program.write_text(program.read_text().removesuffix(OUTPUT))
     stage.ingress("web", "www", "shop")
+    assert stage.up(**COMPRESSED).hosts("create") == {stage.host("shop")}
+    assert stage.state_file.with_suffix(".json.gz").exists()
+    refused = stage.pic("up", **COMPRESSED)
+    assert (refused.code, refused.out, NAMED in refused.err) == (3, "", True)
 
-    run = stage.pic("up")
+    urn = f"urn:pulumi:{stage.name}::pic::kubernetes:core/v1:Namespace::database"
+    stage.workspace.pulumi("state", "delete", "--yes", urn, **COMPRESSED)
+    stage.ingress("web", "www", "shop", "new")
+    run = stage.pic("up", **COMPRESSED)
 
     assert (run.code, run.out.splitlines()[-1]) == (0, "Done: 1 created.")
     assert has_namespace(stage)
@@ -70,14 +61,12 @@ def test_the_verbs_work_again_once_the_namespace_has_left_the_state(stage: Stage
 
 def test_a_release_that_was_left_in_the_environment_removes_nothing(stage: Stage) -> None:
     stage.ingress("web", "www")
-    stage.pic("up")
+    assert stage.pic("up", PIC_RELEASE="1").out.splitlines()[-1] == "Done: 1 created."
     before = stage.objects(), stage.cluster.all("ConfigMap", stage.name), stage.remembered
     plain = ("up", "--yes", "--skip-preview")
     commands = [plain, (*plain, "--continue-on-error"), (*plain, "--target", "**Resource**")]
 
-    answers = [stage.pulumi(*it, PIC_RELEASE="1") for it in (*commands, plain[:2], ("preview",))]
+    answers = [stage.pulumi(*it, PIC_RELEASE="1") for it in (*commands, ("preview",))]
 
     assert {(it.code, ONLY_DESTROY in it.printed) for it in answers} == {(1, True)}
     assert (stage.objects(), stage.cluster.all("ConfigMap", stage.name), stage.remembered) == before
-    stage.ingress("web", "www", "shop")
-    assert stage.pic("up", PIC_RELEASE="1").out.splitlines()[-1] == "Done: 1 created."

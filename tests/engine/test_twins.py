@@ -40,47 +40,42 @@ def test_stacks_with_a_copied_id_leave_each_others_records(
 
     assert (codes, names(registry)) == ([0, 0], ["a", "b", "both", "x"])
     assert [it.stage.pic("up").out for it in (registry, twin)] == [NOTHING] * 2
-    assert twin.stage.up().code == 0
+    # The second destroy has no register to go by.
     assert [destroy(twin.stage).code for _ in range(2)] == [0, 0]
     assert (names(registry), len(registry.stage.objects())) == (["a", "b", "both"], 1)
 
-
-def test_so_do_stacks_that_cannot_see_each_others_register(
-    registry: Registry, twin: Registry
-) -> None:
+    # From here on, neither can see the register of the other.
     twin.stage.settings(registerNamespace=twin.stage.name)
-    asks_for(registry, "a", "b")
     asks_for(twin, "x")
+    run = twin.stage.pic("up")
 
-    runs = [it.stage.pic("up") for it in (registry, twin, registry)]
-
-    assert ([run.code for run in runs], runs[2].out) == ([0, 0, 0], NOTHING)
-    assert ("RecordLeft" in runs[1].err, names(registry)) == (True, ["a", "b", "x"])
-    assert (destroy(twin.stage).code, names(registry)) == (0, ["a", "b"])
-
-
-def take_over(registry: Registry, twin: Registry) -> None:
-    """Move the records to the twin, and leave the earlier stack as it is."""
-    for it in (registry, twin):
-        asks_for(it, "a", "b", "c")
-    registry.stage.pic("up")
-    writes = registry.pihole.writes
-    assert twin.stage.pic("up", "--config", f"adoptFrom={registry.stage.name}").code == 0
-    assert (twin.remembered, registry.pihole.writes) == (registry.remembered, writes)
+    assert (run.code, "RecordLeft" in run.err) == (0, True), run
+    assert (registry.stage.pic("up").out, names(registry)) == (NOTHING, ["a", "b", "both", "x"])
+    assert (destroy(twin.stage).code, names(registry)) == (0, ["a", "b", "both"])
 
 
-def test_a_stack_that_is_split_off_takes_only_what_it_asks_for(
+def test_a_record_that_a_twin_takes_over_goes_only_when_neither_asks_for_it(
     registry: Registry, twin: Registry
 ) -> None:
+    earlier = registry.stage
     asks_for(registry, "a", "b", "c")
-    asks_for(twin, "c")
-    registry.stage.pic("up")
+    asks_for(twin, "b", "c")
+    assert earlier.pic("up").code == 0
+    writes = registry.pihole.writes
 
-    taking = twin.stage.pic("up", "--config", f"adoptFrom={registry.stage.name}")
+    assert twin.stage.pic("up", "--config", f"adoptFrom={earlier.name}").code == 0
+    assert (twin.remembered, registry.pihole.writes) == (["b.lan/A", "c.lan/A"], writes)
+
     asks_for(registry, "a", "b")
-    codes = [taking.code, registry.stage.pic("up").code, twin.stage.pic("up").code]
+    codes = [earlier.pic("up").code, earlier.up().code]
+    assert (codes, names(registry)) == ([0, 0], ["a", "b", "c"])
 
-    assert (codes, names(registry), twin.remembered) == ([0, 0, 0], ["a", "b", "c"], ["c.lan/A"])
+    asks_for(twin, "b")
+    assert (twin.stage.pic("up").code, names(registry)) == (0, ["a", "b"])
+
+    command = ("destroy", "--yes", "--skip-preview", "--run-program", "--refresh=false")
+    plain, own = earlier.pulumi(*command, PIC_RELEASE="1"), destroy(earlier)
+    assert (plain.code, own.code, names(registry)) == (1, 0, ["b"])
 
 
 def test_a_renamed_stack_keeps_its_records(registry: Registry) -> None:
@@ -97,27 +92,3 @@ def test_a_renamed_stack_keeps_its_records(registry: Registry) -> None:
     left = [line.split()[1] for line in registry.pihole.lines[len(MANUAL) :]]
     assert left == ["a.lan", "b.lan"]
     stage.workspace.pulumi("stack", "rename", "--stack", f"{stage.name}x", stage.name)
-
-
-def test_a_record_of_both_goes_when_neither_asks_for_it(registry: Registry, twin: Registry) -> None:
-    take_over(registry, twin)
-    asks_for(registry, "a", "b")
-
-    codes = [registry.stage.pic("up").code, registry.stage.up().code]
-
-    assert (codes, names(registry)) == ([0, 0], ["a", "b", "c"])
-    asks_for(twin, "a", "b")
-    assert (twin.stage.pic("up").code, names(registry)) == (0, ["a", "b"])
-
-
-def test_a_destroy_of_the_earlier_stack_leaves_what_has_moved(
-    registry: Registry, twin: Registry
-) -> None:
-    take_over(registry, twin)
-    command = ("destroy", "--yes", "--skip-preview", "--run-program", "--refresh=false")
-
-    plain, own = registry.stage.pulumi(*command, PIC_RELEASE="1"), destroy(registry.stage)
-
-    assert (plain.code, own.code, names(registry)) == (1, 0, ["a", "b", "c"])
-    asks_for(twin, "a", "b")
-    assert (twin.stage.pic("up").code, names(registry)) == (0, ["a", "b"])
