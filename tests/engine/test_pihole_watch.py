@@ -1,10 +1,17 @@
-"""The watcher with both targets: it reads Pi-hole itself, and runs only if something differs."""
+"""The watcher with a Pi-hole: it reads Pi-hole itself, and runs only if something differs."""
+
+import re
+from urllib.request import urlopen
 
 from dev.pihole import PiHole
 from tests.engine.records import Registry
 from tests.engine.stage import SECONDS
 from tests.engine.watcher import Watcher, watching
 from tests.support.waiting import until
+
+PORT = re.compile(r"/metrics on port ([0-9]+)")
+RESIDENT = re.compile(r"^process_resident_memory_bytes ([0-9.e+]+)$", re.MULTILINE)
+MAX_BYTES = 64 * 1024 * 1024
 
 
 def sessions(pihole: PiHole) -> int:
@@ -31,15 +38,24 @@ def messages(watcher: Watcher) -> list[str]:
     return [line.removeprefix("pic: ") for line in watcher.lines]
 
 
-def test_a_resync_reads_pi_hole_and_runs_only_if_a_record_or_an_annotation_differs(
+def fetch(watcher: Watcher, path: str) -> str:
+    """Return a page of the watcher; a status that is no success raises."""
+    [port] = PORT.findall("\n".join(watcher.lines))
+    with urlopen(f"http://127.0.0.1:{port}{path}", timeout=SECONDS) as answer:
+        return str(answer.read().decode())
+
+
+def test_the_watcher_stays_small_and_runs_only_if_a_record_or_an_annotation_differs(
     registry: Registry,
 ) -> None:
     stage, pihole = registry.stage, registry.pihole
+    registry.targets("pihole")
     registry.register("web", "www", "shop")
-    assert stage.pic("up").code == 0
+    flags = ("--config", "resyncPeriod=1", "--leader-elect", "--lease-namespace", stage.name)
 
-    with watching(stage, "--config", "resyncPeriod=1") as watcher:
+    with watching(stage, *flags, listen="127.0.0.1:0") as watcher:
         until_ended(watcher, 1)
+        assert registry.ours == registry.lines("shop", "www")
         until_read(pihole, 3)
         assert watcher.runs == 1
 
@@ -55,6 +71,11 @@ def test_a_resync_reads_pi_hole_and_runs_only_if_a_record_or_an_annotation_diffe
         until(lambda: registry.managed() == {"web": hosts}, "the annotation is back", SECONDS)
         until_ended(watcher, 3)
         until_read(pihole, 3)
+
+        fetch(watcher, "/readyz")
+        fetch(watcher, "/healthz")
+        [resident] = RESIDENT.findall(fetch(watcher, "/metrics"))
+        assert float(resident) < MAX_BYTES
         assert watcher.terminate() == 0
 
     assert watcher.runs == 3

@@ -1,0 +1,14 @@
+"""Tests that the hooks learn of a target that the settings lack, so that they delete nothing."""
+
+import pytest
+
+from pic.engine import unread
+from pic.settings.parse import Settings, TargetName
+
+
+@pytest.mark.parametrize("kept", TargetName)
+def test_a_target_that_the_settings_lack_counts_as_unread(kept: TargetName) -> None:
+    reasons = unread.reasons(Settings(targets=(kept,)), {})
+
+    assert reasons.keys() == {str(name) for name in TargetName if name is not kept}
+    assert all(f"pic:targets does not have {name}" in why for name, why in reasons.items())
