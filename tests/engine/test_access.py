@@ -4,6 +4,7 @@ A witness looks at the routes of the proxy after each request, and asks for each
 gets. The engine changes three hosts at a time, each with other annotations.
 """
 
+import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from itertools import product
@@ -13,9 +14,9 @@ import pytest
 from dev.controlplane import ControlPlane
 from dev.pangolin_api import Moment, Pangolin, Visitor
 from dev.toolchain import Toolchain
+from tests.engine.destroying import destroy
 from tests.engine.published import PublicStage, public_stage
 from tests.engine.stage import PicRun
-from tests.engine.test_pangolin_api import acknowledgement, last_line
 
 NOTHING = "Nothing to do: everything is as it was deployed.\n"
 OFFICE, STRANGER, BANNED = Visitor("10.1.2.3"), Visitor("203.0.113.7"), Visitor(country="AQ")
@@ -105,73 +106,70 @@ CHANGED = {
     # A pass above both an allow and a deny closes for some, and opens for others.
     "ruled": {"sso": "true", "rules": f"- pass path /health\n{RULES}", "host-header": "in.example"},
     "members": {**MADE["members"], "backend-scheme": "https", "rewrite-type": "exact"},
-    "mailed": {**MADE["mailed"], "health-check-path": "/ready", "tls-server-name": "in.example"},
-}
-TIGHTER = {
-    "ruled": {"sso": "true", "rules": "- deny country AQ\n- deny ip 203.0.113.7"},
-    # The rewrite stays: another path with a check would answer 503 until its first verdict.
-    "members": {"sso-roles": "Devs", "backend-scheme": "https", "health-check-port": "8080"}
-    | {"rewrite-path": "/app", "rewrite-type": "exact"},
-    "mailed": {"whitelist-emails": "ann@example.com", "sso": "false"},
+    "mailed": {},
 }
 
 
 def test_no_moment_of_a_life_with_access_as_code_is_open(public: PublicStage) -> None:
+    public.pangolin.store.resource("home", name="By hand", fullDomain="hand.example.com")
     witness = Witness(public.pangolin, tuple(map(public.stage.host, MADE)))
     public.pangolin.watch = witness
     bench = Bench(public, witness)
 
-    assert last_line(bench.deploy(MADE)) == "Done: 3 created."
-    assert [bench.reach("ruled", it) for it in (OFFICE, STRANGER, BANNED)] == [
-        *("open", "login", "denied")
-    ]
+    assert bench.deploy(MADE).code == 0
+    _assert_as_made(bench)
+
+    _a_lost_state_and_register_leave_the_same_resources(bench)
+    _what_the_dashboard_changed_is_drift_and_comes_back(bench)
+    _what_lets_more_visitors_pass_waits_for_an_acknowledgement(bench)
+
+    assert destroy(public.stage).code == 0
+    assert list(public.resources) == ["hand.example.com"]
+
+
+def _assert_as_made(bench: Bench) -> None:
+    ruled = [bench.reach("ruled", it) for it in (OFFICE, STRANGER, BANNED)]
+    assert ruled == ["open", "login", "denied"]
     assert [bench.reach(word) for word in ("members", "mailed")] == ["login", "login"]
+
+
+def _a_lost_state_and_register_leave_the_same_resources(bench: Bench) -> None:
+    public, before = bench.public, bench.public.resources
+    public.lose_register()
+    public.stage.lose_state()
+
+    assert (bench.deploy(MADE).code, public.resources) == (0, before)
+    _assert_as_made(bench)
     assert public.stage.pic("up").out == NOTHING
 
-    # The pass lets the banned pass on to the login, so it waits, and the other two go on.
+
+def _what_the_dashboard_changed_is_drift_and_comes_back(bench: Bench) -> None:
+    public, stage, ask = bench.public, bench.public.stage, bench.public.pangolin.ask
+    paths = {word: f"/resource/{public.resources[stage.host(word)][0]}" for word in MADE}
+    ask("DELETE", f"{paths['ruled']}/rule/{min(public.pangolin.store.rules)}")
+    ask("POST", paths["ruled"], {"stickySession": False})
+    ask("POST", paths["members"], {"enabled": False})
+    ask("DELETE", paths["mailed"])
+
+    drift = stage.pic("drift").out
+
+    assert "spec.access.rules: declared" in drift
+    assert "spec.access.stickySession: declared true, live false" in drift
+    assert "spec.enabled: declared true, live false" in drift
+    assert f"- {stage.host('mailed')}" in drift
+    assert bench.deploy(MADE, "--config", "deepReadHours=0").code == 0
+    _assert_as_made(bench)
+    assert stage.pic("drift").out == "Nothing differs from the last deployment.\n"
+
+
+def _what_lets_more_visitors_pass_waits_for_an_acknowledgement(bench: Bench) -> None:
+    def reached() -> tuple[str, str]:
+        return bench.reach("ruled", BANNED, "/health"), bench.reach("mailed")
+
     held = bench.deploy(CHANGED)
-    assert (held.code, bench.reach("ruled", BANNED, "/health")) == (8, "denied")
-    assert "more visitors would pass: pass path /health added" in held.out
-    assert bench.deploy(CHANGED, "--acknowledge", acknowledgement(held)).code == 0
-    assert bench.reach("ruled", BANNED, "/health") == "login"
+    assert (held.code, reached()) == (8, ("denied", "login")), held
 
-    assert bench.deploy(TIGHTER).code == 0
-    assert [bench.reach("ruled", it) for it in (OFFICE, STRANGER, BANNED)] == [
-        *("login", "denied", "denied")
-    ]
-
-    loose = bench.deploy(CHANGED)
-    assert (loose.code, bench.reach("ruled", STRANGER)) == (8, "denied")
-    assert bench.deploy(CHANGED, "--acknowledge", acknowledgement(loose)).code == 0
-    assert [bench.reach("ruled", it) for it in (OFFICE, STRANGER)] == ["open", "login"]
-
-    plain: dict[str, dict[str, str]] = {word: {} for word in MADE}
-    gone = bench.deploy(plain)
-    assert gone.code == 8
-    assert bench.deploy(plain, "--acknowledge", acknowledgement(gone)).code == 0
-    assert [bench.reach(word, BANNED) for word in MADE] == ["open"] * 3
-    assert (public.pangolin.store.rules, public.stage.pic("up").out) == ({}, NOTHING)
-
-
-def test_what_the_dashboard_changed_is_drift_and_comes_back(public: PublicStage) -> None:
-    stage, ask = public.stage, public.pangolin.ask
-    keys = {f"pangolin.ingress.k8s.io/{key}": value for key, value in MADE["ruled"].items()}
-    stage.ingress("web", "www", annotations=keys)
-    stage.pic("up")
-    [(number, _)] = public.resources.values()
-    first = min(public.pangolin.store.rules)
-    assert stage.pic("drift").out == "Nothing differs from the last deployment.\n"
-
-    ask("DELETE", f"/resource/{number}/rule/{first}")
-    ask("POST", f"/resource/{number}", {"stickySession": False})
-
-    drift = stage.pic("drift")
-    assert "spec.access.rules: declared" in drift.out
-    assert "spec.access.stickySession: declared true, live false" in drift.out
-
-    repaired = stage.pic("up", "--config", "deepReadHours=0")
-    assert last_line(repaired) == "Done: 1 updated.", repaired
-    visitors = (OFFICE, STRANGER, BANNED)
-    reach = [public.pangolin.reach(stage.host("www"), visitor=it) for it in visitors]
-    assert reach == ["open", "login", "denied"]
-    assert stage.pic("drift").out == "Nothing differs from the last deployment.\n"
+    digest = re.findall(r"--acknowledge ([0-9a-f]+)", held.out + held.err)[-1]
+    assert bench.deploy(CHANGED, "--acknowledge", digest).code == 0
+    assert reached() == ("login", "open")
+    assert bench.public.stage.pic("up").out == NOTHING

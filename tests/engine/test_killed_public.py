@@ -13,11 +13,12 @@ from tests.engine.killing import KILLS, LATEST_KILL, Victim, after_seconds, kill
 from tests.engine.published import PublicStage, after_writes, public_stage
 from tests.support.waiting import until
 
-INGRESSES, HOSTS = 20, 5
+# `make kills` runs the large version. The first turn creates, and the second one changes.
+TURNS, INGRESSES, HOSTS = (KILLS, 20, 5) if KILLS >= 20 else (2, 4, 2)
 SSO = {"pangolin.ingress.k8s.io/sso": "true"}
 NOTHING = "Nothing to do: everything is as it was deployed.\n"
 # Each turn sends at least this many writes, so most kills hit the middle of them.
-MAX_WRITES = 100
+MAX_WRITES = INGRESSES * HOSTS
 VICTIMS: tuple[Victim, ...] = ("pic", "engine", "plugin")
 # In every other turn, Pangolin fails as well, at random requests.
 FAULTS = (
@@ -27,7 +28,7 @@ FAULTS = (
     Fault("answer", status=500, effect=True),
     Fault("die", effect=True),
 )
-FAULTS_OF_A_TURN, FIRST_REQUESTS = 6, 150
+FAULTS_OF_A_TURN, FIRST_REQUESTS = 6, MAX_WRITES * 3 // 2
 
 
 @pytest.fixture
@@ -125,7 +126,7 @@ def test_one_run_heals_what_a_killed_run_leaves_and_no_host_is_open_or_lost(
     world, hit = World(public, rng), 0
     public.pangolin.watch = world.witness
 
-    for turn in range(KILLS // 2 if KILLS < 20 else KILLS):
+    for turn in range(TURNS):
         world.change()
         moment = after_seconds(rng.uniform(0.2, LATEST_KILL))
         if turn % 4 != 3:

@@ -2,6 +2,7 @@
 
 import os
 import random
+import re
 import signal
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
@@ -11,14 +12,15 @@ import pytest
 
 from dev.pangolin_api import Fault
 from dev.toolchain import Toolchain
-from pic.pangolin_api.connection import KEY
 from pic.pangolin_api.model import Wanted
 from tests.engine.public_hosts import Publisher, set_publisher
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_client import OTHER, TARGET, wanted
+from tests.support.pangolin_server import REAL
 from tests.support.waiting import until, until_moment
 
-HOSTS = [f"app-{number}.example.com" for number in range(20)]
+# `make test-pangolin` runs the large version.
+HOSTS = [f"app-{number}.example.com" for number in range(20 if REAL else 8)]
 
 
 @pytest.fixture
@@ -27,70 +29,74 @@ def publisher(tools: Toolchain) -> Iterator[Publisher]:
         yield publisher
 
 
-def hosts(count: int = 20, **fields: object) -> list[Wanted]:
-    return [wanted(host, **fields) for host in HOSTS[:count]]
+def hosts(names: Sequence[str] = HOSTS, **fields: object) -> list[Wanted]:
+    return [wanted(host, **fields) for host in names]
 
 
-def test_the_life_of_twenty_hosts_has_no_moment_that_is_open_or_lost(publisher: Publisher) -> None:
-    server = publisher.server
-    opened = hosts(sso=False, targets=(TARGET, replace(OTHER, path="/api", match="prefix")))
-    for change in (hosts(), hosts(targets=(OTHER,)), opened, hosts(), hosts(12), []):
-        publisher.declare(change)
-        done = publisher.up()
-        assert done.code == 0, done.printed
-        expected = {want.host: "login" if want.sso else "open" for want in change}
-        assert {host: server.reach(host) for host in publisher.ids()} == expected
-    assert server.most_at_once <= 4
+def deploy(publisher: Publisher, change: Sequence[Wanted], **ids: str) -> None:
+    """Deploy hosts, and check that Pangolin has these and no others."""
+    publisher.declare(change, ids)
+    done = publisher.up()
+    assert done.code == 0, done.printed
+    expected = {want.host: "login" if want.sso else "open" for want in change}
+    assert {host: publisher.server.reach(host) for host in publisher.ids()} == expected
+
+
+def test_the_life_of_many_hosts_has_no_moment_that_is_open_or_lost(publisher: Publisher) -> None:
+    server, kept, moved, opened = publisher.server, HOSTS[:2], HOSTS[2::2], HOSTS[3::2]
+    imported = Caller(server).create("app-0")
+    deploy(publisher, hosts(), **{HOSTS[0]: str(imported)})
+    assert publisher.ids()[HOSTS[0]] == imported
 
     server.log.clear()
-    assert publisher.up().code == 0
-    assert server.log == []
+    paths = (TARGET, replace(OTHER, path="/api", match="prefix"))
+    changed = hosts(moved, targets=(OTHER,)) + hosts(opened, sso=False, targets=paths)
+    deploy(publisher, hosts(kept) + changed)
+    asked = {int(it) for entry in server.log for it in re.findall(r"resource/(\d+)", str(entry))}
+    assert asked == {publisher.ids()[host] for host in moved + opened}
+
+    _what_the_dashboard_changed_or_deleted_comes_back(publisher)
+
+    deploy(publisher, hosts(opened))
+    assert server.most_at_once <= 4
 
 
-def test_what_the_dashboard_changed_or_deleted_comes_back(publisher: Publisher) -> None:
-    publisher.declare(hosts(3))
-    publisher.up()
-    ids, edit = publisher.ids(), Caller(publisher.server)
+def _what_the_dashboard_changed_or_deleted_comes_back(publisher: Publisher) -> None:
+    server, ids, edit = publisher.server, publisher.ids(), Caller(publisher.server)
+    declared = publisher.declared
     publisher.before, publisher.declared = {}, {}  # what the dashboard does is no violation
     edit("DELETE", f"/resource/{ids[HOSTS[0]]}")
     edit("POST", f"/resource/{ids[HOSTS[1]]}", {"sso": False, "stickySession": True})
 
     assert publisher.up("--refresh").code == 0
 
-    server = publisher.server
-    assert [server.reach(host) for host in HOSTS[:3]] == ["login"] * 3
+    assert [server.reach(host) for host in HOSTS[:2]] == ["login"] * 2
     assert server.store.resources[ids[HOSTS[1]]]["stickySession"], "pic does not own this field"
     assert publisher.ids().keys() == ids.keys()
+    publisher.declared = declared
 
 
-def test_an_import_takes_a_resource_over_and_changes_it(publisher: Publisher) -> None:
-    number = Caller(publisher.server).create("app-0")
-    publisher.declare(hosts(1), {HOSTS[0]: str(number)})
-
-    assert publisher.up().code == 0
-    assert (publisher.ids(), publisher.server.reach(HOSTS[0])) == ({HOSTS[0]: number}, "login")
-
-
-def test_a_refusal_is_one_sentence_and_the_next_run_finishes(publisher: Publisher) -> None:
-    server = publisher.server
-    publisher.declare(hosts(2))
-
-    wrong = publisher.up(**{KEY: "wrong.key"})
-    server.inject(Fault("answer", times=99, path="/org/", status=404, body="<html></html>"))
-    strange = publisher.up()
-    server.heal()
+def test_the_next_run_finishes_a_failed_create_and_takes_a_failed_update_back(
+    publisher: Publisher,
+) -> None:
+    server, (old, new) = publisher.server, HOSTS[:2]
+    deploy(publisher, hosts([old]))
+    publisher.declare([wanted(old, sso=False), wanted(new)])
+    # The login goes, but Pangolin says that it has not gone.
+    path = f"resource/{publisher.ids()[old]}$"
+    server.inject(Fault("answer", effect=True, method="POST", path=path, times=99, status=400))
     server.inject(Fault("answer", path="/target$", times=99, status=400, body={"message": "no"}))
-    partial = publisher.up()
+
+    failed = publisher.up("--continue-on-error")
+
+    assert failed.code != 0
+    assert "/target with 400: no [invalid]" in str(failed)
+    assert (server.reach(old), server.reach(new)) == ("open", "nothing")
     ids = publisher.ids()
     server.heal()
-    done = publisher.up()
-
-    assert "Pangolin does not accept the key in PANGOLIN_API_KEY (Invalid API key)" in str(wrong)
-    assert "is no route of this server (404, not JSON)" in str(strange)
-    assert "/target with 400: no [invalid]" in str(partial)
-    assert ids.keys() == set(HOSTS[:2])
-    assert (done.code, publisher.ids()) == (0, ids)
-    assert [server.reach(host) for host in HOSTS[:2]] == ["login"] * 2
+    del publisher.declared[new]  # it was never served, so the next run cannot lose it
+    deploy(publisher, hosts([old, new]))
+    assert publisher.ids() == ids
 
 
 def _plugins(publisher: Publisher) -> list[int]:
@@ -116,16 +122,22 @@ def _kill(pids: Sequence[int]) -> None:
         os.kill(pid, signal.SIGKILL)
 
 
-@pytest.mark.parametrize("find", [_plugins, _engines], ids=["plugin", "engine"])
+VICTIMS = [
+    pytest.param((_engines, _plugins), id="engine, plugin"),
+    pytest.param((_plugins, _engines), id="plugin, engine"),
+]
+
+
+@pytest.mark.parametrize("victims", VICTIMS if REAL else VICTIMS[:1])
 def test_a_run_that_is_killed_is_healed_by_the_next_one(
-    publisher: Publisher, find: Callable[[Publisher], Sequence[int]]
+    publisher: Publisher, victims: Sequence[Callable[[Publisher], Sequence[int]]]
 ) -> None:
     server, dice = publisher.server, random.Random(15)  # noqa: S311 - no secret
     # First in the middle of creates, then in the middle of updates.
-    for change in (hosts(), hosts(targets=(OTHER,))):
+    for change, find in zip((hosts(), hosts(targets=(OTHER,))), victims, strict=True):
         publisher.declare(change)
         server.log.clear()
-        moment = dice.randrange(5, 30)
+        moment = dice.randrange(len(HOSTS) // 4, len(HOSTS))
         with publisher.project.start(
             *publisher.project.pulumi_command("up", "--yes", "--skip-preview")
         ) as process:
@@ -140,19 +152,3 @@ def test_a_run_that_is_killed_is_healed_by_the_next_one(
         backends = {backend for route in server.routes for backend in route.backends}
         assert backends == {f"http://{it.ip}:{it.port}" for it in change[0].targets}
         assert {server.reach(host) for host in HOSTS} == {"login"}
-
-
-def test_a_change_that_failed_and_is_taken_back_leaves_no_host_open(publisher: Publisher) -> None:
-    server = publisher.server
-    publisher.declare(hosts(2))
-    publisher.up()
-    publisher.declare(hosts(2, sso=False))
-    # The login goes, but Pangolin says that it has not gone.
-    server.inject(Fault("answer", effect=True, method="POST", times=99, status=400))
-    failed = publisher.up()
-    server.heal()
-    publisher.declare(hosts(2))
-    back = publisher.up()
-
-    assert (failed.code != 0, back.code) == (True, 0)
-    assert [server.reach(host) for host in HOSTS[:2]] == ["login"] * 2

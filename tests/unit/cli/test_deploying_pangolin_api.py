@@ -174,3 +174,15 @@ def test_init_needs_neither_crds_nor_tunnels(publisher: Publisher, tmp_path: Pat
     assert "CRD" not in result.text.replace("has all CRDs and permissions", "")
     assert "pic:tunnelNamespace" not in result.text
     assert config.label == LABEL
+
+
+@pytest.mark.parametrize("verb", ["preview", "destroy"])
+def test_only_up_runs_during_a_migration(
+    capsys: Capture, publisher: Publisher, monkeypatch: pytest.MonkeyPatch, verb: str
+) -> None:
+    engine = FakeEngine(publisher.folder, None, None, Outcome())
+    use_engine(monkeypatch, engine)
+
+    code, _, err = pic(capsys, publisher, verb, "--config", "targets=pangolin,pangolin-api")
+
+    assert (code, "only pic up moves the hosts" in err, engine.log) == (3, True, [])
