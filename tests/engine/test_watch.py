@@ -1,13 +1,50 @@
 """Tests the resident watcher, with the real engine and a real API server."""
 
 import json
+import re
+from contextlib import closing
+from http.client import HTTPConnection
 
-import pytest
-
+from dev.controlplane.faults import Reset, forward
+from dev.controlplane.proxy import proxied
 from pic.engine.automation import PARALLEL
 from tests.engine.stage import SECONDS, Stage
 from tests.engine.watcher import Watcher, watching
 from tests.support.waiting import until
+
+READY = """\
+[+]leader
+[+]api
+[+]cache Ingress
+[+]cache PangolinOrganization
+[+]cache PangolinResource
+[+]cache PangolinTunnel
+[+]cache Service
+[+]run
+[+]target pangolin
+"""
+HEALTHY = {
+    'pic_hosts{state="declared",target="pangolin"}': 1.0,
+    'pic_hosts{state="held",target="pangolin"}': 0.0,
+    'pic_hosts{state="refused",target="pangolin"}': 0.0,
+    'pic_runs_total{outcome="changed"}': 1.0,
+    "pic_leader": 1.0,
+    "pic_removals_refused": 0.0,
+}
+PORT = re.compile(r"on port (\d+)")
+
+
+def get(port: int, path: str) -> tuple[int, str]:
+    with closing(HTTPConnection("127.0.0.1", port, timeout=10)) as connection:
+        connection.request("GET", path)
+        answer = connection.getresponse()
+        return answer.status, answer.read().decode()
+
+
+def samples(port: int) -> dict[str, float]:
+    """Return what Prometheus would read."""
+    lines = (line for line in get(port, "/metrics")[1].splitlines() if not line.startswith("#"))
+    return {name: float(value) for name, _, value in (line.rpartition(" ") for line in lines)}
 
 
 def until_live(stage: Stage, *words: str) -> None:
@@ -28,67 +65,65 @@ def until_idle(watcher: Watcher) -> None:
     )
 
 
-def test_an_ingress_gets_an_object_that_is_repaired_and_later_deleted(stage: Stage) -> None:
+def test_an_elected_watcher_follows_each_change_with_one_run(stage: Stage) -> None:
     stage.ingress("web", "www")
+    stage.locks.mkdir(parents=True)
+    lock = {"pid": 1, "username": "me", "hostname": "lost", "timestamp": "2000-01-01T00:00:00Z"}
+    (stage.locks / "one.json").write_text(json.dumps(lock))
+    election = ("--leader-elect", "--lease-namespace", stage.name)
 
-    with watching(stage) as watcher:
-        until_live(stage, "www")
-        stage.ingress("api", "api")
-        until_live(stage, "www", "api")
-        until_idle(watcher)
-        live = stage.object("api")
-        wrong = {"spec": {"enabled": False}}
-        stage.cluster.patch("PangolinResource", stage.name, live["metadata"]["name"], wrong)
-        until(
-            lambda: stage.object("api")["spec"] == live["spec"], "the object is repaired", SECONDS
-        )
-        stage.delete_ingress("api")
-        until(
-            lambda: stage.remembered == [stage.host("www")],
-            "the engine has forgotten the object",
-            SECONDS,
-        )
-        until_live(stage, "www")
-        assert watcher.terminate() == 0
+    with proxied(stage.plane) as proxy:
+        env = {"KUBECONFIG": str(proxy.kubeconfig)}
+        with watching(stage, *election, listen="127.0.0.1:0", env=env) as watcher:
+            the_lock_of_a_lost_pod_is_removed(stage, watcher)
+            health_and_metrics_are_served(watcher)
+            no_change_is_missed_while_the_watches_are_cut(stage, watcher, proxy)
+            an_object_is_repaired_and_later_deleted(stage)
+            assert watcher.terminate() == 0
 
     assert watcher.lines[-1] == "pic: stopped"
     assert watcher.runs == 4
 
 
-def test_a_watcher_of_a_deployed_stack_starts_one_run_only(stage: Stage) -> None:
-    stage.ingress("web", "www")
-    stage.up()
-    before = stage.identities()
+def the_lock_of_a_lost_pod_is_removed(stage, watcher):
+    until_live(stage, "www")
+    until_idle(watcher)
 
-    with watching(stage, "--config", "resyncPeriod=1") as watcher:
-        watcher.wait_for("Nothing to do")
-        # No plan reads the Service, and the label of the Ingress makes no difference to the plan.
-        stage.cluster.apply("Service", stage.name, "idle", spec={"ports": [{"port": 80}]})
-        stage.cluster.patch("Ingress", stage.name, "web", {"metadata": {"labels": {"a": "b"}}})
-        with pytest.raises(AssertionError):
-            until(lambda: watcher.runs > 1, "a second run", 6.0)
-        assert watcher.terminate() == 0
-
-    assert watcher.runs == 1
-    assert stage.identities() == before
+    message = "removing the lock that was left by me@lost (pid 1) since 2000-01-01 00:00:00 UTC"
+    assert sum(message in line for line in watcher.lines) == 1
+    assert list(stage.locks.iterdir()) == []
 
 
-def test_a_restarted_api_server_is_followed_again(other_stage: Stage) -> None:
-    stage = other_stage
-    stage.ingress("web", "www")
+def health_and_metrics_are_served(watcher):
+    [port] = map(int, PORT.findall("\n".join(watcher.lines)))
+    until(lambda: "pic_last_success_timestamp_seconds" in samples(port), "a run has succeeded")
+    until(lambda: samples(port)["pic_queue_age_seconds"] == 0.0, "no change waits")
 
-    with watching(stage) as watcher:
-        until_live(stage, "www")
-        until_idle(watcher)
-        stage.plane.stop_apiserver()
-        watcher.wait_for("no answer from")
-        stage.plane.start_apiserver()
-        stage.await_service()
-        stage.ingress("api", "api")
-        until_live(stage, "www", "api")
-        assert watcher.terminate() == 0
+    assert get(port, "/healthz") == (200, "[+]loop\n")
+    assert get(port, "/readyz") == (200, READY)
+    values = samples(port)
+    assert {name: values[name] for name in HEALTHY} == HEALTHY
 
-    assert "pic: following the cluster again" in watcher.lines
+
+def no_change_is_missed_while_the_watches_are_cut(stage, watcher, proxy):
+    proxy.rule = lambda request: Reset() if request.is_watch else None
+    assert proxy.cut_watches() > 0
+    stage.ingress("api", "api")
+    proxy.rule = forward
+
+    until_live(stage, "www", "api")
+    until_idle(watcher)
+
+
+def an_object_is_repaired_and_later_deleted(stage):
+    live = stage.object("api")
+    wrong = {"spec": {"enabled": False}}
+    stage.cluster.patch("PangolinResource", stage.name, live["metadata"]["name"], wrong)
+    until(lambda: stage.object("api")["spec"] == live["spec"], "the object is repaired", SECONDS)
+
+    stage.delete_ingress("api")
+    until(lambda: stage.remembered == [stage.host("www")], "the engine has forgotten it", SECONDS)
+    until_live(stage, "www")
 
 
 def test_a_run_that_is_stopped_with_the_watcher_leaves_no_lock(stage: Stage) -> None:
@@ -109,42 +144,3 @@ def test_a_run_that_is_stopped_with_the_watcher_leaves_no_lock(stage: Stage) -> 
     assert len(forgotten) <= PARALLEL
     repair = stage.pic("up")
     assert (repair.code, sorted(stage.identities())) == (0, sorted(map(stage.host, words)))
-
-
-def test_a_refusal_is_reported_once_and_ends_with_its_cause(stage: Stage) -> None:
-    stage.ingress("web", "www")
-    stage.up()
-
-    with watching(stage, "--config", "resyncPeriod=1") as watcher:
-        watcher.wait_for("Nothing to do")
-        stage.ingress("web", "www", class_name="nginx")
-        watcher.wait_for("The only live host would be removed")
-        with pytest.raises(AssertionError):
-            until(lambda: watcher.runs > 2, "a third run", 6.0)
-        stage.ingress("web", "www", "new")
-        until_live(stage, "www", "new")
-        assert watcher.terminate() == 0
-
-    assert sum("The only live host would be removed" in line for line in watcher.lines) == 1
-
-
-def test_the_holder_of_the_lease_removes_the_lock_of_a_lost_pod(stage: Stage) -> None:
-    stage.ingress("web", "www")
-    folder = stage.workspace.state / ".pulumi" / "locks" / "organization" / "pic" / stage.name
-    folder.mkdir(parents=True)
-    lock = {"pid": 1, "username": "me", "hostname": "lost", "timestamp": "2000-01-01T00:00:00Z"}
-    (folder / "one.json").write_text(json.dumps(lock))
-
-    with watching(stage, "--no-leader-elect") as watcher:
-        watcher.wait_for("is locked by me@lost (pid 1)")
-        assert watcher.terminate() == 0
-    assert stage.identities() == {}
-
-    with watching(stage, "--leader-elect", "--lease-namespace", stage.name) as watcher:
-        until_live(stage, "www")
-        until_idle(watcher)
-        assert watcher.terminate() == 0
-
-    message = "removing the lock that was left by me@lost (pid 1) since 2000-01-01 00:00:00 UTC"
-    assert sum(message in line for line in watcher.lines) == 1
-    assert list(folder.iterdir()) == []

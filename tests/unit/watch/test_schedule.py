@@ -94,6 +94,10 @@ def test_a_cluster_in_sync_needs_no_run() -> None:
     assert schedule.oldest_pending(state) is None
 
 
+def test_a_resync_of_a_cluster_in_sync_needs_no_run() -> None:
+    assert decide(evaluated(IDLE, 300.0, IN_SYNC), 300.0) == Decision(WAIT, 600.0)
+
+
 def test_no_evaluation_starts_during_a_run() -> None:
     state = changed(schedule.after_run_start(IDLE), 10.0)
 
