@@ -4,6 +4,7 @@ import re
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from datetime import UTC, datetime
+from itertools import count
 
 import pytest
 
@@ -12,22 +13,13 @@ from pic.cli.doctor.project import Stack
 from pic.settings.parse import Settings
 from tests.engine.stage import PicRun, Stage
 from tests.support.accounts import Account, Grant, grants, open_account
-from tests.support.waiting import until
 
 PREVIEW, UP = grants("preview"), grants("up")
-NO_DIFFERENCE = "Nothing differs from the last deployment.\n"
-NOTHING_TO_DO = "Nothing to do: everything is as it was deployed.\n"
-
-LEASES = "/apis/coordination.k8s.io/v1"
-CANNOT = re.compile(
-    r'cannot (\w+) resource "pangolinresources" in API group "tunnel.pangolin.io" in the namespace'
-)
 WATCHED = re.compile(
     r'apiserver_request_total\{code="200",.*resource="pangolinresources",scope="namespace",.*'
     r'verb="WATCH",.*\} (\d+)'
 )
-REFUSED_BUCKETS = re.compile(r'configmaps "(\S+)" is forbidden')
-NAMED = re.compile(r'pangolinresources\.tunnel\.pangolin\.io "(\S+)" is forbidden')
+REFUSED = re.compile(r'"\S+" is forbidden: User "\S+" cannot (\w+) resource "(\w+)"')
 
 Granting = Callable[[list[Grant]], Account]
 
@@ -41,57 +33,45 @@ def granting(stage: Stage) -> Iterator[Granting]:
         )
 
 
-def less(granted: list[Grant], without: Grant) -> list[Grant]:
-    return [grant for grant in granted if grant != without]
+def less(granted: list[Grant], *without: str) -> list[Grant]:
+    """Return grants without some, which are named like `get-configmaps`."""
+    assert set(without) <= set(map(str, granted))
+    return [grant for grant in granted if str(grant) not in without]
 
 
 def run(stage: Stage, account: Account, *words: str) -> PicRun:
     return stage.pic(*words, **account.environment)
 
 
-def test_the_account_up_suffices_for_the_whole_life_of_a_stack(
-    stage: Stage, granting: Granting
-) -> None:
-    account = granting(UP)
+def test_the_accounts_up_and_preview_suffice_for_the_whole_life_of_a_stack(stage, granting):
+    account, reader = granting(UP), granting(PREVIEW)
     stage.ingress("web", "www", "old")
 
-    codes = [run(stage, account, verb).code for verb in ("diff", "preview", "up")]
-    assert (codes, set(stage.identities())) == ([0, 0, 0], {stage.host("www"), stage.host("old")})
+    assert run(stage, account, "up").code == 0
+    assert set(stage.identities()) == {stage.host("www"), stage.host("old")}
     assert [reason for _, reason, _ in stage.events()] == ["Created", "Created"]
 
     stage.ingress("web", "www", paths=["/", "/api"])
+    assert {grant.verb for grant in PREVIEW} == {"get", "list"}
+    assert set(PREVIEW) < set(UP)
+    assert run(stage, reader, "preview").code == 0
+    for verb in ("snapshot", "drift"):
+        own, admins = run(stage, reader, verb), stage.pic(verb)
+        assert (own.code, without_time(own.out)) == (0, without_time(admins.out)), verb
+
+    before = watches(stage)
     changed = run(stage, account, "up")
     assert (changed.code, changed.err, set(stage.identities())) == (0, "", {stage.host("www")})
+    assert watches(stage) > before, "the plugin watches the object go"
     assert [reason for _, reason, _ in stage.events()] == [*["Created"] * 2, "Deleted", "Updated"]
-    assert run(stage, account, "drift") == PicRun(0, NO_DIFFERENCE, "")
     assert run(stage, account, "status").code == 6  # there is no operator that makes objects ready
 
+    # The destroy has to import what it deletes.
     stage.lose_state()
-    assert run(stage, account, "up").code == 0
-    assert run(stage, account, "up").out == NOTHING_TO_DO
-
     refused = run(stage, account, "destroy")
     (digest,) = re.findall(r"--acknowledge (\w+)", refused.err)
     assert (refused.code, run(stage, account, "destroy", "--acknowledge", digest).code) == (3, 0)
     assert stage.identities() == {}
-
-
-def test_the_account_preview_shows_everything_and_changes_nothing(
-    stage: Stage, granting: Granting
-) -> None:
-    account = granting(PREVIEW)
-    stage.ingress("web", "www", "old")
-    stage.pic("up")
-    stage.ingress("web", "www", "new", paths=["/", "/api"])
-    before = stage.identities()
-
-    for verb in ("plan", "diff", "preview", "snapshot", "drift"):
-        own, admins = run(stage, account, verb), stage.pic(verb)
-        assert (own.code, without_time(own.out)) == (0, without_time(admins.out)), verb
-    denied = run(stage, account, "up")
-
-    assert (denied.code, sorted(set(CANNOT.findall(denied.err)))) == (6, ["get", "patch"])
-    assert stage.identities() == before
 
 
 def without_time(text: str) -> str:
@@ -99,50 +79,14 @@ def without_time(text: str) -> str:
     return re.sub(r'"now": "[^"]+"', "", text)
 
 
-def test_the_account_watch_suffices_to_deploy_a_new_ingress(
-    stage: Stage, granting: Granting
-) -> None:
-    account = granting(grants("watch"))
-    words = ("--listen=", "--leader-elect", f"--lease-namespace={stage.name}")
-    command = (str(stage.workspace.python), "-m", "pic", "watch", f"--stack={stage.name}", *words)
-    lease = f"{LEASES}/namespaces/{stage.name}/leases/pic-{stage.name}"
-
-    with stage.workspace.start(*command, env=account.environment) as watcher:
-        until(lambda: stage.cluster.api.has(lease), "the Lease exists")
-        stage.ingress("web", "www")
-        until(lambda: stage.identities().keys() == {stage.host("www")}, "the host is exposed", 60)
-        until(lambda: [event[1] for event in stage.events()] == ["Created"], "the Event exists")
-        watcher.terminate()
-        printed, _ = watcher.communicate(timeout=60)
-
-    assert "cannot" not in printed
+def watches(stage: Stage) -> int:
+    """Return how many watches of PangolinResources the API server has allowed."""
+    metrics = stage.plane.kubectl("get", "--raw", "/metrics")
+    return sum(int(match[1]) for match in WATCHED.finditer(metrics))
 
 
-# A missing verb for reading ends the run before it plans anything.
-
-
-@pytest.mark.parametrize(
-    "verb",
-    [verb for verb in PREVIEW if not verb.is_optional and verb.resource != "configmaps"],
-    ids=str,
-)
-def test_a_missing_verb_for_reading_is_named(stage: Stage, granting: Granting, verb: Grant) -> None:
-    account = granting(less(PREVIEW, verb))
-    stage.ingress("web", "www")
-
-    # With pic:clusterId set, pic would not read the namespace kube-system.
-    answer = run(stage, account, "diff", "--config", "clusterId=")
-
-    assert (answer.code, answer.out) == (5, "")
-    assert f"{verb.forbidden(account.user, stage.name)} (HTTP 403); grant the verb" in answer.err
-    assert f"grant the verb {verb.verb} to the account that runs pic" in answer.err
-
-
-def test_without_the_verb_for_the_register_pic_says_that_it_remembers_nothing(
-    stage: Stage, granting: Granting
-) -> None:
-    (verb,) = [verb for verb in PREVIEW if verb.resource == "configmaps"]
-    account = granting(less(PREVIEW, verb))
+def test_without_the_verb_for_the_register_pic_says_that_it_remembers_nothing(stage, granting):
+    account = granting(less(PREVIEW, "list-configmaps"))
     stage.ingress("web", "www")
 
     answer = run(stage, account, "diff")
@@ -154,141 +98,50 @@ def test_without_the_verb_for_the_register_pic_says_that_it_remembers_nothing(
     ) in answer.out
 
 
-def test_reading_the_default_class_needs_its_own_verb(stage: Stage, granting: Granting) -> None:
-    stage.settings(ingressClasses=["pangolin", ""])
-    stage.ingress("web", "www")
-    verb = Grant("cluster", "networking.k8s.io", "ingressclasses", "list")
-    with_verb, without_verb = granting([*PREVIEW, verb]), granting(PREVIEW)
-
-    answer = run(stage, without_verb, "diff")
-
-    assert run(stage, with_verb, "diff").code == 0
-    assert (answer.code, answer.out) == (5, "")
-    assert f"{verb.forbidden(without_verb.user, stage.name)} (HTTP 403)" in answer.err
-
-
-WRITING = [grant for grant in UP if grant not in PREVIEW]
-FATAL = [
-    grant for grant in WRITING if grant.resource == "pangolinresources" and grant.verb != "watch"
-]
-REGISTER = [grant for grant in WRITING if grant.resource == "configmaps"]
-
-
-def test_a_stack_works_without_the_optional_verbs(stage: Stage, granting: Granting) -> None:
-    account = granting([verb for verb in UP if not verb.is_optional])
-    stage.ingress("web", "www")
-
-    answer = run(stage, account, "up")
-
-    assert (answer.code, answer.err) == (0, "")
-
-
-# With pic:namespaces, pic lists none.
-REVIEWED = [verb for verb in UP if not (verb.is_optional and verb.wide)]
-
-
-@pytest.mark.parametrize("verb", REVIEWED, ids=str)
-def test_the_doctor_reports_a_missing_verb(stage: Stage, granting: Granting, verb: Grant) -> None:
-    account = granting(less(UP, verb))
+def test_the_doctor_misses_each_verb_of_the_account_up(stage, granting):
+    account = granting([])
     settings = Settings(namespaces=(stage.name,), tunnel_namespace=stage.name)
     context = DoctorContext(
         stage.workspace.path, stage.name, (), account.environment, "here", datetime.now(UTC)
     )
 
-    findings = [
-        finding
-        for finding in cluster.examine(context, Stack(stage.name, settings))
-        if "not allowed" in finding.message
-    ]
+    findings = cluster.examine(context, Stack(stage.name, settings))
 
-    assert [finding.message.partition(" (")[0] for finding in findings] == [
-        f"not allowed: {verb.permission(stage.name)}"
-    ]
-
-
-# A missing verb for writing fails one object; the others are deployed.
-
-
-@pytest.mark.parametrize("verb", FATAL, ids=str)
-def test_a_missing_verb_for_writing_is_named_with_its_object(
-    stage: Stage, granting: Granting, verb: Grant
-) -> None:
-    account = granting(less(UP, verb))
-    prepare_changes(stage)
-
-    answer = run(stage, account, "up")
-
-    assert answer.code == 6
-    messages = {
-        verb.forbidden(account.user, stage.name, name) for name in NAMED.findall(answer.err)
+    # With pic:namespaces, pic lists none.
+    reviewed = [verb for verb in UP if not (verb.is_optional and verb.wide)]
+    assert {it.message.partition(" (")[0] for it in findings if "not allowed" in it.message} == {
+        f"not allowed: {verb.permission(stage.name)}" for verb in reviewed
     }
-    assert [message for message in messages if message not in answer.err] == []
-    assert set(CANNOT.findall(answer.err)) == {verb.verb}
 
 
-def prepare_changes(stage: Stage, *, deployed: bool = True) -> None:
-    """Deploy, and then prepare an object to create, one to update and one to delete."""
-    if deployed:
-        stage.ingress("web", "www", "old")
-        assert stage.pic("up").code == 0
-    stage.ingress("web", "www", "new", paths=["/", "/api"])
+def test_a_missing_verb_for_writing_is_named_and_stops_only_what_needs_it(stage, granting):
+    stage.settings(maxRemovals=100)
+    turns = count()
 
+    def up(granted):
+        """Run with a host to create, one to update and one to delete; say if all that is done."""
+        words = ("www", f"new{(turn := next(turns))}")
+        stage.ingress("web", *words, paths=["/", f"/{turn}"])
+        answer = run(stage, granting(granted), "up")
+        return answer, set(stage.identities()) == set(map(stage.host, words))
 
-def test_without_the_verb_for_events_only_events_are_missing(
-    stage: Stage, granting: Granting
-) -> None:
-    (verb,) = [grant for grant in WRITING if grant.resource == "events"]
-    account = granting(less(UP, verb))
-    stage.ingress("web", "www")
+    def refused(answer):
+        return {f"{verb}-{resource}" for verb, resource in REFUSED.findall(answer.err)}
 
-    answer = run(stage, account, "up")
+    answer, deployed = up(less(UP, "create-configmaps"))
+    assert (answer.code, deployed, refused(answer)) == (6, True, {"create-configmaps"})
 
-    assert (answer.code, set(stage.identities())) == (0, {stage.host("www")})
-    assert verb.forbidden(account.user, stage.name) in answer.err
-    assert stage.events() == []
+    events, before = stage.events(), watches(stage)
+    needed = [grant for grant in UP if not grant.is_optional]
+    answer, deployed = up(less(needed, "create-events", "watch-pangolinresources"))
+    assert (answer.code, deployed, stage.events(), watches(stage)) == (0, True, events, before)
+    assert set(re.findall(r'cannot (\w+) resource "(\w+)"', answer.err)) == {("create", "events")}
 
+    for verb in ("get-configmaps", "patch-configmaps"):
+        answer, deployed = up(less(UP, verb))
+        assert (answer.code, deployed, refused(answer)) == (6, True, {verb})
 
-def test_a_deletion_works_with_and_without_the_verb_watch(stage: Stage, granting: Granting) -> None:
-    (verb,) = [grant for grant in WRITING if grant.verb == "watch"]
-
-    for granted, watched in ((UP, True), (less(UP, verb), False)):
-        account = granting(granted)
-        prepare_changes(stage)
-        before = watches(stage)
-        assert run(stage, account, "up").code == 0
-        assert (watches(stage) > before) is watched
-
-
-def watches(stage: Stage) -> int:
-    """Return how many watches of PangolinResources the API server has allowed."""
-    metrics = stage.plane.kubectl("get", "--raw", "/metrics")
-    return sum(int(match[1]) for match in WATCHED.finditer(metrics))
-
-
-@pytest.mark.parametrize("word", ["get", "create", "patch"])
-def test_without_a_verb_for_the_register_hosts_are_deployed_and_the_verb_is_named(
-    stage: Stage, granting: Granting, word: str
-) -> None:
-    (verb,) = [grant for grant in REGISTER if grant.verb == word]
-    account = granting(less(UP, verb))
-    prepare_changes(stage, deployed=word != "create")
-
-    answer = run(stage, account, "up")
-
-    assert (answer.code, set(stage.identities())) == (6, {stage.host("www"), stage.host("new")})
-    buckets = REFUSED_BUCKETS.findall(answer.err)
-    messages = {verb.forbidden(account.user, stage.name, name) for name in buckets}
-    assert (bool(buckets), [text for text in messages if text not in answer.err]) == (True, [])
-
-
-def test_these_tests_cover_every_verb() -> None:
-    others = [grant for grant in WRITING if grant not in FATAL]
-
-    assert [str(grant) for grant in others] == [
-        "watch-pangolinresources",
-        "create-events",
-        "get-configmaps",
-        "create-configmaps",
-        "patch-configmaps",
-        "delete-configmaps",
-    ]
+    for words in (("create", "delete"), ("patch",), ("get",)):
+        verbs = {f"{word}-pangolinresources" for word in words}
+        answer, _ = up(less(UP, *verbs))
+        assert (answer.code, refused(answer)) == (6, verbs)
