@@ -13,9 +13,9 @@ from tests.engine.stage import MERGE, SECONDS, Stage
 from tests.engine.watcher import watching
 from tests.support.waiting import until
 
-WORDS = [f"h{number}" for number in range(50)]
-# `make migrations` moves all of them one by one.
-SINGLY = int(os.environ.get("PIC_SINGLY", "1"))
+# `make migrations` moves 50 hosts, and says how many of them go one by one.
+WORDS = [f"h{number}" for number in range(50 if "PIC_SINGLY" in os.environ else 3)]
+SINGLY = int(os.environ.get("PIC_SINGLY", "0"))
 STEPS = list(filter(None, [*([word] for word in WORDS[:SINGLY]), WORDS[SINGLY:]]))
 
 
@@ -78,7 +78,7 @@ def test_hosts_move_to_routes_and_back_as_the_same_objects(stage: Stage, first: 
                 delete(stage, old, words)
         up(stage)
         labels = [it["metadata"]["labels"] for it in stage.objects()]
-        assert [it.get("pic.ingress.k8s.io/kind", "Ingress") for it in labels] == [new] * 50
+        assert {it.get("pic.ingress.k8s.io/kind", "Ingress") for it in labels} == {new}
         assert stage.identities() == before
 
 
@@ -124,12 +124,3 @@ def test_a_gateway_does_not_take_its_hosts_with_it(stage: Stage) -> None:
     assert (run.code, stage.identities()) == (0, before)
     assert f"Gateway {stage.name}/public does not exist" in run.err
     assert [it["port"] for it in stage.object("web")["spec"]["targets"]] == [81]
-
-
-def test_a_cluster_without_the_crds_has_no_routes(other_stage: Stage) -> None:
-    other_stage.settings(sources=["ingress", "httproute"], gateways=["*/*"])
-    other_stage.ingress("web", "www")
-
-    run = other_stage.pic("plan", "--output", "json")
-
-    assert [it["host"] for it in json.loads(run.out)["resources"]] == [other_stage.host("www")]

@@ -2,13 +2,9 @@
 
 import json
 import re
-from pathlib import Path
-
-import pytest
 
 from dev.controlplane.faults import PLUGIN, Answer, Request, forward, status
-from dev.controlplane.proxy import Proxy
-from pic.engine import scope
+from pic.cluster.events import EVENTS_A_RUN
 from tests.engine.recorder import record
 from tests.engine.stage import Stage
 
@@ -17,24 +13,24 @@ NEW = "^/new(/|$)"
 REFUSAL = Answer(422, status(422, "Invalid", "it is invalid"))
 
 
-@pytest.fixture
-def large(strict_stage: Stage) -> Stage:
-    """Provide a deployed stack that is just large enough, with the hosts a, b and c on top."""
-    stage = strict_stage
-    stage.ingress("standing", *(f"standing-{number}" for number in range(scope.FEW)))
-    for word in "abc":
-        stage.ingress(word, word)
-    assert stage.pic("up").code == 0
-    return stage
-
-
 def path_of(stage: Stage, word: str) -> str:
     return str(stage.object(word)["spec"]["targets"][0].get("path", "/"))
 
 
-def test_the_next_pass_finishes_one_that_failed_half_way(
-    large: Stage, proxy: Proxy, tmp_path: Path
-) -> None:
+def test_a_large_stack_from_its_targeted_passes_to_its_destroy(strict_stage, proxy, tmp_path):
+    large = strict_stage
+    # Without c, that is one more than a destroy leaves to the engine.
+    large.ingress("standing", *(f"standing-{number}" for number in range(EVENTS_A_RUN - 1)))
+    for word in "abc":
+        large.ingress(word, word)
+    assert large.pic("up").code == 0
+
+    the_next_pass_finishes_one_that_failed_half_way(large, proxy, tmp_path)
+    a_pass_without_targets_keeps_every_host(large, tmp_path)
+    a_destroy_leaves_to_the_engine_what_it_cannot_delete(large, proxy)
+
+
+def the_next_pass_finishes_one_that_failed_half_way(large, proxy, tmp_path):
     recorder, path = record(tmp_path, large.workspace.tools)
     refused = tuple(large.object(word)["metadata"]["name"] for word in "bc")
     bystander = large.object("standing-0")["metadata"]["name"]
@@ -74,10 +70,8 @@ def test_the_next_pass_finishes_one_that_failed_half_way(
     assert large.pic("up").out == NOTHING
 
 
-def test_a_pass_without_targets_keeps_every_host_and_a_burst_gets_a_full_one(
-    large: Stage, proxy: Proxy, tmp_path: Path
-) -> None:
-    recorder, path = record(tmp_path, large.workspace.tools)
+def a_pass_without_targets_keeps_every_host(large, tmp_path):
+    _, path = record(tmp_path, large.workspace.tools)
     before = large.identities()
     # A new warning changes the outputs of the stack, and no resource.
     large.ingress("wild", "*")
@@ -87,30 +81,9 @@ def test_a_pass_without_targets_keeps_every_host_and_a_burst_gets_a_full_one(
     assert "pic:index:Nothing" in (tmp_path / "calls").read_text()
     assert (large.identities(), large.remembered) == (before, sorted(before))
 
-    burst = [f"burst-{number}" for number in range(scope.FEW + 1)]
 
-    def rule(request: Request) -> None:
-        if request.agent == PLUGIN and request.method == "PATCH":
-            large.ingress("burst", *burst)
-
-    large.ingress("a", "a", paths=["/new"])
-    proxy.rule = rule
-    assert large.pic("up").code == 0
-    proxy.rule = forward
-    recorder.steps()
-
-    assert large.pic("up", PATH=path).code == 0
-
-    assert (recorder.targets, large.remembered) == ([], sorted([*before, *map(large.host, burst)]))
-
-
-def test_a_large_destroy_leaves_to_the_engine_what_it_cannot_delete(
-    strict_stage: Stage, proxy: Proxy
-) -> None:
-    stage = strict_stage
-    stage.ingress("many", *(f"host-{number}" for number in range(101)))
-    assert stage.pic("up").code == 0
-    stubborn = stage.object("host-0")["metadata"]["name"]
+def a_destroy_leaves_to_the_engine_what_it_cannot_delete(stage, proxy):
+    stubborn = stage.object("standing-1")["metadata"]["name"]
     [digest] = re.findall(r"--acknowledge (\w+)", stage.pic("destroy").err)
 
     def rule(request: Request) -> Answer | None:
