@@ -77,19 +77,7 @@ def run(stage: Stage, root: Path, environment: Mapping[str, str], *words: str) -
     return PicRun(process.returncode, process.stdout, process.stderr)
 
 
-def test_the_image_writes_only_to_tmp_and_the_state(stage: Stage, tmp_path: Path) -> None:
-    stage.ingress("web", "www")
-    environment = lay_out(tmp_path, stage)
-
-    first = run(stage, tmp_path, environment, "up")
-    again = run(stage, tmp_path, environment, "up")
-
-    assert (first.code, first.err, set(stage.identities())) == (0, "", {stage.host("www")})
-    assert again == PicRun(0, "Nothing to do: everything is as it was deployed.\n", "")
-    assert [path.name for path in (tmp_path / "home").iterdir()] == ["plugins"]
-
-
-def test_the_image_cannot_add_a_missing_salt_to_the_stack_file(
+def test_the_image_writes_only_to_tmp_and_the_state_so_it_cannot_add_a_salt(
     stage: Stage, tmp_path: Path
 ) -> None:
     stage.ingress("web", "www")
@@ -104,6 +92,10 @@ def test_the_image_cannot_add_a_missing_salt_to_the_stack_file(
     without_salt = run(stage, tmp_path, environment, "up")
     shutil.rmtree(stage.workspace.state / ".pulumi")
     file.write_text(salted)
+    first = run(stage, tmp_path, environment, "up")
+    again = run(stage, tmp_path, environment, "up")
 
     assert (without_salt.code, "read-only file system" in without_salt.err) == (5, True)
-    assert run(stage, tmp_path, environment, "up").code == 0
+    assert (first.code, first.err, set(stage.identities())) == (0, "", {stage.host("www")})
+    assert again == PicRun(0, "Nothing to do: everything is as it was deployed.\n", "")
+    assert [path.name for path in (tmp_path / "home").iterdir()] == ["plugins"]

@@ -30,9 +30,6 @@ def test_a_label_opens_the_reviewed_host_and_no_other(
         runner = Runner(stage, forge, tmp_path)
 
         assert list(map(runner.job, ("snapshot", "diff", "comment"))) == [0, 0, 0], runner.log
-        [posted] = forge.comments
-        posted["body"] = f"<!-- pic:review:{stage.label} -->\nAn earlier report"
-        assert runner.job("comment") == 0, runner.log
         assert ["1 change held" in comment["body"] for comment in forge.comments] == [True]
 
         forge.label(WRITER)

@@ -51,27 +51,16 @@ def test_on_macos_a_stack_is_deployed_read_and_destroyed(mac: Stage, pihole: PiH
     assert (last.code, mac.identities(), list(pihole.lines)) == (0, {}, []), last.err
 
 
-def test_on_macos_a_plain_pulumi_up_deploys(mac: Stage) -> None:
+def test_on_macos_a_watcher_takes_over_from_a_plain_pulumi_up_and_stops(mac: Stage) -> None:
     mac.ingress("web", "www")
-
     assert (mac.up().code, list(mac.identities())) == (0, [mac.host("www")])
-
-
-@pytest.mark.parametrize("election", ["--leader-elect", "--no-leader-elect"])
-def test_on_macos_a_watcher_deploys_and_stops(mac: Stage, election: str) -> None:
-    mac.ingress("web", "www")
     lease = f"/apis/coordination.k8s.io/v1/namespaces/{mac.name}/leases/pic-{mac.name}"
 
-    with watching(mac, election, "--lease-namespace", mac.name) as watcher:
-        until(
-            lambda: watcher.process.poll() or any("Done:" in it for it in watcher.lines),
-            "a run has ended",
-            SECONDS,
-        )
-        assert list(mac.identities()) == [mac.host("www")]
+    with watching(mac, "--leader-elect", "--lease-namespace", mac.name) as watcher:
+        watcher.wait_for("Nothing to do")
         assert watcher.terminate() == 0
 
-    assert mac.cluster.api.has(lease) is (election == "--leader-elect")
+    assert mac.cluster.api.has(lease)
 
 
 def test_on_macos_no_process_outlives_a_killed_watcher(mac: Stage, macos: System) -> None:

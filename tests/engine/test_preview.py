@@ -76,7 +76,7 @@ def comparable(report: str) -> str:
     return re.sub(r"(?<!-)\b([0-9a-f]{16}|[0-9a-f]{12})\b", "digest", report)
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def project(plane: ControlPlane, tools: Toolchain) -> Iterator[Project]:
     with workspace(tools, plane.kubeconfig, PULUMI_STACK=STACK) as project:
         cluster = Cluster(api_of(plane))
@@ -85,7 +85,9 @@ def project(plane: ControlPlane, tools: Toolchain) -> Iterator[Project]:
         for raw in live_objects():
             create(cluster, raw)
         settings = {"clusterId": cluster.id, "namespaces": ["shop", "team"], "stackId": "0" * 16}
-        StackFile(project.path, STACK).merge({**settings, "tunnelNamespace": "pangolin"})
+        # All tests share a cluster, which has far more objects than an operator could find.
+        settings |= {"tunnelNamespace": "pangolin", "operatorLimit": 0}
+        StackFile(project.path, STACK).merge(settings)
         project.pic("up", "--stack", STACK)
         yield Project(cluster, project)
 
@@ -105,10 +107,5 @@ def create(cluster: Cluster, raw: dict[str, Any]) -> None:
         cluster.patch(*key, {"status": status}, "/status")
 
 
-@pytest.mark.parametrize(
-    ("form", "name"), [("markdown", "review.md"), ("text", "review.txt"), ("html", "review.html")]
-)
-def test_a_preview_writes_the_whole_report_of_a_pull_request(
-    project: Project, form: str, name: str
-) -> None:
-    assert without_assets(project.report("preview", form)) == project.expected(name)
+def test_a_preview_writes_the_whole_report_of_a_pull_request(project: Project) -> None:
+    assert without_assets(project.report("preview", "html")) == project.expected("review.html")

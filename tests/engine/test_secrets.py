@@ -106,12 +106,17 @@ def observer(plane: ControlPlane, tools: Toolchain) -> Iterator[Observer]:
                 yield observer
 
 
-def test_runs_neither_print_nor_write_secrets(observer: Observer) -> None:
+def test_runs_neither_print_nor_write_secrets_nor_wrong_ones(observer: Observer) -> None:
     stage = observer.stage
     annotations = {"pihole.io/register": "true"}
     stage.ingress("web", "www", "bad", annotations=annotations)
     with denied(stage, "bad"):
         failed = observer.run("up", "--report", "failed.json")
+    wrong = {"PULUMI_CONFIG_PASSPHRASE": "mistaken-phrase", "PIHOLE_PASSWORD": "mistaken-word"}
+    for name, value in wrong.items():
+        observer.planted[f"a wrong {name}"] = value
+        assert observer.run("up", "--report", f"{name}.json", **{name: value}) != 0
+    stage.ingress("web", "www", "bad", "new", annotations=annotations)
     succeeded = observer.run("up", "--report", "done.json")
     read_only = (
         observer.run("snapshot", "--out", "snapshot.json"),
@@ -129,18 +134,4 @@ def test_runs_neither_print_nor_write_secrets(observer: Observer) -> None:
     assert (crashed, destroyed) == (1, 0)
     assert "Traceback" in observer.outputs["plan /dev/full"]
     assert "reconcile started" in observer.outputs["up --report done.json "]
-    assert observer.leaks() == []
-
-
-def test_wrong_secrets_are_not_printed_either(observer: Observer) -> None:
-    annotations = {"pihole.io/register": "true"}
-    observer.stage.ingress("web", "www", annotations=annotations)
-    wrong = {"PULUMI_CONFIG_PASSPHRASE": "mistaken-phrase", "PIHOLE_PASSWORD": "mistaken-word"}
-    observer.run("up")
-    observer.stage.ingress("web", "www", "new", annotations=annotations)
-    observer.planted.update(wrong)
-
-    codes = [observer.run("up", **{key: value}) for key, value in wrong.items()]
-
-    assert 0 not in codes
     assert observer.leaks() == []
