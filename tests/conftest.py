@@ -25,12 +25,7 @@ MEASURED = ("unit", "scenarios", "program")
 # fill the time of the workers that end early.
 FIRST, LAST = ("engine", "toolchain"), MEASURED
 # One worker runs the tests that share servers, so that no other has to start them.
-TOGETHER = (
-    "tests/cluster/",
-    "tests/browser/",
-    "tests/engine/test_backends.py",
-    "tests/engine/test_preview.py",
-)
+TOGETHER = ("tests/cluster/", "tests/browser/")
 
 
 class Scheduling(LoadScopeScheduling):  # type: ignore[misc]
