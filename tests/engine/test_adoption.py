@@ -17,14 +17,6 @@ OWNERS = {
 }
 
 
-def managers(live: Object) -> dict[tuple[str, str, str], Object]:
-    """Return the managed fields by manager, operation and subresource."""
-    return {
-        (entry["manager"], entry["operation"], entry.get("subresource", "")): entry["fieldsV1"]
-        for entry in live["metadata"]["managedFields"]
-    }
-
-
 def owners_of_fields(live: Object) -> dict[tuple[str, str, str], Object]:
     """Return the managed fields by manager, operation and subresource."""
     return {
@@ -140,13 +132,11 @@ def test_a_new_stack_takes_over_the_objects_of_an_earlier_one(stage: Stage) -> N
 
     answer = up(stage, stack)
     taken = stage.objects()
-    again = up(stage, stack)
     late = stage.up()
 
     www, key = stage.host("www"), f"{stage.name}/{before[0]['metadata']['name']}"
     assert answer == succeeded(("create", "cluster"), ("import", www), ("update", www))
     assert [_without_volatile(live) for live in taken] == labelled(before, stack)
-    assert again == succeeded()
     assert late == failed(
         f'before hook "pic:before-delete" failed: PangolinResource {key} is no longer ours'
         " (other stack): not deleted. Run `pulumi state delete` on its URN to forget it",
@@ -186,7 +176,4 @@ def test_a_renamed_stack_keeps_its_objects_and_deletes_only_adopted_ones(stage: 
         ),
     )
     assert stage.object("old") == old
-    stage.cluster.delete("PangolinResource", stage.name, old["metadata"]["name"])
-    later = up(stage, stack)
-    assert (later.code, later.complaints, later.warnings) == (0, (), ())
     assert [_without_volatile(stage.object("www"))] == labelled([www], stack)

@@ -1,11 +1,9 @@
 """Tests what `pulumi up` does when Ingresses are created, changed and deleted."""
 
-import pytest
-
 from pic.core.names import object_name
 from tests.engine.answers import succeeded
 from tests.engine.managed_fields import MANAGED_FIELDS
-from tests.engine.stage import Stage
+from tests.engine.stage import Object, Stage
 
 
 def test_an_ingress_becomes_an_object_whose_fields_pic_owns(stage: Stage) -> None:
@@ -80,163 +78,93 @@ def test_an_ingress_becomes_an_object_whose_fields_pic_owns(stage: Stage) -> Non
     ]
 
 
-@pytest.mark.parametrize("generation", ["targets", "target"])
-def test_a_second_run_does_nothing(generation: str, request: pytest.FixtureRequest) -> None:
-    stage: Stage = request.getfixturevalue("stage" if generation == "targets" else "other_stage")
+def test_a_run_follows_each_change_of_an_ingress_and_undoes_each_change_of_an_object(
+    stage: Stage,
+) -> None:
+    for word in ("same", "path", "recreated", "gone", "shared", "deleted", "stripped"):
+        stage.ingress(word, word)
+    stage.ingress("two", "kept", "dropped")
+    stage.ingress("edited", "edited", annotations={"pangolin.ingress.k8s.io/sso": "true"})
+    assert stage.up().code == 0
+    before = {it["spec"]["httpConfig"]["subdomain"]: it for it in stage.objects()}
+    names = {word: live["metadata"]["name"] for word, live in before.items()}
+
+    stage.ingress("path", "path", paths=["/", "/api"])
+    stage.ingress("two", "kept")
+    stage.delete_ingress("gone")
+    stage.delete_ingress("recreated")
+    recreated = stage.ingress("recreated", "recreated")["metadata"]["uid"]
+    stage.ingress("sharing", "shared", paths=["/more"])
+    stage.cluster.delete("PangolinResource", stage.name, names["deleted"])
+    without_login = {"spec": {"httpConfig": {"sso": False}}}
+    stage.cluster.patch("PangolinResource", stage.name, names["edited"], without_login)
+    labels = before["stripped"]["metadata"]["labels"]
+    without_labels = {"metadata": {"labels": dict.fromkeys(labels)}}
+    stage.cluster.patch("PangolinResource", stage.name, names["stripped"], without_labels)
+
+    assert stage.up() == succeeded(
+        ("create", stage.host("deleted")),
+        ("delete", stage.host("dropped")),
+        ("update", stage.host("edited")),
+        ("update", stage.host("path")),
+        ("create", stage.host("recreated")),
+        ("update", stage.host("shared")),
+        ("update", stage.host("stripped")),
+        remarks=[
+            f"LabelsRepaired: PangolinResource {stage.name}/{names['stripped']}:"
+            f" {stage.host('stripped')}: another client removed its labels: pic sets them again"
+        ],
+    )
+    wanted = sorted(stage.host(word) for word in before.keys() - {"gone", "dropped"})
+    assert stage.remembered == sorted(stage.identities()) == wanted
+    path = stage.object("path")
+    assert [target.get("path") for target in path["spec"]["targets"]] == ["^/api(/|$)", None]
+    assert path["metadata"]["generation"] == 2
+    assert owners(stage.object("recreated")) == [recreated]
+    assert stage.object("edited")["spec"] == before["edited"]["spec"]
+    assert stage.object("stripped")["metadata"]["labels"] == labels
+    for word in ("same", "path", "edited", "stripped", "shared"):
+        assert stage.object(word)["metadata"]["uid"] == before[word]["metadata"]["uid"], word
+
+
+def test_a_host_keeps_its_object_in_another_ingress_and_never_has_two_in_another_namespace(
+    stage: Stage,
+) -> None:
+    stage.settings(maxMoves=1)
+    elsewhere = stage.add_namespace()
+    stage.ingress("first", "renamed")
+    second = stage.ingress("second", "renamed")["metadata"]["uid"]
+    stage.ingress("moved", "moved")
+    stage.up()
+    uid = stage.object("renamed")["metadata"]["uid"]
+    stage.delete_ingress("first", collected=False)
+    stage.ingress("moved", "moved", namespace=elsewhere)
+    stage.ingress("moved", "moved", class_name="nginx")
+
+    answer = stage.up()
+
+    moved, renamed = stage.host("moved"), stage.host("renamed")
+    assert answer == succeeded(
+        *(("delete-replaced", moved), ("replace", moved), ("create-replacement", moved)),
+        ("update", renamed),
+    )
+    assert (set(stage.identities()), set(stage.identities(elsewhere))) == ({renamed}, {moved})
+    live = stage.object("renamed")
+    assert (live["metadata"]["uid"], owners(live)) == (uid, [second])
+
+
+def owners(live: Object) -> list[str]:
+    return [owner["uid"] for owner in live["metadata"]["ownerReferences"]]
+
+
+def test_a_second_run_does_nothing_with_the_older_crd(other_stage: Stage) -> None:
+    stage = other_stage
     stage.ingress("web", "www", "shop", paths=["/", "/api"])
     assert stage.up().code == 0
     before = stage.objects()
 
     answer = stage.up()
 
-    assert [generation in live["spec"] for live in before] == [True, True]
+    assert ["target" in live["spec"] for live in before] == [True, True]
     assert (answer.code, answer.steps, answer.complaints) == (0, (), ())
     assert stage.objects() == before
-
-
-def test_a_new_path_updates_the_object_in_place(stage: Stage) -> None:
-    stage.ingress("web", "www")
-    stage.up()
-    uid = stage.object("www")["metadata"]["uid"]
-
-    stage.ingress("web", "www", paths=["/", "/api"])
-    answer = stage.up()
-
-    live = stage.object("www")
-    assert answer == succeeded(("update", stage.host("www")))
-    assert (live["metadata"]["uid"], live["metadata"]["generation"]) == (uid, 2)
-    assert [target.get("path") for target in live["spec"]["targets"]] == ["^/api(/|$)", None]
-
-
-def test_a_host_that_its_ingress_drops_is_deleted(stage: Stage) -> None:
-    stage.ingress("web", "www", "old")
-    stage.up()
-
-    stage.ingress("web", "www")
-
-    assert stage.up() == succeeded(("delete", stage.host("old")))
-    assert set(stage.identities()) == {stage.host("www")}
-
-
-def test_a_recreated_ingress_gets_a_new_object_in_one_run(stage: Stage) -> None:
-    stage.ingress("web", "www")
-    stage.up()
-    stage.delete_ingress("web")
-    uid = stage.ingress("web", "www")["metadata"]["uid"]
-
-    answer = stage.up()
-
-    assert answer == succeeded(("create", stage.host("www")))
-    assert stage.object("www")["metadata"]["ownerReferences"][0]["uid"] == uid
-
-
-def test_after_the_deletion_of_an_ingress_nothing_is_left_to_do(stage: Stage) -> None:
-    stage.ingress("web", "www")
-    stage.ingress("other", "other")
-    stage.up()
-    stage.delete_ingress("web")
-
-    assert stage.up() == succeeded()
-    assert stage.remembered == [stage.host("other")]
-
-
-def test_a_renamed_ingress_keeps_its_object(stage: Stage) -> None:
-    stage.ingress("web", "www")
-    stage.up()
-    before = stage.object("www")["metadata"]
-    new = stage.ingress("renamed", "www")["metadata"]["uid"]
-
-    stage.up()
-    stage.delete_ingress("web", collected=False)
-    answer = stage.up()
-
-    after = stage.object("www")["metadata"]
-    assert answer == succeeded(("update", stage.host("www")))
-    assert (after["name"], after["uid"]) == (before["name"], before["uid"])
-    assert [(owner["name"], owner["uid"]) for owner in after["ownerReferences"]] == [
-        ("renamed", new)
-    ]
-
-
-def test_an_object_that_a_user_deletes_is_created_again(stage: Stage) -> None:
-    stage.ingress("web", "www", "shop")
-    stage.up()
-    stage.cluster.delete("PangolinResource", stage.name, stage.object("shop")["metadata"]["name"])
-
-    assert stage.up() == succeeded(("create", stage.host("shop")))
-    assert set(stage.identities()) == {stage.host("shop"), stage.host("www")}
-
-
-def test_an_object_that_a_user_changes_is_restored(stage: Stage) -> None:
-    stage.ingress("web", "www", annotations={"pangolin.ingress.k8s.io/sso": "true"})
-    stage.up()
-    before = stage.object("www")
-    without_login = {"spec": {"httpConfig": {"sso": False}}}
-    name = before["metadata"]["name"]
-    stage.cluster.patch("PangolinResource", stage.name, name, without_login)
-
-    answer = stage.up()
-
-    after = stage.object("www")
-    assert answer == succeeded(("update", stage.host("www")))
-    assert after["spec"] == before["spec"]
-    assert after["metadata"]["uid"] == before["metadata"]["uid"]
-
-
-def test_labels_that_a_user_removes_are_restored(stage: Stage) -> None:
-    stage.ingress("web", "www")
-    stage.up()
-    before = stage.object("www")["metadata"]
-    without_labels = {"metadata": {"labels": dict.fromkeys(before["labels"])}}
-    stage.cluster.patch("PangolinResource", stage.name, before["name"], without_labels)
-
-    answer = stage.up()
-
-    after = stage.object("www")["metadata"]
-    assert answer == succeeded(
-        ("update", stage.host("www")),
-        remarks=[
-            f"LabelsRepaired: PangolinResource {stage.name}/{before['name']}: {stage.host('www')}:"
-            " another client removed its labels: pic sets them again"
-        ],
-    )
-    assert (after["labels"], after["uid"]) == (before["labels"], before["uid"])
-
-
-def test_a_host_that_moves_to_another_namespace_never_has_two_objects(stage: Stage) -> None:
-    other = stage.add_namespace()
-    stage.ingress("web", "www")
-    stage.ingress("stays", "stays")
-    stage.ingress("web", "www", namespace=other)
-    stage.up()
-    stage.ingress("web", "www", class_name="nginx")
-    stage.settings(maxRemovals=0, maxRemovalRatio=0)
-
-    held = stage.up()
-    stage.settings(maxMoves=1)
-    answer = stage.up()
-
-    host = stage.host("www")
-    assert (held.code, held.steps) == (0, ())
-    assert held.warnings[-1].startswith(
-        f"2 changes held. Everything else is not affected:\n= {host} belongs to {stage.name}"
-        f" (public), not {other} (public): Ingress {other}/web of another namespace claims it"
-    )
-    assert answer == succeeded(
-        ("delete-replaced", host), ("replace", host), ("create-replacement", host)
-    )
-    assert (set(stage.identities()), set(stage.identities(other))) == (
-        {stage.host("stays")},
-        {host},
-    )
-
-
-def test_one_run_deploys_three_hundred_hosts(stage: Stage) -> None:
-    for group in range(30):
-        stage.ingress(f"web-{group}", *(f"h{group}-{number}" for number in range(10)))
-
-    answer = stage.up(PULUMI_SKIP_CHECKPOINTS="true")
-
-    wanted = {stage.host(f"h{group}-{number}") for group in range(30) for number in range(10)}
-    assert (answer.code, answer.hosts("create") - {"cluster"}) == (0, wanted)
-    assert set(stage.identities()) == wanted

@@ -9,10 +9,11 @@ from tests.engine.stage import Object, Stage
 
 
 class Operator:
-    """Confirms each change of an object, and records what the specs asked for."""
+    """Confirms each change of all hosts but one, and records what the specs asked for."""
 
-    def __init__(self, stage: Stage) -> None:
+    def __init__(self, stage: Stage, ignored: str) -> None:
         self.stage = stage
+        self.ignored = ignored
         self.blocks: dict[str, list[bool]] = {}
         self._end = threading.Event()
 
@@ -30,7 +31,8 @@ class Operator:
         while not self._end.wait(0.05):
             for live in self.stage.objects():
                 generation = live["metadata"]["generation"]
-                if live.get("status", {}).get("observedGeneration") != generation:
+                is_new = live.get("status", {}).get("observedGeneration") != generation
+                if is_new and live["spec"]["name"] != self.ignored:
                     self._confirm(live, generation)
 
     def _confirm(self, live: Object, generation: int) -> None:
@@ -45,31 +47,24 @@ class Operator:
                 raise
 
 
-def test_the_operator_blocks_a_host_before_its_object_goes(stage: Stage) -> None:
+def test_a_deletion_waits_until_the_operator_blocks_the_host_and_a_change_does_not_wait(
+    stage: Stage,
+) -> None:
     stage.settings(unpublish="block", ownerReferences=False)
     stage.ingress("stays", "stays")
     stage.ingress("goes", "goes")
-    operator = Operator(stage)
+    stage.ingress("web", "web")
+    operator = Operator(stage, ignored=stage.host("web"))
     with operator.running():
         assert stage.pic("up").code == 0
         stage.cluster.delete("Ingress", stage.name, "goes")
+        stage.ingress("web", "web", paths=("/shop",))
 
         answer = stage.pic("up")
 
     assert (answer.code, answer.err) == (0, "")
     assert operator.blocks == {stage.host("stays"): [False], stage.host("goes"): [False, True]}
-    assert [live["spec"]["name"] for live in stage.objects()] == [stage.host("stays")]
+    assert set(stage.identities()) == {stage.host("stays"), stage.host("web")}
     [message] = [message for _, reason, message in stage.events() if reason == "Deleted"]
     assert message.startswith(f"{stage.host('goes')} is blocked and no longer declared: deleted")
-
-
-def test_an_operator_that_has_confirmed_nothing_yet_does_not_hinder_a_change(stage: Stage) -> None:
-    stage.settings(unpublish="block", ownerReferences=False)
-    stage.ingress("web", "web")
-    assert stage.pic("up").code == 0
-    stage.ingress("web", "web", paths=("/shop",))
-
-    answer = stage.pic("up")
-
-    assert (answer.code, answer.err) == (0, "")
     assert [target["path"] for target in stage.object("web")["spec"]["targets"]] == ["^/shop(/|$)"]
