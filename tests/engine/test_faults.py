@@ -1,9 +1,10 @@
 """Tests faults of the API server: a run succeeds or reports the fault, and deletes nothing."""
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
+from itertools import cycle
 
 import pytest
 
@@ -20,6 +21,9 @@ from dev.controlplane.faults import (
     wrong_kind,
 )
 from dev.controlplane.proxy import Proxy, proxied
+from pic.cluster import listing
+from pic.core.errors import ClusterError
+from pic.settings.parse import Settings
 from tests.engine.stage import PicRun, Stage
 from tests.support.waiting import until
 
@@ -52,15 +56,20 @@ READS = {
         )
     },
 }
-READERS = 4
-DONE = "Done: 1 created, 1 deleted, 1 updated."
-AFTER = {"same", "changed", "new"}
+AT_ONCE = listing.Timeouts(retry_after=0, backoff=0.0)
 FAULTS: dict[str, Fault] = {
     "500": broken(),
     "429": overloaded(),
     "reset": Reset(),
     "truncated": Truncated(),
     "kind": wrong_kind(),
+}
+# By a word in the names of the objects that meet them.
+WRITE_FAULTS: dict[str, Fault] = {
+    "broken": broken(),
+    "busy": overloaded(),
+    "unanswered": Reset(done=True),
+    "cut": Truncated(),
 }
 
 
@@ -71,18 +80,19 @@ def always(fault: Fault, end: str) -> Rule:
 
 @dataclass
 class Once:
-    """Injects a fault into the first request for each path."""
+    """Injects a fault into the first request for each path, by a part of the path."""
 
-    fault: Fault
+    faults: Mapping[str, Fault]
     matches: Callable[[Request], bool]
     affected: set[tuple[str, str]] = field(default_factory=set)
 
     def __call__(self, request: Request) -> Fault | None:
         key = request.method, request.path
-        if not self.matches(request) or key in self.affected:
+        fault = next((it for part, it in self.faults.items() if part in request.path), None)
+        if fault is None or not self.matches(request) or key in self.affected:
             return None
         self.affected.add(key)
-        return self.fault
+        return fault
 
 
 def is_read(request: Request) -> bool:
@@ -93,17 +103,18 @@ def is_write(request: Request) -> bool:
     return request.agent == PLUGIN and request.method in ("PATCH", "DELETE")
 
 
-@pytest.fixture
-def changed_stage(stage: Stage) -> Stage:
-    """Provide a stage with a host to create, one to update and one to delete."""
+def deploy_and_change(stage: Stage, *words: str) -> set[str]:
+    """Leave a host to create, one to update and one to delete for each word; return the wanted."""
     stage.ingress("same", "same")
-    stage.ingress("changed", "changed")
-    stage.ingress("old", "old")
+    for word in words:
+        stage.ingress(f"changed-{word}", f"changed-{word}")
+        stage.ingress(f"old-{word}", f"old-{word}")
     assert stage.pic("up").code == 0
-    stage.ingress("changed", "changed", paths=("/new",))
-    stage.ingress("old", "old", class_name="nginx")
-    stage.ingress("new", "new")
-    return stage
+    for word in words:
+        stage.ingress(f"changed-{word}", f"changed-{word}", paths=("/new",))
+        stage.ingress(f"old-{word}", f"old-{word}", class_name="nginx")
+        stage.ingress(f"new-{word}", f"new-{word}")
+    return {"same", *(f"{kind}-{word}" for kind in ("changed", "new") for word in words)}
 
 
 def run_through(stage: Stage, proxy: Proxy, *arguments: str) -> PicRun:
@@ -112,18 +123,13 @@ def run_through(stage: Stage, proxy: Proxy, *arguments: str) -> PicRun:
     return PicRun(run.code, run.out, run.err.replace(proxy.url, "URL"))
 
 
-def last(run: PicRun) -> tuple[int, str, str]:
-    """Return the exit code, the output, and the last line of the errors."""
-    return run.code, run.out, run.err.splitlines()[-1] if run.err else ""
-
-
 def without_sizes(words: str) -> str:
     """Drop the sizes of answers from a message."""
     return re.sub(r"IncompleteRead\([^)]*\)", "IncompleteRead", words)
 
 
 def refused(what: str, verb: str, why: str) -> str:
-    return f"pic: cannot {verb} {what}: {why}; try again when the API server is healthy"
+    return f"cannot {verb} {what}: {why}; try again when the API server is healthy"
 
 
 def expected(stage: Stage, fault: str, end: str) -> str:
@@ -140,69 +146,63 @@ def expected(stage: Stage, fault: str, end: str) -> str:
         case "truncated":
             why = "('Connection broken: IncompleteRead', IncompleteRead)"
         case _:
-            return f"pic: {kind.format(stage.name)}"
-    return f"pic: no answer from URL: {why}. Check the network, KUBECONFIG and pic:context"
+            return kind.format(stage.name)
+    return f"no answer from URL: {why}. Check the network, KUBECONFIG and pic:context"
 
 
-# All verbs read in the same way, so one fault is enough to check that `up` stops as well.
-@pytest.mark.parametrize(("verb", "fault"), [*(("diff", fault) for fault in FAULTS), ("up", "500")])
-def test_a_failed_read_is_reported_and_nothing_changes(
-    changed_stage: Stage, verb: str, fault: str
+@pytest.mark.parametrize("fault", FAULTS)
+def test_no_snapshot_is_taken_if_any_read_fails(stage: Stage, fault: str) -> None:
+    settings = Settings(namespaces=(stage.name,), tunnel_namespace=stage.name)
+
+    def attempt(end: str) -> str:
+        with proxied(stage.plane, always(FAULTS[fault], end)) as proxy:
+            transport = listing.connect(settings, {"KUBECONFIG": str(proxy.kubeconfig)}, AT_ONCE)
+            with transport.pool, pytest.raises(ClusterError) as raised:
+                listing.read_snapshot(transport, settings)
+            return without_sizes(str(raised.value).replace(proxy.url, "URL"))
+
+    assert {end: attempt(end) for end in READS} == {
+        end: expected(stage, fault, end) for end in READS
+    }
+
+
+def test_a_read_that_keeps_failing_changes_nothing_and_one_that_fails_once_stops_nothing(
+    stage: Stage,
 ) -> None:
-    before = changed_stage.identities()
+    wanted = deploy_and_change(stage, "host")
+    before = stage.identities()
 
-    def attempt(end: str) -> tuple[int, str, str]:
-        with proxied(changed_stage.plane, always(FAULTS[fault], end)) as proxy:
-            code, out, err = last(run_through(changed_stage, proxy, verb))
-            return code, out, without_sizes(err)
+    with proxied(stage.plane, always(broken(), "/ingresses")) as proxy:
+        run = run_through(stage, proxy, "up")
 
-    # Each attempt waits most of the time for its next retry.
-    with ThreadPoolExecutor(READERS) as pool:
-        messages = dict(zip(READS, pool.map(attempt, READS), strict=True))
+    assert run == PicRun(5, "", f"pic: {expected(stage, '500', '/ingresses')}\n")
+    assert stage.identities() == before
 
-    assert messages == {end: (5, "", expected(changed_stage, fault, end)) for end in READS}
-    assert changed_stage.identities() == before
+    faults = cycle((overloaded(), Truncated(), Slow(1.0)))
+    rule = Once(dict(zip(READS, faults, strict=False)), is_read)
+    with proxied(stage.plane, rule) as proxy:
+        run = run_through(stage, proxy, "up")
 
-
-@pytest.mark.parametrize("fault", ["429", "truncated"])
-def test_a_read_that_succeeds_at_the_second_attempt_is_enough(
-    changed_stage: Stage, fault: str
-) -> None:
-    rule = Once(FAULTS[fault], is_read)
-    with proxied(changed_stage.plane, rule) as proxy:
-        run = run_through(changed_stage, proxy, "up")
-
-    assert (run.code, run.out.splitlines()[-1]) == (0, DONE)
-    assert len(rule.affected) == len(READS)
-    assert hosts(changed_stage) == AFTER
+    assert (run.code, run.out.splitlines()[-1]) == (0, "Done: 1 created, 1 deleted, 1 updated.")
+    assert (len(rule.affected), hosts(stage)) == (len(READS), wanted)
 
 
-def test_a_run_waits_for_slow_answers(changed_stage: Stage) -> None:
-    with proxied(changed_stage.plane, Once(Slow(1.0), is_read)) as proxy:
-        run = run_through(changed_stage, proxy, "up")
+def test_a_failed_write_affects_no_other_host(stage: Stage) -> None:
+    wanted = deploy_and_change(stage, *WRITE_FAULTS)
+    before = stage.identities()
+    rule = Once({f"-{word}-": fault for word, fault in WRITE_FAULTS.items()}, is_write)
 
-    assert (run.code, run.out.splitlines()[-1]) == (0, DONE)
-    assert hosts(changed_stage) == AFTER
-
-
-@pytest.mark.parametrize(
-    "fault",
-    [broken(), overloaded(), Reset(done=True), Truncated()],
-    ids=["500", "429", "done", "truncated"],
-)
-def test_a_failed_write_affects_no_other_host(changed_stage: Stage, fault: Fault) -> None:
-    same = changed_stage.identities()[changed_stage.host("same")]
-    with proxied(changed_stage.plane, Once(fault, is_write)) as proxy:
-        run = run_through(changed_stage, proxy, "up")
+    with proxied(stage.plane, rule) as proxy:
+        run = run_through(stage, proxy, "up")
 
     assert run.code in (0, 6), run.err
-    between = set(changed_stage.identities())
-    assert {changed_stage.host("same"), changed_stage.host("changed")} <= between
-    assert changed_stage.pic("up").code == 0
-    assert hosts(changed_stage) == AFTER
-    assert changed_stage.remembered == sorted(changed_stage.host(word) for word in AFTER)
-    assert changed_stage.identities()[changed_stage.host("same")] == same
-    assert changed_stage.pic("up").out == "Nothing to do: everything is as it was deployed.\n"
+    assert len(rule.affected) == 3 * len(WRITE_FAULTS), "a creation, an update and a deletion each"
+    assert {word for word in wanted if stage.host(word) in before} <= hosts(stage)
+    assert stage.pic("up").code == 0
+    assert hosts(stage) == wanted
+    assert stage.remembered == sorted(stage.host(word) for word in wanted)
+    assert stage.identities()[stage.host("same")] == before[stage.host("same")]
+    assert stage.pic("up").out == "Nothing to do: everything is as it was deployed.\n"
 
 
 def test_a_run_survives_a_restart_of_etcd(other_stage: Stage) -> None:

@@ -10,9 +10,12 @@ from tests.engine.killing import KILLS, LATEST_KILL, Victim, after_seconds, kill
 from tests.engine.recorder import record
 from tests.engine.stage import Stage
 
-# With the 20 of `make kills`, 20 more go through the proxy, over more hosts.
-PROXIED_KILLS = max(1, KILLS // 2) if KILLS < 20 else KILLS
-INGRESSES, HOSTS = (12 if KILLS < 20 else 60), 5
+# The proxy only adds a refusal to the real API server, so two kills through it do for every day.
+# `make kills` has 20 with it and 20 without, over more hosts.
+IS_THOROUGH = KILLS >= 20
+RUNS = {"stage": KILLS, "strict_stage": KILLS} if IS_THOROUGH else {"strict_stage": 2}
+# More than 50 hosts, so that the passes are targeted.
+INGRESSES, HOSTS = (60 if IS_THOROUGH else 12), 5
 # A run writes about twenty objects within a moment near its end, which a random time would miss. So
 # three of four kills wait for a number of writes.
 MAX_WRITES = 18
@@ -64,11 +67,7 @@ class World:
         self.apply(f"web-{self.count}")
 
 
-@pytest.mark.parametrize(
-    ("fixture", "kills"),
-    [("stage", KILLS), ("strict_stage", PROXIED_KILLS)],
-    ids=["real", "strict"],
-)
+@pytest.mark.parametrize(("fixture", "kills"), RUNS.items())
 def test_one_run_repairs_what_a_killed_run_leaves(
     fixture: str, kills: int, request: pytest.FixtureRequest, tmp_path: Path
 ) -> None:
@@ -85,7 +84,7 @@ def test_one_run_repairs_what_a_killed_run_leaves(
             moment = after_seconds(rng.uniform(0.2, LATEST_KILL))
         else:
             moment = after_writes(stage, rng.randint(1, MAX_WRITES))
-        kill_run(stage, moment, rng.choice(VICTIMS))
+        kill_run(stage, moment, VICTIMS[(turn + turn // 4) % 2])
         if turn % 2:
             world.remove(rng.choice(sorted(world.wanted)))
         before = stage.settled()
@@ -116,4 +115,9 @@ def test_one_run_repairs_what_a_killed_run_leaves(
 def after_writes(stage: Stage, count: int) -> Callable[[], bool]:
     """Return a condition that is true after some objects were created or changed."""
     before = stage.identities().items()
-    return lambda: len(stage.identities().items() - before) >= count
+
+    def is_due() -> bool:
+        # Only an engine that has the lock writes, and a listing costs far more than this look.
+        return any(stage.locks.glob("*.json")) and len(stage.identities().items() - before) >= count
+
+    return is_due

@@ -15,6 +15,8 @@ from dev.controlplane.proxy import Proxy, proxied
 from tests.engine.proxy import is_create
 from tests.engine.stage import APIS, Object, Stage
 
+# Without a version, a watch fails if the cache of the API server lags behind etcd.
+WATCHING = "watch=true&resourceVersion=0"
 APPLYING = "fieldManager=pic&force=true"
 CREATING = f"{APPLYING}&fieldValidation=Warn"
 
@@ -54,25 +56,38 @@ def test_the_proxy_refuses_to_create_an_existing_object_as_the_api_server_does(
     assert apply(proxy, path, f"{CREATING}&dryRun=All", body)[0] == 200
 
 
-def test_the_proxy_distinguishes_creates_from_other_writes(
+def test_pic_creates_only_what_is_missing_and_overwrites_nothing_that_it_cannot_see(
     strict_stage: Stage, proxy: Proxy
 ) -> None:
-    stage = strict_stage
-    stage.ingress("web", "www", "shop")
-    www, shop = stage.host("www"), stage.host("shop")
+    stage, strict = strict_stage, proxy.rule
+    words = ("changed", "edited", "deleted")
+    for word in words:
+        stage.ingress(word, word)
+    assert (stage.pic("up").code, creates(proxy)) == (0, {(stage.host(it), 201) for it in words})
 
-    assert (stage.pic("up").code, creates(proxy)) == (0, {(www, 201), (shop, 201)})
-    stage.ingress("web", "www", "shop", paths=("/changed",))
-    assert (stage.pic("up").code, creates(proxy)) == (0, set())
-    before = stage.identities()
+    _, edited, deleted = (stage.object(word)["metadata"]["name"] for word in words)
+    stage.ingress("changed", "changed", paths=("/changed",))
+    stage.cluster.patch("PangolinResource", stage.name, edited, {"spec": {"enabled": False}})
+    stage.cluster.delete("PangolinResource", stage.name, deleted)
+    assert (stage.pic("up").code, creates(proxy)) == (0, {(stage.host("deleted"), 201)})
+
+    def hide_resources(request: Request) -> Fault | None:
+        if request.agent == PIC and request.path.endswith("/pangolinresources"):
+            return Answer(200, {"kind": "PangolinResourceList", "metadata": {}, "items": []})
+        return strict(request)
+
     stage.state_file.unlink()
-    assert stage.pic("up").out == "Done: 2 adopted, 2 updated.\n"
-    assert (stage.identities(), creates(proxy)) == (before, set())
-    name = stage.object("www")["metadata"]["name"]
-    stage.cluster.patch("PangolinResource", stage.name, name, {"spec": {"enabled": False}})
-    assert (stage.pic("up").code, creates(proxy)) == (0, set())
-    stage.cluster.delete("PangolinResource", stage.name, name)
-    assert (stage.pic("up").code, creates(proxy)) == (0, {(www, 201)})
+    before, identities = stage.objects(), stage.identities()
+    proxy.rule = hide_resources
+    blind = stage.pic("up")
+    assert (blind.code, "already exists" in blind.err) == (6, True), blind.err
+    assert stage.objects() == before
+
+    proxy.rule = strict
+    proxy.log.clear()
+    stage.state_file.unlink()
+    assert stage.pic("up").out == "Done: 3 adopted, 3 updated.\n"
+    assert (stage.identities(), creates(proxy)) == (identities, set())
 
 
 def creates(proxy: Proxy) -> set[tuple[str, int]]:
@@ -111,30 +126,8 @@ def has_get_before(log: Iterable[Exchange], write: Exchange) -> bool:
     raise AssertionError(write)
 
 
-def test_pic_does_not_overwrite_an_object_that_it_cannot_see(
-    strict_stage: Stage, proxy: Proxy
-) -> None:
-    stage, strict = strict_stage, proxy.rule
-    stage.ingress("web", "www")
-    assert stage.pic("up").code == 0
-    stage.state_file.unlink()
-    before = stage.objects()
-    name = before[0]["metadata"]["name"]
-
-    def hide_resources(request: Request) -> Fault | None:
-        if request.agent == PIC and request.path.endswith("/pangolinresources"):
-            return Answer(200, {"kind": "PangolinResourceList", "metadata": {}, "items": []})
-        return strict(request)
-
-    proxy.rule = hide_resources
-    answer = stage.pic("up")
-
-    assert (answer.code, f'"{name}" already exists' in answer.err) == (6, True), answer.err
-    assert stage.objects() == before
-
-
 def test_the_proxy_passes_on_each_watch_event_at_once(stage: Stage) -> None:
-    path, events = f"{APIS['PangolinResource'].format(stage.name)}?watch=true", []
+    path, events = f"{APIS['PangolinResource'].format(stage.name)}?{WATCHING}", []
     with proxied(stage.plane) as proxy, closing(connect(proxy)) as connection:
         connection.request("GET", path)
         watch = connection.getresponse()
@@ -149,7 +142,7 @@ def test_the_proxy_passes_on_each_watch_event_at_once(stage: Stage) -> None:
 def test_a_proxy_that_stops_cuts_open_connections(stage: Stage) -> None:
     with proxied(stage.plane) as proxy:
         connection = connect(proxy)
-        connection.request("GET", f"{APIS['PangolinResource'].format(stage.name)}?watch=true")
+        connection.request("GET", f"{APIS['PangolinResource'].format(stage.name)}?{WATCHING}")
         watch = connection.getresponse()
 
     with closing(connection), pytest.raises(IncompleteRead):
