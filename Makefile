@@ -35,7 +35,7 @@ $(VENV)/.ready: requirements-dev.txt pyproject.toml
 	@echo "setup: installing the pinned packages into $(VENV)"
 	@$(PYTHON) -c 'import sys; sys.exit("setup: Python 3.11 or newer is needed, but this is " + sys.version.split()[0] + ": choose another with make PYTHON=…") if sys.version_info < (3, 11) else None'
 	@test -x $(PY) || $(PYTHON) -m venv $(VENV)
-	@$(PY) -m pip install --quiet --disable-pip-version-check --no-compile --require-hashes -r requirements-dev.txt
+	@$(PY) -m pip install --quiet --disable-pip-version-check --no-compile --no-deps --require-hashes -r requirements-dev.txt
 	@$(PY) -m pip install --quiet --disable-pip-version-check --no-deps --no-build-isolation --editable .
 	@touch $@
 
@@ -116,7 +116,7 @@ test: setup ## Runs every test that needs nothing but Python, in a few minutes
 test-fast: test ## Is another name of test
 
 test-all: toolchain servers ## Runs every test once, with all that they need, and measures the coverage of pic/
-	@$(MAKE) --no-print-directory test ARGS="--cov --cov-report=term"
+	@PIC_EXAMPLES=4 $(MAKE) --no-print-directory test ARGS="--cov --cov-report=term"
 	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY)" $(HEAVY_FOLDERS) tests/toolchain
 	@$(MAKE) --no-print-directory tutorial
 

@@ -7,6 +7,7 @@ import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
+from functools import cache
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any, cast
@@ -169,6 +170,12 @@ class _Server(ThreadingHTTPServer):
     api: Api
 
 
+@cache
+def _crd() -> str:
+    """Return the CRD as JSON: to parse its YAML takes longer than most tests."""
+    return json.dumps(yaml.safe_load(CRD_FILE.read_text()))
+
+
 @contextmanager
 def serving() -> Iterator[Api]:
     """Serve an empty cluster with the current generation of the CRD."""
@@ -176,7 +183,7 @@ def serving() -> Iterator[Api]:
     server.api = api = Api()
     api.port = server.server_port
     api.set_answers(IDENTITY, Answer({"kind": "Namespace", "metadata": {"uid": CLUSTER}}))
-    api.set_answers(CRD, Answer(yaml.safe_load(CRD_FILE.read_text())))
+    api.set_answers(CRD, Answer(json.loads(_crd())))
     for path in KINDS:
         api.set_objects(path)
     thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01})

@@ -11,6 +11,7 @@ from pic.core.names import NAME_LABEL, NAMESPACE_LABEL, STACK_LABEL, UID_LABEL
 from pic.core.operator_objects import Schema
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot.pangolin import SCHEMA_TARGET, SCHEMA_TARGETS
+from tests.support.examples import SCALE
 
 Raw = dict[str, object]
 World = dict[str, list[Raw]]
@@ -26,10 +27,10 @@ FEW = running(
     derandomize=True,
     deadline=None,
     database=None,
-    max_examples=60,
+    max_examples=15 * SCALE,
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.data_too_large],
 )
-MANY = running(FEW, max_examples=200)
+MANY = running(FEW, max_examples=50 * SCALE)
 
 all_settings = st.sampled_from(SETTINGS)
 all_schemas = st.sampled_from(SCHEMAS)

@@ -6,6 +6,7 @@ from random import Random
 import pytest
 
 from pic.pangolin_api.model import Rule
+from tests.support.examples import SCALE
 from tests.support.pangolin_client import wanted
 from tests.support.passages import IP, bench, check, check_killed
 
@@ -26,7 +27,7 @@ def numbered(kinds: tuple[tuple[str, str, str], ...]) -> tuple[Rule, ...]:
 def test_no_change_of_rules_lets_anyone_else_pass(before: bool, after: bool) -> None:  # noqa: FBT001
     # Every pair would be 24,000 changes; these are other ones than in the tests of login and rules.
     dice, table = Random(15), bench()  # noqa: S311 - no secret
-    for _ in range(600):
+    for _ in range(150 * SCALE):
         old, new = (numbered(dice.choice(LISTS)) for _ in range(2))
         check(table, wanted(sso=before, rules=old), wanted(sso=after, rules=new))
 
@@ -48,8 +49,8 @@ def test_a_pass_that_opens_and_closes_at_once_takes_the_accepts_below_away_for_a
 def test_no_one_else_passes_if_pic_is_killed_among_rules_and_begins_again() -> None:
     dice, table = Random(16), bench()  # noqa: S311 - no secret
     cut = 0
-    for _ in range(500):
+    for _ in range(125 * SCALE):
         old, new = (numbered(dice.choice(LISTS)) for _ in range(2))
         before, after = wanted(rules=old), wanted(sso=dice.random() < 0.5, rules=new)
         cut += check_killed(table, before, after, dice.randrange(1, 7))
-    assert cut > 100
+    assert cut > 25 * SCALE

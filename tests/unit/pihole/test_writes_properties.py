@@ -10,6 +10,7 @@ from pic.pihole.hosts_lines import lost_lines, merge, rules_for
 from pic.pihole.lines import is_ours, parse, shared_line
 from pic.pihole.protocol import RecordEdit
 from pic.pihole.requests import ReplaceList, next_write
+from tests.support.examples import SCALE
 
 RULES = rules_for("2f0c1b9a-7a53", "0123456789abcdef")
 OLD = RULES.legacy or ""
@@ -68,7 +69,7 @@ def after_each_request(lines: tuple[str, ...], wanted: list[RecordEdit]) -> Iter
     [RecordEdit("a", Family.A, None, legacy=True), RecordEdit("e", Family.A, ADDRESSES[0])],
     SIZES[-1],
 )
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=75 * SCALE, deadline=None, derandomize=True, database=None)
 @given(st.lists(own_lines | old_lines | foreign_lines, max_size=8), edits, st.sampled_from(SIZES))
 def test_no_request_leaves_a_name_without_an_address(
     lines: list[str], wanted: list[RecordEdit], size: int

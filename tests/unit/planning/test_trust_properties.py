@@ -16,11 +16,12 @@ from pic.planning.changes import between
 from pic.planning.memory import recall
 from pic.planning.ownership import USABLE
 from pic.settings.parse import Settings
+from tests.support.examples import SCALE
 from tests.support.memories import OURS, entry
 from tests.support.strategies import FEW
 from tests.support.tenants import STACK, cluster, ingress, live, plan, settled
 
-SOME = running(FEW, max_examples=100)
+SOME = running(FEW, max_examples=25 * SCALE)
 HOSTS = [f"h{at}.example.com" for at in range(5)]
 NAMESPACES = ("a", "b", "pr-1")
 SOURCES = ("web", "api")

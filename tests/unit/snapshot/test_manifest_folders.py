@@ -131,8 +131,9 @@ def test_what_was_read_is_counted(tmp_path: Path) -> None:
         return manifests.read([str(tmp_path)], NOTHING, FileOptions(namespace)).files
 
     classes = {"nginx": 1, "traefik": 1, "": 2}
-    assert files("") == FilesRead(files=1, objects=6, assumed=1, classes=classes)
-    assert files("shop") == FilesRead(files=1, objects=6, assumed=0, classes=classes)
+    read = {"files": 1, "objects": 6, "classes": classes, "namespaces": {"prod"}}
+    assert files("") == FilesRead(assumed=1, **read)
+    assert files("shop") == FilesRead(assumed=0, **read)
     assert files("").ingresses == 4
 
 
