@@ -35,8 +35,8 @@ $(VENV)/.ready: requirements-dev.txt pyproject.toml
 	@echo "setup: installing the pinned packages into $(VENV)"
 	@$(PYTHON) -c 'import sys; sys.exit("setup: Python 3.11 or newer is needed, but this is " + sys.version.split()[0] + ": choose another with make PYTHON=…") if sys.version_info < (3, 11) else None'
 	@test -x $(PY) || $(PYTHON) -m venv $(VENV)
-	@$(PY) -m pip install --quiet --disable-pip-version-check --no-compile --no-deps --require-hashes -r requirements-dev.txt
-	@$(PY) -m pip install --quiet --disable-pip-version-check --no-deps --no-build-isolation --editable .
+	@dev/install.sh $(VENV) --require-hashes -r requirements-dev.txt
+	@dev/install.sh $(VENV) --no-build-isolation --editable .
 	@touch $@
 
 # The platform is named, so that every machine writes the same files.
@@ -51,9 +51,9 @@ lock: setup ## Compiles the lock files from pyproject.toml and dev/*.in
 $(PUBLISHING)/.ready: dev/publishing.txt
 $(TRY)/.ready: requirements.txt
 $(PUBLISHING)/.ready $(TRY)/.ready:
-	@echo "installing $^ into $(@D), which takes about half a minute"
+	@echo "installing $^ into $(@D)"
 	@test -x $(@D)/bin/python || $(PYTHON) -m venv $(@D)
-	@$(@D)/bin/python -m pip install --quiet --disable-pip-version-check --no-compile --require-hashes -r $^
+	@dev/install.sh $(@D) --require-hashes -r $^
 	@touch $@
 
 wheel: $(PUBLISHING)/.ready ## Builds the wheel and the source archive into dist/, and checks them
@@ -79,7 +79,7 @@ servers: $(MOTO)/.ready ## Installs moto, which simulates S3 in tests, dnsmasq a
 $(MOTO)/.ready: dev/moto.txt | $(VENV)/.ready
 	@echo "servers: installing moto into $(MOTO)"
 	@test -x $(MOTO)/bin/python || $(PYTHON) -m venv $(MOTO)
-	@$(MOTO)/bin/python -m pip install --quiet --disable-pip-version-check --no-compile --require-hashes -r dev/moto.txt
+	@dev/install.sh $(MOTO) --require-hashes -r dev/moto.txt
 	@touch $@
 
 cluster: toolchain ## Runs a control plane in the foreground, and prints its KUBECONFIG; ARGS="--gateway-api"
