@@ -47,23 +47,41 @@ def run(
         ToolchainError: The command takes longer than the limit.
     """
     with tempfile.TemporaryFile() as log, terminable():
-        process = subprocess.Popen(
-            command,
-            env=dict(env),
-            cwd=cwd,
-            stdin=subprocess.DEVNULL,
-            stdout=log,
-            stderr=log,
-            process_group=0,
-        )
-        try:
+        with contextlib.ExitStack() as cleanup:
+            with _signals_deferred():
+                process = subprocess.Popen(
+                    command,
+                    env=dict(env),
+                    cwd=cwd,
+                    stdin=subprocess.DEVNULL,
+                    stdout=log,
+                    stderr=log,
+                    process_group=0,
+                )
+                cleanup.callback(_end, process)
+            cleanup.callback(progress.clear)
             _wait(process, progress, limit)
-        finally:
-            progress.clear()
-            _end(process)
         log.seek(0)
         lines = log.read().decode(errors="replace").strip().splitlines()
     return Result(process.returncode, "\n".join(lines[-_TAIL_LINES:]))
+
+
+@contextlib.contextmanager
+def _signals_deferred() -> Iterator[None]:
+    """Raise SIGINT and SIGTERM after the block: within Popen, they would lose the new process."""
+    is_main = threading.current_thread() is threading.main_thread()
+    arrived: list[int] = []
+    previous = {
+        number: signal.signal(number, lambda number, _: arrived.append(number))
+        for number in ((signal.SIGINT, signal.SIGTERM) if is_main else ())
+    }
+    try:
+        yield
+    finally:
+        for number, handler in previous.items():
+            signal.signal(number, handler)
+        if arrived:
+            signal.raise_signal(arrived[0])
 
 
 def _wait(process: subprocess.Popen[bytes], progress: Progress, limit: float) -> None:

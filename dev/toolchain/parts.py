@@ -1,5 +1,6 @@
 """Lists the parts that are built from Go modules, and how. No I/O."""
 
+import math
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -18,7 +19,7 @@ class Part:
     binary: str
     # The linker sets them, because the published module has no version.
     variables: tuple[tuple[str, str], ...]
-    # Of a quick build on two cores, from empty Go caches: plugin, then CLI, then control plane.
+    # Roughly, for a quick build on two cores from empty Go caches: plugin, CLI, control plane.
     seconds: int
     package: str = "."
     tags: tuple[str, ...] = ()
@@ -39,7 +40,7 @@ class Part:
 
     def estimate(self, *, optimised: bool) -> str:
         """Return the time of a first build."""
-        return f"about {round(self.seconds / 60) * (2 if optimised else 1)} minutes on two cores"
+        return f"about {math.ceil(self.seconds / 60) * (2 if optimised else 1)} minutes on two cores"
 
     def directory(self, modules: Path) -> Path:
         """Return the directory of the Go module."""
@@ -53,7 +54,7 @@ _MAJOR, _MINOR, _ = versions.KUBERNETES.split(".")
 PULUMI_CLI = Part(
     module="pulumi-cli",
     binary="pulumi",
-    seconds=163,
+    seconds=150,
     package="github.com/pulumi/pulumi/pkg/v3/cmd/pulumi",
     tags=("osusergo", "grpcnotrace"),
     variables=(
@@ -63,7 +64,7 @@ PULUMI_CLI = Part(
 KUBERNETES_PLUGIN = Part(
     module="kubernetes-plugin",
     binary="pulumi-resource-kubernetes",
-    seconds=833,
+    seconds=340,
     variables=(
         (
             "github.com/pulumi/pulumi-kubernetes/provider/v4/pkg/version.Version",
@@ -74,7 +75,7 @@ KUBERNETES_PLUGIN = Part(
 CONTROLPLANE = Part(
     module="controlplane",
     binary="controlplane",
-    seconds=620,
+    seconds=300,
     variables=(
         (f"{_BASE}.gitVersion", f"v{versions.KUBERNETES}"),
         (f"{_BASE}.gitMajor", _MAJOR),
