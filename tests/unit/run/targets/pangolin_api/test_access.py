@@ -101,6 +101,13 @@ def held(situation: Situation) -> list[tuple[Verdict, str]]:
 
 
 @on_each_profile
+@pytest.mark.parametrize("name", ["sso-roles", "sso-users", "whitelist-emails", "rules"])
+def test_the_access_of_a_new_host_is_as_asked_on_each_version(
+    name: str, publisher: Publisher
+) -> None:
+    test_each_annotation_is_on_the_server_as_asked(name, publisher)
+
+
 @pytest.mark.parametrize("name", sorted(ON_THE_SERVER))
 def test_each_annotation_is_on_the_server_as_asked(name: str, publisher: Publisher) -> None:
     value, expected = ON_THE_SERVER[name]
