@@ -40,7 +40,9 @@ class Part:
 
     def estimate(self, *, optimised: bool) -> str:
         """Return the time of a first build."""
-        return f"about {math.ceil(self.seconds / 60) * (2 if optimised else 1)} minutes on two cores"
+        return (
+            f"about {math.ceil(self.seconds / 60) * (2 if optimised else 1)} minutes on two cores"
+        )
 
     def directory(self, modules: Path) -> Path:
         """Return the directory of the Go module."""
