@@ -20,7 +20,7 @@ child.wait()
 def test_the_runner_reports_a_crash_and_the_host_adds_nothing(project: Project) -> None:
     code, printed = project.up({"__main__.py": "raise ValueError('boom')\n"})
 
-    assert (code, printed.count("error:")) == (1, 1)
+    assert (code, diagnostics(printed).count("error:")) == (1, 1)
     assert diagnostics(printed).endswith("ValueError: boom")
 
 
