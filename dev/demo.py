@@ -7,6 +7,7 @@ process may have to build it meanwhile.
 
 import json
 import os
+import re
 import sys
 import tempfile
 from collections.abc import Mapping
@@ -74,7 +75,10 @@ class Demo(Steps):
         self.kubectl("annotate", "ingress", "shop", "--namespace", "apps", off)
         printed = self.run("pulumi", "up", "--stack", self.stack, "--yes", "--skip-preview")
         progress, title, summary = printed.rpartition("Resources:")
-        say("…", *(line for line in progress.splitlines() if " deleted (" in line))
+        say(
+            "…",
+            *(line for line in progress.splitlines() if re.search(r" (deleted|updated) \(", line)),
+        )
         say(title + summary.rstrip())
         self.expect({ADMIN: True, WIKI: False}, f"{SHOP} is removed, and no other host")
 
@@ -102,9 +106,11 @@ def run() -> None:
         with step("Start a Kubernetes API server with the CRDs of the Pangolin operator"):
             binaries = toolchain.resolve_controlplane(context=context)
             plane = stack.enter_context(ControlPlane(crds="targets", binaries=binaries))
-            empty = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-            tools = toolchain.Toolchain(toolchain.Engine(empty, empty), binaries)
-            project = stack.enter_context(workspace(tools, plane.kubeconfig, **SETTINGS))
+            scratch = Path(stack.enter_context(tempfile.TemporaryDirectory()))
+            tools = toolchain.Toolchain(toolchain.Engine(scratch, scratch), binaries)
+            # A run that Ctrl-C ends leaves its temporary files.
+            extra = {**SETTINGS, "TMPDIR": str(scratch)}
+            project = stack.enter_context(workspace(tools, plane.kubeconfig, **extra))
             Demo(plane, project).prepare()
         with step("Review: this needs no engine"):
             Demo(plane, project).review()

@@ -115,7 +115,7 @@ def _first(
         if tool is not None:
             return tool, name
     raise ToolchainError(
-        f"{what}: no way to get it works\n" + "\n".join(f"  {line}" for line in reasons)
+        f"{what}: none of its sources works\n" + "\n".join(f"  {line}" for line in reasons)
     )
 
 

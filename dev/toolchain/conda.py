@@ -33,7 +33,9 @@ def install(context: Context, packages: Sequence[str]) -> Path:
         return folder
     installer = next(filter(None, map(context.which, _INSTALLERS)), None)
     if installer is None:
-        raise ToolchainError("no micromamba, mamba or conda on PATH")
+        raise ToolchainError(
+            "no micromamba, mamba or conda on PATH: to install one is the quickest way"
+        )
     root, what = _root(context, packages), " ".join(packages)
     with one_at_a_time(root, what, context.echo):
         if not (root / _COMPLETE).exists():

@@ -17,7 +17,7 @@ from dev.toolchain.parts import CONTROLPLANE, KUBERNETES_PLUGIN, PULUMI_CLI
 from tests.support.waiting import is_gone, pid_in, until
 from tests.toolchain.conftest import Machine
 
-NEXT_STEP = "put a newer Go first on PATH, or use the official pulumi (PIC_TOOLCHAIN=path)"
+NEXT_STEP = 'put such a Go first on PATH, or see "The toolchain" in CONTRIBUTING.md'
 
 
 def files_in(cache: Path) -> list[str]:

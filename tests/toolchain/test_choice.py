@@ -170,11 +170,11 @@ def test_the_error_when_no_way_works_has_the_reason_for_each(machine: Machine) -
         resolve_engine(machine.context())
 
     assert str(raised.value) == (
-        "pulumi: no way to get it works\n"
+        "pulumi: none of its sources works\n"
         "  path: no pulumi on PATH\n"
         "  download: the download of pulumi failed: no network\n"
         "  modules: no go on PATH, but pulumi-resource-kubernetes needs Go 1.26.6 or newer: "
-        "put a newer Go first on PATH, or use the official pulumi (PIC_TOOLCHAIN=path)"
+        'put such a Go first on PATH, or see "The toolchain" in CONTRIBUTING.md'
     )
 
 
