@@ -1,7 +1,8 @@
 """Runs the command line and the Pulumi program on a simulated Windows and a simulated macOS."""
 
+import json
 import os
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 import pytest
@@ -32,6 +33,20 @@ RUNNING = {
     "snapshot": HOST,
     "admission": "ValidatingAdmissionPolicy",
 }
+EACH = """
+import contextlib, io, json, sys
+from pic.cli.main import main
+results = []
+for line in sys.argv[1:]:
+    out, err = (io.TextIOWrapper(io.BytesIO(), write_through=True) for _ in range(2))
+    with contextlib.redirect_stdout(out), contextlib.redirect_stderr(err):
+        try:
+            code = main(line.split())
+        except SystemExit as end:
+            code = end.code
+    results.append([code, *(it.buffer.getvalue().decode() for it in (out, err))])
+print(json.dumps(results))
+"""
 
 
 @pytest.fixture
@@ -51,23 +66,27 @@ def test_every_verb_is_tried_on_windows() -> None:
     assert {*SUMMARIES} - {*REFUSED} - {line.split()[0] for line in RUNNING} == set()
 
 
-@pytest.mark.parametrize("verb", REFUSED)
-def test_on_windows_a_verb_that_cannot_run_names_wsl_and_writes_nothing(
-    windows: System, tmp_path: Path, verb: str
-) -> None:
-    done = windows.run("-m", "pic", verb, "--stack", "prod", cwd=tmp_path)
+def run_each(system: System, lines: Iterable[str], cwd: Path) -> list[list[object]]:
+    """Run command lines in one process; return the exit code and both streams of each."""
+    done = system.run("-c", EACH, *lines, cwd=cwd)
+    assert done.returncode == 0, done.stderr
+    return json.loads(done.stdout)
 
-    assert (done.returncode, done.stdout, done.stderr) == (2, "", f"pic: pic {verb} {WSL}")
+
+def test_on_windows_a_verb_that_cannot_run_names_wsl_and_writes_nothing(
+    windows: System, tmp_path: Path
+) -> None:
+    results = run_each(windows, (f"{verb} --stack prod" for verb in REFUSED), tmp_path)
+
+    assert results == [[2, "", f"pic: pic {verb} {WSL}"] for verb in REFUSED]
     assert list(tmp_path.iterdir()) == []
 
 
-@pytest.mark.parametrize(("line", "word"), RUNNING.items(), ids=lambda it: it.partition(" /")[0])
-def test_on_windows_a_verb_without_the_engine_runs(
-    windows: System, project: Path, line: str, word: str
-) -> None:
-    done = windows.run("-m", "pic", *line.split(), cwd=project)
+def test_on_windows_a_verb_without_the_engine_runs(windows: System, project: Path) -> None:
+    results = run_each(windows, RUNNING, project)
 
-    assert (done.returncode, word in done.stdout) == (0, True), done.stderr
+    for (line, word), (code, printed, errors) in zip(RUNNING.items(), results, strict=True):
+        assert (code, word in printed) == (0, True), (line, errors)
 
 
 def test_on_windows_the_page_of_a_live_stack_names_wsl(windows: System, project: Path) -> None:

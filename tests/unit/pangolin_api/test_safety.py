@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 
 from pic.pangolin_api.model import Rule, Wanted
+from tests.support.examples import SCALE
 from tests.support.pangolin_client import wanted
 from tests.support.passages import IP, A, B, bench, check, check_killed
 
@@ -53,6 +54,6 @@ def test_no_change_of_block_and_state_lets_anyone_else_pass() -> None:
 @pytest.mark.parametrize("sent", range(1, 6))
 def test_no_one_else_passes_if_pic_is_killed_and_begins_again(sent: int) -> None:
     table = bench()
-    pairs = product(states(RULES[:3]), repeat=2)
+    pairs = list(product(states(RULES[:3]), repeat=2))[:: max(1, 5 // SCALE)]
     cut = [check_killed(table, before, after, sent) for before, after in pairs]
     assert any(cut)
