@@ -56,6 +56,7 @@ def bind_stack(
         ClusterError: The cluster does not answer.
     """
     file = StackFile(root, stack)
+    file.refuse_other_sources()
     stored = file.settings() if file.path.exists() else {}
     settings, _ = parse({**stored, **overrides}, environment)
     transport = listing.connect(settings, environment)

@@ -3,6 +3,7 @@
 import argparse
 
 from pic.cli import common
+from pic.snapshot import variable_files
 from pic.snapshot.manifests import FileOptions
 from pic.snapshot.rendering import Tool
 
@@ -43,6 +44,20 @@ def add_manifests(verb: argparse.ArgumentParser) -> None:
         metavar="TOOL",
         help="render each folder with your own kustomize or helm",
     )
+    verb.add_argument(
+        "--substitute",
+        action="append",
+        default=[],
+        metavar="NAME=VALUE",
+        help="fill in ${NAME} in the manifests, as Flux does; repeatable",
+    )
+    verb.add_argument(
+        "--substitute-from",
+        action="append",
+        default=[],
+        metavar="FILE",
+        help="take such values from NAME=VALUE lines, a ConfigMap or a Secret; repeatable",
+    )
 
 
 def file_options(options: argparse.Namespace) -> FileOptions:
@@ -52,4 +67,5 @@ def file_options(options: argparse.Namespace) -> FileOptions:
         exclude=options.exclude,
         skip_broken=options.skip_broken,
         render=options.render,
+        variables=variable_files.values(options.substitute, options.substitute_from),
     )

@@ -22,6 +22,35 @@ class SkippedFile:
 
 
 @frozen
+class Misspelt:
+    """An object that is nearly of a kind that pic reads, or has a key that is nearly right.
+
+    Attributes:
+        problem: The file, the line, and what to write.
+    """
+
+    kind: str
+    namespace: str
+    name: str
+    problem: str
+
+
+@frozen
+class Release:
+    """A HelmRelease of Flux, whose objects the files do not have.
+
+    Attributes:
+        digest: Of its content, to tell whether a branch changes it.
+        unchanged: Whether the target branch has the same.
+    """
+
+    namespace: str
+    name: str
+    digest: str
+    unchanged: bool = False
+
+
+@frozen
 class FilesRead:
     """What pic read from the files of `--manifests`.
 
@@ -36,6 +65,9 @@ class FilesRead:
         kustomizations: The folders with a kustomization that nothing has rendered.
         routes: The number of HTTPRoutes, whether pic reads them or not.
         namespaces: The namespaces that the files create.
+        misspelt: The objects that pic does not read as their authors meant them.
+        releases: The HelmReleases that nothing has rendered.
+        unfilled: The variables without a value, for which a review cannot judge an object.
     """
 
     partial: bool = False
@@ -48,6 +80,9 @@ class FilesRead:
     kustomizations: tuple[str, ...] = ()
     routes: int = 0
     namespaces: frozenset[str] = frozenset()
+    misspelt: tuple[Misspelt, ...] = ()
+    releases: tuple[Release, ...] = ()
+    unfilled: tuple[str, ...] = ()
 
     @property
     def ingresses(self) -> int:

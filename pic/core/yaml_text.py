@@ -4,7 +4,9 @@ A file that does not parse may hold a token or a password. The messages of the Y
 the line, and some name the word at which they stop. So only the fixed words of a message are kept.
 """
 
+import codecs
 import re
+import unicodedata
 from pathlib import Path
 
 import yaml
@@ -15,6 +17,10 @@ _NOT_ALLOWED = "YAML does not allow this character"
 _WRONG_VALUE = "the value does not fit its type"
 # What the library raises for a scalar such as `!!int word` or `2026-13-01`.
 _BAD_SCALAR = (ValueError, KeyError, TypeError, AttributeError, OverflowError)
+_ODD_SPACE = re.compile(r"[\u00a0\u2000-\u200b\u202f\u2060\u3000\ufeff]")
+
+# The keys that lead to a value.
+KeyPath = tuple[str, ...]
 
 
 class YamlError(ValueError):
@@ -46,7 +52,7 @@ def parse(text: str) -> object:
     except yaml.MarkedYAMLError as error:
         mark = mark_of(error)
         place = f"line {mark.line + 1}, column {mark.column + 1}: " if mark else ""
-        raise YamlError(f"{place}{problem_of(error)}") from None
+        raise YamlError(f"{place}{problem_of(error, text)}") from None
     return document
 
 
@@ -57,19 +63,83 @@ def read(path: Path) -> object:
         OSError: The file cannot be read.
         YamlError: It is not YAML, or not UTF-8.
     """
+    return parse(_text(path))
+
+
+def read_with_lines(path: Path) -> tuple[object, dict[KeyPath, int]]:
+    """Return the only document of a file, and the line of each key.
+
+    Raises:
+        OSError: The file cannot be read.
+        YamlError: It is not YAML, or not UTF-8, or a map has a key twice.
+    """
+    text = _text(path)
+    document = parse(text)
+    lines: dict[KeyPath, int] = {}
+    waiting: list[tuple[KeyPath, object]] = [((), yaml.compose(text, Loader=_Loader))]
+    seen: set[int] = set()
+    while waiting:
+        above, node = waiting.pop()
+        if id(node) in seen:
+            continue
+        seen.add(id(node))
+        if isinstance(node, yaml.SequenceNode):
+            waiting.extend(((*above, str(at)), item) for at, item in enumerate(node.value))
+        for key, value in node.value if isinstance(node, yaml.MappingNode) else ():
+            keys, line = (*above, str(key.value)), key.start_mark.line + 1
+            if keys in lines:
+                raise YamlError(f"line {line}: the key of line {lines[keys]} is given twice")
+            lines[keys] = line
+            waiting.append((keys, value))
+    return document, lines
+
+
+def _text(path: Path) -> str:
     data = path.read_bytes()
+    if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) or b"\0" in data[:2]:
+        raise YamlError("it is UTF-16: save it as UTF-8")
     try:
-        text = data.decode()
+        return data.decode()
     except UnicodeDecodeError as error:
         place = _place(data[: error.start].decode())
         raise YamlError(f"{place}: this is not UTF-8") from None
-    return parse(text)
 
 
-def problem_of(error: yaml.MarkedYAMLError) -> str:
-    """Return the problem in the words of the library, without those of the text."""
+def problem_of(error: yaml.MarkedYAMLError, text: str = "") -> str:
+    """Return the problem in the words of the library, without those of the text.
+
+    Args:
+        error: What the library raised.
+        text: What it parsed, in which to look for a cause that an editor does not show.
+    """
     problem = error.problem or error.context or "this is not YAML"
-    return _QUOTED.sub(lambda quoted: quoted[1] or "…", problem)
+    if problem == "but found another document":
+        return "a second document begins here: remove the ---"
+    problem = _QUOTED.sub(lambda quoted: quoted[1] or "…", problem)
+    mark = mark_of(error)
+    cause = _cause(text, mark.line) if mark else ""
+    return f"{problem}; {cause}" if cause else problem
+
+
+def _cause(text: str, index: int) -> str:
+    # The parser may notice a mistake only in the next line.
+    lines = text.split("\n", index + 1)[max(index - 1, 0) : index + 1]
+    for number, line in reversed(list(enumerate(lines, max(index, 1)))):
+        if line.lstrip().startswith(("```", "~~~")):
+            return f"line {number} is a Markdown fence: remove it"
+        if space := odd_space(line):
+            return f"in line {number}, {space}: replace it by a plain space"
+        if "\t" in line:
+            return f"line {number} has a tab: YAML takes spaces"
+    return ""
+
+
+def odd_space(text: str) -> str:
+    """Name the first character that only looks like a space or like nothing; empty without one."""
+    match = _ODD_SPACE.search(text)
+    if not match:
+        return ""
+    return f"there is a {unicodedata.name(match[0]).lower()} (U+{ord(match[0]):04X})"
 
 
 def mark_of(error: yaml.MarkedYAMLError) -> yaml.Mark | None:

@@ -1,10 +1,13 @@
 """Reports what pic assumed about manifest files, and what it left out of them."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from pic.core import rendering_commands
-from pic.core.files import FilesRead
+from pic.core.files import FilesRead, Release
 from pic.core.notices import Notice, Reason, Ref
+
+_MOST_NAMED = 10
+_RECIPE = "see Flux repositories in docs/argo-cd-and-flux.md"
 
 
 def notices(files: FilesRead | None) -> Iterator[Notice]:
@@ -20,6 +23,31 @@ def notices(files: FilesRead | None) -> Iterator[Notice]:
         yield Notice(Reason.FILE_SKIPPED, about, f"{skipped.where}: {skipped.problem}")
     if files.kustomizations:
         yield _not_rendered(*files.kustomizations)
+    for it in files.misspelt:
+        yield Notice(Reason.MISSPELT_OBJECT, Ref(it.kind, it.namespace, it.name), it.problem)
+    yield from _releases(files.releases)
+    for variable in files.unfilled:
+        message = (
+            f"variable not filled in: {variable}, so this report does not show what the files make"
+            " of the objects that use it: pass --substitute NAME=VALUE or --substitute-from FILE"
+        )
+        yield Notice(Reason.NOT_RENDERED, Ref("Variable", "", variable), message)
+
+
+def _releases(releases: Sequence[Release]) -> Iterator[Notice]:
+    for release in releases:
+        if not release.unchanged:
+            message = f"it is not rendered, so this report does not show its hosts: {_RECIPE}"
+            about = Ref("HelmRelease", release.namespace, release.name)
+            yield Notice(Reason.NOT_RENDERED, about, message)
+    # One notice for these, or those that a branch changes would be lost among them.
+    if names := sorted(release.name for release in releases if release.unchanged):
+        more = f" and {len(names) - _MOST_NAMED} more" if len(names) > _MOST_NAMED else ""
+        message = (
+            "HelmReleases that the branch leaves as they are, and that are not rendered:"
+            f" {', '.join(names[:_MOST_NAMED])}{more}; {_RECIPE}"
+        )
+        yield Notice(Reason.NOT_RENDERED, Ref("Flag", "", "--base"), message)
 
 
 def _assumed(count: int) -> Notice:

@@ -1,5 +1,6 @@
 """Loads the settings of one run: the stack file, then the flags. Reports all problems at once."""
 
+import os
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -11,6 +12,7 @@ from pic.core.names import label_value
 from pic.core.notices import Notice
 from pic.planning.ownership import Ownership
 from pic.run import targets
+from pic.settings import other_sources
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import PROJECT, StackFile, stacks
 
@@ -37,18 +39,27 @@ def stack_label(stack: str) -> str:
     return label_value(f"{PROJECT}.{stack}")
 
 
-def only_stack(root: Path) -> str:
+def only_stack(root: Path, environment: Mapping[str, str] = os.environ) -> str:
     """Return the name of the only stack of a project.
 
     Raises:
-        SettingsError: The project has no stack, or more than one.
+        SettingsError: The project has no stack, or more than one, or Pulumi would take another.
     """
     names = stacks(root)
     if len(names) == 1:
+        for variable in ("PULUMI_OPTION_STACK", "PULUMI_STACK"):
+            if environment.get(variable, "").rpartition("/")[2] not in ("", names[0]):
+                problem = f"{variable} selects another stack than {names[0]} for Pulumi"
+                raise SettingsError([f"{problem}: name the stack with --stack"])
         return names[0]
     if names:
         raise SettingsError([f"name the stack with --stack: {', '.join(names)}"])
-    raise SettingsError(["there is no stack file yet: pic init --stack NAME writes one"])
+    if above := other_sources.project_above(root):
+        raise SettingsError([f"there is no stack file here: {above}"])
+    elsewhere = list(other_sources.in_other_files(root, "*"))
+    raise SettingsError(
+        elsewhere or ["there is no stack file yet: pic init --stack NAME writes one"]
+    )
 
 
 def unparsed_settings(root: Path, stack: str | None, pairs: Sequence[str]) -> dict[str, object]:
@@ -62,7 +73,7 @@ def unparsed_settings(root: Path, stack: str | None, pairs: Sequence[str]) -> di
 
 
 def overrides(pairs: Sequence[str]) -> dict[str, object]:
-    """Parse `KEY=VALUE` flags.
+    """Parse `KEY=VALUE` flags. A key may have the prefix that it has in a stack file.
 
     Raises:
         SettingsError: A flag has another form.
@@ -71,7 +82,7 @@ def overrides(pairs: Sequence[str]) -> dict[str, object]:
     if malformed:
         raise SettingsError([f"--config {pair!r} is not KEY=VALUE" for pair in malformed])
     split = (pair.partition("=") for pair in pairs)
-    return {key: value for key, _, value in split}
+    return {key.removeprefix(other_sources.PREFIX): value for key, _, value in split}
 
 
 def load(

@@ -85,14 +85,14 @@ FIELDS = (
     ),
     Field(
         "defaultTunnel",
-        readers.object_name,
-        "the name of a PangolinTunnel, or the niceId of a site",
+        readers.tunnel,
+        "the name of a PangolinTunnel, or the niceId or name of a site",
         "The tunnel for class pangolin, and for every class that does not start with pangolin-.",
         ("PIC_DEFAULT_TUNNEL_NAME",),
     ),
     Field(
         "tunnelClassMapping",
-        readers.assignments_of(_CLASS_SUFFIX, readers.object_name),
+        readers.assignments_of(_CLASS_SUFFIX, readers.tunnel),
         "a map from class suffix to tunnel name, or suffix=tunnel pairs, one per line or"
         " separated by commas",
         "The tunnel for class pangolin-<suffix>. Without an entry, pic takes the tunnel that is"

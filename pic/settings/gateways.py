@@ -50,9 +50,10 @@ class GatewayEntry(NamedTuple):
     status: StatusCheck | None = None
 
 
+_TUNNEL = readers.matching(re.compile(r"([a-z0-9-]+/)?[^/]+"))
 _READERS: Mapping[str, readers.Reader[Any]] = {
     "gateway": readers.matching(re.compile(r"[a-z0-9*?-]+/[a-z0-9*?.-]+"), longest=317),
-    "tunnel": readers.matching(re.compile(r"([a-z0-9-]+/)?[a-z0-9.-]+")),
+    "tunnel": lambda value: _TUNNEL(readers.single_line(value)),
     "target": readers.one_of(Lead),
     "service": readers.matching(re.compile(r"([a-z0-9-]+/)?[a-z0-9-]+:[a-z0-9-]+")),
     "scheme": readers.one_of(Scheme),
@@ -75,7 +76,7 @@ SOURCE_FIELDS = (
     Field(
         "sources",
         readers.list_of(readers.one_of(SourceName), at_least=1),
-        "ingress, httproute or both, as a list or separated by commas",
+        "one or more of ingress and httproute, as a list or separated by commas",
         "The kinds that ask for hosts. httproute needs pic:gateways: see gateway-api.md.",
     ),
     Field(

@@ -5,7 +5,7 @@ The rest of pic reads only `Settings`, so no other module has to check a value. 
 """
 
 import difflib
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import field
 from datetime import timedelta
 from typing import Any
@@ -13,6 +13,7 @@ from typing import Any
 from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
 from pic.core.notices import Notice, Reason, Ref
+from pic.settings import other_sources, readers
 from pic.settings.field import (
     Field,
     ForeignProtection,
@@ -41,7 +42,10 @@ __all__ = [
     "Tenants",
     "Unpublish",
     "parse",
+    "setting_named",
     "settings_table",
+    "unknown_key",
+    "value_problems",
 ]
 
 _CLOSE_ENOUGH = 0.6
@@ -173,6 +177,13 @@ def parse(
     return settings, tuple(parsing.notices)
 
 
+def value_problems(values: Mapping[str, object]) -> list[str]:
+    """Return what `parse` has against some values."""
+    parsing = _Parsing(values, {})
+    parsing.run()
+    return parsing.problems
+
+
 def settings_table() -> list[tuple[str, str, str, str, str]]:
     """Return key, allowed values, default, variables and description of each setting."""
     defaults = Settings()
@@ -200,7 +211,8 @@ class _Parsing:
         self.notices: list[Notice] = []
 
     def run(self) -> None:
-        self.problems.extend(_unknown_keys(self._values))
+        self.problems.extend(filter(None, map(unknown_key, sorted(self._values))))
+        self.problems.extend(other_sources.in_environment(self._environment, self._values))
         # The stack comes before the environment, so that a run on a laptop and a run in a pipeline
         # use the same values. A difference gets a notice.
         for row in FIELDS:
@@ -209,6 +221,23 @@ class _Parsing:
                 self._from_stack(row, self._values[row.key], variable)
             elif variable is not None:
                 self._read(row, self._environment[variable], f" (from {variable})")
+        if TargetName.PANGOLIN_API not in self.parsed.get("targets", ()):
+            self._refuse_names_of_sites()
+
+    def _refuse_names_of_sites(self) -> None:
+        """Refuse tunnels that no object can be named like, which only a site of Pangolin can."""
+        tunnels = {
+            "defaultTunnel": [self.parsed.get("default_tunnel", "")],
+            "tunnelClassMapping": self.parsed.get("tunnel_class_mapping", {}).values(),
+            "gateways": [it.tunnel.rpartition("/")[2] for it in self.parsed.get("gateways", ())],
+        }
+        for key, names in tunnels.items():
+            self.problems.extend(
+                f"pic:{key} is {describe(self._values.get(key) or name)}; allowed: the name of a"
+                " PangolinTunnel, in lower case. The name of a site needs pic:targets pangolin-api"
+                for name in names
+                if name and not readers.is_object_name(name)
+            )
 
     def _from_stack(self, row: Field, value: object, variable: str | None) -> None:
         if self._read(row, value, "") and variable is not None:
@@ -242,19 +271,25 @@ class _Parsing:
             self.notices.append(Notice(Reason.SETTING_DIFFERS, setting, f"{variable} {problem}"))
 
 
-def _unknown_keys(values: Mapping[str, object]) -> Iterator[str]:
+def setting_named(key: str) -> str:
+    """Return the setting that a key is a spelling of; an empty text if there is none."""
+    return next((row.key for row in FIELDS if _simplified(row.key) == _simplified(key)), "")
+
+
+def unknown_key(key: str) -> str:
+    """Return what to say about a key that is no setting; an empty text for a setting."""
     keys = {_simplified(row.key): row.key for row in FIELDS}
-    for key in sorted(values.keys() - keys.values()):
-        if variable := _CREDENTIALS.get(_simplified(key)):
-            # The value is not repeated.
-            yield (
-                f"pic:{key} is no setting, since the stack file would show the secret to everyone:"
-                f" remove it, create another secret, and set {variable} in the environment"
-            )
-            continue
-        near = difflib.get_close_matches(_simplified(key), keys, n=1, cutoff=_CLOSE_ENOUGH)
-        hint = f"; did you mean pic:{keys[near[0]]}?" if near else ""
-        yield f"unknown setting pic:{key}{hint}"
+    if key in keys.values():
+        return ""
+    if variable := _CREDENTIALS.get(_simplified(key)):
+        # The value is not repeated.
+        return (
+            f"pic:{key} is no setting, since the stack file would show the secret to everyone:"
+            f" remove it, create another secret, and set {variable} in the environment"
+        )
+    near = difflib.get_close_matches(_simplified(key), keys, n=1, cutoff=_CLOSE_ENOUGH)
+    hint = f"; did you mean pic:{keys[near[0]]}?" if near else ""
+    return f"unknown setting pic:{key}{hint}"
 
 
 def _simplified(key: str) -> str:

@@ -5,11 +5,9 @@ from pathlib import Path
 from pic.core import yaml_text
 from pic.core.errors import RefusedError, SettingsError
 from pic.core.yaml_text import YamlError
+from pic.settings.other_sources import PROJECT, PROJECT_FILES
 from pic.settings.readers import describe
-from pic.settings.stack_file import PROJECT
 
-# Pulumi takes the first of these that exists.
-FILES = ("Pulumi.json", "Pulumi.yaml", "Pulumi.yml")
 OWN_FOLDER = "run pic init in an empty folder, which makes a project for pic"
 
 
@@ -20,7 +18,7 @@ def refuse_foreign(root: Path) -> None:
         RefusedError: It has such a project.
         SettingsError: Its project file cannot be read.
     """
-    for name in FILES:
+    for name in PROJECT_FILES:
         try:
             content = yaml_text.read(root / name)
         except FileNotFoundError:

@@ -13,6 +13,7 @@ from ipaddress import IPv4Address, ip_network
 from typing import NoReturn, TypeVar
 from urllib.parse import urlsplit
 
+from pic.core.names import LONGEST_NAME
 from pic.core.visible import is_visible
 
 T = TypeVar("T")
@@ -134,6 +135,16 @@ namespace = matching(_NAMESPACE)
 object_name = matching(_OBJECT_NAME)
 domain = dns_name(_DOMAIN)
 host_pattern = dns_name(_HOST_PATTERN)
+
+
+def is_object_name(text: str) -> bool:
+    """Say whether an object of Kubernetes can have a name."""
+    return len(text) <= LONGEST_NAME and _OBJECT_NAME.fullmatch(text) is not None
+
+
+def tunnel(value: object) -> str:
+    """Read the name of a tunnel or of a site, which may have capitals and spaces."""
+    return matching(re.compile(r"[^/]+"))(single_line(value))
 
 
 def unless_empty(reader: Reader[T], empty: V) -> Reader[T | V]:

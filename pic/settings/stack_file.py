@@ -13,15 +13,16 @@ import yaml
 from pic.core import yaml_text
 from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
-from pic.core.yaml_text import YamlError
+from pic.core.yaml_text import KeyPath, YamlError
+from pic.settings import misplaced, other_sources
+from pic.settings.other_sources import FOLDER, PREFIX, PROJECT
+from pic.settings.parse import value_problems
 
-FOLDER = "stacks"
-# Pulumi puts the name of the project before the keys of its settings.
-PROJECT = "pic"
+__all__ = ["EXAMPLE", "FOLDER", "PROJECT", "StackFile", "stacks"]
+
 # stacks/Pulumi.example.yaml explains the settings to readers. It is in every checkout, so it must
 # not count when a verb looks for the only stack.
 EXAMPLE = "example"
-_PREFIX = f"{PROJECT}:"
 # Pulumi's rule for the names of stacks. Without a slash, a name cannot lead out of the folder.
 _STACK_NAME = re.compile(r"[A-Za-z0-9_.-]{1,100}")
 
@@ -71,23 +72,38 @@ class StackFile:
         """Return the `pic:*` settings, without the prefix.
 
         Raises:
-            SettingsError: The file does not exist or cannot be read, or a setting is encrypted.
+            SettingsError: The file does not exist or cannot be read; a setting is encrypted,
+                misplaced, unknown or given twice; or Pulumi would take one from another file.
         """
-        config = self._config(self._content())
+        self.refuse_other_sources()
+        content, lines = self._content()
         settings = {
-            key.removeprefix(_PREFIX): value
-            for key, value in config.items()
-            if key.startswith(_PREFIX)
+            key.removeprefix(PREFIX): value
+            for key, value in self._config(content).items()
+            if key.startswith(PREFIX)
         }
-        # pic reads the file without Pulumi, so it cannot decrypt anything.
+        if wrong := dict(misplaced.problems(content)):
+            problems = [
+                f"{self.display_path}:{lines.get(path, 1)}: {problem}"
+                for path, problem in wrong.items()
+            ]
+            rest = {
+                key: it for key, it in settings.items() if ("config", PREFIX + key) not in wrong
+            }
+            raise SettingsError([*problems, *value_problems(rest)])
+        return settings
+
+    def refuse_other_sources(self) -> None:
+        """Refuse a project that has settings for this stack in another file.
+
+        Raises:
+            SettingsError: It has some.
+        """
         if problems := [
-            f"{self.display_path}: {_PREFIX}{key} is encrypted, but pic settings cannot be secrets:"
-            " set it as plain text"
-            for key, value in settings.items()
-            if _is_secret(value)
+            *other_sources.in_project(self.root, self.display_path),
+            *other_sources.in_other_files(self.root, self.stack),
         ]:
             raise SettingsError(problems)
-        return settings
 
     def merge(self, settings: Mapping[str, object]) -> None:
         """Add settings to the file, and keep everything else in it.
@@ -95,9 +111,9 @@ class StackFile:
         Raises:
             SettingsError: The existing file cannot be read, or the file cannot be written.
         """
-        content = self._content() if self.path.exists() else {}
+        content = self._content()[0] if self.path.exists() else {}
         old = self._config(content)
-        new = {**old, **{f"{_PREFIX}{key}": settings[key] for key in settings}}
+        new = {**old, **{f"{PREFIX}{key}": settings[key] for key in settings}}
         # Writing loses the comments in the file, so pic writes only if something changes.
         if new != old:
             self._write({**content, "config": new})
@@ -112,9 +128,9 @@ class StackFile:
                 [f"{self.display_path} cannot be written: {error.strerror}"]
             ) from error
 
-    def _content(self) -> dict[str, object]:
+    def _content(self) -> tuple[dict[str, object], dict[KeyPath, int]]:
         try:
-            content = yaml_text.read(self.path)
+            content, lines = yaml_text.read_with_lines(self.path)
         except FileNotFoundError as error:
             raise SettingsError([f"{self.display_path} does not exist: {self._hint()}"]) from error
         except OSError as error:
@@ -125,7 +141,7 @@ class StackFile:
             raise SettingsError([f"{self.display_path} cannot be read: {error}"]) from error
         if not isinstance(content, dict | None):
             raise SettingsError([f"{self.display_path} must contain a YAML map"])
-        return content or {}
+        return content or {}, lines
 
     def _config(self, content: Mapping[str, object]) -> dict[str, object]:
         config = content.get("config")
@@ -136,7 +152,8 @@ class StackFile:
     def _hint(self) -> str:
         if names := stacks(self.root):
             return f"use one of the stacks {', '.join(names)}, or run pic init --stack {self.stack}"
-        return f"run pic init --stack {self.stack} to create it"
+        above = other_sources.project_above(self.root)
+        return above or f"run pic init --stack {self.stack} to create it"
 
 
 def stacks(root: Path) -> list[str]:
@@ -144,8 +161,3 @@ def stacks(root: Path) -> list[str]:
     files = (root / FOLDER).glob("Pulumi.*.yaml")
     names = {path.name.removeprefix("Pulumi.").removesuffix(".yaml") for path in files}
     return sorted(names - {EXAMPLE})
-
-
-def _is_secret(value: object) -> bool:
-    """Return whether `pulumi config set --secret` wrote a value."""
-    return isinstance(value, dict) and set(value) == {"secure"}

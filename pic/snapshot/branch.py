@@ -6,20 +6,21 @@ that the branch deletes are missing.
 
 import os
 import sys
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import field, replace
 from typing import BinaryIO, TextIO
 
-from pic.core.errors import SettingsError
+from pic.core.errors import ManifestError, SettingsError
 from pic.core.files import FilesRead
 from pic.core.frozen import frozen
 from pic.core.model import Snapshot
 from pic.core.operator_objects import Schema
 from pic.core.outside import OutsideExposure
+from pic.planning import foreign_classes
 from pic.settings.gateways import SourceName
-from pic.settings.kinds import KINDS
+from pic.settings.kinds import BY_NAME, INGRESS, KINDS, RESOURCE
 from pic.settings.parse import Settings
-from pic.snapshot import assemble, manifests, outside, overlay, pangolin
+from pic.snapshot import assemble, manifests, outside, overlay, pangolin, unrendered
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.manifest_files import STDIN
 from pic.snapshot.manifests import FileOptions
@@ -173,11 +174,71 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
     # reader has to know that the records were not compared.
     live = replace(raw, unanswered=None)
     # A notice counts as new if it exists neither live nor on the target branch.
-    before = (live, overlay.lay_over(live, old)) if branch.base else (live,)
+    before = (live, overlay.lay_over(live, _filled(old, raw)[0])) if branch.base else (live,)
     exposures = outside.exposures(raw, new=new, old=old, removed=removed)
     # Only the files of the branch: a report always says what it could not show of them.
-    after = replace(overlay.lay_over(remaining, new), files=new.files)
-    return Proposal(after, before, exposures)
+    filled, unfilled = _filled(new, raw)
+    _refuse_changed(unfilled, new, old, settings)
+    files = new.files or FilesRead()
+    releases = unrendered.compared(files.releases, old.files.releases if old.files else ())
+    files = replace(
+        files,
+        releases=(*releases, *(removed.files.releases if removed.files else ())),
+        unfilled=tuple(sorted({it.variable for it in unfilled if it.is_live or branch.base})),
+    )
+    return Proposal(replace(overlay.lay_over(remaining, filled), files=files), before, exposures)
+
+
+@frozen
+class _Unfilled:
+    """An object of the files with a variable that has no value."""
+
+    kind: str
+    body: Mapping[str, object]
+    variable: str
+    is_live: bool
+
+
+def _filled(files: RawSnapshot, raw: RawSnapshot) -> tuple[RawSnapshot, list[_Unfilled]]:
+    """Return the files without what would replace a live object by one with a variable.
+
+    Its hosts would look removed. The second value is all objects with a variable.
+    """
+    unfilled: list[_Unfilled] = []
+    for kind in sorted((files.objects.keys() & BY_NAME.keys()) - {RESOURCE}):
+        live = {overlay.key_of(kind, body): body for body in raw.objects.get(kind, ())}
+        for body in files.objects[kind]:
+            twin = live.get(overlay.key_of(kind, body))
+            if variable := unrendered.variable_of(body, twin or {}):
+                unfilled.append(_Unfilled(kind, body, variable, twin is not None))
+    left_out = {id(it.body) for it in unfilled if it.is_live}
+    objects = {
+        kind: [body for body in bodies if id(body) not in left_out]
+        for kind, bodies in files.objects.items()
+    }
+    return replace(files, objects=objects), unfilled
+
+
+def _refuse_changed(
+    unfilled: Sequence[_Unfilled], new: RawSnapshot, old: RawSnapshot, settings: Settings
+) -> None:
+    """Refuse a branch that may change a live object in a way that a variable hides.
+
+    Raises:
+        ManifestError: It has such an object. Any report would be wrong about its hosts.
+    """
+    for it in unfilled:
+        before = old.objects.get(it.kind, ())
+        name = manifests.class_of(it.body) if it.kind == INGRESS else ""
+        is_foreign = name and "${" not in name and not foreign_classes.is_ours(name, settings)
+        # With a variable in its name, it may be any object that the branch seems to delete.
+        may_be_live = it.is_live or (before and unrendered.is_nameless(it.body))
+        if may_be_live and not is_foreign and it.body not in before:
+            raise ManifestError(
+                new.origins.get(id(it.body), it.kind),
+                f"variable not filled in: {it.variable}, so pic cannot say what this {it.kind}"
+                " changes: pass --substitute NAME=VALUE or --substitute-from FILE",
+            )
 
 
 def _existing_manifests(branch: Branch) -> Sequence[str]:

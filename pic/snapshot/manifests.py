@@ -7,21 +7,22 @@ Files may come from a pull request of a stranger. So YAML is read without PyYAML
 import json
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import field, replace
 from pathlib import PurePath
 from typing import BinaryIO, TextIO, TypeGuard
 
 from pic.core.errors import ManifestError
-from pic.core.files import FilesRead
+from pic.core.files import FilesRead, Misspelt
 from pic.core.frozen import frozen
 from pic.core.json_values import text as as_text
 from pic.planning.annotations import LEGACY_CLASS
 from pic.settings.gateways import SourceName
 from pic.settings.kinds import HTTP_ROUTE, INGRESS, KINDS, Kind
-from pic.snapshot import encodings, manifest_files, templates
+from pic.snapshot import encodings, manifest_files, near_misses, templates, unrendered
 from pic.snapshot.file_filter import FileFilter
 from pic.snapshot.manifest_files import Renderer
 from pic.snapshot.rendering import Rendering, Tool
+from pic.snapshot.substitution import Substitution
 from pic.snapshot.yaml_reader import ParsedDocument, TextError, documents
 
 NAMESPACE_HINT = "write metadata.namespace, or pass --namespace NAME"
@@ -44,6 +45,7 @@ class FileOptions:
         skip_broken: Whether to leave out files that cannot be read.
         render: The tool that renders folders; None reads their files as they are.
         sources: `pic:sources`. The kinds of other sources are like any kind that pic does not read.
+        variables: The values for `${NAME}`. Without any, nothing is filled in, as in Flux.
     """
 
     namespace: str = ""
@@ -52,6 +54,7 @@ class FileOptions:
     skip_broken: bool = False
     render: Tool | None = None
     sources: Sequence[str] = (SourceName.INGRESS,)
+    variables: Mapping[str, str] = field(default_factory=dict, repr=False)
 
 
 @frozen
@@ -97,12 +100,13 @@ def read(
     options = options or FileOptions()
     filter_ = FileFilter(options.exclude, skip_broken=options.skip_broken)
     read_files, found = 0, list[Document]()
+    misspelt: list[Misspelt] = []
     for where, content in manifest_files.contents(
         paths, stdin, files=filter_, renderer=_renderer(options)
     ):
         try:
             # The whole file, so that a broken one leaves nothing behind.
-            objects = list(parse(content, where))
+            objects = list(parse(content, where, misspelt))
             found += objects
             read_files += 1
             if any(map(_is_of_flux, objects)):
@@ -113,6 +117,10 @@ def read(
         first = filter_.skipped[0]
         problem = f"{first.problem} (--skip-broken skips every file: {len(filter_.skipped)})"
         raise ManifestError(first.where, problem)
+    if options.variables:
+        substitution = Substitution(options.variables)
+        for document in found:
+            substitution.fill(document.body, document.where)
     wanted = [document for document in found if _is_wanted(document, options)]
     placed = [_placed(document, options) for document in wanted]
     return Manifests(
@@ -123,10 +131,12 @@ def read(
             excluded=filter_.excluded,
             skipped=tuple(filter_.skipped),
             assumed=0 if options.namespace else sum(map(_lacks_namespace, wanted)),
-            classes=Counter(_class_of(it.body) for it in wanted if _kind(it.body) is _INGRESS),
+            classes=Counter(class_of(it.body) for it in wanted if _kind(it.body) is _INGRESS),
             routes=sum(_kind(it.body) is _KINDS[HTTP_ROUTE] for it in found),
             kustomizations=tuple(filter_.kustomizations),
             namespaces=frozenset(filter(None, (_created_namespace(it.body) for it in found))),
+            misspelt=tuple(misspelt),
+            releases=tuple(unrendered.releases([it.body for it in found])),
         ),
     )
 
@@ -151,7 +161,9 @@ def _renderer(options: FileOptions) -> Renderer | None:
     return Rendering(options.render, options.namespace) if options.render else None
 
 
-def parse(text: str | bytes, source: str) -> Iterator[Document]:
+def parse(
+    text: str | bytes, source: str, misspelt: list[Misspelt] | None = None
+) -> Iterator[Document]:
     """Yield the objects in a text, and those in lists such as `kind: List`.
 
     Documents without kind and apiVersion are ignored, because folders of manifests often contain
@@ -161,6 +173,7 @@ def parse(text: str | bytes, source: str) -> Iterator[Document]:
     Args:
         text: The content, perhaps of several documents.
         source: The name of the file, for messages.
+        misspelt: Gets what is nearly an Ingress or an HTTPRoute.
 
     Raises:
         ManifestError: The text cannot be read; the message names file and line.
@@ -168,23 +181,22 @@ def parse(text: str | bytes, source: str) -> Iterator[Document]:
     decoded = encodings.decoded(text, source)
     try:
         for document in documents(decoded):
-            yield from _objects(document, source)
+            yield from _objects(document, source, [] if misspelt is None else misspelt)
     except TextError as error:
         hint = f"; {templates.hint(source)}" if "{{" in decoded else ""
         raise ManifestError(f"{source}:{error.line}", f"{error}{hint}") from error
 
 
-def _objects(document: ParsedDocument, source: str) -> Iterator[Document]:
+def _objects(document: ParsedDocument, source: str, misspelt: list[Misspelt]) -> Iterator[Document]:
     """Yield the object in a document, or the objects in a list, in their order."""
-    if not _is_object(document.value):
-        return
-    if document.problem:
+    if document.problem and _is_object(document.value):
         raise document.problem
     lists: set[int] = set()
     # A stack instead of recursion: the depth of nested lists comes from the file.
     stack: list[tuple[object, int]] = [(document.value, document.line)]
     while stack:
         body, line = stack.pop()
+        misspelt.extend(near_misses.of(body, f"{source}:{line}"))
         if not _is_object(body):
             continue
         items = _items(body)
@@ -268,7 +280,7 @@ def _group(body: _Raw) -> str:
     return str(body["apiVersion"]).rpartition("/")[0]
 
 
-def _class_of(body: _Raw) -> str:
+def class_of(body: _Raw) -> str:
     """Return the class of an Ingress, which may be malformed; an empty string if it has none."""
     spec, metadata = _map(body.get("spec")), _map(body.get("metadata"))
     legacy = _map(metadata.get("annotations")).get(LEGACY_CLASS)

@@ -160,7 +160,7 @@ def _yaml_documents(text: str) -> Iterator[ParsedDocument]:
         raise TextError(line, f"YAML does not allow the character {_code_point(error)}") from error
     except yaml.MarkedYAMLError as error:
         mark = yaml_text.mark_of(error)
-        problem = yaml_text.problem_of(error)
+        problem = yaml_text.problem_of(error, text)
         raise TextError(mark.line + 1 if mark else 1, problem) from error
 
 
@@ -254,6 +254,9 @@ class _Builder:
     def _as_key(self, event: yaml.ScalarEvent) -> _Key:
         if event.value == "<<" and event.implicit[0]:
             return _MERGE
+        # Pasted from a web page as indentation, it moves the key to another map.
+        if not event.value.isascii() and (space := yaml_text.odd_space(event.value[0])):
+            self._record_problem(event, f"{space} before a key: replace it by a plain space")
         # The same keys occur in every object of a file: keep each text in memory once.
         return self._keys.setdefault(event.value, event.value)
 

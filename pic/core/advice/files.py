@@ -8,6 +8,7 @@ from pic.core.notices import Reason
 ADVICE: Mapping[Reason, Advice] = {
     Reason.MISSPELT_OBJECT: Advice(
         "An object in the files is nearly an Ingress or an HTTPRoute.",
-        "Correct what the message names.",
+        "Correct the kind, the apiVersion or the key that the message names. Until then, the plan "
+        "lacks the object, or what stands below that key, such as a login.",
     ),
 }

@@ -65,9 +65,9 @@ def test_the_error_for_a_missing_first_file_suggests_init(tmp_path: Path) -> Non
         ("config: [a]\n", ": config must be a map of settings"),
         (
             "config: {pic:adopt: {secure: v1:x}, pic:context: {secure: v1:y}}\n",
-            ": pic:adopt is encrypted, but pic settings cannot be secrets: set it as plain text\n"
-            "stacks/Pulumi.prod.yaml: pic:context is encrypted, but pic settings cannot be secrets:"
-            " set it as plain text",
+            ":1: pic:adopt is encrypted, but pic settings cannot be secrets: set it as plain text\n"
+            "stacks/Pulumi.prod.yaml:1: pic:context is encrypted, but pic settings cannot be"
+            " secrets: set it as plain text",
         ),
         (
             "a: b: c\n",

@@ -1,0 +1,213 @@
+"""Tests stack files and manifests as people type and save them, and as Flux repositories are."""
+
+from pathlib import Path
+
+import pytest
+import yaml
+
+from pic.settings.parse import Settings
+from pic.snapshot import snapshot_file
+from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.branch import Branch, propose
+from pic.snapshot.manifests import FileOptions
+from pic.snapshot.substitution import Substitution
+from tests.support.fakes import run_pic
+
+Capture = pytest.CaptureFixture[str]
+STACK = """config:
+  pic:clusterId: cluster-1
+  pic:namespaces:
+    - shop
+"""
+WEB = """apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata:
+  name: web
+  namespace: shop
+  annotations:
+    pangolin.ingress.k8s.io/sso: "true"
+spec:
+  ingressClassName: pangolin
+  rules:
+    - host: web.example.com
+      http:
+        paths:
+          - path: /
+            pathType: Prefix
+            backend: {service: {name: web, port: {number: 80}}}
+"""
+OF_FLUX = WEB.replace("example.com", "${DOMAIN}")
+RELEASE = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: NAME}\n"
+PLAN = ("plan", "--offline", "--stack", "prod", "--manifests", "web.yaml")
+DIFF = ("diff", "--snapshot", "prod.json", "--base", "base.yaml", "--manifests", "web.yaml")
+LIVE = RawSnapshot(
+    {"Ingress": [yaml.safe_load(WEB)], "Service": [], "PangolinResource": []}, "cluster-1"
+)
+
+
+@pytest.fixture(autouse=True)
+def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    Path("stacks").mkdir()
+    Path("stacks/Pulumi.prod.yaml").write_text(STACK)
+    Path("web.yaml").write_text(WEB)
+    Path("prod.json").write_text(snapshot_file.render(LIVE, Settings(namespaces=("shop",))))
+
+
+FORMS = {
+    "CRLF": (lambda text: text.replace("\n", "\r\n").encode(), ""),
+    "CR": (lambda text: text.replace("\n", "\r").encode(), ""),
+    "byte order mark": (lambda text: text.encode("utf-8-sig"), ""),
+    "no last line end": (lambda text: text.rstrip().encode(), ""),
+    "spaces at line ends": (lambda text: text.replace("\n", "  \n").encode(), ""),
+    "separator first": (lambda text: f"---\n{text}".encode(), ""),
+    "UTF-16": (lambda text: text.encode("utf-16"), "UTF-16"),
+    "UTF-16 without a mark": (lambda text: text.encode("utf-16-le"), "UTF-16"),
+    "Windows-1252": (lambda text: f"# Küche\n{text}".encode("cp1252"), "not UTF-8"),
+    "tabs": (lambda text: text.replace("  ", "\t").encode(), "has a tab"),
+    "no-break spaces": (lambda text: text.replace("  ", "\xa0\xa0").encode(), "no-break space"),
+    "one of them": (lambda text: text.replace("  p", "  \xa0p", 1).encode(), "no-break space"),
+    "after a colon": (lambda text: text.replace(": ", ":\xa0", 1).encode(), "no-break space"),
+    "Markdown": (lambda text: f"```yaml\n{text}```\n".encode(), "Markdown fence"),
+}
+
+
+@pytest.mark.parametrize("name", ["stacks/Pulumi.prod.yaml", "web.yaml"])
+@pytest.mark.parametrize("form", FORMS)
+def test_a_saved_file_gives_the_same_plan_or_the_cause(
+    capsys: Capture, name: str, form: str
+) -> None:
+    elsewhere = WEB.replace("shop", "other").replace("web.", "other.")
+    Path("other.yaml").write_text(elsewhere)
+    expected = run_pic(capsys, *PLAN, "other.yaml")
+    save, cause = FORMS[form]
+    Path(name).write_bytes(save(Path(name).read_text()))
+
+    code, out, err = run_pic(capsys, *PLAN, "other.yaml")
+
+    assert "web.example.com" in expected[1]
+    if cause:
+        assert (code, cause in err, name in err) == (2, True, True), err
+    else:
+        assert (code, out, err) == expected
+
+
+@pytest.mark.parametrize(
+    ("right", "wrong", "said"),
+    [
+        ("kind: Ingress", "kind: ingress", "write kind: Ingress"),
+        ("kind: Ingress", "Kind: Ingress", "write kind: Ingress"),
+        ("kind: Ingress", "kind: Ingres", "write kind: Ingress"),
+        ("kind: Ingress\n", "", "write kind: Ingress"),
+        ("apiVersion: networking.k8s.io/v1\n", "", "write apiVersion: networking.k8s.io/v1"),
+        ("networking.k8s.io/v1", "v1", "write apiVersion"),
+        ("networking.k8s.io/v1", "network.k8s.io/v1", "write apiVersion"),
+        ("annotations:", "annotation:", "metadata.annotation: write annotations"),
+        ("  annotations:", "annotations:", "it belongs in metadata.annotations"),
+        ("    pangolin.", "  pangolin.", "indent it below annotations"),
+    ],
+)
+def test_what_is_nearly_an_ingress_is_named(
+    capsys: Capture, right: str, wrong: str, said: str
+) -> None:
+    Path("web.yaml").write_text(WEB.replace(right, wrong))
+
+    _, out, _ = run_pic(capsys, *PLAN)
+
+    assert "MisspeltObject: Ingress shop/web: web.yaml:1: " in out
+    assert said in out
+
+
+@pytest.mark.parametrize(
+    "head", ["apiVersion: traefik.io/v1\nkind: IngressRoute", "apiVersion: a.dev/v1\nkind: Ingress"]
+)
+def test_a_kind_of_another_project_is_no_mistake(capsys: Capture, head: str) -> None:
+    Path("web.yaml").write_text(f"{head}\nmetadata: {{name: a}}\nspec: {{rules: []}}")
+
+    assert "MisspeltObject" not in run_pic(capsys, *PLAN)[1]
+
+
+@pytest.mark.parametrize(
+    ("text", "filled"),
+    [
+        ("a.${D}", "a.b.org"),
+        ("${X:=x}.${D:-y}", "x.b.org"),
+        ("${X:=${D}}", "b.org"),
+        ("${D/./-} ${D:2} ${D:0:1} ${D^^}", "b-org org b B.ORG"),
+        ("$D $${D} ${X} ${D%.*}", "$D ${D} ${X} ${D%.*}"),
+    ],
+)
+def test_variables_are_filled_in(text: str, filled: str) -> None:
+    body = {"spec": {"host": text, "port": "${P}"}}
+
+    Substitution({"D": "b.org", "P": "80"}).fill(body, "")
+
+    assert body == {"spec": {"host": filled, "port": 80}}
+
+
+def test_an_object_can_refuse_substitution() -> None:
+    labels = {"kustomize.toolkit.fluxcd.io/substitute": "disabled"}
+    body = {"metadata": {"labels": labels}, "spec": "${D}"}
+
+    Substitution({"D": "x"}).fill(body, "")
+
+    assert body["spec"] == "${D}"
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        '# ours\r\nexport DOMAIN="example.com"\r\n',
+        "{apiVersion: v1, kind: ConfigMap, data: {DOMAIN: example.com}}",
+        "{apiVersion: v1, kind: Secret, data: {DOMAIN: ZXhhbXBsZS5jb20=}}",
+        "{apiVersion: a/v1, kind: Kustomization, spec: {postBuild: {substitute: {DOMAIN: example.com}}}}",  # noqa: E501
+    ],
+)
+def test_values_give_the_plan_of_the_filled_file(capsys: Capture, text: str) -> None:
+    expected = run_pic(capsys, *PLAN)
+    Path("web.yaml").write_text(OF_FLUX)
+    Path("values").write_text(text)
+
+    assert run_pic(capsys, *PLAN, "--substitute-from", "values") == expected
+    assert run_pic(capsys, *PLAN, "--substitute", "DOMAIN=example.com") == expected
+
+
+def test_a_variable_without_a_value_leaves_the_live_object(capsys: Capture) -> None:
+    for name in ("base.yaml", "web.yaml"):
+        Path(name).write_text(OF_FLUX)
+
+    after = propose(LIVE, Branch(["web.yaml"], ["base.yaml"]), Settings()).after
+
+    assert after.objects["Ingress"] == LIVE.objects["Ingress"]
+    assert "variable not filled in: ${DOMAIN}" in run_pic(capsys, *DIFF)[1]
+
+
+def test_a_change_that_a_variable_hides_gets_no_review(capsys: Capture) -> None:
+    Path("base.yaml").write_text(OF_FLUX)
+    Path("web.yaml").write_text(OF_FLUX.replace('"true"', '"false"'))
+    options = FileOptions(variables={"DOMAIN": "example.com"})
+
+    code, _, err = run_pic(capsys, *DIFF)
+    after = propose(LIVE, Branch(["web.yaml"], ["base.yaml"], options=options), Settings()).after
+
+    assert (code, "web.yaml:1: variable not filled in: ${DOMAIN}" in err) == (2, True)
+    assert after.objects["Ingress"][0]["spec"] == LIVE.objects["Ingress"][0]["spec"]
+
+
+@pytest.mark.parametrize("output", ["text", "markdown", "json"])
+def test_a_review_names_the_releases(capsys: Capture, output: str) -> None:
+    kept, gone, new = (RELEASE.replace("NAME", name) for name in ("wiki", "forum", "photos"))
+    Path("base.yaml").write_text(f"{kept}---\n{gone}")
+    Path("web.yaml").write_text(f"{kept}---\n{new}")
+
+    _, out, _ = run_pic(capsys, *DIFF, "--output", output)
+
+    assert [name in out for name in ("NotRendered", "wiki", "forum", "photos")] == [True] * 4
+
+
+def test_a_release_with_its_output_is_rendered(capsys: Capture) -> None:
+    labels = "  labels: {app.kubernetes.io/instance: web, app.kubernetes.io/managed-by: Helm}\n"
+    output = WEB.replace("metadata:\n", f"metadata:\n{labels}")
+    Path("web.yaml").write_text(f"{RELEASE.replace('NAME', 'web')}---\n{output}")
+
+    assert "NotRendered" not in run_pic(capsys, *PLAN)[1]

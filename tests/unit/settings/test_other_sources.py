@@ -1,0 +1,130 @@
+"""Tests that no setting is passed over: not one that Pulumi would read, and not a misplaced one."""
+
+from pathlib import Path
+
+import pytest
+
+from pic.core.errors import SettingsError
+from pic.run import stack_config
+from pic.settings.parse import parse
+
+PROJECT = "name: pic\nruntime: python\nstackConfigDir: stacks\n"
+STACK = "stacks/Pulumi.prod.yaml"
+GOOD = "config:\n  pic:namespaces: [a]\n"
+
+
+def load(root: Path, files: dict[str, str], **environment: str) -> stack_config.StackConfig:
+    (root / "stacks").mkdir()
+    for name, text in {"Pulumi.yaml": PROJECT, STACK: GOOD, **files}.items():
+        (root / name).write_text(text, encoding="utf-8")
+    return stack_config.load(root, "prod", [], environment)
+
+
+def refusal(root: Path, files: dict[str, str], **environment: str) -> str:
+    with pytest.raises(SettingsError) as caught:
+        load(root, files, **environment)
+    return str(caught.value)
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "said"),
+    [
+        ("Pulumi.yaml", PROJECT + "config:\n  pic:hostPolicy: {value: {}}", ":5: pic takes no"),
+        ("Pulumi.yaml", PROJECT + "config:\n  domains: {default: a.org}", ":5: pic takes no"),
+        ("Pulumi.yaml", "name: pic\nstackConfigDir: other", ":2: stackConfigDir makes"),
+        ("Pulumi.yaml", "name: pic\nconfig: other", ":2: config makes"),
+        ("Pulumi.json", '{"name": "pic"}', " makes Pulumi read stack files that end in .json"),
+        ("Pulumi.prod.yaml", GOOD, " has settings that pic does not read"),
+        ("stacks/Pulumi.prod.yml", GOOD, " has settings that pic does not read"),
+        ("stacks/Pulumi.prod.json", '{"config": {"a": 1}}', " has settings that pic does not"),
+        (STACK, GOOD + "environment: [team/prod]", ":3: environment: Pulumi takes"),
+        (STACK, GOOD + "  domains: a.org", ":3: domains lacks its prefix: write pic:domains"),
+        (STACK, GOOD + "pic:domains: a.org", ":3: pic:domains is outside of config"),
+        (STACK, GOOD + "domains: a.org", ":3: domains is outside of config"),
+        (STACK, GOOD + "  pic: {domains: a.org}", ":3: pic is not read"),
+        (STACK, GOOD + "  PIC:domains: a.org", ":3: PIC:domains is not read"),
+        (STACK, GOOD + "  pic.domains: a.org", ":3: pic.domains is not read"),
+        (STACK, GOOD + "  pci:domains: a.org", ":3: pci:domains is not read"),
+        (STACK, GOOD + "  pic:domain: a.org", ":3: unknown setting pic:domain; did you mean"),
+        (STACK, GOOD.replace("config", "Config"), ":1: Config is not read"),
+        (STACK, GOOD + "  pic:namespaces: []", " cannot be read: line 3: the key of line 2 is"),
+        (STACK, GOOD + "config: {}", " cannot be read: line 3: the key of line 1 is given twice"),
+        (STACK, GOOD + "  pic:hostPolicy:\n    a: []\n    a: []", " cannot be read: line 5:"),
+        (STACK, GOOD + "  pic:domains: [secure: v1]", ":3: pic:domains is encrypted"),
+    ],
+)
+def test_a_setting_that_pic_would_not_take_is_refused_with_its_place(
+    tmp_path: Path, name: str, text: str, said: str
+) -> None:
+    assert refusal(tmp_path, {name: text}).startswith(name + said)
+
+
+def test_what_belongs_to_pulumi_and_its_providers_is_left_alone(tmp_path: Path) -> None:
+    files = {
+        "Pulumi.yaml": PROJECT + "config:\n  pulumi:tags: {value: {team: a}}",
+        STACK: GOOD + "  kubernetes:context: x\nencryptionsalt: v1\nenvironment: []",
+        "Pulumi.prod.yaml": "encryptionsalt: v1",
+    }
+
+    assert load(tmp_path, files).settings.namespaces == ("a",)
+
+
+@pytest.mark.parametrize(
+    ("name", "value"),
+    [
+        ("PULUMI_CONFIG", '{"pic:domains": "a.org"}'),
+        ("PULUMI_OPTION_CONFIG", "domains=a.org"),
+        ("PULUMI_OPTION_CONFIG_FILE", "other.yaml"),
+    ],
+)
+def test_a_variable_with_settings_is_refused(tmp_path: Path, name: str, value: str) -> None:
+    assert refusal(tmp_path, {}, **{name: value}).startswith(name)
+
+
+def test_a_program_takes_what_the_engine_has_merged() -> None:
+    environment = {"PULUMI_CONFIG": '{"pic:domains": "a.org"}', "PULUMI_OPTION_CONFIG_FILE": "x"}
+
+    assert parse({"domains": "a.org"}, environment)[0].domains == ("a.org",)
+
+
+def test_the_only_stack_is_not_taken_where_pulumi_would_take_another(tmp_path: Path) -> None:
+    load(tmp_path, {})
+
+    assert stack_config.only_stack(tmp_path, {"PULUMI_STACK": "organization/pic/prod"}) == "prod"
+    with pytest.raises(SettingsError, match="PULUMI_STACK selects another stack"):
+        stack_config.only_stack(tmp_path, {"PULUMI_STACK": "test"})
+
+
+def test_an_encrypted_password_is_sent_to_its_variable(tmp_path: Path) -> None:
+    said = refusal(tmp_path, {STACK: GOOD + "  pic:piholePassword: {secure: v1}"})
+
+    assert "set PIHOLE_PASSWORD" in said
+    assert "plain text" not in said
+
+
+def test_a_subfolder_is_sent_to_its_project(tmp_path: Path) -> None:
+    load(tmp_path, {})
+    advice = f"inside the project {tmp_path}, so run pic there"
+
+    with pytest.raises(SettingsError, match=advice):
+        stack_config.load(tmp_path / "deploy", "prod", [], {})
+    with pytest.raises(SettingsError, match=advice):
+        stack_config.only_stack(tmp_path / "deploy")
+
+
+def test_a_flag_may_have_the_prefix() -> None:
+    assert stack_config.overrides(["pic:defaultTunnel=x"]) == {"defaultTunnel": "x"}
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        {"defaultTunnel": "Home Lab"},
+        {"tunnelClassMapping": "eu=Home Lab"},
+        {"gateways": [{"gateway": "a/b", "tunnel": "Home Lab"}]},
+    ],
+)
+def test_only_a_site_can_have_capitals_and_spaces(values: dict[str, object]) -> None:
+    assert "'Home Lab'" in repr(parse({**values, "targets": "pangolin-api"}, {})[0])
+    with pytest.raises(SettingsError, match="needs pic:targets pangolin-api"):
+        parse(values, {})
