@@ -174,11 +174,14 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
     # reader has to know that the records were not compared.
     live = replace(raw, unanswered=None)
     # A notice counts as new if it exists neither live nor on the target branch.
-    before = (live, overlay.lay_over(live, _filled(old, raw)[0])) if branch.base else (live,)
+    filled_old, unfilled_old = _filled(old, raw)
+    before = (live, overlay.lay_over(live, filled_old)) if branch.base else (live,)
     exposures = outside.exposures(raw, new=new, old=old, removed=removed)
     # Only the files of the branch: a report always says what it could not show of them.
     filled, unfilled = _filled(new, raw)
     _refuse_changed(unfilled, new, old, settings)
+    # With a variable in its name, pic cannot tell whether the branch deletes an object.
+    unfilled += [it for it in unfilled_old if unrendered.is_nameless(it.body)]
     files = new.files or FilesRead()
     releases = unrendered.compared(files.releases, old.files.releases if old.files else ())
     files = replace(

@@ -1,6 +1,7 @@
 """Finds objects in files that are nearly an Ingress or an HTTPRoute. No I/O."""
 
 import difflib
+import unicodedata
 from collections.abc import Iterator, Mapping
 
 from pic.core.files import Misspelt
@@ -38,7 +39,8 @@ def _near_kind(written: str, spec: object) -> str:
         has_paths = any(isinstance(rule, dict) and "http" in rule for rule in rules)
         return HTTP_ROUTE if "parentRefs" in spec else INGRESS if has_paths else ""
     names = {kind.lower(): kind for kind in _VERSIONS}
-    near = difflib.get_close_matches(written[:_LONGEST].lower(), names, n=1, cutoff=0.85)
+    plain = unicodedata.normalize("NFKC", written[:_LONGEST]).lower()
+    near = difflib.get_close_matches(plain, names, n=1, cutoff=0.85)
     return names[near[0]] if near else ""
 
 

@@ -98,6 +98,7 @@ def test_a_saved_file_gives_the_same_plan_or_the_cause(
         ("kind: Ingress", "kind: ingress", "write kind: Ingress"),
         ("kind: Ingress", "Kind: Ingress", "write kind: Ingress"),
         ("kind: Ingress", "kind: Ingres", "write kind: Ingress"),
+        ("kind: Ingress", "kind: \uff29\uff4e\uff47ress", "write kind: Ingress"),
         ("kind: Ingress\n", "", "write kind: Ingress"),
         ("apiVersion: networking.k8s.io/v1\n", "", "write apiVersion: networking.k8s.io/v1"),
         ("networking.k8s.io/v1", "v1", "write apiVersion"),
@@ -180,6 +181,13 @@ def test_a_variable_without_a_value_leaves_the_live_object(capsys: Capture) -> N
 
     assert after.objects["Ingress"] == LIVE.objects["Ingress"]
     assert "variable not filled in: ${DOMAIN}" in run_pic(capsys, *DIFF)[1]
+
+
+def test_a_deletion_that_a_variable_hides_is_named(capsys: Capture) -> None:
+    Path("base.yaml").write_text(WEB.replace("namespace: shop", "namespace: ${TEAM}"))
+    Path("web.yaml").write_text("")
+
+    assert "variable not filled in: ${TEAM}" in run_pic(capsys, *DIFF)[1]
 
 
 def test_a_change_that_a_variable_hides_gets_no_review(capsys: Capture) -> None:

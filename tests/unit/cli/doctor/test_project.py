@@ -150,7 +150,7 @@ def test_with_invalid_settings_the_name_of_the_stack_is_still_known(checkout: Fa
 
     assert stack == Stack("prod")
     assert [finding.message.partition(";")[0] for finding in findings] == [
-        "unknown setting pic:tunel"
+        "stacks/Pulumi.prod.yaml:2: unknown setting pic:tunel"
     ]
     assert [finding.exit_code for finding in findings] == [2]
 
