@@ -33,7 +33,7 @@ from tests.support.planted import MISPLACED, leaks
         (f"token: [{MISPLACED}", "line 3, column 1: expected ',' or ']', but got '<stream end>'"),
         (f"token: {MISPLACED}\x01", "line 2, column 15: YAML does not allow this character"),
         (f"? [{MISPLACED}]\n: 1", "line 2, column 3: found unhashable key"),
-        (f"---\n{MISPLACED}", "line 2, column 1: but found another document"),
+        (f"---\n{MISPLACED}", "line 2, column 1: a second document begins here: remove the ---"),
     ],
 )
 def test_14_only_problem_and_place_are_told(line: str, problem: str) -> None:
