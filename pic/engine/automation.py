@@ -5,6 +5,7 @@ a CLI process of its own. pic knows what it needs by then, so these calls are le
 """
 
 import logging
+import os
 import sys
 from collections.abc import Mapping
 from dataclasses import field
@@ -18,6 +19,7 @@ from pulumi.automation import LocalWorkspace, OutputMap, PulumiCommand, UpdateSu
 
 from pic.core.errors import EngineError
 from pic.core.frozen import frozen
+from pic.engine import loopback
 from pic.engine.backend import run_records
 from pic.engine.pulumi_command import Command
 
@@ -66,6 +68,8 @@ class Automation:
             RuntimeError: The API does not know how a preview ended.
         """
         logging.getLogger("grpc._server").addFilter(_is_real_failure)
+        # The program runs in this process, and gRPC reads the environment for each channel.
+        os.environ.update(loopback.exemption(os.environ))
         try:
             getattr(_Stack(self.stack, self._workspace(operation)), operation)(**arguments)
         except automation.InvalidVersionError as error:

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from pic.cluster import write_backs
 from pic.cluster.pinned import Pinned
+from pic.core.errors import EngineError
 from pic.core.json_values import Raw, sequence, text
 from pic.core.model import Plan
 from pic.engine import (
@@ -18,6 +19,7 @@ from pic.engine import (
     remembering,
     repair,
     scope,
+    selection,
     unread,
     withholding,
 )
@@ -80,11 +82,23 @@ def up(engine: Engine, situation: Situation, tell: Tell, *, full: bool = False) 
                 withholding.withhold(_with_records_of_state(situation, known), state),
                 reported_warnings=_reported_warnings(outputs or {}),
             )
-            return Passes(engine, complete, tell, full or not situation.settings.full_hours).run(
+            result = Passes(engine, complete, tell, full or not situation.settings.full_hours).run(
                 state, outputs or {}
             )
         finally:
             _prune(engine, situation.settings, tell)
+        if state.pending and not result.failures and not result.error:
+            _drop_pending(engine, tell)
+        return result
+
+
+def _drop_pending(engine: Engine, tell: Tell) -> None:
+    """Drop the creations that a killed run had begun, once a run has adopted or repeated them."""
+    try:
+        # An import of a state leaves out its pending operations.
+        engine.forget(())
+    except EngineError as error:
+        tell(f"the state keeps the pending creations of a killed run until the next one: {error}")
 
 
 def _remembering(
@@ -207,7 +221,11 @@ def engine_for(
         on_progress: Gets the outcome so far, during a run.
         kubeconfig: Leads to the cluster that the run has read.
         steal_after: Remove locks of unknown owners that are older than this; None removes none.
+
+    Raises:
+        SettingsError: The environment would make the engine skip steps.
     """
+    selection.refuse(environment)
     private_kubeconfig.remove_abandoned()
     root, command = Path.cwd(), Command(environment)
     return Engine(

@@ -7,6 +7,7 @@ import asyncio
 import gc
 import os
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from types import MappingProxyType
@@ -25,7 +26,16 @@ from pic.core.errors import (
 from pic.core.frozen import frozen
 from pic.core.ingress import Owner
 from pic.core.notices import Level, Notice
-from pic.engine import completing, destruction, migrating, scope, stack_outputs, unread, withholding
+from pic.engine import (
+    completing,
+    destruction,
+    migrating,
+    scope,
+    selection,
+    stack_outputs,
+    unread,
+    withholding,
+)
 from pic.engine.backend import history, place, processes, run_records
 from pic.engine.engine import Engine
 from pic.engine.event_shares import event_shares
@@ -110,13 +120,31 @@ def run(
             situation = completing.complete(situation, new_engine)
             bind(situation, hooks)
             checks = Checks(lambda: cluster.check_unchanged(resolve()), _report_held)
-            preview = pulumi.runtime.is_dry_run()
-            shown = stack_outputs.shown(completing.engine(new_engine)) if preview else {}
+            situation, shown = _for_operation(situation, environment, new_engine)
             declare(situation, hooks, checks, shown)
             for failure in withholding.failures(situation.withheld):
                 pulumi.log.warn(f"{failure.host}: {failure.message}")
     except PicError as error:
         raise pulumi.RunError(str(error)) from error
+
+
+def _for_operation(
+    situation: Situation, environment: Mapping[str, str], new_engine: completing.NewEngine
+) -> tuple[Situation, Mapping[str, object]]:
+    """Return what to declare, and the outputs that differ from those of a whole deployment."""
+    if pulumi.runtime.is_dry_run():
+        return situation, stack_outputs.shown(completing.engine(new_engine))
+    if selection.may_skip(_command_line(), environment):
+        plan = selection.unsettled(situation.plan, _changing(situation.changes))
+        return replace(situation, plan=plan), {stack_outputs.DIGEST: ""}
+    return situation, {}
+
+
+def _command_line() -> Sequence[str] | None:
+    """Return the arguments of the CLI that runs this program; None if the system hides them."""
+    if processes.this_machine() is None:
+        return None
+    return processes.arguments(processes.cli_above(os.getppid()))
 
 
 def _record_cli(environment: Mapping[str, str]) -> None:
@@ -212,7 +240,7 @@ async def _refuse_update(settings: Settings) -> None:
         pulumi.RunError: It is an update. One with `--continue-on-error` outlasts the hook alone.
     """
     # With `--target`, an update skips the ConfigMap too.
-    is_update = processes.is_targeted_update(processes.arguments(processes.cli_above(os.getppid())))
+    is_update = processes.is_targeted_update(_command_line() or ())
 
     def refuse(_: pulumi.ResourceHookArgs) -> None:
         nonlocal is_update
@@ -242,7 +270,7 @@ def declare(
         situation: What to declare.
         hooks: The hooks of the run.
         checks: What else a plain `pulumi up` does, which `pic up` does itself.
-        shown: Outputs that a preview shows in place of those that a run would store.
+        shown: Outputs that take the place of those that a whole deployment would store.
         only: The scope of a targeted pass; None declares everything.
 
     Raises:
@@ -305,7 +333,7 @@ async def _register(
     checks.check_cluster()
     warning = asyncio.ensure_future(_warn(situation, hooks))
     try:
-        failed = await stack_outputs.vouching(situation, registration.register_in_order(order))
+        failed = await stack_outputs.vouching(registration.register_in_order(order))
     finally:
         await warning
     # By now the plugin has read its kubeconfig. The engine deletes only after the program's end.

@@ -7,10 +7,12 @@ time, so pic reads it only where the register leaves a question open.
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
+from pic.core.errors import RefusedError
 from pic.core.json_values import Raw, integer, mapping
 from pic.core.model import record_id
 from pic.core.published import Published
 from pic.core.register import HostEntry, RecordEntry, RegisterStatus, StateMemory
+from pic.engine.backend import obstacles
 from pic.engine.backend.state import StackState
 from pic.planning.memory import recall
 from pic.planning.ownership import OwnerKind
@@ -49,7 +51,16 @@ def needs_state(situation: Situation, outputs: Raw) -> bool:
 
 
 def with_state(situation: Situation, state: StackState, outputs: Raw) -> Situation:
-    """Plan again with what the state knows."""
+    """Plan again with what the state knows.
+
+    Raises:
+        RefusedError: The stack was renamed, and would take its own hosts for those of another one.
+    """
+    ownership = situation.config.ownership
+    former = state.former_label(ownership.stack, ownership.earlier)
+    if former and former in (situation.snapshot.registers or {}):
+        cause, remedy = obstacles.renamed(ownership.stack.partition(".")[2], former)
+        raise RefusedError(f"{cause}: {remedy}. Nothing was changed.")
     published = situation.snapshot.published or Published()
     memory = StateMemory(
         tuple(_hosts(state, published)), tuple(_records(situation, state)), serials(outputs)

@@ -11,10 +11,11 @@ from pic.report import event_texts
 from pic.run import fingerprint
 from pic.run.situation import Situation
 
+DIGEST = "digest"
 # They change with every plan, and tell a reader of a preview nothing.
 BOOKKEEPING = frozenset(
     {
-        "digest",
+        DIGEST,
         "deployed",
         "told",
         fingerprint.DEEP_READ,
@@ -30,7 +31,7 @@ def of(situation: Situation) -> dict[str, object]:
     plan = situation.plan
     outputs: dict[str, object] = {
         "resources": len(plan.resources),
-        "digest": fingerprint.digest(plan, situation.settings, situation.changes.going),
+        DIGEST: fingerprint.digest(plan, situation.settings, situation.changes.going),
         "deployed": fingerprint.conditions(situation),
         "told": event_texts.digests(situation.warnings),
     }
@@ -44,18 +45,18 @@ def of(situation: Situation) -> dict[str, object]:
     return outputs
 
 
-async def vouching(situation: Situation, registering: Awaitable[frozenset[str]]) -> frozenset[str]:
+async def vouching(registering: Awaitable[frozenset[str]]) -> frozenset[str]:
     """Return the names that fail to register, and withdraw the digest unless all succeed.
 
-    The list of Pangolin shows no block and no path, and the register has them before Pangolin does.
-    So only the digest tells the next run that one of them has not arrived.
+    Only the digest tells the next run of a failure that leaves everything looking as planned: an
+    import into the state, or a block or a path, which the list of Pangolin does not show.
     """
     failed = None
     try:
         failed = await registering
     finally:
-        if situation.settings.publishes and failed != frozenset():
-            pulumi.export("digest", "")
+        if failed != frozenset():
+            pulumi.export(DIGEST, "")
     return failed
 
 

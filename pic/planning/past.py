@@ -4,7 +4,7 @@ A deployment says what changed, who did it and with which commit, as far back as
 it. The register knows since when each host has been exposed, and when it went. No I/O.
 """
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from enum import StrEnum
 
@@ -34,6 +34,7 @@ class Deployment:
         actor: Who deployed; empty, like the rest, if nothing says so.
         pipeline: The address of the job, else the name of its system.
         acknowledged: The digests that were acknowledged.
+        inferred: Whether the actor is only the last committer of the checkout that was deployed.
     """
 
     number: int
@@ -43,6 +44,7 @@ class Deployment:
     commit: str = ""
     pipeline: str = ""
     acknowledged: str = ""
+    inferred: bool = False
 
 
 @frozen
@@ -52,10 +54,11 @@ class Happening:
     Attributes:
         time: When, in RFC 3339 and UTC; empty for earlier than anything that pic can see.
         place: The namespace and the name of the object; the address of a record.
-        access: Who could open the host afterwards; empty if it went, and for a record.
+        access: Who could open the host afterwards; empty if it went, if nothing says so,
+            and for a record.
         fields: What changed.
-        deployment: What did it; None if only the register knows.
-        remark: What the register says about it.
+        deployment: What did it, or by the remark only found it; None if only the register knows.
+        remark: Why it happened, or how pic knows.
         is_record: Whether it is about a DNS record.
     """
 
@@ -83,12 +86,14 @@ class Past:
         deployments: How many deployments it knows.
         since: When the first of them began; empty without one.
         remarks: What it cannot tell, and why.
+        older: How many older deployments the backend has, which were not read.
     """
 
     happenings: tuple[Happening, ...] = ()
     deployments: int = 0
     since: str = ""
     remarks: tuple[str, ...] = ()
+    older: int = 0
 
     @property
     def hosts(self) -> frozenset[str]:
@@ -98,7 +103,9 @@ class Past:
 
 # The remark on what no deployment shows.
 REGISTER = "by the register"
-_BY = {
+ADOPTED = "it was live before, and was adopted"
+AFTER_GAP = "this deployment or an unread one before it"
+REASONS = {
     GoneBy.PIC: "no Ingress asked for it any more",
     GoneBy.KUBERNETES: "Kubernetes deleted it together with its Ingress",
     GoneBy.OWNER: "its owner gave it up",
@@ -111,6 +118,7 @@ def tell(
     happenings: Iterable[Happening],
     register: Register,
     remarks: Sequence[str] = (),
+    unmade: Collection[str] = (),
 ) -> Past:
     """Combine what the deployments did with what the register knows.
 
@@ -119,8 +127,9 @@ def tell(
         happenings: What they did, in the same order. Without a time: what was there before them.
         register: Completes what is older than the deployments.
         remarks: What could not be read.
+        unmade: The hosts that a deployment entered in the register, and that none has made.
     """
-    remembered = list(_remembered(register))
+    remembered = [it for it in _remembered(register) if it.is_record or it.host not in unmade]
     begun = {it.subject: it for it in remembered if it.what is What.EXPOSED}
     known = [begun.get(it.subject, it) if not it.time else it for it in happenings]
     told = {(it.subject, it.what is What.REMOVED) for it in known}
@@ -130,8 +139,13 @@ def tell(
         tuple(sorted(known, key=lambda it: it.time, reverse=True)),
         len(deployments),
         next((it.time for it in deployments if it.time), ""),
-        (*remarks, *_clocks(deployments)),
+        (*remarks, *map(never_made, sorted(unmade)), *_clocks(deployments)),
     )
+
+
+def never_made(host: str) -> str:
+    """Return the remark on a host whose creation failed, or was skipped."""
+    return f"{host} was asked for, but none of these deployments created it: see pic explain {host}"
 
 
 def of_host(past: Past, host: str) -> Past:
@@ -155,11 +169,14 @@ def _remembered(register: Register) -> Iterator[Happening]:
 def _with_end(began: Happening, entry: HostEntry | RecordEntry) -> Iterator[Happening]:
     yield began
     if entry.gone:
-        remark = _BY[entry.gone_by] if entry.gone_by else REGISTER
+        remark = REASONS[entry.gone_by] if entry.gone_by else REGISTER
         yield replace(began, time=entry.gone, what=What.REMOVED, access="", remark=remark)
 
 
 def _access(entry: HostEntry) -> str:
+    """Return the access that a host began with. The register has only the latest one."""
+    if entry.serial > 1:
+        return ""
     if entry.block_access:
         return "blocked"
     return "login" if entry.has_login else "public"

@@ -5,8 +5,9 @@ import io
 from collections.abc import Sequence
 
 from pic.core import columns
+from pic.core.register import GoneBy
 from pic.core.visible import visible
-from pic.planning.past import Deployment, Happening, Past
+from pic.planning.past import REASONS, Deployment, Happening, Past
 from pic.planning.serialise import Json
 from pic.report import text
 
@@ -15,7 +16,7 @@ ABSENT = "-"
 COMMIT_LENGTH = 12
 COLUMNS = (
     *("time", "host", "record", "what", "place", "access", "fields", "actor", "commit"),
-    *("pipeline", "acknowledged", "result", "remark"),
+    *("pipeline", "acknowledged", "result", "remark", "inferred"),
 )
 # A spreadsheet takes a cell that begins with one of these for a formula.
 _FORMULA = ("=", "+", "-", "@", "\t", "\r")
@@ -39,9 +40,10 @@ def horizon(past: Past) -> str:
         return "No deployment is known: what is shown is what the register remembers."
     noun = "deployment" if past.deployments == 1 else "deployments"
     since = f" since {past.since}" if past.since else ""
+    older = f"{past.older} more, which pic has not read" if past.older else "no older ones"
     return (
-        f"{past.deployments} {noun}{since}. The backend keeps no older ones (pic:keepHistory); what"
-        " is older is known by the register only."
+        f"{past.deployments} {noun}{since}. The backend has {older}; what is older is known by the"
+        " register only."
     )
 
 
@@ -64,7 +66,11 @@ def _by(happening: Happening) -> str:
     commit = f"commit {made.commit[:COMMIT_LENGTH]}" if made.commit else ""
     acknowledged = f"acknowledged {made.acknowledged}" if made.acknowledged else ""
     failed = f"the run {made.result}" if made.result not in ("", "succeeded") else ""
-    return ", ".join(filter(None, (made.actor, commit, made.pipeline, acknowledged, failed)))
+    actor = f"perhaps {made.actor} (the last committer)" if made.inferred else made.actor
+    run = ", ".join(filter(None, (actor, commit, made.pipeline, acknowledged, failed)))
+    if happening.remark == REASONS[GoneBy.KUBERNETES]:
+        return f"{happening.remark}; noticed by {run or 'a deployment'}"
+    return "; ".join(filter(None, (run, happening.remark)))
 
 
 def _details(happening: Happening) -> list[str]:
@@ -104,6 +110,7 @@ def _deployment(made: Deployment) -> Json:
         "time": made.time or None,
         "result": made.result or None,
         "actor": made.actor or None,
+        "inferred": made.inferred,
         "commit": made.commit or None,
         "pipeline": made.pipeline or None,
         "acknowledged": made.acknowledged or None,
@@ -127,6 +134,7 @@ def _cells(happening: Happening) -> Sequence[str]:
         "; ".join(map(text.field, happening.fields)),
         *(made.actor, made.commit, made.pipeline, made.acknowledged, made.result),
         happening.remark,
+        "true" if made.inferred else "false",
     )
     return [_harmless(cell) for cell in cells]
 

@@ -161,7 +161,7 @@ def test_an_unreachable_system_has_its_own_exit_code(stage: Stage) -> None:
     passphrase = stage.pic("up", PULUMI_CONFIG_PASSPHRASE="wrong")  # noqa: S106
 
     assert [backend.code, cluster.code, passphrase.code] == [5, 5, 5]
-    assert passphrase.err.endswith("incorrect passphrase\n")
+    assert "the passphrase is wrong" in passphrase.err
     assert "/nowhere/at/all" in backend.err
     assert stage.pic("up", "--config", "maxRemovals=many").code == 2
 

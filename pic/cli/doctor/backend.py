@@ -5,24 +5,27 @@ import re
 import shutil
 import tempfile
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 from typing import assert_never
 
 from pic.cli.doctor.project import PROJECT_FILE, Stack
 from pic.core import private_folder
+from pic.core.command_result import CommandResult
 from pic.core.findings import USAGE, Finding, failed, passed, run_check, skipped
 from pic.core.json_values import mapping, sequence, text
 from pic.engine.backend import locks, obstacles, place, run_records, state, stores
 from pic.engine.backend.locks import Judge, Lock, Owner
 from pic.engine.backend.stores import FolderStore
+from pic.run import stack_config
 from pic.run.doctor_context import DoctorContext
 from pic.settings.parse import Settings
-from pic.settings.stack_file import StackFile
+from pic.settings.stack_file import PROJECT, StackFile
 
 CHECKS = ("passphrase", "locks", "state")
 NO_STACK = 6  # the exit code of the Pulumi CLI if the backend has no such stack
 UNKNOWN_STACK = "the name of the stack is unknown"
-_VARIABLES = "PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE"
+_FILE_VARIABLE = "PULUMI_CONFIG_PASSPHRASE_FILE"
 _USER_INFO = re.compile(r"//[^/@]*@")
 
 
@@ -94,13 +97,20 @@ def _state(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
         other = result.reason, "check your access to the backend"
         yield failed(name, *(obstacles.diagnosis(stack.name, result.stderr) or other))
         return
-    found = state.read(mapping(json.loads(result.stdout), "state")).obstacles
+    stored = state.read(mapping(json.loads(result.stdout), "state"))
+    found, own = stored.obstacles, (stack.name, (stack.settings or Settings()).adopt_from)
+    labels = (stack_config.stack_label(it) for it in own if it)
     if found.damage:
         yield failed(name, *obstacles.damaged(stack.name, found.damage))
+    elif former := stored.former_label(*labels):
+        yield failed(name, *obstacles.renamed(stack.name, former), USAGE)
     elif foreign := found.foreign:
         more = f" and {len(foreign) - 1} more" if foreign[1:] else ""
         advice = "deploy this stack with pulumi up: pic up, preview, watch and destroy refuse it"
         yield passed(name, f"it has what pic does not declare: {foreign[0]}{more}", advice)
+    elif stored.pending:
+        advice = f"pic up --full --stack {stack.name} adopts what that run made, and drops them"
+        yield passed(name, "it has pending operations of a run that was killed", advice)
     else:
         yield passed(name, "it has only what pic declares")
 
@@ -121,23 +131,38 @@ def _passphrase(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
             *("config", "set", "--secret", "probe", "a text that is no secret"),
             *("--config-file", str(copy), "--stack", stack.name),
         )
+        if result.code == NO_STACK and file.exists() and b"encryptionsalt:" in copy.read_bytes():
+            result = _first_run(context, copy)
     if result.code == NO_STACK:
         yield skipped(name, "the backend does not have the stack yet")
     elif result.code != 0:
-        yield failed(name, *_unusable(result.reason), USAGE)
+        yield failed(name, *_unusable(stack.name, result.reason), USAGE)
     else:
         yield passed(name, "it can encrypt secrets of the stack")
 
 
-def _unusable(reason: str) -> tuple[str, str]:
+def _first_run(context: DoctorContext, copy: Path) -> CommandResult:
+    """Create the stack from a copy of its file, in a throw-away project and backend beside it."""
+    folder = copy.parent
+    (folder / PROJECT_FILE).write_text(f"name: {PROJECT}\nruntime: python\n", encoding="utf-8")
+    copy.rename(folder / "Pulumi.probe.yaml")
+    environment = {
+        **context.environment,
+        "PULUMI_BACKEND_URL": f"file://{folder}",
+        "PULUMI_CREDENTIALS_PATH": str(folder),
+    }
+    if path := environment.get(_FILE_VARIABLE):
+        environment[_FILE_VARIABLE] = str(context.root / path)
+    elsewhere = replace(context, root=folder, environment=environment)
+    return elsewhere.run_pulumi("stack", "init", "probe", "--no-select")
+
+
+def _unusable(stack: str, reason: str) -> tuple[str, str]:
     """Return why the CLI cannot encrypt, and the remedy."""
-    if "incorrect passphrase" in reason:
-        return (
-            "the passphrase is wrong: it is not the one of this stack",
-            f"set {_VARIABLES} to the passphrase that the stack was made with",
-        )
+    if diagnosis := obstacles.diagnosis(stack, reason):
+        return diagnosis
     if "passphrase must be set" in reason:
-        return "there is no passphrase", f"set {_VARIABLES}"
+        return "there is no passphrase", f"set {obstacles.KEY_VARIABLES}"
     return reason, "check the secrets provider of the stack, and your access to it"
 
 

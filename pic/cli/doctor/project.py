@@ -8,6 +8,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import mapping
 from pic.core.notices import Notice
 from pic.core.yaml_text import YamlError
+from pic.engine import loopback, selection
 from pic.run import stack_config
 from pic.run.doctor_context import DoctorContext
 from pic.settings import project_file
@@ -36,6 +37,11 @@ def examine(context: DoctorContext) -> Iterator[Finding]:
     yield from run_check(NAME, lambda: _project(context))
     yield from run_check("experiments", lambda: _experiments(context))
     yield from run_check("checkpoints", lambda: _checkpoints(context))
+    if objection := selection.objection(context.environment):
+        yield failed("options", *objection, USAGE)
+    if variable := loopback.proxy(context.environment):
+        advice = f"for plain pulumi, add {loopback.ADDRESS} to no_proxy: its program needs that"
+        yield passed("proxy", f"{variable} is set: pic reaches the engine without it", advice)
 
 
 def _project(context: DoctorContext) -> Iterator[Finding]:

@@ -128,7 +128,8 @@ def past_of(
     url = history.backend_url(Path.cwd(), environment)
     reading = backend.read(url, PROJECT, stack.rpartition("/")[2], last)
     said = [*reading.remarks, *remarks]
-    return past.tell(reading.deployments, reading.happenings, register, said)
+    known = past.tell(reading.deployments, reading.happenings, register, said, reading.unmade)
+    return replace(known, older=reading.older)
 
 
 def _register(config: StackConfig, environment: Mapping[str, str], remarks: list[str]) -> Register:
@@ -152,10 +153,12 @@ def _only(known: Past, host: str) -> Past:
     Raises:
         SettingsError: Nothing is known about it.
     """
-    found = past.of_host(known, host.lower().rstrip("."))
-    if found.happenings:
+    name = host.lower().rstrip(".")
+    found = past.of_host(known, name)
+    if found.happenings or past.never_made(name) in known.remarks:
         return found
     shown = visible(host[:LONGEST_SHOWN])
     near = get_close_matches(host[:LONGEST_SHOWN], sorted(known.hosts), n=MOST_NEAR)
     hint = f"; the nearest are {', '.join(map(visible, near))}" if near else ""
-    raise SettingsError([f"nothing is known about {shown}{hint}. {report.horizon(known)}"])
+    unknown = f"nothing is known about {shown}{hint}. {report.horizon(known)}"
+    raise SettingsError([unknown, *map(visible, known.remarks)])

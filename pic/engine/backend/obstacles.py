@@ -34,6 +34,9 @@ _HOSTS = "|".join(f'::{re.escape(it)}::[^"]*' for it in (_OBJECT_TYPE, PUBLIC_TY
 _OTHER_URN = f'"urn":\\s*"urn:pulumi:[^:]*::[^:]*(?=::)(?!(?:{_BOOKKEEPING}|{_HOSTS})")'.encode()
 # The CLI follows the first with a report for its makers, and a stack trace.
 _DAMAGED, _UNREADABLE = "snapshot integrity", "failed to load checkpoint"
+# What the decoders of a plain and of a compressed file say.
+_NOT_WHOLE = re.compile(r"json|\bEOF\b|invalid (character|header|input)|gzip:", re.IGNORECASE)
+KEY_VARIABLES = "PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE"
 
 
 @frozen
@@ -105,11 +108,29 @@ def damaged(stack: str, cause: str) -> tuple[str, str]:
     )
 
 
+def renamed(stack: str, label: str) -> tuple[str, str]:
+    """Return what is wrong with a stack whose state has an earlier stack label, and the remedy."""
+    earlier = label.partition(".")[2]
+    return (
+        f"stack {stack} was renamed from {earlier}, and its hosts still bear that name",
+        f"run pulumi config set --stack {stack} pic:adoptFrom {earlier}, and then deploy again"
+        " (docs/moving-a-stack.md)",
+    )
+
+
 def diagnosis(stack: str, complaint: str) -> tuple[str, str] | None:
-    """Return what is wrong and the remedy, if the CLI complains about a damaged state."""
+    """Return what is wrong and the remedy, if the CLI complains about a state or its key."""
+    stack = stack.rpartition("/")[2]
+    if "incorrect passphrase" in complaint:
+        return (
+            "the passphrase is wrong: it is not the one of this stack",
+            f"set {KEY_VARIABLES} to the passphrase that the stack was made with. If nobody has it"
+            " any more, remove the line encryptionsalt from the stack file, and deploy with a new"
+            " one (docs/backends.md)",
+        )
     if _DAMAGED in complaint:
         return damaged(stack, "it fails the integrity check of Pulumi")
-    if _UNREADABLE in complaint and "JSON" in complaint.upper():
+    if _UNREADABLE in complaint and _NOT_WHOLE.search(complaint):
         return (
             f"the state of stack {stack} is damaged (its file is not whole)",
             f"move .pulumi/stacks/pic/{stack}.json out of the backend, and run pic up, which finds"

@@ -8,25 +8,26 @@ import json
 import re
 import zlib
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 
 from pic.core.errors import EngineError
 from pic.core.json_values import Raw, mapping, text
 from pic.core.model import HttpConfig, Spec, Target
+from pic.core.register import HostEntry
 from pic.engine.backend import state, stores
 from pic.engine.backend.state import StackState, StateResource
 from pic.engine.backend.stores import Store
 from pic.pangolin_api import inputs as public
 from pic.planning import changes
-from pic.planning.past import Deployment, Happening, What
+from pic.planning.past import ADOPTED, AFTER_GAP, REASONS, Deployment, Happening, What
 from pic.report.review import access
 from pic.run import provenance
 from pic.run.targets.pangolin_api import access as access_code
-from pic.snapshot import pangolin
+from pic.snapshot import pangolin, register
 
 # Names as in `pic.engine.backend.history`.
-_NAME = r"{}-(\d+)\.(history|checkpoint)\.json(\.gz)?"
+_NAME = r"{}-(\d+)\.(history|checkpoint)\.json(\.gz|\.zst)?"
 # A state of 10,000 hosts has 60 MB. A file that expands to more is no state of pic.
 LARGEST = 512 * 2**20
 _GZIP = 16 + zlib.MAX_WBITS
@@ -38,11 +39,15 @@ class Reading:
 
     Attributes:
         remarks: What could not be read.
+        older: How many deployments the backend has before the first that was read.
+        unmade: The hosts that a deployment entered in the register, and that no state has.
     """
 
     deployments: list[Deployment] = field(default_factory=list)
     happenings: list[Happening] = field(default_factory=list)
     remarks: list[str] = field(default_factory=list)
+    older: int = 0
+    unmade: set[str] = field(default_factory=set)
 
 
 def read(backend_url: str, project: str, stack: str, most: int) -> Reading:
@@ -63,26 +68,31 @@ def read(backend_url: str, project: str, stack: str, most: int) -> Reading:
                     f" is shown; pulumi stack history --stack {stack} lists them"
                 )
                 return reading
-            _read(store, folder, _entries(store.names(folder), stack, most), reading)
+            entries = list(_entries(store.names(folder), stack).items())
+            reading.older = len(entries[:-most])
+            _read(store, folder, dict(entries[-most:]), reading)
     except EngineError as error:
-        reading.remarks.append(f"the history of the stack cannot be read: {error}")
+        reading.remarks.append(
+            f"the history of the stack cannot be read: {error}. pulumi stack history --stack"
+            f" {stack} lists its deployments"
+        )
     return reading
 
 
-def _entries(names: list[str], stack: str, most: int) -> dict[int, dict[str, str]]:
-    """Return the names of the newest entries by their number and their kind, in their order."""
+def _entries(names: list[str], stack: str) -> dict[int, dict[str, str]]:
+    """Return the names of the entries by their number and their kind, in their order."""
     pattern, entries = re.compile(_NAME.format(re.escape(stack))), dict[int, dict[str, str]]()
     for name in sorted(names):
         if match := pattern.fullmatch(name):
             entries.setdefault(int(match[1]), {})[match[2]] = name
-    return {number: entries[number] for number in sorted(entries)[-most:]}
+    return {number: entries[number] for number in sorted(entries)}
 
 
 def _read(
     store: Store, folder: str, entries: Mapping[int, Mapping[str, str]], reading: Reading
 ) -> None:
     before: StackState | None = None
-    unreadable = 0
+    unread, is_after_gap = list[Mapping[str, str]](), False
     for number, names in entries.items():
         try:
             info = _document(store, folder, names.get("history", ""))
@@ -90,17 +100,51 @@ def _read(
             deployment = _deployment(number, info)
             known = StackState() if before is None and _is_first(info) else before
             did = list(_between(known, after, deployment) if known else _earlier(after))
+            absent = _absent(after)
         except (ValueError, zlib.error):
-            unreadable += 1
+            unread.append(names)
+            reading.older += before is None
+            is_after_gap = before is not None
             continue
+        did = [_explained(it, absent.get(it.host), is_after_gap=is_after_gap) for it in did]
+        reading.unmade |= {host for host, entry in absent.items() if not entry.gone}
         reading.deployments.append(deployment)
         reading.happenings += did
-        before = after
-    if unreadable:
-        noun = "deployment" if unreadable == 1 else "deployments"
-        reading.remarks.append(
-            f"{unreadable} {noun} cannot be read; the next readable one shows what they did"
+        before, is_after_gap = after, False
+    reading.unmade -= {it.host for it in reading.happenings if not it.is_record}
+    if unread:
+        reading.remarks.append(_unread(unread))
+
+
+def _unread(entries: list[Mapping[str, str]]) -> str:
+    noun = "deployment" if len(entries) == 1 else "deployments"
+    remark = f"{len(entries)} {noun} cannot be read; the next readable one shows what they did"
+    if any(name.endswith(".zst") for names in entries for name in names.values()):
+        return (
+            f"{remark}. pic does not read zstd: set PULUMI_DIY_BACKEND_GZIP in place of"
+            " PULUMI_DIY_BACKEND_ZSTD. pulumi stack history lists them"
         )
+    return remark
+
+
+def _absent(after: StackState) -> dict[str, HostEntry]:
+    """Return what the register of a state says of the hosts that the state does not have."""
+    # To decode all entries would double the time for a large stack.
+    rests = (
+        {**it, "data": {key: data[key] for key in data.keys() - after.resources.keys()}}
+        for it in after.config_maps
+        if (data := mapping(it.get("data"), "data"))
+    )
+    return {host: it for each in register.read(rests).values() for host, it in each.hosts.items()}
+
+
+def _explained(happening: Happening, entry: HostEntry | None, *, is_after_gap: bool) -> Happening:
+    """Add why a host went, and the doubt which deployment did something."""
+    if is_after_gap and happening.deployment:
+        return replace(happening, remark=AFTER_GAP)
+    if entry and entry.gone_by and happening.what is What.REMOVED and not happening.is_record:
+        return replace(happening, remark=REASONS[entry.gone_by])
+    return happening
 
 
 def _document(store: Store, folder: str, name: str) -> Raw:
@@ -134,11 +178,11 @@ def _is_first(info: Raw) -> bool:
 
 def _deployment(number: int, info: Raw) -> Deployment:
     metadata = mapping(info.get("environment"), "environment")
-    told = provenance.read(
-        text(info.get("message")), {key: text(value) for key, value in metadata.items()}
-    )
-    time = _time(info.get("startTime"))
-    return Deployment(number, time, text(info.get("result"))[: provenance.LONGEST], *told)
+    message = text(info.get("message"))
+    told = provenance.read(message, {key: text(value) for key, value in metadata.items()})
+    time, result = _time(info.get("startTime")), text(info.get("result"))[: provenance.LONGEST]
+    inferred = told.actor != provenance.read(message, {}).actor
+    return Deployment(number, time, result, *told, inferred)
 
 
 def _time(seconds: object) -> str:
@@ -163,7 +207,12 @@ def _earlier(after: StackState) -> Iterator[Happening]:
 def _between(before: StackState, after: StackState, deployment: Deployment) -> Iterator[Happening]:
     """Yield what a deployment did, sorted by host."""
     for host in sorted(before.resources.keys() | after.resources.keys()):
-        if happening := _of_host(host, before, after, deployment):
+        happening = _of_host(host, before, after, deployment)
+        if happening and happening.what is What.EXPOSED and after.resources[host].imported:
+            # Another run exposed it: one with another backend, or one that was killed.
+            yield Happening("", host, What.EXPOSED, happening.place)
+            yield replace(happening, what=What.CHANGED, remark=ADOPTED)
+        elif happening:
             yield happening
     for name in sorted(before.records.keys() | after.records.keys()):
         old, new = before.records.get(name), after.records.get(name)

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import field
 
+from pic.core import names
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
 from pic.core.model import KIND, OBJECT, PUBLIC_TYPE, RECORD_TYPE
@@ -24,12 +25,14 @@ class StateResource:
         key: Namespace and name of its object, or of what the register calls its host.
         inputs: The object as the last deployment declared it.
         published: The id of a resource in Pangolin itself; 0 for an object in the cluster.
+        imported: Whether it was declared as something that is live already.
     """
 
     urn: str
     key: tuple[str, str]
     inputs: Raw
     published: int = 0
+    imported: bool = field(default=False, compare=False)
 
     @property
     def identity(self) -> int | tuple[str, str]:
@@ -64,6 +67,8 @@ class StackState:
         inputs: What the last deployment declared, of all resources, by URN.
         engine: The version of the CLI that wrote it.
         is_settled: Whether the engine has nothing left to finish, such as a replacement.
+        pending: How many operations a killed run has begun, and not ended; 0 if one of them is
+            about a resource of others, which only the user can judge.
         obstacles: What keeps pic from running the engine on it. Resources of others are in
             `inputs` too, and nowhere else.
     """
@@ -77,6 +82,24 @@ class StackState:
     engine: str = field(default="", compare=False)
     is_settled: bool = field(default=False, compare=False)
     obstacles: Obstacles = field(default=Obstacles(), compare=False)
+    pending: int = field(default=0, compare=False)
+
+    @property
+    def config_maps(self) -> list[Raw]:
+        """The ConfigMaps of the register, as the last deployment declared them."""
+        return [mapping(self.inputs.get(urn), "inputs") for urn in self.buckets.values()]
+
+    def former_label(self, *own: str) -> str:
+        """Return the stack label that the register in this state has, unless it is one of these.
+
+        `pulumi stack rename` keeps the state, so that is the label from before a rename.
+        """
+        metadata = (mapping(it.get("metadata"), "metadata") for it in self.config_maps)
+        labels = {
+            text(mapping(it.get("labels"), "labels").get(names.STACK_LABEL)) for it in metadata
+        }
+        labels.discard("")
+        return min(labels, default="") if labels.isdisjoint(own) else ""
 
     @property
     def unmarked_hosts(self) -> frozenset[str]:
@@ -124,7 +147,14 @@ def read(export: Raw) -> StackState:
         and not deployment.get("pending_operations")
         and all(map(_UNFINISHED.isdisjoint, entries)),
         obstacles=found,
+        pending=_pending(deployment, entries),
     )
+
+
+def _pending(deployment: Raw, entries: Sequence[Raw]) -> int:
+    operations = sequence(deployment.get("pending_operations") or [], "pending_operations")
+    begun = [mapping(mapping(it, "operation").get("resource"), "resource") for it in operations]
+    return 0 if not begun or obstacles.of([*entries, *begun]).resources else len(begun)
 
 
 def without(exported: Raw, urns: Collection[str]) -> Raw:
@@ -161,4 +191,6 @@ def _resource(entry: Raw) -> StateResource:
     name = text(inputs.get(OBJECT)) if is_public else number
     published = int(number) if is_public and number.isdecimal() else 0
     namespace, _, name = name.partition("/")
-    return StateResource(text(entry.get("urn")), (namespace, name), inputs, published)
+    return StateResource(
+        text(entry.get("urn")), (namespace, name), inputs, published, bool(entry.get("importID"))
+    )

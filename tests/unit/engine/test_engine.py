@@ -258,7 +258,7 @@ def test_a_preview_returns_the_steps_that_up_would_take() -> None:
 @pytest.mark.parametrize(
     ("answer", "message"),
     [
-        (CliAnswer(err="error: incorrect passphrase\n", code=255), "incorrect passphrase"),
+        (CliAnswer(err="error: access denied\n", code=255), "access denied"),
         (CliAnswer(), "summary event never found"),
     ],
 )

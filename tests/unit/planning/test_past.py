@@ -55,3 +55,11 @@ def test_clocks_that_differ_are_a_remark() -> None:
 
     (remark,) = told.remarks
     assert remark.startswith("the clocks of the machines that deployed differ")
+
+
+def test_the_first_date_does_not_get_the_access_of_an_entry_that_changed_since() -> None:
+    told = past.tell([], [], register([entry(A, sso=True, serial=2)]))
+
+    assert [(it.time, it.what, it.access) for it in told.happenings] == [
+        (JANUARY, What.EXPOSED, "")
+    ]

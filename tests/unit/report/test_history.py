@@ -32,7 +32,7 @@ def test_the_text_has_one_line_for_each_happening_and_says_how_far_back_it_goes(
         f"{TIME} =cmd()\\u001b[31m\\u202e removed @x -",
     ]
     assert remark == "one\\u001b remark"
-    assert horizon.startswith(f"2 deployments since {TIME}. The backend keeps no older ones")
+    assert horizon.startswith(f"2 deployments since {TIME}. The backend has no older ones")
 
 
 def test_nothing_is_said_plainly() -> None:
@@ -53,6 +53,7 @@ def test_the_json_has_the_same_content() -> None:
         "time": TIME,
         "result": "failed",
         "actor": "alice",
+        "inferred": False,
         "commit": "0123456789abcdef",
         "pipeline": "https://ci/1",
         "acknowledged": "3f1c",
@@ -66,3 +67,14 @@ def test_no_cell_of_the_csv_is_a_formula() -> None:
 
     assert tuple(rows[0]) == history.COLUMNS
     assert (rows[2]["host"], rows[2]["actor"]) == ("'=cmd()\\u001b[31m\\u202e", "'@x")
+
+
+def test_an_inferred_actor_is_marked() -> None:
+    guessed = Happening(TIME, "a", What.EXPOSED, deployment=Deployment(1, actor="c", inferred=True))
+
+    assert history.row(guessed)["BY"] == "perhaps c (the last committer)"
+    assert next(csv.DictReader(io.StringIO(history.as_csv(Past((guessed,))))))["inferred"] == "true"
+
+
+def test_the_footer_counts_the_deployments_that_were_not_read() -> None:
+    assert "The backend has 3 more, which pic has not read" in history.horizon(Past((), 1, older=3))

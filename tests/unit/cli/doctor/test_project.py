@@ -166,3 +166,11 @@ def test_without_a_stack_file_the_stack_is_unknown(checkout: FakeCheckout) -> No
             )
         ],
     )
+
+
+def test_a_proxy_and_a_variable_that_skips_steps_are_named(checkout: FakeCheckout) -> None:
+    found = findings(checkout, http_proxy="http://proxy.example", PULUMI_OPTION_TARGET="urn")
+
+    assert "add 127.0.0.1 to no_proxy" in found["proxy"].remedy
+    assert found["options"].remedy.startswith("unset PULUMI_OPTION_TARGET")
+    assert (found["proxy"].is_failure, found["options"].is_failure) == (False, True)

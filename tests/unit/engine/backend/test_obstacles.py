@@ -132,6 +132,11 @@ def test_a_state_without_its_stack_gets_the_remedy() -> None:
             f"(it fails the integrity check of Pulumi): {REPAIR}",
         ),
         (
+            "error: failed to load checkpoint: unexpected EOF",
+            "(its file is not whole): move .pulumi/stacks/pic/prod.json out of the backend, and run"
+            " pic up, which finds what is live again (docs/lost-state.md)",
+        ),
+        (
             "error: failed to load checkpoint: place 1: unexpected end of JSON input",
             "(its file is not whole): move .pulumi/stacks/pic/prod.json out of the backend, and run"
             " pic up, which finds what is live again (docs/lost-state.md)",

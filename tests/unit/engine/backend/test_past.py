@@ -6,12 +6,18 @@ from pathlib import Path
 
 import pytest
 
+from pic.core import names
 from pic.core.model import PUBLIC_TYPE
+from pic.core.register import GoneBy, HostEntry
 from pic.engine.backend import past
 from pic.planning.changes import FieldChange
-from pic.planning.past import Deployment, Happening, What
+from pic.planning.past import ADOPTED, AFTER_GAP, Deployment, Happening, What, never_made, tell
+from pic.report.history import row
+from pic.run.register import TYPE as CONFIG_MAP
+from pic.snapshot import register as stored
 from tests.support import histories
 from tests.support.deployed import A, B, wanted
+from tests.support.memories import entry, register
 
 FIRST = {"create": 3}
 
@@ -23,7 +29,9 @@ def read(root: Path, most: int = 50) -> past.Reading:
 def made(number: int, **fields: str) -> Deployment:
     """Return a deployment, by default of the committer that git names."""
     told = {"actor": "carol", "commit": "0123456789abcdef", **fields}
-    return Deployment(number, f"2026-01-01T00:0{number}:00Z", "succeeded", **told)
+    return Deployment(
+        number, f"2026-01-01T00:0{number}:00Z", "succeeded", **told, inferred="actor" not in fields
+    )
 
 
 def test_each_deployment_says_what_it_exposed_changed_moved_and_removed(tmp_path: Path) -> None:
@@ -147,14 +155,14 @@ def test_a_host_in_pangolin_itself_changes_as_well(tmp_path: Path) -> None:
     for number, sso in ((1, True), (2, False)):
         histories.write(tmp_path, number, counts=FIRST)
         target = {"siteId": 1, "ip": "web", "port": 80, "method": "http"}
-        entry = {
+        public = {
             "urn": f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::{A}",
             "type": PUBLIC_TYPE,
             "id": "7",
             "inputs": {"object": "prod/pic-a", "sso": sso, "targets": [target]},
         }
         path = tmp_path / histories.FOLDER / f"prod-{number}.checkpoint.json"
-        path.write_text(json.dumps({"checkpoint": {"latest": {"resources": [entry]}}}))
+        path.write_text(json.dumps({"checkpoint": {"latest": {"resources": [public]}}}))
 
     told = [(it.what, it.place, it.access, it.fields) for it in read(tmp_path).happenings]
 
@@ -167,3 +175,57 @@ def test_a_host_in_pangolin_itself_changes_as_well(tmp_path: Path) -> None:
             (FieldChange("spec.httpConfig.sso", old=True, new=False),),
         ),
     ]
+
+
+def amend(root: Path, number: int, *hosts: HostEntry, **fields: str) -> None:
+    """Give the state after a deployment a register, and each of its resources more fields."""
+    path = root / histories.FOLDER / f"prod-{number}.checkpoint.json"
+    document = json.loads(path.read_text())
+    resources = document["checkpoint"]["latest"]["resources"]
+    for resource in resources:
+        resource.update(fields)
+    for digit, data in stored.data(register(hosts)).items():
+        labels = {names.STACK_LABEL: "pic.prod", names.BUCKET_LABEL: digit}
+        inputs = {"metadata": {"labels": labels}, "data": data}
+        urn = f"urn:pulumi:prod::pic::{CONFIG_MAP}::register-{digit}"
+        resources.append({"urn": urn, "type": CONFIG_MAP, "inputs": inputs})
+    path.write_text(json.dumps(document))
+
+
+def test_a_collected_host_has_its_reason_and_one_that_never_existed_no_row(tmp_path: Path) -> None:
+    gone = [entry(it, gone=made(2).time, gone_by=GoneBy.KUBERNETES) for it in (A, B)]
+    histories.write(tmp_path, 1, wanted(A), counts=FIRST)
+    amend(tmp_path, 1, entry(A), entry(B))
+    histories.write(tmp_path, 2, message="pic\n\nActor: alice")
+    amend(tmp_path, 2, *gone)
+
+    reading = read(tmp_path)
+    told = tell(reading.deployments, reading.happenings, register(gone), (), reading.unmade)
+
+    assert [(it.host, it.what) for it in told.happenings] == [(A, What.REMOVED), (A, What.EXPOSED)]
+    assert row(told.happenings[0])["BY"].startswith(
+        "Kubernetes deleted it together with its Ingress; noticed by alice"
+    )
+    assert told.remarks == (never_made(B),)
+
+
+def test_who_adopts_a_host_has_not_exposed_it(tmp_path: Path) -> None:
+    histories.write(tmp_path, 1, wanted(A), counts=FIRST)
+    amend(tmp_path, 1, importID="prod/pic-a")
+
+    told = [(it.what, it.deployment, it.remark) for it in read(tmp_path).happenings]
+
+    assert told == [(What.EXPOSED, None, ""), (What.CHANGED, made(1), ADOPTED)]
+
+
+def test_zstd_is_named_and_the_next_deployment_is_not_credited_for_sure(tmp_path: Path) -> None:
+    histories.write(tmp_path, 1, counts=FIRST)
+    for kind in ("history", "checkpoint"):
+        (tmp_path / histories.FOLDER / f"prod-2.{kind}.json.zst").write_bytes(b"\x28\xb5\x2f\xfd")
+    histories.write(tmp_path, 3, wanted(A))
+
+    reading = read(tmp_path)
+
+    assert "pic does not read zstd: set PULUMI_DIY_BACKEND_GZIP" in reading.remarks[0]
+    assert [it.remark for it in reading.happenings] == [AFTER_GAP]
+    assert [read(tmp_path, most).older for most in (1, 2, 3)] == [2, 2, 0]

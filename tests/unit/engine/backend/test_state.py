@@ -84,3 +84,13 @@ def test_24_the_state_has_the_markers_of_records_and_the_hosts_without_one() -> 
 
     assert [record.marker for record in stack_state.records.values()] == ["k8s:c.s", ""]
     assert stack_state.unmarked_hosts == {B}
+
+
+def test_a_pending_creation_of_others_is_not_for_pic_to_drop() -> None:
+    def pending(*kinds: str) -> int:
+        begun = [{"resource": {"urn": f"urn:pulumi:a::pic::{it}::b", "type": it}} for it in kinds]
+        return state.read({"deployment": {"pending_operations": begun}}).pending
+
+    own = "pangolin:index:PublicResource"
+
+    assert (pending(), pending(own), pending(own, "aws:s3:Bucket")) == (0, 1, 0)

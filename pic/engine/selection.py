@@ -1,0 +1,72 @@
+"""Recognises a run in which the engine may skip steps, by `--target` or `--exclude`.
+
+The engine answers a step that it skips like one that it has done, so only its options tell.
+"""
+
+import re
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
+
+from pic.core.errors import SettingsError
+from pic.core.model import Plan
+from pic.planning import forms
+
+# The CLI takes each of its flags from a variable too.
+_LISTS = ("EXCLUDE", "TARGET", "TARGET_REPLACE")
+_SWITCHES = ("EXCLUDE_PROTECTED", "PREVIEW_ONLY")
+_FLAG = re.compile(r"--target|--exclude|-[dfjy]*t")
+
+
+def variables(environment: Mapping[str, str]) -> list[str]:
+    """Return the variables that make the engine skip steps."""
+    values = {name: environment.get(f"PULUMI_OPTION_{name}", "") for name in (*_LISTS, *_SWITCHES)}
+    return [
+        f"PULUMI_OPTION_{name}"
+        for name, value in values.items()
+        if (value if name in _LISTS else value.lower() in ("1", "true"))
+    ]
+
+
+def objection(environment: Mapping[str, str]) -> tuple[str, str] | None:
+    """Return why pic does not drive the engine in an environment, and the remedy."""
+    named = " and ".join(variables(environment))
+    if not named:
+        return None
+    return (
+        f"with {named}, the engine would skip steps that pic reports as done",
+        f"unset {named}, or use plain pulumi for a part of the stack",
+    )
+
+
+def refuse(environment: Mapping[str, str]) -> None:
+    """Refuse such a variable: to drop it would deploy what someone has excluded.
+
+    Raises:
+        SettingsError: One is set.
+    """
+    if found := objection(environment):
+        raise SettingsError([": ".join(found)])
+
+
+def may_skip(words: Sequence[str] | None, environment: Mapping[str, str]) -> bool:
+    """Say whether a plain `pulumi up` may skip steps.
+
+    Args:
+        words: Its command line; None if the system does not show it.
+        environment: Its environment.
+    """
+    return words is None or any(map(_FLAG.match, words)) or bool(variables(environment))
+
+
+def unsettled(plan: Plan, hosts: Collection[str]) -> Plan:
+    """Return a plan whose register makes every verb read these hosts from Pangolin.
+
+    Otherwise the register vouches for what the list of Pangolin does not show, such as a block.
+    """
+    if plan.register is None:
+        return plan
+    entries = {
+        host: replace(entry, form=forms.UNSETTLED) if entry.form and host in hosts else entry
+        for host, entry in plan.register.hosts.items()
+    }
+    return replace(plan, register=replace(plan.register, hosts=entries))

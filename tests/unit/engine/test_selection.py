@@ -1,0 +1,46 @@
+"""Tests which runs may skip steps, and that no such run vouches for a deployment."""
+
+import asyncio
+
+import pulumi
+import pytest
+
+from pic.core.errors import SettingsError
+from pic.engine import selection, stack_outputs
+
+
+@pytest.mark.parametrize(
+    ("words", "environment", "skips"),
+    [
+        (("up", "--yes", "--stack", "test", "-s", "t"), {}, False),
+        (("up",), {"PULUMI_OPTION_EXCLUDE": "", "PULUMI_OPTION_PREVIEW_ONLY": "false"}, False),
+        (("up", "--exclude=urn"), {}, True),
+        (("up", "--target-replace", "urn"), {}, True),
+        (("up", "-yt", "urn"), {}, True),
+        (("up",), {"PULUMI_OPTION_TARGET": "urn"}, True),
+        (None, {}, True),
+    ],
+)
+def test_flags_variables_and_a_hidden_command_line_may_skip(words, environment, skips) -> None:
+    assert selection.may_skip(words, environment) is skips
+
+
+@pytest.mark.parametrize("name", ["EXCLUDE", "TARGET", "TARGET_REPLACE", "PREVIEW_ONLY"])
+def test_a_variable_that_skips_steps_is_refused_by_name(name: str) -> None:
+    with pytest.raises(SettingsError, match=f"unset PULUMI_OPTION_{name},"):
+        selection.refuse({f"PULUMI_OPTION_{name}": "true"})
+
+
+@pytest.mark.parametrize(("failed", "outputs"), [((), {}), (("a.example.com",), {"digest": ""})])
+def test_any_failure_withdraws_the_digest(monkeypatch, failed, outputs) -> None:
+    exported = {}
+    monkeypatch.setattr(pulumi, "export", exported.__setitem__)
+
+    async def registering() -> frozenset[str]:
+        return frozenset(failed)
+
+    loop = asyncio.new_event_loop()
+    loop.run_until_complete(stack_outputs.vouching(registering()))
+    loop.close()
+
+    assert exported == outputs
