@@ -92,14 +92,15 @@ class StackState:
     def former_label(self, *own: str) -> str:
         """Return the stack label that the register in this state has, unless it is one of these.
 
-        `pulumi stack rename` keeps the state, so that is the label from before a rename.
+        `pulumi stack rename` keeps the state, so that is the label from before a rename. Only
+        hosts bear it: DNS records are known by the id of the stack.
         """
         metadata = (mapping(it.get("metadata"), "metadata") for it in self.config_maps)
         labels = {
             text(mapping(it.get("labels"), "labels").get(names.STACK_LABEL)) for it in metadata
         }
         labels.discard("")
-        return min(labels, default="") if labels.isdisjoint(own) else ""
+        return min(labels, default="") if self.resources and labels.isdisjoint(own) else ""
 
     @property
     def unmarked_hosts(self) -> frozenset[str]:
