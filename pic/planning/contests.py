@@ -2,7 +2,8 @@
 
 Several Ingresses of one namespace may share a host. Of several namespaces only one gets it: the one
 that has it by the register and the live objects, else the one with the oldest Ingress (ADR 6). So
-neither the order of a listing nor a newcomer can take a host away from its owner.
+neither the order of a listing nor a newcomer can take a host away from its owner. Only an
+acknowledgement can (`pic.planning.handover`).
 """
 
 from collections import defaultdict
@@ -10,7 +11,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pic.core.model import LiveResource
 from pic.core.notices import Reason
+from pic.planning import handover
 from pic.planning.claims import Claim, Contest
+from pic.planning.handover import Offer
 from pic.planning.inventory import Inventory
 from pic.planning.memory import Memory
 from pic.planning.notice_log import NoticeLog, Problem
@@ -24,6 +27,7 @@ def settle(
     for claim in claims:
         by_host[claim.host].append(claim)
     made_for = {_wanted_key(claim): host for host in by_host for claim in by_host[host]}
+    given = memory.limits.settings.acknowledge.split(",")
     for host in sorted(by_host):
         contenders = sorted(by_host[host], key=lambda claim: claim.ingress.age)
         contenders = list(_without_intruders(contenders, notices))
@@ -45,14 +49,18 @@ def settle(
         # entry that someone has edited gains nothing.
         known = entry and (entry.namespace in incumbents or not inventory.ours_for(host))
         first = entry.namespace if entry and known else ""
-        yield _decide(host, contenders, incumbents, first, notices)
+        offers = list(handover.offers(entry, contenders, memory)) if entry and known else []
+        if taken := next((it for it in offers if it.digest in given), None):
+            yield _hand_over(contenders, incumbents, taken, notices)
+        else:
+            yield _decide(contenders, incumbents, first, offers, notices)
 
 
 def _refuse_unseen(claims: Sequence[Claim], stack: str, notices: NoticeLog) -> None:
     host = claims[0].host
     message = f"stack {stack} exposes {host}, by its register: remove it there, or use another host"
     for claim in claims:
-        notices.refuse(claim.ingress, host, Problem(Reason.HOST_CONFLICT, message, host))
+        _refuse(claim, message, notices)
 
 
 def _without_intruders(claims: Sequence[Claim], notices: NoticeLog) -> Iterator[Claim]:
@@ -62,7 +70,7 @@ def _without_intruders(claims: Sequence[Claim], notices: NoticeLog) -> Iterator[
         source, host = claim.ingress, claim.host
         if source.home != source.namespace and (owner := direct.get(source.home)):
             message = f"{host} goes to {owner.about.title}, because the Gateway is in its namespace"
-            notices.refuse(source, host, Problem(Reason.HOST_CONFLICT, message, host))
+            _refuse(claim, message, notices)
         else:
             yield claim
 
@@ -71,11 +79,25 @@ def _wanted_key(claim: Claim) -> tuple[str, str]:
     return claim.ingress.home, claim.object_name
 
 
+def _hand_over(
+    claims: Sequence[Claim],
+    incumbents: Mapping[str, LiveResource],
+    offer: Offer,
+    notices: NoticeLog,
+) -> Contest:
+    winner = next(it.ingress for it in claims if it.ingress.home == offer.namespace)
+    message = f"{claims[0].host} goes to {winner.about.title}, because {offer.why}"
+    for claim in claims:
+        if claim.ingress.home != winner.home:
+            _refuse(claim, message, notices)
+    return _contest(claims, winner.home, incumbents)
+
+
 def _decide(
-    host: str,
     claims: Sequence[Claim],
     incumbents: Mapping[str, LiveResource],
     first: str,
+    offers: Sequence[Offer],
     notices: NoticeLog,
 ) -> Contest:
     """Give the host to the oldest claim of an incumbent's namespace, else to the oldest of all.
@@ -83,10 +105,10 @@ def _decide(
     An Ingress that is being deleted comes last.
 
     Args:
-        host: The contested host.
         claims: All claims, the oldest first.
         incumbents: Our live objects for the host, by their namespace.
         first: The namespace that has the host by the register; empty for none.
+        offers: The moves that an acknowledgement would let through.
         notices: Gets a notice for each claim that loses.
     """
 
@@ -107,10 +129,19 @@ def _decide(
     why = "its namespace already has it" if owns(ranked[0]) else precedes
     if not owns(ranked[0]) and winner.age > min(claim.ingress.age for claim in claims):
         why = "the older Ingress is being deleted"
-    message = f"{host} goes to {winner.about.title}, because {why}"
+    message = f"{claims[0].host} goes to {winner.about.title}, because {why}"
+    advised = {it.namespace: f"{message}. {it.advice}" for it in offers}
     for claim in claims:
         if claim.ingress.home != winner.home:
-            notices.refuse(claim.ingress, host, Problem(Reason.HOST_CONFLICT, message, host))
-    winners = tuple(claim for claim in claims if claim.ingress.home == winner.home)
-    live = incumbents.get(winner.home)
-    return Contest(host, winners, None if live is None or live.going else live)
+            _refuse(claim, advised.get(claim.ingress.home, message), notices)
+    return _contest(claims, winner.home, incumbents)
+
+
+def _refuse(claim: Claim, message: str, notices: NoticeLog) -> None:
+    notices.refuse(claim.ingress, claim.host, Problem(Reason.HOST_CONFLICT, message, claim.host))
+
+
+def _contest(claims: Sequence[Claim], home: str, incumbents: Mapping[str, LiveResource]) -> Contest:
+    winners = tuple(claim for claim in claims if claim.ingress.home == home)
+    live = incumbents.get(home)
+    return Contest(claims[0].host, winners, None if live is None or live.going else live)

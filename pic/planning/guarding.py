@@ -4,19 +4,21 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from datetime import datetime
 
 from pic.core.held import Held, Verdict, digest_of_all
-from pic.core.model import KIND, Plan, Record, record_id
+from pic.core.model import KIND, Plan, Record, Resource, record_id
 from pic.core.notices import Notice, Reason, Ref
 from pic.core.register import GoneBy, moment, timestamp
 from pic.planning import changes as comparing
-from pic.planning import holds, known, record_holds, removals
+from pic.planning import guarding_crd, handover, holds, known, record_holds, removals
 from pic.planning.holds import Candidate, HostGuard
 from pic.planning.inventory import Inventory
+from pic.planning.live_form import live_form
 from pic.planning.notice_log import NoticeLog
 from pic.planning.record_holds import RecordCandidate, RecordGuard
 from pic.planning.registering import Registrar
 from pic.planning.request import PlanRequest
 
 _REMOVALS = (Verdict.REMOVED, Verdict.OUTSIDE)
+_SETTING = Ref("Setting", "", "acknowledge")
 
 
 def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
@@ -24,17 +26,23 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
     inventory = Inventory(request.snapshot.live, request.memory)
     resources = {resource.host: resource for resource in plan.resources}
     records = {record_id(record): record for record in plan.records}
+    taken = handover.taken(notices.trail, request.settings.acknowledge)
+    resources |= _unmoved(taken, resources, inventory, notices)
     hosts = HostGuard(request, inventory, resources, trail=notices.trail)
     entries = RecordGuard(request, records, notices.trail)
     candidates: list[Candidate | RecordCandidate] = [*hosts.candidates(), *entries.candidates()]
-    acknowledged = _acknowledged(request, plan, [it.held for it in candidates], notices)
+    held = [it.held for it in candidates]
+    acknowledged = {
+        *_acknowledged(request, plan, held, taken.values(), notices),
+        *(it.digest for it in held if it.host in taken and it.verdict is Verdict.MOVED),
+    }
     judged = candidates
     if moved := _acknowledged_moves(candidates, acknowledged):
         hosts = HostGuard(request, inventory, resources, moved, notices.trail)
         judged = [*hosts.candidates(), *entries.candidates()]
     waiting = [it for it in judged if it.held.digest not in acknowledged]
     of_hosts = [it for it in waiting if isinstance(it, Candidate)]
-    resources = holds.apply(resources, of_hosts)
+    resources = guarding_crd.expressed(request, holds.apply(resources, of_hosts), notices)
     records = record_holds.apply(records, [it for it in waiting if isinstance(it, RecordCandidate)])
     for candidate in waiting:
         notices.put(_notice(candidate))
@@ -54,6 +62,25 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
         no_record_survives=entries.nothing_survives,
         next_change=_next_change(request, waiting),
     )
+
+
+def _unmoved(
+    taken: Mapping[str, str],
+    resources: Mapping[str, Resource],
+    inventory: Inventory,
+    notices: NoticeLog,
+) -> dict[str, Resource]:
+    """Return the hosts that stay as they are, since their new namespace cannot expose them."""
+    staying = {}
+    for host in sorted(taken.keys() - resources.keys()):
+        why = notices.trail.stop_of(host).message
+        message = (
+            f"{taken[host]} does not move {host}, which its new namespace cannot expose: {why}"
+        )
+        notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, _SETTING, message))
+        if lives := inventory.ours_for(host):
+            staying[host] = live_form(lives[0])
+    return staying
 
 
 def _acknowledged_moves(
@@ -82,19 +109,22 @@ def _record_order(item: tuple[str, object]) -> str:
 
 
 def _acknowledged(
-    request: PlanRequest, plan: Plan, held: Sequence[Held], notices: NoticeLog
+    request: PlanRequest,
+    plan: Plan,
+    held: Sequence[Held],
+    taken: Collection[str],
+    notices: NoticeLog,
 ) -> Collection[str]:
     """Return the digests of the changes that the settings acknowledge."""
-    given = set(filter(None, request.settings.acknowledge.split(",")))
+    given = set(filter(None, request.settings.acknowledge.split(","))).difference(taken)
     if not given:
         return ()
     digests = {it.digest for it in held}
     # A digest of a whole run is from a refusal, or from an earlier release of pic.
     of_all = given & {digest_of_all(digests), _digest_of_run(request, plan)}
     for digest in sorted(given - digests - of_all):
-        setting = Ref("Setting", "", "acknowledge")
         message = f"{digest} fits nothing that waits: it was used, or something has changed"
-        notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, setting, message))
+        notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, _SETTING, message))
     return digests if of_all else digests & given
 
 
@@ -126,6 +156,7 @@ def _registrar(
         waiting,
         used,
         keeps_hosts=request.snapshot.silent is not None,
+        keeps_protection=not request.snapshot.schema.protection,
         known=known.after(
             request.memory.stored, request.snapshot.published, request.settings, request.memory.now
         ),

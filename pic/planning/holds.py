@@ -18,8 +18,9 @@ from pic.core.held import Held, Verdict, digest_of
 from pic.core.ingress import Ingress
 from pic.core.model import LiveResource, Resource, Target
 from pic.core.register import GoneBy, HostEntry
-from pic.planning import annotations, departures, removals, weakening
+from pic.planning import annotations, departures, guarding_reasons, handover, removals, weakening
 from pic.planning.annotations import Switch
+from pic.planning.handover import BLOCK, LOGIN
 from pic.planning.inventory import Inventory
 from pic.planning.live_form import live_form
 from pic.planning.registering import entry_of_live, tunnel_of
@@ -28,7 +29,6 @@ from pic.planning.request import PlanRequest
 from pic.planning.trail import Key, Trail
 from pic.planning.weakening import Posture
 
-LOGIN, BLOCK = "login", "access block"
 _PARTS = {"roles": "roles", "users": "users", "emails": "whitelist", "rules": "rules"}
 _ANNOTATIONS = {LOGIN: departures.SSO, BLOCK: departures.BLOCK}
 
@@ -152,6 +152,7 @@ class HostGuard:
                 if self._settings.host_policy is None:
                     places = (_place(entry.namespace, entry), _place(resource.namespace, resource))
                     reason = f"{resource.owners[0].about.title} of another namespace claims it"
+                    reason = reason if live else f"it is gone, and {reason}"
                     yield self._candidate(Verdict.MOVED, entry, places, reason, (None, resource))
             elif not resource.held and _leaves_tunnel(entry.tunnel, tunnel_of(resource)):
                 tunnels = (entry.tunnel, tunnel_of(resource))
@@ -159,17 +160,16 @@ class HostGuard:
                 yield self._candidate(Verdict.MOVED, entry, tunnels, reason, (live, resource))
 
     def _weakened(self, judged: Collection[str]) -> Iterator[Candidate]:
-        for _, resource in self._without(judged):
+        # No acknowledgement decides about what the CRD cannot keep (`pic.planning.guarding_crd`).
+        for _, resource in self._without(judged) if self._snapshot.schema.protection else ():
             entry, live = self._entries[resource.host]
             objects = self._objects(resource)
             entry = entry or next(map(entry_of_live, objects), None)
             lost = entry and _lost_protection(entry, objects, resource)
             if entry and lost:
                 names_ = [_ANNOTATIONS[it] for it in (LOGIN, BLOCK) if it in lost]
-                why = departures.unasked(resource, self._by_key, names_)
-                reason = (
-                    f"no Ingress asks for its {lost} any more{f': {why.text}' if why.text else ''}"
-                )
+                why = guarding_reasons.unasked(resource, self._by_key, names_)
+                reason = f"no Ingress asks for its {lost} any more{why}"
                 reason = departures.of_login(reason, entry, live) if LOGIN in lost else reason
                 change = (lost, _protection(resource))
                 yield self._candidate(Verdict.WEAKENED, entry, change, reason, (live, resource))
@@ -387,11 +387,9 @@ def _place(namespace: str, protected: HostEntry | Resource) -> str:
 
 def _protection(protected: HostEntry | Resource) -> str:
     if isinstance(protected, Resource):
-        flags = protected.spec.has_login, bool(protected.spec.http.block_access)
-    else:
-        flags = protected.has_login, protected.block_access
-    words = [word for word, flag in zip((LOGIN, BLOCK), flags, strict=True) if flag]
-    return " and ".join(words) or "public"
+        spec = protected.spec
+        return handover.protection(login=spec.has_login, block=bool(spec.http.block_access))
+    return handover.protection(login=protected.has_login, block=protected.block_access)
 
 
 def _leaves_tunnel(old: str, new: str) -> bool:

@@ -71,6 +71,7 @@ class RecordGuard:
             if namespace and entry.namespace not in ("", namespace):
                 change = (f"{entry.namespace} ({entry.ip})", f"{namespace} ({record.ip})")
                 reason = f"{record.owners[0].about.title} requests it"
+                reason = reason if name in self._live else f"it is gone, and {reason}"
                 yield self._candidate(Verdict.MOVED, name, change, reason)
 
     def _retargeted(self) -> Iterator[RecordCandidate]:

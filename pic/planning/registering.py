@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import TypeVar
 
 from pic.core.frozen import frozen
-from pic.core.model import LiveResource, Record, Resource, TunnelRef
+from pic.core.model import LiveResource, Plan, Record, Resource, TunnelRef, record_id
 from pic.core.published import Known
 from pic.core.register import (
     BUCKETS,
@@ -42,6 +42,7 @@ class Registrar:
         waiting: The hosts and records with a change that waits.
         used: Those with a change that this run lets through, since it is acknowledged.
         keeps_hosts: Whether the hosts stay as they are, since Pangolin did not answer.
+        keeps_protection: Whether to remember logins and blocks, since the CRD cannot keep them.
         known: What to remember of the organisation in Pangolin.
         pihole: The URL of the Pi-hole that this run has read; empty if it has read none.
     """
@@ -54,6 +55,7 @@ class Registrar:
     waiting: Collection[str] = ()
     used: Collection[str] = ()
     keeps_hosts: bool = False
+    keeps_protection: bool = False
     known: Known | None = None
     pihole: str = ""
 
@@ -96,6 +98,8 @@ class Registrar:
             lives = self.inventory.ours_for(host) if resource.held else ()
             old = self.memory.register.hosts.get(host) if resource.held else None
             http = [resource.spec.http, *(live.spec.http for live in lives)]
+            had = self.memory.entry(host) if self.keeps_protection else None
+            had = had if had and had.namespace == resource.namespace else None
             yield (
                 host,
                 HostEntry(
@@ -105,8 +109,9 @@ class Registrar:
                     _source(resource),
                     # A held host declares only the fields that pic owns, but keeps its tunnel.
                     old.tunnel if old else tunnel_of(resource),
-                    sso=any(it.sso for it in http),
-                    block_access=any(it.block_access for it in http),
+                    sso=any(it.sso for it in http) or bool(had and had.sso),
+                    block_access=any(it.block_access for it in http)
+                    or bool(had and had.block_access),
                     form=self._form(resource) if self.settings.publishes else "",
                     access=resource.spec.access.kept,
                     tenants=resource.tenants or (old.tenants if old else ()),
@@ -224,6 +229,22 @@ def _by_bucket(entries: Mapping[str, Entry]) -> dict[str, dict[str, Entry]]:
     for name, entry in entries.items():
         buckets.setdefault(bucket_of(entry.host), {})[name] = entry
     return buckets
+
+
+def with_records_left(plan: Plan, stored: Register, left: Collection[Record]) -> Plan:
+    """Return a plan whose register keeps the entries of records that the run cannot delete.
+
+    An entry that is gone proves nothing without the state, so no later run would delete them.
+    """
+    if plan.register is None:
+        return plan
+    kept = {
+        name: stored.records[name] for name in stored.records.keys() & set(map(record_id, left))
+    }
+    digits = {bucket_of(entry.host) for entry in kept.values()}
+    buckets = {**{digit: stored.buckets[digit] for digit in digits}, **plan.register.buckets}
+    records = {**plan.register.records, **kept}
+    return replace(plan, register=replace(plan.register, records=records, buckets=buckets))
 
 
 def changed_buckets(planned: Register | None, stored: Register) -> tuple[str, ...]:

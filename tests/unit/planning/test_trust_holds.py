@@ -42,8 +42,8 @@ WEAK = held(Verdict.WEAKENED, OWNED, ("login", "public"), NO_LOGIN)
 RESERVED = Notice(
     Reason.HELD,
     Ref("Ingress", "evil", "web"),
-    f"{A} is kept for prod (login): Ingress evil/web of another namespace claims it. This waits"
-    " for an acknowledgement",
+    f"{A} is kept for prod (login): it is gone, and Ingress evil/web of another namespace claims"
+    " it. This waits for an acknowledgement",
     A,
 )
 
@@ -54,7 +54,8 @@ def test_01_a_host_without_its_object_is_not_exposed_in_another_namespace(
 ) -> None:
     planned = plan(cluster([ATTACKER], (), [remembered]))  # type: ignore[list-item]
 
-    assert (planned.resources, planned.held, planned.notices) == ((), (MOVE,), (RESERVED,))
+    gone = replace(MOVE, reason=f"it is gone, and {MOVE.reason}")
+    assert (planned.resources, planned.held, planned.notices) == ((), (gone,), (RESERVED,))
 
 
 def test_01_the_owner_who_comes_back_gets_the_host_although_the_other_claim_is_older() -> None:

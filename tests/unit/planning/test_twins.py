@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from pic.core.model import LiveRecord, Plan, Snapshot
+from pic.core.model import LiveRecord, Plan, Record, Snapshot
 from pic.core.published import Known
 from pic.core.register import GoneBy, RecordEntry, Register, RegisterStatus, StateMemory
 from pic.pangolin_api import naming
-from pic.planning import guard
+from pic.planning import guard, registering
 from pic.run import planning, stack_config
 from pic.settings.parse import Settings, TargetName
 from tests.support import memories
@@ -84,6 +84,17 @@ def test_a_record_that_this_stack_alone_has_goes(
 
 def test_the_stack_that_is_taken_over_keeps_what_this_one_does_not_ask_for() -> None:
     assert not is_removed(None, register(LIVE), None, adopt_from="copy")
+
+
+def test_a_record_that_a_run_without_state_has_left_goes_with_the_next() -> None:
+    stored, records = register(LIVE), (LiveRecord("a.lan", IP, ours=True),)
+    snapshot = Snapshot(CLUSTER, records=records, registers={"pic.prod": stored}, now=NOW)
+    plan = planning.plan_for(stack_config.of("prod", SETTINGS), snapshot)
+
+    left = registering.with_records_left(plan, stored, [Record("a.lan", IP, ())])
+
+    assert plan.register.records[LIVE.record] == GONE
+    assert is_removed(left.register.records[LIVE.record], None, LACKS)
 
 
 def test_what_stays_has_one_notice() -> None:
