@@ -17,7 +17,7 @@ from dataclasses import field
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.frozen import frozen
 from pic.core.model import Family, LiveRecord, Maker
-from pic.pihole.lines import Line, address_of, is_ours, name_of, parse, shared_line
+from pic.pihole.lines import Line, address_of, is_ours, name_of, parse, shared_line, written_names
 from pic.pihole.protocol import RecordEdit
 from pic.planning import foreign_records, hosts
 from pic.settings.field import TakeOver
@@ -50,7 +50,8 @@ class Rules:
     def maker(self, line: Line) -> Maker:
         """Return which other pic made a line that is not ours."""
         match = _OF_PIC.fullmatch(line.comment or "")
-        if match is None:
+        # With our own marker, it is a line to which a user has added a name.
+        if match is None or written_names(line, self.marker):
             return Maker.UNKNOWN
         cluster = self.marker.removeprefix(PREFIX).partition(".")[0]
         same = match["cluster"][:SHOWN] == cluster[:SHOWN]

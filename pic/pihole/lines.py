@@ -12,6 +12,7 @@ from pic.core.visible import is_visible
 # Characters. A line must fit into a URL, where a space takes three bytes: Pi-hole accepts 11 KB.
 LONGEST_LINE = 4_000
 _PLAIN = re.compile(r"[A-Za-z0-9._-]+")
+_SHARED = re.compile(r"[2-9]|[1-9][0-9]{1,3}")
 _LONGEST_NAME, _LONGEST_LABEL = 255, 63
 
 
@@ -51,8 +52,13 @@ def parse(text: str) -> Line | None:
     return Line(ip, names, comment.strip() if sign and entry[-1].isspace() else None)
 
 
-def problem(text: str) -> str:
-    """Return why Pi-hole refuses a list with this line; empty if it accepts the line."""
+def problem(text: str, *, utf8: bool = False) -> str:
+    """Return why Pi-hole refuses a list with this line; empty if it accepts the line.
+
+    Args:
+        text: The line.
+        utf8: Whether it accepts names beyond ASCII, which FTL 6.7 does not.
+    """
     address, *words = text.split() or [""]
     comments = [index for index, word in enumerate(words) if word.startswith("#")]
     names = words[: comments[0]] if comments else words
@@ -60,7 +66,10 @@ def problem(text: str) -> str:
         return f"{address!r} is no IP address"
     if not names:
         return "it has no host name"
-    bad = next((name for name in names if not _is_accepted(name)), None)
+    as_read = (re.sub(r"[^\x00-\x7f]", "x", name) if utf8 else name for name in names)
+    bad = next(
+        (it for it, read in zip(names, as_read, strict=True) if not _is_accepted(read)), None
+    )
     return "" if bad is None else f"{bad!r} is no host name"
 
 
@@ -72,9 +81,17 @@ def _is_accepted(name: str) -> bool:
 
 
 def is_ours(text: str, marker: str) -> bool:
-    """Return whether pic wrote a line with this marker."""
+    """Return whether pic wrote a line with this marker; a user may have taken names out."""
     line = parse(text)
-    return line is not None and line.comment == _comment(marker, len(line.names))
+    return line is not None and len(line.names) <= written_names(line, marker)
+
+
+def written_names(line: Line, marker: str) -> int:
+    """Return with how many names pic wrote a line, by its comment; 0 without this marker."""
+    if line.comment == marker:
+        return 1
+    before, _, count = (line.comment or "").rpartition("*")
+    return int(count) if before == marker and _SHARED.fullmatch(count) else 0
 
 
 def _comment(marker: str, count: int) -> str:

@@ -19,6 +19,9 @@ from pic.pihole.protocol import RecordEdit
 
 # Bytes. Pi-hole treats a body of 65,535 bytes or more as empty (docs/pihole.md).
 LARGEST_BODY = 65_000
+# The page "All settings" of Pi-hole saves the list in one body with about 4 KB of other settings.
+LARGEST_FOR_WEB = 61_000
+SHARED_FROM = 55_000
 
 
 @frozen
@@ -75,14 +78,20 @@ def next_write(
     """Return the next write.
 
     A single change goes line by line, because a write of the whole list would undo what another
-    program writes at the same moment. Several changes go as one list.
+    program writes at the same moment. Several changes go as one list, and so does one with which
+    names begin to share lines.
     """
     single = _line_by_line(lines, changes, marker)
     requests = max(len(changes), len(single.puts), len(single.deletes))
-    if requests <= 1 and not single.refusals:
+    after = apply_changes(lines, changes, marker)
+    if requests <= 1 and not single.refusals and not _needs_sharing(after, marker):
         return single
-    fitting = _fitting(apply_changes(lines, changes, marker), changes, marker)
-    return fitting or single
+    return _fitting(after, changes, marker) or single
+
+
+def _needs_sharing(lines: Sequence[str], marker: str) -> bool:
+    """Say whether the web interface can save a list only if its names share lines."""
+    return list_size(lines) > LARGEST_FOR_WEB >= list_size(compact(lines, marker))
 
 
 def restore(merged: Merged, marker: str) -> ReplaceList:
@@ -93,7 +102,7 @@ def restore(merged: Merged, marker: str) -> ReplaceList:
 
 def _fitting(lines: Sequence[str], changes: Sequence[Change], marker: str) -> ReplaceList | None:
     """Return the write of a whole list, on as few lines as it needs; None if it is too long."""
-    if list_size(lines) > LARGEST_BODY:
+    if list_size(lines) > SHARED_FROM:
         lines = compact(lines, marker)
     if list_size(lines) > LARGEST_BODY:
         return None
@@ -122,8 +131,8 @@ def _line_by_line(lines: Sequence[str], changes: Sequence[Change], marker: str) 
     refusals = {
         change.edit: PiholeError(
             f"{change.edit.host}: the API of Pi-hole cannot delete the line {lines[at]!r} because"
-            " it contains a slash, and the list is too long for one request: delete the line in the"
-            " web interface",
+            " it contains a slash, and the list is too long for one request: delete the line in"
+            " pihole.toml, since the web interface cannot either",
             kind=FailureClass.INVALID,
         )
         for change in changes

@@ -71,6 +71,14 @@ def report(ingress: Ingress, notices: NoticeLog, *, registered: bool) -> frozens
     return frozenset(hidden)
 
 
+def report_misplaced(parent: Ingress, notices: NoticeLog) -> None:
+    """Report our annotations on a Gateway or a ListenerSet: its routes do not inherit them."""
+    for key in sorted(parent.annotations):
+        if key.startswith(PREFIX):
+            message = f"{key[:MOST_SHOWN]} has no effect on a {parent.kind}: put it on each route"
+            _report(parent, notices, message)
+
+
 def _report(ingress: Ingress, notices: NoticeLog, message: str) -> None:
     notices.add(ingress, Problem(Reason.UNKNOWN_ANNOTATION, message))
 

@@ -12,7 +12,7 @@ from pic.core.ingress import Ingress
 from pic.core.model import Family, LiveRecord, Record, Snapshot, record_id
 from pic.core.names import SOURCE_KINDS
 from pic.core.notices import Notice, Reason, Ref
-from pic.planning import deletions, foreign_records
+from pic.planning import deletions, dns_look_alikes, foreign_records
 from pic.planning.dns_requests import DnsRequest, hides_hosts, requests_of_all
 from pic.planning.memory import Memory
 from pic.planning.notice_log import NoticeLog, Problem
@@ -45,6 +45,8 @@ def plan(
     """
     if snapshot.unanswered:
         notices.put(_unanswered(snapshot.unanswered.url, str(snapshot.unanswered.error)))
+    for gateway in snapshot.gateways:
+        dns_look_alikes.report_misplaced(gateway.head, notices)
     live = _Live(snapshot.records or ())
     by_host: dict[str, list[DnsRequest]] = {}
     for request in requests_of_all(snapshot.ingresses, settings, notices):

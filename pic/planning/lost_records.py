@@ -1,10 +1,11 @@
-"""Reports that Pi-hole has lost records that pic made."""
+"""Reports that records that pic made are missing in Pi-hole, or no longer on a line of pic."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
-from pic.core.model import Record, record_id
+from pic.core.model import LiveRecord, Maker, Record, record_id
 from pic.core.notices import Notice, Reason, Ref
 from pic.core.register import RegisterStatus
+from pic.planning import twins
 from pic.planning.notice_log import NoticeLog
 from pic.planning.request import PlanRequest
 
@@ -18,6 +19,7 @@ def report(request: PlanRequest, planned: Iterable[Record], notices: NoticeLog) 
     memory, snapshot = request.memory, request.snapshot
     if snapshot.records is None or memory.stored.status is not RegisterStatus.READ:
         return
+    _report_edited(request, snapshot.records, notices)
     live = {record_id(record) for record in snapshot.records}
     entries = memory.stored.records
     remembered = [record_id(it) for it in planned if record_id(it) in entries]
@@ -27,3 +29,17 @@ def report(request: PlanRequest, planned: Iterable[Record], notices: NoticeLog) 
         message = f"it lacks {len(lost)} of the records that pic made: {shown}"
         about = Ref("Pi-hole", "", request.settings.pihole_url)
         notices.put(Notice(Reason.RECORDS_LOST, about, message))
+
+
+def _report_edited(request: PlanRequest, live: Sequence[LiveRecord], notices: NoticeLog) -> None:
+    """Report the records of the register that are on a line with names that pic did not write."""
+    ours = {record_id(it) for it in live if it.ours}
+    made = {(it.record, it.ip) for it in request.memory.stored.records.values() if not it.gone}
+    shared = (it for it in live if not it.alone and it.maker is Maker.UNKNOWN)
+    if edited := {record_id(it) for it in shared if (record_id(it), it.ip) in made} - ours:
+        message = (
+            f"the line of {twins.listed(edited)} was edited, so pic neither changes nor deletes it"
+            " any more: delete the line, give your own names another one, and run pic up"
+        )
+        about = Ref("Pi-hole", "", request.settings.pihole_url)
+        notices.put(Notice(Reason.RECORD_LINE_EDITED, about, message))

@@ -7,7 +7,9 @@ from pic.core.notices import Reason
 
 ADVICE: Mapping[Reason, Advice] = {
     Reason.RECORD_LINE_EDITED: Advice(
-        "A line with the marker of this stack was edited by hand.",
-        "Delete the line, and run pic up.",
+        "Someone added a name to a line that pic wrote. The line is now theirs: its records keep "
+        "their address, and stay when their Ingress goes.",
+        "Delete the line, put your own names on a line without the comment, and run pic up. pic "
+        "doctor shows the line.",
     ),
 }

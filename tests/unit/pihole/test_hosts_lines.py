@@ -288,7 +288,7 @@ def shared(ip: str, *hosts: str) -> str:
 
 
 def test_names_on_a_shared_line_of_ours_are_our_records() -> None:
-    lines = [shared("192.0.2.9", "a", "b"), "192.0.2.9 c d # k8s:c1*3"]
+    lines = [shared("192.0.2.9", "a", "b"), "192.0.2.9 c d # k8s:c1"]
 
     assert [(it.host, it.ours, it.alone) for it in records(lines, RULES)] == [
         ("a", True, True),

@@ -42,6 +42,8 @@ def test_a_line_is_an_address_with_names_and_an_optional_comment(
         ("192.0.2.1 nas www # k8s:c1", False),
         ("192.0.2.1 nas www # k8s:c1*2", True),
         ("192.0.2.1 nas www more # k8s:c1*2", False),
+        ("192.0.2.1 nas www # k8s:c1*188", True),
+        ("192.0.2.1 nas # k8s:c1*2", True),
         ("192.0.2.1 nas # k8s:c1*1", False),
         ("192.0.2.1 nas www # k8s:c1*02", False),
         ("192.0.2.1 nas # see k8s:c1", False),

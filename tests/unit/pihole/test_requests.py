@@ -5,7 +5,15 @@ from pic.core.model import Family
 from pic.pihole.hosts_lines import Change, merge, rules_for
 from pic.pihole.lines import compact, shared_line
 from pic.pihole.protocol import RecordEdit
-from pic.pihole.requests import LARGEST_BODY, EditLines, Put, ReplaceList, list_size, next_write
+from pic.pihole.requests import (
+    LARGEST_BODY,
+    LARGEST_FOR_WEB,
+    EditLines,
+    Put,
+    ReplaceList,
+    list_size,
+    next_write,
+)
 
 RULES = rules_for("c1", "")
 MARKER = RULES.marker
@@ -111,10 +119,19 @@ def test_a_change_that_no_request_can_express_is_refused() -> None:
     assert _details(edits.refusals[edit("web")]) == (
         FailureClass.INVALID,
         "web: the API of Pi-hole cannot delete the line '192.0.2.1 web # see http://wiki' because"
-        " it contains a slash, and the list is too long for one request: delete the line in the"
-        " web interface",
+        " it contains a slash, and the list is too long for one request: delete the line in"
+        " pihole.toml, since the web interface cannot either",
     )
 
 
 def _details(error: PiholeError) -> tuple[FailureClass, str]:
     return error.kind, str(error)
+
+
+def test_a_list_that_grows_one_by_one_leaves_room_for_the_other_settings() -> None:
+    lines = [line(f"host-{index:04}.example.com") for index in range(1_450)]
+    assert LARGEST_FOR_WEB < list_size(lines) < LARGEST_BODY
+
+    written = write(lines, edit("a"))
+
+    assert written.lines == compact([*lines, line("a")], MARKER)

@@ -11,7 +11,7 @@ from pic.core.errors import FailureClass, PiholeError
 from pic.core.findings import UNREACHABLE, USAGE, Finding, failed, passed, run_check, skipped
 from pic.core.frozen import frozen
 from pic.core.json_values import mapping, sequence
-from pic.core.model import LiveRecord
+from pic.core.model import LiveRecord, record_id
 from pic.pihole import answers, connect, dns_local, hosts_lines, requests, v6
 from pic.pihole import lines as hosts_line
 from pic.pihole.connect import SessionTimeouts
@@ -19,6 +19,7 @@ from pic.pihole.hosts_lines import Rules
 from pic.pihole.http import Client, HttpTimeouts
 from pic.pihole.lock import LockTimeouts
 from pic.pihole.v6_session import Session
+from pic.planning import record_ownership
 from pic.run.doctor_context import DoctorContext
 from pic.run.targets import plugin_check
 from pic.run.targets.pihole import remembered
@@ -206,6 +207,9 @@ def _records(
         message = f"{len(records)}; without pic:clusterId, pic cannot say which ones are its own"
         yield skipped(RECORDS, message)
         return
+    made = remembered.records(settings, environment)
+    # As in a run, the register says which lines of earlier versions are those of this stack.
+    records = record_ownership.judged(records, {it.rpartition("/")[0] for it in made} or None)
     counts = Counter(_owner(record) for record in records)
     whose = "stack" if settings.stack_id else "cluster"
     message = f"{counts[_OURS]} belong to this {whose}, {counts[_OTHERS]} do not"
@@ -215,7 +219,8 @@ def _records(
     shadows = pihole.shadows()
     shadowed = sorted({it.host for it in records if it.ours and it.host in shadows})
     advice += [f"{host} has no effect: Pi-hole answers with {shadows[host]}" for host in shadowed]
-    advice += [*_fullness(lines, rules), *_lost(remembered.lost(records, settings, environment))]
+    advice += [*_fullness(lines, rules), *_lost(sorted(made - set(map(record_id, records))))]
+    advice += _doubtful(lines, rules)
     yield passed(RECORDS, message, "; ".join(advice))
 
 
@@ -232,7 +237,7 @@ def _lost(names: Sequence[str]) -> Iterator[str]:
 def _blocking(lines: Sequence[str]) -> str:
     """Return what is wrong with the first line for which Pi-hole refuses every change."""
     for index, text in enumerate(lines):
-        if problem := hosts_line.problem(text):
+        if problem := hosts_line.problem(text, utf8=True):
             return (
                 f"Pi-hole refuses every change because of dns.hosts[{index}], {text!r}: {problem}."
                 " Correct or remove the line in pihole.toml or in the web interface"
@@ -240,8 +245,26 @@ def _blocking(lines: Sequence[str]) -> str:
     return ""
 
 
+def _doubtful(lines: Sequence[str], rules: Rules) -> Iterator[str]:
+    """Yield advice on lines that pic has lost to an edit, or that only some Pi-holes accept."""
+    for index, text in enumerate(lines):
+        line = hosts_line.parse(text)
+        if line and 0 < hosts_line.written_names(line, rules.marker) < len(line.names):
+            yield (
+                f"dns.hosts[{index}], with {line.names[0]}, has more names than pic wrote, so pic"
+                " leaves it: delete it, give your own names another line, and run pic up"
+            )
+        elif hosts_line.problem(text):
+            yield (
+                f"dns.hosts[{index}] has a name beyond ASCII: FTL 6.7 refuses every change because"
+                " of it, so write it in punycode if pic up fails"
+            )
+
+
 def _fullness(lines: Sequence[str], rules: Rules) -> Iterator[str]:
     """Yield advice on a list that soon does not fit into one request."""
+    if requests.list_size(lines) > requests.LARGEST_FOR_WEB:
+        yield 'the list is too long for the page "All settings" to save: edit pihole.toml instead'
     share = requests.list_size(hosts_line.compact(lines, rules.marker)) / requests.LARGEST_BODY
     if share > _NEARLY_FULL:
         yield (

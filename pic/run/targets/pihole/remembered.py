@@ -1,11 +1,10 @@
-"""Compares the records of Pi-hole with the register, for `pic doctor`."""
+"""Reads which DNS records the register has, for `pic doctor`."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 
 from pic.cluster import listing
 from pic.cluster.listing import Timeouts
 from pic.core.errors import ClusterError
-from pic.core.model import LiveRecord, record_id
 from pic.core.register import Register
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import Settings
@@ -15,38 +14,31 @@ from pic.snapshot import register
 TIMEOUTS = Timeouts(connect=5.0)
 
 
-def lost(
-    records: Iterable[LiveRecord],
-    settings: Settings,
-    environment: Mapping[str, str],
-    timeouts: Timeouts = TIMEOUTS,
-) -> tuple[str, ...]:
-    """Return the records that the register of the stack has and Pi-hole does not, sorted.
+def records(
+    settings: Settings, environment: Mapping[str, str], timeouts: Timeouts = TIMEOUTS
+) -> frozenset[str]:
+    """Return the ids of the records that the register of the stack has.
 
     A cluster that does not answer shows none: the checks of the cluster report that.
 
     Args:
-        records: All records of the Pi-hole.
         settings: Name the register and the stack.
         environment: Holds KUBECONFIG.
         timeouts: How long to wait for the cluster.
     """
     if not settings.stack_id or not settings.register_namespace:
-        return ()
+        return frozenset()
     try:
         transport = listing.connect(settings, environment, timeouts)
         bodies = listing.read_register(transport, settings).get(CONFIG_MAP, ())
     except ClusterError:
-        return ()
-    live = set(map(record_id, records))
-    return tuple(
-        sorted(
-            name
-            for stored in register.read(bodies).values()
-            if _is_of(stored, settings.stack_id)
-            for name, entry in stored.records.items()
-            if not entry.gone and name not in live
-        )
+        return frozenset()
+    return frozenset(
+        name
+        for stored in register.read(bodies).values()
+        if _is_of(stored, settings.stack_id)
+        for name, entry in stored.records.items()
+        if not entry.gone
     )
 
 

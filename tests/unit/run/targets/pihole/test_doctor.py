@@ -314,6 +314,25 @@ def test_a_malformed_line_by_hand_blocks_every_write(checkout: FakeCheckout) -> 
         )
 
 
+@pytest.mark.parametrize(
+    ("lines", "advice"),
+    [
+        (["192.0.2.1 büro.lan"], "dns.hosts[0] has a name beyond ASCII"),
+        ([ours("192.0.2.9", "web mine")], "dns.hosts[0], with web, has more names than pic wrote"),
+        ([f"192.0.2.1 h{n} # {'x' * 900}" for n in range(67)], 'the page "All settings"'),
+    ],
+)
+def test_lines_that_may_cause_trouble_are_advice(
+    checkout: FakeCheckout, lines: list[str], advice: str
+) -> None:
+    with PiHole() as server:
+        server.lines = lines
+        last = findings_after_login(checkout, server)[-1]
+
+    assert last == passed("pihole records", last.message, last.remedy)
+    assert advice in last.remedy
+
+
 def test_what_answers_in_place_of_a_record_and_a_full_list_are_advice(
     checkout: FakeCheckout,
 ) -> None:

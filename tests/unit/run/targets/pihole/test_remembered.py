@@ -7,7 +7,6 @@ from dev.pihole import PiHole
 from pic.cluster.listing import Timeouts
 from pic.core import names
 from pic.core.findings import passed
-from pic.core.model import LiveRecord
 from pic.core.register import Bucket, RecordEntry, Register, RegisterStatus, bucket_of
 from pic.run.targets.pihole import doctor, remembered
 from pic.settings.parse import Settings
@@ -17,7 +16,6 @@ from tests.support.doctor_contexts import FakeCheckout
 from tests.support.pihole_cluster import PASSWORD, pihole_settings
 from tests.support.pihole_fakes import no_sleep
 
-LIVE = LiveRecord("web.lan", "192.0.2.1", ours=True)
 FAST = Timeouts(connect=0.2, read=5.0, retries=0)
 
 
@@ -45,21 +43,21 @@ def serve_register(api: Api, stack_id: str = STACK_ID) -> None:
     api.set_objects(REGISTER, *bodies)
 
 
-def lost(tmp_path: Path, settings: Settings) -> tuple[str, ...]:
+def made(tmp_path: Path, settings: Settings) -> frozenset[str]:
     environment = {"KUBECONFIG": str(tmp_path / "config")}
-    return remembered.lost([LIVE], settings, environment, FAST)
+    return remembered.records(settings, environment, FAST)
 
 
-def test_a_record_that_the_register_of_the_stack_has_is_missing(tmp_path: Path) -> None:
+def test_only_the_register_of_the_stack_counts(tmp_path: Path) -> None:
     settings = pihole_settings("http://pi.hole")
     with serving() as api:
         api.kubeconfig(tmp_path / "config")
         serve_register(api)
-        assert lost(tmp_path, settings) == ("tv.lan/A",)
-        assert lost(tmp_path, replace(settings, register_namespace="")) == ()
-        assert lost(tmp_path, replace(settings, stack_id="another")) == ()
+        assert made(tmp_path, settings) == {"web.lan/A", "tv.lan/A"}
+        assert not made(tmp_path, replace(settings, register_namespace=""))
+        assert not made(tmp_path, replace(settings, stack_id="another"))
 
-    assert lost(tmp_path, settings) == ()
+    assert not made(tmp_path, settings)
 
 
 def test_the_doctor_says_what_is_missing_and_what_the_cause_may_be(tmp_path: Path) -> None:
@@ -77,4 +75,24 @@ def test_the_doctor_says_what_is_missing_and_what_the_cause_may_be(tmp_path: Pat
         "2 that the register has are missing, such as tv.lan/A: run pic up, and if they are missing"
         " again after each start of Pi-hole, mount the folder /etc/pihole and not the file"
         " pihole.toml",
+    )
+
+
+def test_lines_of_an_earlier_version_belong_to_the_stack_that_remembers_them(
+    tmp_path: Path,
+) -> None:
+    with serving() as api, PiHole(password=PASSWORD) as server:
+        api.kubeconfig(tmp_path / "config")
+        serve_register(api)
+        settings = pihole_settings(server.url)
+        hosts = ("web.lan", "tv.lan", "other.lan")
+        server.lines = [f"192.0.2.1 {host} # k8s:{settings.cluster_id}" for host in hosts]
+        environment = {"KUBECONFIG": str(tmp_path / "config"), "PIHOLE_PASSWORD": PASSWORD}
+        context = FakeCheckout(tmp_path).context(environment, seconds=10.0)
+
+        *_, last = doctor.examine(context, settings, no_sleep)
+
+    assert last == passed(
+        "pihole records",
+        "2 belong to this stack, 0 do not, 1 have the marker that all stacks of the cluster share",
     )
