@@ -16,7 +16,8 @@ from pic.engine import remembering, repair
 from pic.engine.backend.state import StackState
 from pic.engine.engine import Engine
 from pic.engine.withholding import withhold
-from pic.planning import record_ownership
+from pic.planning import record_ownership, registering
+from pic.planning.memory import NO_REGISTER
 from pic.run.situation import Situation
 from pic.settings.parse import PiholeApi
 from pic.settings.stack_file import PROJECT
@@ -54,9 +55,10 @@ def complete(situation: Situation, new_engine: NewEngine) -> Situation:
     changes = situation.changes
     records = repair.stray_records(changes, state, situation.settings)
     orphans = repair.orphans(repair.strays(changes, state), records)
-    config = situation.config
-    remarks = (*config.remarks, *orphans)
-    return withhold(replace(situation, config=replace(config, remarks=remarks)), state)
+    config = replace(situation.config, remarks=(*situation.config.remarks, *orphans))
+    stored = (situation.snapshot.registers or {}).get(config.ownership.stack, NO_REGISTER)
+    plan = registering.with_records_left(situation.plan, stored, records)
+    return withhold(replace(situation, config=config, plan=plan), state)
 
 
 def remember(situation: Situation, new_engine: NewEngine) -> Situation:

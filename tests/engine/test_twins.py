@@ -92,3 +92,16 @@ def test_a_renamed_stack_keeps_its_records(registry: Registry) -> None:
     left = [line.split()[1] for line in registry.pihole.lines[len(MANUAL) :]]
     assert left == ["a.lan", "b.lan"]
     stage.workspace.pulumi("stack", "rename", "--stack", f"{stage.name}x", stage.name)
+
+
+def test_a_record_that_pulumi_leaves_after_a_lost_state_goes_with_pic_up(
+    registry: Registry,
+) -> None:
+    stage = registry.stage
+    asks_for(registry, "a", "b")
+    assert stage.pic("up").code == 0
+    stage.lose_state()
+    asks_for(registry, "a")
+
+    assert (stage.up().code, names(registry)) == (0, ["a", "b"])
+    assert (stage.pic("up").code, names(registry)) == (0, ["a"])
