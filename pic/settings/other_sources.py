@@ -49,7 +49,9 @@ def in_project(root: Path, stack_file: str) -> Iterator[str]:
                 f" pic: write stackConfigDir: {FOLDER}, and move them to {FOLDER}/"
             )
     paths = [("config", str(key)) for key in config] if isinstance(config, dict) else []
-    ours = [path for path in paths if ":" not in path[1] or path[1].lower().startswith(PREFIX)]
+    ours: list[tuple[str, ...]] = [
+        path for path in paths if ":" not in path[1] or path[1].lower().startswith(PREFIX)
+    ]
     ours += [(str(key),) for key in project if str(key).lower().startswith(PREFIX)]
     for path in ours:
         yield (
