@@ -5,6 +5,7 @@ import resource
 import subprocess
 import sys
 import time
+from dataclasses import replace
 
 from tabulate import tabulate
 
@@ -17,8 +18,9 @@ from pic.core.ingress import (
     ServiceBackend,
     ServicePort,
 )
-from pic.core.model import Snapshot
+from pic.core.model import Plan, Snapshot
 from pic.core.operator_objects import Tunnel
+from pic.planning.annotations import NAMES, PREFIX
 from pic.planning.ownership import Ownership
 from pic.run.targets import build_plan
 from pic.settings.fields import OWN_NAMESPACE
@@ -61,12 +63,43 @@ def _ingress(number: int) -> Ingress:
 def measure(ingresses: int) -> dict[str, float]:
     """Plan once in this process, and return hosts, seconds and megabytes."""
     snapshot = make_snapshot(ingresses)
-    settings = Settings(tunnel_namespaces=(OWN_NAMESPACE,))
     start = time.perf_counter()
-    plan = build_plan(snapshot, settings, LABEL, Ownership(LABEL))
+    plan = planned(snapshot)
     seconds = time.perf_counter() - start
     memory = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024
     return {"hosts": len(plan.resources), "seconds": seconds, "megabytes": memory}
+
+
+def with_nonsense(snapshot: Snapshot) -> Snapshot:
+    """Add ten Ingresses, each with 250 kB of nonsense in one, four or all annotations of pic."""
+    groups = (("rules",), ("rules", "sso-roles", "whitelist-emails", "health-check-port"), NAMES)
+    bad = []
+    for number, word in enumerate(("[", "0", "{{", "- a\n", "a,", "- ", "a.", "${", "é", "<a")):
+        keys = groups[number % len(groups)]
+        value = word * (250_000 // len(keys) // len(word))
+        annotations = {f"{PREFIX}{key}": value for key in keys}
+        bad.append(replace(_ingress(len(snapshot.ingresses) + number), annotations=annotations))
+    return replace(snapshot, ingresses=(*snapshot.ingresses, *bad))
+
+
+def planned(snapshot: Snapshot) -> Plan:
+    """Return the plan for a snapshot of this module."""
+    settings = Settings(tunnel_namespaces=(OWN_NAMESPACE,))
+    return build_plan(snapshot, settings, LABEL, Ownership(LABEL))
+
+
+def nonsense_ratio() -> float:
+    """Return the CPU time of 1,000 Ingresses with the ten by that without; the best of three."""
+    good = make_snapshot(1_000)
+    bad = with_nonsense(good)
+    rounds = [(_cpu_seconds(good), _cpu_seconds(bad)) for _ in range(3)]
+    return min(it[1] for it in rounds) / min(it[0] for it in rounds)
+
+
+def _cpu_seconds(snapshot: Snapshot) -> float:
+    start = time.process_time()
+    planned(snapshot)
+    return time.process_time() - start
 
 
 def main() -> None:
@@ -89,6 +122,7 @@ def main() -> None:
             }
         )
     print(tabulate(rows, headers="keys"))
+    print(f"\nten Ingresses of nonsense among 1,000: {nonsense_ratio():.2f} times the CPU time")
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ resource version, and anything less raises an error that names the scope and a r
 
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from dataclasses import replace
 from typing import TypeVar
 from urllib.parse import urlencode
@@ -32,6 +33,7 @@ from pic.settings.kinds import (
     INGRESS,
     NAMESPACE,
     NAMESPACE_KIND,
+    POLICY,
     RESOURCE,
     SERVICE,
     Kind,
@@ -100,6 +102,7 @@ def read_snapshot(transport: Transport, settings: Settings) -> RawSnapshot:
         register = pool.submit(read_register, transport, settings)
         namespaces = pool.submit(read_namespaces, transport, settings)
         of_operator = pool.submit(read_objects_of_operator, transport, settings)
+        policies = pool.submit(read_policies, transport, settings)
         jobs = [
             (listing.kind.name, pool.submit(list_objects, transport, listing))
             for listing in listings(settings)
@@ -113,6 +116,7 @@ def read_snapshot(transport: Transport, settings: Settings) -> RawSnapshot:
                 objects.setdefault(name, []).extend(job.result())
             objects.update(register.result())
             objects.update(of_operator.result())
+            objects.update(policies.result())
             # In another cluster they need not exist, and the guard refuses that cluster anyway.
             is_bound = settings.cluster_id in ("", raw.cluster_id)
             if is_bound and (read := namespaces.result()) is not None:
@@ -158,6 +162,23 @@ def read_objects_of_operator(transport: Transport, settings: Settings) -> dict[s
         if isinstance(cause, StatusError) and cause.status in (403, 404):
             return {}
         raise
+
+
+def read_policies(transport: Transport, settings: Settings) -> dict[str, list[Raw]]:
+    """Return the SecurityPolicies by their kind, as far as pic may read them.
+
+    Raises:
+        ClusterError: They could not be read completely.
+    """
+    kind = BY_NAME[POLICY]
+    if not kind.needed(settings):
+        return {}
+    found: list[Raw] = []
+    for namespace in kind.namespaces(settings):
+        # RBAC also forbids a kind that the cluster does not have, and most clusters have none.
+        with suppress(ForbiddenError):
+            found += list_objects(transport, Listing(kind, namespace))
+    return {POLICY: found}
 
 
 def read_cluster_id(transport: Transport, settings: Settings) -> str:

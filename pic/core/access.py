@@ -133,6 +133,12 @@ class Access:
         return (self.roles, self.users, self.emails, self.rules) != (None, None, None, None)
 
     @property
+    def restricts(self) -> bool:
+        """Whether only those pass whom it names. Rules do that if they end by denying everyone."""
+        final = next((it for it in self.rules or () if it.value in _EVERYONE), None)
+        return bool(self.roles or self.users or self.emails or (final and final.action == DENY))
+
+    @property
     def kept(self) -> "Access":
         """What is in force: the same without what is empty."""
         return _with(self, {name: None for name, value in _parts(self) if not value})

@@ -8,6 +8,7 @@ from enum import StrEnum
 from typing import NamedTuple
 
 from pic.core.ingress import Ingress, IngressPath
+from pic.core.notices import Reason
 
 
 class From(StrEnum):
@@ -119,6 +120,23 @@ class Grant(NamedTuple):
     services: frozenset[str | None]
 
 
+class PolicyTarget(NamedTuple):
+    """What a SecurityPolicy protects in its namespace: one object, or those with some labels.
+
+    Attributes:
+        policy: The policy, as messages name it.
+        name: None if the selector decides.
+        section: A listener or a rule; empty for the whole object.
+    """
+
+    policy: str
+    kind: str
+    namespace: str
+    name: str | None
+    section: str = ""
+    selector: tuple[Requirement, ...] = ()
+
+
 class Acceptance(NamedTuple):
     """What one controller says of a route at one parent.
 
@@ -143,6 +161,7 @@ class RouteRule(NamedTuple):
         ignored: The fields without effect that protect nothing.
         host_header: The host that backends see; None for that of the request.
         headers: The request headers that it sets, as sorted lines.
+        mistakes: What the API server would refuse, each with its reason.
     """
 
     where: str
@@ -152,6 +171,7 @@ class RouteRule(NamedTuple):
     ignored: tuple[str, ...]
     host_header: str | None
     headers: tuple[str, ...] | None
+    mistakes: tuple[tuple[Reason, str], ...] = ()
 
 
 class HttpRoute(NamedTuple):

@@ -167,6 +167,10 @@ class Ingress:
             nothing, so it does not make two Ingresses differ.
         route: What only an HTTPRoute has. Its rules have only its hostnames.
         gateway: The Gateway that owns its hosts in its place, with `target: gateway`.
+        misplaced: Protecting annotations of ours on its Services, class, namespace or ListenerSets,
+            each as `KEY on OBJECT`.
+        policies: The policies that protect a route or a Gateway, each with the section that it
+            names.
     """
 
     namespace: str
@@ -185,6 +189,8 @@ class Ingress:
     kind: str = names.INGRESS
     route: "HttpRoute | None" = None
     gateway: Owner | None = None
+    misplaced: tuple[str, ...] = ()
+    policies: tuple[tuple[str, str], ...] = ()
 
     @property
     def about(self) -> Ref:

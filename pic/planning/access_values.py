@@ -19,7 +19,12 @@ LONGEST_INTERVAL = 86400  # seconds
 REWRITES = ("prefix", "exact", "regex", "stripPrefix")
 STRIP = "stripPrefix"
 _MOST_SHOWN = 60
-_MOST_TEXT = 64 * 1024
+_LONGEST_EMAIL = 254
+_LONGEST_NUMBER = 20
+_DEEPEST = 4
+_LIST = "a list in YAML, such as '- allow cidr 10.0.0.0/8'"
+# Every value is text, so that the country NO is not a boolean.
+_LOADER = yaml.CBaseLoader if yaml.__with_libyaml__ else yaml.BaseLoader
 _ACTIONS = (ALLOW, DENY, PASS)
 _EMAIL = re.compile(
     r"\*@[\w.-]+\.[a-z]{2,}|([\w'+-]+\.)*[\w'+-]*[\w+-]@([a-z0-9][a-z0-9-]*\.)+[a-z]{2,}", re.ASCII
@@ -40,8 +45,8 @@ class UnusableError(ValueError):
 
 def names(text: str) -> tuple[str, ...]:
     """Return the names of roles or users, separated by commas or lines."""
-    found = sorted({part.strip() for part in re.split(r"[,\n]", text)} - {""})
-    if not found or any(not name.isprintable() for name in found):
+    found = sorted(set(map(str.strip, text.replace("\n", ",").split(","))) - {""})
+    if not found or not all(map(str.isprintable, found)):
         raise UnusableError("names, separated by commas")
     return tuple(found)
 
@@ -50,7 +55,7 @@ def emails(text: str) -> tuple[str, ...]:
     """Return the email addresses of a whitelist; `*@example.com` stands for a whole domain."""
     found = tuple(sorted({name.lower() for name in names(text)}))
     for email in found:
-        if not _EMAIL.fullmatch(email):
+        if len(email) > _LONGEST_EMAIL or not _EMAIL.fullmatch(email):
             raise UnusableError(f"email addresses, but {email[:_MOST_SHOWN]!r} is none")
     if len(found) > MOST_EMAILS:
         raise UnusableError(f"at most {MOST_EMAILS} email addresses, and not {len(found)}")
@@ -59,21 +64,39 @@ def emails(text: str) -> tuple[str, ...]:
 
 def rules(text: str) -> tuple[AccessRule, ...]:
     """Return the rules of a YAML list, in their order; each of them once."""
-    if len(text) > _MOST_TEXT:
-        raise UnusableError("a shorter list")
     try:
-        # Every value is text, so that the country NO is not a boolean.
-        listed = yaml.load(text, Loader=yaml.BaseLoader)  # noqa: S506 - it makes only text
-    except (yaml.YAMLError, RecursionError):
-        raise UnusableError("a list in YAML, such as '- allow cidr 10.0.0.0/8'") from None
+        _check_size(text)
+        listed = yaml.load(text, Loader=_LOADER)  # noqa: S506 - it makes only text
+    except (yaml.YAMLError, UnicodeError):
+        raise UnusableError(_LIST) from None
     if not isinstance(listed, list):
-        raise UnusableError("a list in YAML, such as '- allow cidr 10.0.0.0/8'")
+        raise UnusableError(_LIST)
     if len(listed) > MOST_RULES:
         raise UnusableError(f"at most {MOST_RULES} rules, and not {len(listed)}")
     return tuple(dict.fromkeys(_rule(at, item) for at, item in enumerate(listed, 1)))
 
 
+def _check_size(text: str) -> None:
+    """Stop at the first sign that a text is far larger or deeper than any list of rules."""
+    # The scanner looks ahead over open brackets, in a time that grows with their square.
+    if text.count("[") + text.count("{") > _DEEPEST * MOST_RULES:
+        raise UnusableError(_LIST)
+    depth = 0
+    for count, event in enumerate(yaml.parse(text, Loader=_LOADER)):
+        depth += isinstance(event, yaml.CollectionStartEvent)
+        depth -= isinstance(event, yaml.CollectionEndEvent)
+        if depth > _DEEPEST:
+            raise UnusableError(_LIST)
+        if count > 10 * MOST_RULES:
+            raise UnusableError(f"at most {MOST_RULES} rules")
+
+
 def _rule(at: int, item: object) -> AccessRule:
+    if isinstance(item, dict):
+        raise UnusableError(
+            f"a list of rules, but rule {at} is a map: write its action, match and value as"
+            " three words, such as '- allow cidr 10.0.0.0/8'"
+        )
     words = item.split() if isinstance(item, str) else item
     if not isinstance(words, list) or not all(isinstance(word, str) for word in words):
         raise UnusableError(f"a list of rules, but rule {at} is no text")
@@ -206,6 +229,7 @@ def port(text: str) -> int:
 
 
 def _number(text: str, most: int, what: str) -> int:
-    if not (text.isascii() and text.isdecimal() and 0 < int(text[:9]) <= most):
+    is_number = len(text) <= _LONGEST_NUMBER and text.isascii() and text.isdecimal()
+    if not (is_number and 0 < int(text) <= most):
         raise UnusableError(f"{what} from 1 to {most}")
     return int(text)

@@ -17,7 +17,8 @@ from pic.core.ingress import Ingress
 from pic.core.notices import Reason
 from pic.core.variables import not_filled_in
 from pic.planning import access_values, hosts
-from pic.planning.look_alikes import LookAlike, LookAlikes
+from pic.planning.foreign import peers
+from pic.planning.look_alikes import LookAlike, LookAlikes, is_one_edit, simplified
 from pic.planning.notice_log import Problem
 
 T = TypeVar("T")
@@ -31,6 +32,9 @@ HOLDS = "live hosts stay unchanged, new hosts are not exposed"
 # How much of a key, and how many keys, a message shows.
 MOST_SHOWN = 120
 MOST_KEYS = 10
+# A longer value is not parsed. Kubernetes allows 256 KiB of annotations on an object.
+LONGEST_VALUE = 4096
+LONGEST_LIST = 64 * 1024
 
 # The API server stores annotations as text and does not check them, so each spelling that YAML
 # authors use for a boolean counts.
@@ -105,10 +109,6 @@ KEYS = (
     *_ACCESS_KEYS,
 )
 NAMES = tuple(key.name for key in KEYS)
-# Other prefixes that people write for ours. The last one is that of the labels of our objects.
-LOOK_ALIKES = LookAlikes(
-    PREFIX, NAMES, ("pangolin.kubernetes.io", "pangolin.io", "pic.ingress.k8s.io")
-)
 
 # Those that name whom a login lets pass.
 MEMBERS = ("sso-roles", "sso-users")
@@ -120,6 +120,21 @@ _SENSITIVE = frozenset({"enabled", "sso", "block-access", *WHO_PASSES})
 _PROTECTING = frozenset({"sso", "block-access"})
 # Keys that decide the public hosts.
 _MOVING = frozenset({"domain-name", "subdomain"})
+_GUARDS = {simplified(name): name for name in ("sso", "block-access", *WHO_PASSES)}
+# Pangolin's own words, which are no slips of the key that is one letter away.
+_WORDS = {"ssoenabled": "sso", "roles": "sso-roles", "users": "sso-users", "ssl": None}
+
+
+def _slip(word: str) -> str | None:
+    """Return the protecting annotation that a simplified name is one letter away from."""
+    if word in _WORDS:
+        return _WORDS[word]
+    return next((name for right, name in _GUARDS.items() if is_one_edit(word, right)), None)
+
+
+# Other prefixes that people write for ours. The last one is that of the labels of our objects.
+_NEIGHBOURS = ("pangolin.kubernetes.io", "pangolin.io", "pic.ingress.k8s.io")
+LOOK_ALIKES = LookAlikes(PREFIX, NAMES, _NEIGHBOURS, _slip, peers.KEYS)
 
 
 @frozen
@@ -152,6 +167,11 @@ class IngressOptions:
     rewrite: Rewrite | None = None
     problems: tuple[Problem, ...] = field(default=(), compare=False)
     unusable: Problem | None = field(default=None, compare=False)
+
+    @property
+    def restricts(self) -> bool:
+        """Whether only those pass whom the annotations name."""
+        return self.sso or self.block_access or self.access.restricts
 
 
 NO_OPTIONS = IngressOptions()
@@ -190,6 +210,23 @@ def read(
     }
     alikes = tuple(LOOK_ALIKES.of(values, labels or {}))
     return _Reader(ours, alikes).options() if ours or alikes else NO_OPTIONS
+
+
+def is_guard(key: str, value: str | None) -> bool:
+    """Say whether a key is, or looks like, one of ours that asks for protection."""
+    name = LOOK_ALIKES.labelled(key)
+    return name in WHO_PASSES or (name in _PROTECTING and _asks(LookAlike(key, "", value)))
+
+
+def with_misplaced(options: IngressOptions, source: Ingress) -> IngressOptions:
+    """Hold the hosts of a source whose protection is written on another object."""
+    message = (
+        f"pic does not read {', '.join(source.misplaced[:MOST_KEYS])}: write it on the"
+        f" {source.kind}. Until then {HOLDS}"
+    )
+    problem = Problem(Reason.UNKNOWN_ANNOTATION, message)
+    problems = (*options.problems, problem)
+    return replace(options, holds=True, unusable=options.unusable or problem, problems=problems)
 
 
 def slips(ingress: Ingress) -> Iterator[Problem]:
@@ -250,7 +287,12 @@ class _Reader:
             if alike.name in WHO_PASSES:
                 self.unreadable[alike.name] = problem
         alike_keys = {alike.key.removeprefix(PREFIX) for alike in self.alikes}
-        for name in sorted(self.values.keys() - set(NAMES) - alike_keys):
+        others = self.values.keys() - set(NAMES) - alike_keys
+        unknown = sorted(name for name in others if f"{PREFIX}{name}" not in peers.KEYS)
+        if len(unknown) > MOST_KEYS:
+            message = f"{len(unknown) - MOST_KEYS} more annotations below {PREFIX} are not known"
+            self.problems.append(Problem(Reason.UNKNOWN_ANNOTATION, message))
+        for name in (it[:MOST_SHOWN] for it in unknown[:MOST_KEYS]):
             near = get_close_matches(name, NAMES, n=1)
             hint = f"did you mean {PREFIX}{near[0]}?" if near else f"known are {', '.join(NAMES)}"
             message = f"{PREFIX}{name} is not a known annotation; {hint}"
@@ -261,9 +303,8 @@ class _Reader:
         holds = not effect
         effect = effect or HOLDS
         value = self.values[name]
-        # Kubernetes allows 256 KiB of annotations on an object. A message needs only the beginning.
-        shown = "null" if value is None else repr(value)[:80]
-        if variable := not_filled_in(value or ""):
+        shown = "null" if value is None else repr(value[:80])[:80]
+        if variable := not_filled_in((value or "")[:1024]):
             shown = f"{shown} ({variable})"
         message = f"{PREFIX}{name} is {shown}, but must be {allowed}: {effect}"
         problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=f"{PREFIX}{name}")
@@ -321,7 +362,7 @@ class _Reader:
 
     def parsed(self, name: str, parse: Callable[[str], T]) -> T | None:
         """Return the value of an annotation; None if it is absent or cannot be used."""
-        if name not in self.values:
+        if name not in self.values or self.is_too_long(name):
             return None
         try:
             # Its author wants something, so a null of a file is an empty value.
@@ -329,6 +370,13 @@ class _Reader:
         except access_values.UnusableError as error:
             self.report(name, str(error))
             return None
+
+    def is_too_long(self, name: str) -> bool:
+        longest = LONGEST_LIST if name in WHO_PASSES else LONGEST_VALUE
+        too_long = len(self.values[name] or "") > longest
+        if too_long:
+            self.report(name, f"at most {longest} characters long")
+        return too_long
 
     def flag(self, name: str) -> bool:
         state = switch(self.values, name)
@@ -338,7 +386,7 @@ class _Reader:
 
     def value(self, name: str, parse: Callable[[str], str], allowed: str) -> str | None:
         text = self.values.get(name)
-        if text is None:
+        if text is None or self.is_too_long(name):
             return None
         try:
             value = parse(text.strip())

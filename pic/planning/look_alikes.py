@@ -1,18 +1,21 @@
 """Recognises annotations and labels that look like an annotation of pic but are not one.
 
-Such a key has a neighbouring prefix, another case, or is a label. Its author wants what the right
-key does. So a look-alike that asks for protection protects, and every look-alike gets a notice.
+Such a key has a neighbouring prefix, another case or a slip of one letter, or is a label. Its
+author wants what the right key does. So a look-alike that asks for protection protects, and every
+look-alike gets a notice.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import lru_cache
 
 from pic.core.frozen import frozen
 
+_SEPARATORS = str.maketrans("", "", "-_. ")
+
 
 def simplified(text: str) -> str:
     """Return a word in lower case without separators, so that `blockAccess` is `block-access`."""
-    return text.lower().translate({ord(separator): None for separator in "-_. "})
+    return text.lower().translate(_SEPARATORS)
 
 
 def is_one_edit(text: str, other: str) -> bool:
@@ -48,7 +51,14 @@ class LookAlike:
 class LookAlikes:
     """Recognises the keys that look like those below one prefix."""
 
-    def __init__(self, prefix: str, names: Iterable[str], neighbours: Iterable[str]) -> None:
+    def __init__(
+        self,
+        prefix: str,
+        names: Iterable[str],
+        neighbours: Iterable[str],
+        slips: Callable[[str], str | None] = lambda _: None,
+        foreign: Collection[str] = (),
+    ) -> None:
         """Recognise other ways to write some annotations.
 
         Args:
@@ -56,12 +66,15 @@ class LookAlikes:
             names: The annotations below it.
             neighbours: Prefixes that people write for it, without a slash. A prefix is also near
                 if a part of it is almost the first part of the right one.
+            slips: Returns the annotation that another name, simplified, is a slip for.
+            foreign: Keys of other tools, which are no slips however near they are.
         """
         self._prefix = prefix.removesuffix("/")
         self._names = {simplified(name): name for name in names}
         self._right = {f"{prefix}{name}": name for name in self._names.values()}
         self._neighbours = (self._prefix, *neighbours)
         self._word = prefix.partition(".")[0]
+        self._slips, self._foreign = slips, foreign
         self.meant = lru_cache(maxsize=4096)(self._meant)
 
     def of(
@@ -89,13 +102,17 @@ class LookAlikes:
 
     def _meant(self, key: str) -> str | None:
         """Return the name that a key stands for; None if it is right, or is none of ours."""
-        if key in self._right:
+        if key in self._right or key in self._foreign:
             return None
         prefix, slash, name = key.strip().rpartition("/")
         if slash:
-            meant = self._names.get(simplified(name))
+            meant = self._named(name)
             return meant if meant and self.is_near(prefix) else None
         text = key.lower()
         if not text.startswith(self._prefix):
             return None
-        return self._names.get(simplified(text.removeprefix(self._prefix).lstrip(":")))
+        return self._named(text.removeprefix(self._prefix).lstrip(":"))
+
+    def _named(self, name: str) -> str | None:
+        word = simplified(name)
+        return self._names.get(word) or self._slips(word)

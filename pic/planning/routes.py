@@ -19,6 +19,7 @@ from pic.planning.claims import Claim
 from pic.planning.notice_log import NoticeLog, Problem
 from pic.planning.paths import Dialect, PathMatch
 
+_MOST_NAMED = 3
 Order = tuple[int, str, str, str, int]
 
 
@@ -93,7 +94,10 @@ class Routes:
             reason = Reason.ROUTE_UNSUPPORTED if claim.ingress.route else Reason.INVALID_PATH
             self._flaw(claim, Problem(reason, f"{written} is not usable: {error}", self.host))
             return
-        if not claim.ingress.route and (problem := _dialect_problem(match, written, self.host)):
+        problem = _variable_problem(written, self.host)
+        if not (problem or claim.ingress.route):
+            problem = _dialect_problem(match, written, self.host)
+        if problem:
             self.notices.add(claim.ingress, problem)
         key = (match.match, match.path)
         if key in self._taken:
@@ -163,10 +167,14 @@ class Routes:
         self.notices.add(claim.ingress, problem)
 
 
-def _dialect_problem(match: PathMatch, written: str, host: str) -> Problem | None:
+def _variable_problem(written: str, host: str) -> Problem | None:
     if variable := not_filled_in(written):
         message = f"{written} matches only this very text: {variable}"
         return Problem(Reason.PATH_PATTERN, message, host, urgent=True)
+    return None
+
+
+def _dialect_problem(match: PathMatch, written: str, host: str) -> Problem | None:
     match match.dialect:
         case Dialect.PLAIN:
             return None
@@ -237,11 +245,14 @@ def _report_collisions(routes: Routes) -> None:
         if route.target.path is not None:
             by_key[routers.key(route.target)].append(route)
     for same_key in by_key.values():
-        texts = sorted({str(route.target.path) for route in same_key})
-        for route in same_key if len(texts) > 1 else ():
-            others = [it.written for it in same_key if it.target.path != route.target.path]
+        written = {route.target.path: route.written for route in same_key}
+        first = sorted(written.values())[: _MOST_NAMED + 1]
+        more = len(written) - 1 - _MOST_NAMED
+        for route in same_key if len(written) > 1 else ():
+            named = [it for it in first if it != written[route.target.path]][:_MOST_NAMED]
+            others = ", ".join(named) + (f" and {more} more" if more > 0 else "")
             message = (
-                f"Pangolin may confuse {route.written} with {', '.join(sorted(others))}, and serve"
+                f"Pangolin may confuse {route.written} with {others}, and serve"
                 " only one of them: make them differ earlier"
             )
             routes.notices.add(

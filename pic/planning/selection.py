@@ -31,7 +31,6 @@ CHALLENGE = "/.well-known/acme-challenge/"
 DISABLED = Stop(Ignored.DISABLED, f"its annotation {annotations.PREFIX}enabled is false")
 
 _TUNNEL = f"{annotations.PREFIX}tunnel-name"
-_SSO = f"{annotations.PREFIX}sso"
 
 
 @frozen
@@ -110,14 +109,13 @@ def select(
 def options_of(ingress: Ingress, settings: Settings) -> IngressOptions:
     """Return what the annotations of an Ingress ask for, those of other controllers included."""
     options = annotations.read(ingress.annotations, ingress.labels)
-    if not ingress.annotations:
+    if not (ingress.annotations or ingress.misplaced):
         return options
+    if ingress.misplaced and not foreign_notices.is_decided(options, ingress.annotations):
+        options = annotations.with_misplaced(options, ingress)
     others = reading.read(ingress.annotations)
-    # An explicit sso says who may open the hosts, also if it is false.
-    asks = options.sso or options.block_access or options.access.protects
-    decided = asks or _SSO in ingress.annotations
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
-    unguarded = () if decided or ignoring else foreign_notices.protecting(others)
+    unguarded = () if ignoring else foreign_notices.protecting(others, options, ingress.annotations)
     problem = foreign_notices.without_effect(others, unguarded)
     problems = (*options.problems, *([problem] if problem else []))
     return replace(options, unguarded=unguarded, problems=problems)

@@ -46,7 +46,9 @@ def _lines(move: Move) -> Iterator[str]:
         yield f"      {_said(move, found)}"
     for pattern in move.patterns:
         yield f"  - {pattern} reads like a pattern, but matches only this very text"
-    if not (move.found or move.patterns):
+    for doubt in move.doubts:
+        yield f"  ! {doubt}"
+    if not (move.found or move.patterns or move.doubts):
         yield "  nothing but its class changes"
 
 
@@ -67,7 +69,9 @@ def _bullets(move: Move) -> Iterator[str]:
         yield f"- {code(found.key)}: {_said(move, found)}"
     for pattern in move.patterns:
         yield f"- {code(pattern)} reads like a pattern, but matches only this very text"
-    if not (move.found or move.patterns):
+    for doubt in move.doubts:
+        yield f"- {code(doubt)}"
+    if not (move.found or move.patterns or move.doubts):
         yield "- Nothing but its class changes."
 
 

@@ -12,6 +12,7 @@ from pic.core import names
 from pic.core.frozen import frozen
 from pic.core.model import VERSION
 from pic.settings.fields import OWN_NAMESPACE
+from pic.settings.gateways import Lead
 from pic.settings.parse import Settings
 
 NETWORKING, PANGOLIN = "networking.k8s.io", "tunnel.pangolin.io"
@@ -20,6 +21,9 @@ HTTP_ROUTE, GATEWAY = names.HTTP_ROUTE, names.GATEWAY
 LISTENER_SET, GRANT = "ListenerSet", "ReferenceGrant"
 TUNNEL, ORGANIZATION, RESOURCE = "PangolinTunnel", "PangolinOrganization", "PangolinResource"
 NAMESPACE = "Namespace"
+POLICY = "SecurityPolicy"
+# The fields of such a policy that ask who a visitor is.
+POLICY_LOGINS = ("apiKeyAuth", "basicAuth", "extAuth", "jwt", "oidc")
 # The register is made of them. pic reads them by a label, so they are no row of the table below.
 CONFIG_MAP = "ConfigMap"
 
@@ -81,6 +85,10 @@ def _has_gateways(settings: Settings) -> bool:
     return settings.exposes and settings.reads(HTTP_ROUTE)
 
 
+def _passes_gateways_by(settings: Settings) -> bool:
+    return _has_gateways(settings) and any(it.target is Lead.ROUTES for it in settings.gateways)
+
+
 def _exposes(settings: Settings) -> bool:
     return settings.exposes
 
@@ -109,6 +117,7 @@ class Kind:
         earlier_versions: What to ask for if the cluster does not serve `version`.
         optional: Whether a cluster that does not serve it just has none.
         source: The kind in `pic:sources` without which pic ignores it in files; empty for none.
+        required: Whether a run ends if RBAC forbids to list it. The watcher follows only these.
     """
 
     name: str
@@ -124,6 +133,7 @@ class Kind:
     earlier_versions: tuple[str, ...] = ()
     optional: bool = False
     source: str = ""
+    required: bool = True
 
     @property
     def path(self) -> str:
@@ -233,6 +243,17 @@ KINDS = (
         "referencegrants",
         "to see which Services of other namespaces a route may use",
     ),
+    _of_gateway_api(
+        POLICY,
+        "gateway.envoyproxy.io",
+        "securitypolicies",
+        "to see which routes only their Gateway protects",
+        version="v1alpha1",
+        namespaces=_listener_namespaces,
+        needed=_passes_gateways_by,
+        earlier_versions=(),
+        required=False,
+    ),
 )
 # Not in KINDS, because a run needs no permission to read it, and files do not say what is deleted.
 NAMESPACE_KIND = Kind(
@@ -247,5 +268,5 @@ BY_NAME = {kind.name: kind for kind in (*KINDS, NAMESPACE_KIND)}
 
 
 def needed_kinds(settings: Settings) -> list[Kind]:
-    """Return the kinds that a run with these settings reads."""
-    return [kind for kind in KINDS if kind.needed(settings)]
+    """Return the kinds that a run with these settings must read."""
+    return [kind for kind in KINDS if kind.required and kind.needed(settings)]

@@ -8,7 +8,9 @@ from collections.abc import Iterator
 
 from pic.core.frozen import frozen
 from pic.settings.kinds import (
+    BY_NAME,
     NAMESPACE_KIND,
+    POLICY,
     needed_kinds,
     register_namespace,
     watched_namespaces,
@@ -54,6 +56,7 @@ def read_permissions(settings: Settings) -> Iterator[Permission]:
     if namespace := register_namespace(settings):
         yield Permission("", "configmaps", "list", "to read the register", namespace)
     yield from _namespace_permissions(settings)
+    yield from _policy_permissions(settings)
     # The uid of kube-system identifies the cluster: it exists in every cluster and never changes.
     yield Permission("", "namespaces", "get", "to identify the cluster", name="kube-system")
     # With a fixed pic:resourceSchema, pic works without this permission for the whole cluster.
@@ -74,6 +77,13 @@ def _namespace_permissions(settings: Settings) -> Iterator[Permission]:
         yield Permission(kind.group, kind.plural, "list", why, optional=True)
     for namespace in settings.namespaces:
         yield Permission(kind.group, kind.plural, "get", why, namespace, optional=True)
+
+
+def _policy_permissions(settings: Settings) -> Iterator[Permission]:
+    kind = BY_NAME[POLICY]
+    why = f"optional, {kind.why}"
+    for namespace in kind.namespaces(settings) if kind.needed(settings) else ():
+        yield Permission(kind.group, kind.plural, "list", why, namespace, optional=True)
 
 
 def _needs_crd(settings: Settings) -> bool:

@@ -30,11 +30,12 @@ from pic.settings.kinds import (
     NAMESPACE,
     NAMESPACE_KIND,
     ORGANIZATION,
+    POLICY,
     RESOURCE,
     SERVICE,
     TUNNEL,
 )
-from pic.snapshot import pangolin, parse, register
+from pic.snapshot import misplaced, pangolin, parse, register
 
 if TYPE_CHECKING:
     from pic.snapshot.manifests import Manifests
@@ -122,7 +123,8 @@ class _Assembly:
         namespaces = self.read(NAMESPACE, parse.namespace)
         going = _deletions(namespaces or ())
         routed = self.gateway_api()
-        ingresses = (*self.sources(INGRESS, parse.ingress), *routed.ingresses)
+        sources = (*self.sources(INGRESS, parse.ingress), *routed.ingresses)
+        ingresses = misplaced.marked(sources, self.raw.objects)
         live = self.read(RESOURCE, pangolin.live_resource) or ()
         return Snapshot(
             cluster_id=self.raw.cluster_id,
@@ -151,12 +153,16 @@ class _Assembly:
     def gateway_api(self) -> Snapshot:
         if self.raw.objects.keys().isdisjoint((HTTP_ROUTE, GATEWAY)):
             return Snapshot()
-        from pic.snapshot import gateway, http_route  # noqa: PLC0415 - few stacks need them
+        # Few stacks need them.
+        from pic.snapshot import gateway, http_route, security_policy  # noqa: PLC0415
 
         gateways = self.read(GATEWAY, gateway.gateway) or ()
+        routes = self.sources(HTTP_ROUTE, http_route.route)
+        parents = (*gateways, *(self.read(LISTENER_SET, gateway.listener_set) or ()))
+        policies = security_policy.Policies(self.read(POLICY, security_policy.targets) or ())
         return Snapshot(
-            ingresses=self.sources(HTTP_ROUTE, http_route.route),
-            gateways=(*gateways, *(self.read(LISTENER_SET, gateway.listener_set) or ())),
+            ingresses=tuple(map(policies.marked, routes)),
+            gateways=tuple(it._replace(head=policies.marked(it.head)) for it in parents),
             grants=self.read(GRANT, gateway.grant) or (),
         )
 

@@ -123,10 +123,11 @@ def _allowed(body: Raw, default: From) -> Allowed:
     # As everywhere in Kubernetes, an empty selector takes all, and an absent one takes none.
     if namespaces.get("selector") is None:
         return Allowed(From.NONE)
-    return Allowed(From.SELECTOR, _selector(mapping(namespaces["selector"], "selector")))
+    return Allowed(From.SELECTOR, selector(mapping(namespaces["selector"], "selector")))
 
 
-def _selector(body: Raw) -> tuple[Requirement, ...]:
+def selector(body: Raw) -> tuple[Requirement, ...]:
+    """Parse a label selector."""
     labels = string_map(body.get("matchLabels"), "matchLabels")
     return (
         *(Requirement(key, (value,)) for key, value in sorted(labels.items())),

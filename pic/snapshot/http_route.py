@@ -13,6 +13,8 @@ from pic.core.access import Rewrite
 from pic.core.gateway import Acceptance, HttpRoute, RouteRule
 from pic.core.ingress import Ingress, IngressPath, PathType, Rule, ServiceBackend
 from pic.core.json_values import Raw, integer, mapping, maps, sequence, text
+from pic.core.notices import Reason
+from pic.core.variables import not_filled_in
 from pic.settings.kinds import SERVICE
 from pic.snapshot import parse
 from pic.snapshot.gateway import condition, kind_of, parent_ref
@@ -87,6 +89,7 @@ class _RuleReader:
     def __init__(self, where: str, namespace: str) -> None:
         self.where, self.namespace = where, namespace
         self.unsupported: list[str] = []
+        self.mistakes: list[tuple[Reason, str]] = []
         self.filters: list[str] = []
         self.rewrite: Rewrite | None = None
         self.host_header: str | None = None
@@ -106,6 +109,7 @@ class _RuleReader:
             tuple(f"{self.where}.{name}" for name in _IGNORED if body.get(name)),
             self.host_header,
             self.headers or None,
+            tuple(self.mistakes),
         )
 
     def items(self, body: Raw, name: str) -> list[tuple[str, Raw]]:
@@ -118,12 +122,21 @@ class _RuleReader:
         if others := body.keys() - known:
             self.unsupported += sorted(f"{where}.{key}" for key in others if body[key])
 
+    def mistake(self, reason: Reason, where: str, value: object, allowed: str) -> None:
+        shown = text(value)[:80]
+        variable = not_filled_in(shown)
+        message = f"{where} is {shown!r}{variable and f' ({variable})'}, but must be {allowed}"
+        self.mistakes.append((reason, message))
+
     def path(self, match: Raw, where: str, backends: Sequence[ServiceBackend]) -> IngressPath:
         self.only(match, ("path",), where)
         path = mapping(match.get("path"), f"{where}.path")
         kind = _PATH_TYPES.get(text(path.get("type")) or "PathPrefix")
         needs_prefix = self.rewrite is not None and self.rewrite.kind == "prefix"
-        if kind is None or (needs_prefix and kind is not PathType.PREFIX):
+        if kind is None:
+            allowed = f"one of {', '.join(_PATH_TYPES)}"
+            self.mistake(Reason.ROUTE_UNSUPPORTED, f"{where}.path.type", path["type"], allowed)
+        elif needs_prefix and kind is not PathType.PREFIX:
             self.unsupported.append(f"{where}.path.type")
         first, others = next(iter(backends), None), tuple(backends[1:])
         value = text(path.get("value")) or "/"
@@ -148,6 +161,9 @@ class _RuleReader:
         self.only(body, _OF_BACKEND, where)
         if (kind := kind_of(body, SERVICE, group="")) != SERVICE:
             self.unsupported.append(f"{where}.kind ({kind[:80]})")
+        if body.get("port") is not None and integer(body["port"]) is None:
+            allowed = "a number without quotes: a route takes no name of a port"
+            self.mistake(Reason.BACKEND_INVALID, f"{where}.port", body["port"], allowed)
         namespace = text(body.get("namespace")) or self.namespace
         return ServiceBackend(text(body.get("name")), integer(body.get("port")), namespace)
 

@@ -1,14 +1,15 @@
-"""Keeps addresses of Services and labels of Namespaces out of a snapshot file. No I/O.
+"""Keeps addresses of Services and labels out of a snapshot file. No I/O.
 
-Planning reads them only where a Gateway names them. A projection sees one object, so it cannot
-know that.
+Planning reads them only where a Gateway or a policy names them. A projection sees one object, so it
+cannot know that.
 """
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from contextlib import suppress
 
-from pic.core.json_values import Raw
-from pic.settings.kinds import GATEWAY, LISTENER_SET, NAMESPACE, SERVICE
-from pic.snapshot import assemble
+from pic.core.json_values import MalformedError, Raw
+from pic.settings.kinds import GATEWAY, HTTP_ROUTE, LISTENER_SET, NAMESPACE, POLICY, SERVICE
+from pic.snapshot import assemble, projection
 from pic.snapshot.assemble import RawSnapshot
 
 
@@ -18,11 +19,26 @@ def needed(objects: Mapping[str, Sequence[Raw]]) -> Mapping[str, Sequence[Raw]]:
     gateways = assemble.snapshot(RawSnapshot(parents)).gateways
     addresses = [address for gateway in gateways for address in gateway.addresses]
     keys = {key for gateway in gateways for key in gateway.label_keys}
+    selected = _selected_labels(objects.get(POLICY, ()))
     reduced = {
         SERVICE: [_service(body, addresses) for body in objects.get(SERVICE, ())],
-        NAMESPACE: [_namespace(body, keys) for body in objects.get(NAMESPACE, ())],
+        NAMESPACE: [_labelled(body, keys) for body in objects.get(NAMESPACE, ())],
+        **{
+            kind: [_labelled(body, selected) for body in objects.get(kind, ())]
+            for kind in (HTTP_ROUTE, GATEWAY, LISTENER_SET)
+        },
     }
     return {kind: reduced.get(kind, bodies) for kind, bodies in objects.items()}
+
+
+def _selected_labels(policies: Iterable[Raw]) -> set[str]:
+    keys: set[str] = set()
+    for body in policies:
+        from pic.snapshot.security_policy import targets  # noqa: PLC0415 - few stacks need it
+
+        with suppress(MalformedError):
+            keys |= {term.key for target in targets(body) for term in target.selector}
+    return keys
 
 
 def _service(body: Raw, addresses: Sequence[str]) -> Raw:
@@ -36,10 +52,14 @@ def _service(body: Raw, addresses: Sequence[str]) -> Raw:
     return reduced
 
 
-def _namespace(body: Raw, keys: Collection[str]) -> Raw:
+def _labelled(body: Raw, keys: Collection[str]) -> Raw:
     metadata = body.get("metadata")
     if not isinstance(metadata, dict) or not isinstance(metadata.get("labels"), dict):
         return body
     rest = dict(metadata)
-    labels = {key: value for key, value in rest.pop("labels").items() if key in keys}
+    labels = {
+        key: value
+        for key, value in rest.pop("labels").items()
+        if key in keys or projection.is_read_label(key)
+    }
     return {**body, "metadata": {**rest, "labels": labels} if labels else rest}

@@ -13,7 +13,7 @@ from pic.core import headers, model, names
 from pic.planning import annotations, dns_look_alikes, dns_requests, selection
 from pic.planning.foreign import reading as foreign
 from pic.settings import kinds
-from pic.snapshot import parse
+from pic.snapshot import misplaced, parse
 
 Projection = Callable[[object], object]
 
@@ -82,7 +82,7 @@ def _annotation(key: str, value: object) -> object:
         # A null stays one of the values that do not plainly say false.
         return "null" if value is None else _scalar(value)
     if key.startswith(annotations.PREFIX) or dns_look_alikes.meant(key) is not None:
-        return ""
+        return foreign.kept(key, value) or ""
     return foreign.kept(key, value)
 
 
@@ -91,6 +91,26 @@ def _label(key: str, value: object) -> object:
     if annotations.LOOK_ALIKES.labelled(key):
         return _scalar(value)
     return "" if dns_look_alikes.label_meant(key) else None
+
+
+def is_read_label(key: str) -> bool:
+    """Say whether planning reads a label of a source, also if no policy selects by it."""
+    return key == selection.SOLVER_LABEL or _label(key, "") is not None
+
+
+def _with_misplaced(inner: Projection) -> Projection:
+    """Return a projection that also keeps which protecting annotations of ours an object has."""
+
+    def project(value: object) -> object:
+        projected, guards = inner(value), misplaced.keys(value)
+        if guards and isinstance(projected, dict):
+            metadata = projected["metadata"]
+            kept = metadata.get("annotations")
+            others = kept if isinstance(kept, dict) else {}
+            metadata["annotations"] = {**others, **dict.fromkeys(guards, "true")}
+        return projected
+
+    return project
 
 
 def _keys(inner: Projection) -> Projection:
@@ -175,6 +195,8 @@ _OF_SOURCE = {
     "labels": _texts([selection.SOLVER_LABEL], _label),
     "annotations": _texts(_INGRESS_ANNOTATIONS, _annotation),
 }
+# A policy may select by any label. `privacy` keeps the others out of a file.
+_OF_ROUTED = {**_OF_SOURCE, "labels": _keys(_scalar)}
 
 _REFERENCE = dict.fromkeys(("group", "kind", "namespace", "name", "port"), _scalar)
 _PARENT = _map({**_REFERENCE, "sectionName": _scalar})
@@ -197,7 +219,17 @@ _ROUTE_RULE = _with_others(
     }
 )
 _EXPRESSION = _map({"key": _scalar, "operator": _scalar, "values": _list(_scalar)})
-_SELECTOR = _map({"matchLabels": _keys(_scalar), "matchExpressions": _list(_EXPRESSION)})
+_TERMS = {"matchLabels": _keys(_scalar), "matchExpressions": _list(_EXPRESSION)}
+_SELECTOR = _map(_TERMS)
+_POLICY = _map(
+    {
+        "targetRef": _PARENT,
+        "targetRefs": _list(_PARENT),
+        "targetSelectors": _list(_map({"kind": _scalar, **_TERMS})),
+        "authorization": _map({"defaultAction": _scalar, "rules": _list(_fields("action"))}),
+        **dict.fromkeys(kinds.POLICY_LOGINS, bool),
+    }
+)
 _ALLOWED = _map(
     {"namespaces": _map({"from": _scalar, "selector": _SELECTOR}), "kinds": _list(_PARENT)}
 )
@@ -217,7 +249,7 @@ _GATEWAY = _object(
             }
         ),
     },
-    **_OF_SOURCE,
+    **_OF_ROUTED,
 )
 
 PROJECTIONS: Mapping[str, Projection] = {
@@ -251,29 +283,32 @@ PROJECTIONS: Mapping[str, Projection] = {
             "status": _map({"parents": _list(_map({"parentRef": _PARENT, **_CONDITIONS}))}),
         },
         generation=_scalar,
-        **_OF_SOURCE,
+        **_OF_ROUTED,
     ),
     kinds.GATEWAY: _GATEWAY,
     kinds.LISTENER_SET: _GATEWAY,
     kinds.GRANT: _object({"spec": _map({"from": _list(_PARENT), "to": _list(_PARENT)})}),
-    kinds.INGRESS_CLASS: _object({}, annotations=_texts([parse.DEFAULT_CLASS])),
-    kinds.SERVICE: _object(
-        {
-            "spec": _map(
-                {
-                    "type": _scalar,
-                    "clusterIP": _scalar,
-                    "externalName": _scalar,
-                    "ports": _list(
-                        _fields("name", "port", "targetPort", "appProtocol", "protocol")
-                    ),
-                }
-            ),
-            "status": _BALANCER,
-        },
-        labels=_texts([parse.GATEWAY_LABEL]),
+    kinds.POLICY: _object({"spec": _POLICY}),
+    kinds.INGRESS_CLASS: _with_misplaced(_object({}, annotations=_texts([parse.DEFAULT_CLASS]))),
+    kinds.SERVICE: _with_misplaced(
+        _object(
+            {
+                "spec": _map(
+                    {
+                        "type": _scalar,
+                        "clusterIP": _scalar,
+                        "externalName": _scalar,
+                        "ports": _list(
+                            _fields("name", "port", "targetPort", "appProtocol", "protocol")
+                        ),
+                    }
+                ),
+                "status": _BALANCER,
+            },
+            labels=_texts([parse.GATEWAY_LABEL]),
+        )
     ),
-    kinds.NAMESPACE: _object({"status": _fields("phase")}, labels=_keys(_scalar)),
+    kinds.NAMESPACE: _with_misplaced(_object({"status": _fields("phase")}, labels=_keys(_scalar))),
     kinds.TUNNEL: _object(
         {
             "spec": _map({"organizationRef": _fields("namespace", "name")}),

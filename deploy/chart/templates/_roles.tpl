@@ -44,6 +44,7 @@ gateway-api:
   - apiGroups: [gateway.networking.k8s.io]
     resources: [gateways, httproutes, listenersets, referencegrants]
     verbs: [list, watch]
+  - {apiGroups: [gateway.envoyproxy.io], resources: [securitypolicies], verbs: [list]}
 {{- end }}
 {{- if .Values.rbac.ingressStatus }}
 ingress-status:

@@ -6,6 +6,9 @@ rules:
   - apiGroups: ["gateway.networking.k8s.io"]
     resources: [gateways, httproutes, listenersets, referencegrants]
     verbs: [list, watch]
+  - apiGroups: ["gateway.envoyproxy.io"]
+    resources: [securitypolicies]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

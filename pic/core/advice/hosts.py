@@ -108,9 +108,11 @@ ADVICE: Mapping[Reason, Advice] = {
         "[Moving from another controller](moving-from-another-controller.md) lists them.",
     ),
     Reason.FOREIGN_PROTECTION: Advice(
-        "An annotation of another controller limits who may open the host, but not here: the host "
-        "is public. With pic:foreignProtection hold, a new host is not exposed.",
-        'Set the annotation sso to "true", or to "false" if the host should be public.',
+        "An annotation of another controller, or a SecurityPolicy, limits who may open the host, "
+        "but not here: the host is public. "
+        "With pic:foreignProtection hold, a new host is not exposed.",
+        'Set the annotation sso to "true", or to "false" if the host should be public. Rules count '
+        "if they end with `deny path /*`. A SecurityPolicy applies with `target: gateway`.",
     ),
     Reason.HELD: Advice(
         "The change needs an acknowledgement: the host would lose its login or its block, move to "

@@ -5,9 +5,8 @@ from fnmatch import fnmatchcase
 
 from pic.core.frozen import frozen
 from pic.core.ingress import Ingress, PathType
-from pic.planning import annotations, paths
-from pic.planning.annotations import Switch
-from pic.planning.foreign import reading
+from pic.planning import annotations, hosts, paths
+from pic.planning.foreign import notices, reading
 from pic.planning.foreign.reading import CONTROLLERS, Found
 from pic.planning.foreign.words import Controller, Effect
 from pic.planning.paths import Dialect
@@ -22,8 +21,9 @@ class Move:
         class_name: Its class; empty if it has none.
         hosts: As written.
         found: Its annotations of the controller, those that protect first.
-        guarded: An annotation of ours already says who may open the hosts.
+        guarded: None of them protects, or an annotation of ours says who may open the hosts.
         patterns: Its paths that read like a pattern, with their places.
+        doubts: What stands in the way of its hosts.
     """
 
     namespace: str
@@ -33,6 +33,7 @@ class Move:
     found: tuple[Found, ...]
     guarded: bool
     patterns: tuple[str, ...]
+    doubts: tuple[str, ...] = ()
 
     @property
     def exposes(self) -> bool:
@@ -77,16 +78,27 @@ def _move(ingress: Ingress, controller: Controller) -> Move | None:
     if ignored(ingress) or not (mine or has_class):
         return None
     options = annotations.read(ingress.annotations, ingress.labels)
-    sso = annotations.switch(ingress.annotations, f"{annotations.PREFIX}sso")
+    unguarded = notices.protecting(mine, options, ingress.annotations)
     return Move(
         ingress.namespace,
         ingress.name,
         name,
         ingress.hosts,
         tuple(sorted(mine, key=lambda it: (_ORDER[it.effect], it.key))),
-        guarded=options.sso or options.block_access or sso is Switch.OFF,
+        guarded=not unguarded,
         patterns=() if options.path_regex else tuple(_patterns(ingress)),
+        doubts=tuple(filter(None, map(_doubt, ingress.hosts))),
     )
+
+
+def _doubt(written: str) -> str:
+    try:
+        host = hosts.public(written)
+    except hosts.UnusableHostError as error:
+        return f"host {written[:253]} is refused: {error}"
+    if hosts.registrable(host) != host:
+        return ""
+    return f"host {host} has no subdomain, which an operator may refuse; pangolin-api takes it"
 
 
 def _is_of(found: Found, controller: Controller) -> bool:

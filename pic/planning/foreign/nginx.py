@@ -71,13 +71,14 @@ INGRESS_NGINX = Controller(
     ssl-passthrough | passthrough | passes TLS on to the backend without opening it
     ssl-ciphers | tls | ciphers for visitors
     ssl-prefer-server-ciphers | tls | who chooses the cipher
+    proxy-ssl-name | server-name | sets the TLS server name for the backend
     proxy-ssl-* | tuning | certificates and names of TLS to the backend
     enable-cors | headers | answers CORS requests
     cors-* | headers | headers of CORS
     custom-headers | headers | adds headers to responses
     custom-http-errors | redirect | serves error pages from the default backend
     default-backend | routing | Service for requests without a healthy backend
-    upstream-vhost | headers | sets the Host header for the backend
+    upstream-vhost | host-header | sets the Host header for the backend
     connection-proxy-header | headers | sets the Connection header for the backend
     proxy-cookie-* | headers | changes domain and path of cookies
     proxy-redirect-* | headers | changes redirects of the backend

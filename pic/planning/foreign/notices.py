@@ -1,19 +1,35 @@
 """Says which annotations of other controllers are missed on an Ingress."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
+from pic.core.access import DENY
 from pic.core.notices import Reason
+from pic.planning.annotations import PREFIX, IngressOptions
 from pic.planning.foreign.reading import Found
-from pic.planning.foreign.words import Effect
+from pic.planning.foreign.words import Effect, Topic
 from pic.planning.notice_log import Problem
 
 MOST_KEYS = 10
-_SSO = "pangolin.ingress.k8s.io/sso"
+_SSO = f"{PREFIX}sso"
 
 
-def protecting(others: Sequence[Found]) -> tuple[str, ...]:
-    """Return the annotations that limit who may open the hosts of an Ingress."""
-    return tuple(found.key for found in others if found.effect is Effect.PROTECTS)
+def is_decided(options: IngressOptions, annotations: Mapping[str, str | None]) -> bool:
+    """Say whether annotations of ours say who may open the hosts; `sso: "false"` does too."""
+    return options.restricts or _SSO in annotations
+
+
+def protecting(
+    others: Sequence[Found], options: IngressOptions, annotations: Mapping[str, str | None]
+) -> tuple[str, ...]:
+    """Return the annotations that limit who may open the hosts, and that none of ours replaces."""
+    if options.restricts:
+        return ()
+    found = [it for it in others if it.effect is Effect.PROTECTS]
+    if _SSO in annotations:
+        # A controller with our prefix reads sso too: there, false stands beside a password.
+        found = [it for it in found if it.key.startswith(PREFIX)]
+    denies = any(rule.action == DENY for rule in options.access.rules or ())
+    return tuple(it.key for it in found if not (denies and it.word.topic is Topic.DENIED))
 
 
 def unprotected(host: str, keys: Sequence[str], *, hold: bool) -> Problem:
@@ -21,14 +37,16 @@ def unprotected(host: str, keys: Sequence[str], *, hold: bool) -> Problem:
 
     Args:
         host: The public host.
-        keys: The annotations that protect it there.
+        keys: The annotations and policies that protect it there.
         hold: The host is not exposed for this reason.
     """
     effect = "so the host is not exposed" if hold else "so the host is public"
     verb = "has" if len(keys) == 1 else "have"
+    shared = [key for key in keys if key.startswith(PREFIX)]
+    public = f"remove {_listed(shared)}" if shared else "to false"
     message = (
         f"{_listed(keys)} {verb} no effect here, {effect}: set {_SSO} to true to require a login,"
-        " or to false if it should be public"
+        f" or {public} if it should be public"
     )
     return Problem(Reason.FOREIGN_PROTECTION, message, host)
 

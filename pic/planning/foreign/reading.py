@@ -9,7 +9,8 @@ from collections.abc import Iterator, Mapping
 from functools import cache, lru_cache
 
 from pic.core.frozen import frozen
-from pic.planning.foreign import clouds, nginx, proxies
+from pic.planning.annotations import LOOK_ALIKES
+from pic.planning.foreign import clouds, nginx, peers, proxies
 from pic.planning.foreign.words import Controller, Effect, Topic, Word
 
 CONTROLLERS = (
@@ -27,6 +28,7 @@ CONTROLLERS = (
     clouds.AZURE,
     clouds.CILIUM,
     clouds.OPENSHIFT,
+    *peers.PEERS,
 )
 
 _OFF = frozenset({"", "false", "no", "off", "n", "0", "none", "null", "disabled"})
@@ -48,6 +50,8 @@ _PROTECTING = re.compile(
     r"client-ca|white-?list|allow-?list|deny-?list|black-?list|block-?list|acl|waf|modsecurity|"
     r"firewall|middlewares?|plugins?|login|password|captcha|crowdsec|iap)\b"
 )
+# Below a prefix that names Pangolin, its own words for access protect too.
+_OF_PANGOLIN = re.compile(r"(?<!disable-)\b(sso|roles?|users?|rules?|pin(code)?|policy)\b")
 _GUESSED = "its name says that it limits who may enter"
 
 
@@ -122,6 +126,8 @@ def find(key: str) -> tuple[Controller, Word] | None:
     index = _index()
     if exact := index.exact.get(key):
         return exact
+    if LOOK_ALIKES.labelled(key):
+        return None
     prefix, slash, name = key.partition("/")
     prefix += slash
     for begin, match in index.open_ended.get(prefix, ()):
@@ -129,10 +135,14 @@ def find(key: str) -> tuple[Controller, Word] | None:
             controller, word = match
             return controller, Word(key, word.topic, word.there)
     owner = index.prefixes.get(prefix)
-    if owner is None:
+    is_peer = "pangolin" in prefix
+    if owner is None and not is_peer:
         return None
     # A boundary is where the name has a dot, a dash or an underscore.
-    protects = _PROTECTING.search(name.lower().replace("_", "-"))
+    words = name.lower().replace("_", "-")
+    protects = _PROTECTING.search(words) or (is_peer and _OF_PANGOLIN.search(words))
+    if owner is None:
+        return (peers.UNLISTED, Word(key, Topic.LOGIN, _GUESSED)) if protects else None
     topic, there = (Topic.LOGIN, _GUESSED) if protects else (Topic.UNKNOWN, "")
     return owner, Word(key, topic, there)
 
@@ -175,7 +185,7 @@ def _index() -> _Index:
 
 def _everywhere(controller: Controller) -> Iterator[Word]:
     """Yield the rows of a controller with each of its prefixes."""
-    first, *others = controller.prefixes
+    first, *others = controller.prefixes or ("",)
     yield from controller.words
     for word in controller.words:
         if word.key.startswith(first):

@@ -13,7 +13,7 @@ from pic.core.frozen import frozen
 
 _SSO = 'set `pangolin.ingress.k8s.io/sso: "true"` to require a login'
 # Only Pangolin itself can do these, not an operator.
-_RULES = "no limit by address; with pangolin-api, write `pangolin.ingress.k8s.io/rules`, else"
+_RULES = "no limit by address; with pangolin-api, write `pangolin.ingress.k8s.io/rules`"
 
 
 class Effect(StrEnum):
@@ -48,6 +48,8 @@ class Topic(StrEnum):
     REDIRECT = "redirect"
     PASSTHROUGH = "passthrough"
     HEADERS = "headers"
+    HOST_HEADER = "host-header"
+    SERVER_NAME = "server-name"
     LIMITS = "limits"
     ROUTING = "routing"
     TUNING = "tuning"
@@ -77,8 +79,8 @@ class Remedy:
 
 REMEDIES: Mapping[Topic, Remedy] = {
     Topic.LOGIN: Remedy(Effect.PROTECTS, _SSO),
-    Topic.ALLOWED: Remedy(Effect.PROTECTS, f"{_RULES} {_SSO}"),
-    Topic.DENIED: Remedy(Effect.PROTECTS, f"{_RULES} {_SSO}"),
+    Topic.ALLOWED: Remedy(Effect.PROTECTS, f"{_RULES} that end with `deny path /*`, else {_SSO}"),
+    Topic.DENIED: Remedy(Effect.PROTECTS, f"{_RULES}, else {_SSO}"),
     Topic.CERTIFICATE: Remedy(Effect.PROTECTS, f"no client certificates; {_SSO}"),
     Topic.FIREWALL: Remedy(Effect.PROTECTS, f"no request is filtered; {_SSO}"),
     Topic.PLUGINS: Remedy(Effect.PROTECTS, f"none of them runs; if one checks visitors, {_SSO}"),
@@ -106,6 +108,12 @@ REMEDIES: Mapping[Topic, Remedy] = {
         " backend is encrypted again",
     ),
     Topic.HEADERS: Remedy(Effect.LOST, "headers stay unchanged; let the application set them"),
+    Topic.HOST_HEADER: Remedy(
+        Effect.LOST, "with pangolin-api, set `pangolin.ingress.k8s.io/host-header`"
+    ),
+    Topic.SERVER_NAME: Remedy(
+        Effect.LOST, "with pangolin-api, set `pangolin.ingress.k8s.io/tls-server-name`"
+    ),
     Topic.LIMITS: Remedy(Effect.LOST, "no limit on requests"),
     Topic.ROUTING: Remedy(Effect.LOST, "requests are routed by host and path only"),
     Topic.TUNING: Remedy(Effect.LOST, "Pangolin's own limits and timeouts"),
@@ -178,7 +186,8 @@ class Controller:
     @property
     def words(self) -> tuple[Word, ...]:
         """Its annotations in the order of the table."""
-        return (*_words(self.table, self.prefixes[0]), *_words(self.others, ""))
+        prefix = next(iter(self.prefixes), "")
+        return (*_words(self.table, prefix), *_words(self.others, ""))
 
 
 def _words(table: str, prefix: str) -> tuple[Word, ...]:

@@ -9,10 +9,13 @@ from fnmatch import fnmatchcase
 from functools import cache
 from typing import NamedTuple, assert_never
 
+from pic.core import names
 from pic.core.gateway import Allowed, From, Gateway, HttpRoute, Listener, ParentRef
-from pic.core.ingress import Namespace
+from pic.core.ingress import Ingress, Namespace
+from pic.core.notices import Ref
 from pic.planning.gateway.hostnames import intersection
 from pic.planning.hosts import normalised
+from pic.planning.look_alikes import is_one_edit
 from pic.settings.gateways import GatewayEntry, StatusCheck
 from pic.settings.kinds import GATEWAY, LISTENER_SET
 
@@ -27,6 +30,7 @@ class Door(NamedTuple):
         hostname: That of the listener, normalised.
         checked: Whether the status counts.
         trouble: Why it does not work now; empty if it does.
+        parent: What has the listener: the Gateway, or a ListenerSet.
     """
 
     gateway: Gateway
@@ -35,6 +39,7 @@ class Door(NamedTuple):
     hostname: str
     checked: bool
     trouble: str
+    parent: Ingress
 
 
 class Attachment(NamedTuple):
@@ -59,14 +64,22 @@ class Exclusion(NamedTuple):
 
 
 class Parents:
-    """Attaches routes to the Gateways that the settings list."""
+    """Attaches routes to the Gateways that the settings list.
+
+    Attributes:
+        assumed: The Gateways that files lack, and that may exist all the same.
+    """
 
     def __init__(
         self,
         gateways: Iterable[Gateway],
         namespaces: Iterable[Namespace],
         entries: Sequence[GatewayEntry],
+        *,
+        partial: bool = False,
     ) -> None:
+        self._partial = partial
+        self.assumed: set[Ref] = set()
         self._parents = {(it.head.kind, it.head.namespace, it.head.name): it for it in gateways}
         self._labels = {it.name: it.labels for it in namespaces}
         self._entries = entries
@@ -95,6 +108,16 @@ class Parents:
             )
         return attached, excluded
 
+    def slip(self, route: HttpRoute) -> str:
+        """Say which parent is one letter away from an entry, unless both Gateways exist."""
+        for ref in (it for it in route.parents if it.kind == GATEWAY):
+            for entry in self._entries:
+                namespace, _, name = entry.gateway.partition("/")
+                both = ref.key in self._parents and (GATEWAY, namespace, name) in self._parents
+                if not both and is_one_edit(f"{ref.namespace}/{ref.name}", entry.gateway):
+                    return f"it names {ref}, but pic:gateways lists {entry.gateway}: correct a typo"
+        return ""
+
     def _find_doors(self, ref: ParentRef, namespace: str) -> tuple[list[Door], list[Exclusion]]:
         parent = self._parents.get(ref.key)
         if parent is None and ref.kind == LISTENER_SET:
@@ -103,6 +126,10 @@ class Parents:
         entry, gateway = entry_for(top, self._entries), self._parents.get(top.key)
         if entry is None:
             return [], []
+        if gateway is None and self._partial:
+            gateway = _assumed(top)
+            parent = parent or gateway
+            self.assumed.add(gateway.head.about)
         if parent is None or gateway is None:
             return [], [Exclusion(f"{top} does not exist", top)]
         if parent is not gateway and (
@@ -148,6 +175,16 @@ def entry_for(gateway: ParentRef, entries: Iterable[GatewayEntry]) -> GatewayEnt
     return next(matching, None) if gateway.kind == GATEWAY else None
 
 
+def _assumed(ref: ParentRef) -> Gateway:
+    """Return a Gateway that admits whatever names it."""
+    everyone = Allowed(From.ALL)
+    listener = Listener(
+        ref.section, ref.port or 80, "HTTP", "", everyone, takes_routes=True, trouble=""
+    )
+    head = Ingress(ref.namespace, ref.name, names.derived_uid(*ref.key), kind=GATEWAY)
+    return Gateway(head, (listener,), None, everyone, has_status=False, trouble="", addresses=())
+
+
 def _unselected(allowed: Allowed, namespace: str, labels: Mapping[str, str] | None) -> str:
     for term in allowed.selector:
         if labels is None and term.key != _NAME:
@@ -177,7 +214,7 @@ def _door(gateway: Gateway, parent: Gateway, entry: GatewayEntry, listener: List
     if checked and listener.trouble:
         troubles += [f"listener {listener.name} of {parents[1][0]} has {listener.trouble}"]
     hostname = normalised(listener.hostname)
-    return Door(gateway, entry, listener, hostname, checked, next(iter(troubles), ""))
+    return Door(gateway, entry, listener, hostname, checked, next(iter(troubles), ""), parent.head)
 
 
 def _unaccepted(route: HttpRoute, parent: ParentRef, door: Door) -> str:

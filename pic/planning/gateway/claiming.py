@@ -28,8 +28,13 @@ from pic.planning.request import PlanRequest
 from pic.planning.selection import Selected
 from pic.planning.trail import Key
 from pic.settings.gateways import Lead
+from pic.settings.kinds import GATEWAY, LISTENER_SET
 
 _REDIRECTS = Stop(Ignored.REDIRECTS, "it only redirects to HTTPS, which Pangolin does anyway")
+_ASSUMED = (
+    "it is not in the files, so pic plans as if it admits its routes and has no annotations: add"
+    " it, or pass --complete if the files hold everything"
+)
 _MOVING = frozenset(f"{annotations.PREFIX}{name}" for name in ("domain-name", "subdomain"))
 ByHost = Mapping[str, Sequence[Attachment]]
 
@@ -54,7 +59,10 @@ class RouteClaims:
         self._settings, self._claims, self._inventory = request.settings, claims, inventory
         self._notices, self._trail = notices, notices.trail
         self._parents = Parents(
-            snapshot.gateways, snapshot.namespaces or (), request.settings.gateways
+            snapshot.gateways,
+            snapshot.namespaces or (),
+            request.settings.gateways,
+            partial=bool(snapshot.files and snapshot.files.partial),
         )
         self._through = through.Through(snapshot)
         heads = (gateway.head for gateway in snapshot.gateways)
@@ -68,6 +76,8 @@ class RouteClaims:
     def all(self) -> list[Claim]:
         """Return the claims, and report each rule that keeps a route out."""
         routes = list(self._routes())
+        for gateway in self._parents.assumed:
+            self._notices.put(Notice(Reason.NOT_IN_FILES, gateway, _ASSUMED))
         for route in routes:
             for attachment in route.attached:
                 self._by_host[attachment.host].append((route.source, attachment))
@@ -89,6 +99,8 @@ class RouteClaims:
                 route = _Route(source, spec, hostnames, *parents)
                 if stop := _ignored(route):
                     self._trail.ignored[source.key] = stop
+                    if not route.excluded and (slip := self._parents.slip(spec)):
+                        self._notices.add(source, Problem(Reason.ROUTE_NOT_ATTACHED, slip))
                 else:
                     yield route
 
@@ -127,7 +139,7 @@ class RouteClaims:
     def _selected(self, route: _Route, door: Door, by_host: ByHost) -> Selected:
         """Return a route as an Ingress of one Gateway would say it."""
         head, entry = door.gateway.head, door.entry
-        inherited, of_gateway = self._defaults[head.key]
+        inherited, of_gateway = self._defaults.get(head.key, ({}, annotations.NO_OPTIONS))
         paths = tuple(path for rule in route.spec.rules for path in rule.paths)
         source = replace(
             route.source,
@@ -138,6 +150,8 @@ class RouteClaims:
         if entry.target is Lead.ROUTES:
             blocked = dict(self._blocked(route, by_host))
             options = direct.options(options, route.spec, entry, self._snapshot.schema)
+            doors = (it.door for attached in by_host.values() for it in attached)
+            options = defaults.passing_by(options, source, doors, self._settings)
         tunnel = entry.tunnel or self._settings.default_tunnel
         origin = "pic:gateways" if entry.tunnel else "pic:defaultTunnel"
         name = f"{head.namespace}/{head.name}"
@@ -279,6 +293,8 @@ def _ignored(route: _Route) -> Stop | None:
     if not route.excluded:
         parents = ", ".join(dict.fromkeys(map(str, route.spec.parents)))
         message = f"pic:gateways does not list {parents}" if parents else "it has no parentRefs"
+        if parents and all(it.kind not in (GATEWAY, LISTENER_SET) for it in route.spec.parents):
+            message = f"pic reads Gateways and ListenerSets, but not {parents}"
         return Stop(Ignored.OTHER_GATEWAY, message)
     if annotations.switch(route.source.annotations, f"{annotations.PREFIX}enabled") is Switch.OFF:
         return selection.DISABLED

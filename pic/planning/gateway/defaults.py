@@ -3,6 +3,7 @@
 A route can override a default, but it cannot let anyone pass whom its Gateway keeps out.
 """
 
+from collections.abc import Iterable
 from dataclasses import replace
 
 from pic.core.ingress import Ingress
@@ -10,9 +11,12 @@ from pic.core.notices import Reason
 from pic.planning import access_merge, annotations
 from pic.planning.annotations import PREFIX, IngressOptions
 from pic.planning.claims import Claim
+from pic.planning.foreign import notices as foreign_notices
+from pic.planning.foreign import reading
+from pic.planning.gateway.attachment import Door
 from pic.planning.notice_log import Problem
 from pic.planning.selection import options_of
-from pic.settings.parse import Settings
+from pic.settings.parse import ForeignProtection, Settings
 
 
 def of(gateway: Ingress) -> dict[str, str | None]:
@@ -45,3 +49,19 @@ def options(route: Ingress, inherited: IngressOptions, settings: Settings) -> In
     message = "its annotations would let more visitors pass than those of its Gateway, which win"
     conflict = [Problem(Reason.ANNOTATION_CONFLICT, message)] if strict != own else []
     return replace(strict, problems=(*own.problems, *inherited.problems, *conflict))
+
+
+def passing_by(
+    own: IngressOptions, route: Ingress, doors: Iterable[Door], settings: Settings
+) -> IngressOptions:
+    """Add what protects a route only at its Gateway, which requests of Pangolin do not pass."""
+    ignoring = settings.foreign_protection is ForeignProtection.IGNORE
+    if ignoring or foreign_notices.is_decided(own, route.annotations):
+        return own
+    lost = {policy for policy, _ in route.policies}
+    for door in doors:
+        for head in (door.gateway.head, door.parent):
+            lost |= {it for it, section in head.policies if section in ("", door.listener.name)}
+            keys = foreign_notices.protecting(reading.read(head.annotations), own, {})
+            lost |= {f"{key} on {head.about.title}" for key in keys if not key.startswith(PREFIX)}
+    return replace(own, unguarded=(*own.unguarded, *sorted(lost))) if lost else own

@@ -19,6 +19,8 @@ _MOST_FIELDS = 3
 
 def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
     """Return the first reason why a rule of a route in a namespace would be lost; None for none."""
+    if mistakes := [it for rule in route.rules for it in rule.mistakes]:
+        return Problem(*mistakes[0])
     if fields := [field for rule in route.rules for field in rule.unsupported]:
         return unsupported(f"Pangolin cannot express {_listed(fields)}")
     if beyond := _beyond_operator(route, snapshot.schema):

@@ -43,6 +43,9 @@ class Through:
             name = host if scheme == "https" else None
             access = replace(options.access, host_header=host, tls_server_name=name)
             options = replace(options, access=access)
+        if why := _other_listener(door, doors):
+            astray = Problem(Reason.TARGET_CANNOT, why, host)
+            options = replace(options, problems=(*options.problems, astray))
         head = door.gateway.head
         rule = Rule(host, (IngressPath("/", PathType.PREFIX, backend, head.about.title),))
         problem = self._problem(door, backend, scheme)
@@ -77,7 +80,7 @@ class Through:
             )
         serving = [
             ServiceBackend(service.name, number, service.namespace)
-            for service in self._services[head.key]
+            for service in self._services.get(head.key, ())
             if any(it.port == number for it in service.ports)
         ]
         return serving[0] if len(serving) == 1 else None
@@ -97,6 +100,19 @@ class Through:
             )
             return Problem(Reason.TARGET_CANNOT, message)
         return None
+
+
+def _other_listener(best: Door, doors: Sequence[Door]) -> str:
+    """Say so if the port in the settings is that of a listener which lacks the route."""
+    port = best.entry.service.partition(":")[2]
+    named = [it for it in best.gateway.listeners if port and port in (it.name, str(it.port))]
+    if not named or any(door.listener.port == it.port for door in doors for it in named):
+        return ""
+    return (
+        f"service {best.entry.service} in pic:gateways leads to listener {named[0].name} of"
+        f" {best.gateway.head.about.title}, to which the route is not attached, so visitors may get"
+        f" 404 or endless redirects: attach it there, or name the port of {best.listener.name}"
+    )
 
 
 def _services(gateway: Gateway, services: Iterable[Service]) -> list[Service]:

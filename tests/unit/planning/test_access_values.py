@@ -44,8 +44,13 @@ def test_rules_are_lines_or_lists_in_their_order_and_each_of_them_once() -> None
         ("- [", "a list in YAML, such as '- allow cidr 10.0.0.0/8'"),
         ("[" * 5000, "a list in YAML, such as '- allow cidr 10.0.0.0/8'"),
         ("- x\n" * 101, "at most 100 rules, and not 101"),
-        ("x" * 70000, "a shorter list"),
-        ("- {a: b}", "a list of rules, but rule 1 is no text"),
+        ("- a\n" * 5000, "at most 100 rules"),
+        ("- " * 5000, "a list in YAML, such as '- allow cidr 10.0.0.0/8'"),
+        (
+            "- {a: b}",
+            "a list of rules, but rule 1 is a map: write its action, match and value as three"
+            " words, such as '- allow cidr 10.0.0.0/8'",
+        ),
         ("- [[a], b, c]", "a list of rules, but rule 1 is no text"),
         (
             "- deny ip 10.0.0.1\n- deny ip",

@@ -13,7 +13,7 @@ from pic.planning.look_alikes import LookAlike, is_one_edit, simplified
         (f"{PREFIX}SSO", "sso"),
         (f"{PREFIX}blockAccess", "block-access"),
         (f"{PREFIX}block_access", "block-access"),
-        (f"{PREFIX}block-acess", None),
+        (f"{PREFIX}block-acess", "block-access"),
         ("Pangolin.Ingress.K8s.io/sso", "sso"),
         ("pangolin.ingress.kubernetes.io/sso", "sso"),
         ("pangolin.ingress.kubernetes.io/subdomain", "subdomain"),

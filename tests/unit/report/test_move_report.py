@@ -69,6 +69,8 @@ def test_the_moves_are_printed_as_text() -> None:
 
 def test_the_moves_are_printed_as_markdown() -> None:
     text = move_report.render_markdown(moves(WORLD[1], ingress("x`<b>", path="/a+", auth_url="x")))
+    text, _, doubt = text.rpartition("- <code>host ")
+    assert "is refused" in doubt
 
     assert text == (
         "### Moving from ingress-nginx\n"

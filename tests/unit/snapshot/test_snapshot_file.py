@@ -156,8 +156,8 @@ def test_a_file_that_is_not_a_snapshot_is_refused(
 
 
 KINDS = (
-    "ConfigMap, Ingress, HTTPRoute, Gateway, ListenerSet, ReferenceGrant, IngressClass, Service,"
-    " Namespace, PangolinTunnel, PangolinOrganization, PangolinResource"
+    "ConfigMap, Ingress, HTTPRoute, Gateway, ListenerSet, ReferenceGrant, SecurityPolicy,"
+    " IngressClass, Service, Namespace, PangolinTunnel, PangolinOrganization, PangolinResource"
 )
 FLAGS = "singleTarget, subdomainOptional, tunnelNamespace, protection"
 

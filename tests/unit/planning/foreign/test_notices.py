@@ -1,6 +1,7 @@
 """Tests what is said about the annotations of other controllers."""
 
 from pic.core.notices import Reason
+from pic.planning.annotations import NO_OPTIONS
 from pic.planning.foreign.notices import MOST_KEYS, protecting, unprotected, without_effect
 from pic.planning.foreign.reading import read
 from pic.planning.notice_log import Problem
@@ -14,7 +15,7 @@ WAYS_OUT = (
 def test_a_warning_names_the_annotations_and_the_ways_out() -> None:
     others = read({f"{NGINX}auth-url": "x", f"{NGINX}auth-type": "basic", f"{NGINX}app-root": "/a"})
 
-    keys = protecting(others)
+    keys = protecting(others, NO_OPTIONS, {})
 
     assert keys == (f"{NGINX}auth-type", f"{NGINX}auth-url")
     assert unprotected("a.example.com", keys, hold=False) == Problem(
