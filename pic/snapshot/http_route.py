@@ -136,7 +136,7 @@ class _RuleReader:
         if kind is None:
             allowed = f"one of {', '.join(_PATH_TYPES)}"
             self.mistake(Reason.ROUTE_UNSUPPORTED, f"{where}.path.type", path["type"], allowed)
-        elif needs_prefix and kind is not PathType.PREFIX:
+        if kind is None or (needs_prefix and kind is not PathType.PREFIX):
             self.unsupported.append(f"{where}.path.type")
         first, others = next(iter(backends), None), tuple(backends[1:])
         value = text(path.get("value")) or "/"

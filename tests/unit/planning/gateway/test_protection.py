@@ -75,3 +75,25 @@ def test_a_notice_about_colliding_paths_names_only_some():
     world.see(gateway(), route(*(rule(f"/{'k' * 60}/{at}") for at in range(40))))
 
     assert 0 < max(map(len, world.notices)) < 800
+
+
+@pytest.mark.parametrize(
+    ("wrong", "said"),
+    [
+        (rule(backendRefs=[{"name": "web", "port": "${PORT}"}]), "not filled in: ${PORT}"),
+        (rule(backendRefs=[{"name": "web", "port": "8080"}]), "a number without quotes"),
+        (rule(kind="Prefix"), "must be one of PathPrefix"),
+    ],
+)
+def test_a_mistake_in_a_rule_is_named_and_exposes_nothing(wrong, said):
+    world = World()
+
+    assert world.see(gateway(), route(wrong)) == {}
+    assert said in world.notices[0]
+
+
+def test_a_parent_with_a_typo_is_named():
+    world = World()
+
+    assert world.see(gateway(), route(parentRefs=[parent("edge/pubic")])) == {}
+    assert "pic:gateways lists edge/public" in world.notices[0]
