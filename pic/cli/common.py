@@ -4,6 +4,7 @@ import argparse
 import contextlib
 import logging
 import math
+import re
 import sys
 import textwrap
 from collections.abc import Mapping
@@ -22,6 +23,7 @@ if TYPE_CHECKING:
 Verbs: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"  # noqa: SLF001 - argparse has no public name for it
 
 HELP_WIDTH = 78
+_PROPOSED = re.compile(r"\bpic (?:up|destroy)(?= --(?!stack))")
 
 
 def add(verbs: Verbs, name: str, description: str, examples: str) -> argparse.ArgumentParser:
@@ -133,6 +135,12 @@ def fail(options: argparse.Namespace, message: str, exit_code: int, digest: str 
         **({"digest": digest} if digest else {}),
     }
     logs.log(logs.ERROR, message, **(fields if options.log_format else {}))
+
+
+def with_stack(text: str, options: argparse.Namespace) -> str:
+    """Put the user's `--stack` into the commands that a text proposes."""
+    stack = getattr(options, "stack", None)
+    return _PROPOSED.sub(lambda it: f"{it[0]} --stack {stack}", text) if stack else text
 
 
 def load(

@@ -5,7 +5,7 @@ import contextlib
 import json
 import signal
 import threading
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -22,15 +22,17 @@ from pic.core.errors import (
     TargetError,
 )
 from pic.core.frozen import frozen
-from pic.core.model import Plan
+from pic.core.model import Plan, record_id
 from pic.core.notices import Level, Reason
 from pic.engine.outcome import Failure, Outcome, counts_as_text
 from pic.planning import guard
+from pic.planning.changes import Changes
 from pic.planning.serialise import present
-from pic.report import groups
+from pic.planning.trail import FullTrail
+from pic.report import accounts, groups
 from pic.report import text as text_report
 from pic.report.review import held_json
-from pic.run import provenance
+from pic.run import planning, provenance
 from pic.settings.parse import TargetName, Unpublish
 
 if TYPE_CHECKING:
@@ -38,7 +40,7 @@ if TYPE_CHECKING:
     from pic.engine.result import DeployResult
     from pic.run.situation import Situation
 
-STILL_SERVED = "Pangolin may still serve the hosts that are no longer declared: see docs/limits.md"
+STILL_SERVED = text_report.STILL_SERVED
 
 _REPORT_IT = "set pic:fullHours to 0, and report this as a defect of pic"
 _MOST_NAMES = 5  # of what failed for one cause
@@ -163,10 +165,11 @@ def conclude(options: argparse.Namespace, situation: "Situation", result: "Deplo
         FailedError: Some resources failed.
         TargetError: No resource failed, but a target did not answer.
     """
+    _note_failures(situation, result)
     if result.outcome is None:
         _raise_unread(result)
         print("Nothing to do: everything is as it was deployed.")
-        _print_held(result)
+        _print_held(options, result)
         _print_going(situation)
         return
     context = LogContext(situation.plan, result.changes, situation.snapshot.ingresses)
@@ -178,7 +181,7 @@ def conclude(options: argparse.Namespace, situation: "Situation", result: "Deplo
     if options.verbose and (counts := counts_as_text(result.outcome.bookkeeping)):
         print(f"Of the register, the providers and the stack itself: {counts}.")
     # Before the result, so that a run with an error shows it too.
-    _print_held(result)
+    _print_held(options, result)
     if result.error:
         print(f"Done before the error: {counts_as_text(result.outcome.changed)}.")
         raise result.error
@@ -188,13 +191,60 @@ def conclude(options: argparse.Namespace, situation: "Situation", result: "Deplo
     _raise_unread(result)
 
 
+def _note_failures(situation: "Situation", result: "DeployResult") -> None:
+    from pic.run import failing  # noqa: PLC0415 - as in prepare
+
+    outcome = result.outcome or Outcome()
+    failed = {failure.host: failure.plain_message for failure in outcome.failures}
+    is_whole = not (result.all_failures or result.error)
+    failing.note(situation, failed, outcome.done, is_whole=is_whole)
+
+
+def say_if_none_exposed(situation: "Situation") -> None:
+    """Warn that Ingresses ask for hosts and get none, also in a run that has nothing to do."""
+    if situation.plan.resources or not situation.plan.notices:
+        return
+    # A deployment keeps no full trail, which costs time in a stack with hosts.
+    sources = planning.plan_for(situation.config, situation.snapshot, FullTrail()).sources
+    if line := accounts.none_exposed(sources):
+        logs.log(logs.WARN, f"{line}: pic status says why")
+
+
 def _print_changes(situation: "Situation", result: "DeployResult") -> None:
-    if result.changes:
-        print(text_report.render_changes(result.changes))
-    if result.changes.removed and situation.settings.publishes:
-        print(_unpublished(situation, [live.host for live in result.changes.removed]))
-    elif result.changes.removed and situation.settings.unpublish is Unpublish.OFF:
+    changes = _without(result.changes, {failure.host for failure in result.failures})
+    if changes or changes.collected:
+        print(text_report.render_changes(changes))
+    # Without a register, only the engine knows what Kubernetes has deleted.
+    deleted = set(result.outcome.hosts("delete") if result.outcome else ())
+    deleted -= {*result.changes.names, *(it.host for it in changes.collected)}
+    deleted -= {it.host for it in result.failures} | {it.host for it in situation.plan.resources}
+    for host in sorted(deleted):
+        print(f"- {host} is gone: its object was deleted before this run")
+    settings = situation.settings
+    if settings.publishes:
+        if changes.removed:
+            print(_unpublished(situation, [live.host for live in changes.removed]))
+    elif deleted or changes.collected or (changes.removed and settings.unpublish is Unpublish.OFF):
         print(STILL_SERVED)
+
+
+def _without(changes: Changes, failed: Collection[str]) -> Changes:
+    """Return the changes without those of some hosts and records."""
+    records = replace(
+        changes.records,
+        created=tuple(it for it in changes.records.created if record_id(it) not in failed),
+        updated=tuple(it for it in changes.records.updated if record_id(it.record) not in failed),
+        removed=tuple(it for it in changes.records.removed if record_id(it) not in failed),
+    )
+    return replace(
+        changes,
+        created=tuple(it for it in changes.created if it.host not in failed),
+        updated=tuple(it for it in changes.updated if it.resource.host not in failed),
+        removed=tuple(it for it in changes.removed if it.host not in failed),
+        moved=tuple(it for it in changes.moved if it.resource.host not in failed),
+        weakened=tuple(it for it in changes.weakened if it.host not in failed),
+        records=records,
+    )
 
 
 def _unpublished(situation: "Situation", hosts: Sequence[str]) -> str:
@@ -210,9 +260,10 @@ def _unpublished(situation: "Situation", hosts: Sequence[str]) -> str:
     return "Pangolin has no resource for the removed hosts any more."
 
 
-def _print_held(result: "DeployResult") -> None:
+def _print_held(options: argparse.Namespace, result: "DeployResult") -> None:
     if result.changes.held:
-        print(text_report.render_held(result.changes.held, "pic up --acknowledge {}"))
+        text = text_report.render_held(result.changes.held, "pic up --acknowledge {}")
+        print(common.with_stack(text, options))
 
 
 def _print_going(situation: "Situation") -> None:

@@ -9,6 +9,7 @@ from pathlib import Path
 
 from pic.cli import common, file_flags, file_summary, screen
 from pic.core.errors import RefusedError, SettingsError
+from pic.core.unread import require_read
 from pic.core.visible import visible
 from pic.planning.serialise import Json
 from pic.report import accounts, markdown, page, summary
@@ -164,6 +165,7 @@ def deliver(review: Review, options: argparse.Namespace, environment: Mapping[st
 
     Raises:
         SettingsError: A file cannot be written.
+        TargetError: A target was not read. The report says so as well.
     """
     review = replace(review, all_sources=options.all)
     is_shown = options.out == STDOUT
@@ -175,6 +177,7 @@ def deliver(review: Review, options: argparse.Namespace, environment: Mapping[st
     write(text, options.out)
     if path := environment.get(SUMMARY):
         _write(markdown.render_review(review), path, "a")
+    require_read(review.changes.unread)
     return _conclude(review, options)
 
 

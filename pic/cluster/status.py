@@ -3,6 +3,7 @@
 import json
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 
 from pic.cluster import readiness
 from pic.cluster.readiness import ReadyState
@@ -95,6 +96,16 @@ def build_report(objects: Iterable[Raw], ownership: Ownership) -> StatusReport:
 def sort_rows(rows: Iterable[StatusRow]) -> StatusReport:
     """Return a report of the rows, errors first."""
     return StatusReport(tuple(sorted(rows, key=lambda row: row.order)))
+
+
+def with_failures(report: StatusReport, failed: Mapping[str, str]) -> StatusReport:
+    """Return a report in which a host is in error if its last change failed, for these reasons."""
+    return sort_rows(
+        replace(row, readiness=ReadyState.ERROR, message=f"its last change failed: {why}")
+        if (why := failed.get(row.host))
+        else row
+        for row in report.rows
+    )
 
 
 def select_rows(report: StatusReport, keys: Iterable[tuple[str, str]]) -> StatusReport:

@@ -26,7 +26,7 @@ from pic.core.operator_objects import CURRENT_CRD, Organization, Schema, Tunnel
 from pic.core.published import Published
 from pic.core.register import Register, StateMemory
 from pic.core.sources import Source
-from pic.core.unread import Silent, Unanswered, Unreadable
+from pic.core.unread import Gap, Silent, Unanswered, Unreadable
 
 if TYPE_CHECKING:
     from pic.core.gateway import Gateway, Grant
@@ -269,6 +269,7 @@ class Snapshot:
         published: What Pangolin has; None if the run did not read it, or could not.
         silent: Why Pangolin did not say what it has; None if it did, or was not asked.
         operated: Our PangolinResources, where pic changes Pangolin itself and no longer needs them.
+        failures: Why changes have failed, by the label of the stack and by host or record.
     """
 
     cluster_id: str = ""
@@ -293,6 +294,7 @@ class Snapshot:
     operated: tuple[LiveResource, ...] = ()
     gateways: tuple["Gateway", ...] = ()
     grants: tuple["Grant", ...] = ()
+    failures: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
 
 
 @frozen
@@ -368,6 +370,7 @@ class Plan:
         departures: Why live objects of ours are not planned, by namespace and name, and live DNS
             records, by host and family.
         weakenings: Why hosts lose login or block, by host.
+        unread: The targets of which it knows nothing, or not enough.
     """
 
     resources: tuple[Resource, ...] = ()
@@ -382,6 +385,7 @@ class Plan:
     sources: tuple[Source, ...] = field(default=(), compare=False)
     departures: Mapping[tuple[str, str], str] = field(default_factory=dict, compare=False)
     weakenings: Mapping[str, str] = field(default_factory=dict, compare=False)
+    unread: tuple[Gap, ...] = field(default=(), compare=False)
 
 
 class _RecordKey(Protocol):

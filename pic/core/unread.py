@@ -1,6 +1,8 @@
 """Defines what a run knows of what it could not read: an object, or a target. No I/O."""
 
-from pic.core.errors import PangolinError, PiholeError
+from collections.abc import Sequence
+
+from pic.core.errors import PangolinError, PiholeError, TargetError
 from pic.core.frozen import frozen
 
 
@@ -45,3 +47,38 @@ class Silent:
 
     url: str
     error: PangolinError
+
+
+@frozen
+class Gap:
+    """A target that a run was meant to read, and has not read, or not all of it.
+
+    Attributes:
+        target: Its name in `pic:targets`.
+        partly: Whether it answered, and withheld only something that a host depends on.
+    """
+
+    target: str
+    error: TargetError
+    partly: bool = False
+
+    def __str__(self) -> str:
+        return (
+            f"{self.target} was {'read only in part' if self.partly else 'not read'}: {self.error}"
+        )
+
+
+def require_read(gaps: Sequence[Gap]) -> None:
+    """End a verb that has shown what it could read.
+
+    Raises:
+        TargetError: There is a gap.
+    """
+    if gaps:
+        raise TargetError("\n".join(map(str, gaps)), kind=gaps[0].error.kind)
+
+
+def gaps_json(gaps: Sequence[Gap]) -> dict[str, object]:
+    """Return the key `unread` of a JSON document, which is absent if all was read."""
+    rows = [{"target": it.target, "partly": it.partly, "message": str(it.error)} for it in gaps]
+    return {"unread": rows} if rows else {}

@@ -14,8 +14,10 @@ from typing import NamedTuple
 from pic.core.frozen import frozen
 from pic.core.held import Held, acknowledging
 from pic.core.ingress import Owner
-from pic.core.model import LiveResource, Plan, Resource, Snapshot, Spec
-from pic.planning import serialise, views, weakening
+from pic.core.model import LiveResource, Plan, Resource, Snapshot, Spec, record_id
+from pic.core.register import HostEntry
+from pic.core.unread import Gap
+from pic.planning import departures, serialise, views, weakening
 from pic.planning.inventory import Inventory
 from pic.planning.memory import Memory
 from pic.planning.ownership import OwnerKind
@@ -134,6 +136,9 @@ class Changes:
         departures: Why objects are removed, by namespace and name, and DNS records, by host and
             family.
         weakenings: Why hosts lose protection, by host.
+        unread: The targets that were not compared, or not wholly.
+        collected: The hosts whose object Kubernetes has deleted since the last deployment.
+        failed: Why the last attempt at one of these changes failed, by host or record.
     """
 
     stack: str
@@ -157,6 +162,19 @@ class Changes:
     departures: Mapping[tuple[str, str], str] = field(default_factory=dict, compare=False)
     weakenings: Mapping[str, str] = field(default_factory=dict, compare=False)
     namesake: str = ""
+    unread: tuple[Gap, ...] = field(default=(), compare=False)
+    collected: tuple[HostEntry, ...] = field(default=(), compare=False)
+    failed: Mapping[str, str] = field(default_factory=dict, compare=False)
+
+    @property
+    def names(self) -> frozenset[str]:
+        """The hosts and the ids of the records that would change."""
+        records = self.records
+        planned = (*self.created, *(it.resource for it in self.updated))
+        hosts = [it.host for it in planned] + [it.live.host for it in self.moved]
+        hosts += [it.host for it in self.removed]
+        ids = [record_id(it) for it in records.created] + [record_id(it) for it in records.removed]
+        return frozenset((*hosts, *ids, *(record_id(it.record) for it in records.updated)))
 
     @property
     def digest(self) -> str:
@@ -238,7 +256,15 @@ def between(
         register=changed_buckets(plan.register, memory.stored),
         departures={**_given_up(changes, plan.held), **plan.departures},
         weakenings=plan.weakenings,
+        unread=plan.unread,
+        collected=departures.collected(plan, memory.stored, changes.names),
+        failed=_failed(snapshot.failures.get(stack, {}), changes),
     )
+
+
+def _failed(failures: Mapping[str, str], changes: Changes) -> dict[str, str]:
+    """Return the failures that still count: a plain `pulumi up` may have made the change since."""
+    return {name: failures[name] for name in sorted(changes.names & failures.keys())}
 
 
 def _given_up(changes: Changes, held: Sequence[Held]) -> dict[tuple[str, str], str]:

@@ -10,9 +10,9 @@ from functools import partial
 
 from pic.core import names
 from pic.core.ingress import Ingress
-from pic.core.model import HttpConfig, LiveResource, Record, Resource, record_id
+from pic.core.model import HttpConfig, LiveResource, Plan, Record, Resource, record_id
 from pic.core.notices import Ref
-from pic.core.register import HostEntry, RecordEntry
+from pic.core.register import GoneBy, HostEntry, RecordEntry, Register
 from pic.core.sources import Ignored
 from pic.planning import annotations, forms, record_ownership
 from pic.planning.inventory import Inventory
@@ -53,6 +53,14 @@ def record_of_records(request: PlanRequest, planned: Sequence[Record], trail: Tr
         for record in gone:
             entry = request.memory.record(record_id(record))
             trail.departures[record.key] = departures.record_reason(record.host, entry)
+
+
+def collected(plan: Plan, before: Register, changing: Collection[str]) -> tuple[HostEntry, ...]:
+    """Return the hosts that Kubernetes has deleted since the register was written, by host."""
+    after = plan.register.hosts if plan.register else {}
+    gone = sorted(host for host, it in after.items() if it.gone_by is GoneBy.KUBERNETES)
+    entries = (before.hosts.get(host) for host in gone if host not in changing)
+    return tuple(entry for entry in entries if entry and not entry.gone)
 
 
 def _lost(live: HttpConfig, planned: HttpConfig) -> Iterator[str]:

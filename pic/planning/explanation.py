@@ -19,7 +19,7 @@ from pic.planning.backends import BY_SETTING
 from pic.planning.base_domains import Basis
 from pic.planning.changes import Changes
 from pic.planning.claims import Claim
-from pic.planning.lookup import NO_CHANGE, Change, Key, Lookup, RecordFact
+from pic.planning.lookup import NO_CHANGE, UNREAD, Change, Key, Lookup, RecordFact
 from pic.planning.notice_log import Problem
 from pic.planning.selection import Selected
 from pic.planning.trail import FullTrail
@@ -79,6 +79,8 @@ class Explanation:
         entry: What the register remembers of it; None for nothing.
         judged: Whether a guard judged the plan; none judges a plan from files alone.
         records: Its DNS records.
+        failure: Why its last change failed; empty if it did not.
+        observed: Whether pic has looked at a cluster, and not only at files.
     """
 
     host: str
@@ -95,6 +97,14 @@ class Explanation:
     notices: tuple[Notice, ...] = ()
     judged: bool = False
     records: tuple[RecordFact, ...] = ()
+    failure: str = ""
+    observed: bool = True
+
+    @property
+    def is_unknown(self) -> bool:
+        """Whether it has only DNS records, and Pi-hole has not said whether they exist."""
+        is_unread = any(it.change == UNREAD for it in self.records)
+        return self.observed and is_unread and not (self.resource or self.live)
 
 
 @dataclass(frozen=True)
@@ -150,12 +160,14 @@ class Explainer:
             tuple(self._paths(host)),
             resource,
             held,
-            removed or (contest.live if contest else None),
+            lookup.changing.get(host) or (contest.live if contest else None),
             lookup.changes.get(host, NO_CHANGE),
             self.register.get(host),
             tuple(lookup.notices.get(host, ())),
             self.judged,
             tuple(lookup.records.get(host, ())),
+            lookup.failures.get(host, ""),
+            bool(self.snapshot.cluster_id),
         )
 
     def _claimants(self, host: str) -> Iterator[Claimant]:

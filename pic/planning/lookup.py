@@ -63,6 +63,8 @@ class Lookup:
         resources: The planned resource of each host.
         held: The held changes of each host.
         removed: The live object of ours that is removed, by host.
+        changing: The live object that is changed, moved or removed, by host.
+        failures: Why the last change of a host, or of one of its records, failed.
         changes: What a deployment does to the object of a host.
         notices: The notices about each host.
         records: The DNS records of each host.
@@ -79,6 +81,12 @@ class Lookup:
         # What is held of a DNS record has its id, such as `app.example.com/A`.
         self.held = _grouped((it.host.partition("/")[0], it) for it in plan.held)
         self.removed: Mapping[str, LiveResource] = {it.host: it for it in changes.removed}
+        self.changing: Mapping[str, LiveResource] = {
+            **{it.resource.host: it.live for it in changes.updated},
+            **{it.resource.host: it.live for it in changes.moved},
+            **self.removed,
+        }
+        self.failures = {name.partition("/")[0]: why for name, why in changes.failed.items()}
         self.changes: Mapping[str, Change] = dict(_changes(changes))
         self.notices = _grouped(
             (host, it) for it in plan.notices for host in {it.host, *it.hosts} if host

@@ -10,7 +10,7 @@ from dataclasses import replace
 from pic.core.model import Plan
 from pic.core.notices import Notice, Reason, Ref
 from pic.core.sources import Source
-from pic.planning import accounting, edits, file_notices, guarding, register_notices
+from pic.planning import accounting, edits, file_notices, gaps, guarding, register_notices
 from pic.planning.notice_log import NoticeLog
 from pic.planning.request import Planner, PlanRequest
 from pic.planning.trail import FullTrail, Trail
@@ -47,10 +47,11 @@ def build(request: PlanRequest, planners: Iterable[Planner], trail: Trail | None
         register_notices.add(request, notices)
     for notice in edits.notices(request.snapshot.live, plan.resources):
         notices.put(notice)
-    kept = notices.trail
+    kept, told = notices.trail, notices.sorted()
     return replace(
         plan,
-        notices=notices.sorted(),
+        notices=told,
+        unread=gaps.of(request.snapshot, told),
         sources=_sources(request, plan, kept),
         departures={key: str(why) for key, why in kept.departures.items()},
         weakenings={host: str(why) for host, why in kept.weakenings.items()},

@@ -1,29 +1,62 @@
 """Says what became of every Ingress that was read: the counts in one line, and the rows."""
 
 from collections import Counter
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from types import MappingProxyType
 
+from pic.core.model import Plan
 from pic.core.names import HTTP_ROUTE, INGRESS
-from pic.core.sources import Ending, HostFate, Ignored, Source, counts
+from pic.core.notices import Reason
+from pic.core.sources import Ending, HostFate, Ignored, Source, Stop, counts
 from pic.core.visible import visible
 from pic.planning import serialise
+from pic.planning.changes import Changes
 from pic.planning.serialise import Json
 from pic.report.sections import Column, Section
 
 MOST_NEAR = 3
 ABSENT = "-"
+# What a host is called that the plan exposes, but that pic has not seen live.
+FAILED, PLANNED, UNKNOWN = "failed", "planned", "unknown"
+ALL_LIVE: Mapping[str, str] = MappingProxyType({})
+_STATES = (FAILED, Ending.REFUSED, Ending.HELD, UNKNOWN, PLANNED, Ending.EXPOSED, Ending.IGNORED)
+_STOPS = {
+    PLANNED: Stop("", "it is not deployed yet: run pic up"),
+    UNKNOWN: Stop(Reason.PIHOLE_UNREADABLE, "Pi-hole was not read"),
+}
 
 
-def line(sources: Sequence[Source]) -> str:
-    """Return the counts in one line; empty if no Ingress was accounted for."""
+def state(fate: HostFate, absent: Mapping[str, str]) -> str:
+    """Return the ending of a host, or its word if it is exposed only in the plan."""
+    word = fate.ending.value
+    return absent.get(fate.host, word) if fate.ending is Ending.EXPOSED else word
+
+
+def state_of(source: Source, absent: Mapping[str, str]) -> str:
+    """Return the same for an Ingress, which is as its best host is."""
+    words = [state(fate, absent) for fate in source.hosts if fate.ending is Ending.EXPOSED]
+    return max(words, key=_STATES.index, default=source.ending.value)
+
+
+def _tally(words: Iterable[str]) -> str:
+    tally = Counter(words)
+    return ", ".join(f"{tally[word]:,} {word}" for word in _STATES if tally[word])
+
+
+def line(sources: Sequence[Source], absent: Mapping[str, str] = ALL_LIVE) -> str:
+    """Return the counts in one line; empty if no Ingress was accounted for.
+
+    Args:
+        sources: What became of each Ingress.
+        absent: What `absent_hosts` returns, for a report of what is and not of a plan.
+    """
     if not sources:
         return ""
-    tally = counts(sources)
-    parts = ", ".join(f"{tally[ending]:,} {ending}" for ending in Ending if tally[ending])
+    parts = _tally(state_of(source, absent) for source in sources)
     near = _near(sources)
     shown = [*near[:MOST_NEAR], *(["…"] if len(near) > MOST_NEAR else [])]
     note = f" ({'; '.join(shown)})" if shown else ""
-    return f"{_kinds(sources)}: {parts}{note}{_hosts(sources)}"
+    return f"{_kinds(sources)}: {parts}{note}{_hosts(sources, absent)}"
 
 
 def _kinds(sources: Sequence[Source]) -> str:
@@ -35,13 +68,11 @@ def _kinds(sources: Sequence[Source]) -> str:
     )
 
 
-def _hosts(sources: Sequence[Source]) -> str:
+def _hosts(sources: Sequence[Source], absent: Mapping[str, str]) -> str:
     """Return the counts of the hosts that the Ingresses ask for; empty for none."""
-    tally = Counter(fate.ending for source in sources for fate in source.hosts)
-    if not tally:
-        return ""
-    parts = ", ".join(f"{tally[ending]:,} {ending}" for ending in Ending if tally[ending])
-    return f"; {tally.total():,} {'host' if tally.total() == 1 else 'hosts'}: {parts}"
+    words = [state(fate, absent) for source in sources for fate in source.hosts]
+    noun = "host" if len(words) == 1 else "hosts"
+    return f"; {len(words):,} {noun}: {_tally(words)}" if words else ""
 
 
 def _near(sources: Sequence[Source]) -> list[str]:
@@ -90,35 +121,45 @@ def table(rows: Section) -> list[dict[str, str]]:
     ]
 
 
-def unexposed(sources: Sequence[Source], live: Collection[str]) -> Iterator[Json]:
-    """Yield the hosts that Ingresses ask for, and that are held, refused or not live yet.
+def unexposed(plan: Plan, changes: Changes) -> Iterator[Json]:
+    """Yield the hosts that Ingresses ask for, and that failed, are held, refused or not live."""
+    failures = {name.partition("/")[0]: why for name, why in changes.failed.items()}
+    words = {**absent_hosts(plan, changes), **dict.fromkeys(failures, FAILED)}
+    fates = [(state(fate, words), source, fate) for source in plan.sources for fate in source.hosts]
+    for word, source, fate in sorted(fates, key=lambda it: _STATES.index(it[0])):
+        if word not in (Ending.EXPOSED, Ending.IGNORED):
+            stop = _STOPS.get(word, fate.stop)
+            if word == FAILED:
+                stop = Stop(Reason.HOST_FAILED, failures[fate.host])
+            yield {
+                "state": word,
+                "host": fate.host or None,
+                "namespace": source.about.namespace,
+                "ingress": source.about.key[1],
+                "reason": stop.reason or None,
+                "message": stop.message,
+            }
 
-    Args:
-        sources: What became of each Ingress.
-        live: The hosts that have an object.
-    """
-    for ending in (Ending.REFUSED, Ending.HELD, Ending.EXPOSED):
-        for source in sources:
-            for fate in source.hosts:
-                if fate.ending is ending and (ending is not Ending.EXPOSED or _waits(fate, live)):
-                    yield _asked(source, fate)
+
+def absent_hosts(plan: Plan, changes: Changes) -> dict[str, str]:
+    """Return the hosts that a plan exposes and that pic has not seen live, each with a word."""
+    new = {it.key for it in changes.records.created}
+    # A host with an object is exposed by that, and one record is enough for a name to resolve.
+    named = {it.host for it in plan.records} - {it.host for it in plan.resources}
+    missing = named - {it.host for it in plan.records if it.key not in new}
+    missing |= {it.host for it in changes.created}
+    failed = {name.partition("/")[0] for name in changes.failed}
+    unknown = {} if changes.records.compared else dict.fromkeys(named, UNKNOWN)
+    return {**{host: FAILED if host in failed else PLANNED for host in missing}, **unknown}
 
 
-def _waits(fate: HostFate, live: Collection[str]) -> bool:
-    return fate.host not in live
-
-
-def _asked(source: Source, fate: HostFate) -> Json:
-    is_planned = fate.ending is Ending.EXPOSED
-    message = "it is not deployed yet: run pic up" if is_planned else fate.stop.message
-    return {
-        "state": "planned" if is_planned else fate.ending.value,
-        "host": fate.host or None,
-        "namespace": source.about.namespace,
-        "ingress": source.about.key[1],
-        "reason": fate.stop.reason or None,
-        "message": message,
-    }
+def none_exposed(sources: Sequence[Source], absent: Mapping[str, str] = ALL_LIVE) -> str:
+    """Return the line for a stack in which hosts are asked for and none is exposed; else empty."""
+    tally = Counter(state(fate, absent) for it in sources for fate in it.hosts if fate.host)
+    count = tally[Ending.REFUSED] + tally[PLANNED] + tally[FAILED]
+    if not count or tally[Ending.EXPOSED] or tally[Ending.HELD] or tally[UNKNOWN]:
+        return ""
+    return f"No host is exposed, although {count:,} {'is' if count == 1 else 'are'} asked for"
 
 
 def as_json(sources: Sequence[Source], *, rows: bool) -> Json:

@@ -8,9 +8,9 @@ from pic.core.stop_advice import advice_on
 from pic.core.visible import visible
 from pic.planning import serialise
 from pic.planning.explanation import Claimant, Explanation, Fact, PathFact
-from pic.planning.lookup import RecordFact
+from pic.planning.lookup import CREATED, RecordFact
 from pic.planning.serialise import Json, notice, spec
-from pic.report import tables
+from pic.report import accounts, tables
 from pic.report.review import access, held_json
 from pic.report.text import notice_line
 
@@ -24,10 +24,10 @@ def remedy(explained: Explanation | Source) -> str:
     return advice_on(explained.stop.reason).remedy if explained.stop.reason else ""
 
 
-def render_source(source: Source) -> str:
-    """Return what became of an Ingress, in a few lines."""
-    headline = f"{source.about.title} is {source.ending}"
-    return visible_lines([headline, *_lines(_of_source(source))])
+def render_source(source: Source, absent: Mapping[str, str] = accounts.ALL_LIVE) -> str:
+    """Return what became of an Ingress, in a few lines; `absent` is as in `accounts.line`."""
+    headline = f"{source.about.title} is {accounts.state_of(source, absent)}"
+    return visible_lines([headline, *_lines(_of_source(source, absent))])
 
 
 def render(explained: Explanation, operator: Sequence[str] = ()) -> str:
@@ -52,6 +52,7 @@ def entries(explained: Explanation, operator: Sequence[str] = ()) -> Iterator[En
         explained: The explanation.
         operator: What the operator says about the object.
     """
+    yield from _plan(explained)
     yield from _stop(explained)
     for claimant in explained.claimants:
         yield "source", _source(claimant, explained)
@@ -72,22 +73,51 @@ def _lines(parts: Iterable[Entry]) -> Iterator[str]:
         yield f"  {name:<{_WIDTH}} {text}"
 
 
-def _of_source(source: Source) -> Iterator[Entry]:
+def _of_source(source: Source, absent: Mapping[str, str]) -> Iterator[Entry]:
     if source.origin:
         yield "file", source.origin
     if source.ending is Ending.IGNORED:
         yield from _stop(source)
     for at, fate in enumerate(source.hosts):
-        yield "" if at else "host", f"{fate.host or '(no host)'} {fate.ending}"
+        yield "" if at else "host", f"{fate.host or '(no host)'} {accounts.state(fate, absent)}"
 
 
 def _headline(explained: Explanation) -> str:
-    host, resource = explained.host, explained.resource
-    if explained.ending is None:
-        return f"{host} is asked for by no Ingress"
-    if resource and explained.ending in (Ending.EXPOSED, Ending.HELD):
-        return f"{host} is {explained.ending}: {access(resource.spec)}"
-    return f"{host} is {explained.ending}"
+    """Say what is live. What a deployment would make of it follows as an entry."""
+    host, ending, resource = explained.host, explained.ending, explained.resource
+    if not explained.observed and ending is Ending.EXPOSED:
+        return f"{host} would be exposed{f': {access(resource.spec)}' if resource else ''}"
+    if now := _live_access(explained):
+        return f"{host} is {ending if ending is Ending.HELD else Ending.EXPOSED}: {now}"
+    if ending is Ending.EXPOSED:
+        return f"{host} {_without_object(explained)}"
+    return f"{host} is {ending or 'asked for by no Ingress'}"
+
+
+def _without_object(explained: Explanation) -> str:
+    if explained.is_unknown:
+        return "is unknown: Pi-hole was not read"
+    if not explained.resource and any(it.change != CREATED for it in explained.records):
+        return "is exposed"
+    return "is not exposed: its deployment failed" if explained.failure else "is not exposed yet"
+
+
+def _live_access(explained: Explanation) -> str:
+    """Return who can open a host now; empty without a live object."""
+    live = explained.live
+    if live is None or explained.change == CREATED:
+        return ""
+    return "unknown" if live.unread else access(live.spec).value
+
+
+def _plan(explained: Explanation) -> Iterator[Entry]:
+    if explained.failure:
+        yield "failed", " ".join(explained.failure.split())
+    now, resource = _live_access(explained), explained.resource
+    if resource is None and now:
+        yield "plan", explained.change.text or "pic does not expose it"
+    elif resource and explained.observed and explained.change.word and access(resource.spec) != now:
+        yield "plan", f"{access(resource.spec)}, which is not deployed yet"
 
 
 def _stop(explained: Explanation | Source) -> Iterator[Entry]:
@@ -144,11 +174,14 @@ def _since(entry: HostEntry) -> str:
 def as_json(explained: Explanation, operator: Mapping[str, object] | None = None) -> Json:
     """Return the explanation of a host as JSON."""
     live, resource, entry = explained.live, explained.resource, explained.entry
+    planned = access(resource.spec).value if resource else None
     return {
         "host": explained.host,
         "ending": explained.ending,
         "stoppedBy": _json_stop(explained),
-        "access": access(resource.spec) if resource else None,
+        "access": (_live_access(explained) or None) if explained.observed else planned,
+        "plannedAccess": planned,
+        "failure": explained.failure or None,
         "sources": [
             {
                 **serialise.source(claimant.source.about),

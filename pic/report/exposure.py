@@ -5,7 +5,8 @@ The page shows texts that anyone who can write an Ingress chooses. Every text is
 """
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import field, replace
 from datetime import timedelta
 from enum import StrEnum
 
@@ -14,11 +15,12 @@ from pic.core.model import LiveResource, Resource
 from pic.core.notices import Level, Notice
 from pic.core.register import moment
 from pic.core.sources import Ending, Source
+from pic.core.unread import Gap
 from pic.core.visible import visible
 from pic.planning.explanation import Claimant, Explainer, Explanation
 from pic.planning.lookup import CREATED, UNREAD
 from pic.planning.past import Past
-from pic.report import explanation, tables
+from pic.report import explanation, summary, tables
 from pic.report.explanation import Entry
 from pic.report.review import Access, access
 
@@ -32,6 +34,8 @@ DNS_ONLY = "dns"
 class State(StrEnum):
     """What a host is, in the order of a report: first what needs a look.
 
+    FAILED: Its last change failed.
+    UNKNOWN: Its target was not read.
     ERROR, PENDING, READY: What the operator or Pangolin says of its object.
     LIVE: It has an object, and nothing says how far the operator has come.
     PLANNED: It is not deployed yet.
@@ -39,6 +43,8 @@ class State(StrEnum):
     GONE: pic only remembers it.
     """
 
+    FAILED = "failed"
+    UNKNOWN = "unknown"
     REFUSED = "refused"
     ERROR = "error"
     HELD = "held"
@@ -74,6 +80,8 @@ class HostRow:
         notices: The reasons of the notices about it, each of them once.
         warns: Whether one of them is a warning.
         story: Its explanation.
+        is_new: Whether it has no object yet.
+        after: Who can open it after a deployment, where `access` is what is live and differs.
     """
 
     host: str
@@ -89,6 +97,8 @@ class HostRow:
     notices: tuple[str, ...] = ()
     warns: bool = False
     story: tuple[Entry, ...] = ()
+    is_new: bool = False
+    after: str = ""
 
 
 @frozen
@@ -104,6 +114,8 @@ class Exposure:
         now: The time of the reading, in RFC 3339; empty if it is unknown.
         footer: What stands at the end.
         cut: Whether an older deployment of this week may be missing from the past.
+        unread: The targets that were not read.
+        absent: The planned hosts that are not live, each with the word for it.
     """
 
     title: str
@@ -114,6 +126,8 @@ class Exposure:
     now: str = ""
     footer: str = ""
     cut: bool = False
+    unread: tuple[Gap, ...] = ()
+    absent: Mapping[str, str] = field(default_factory=dict)
 
 
 # Returns what pic concludes from the status of an object, and what the operator says about it.
@@ -133,6 +147,14 @@ def rows(
     """
     made = (row(explainer.explain(host), says) for host in sorted(explainer.hosts))
     return tuple(it for it in made if everything or it.state not in ASIDE)
+
+
+def live_first(shown: Iterable[HostRow]) -> tuple[HostRow, ...]:
+    """Return the rows of a page of what is: their access is the live one, and the plan follows."""
+    return tuple(
+        replace(it, access=it.before, before="", after=it.access) if it.before or it.is_new else it
+        for it in shown
+    )
 
 
 def changed_first(shown: Iterable[HostRow]) -> tuple[HostRow, ...]:
@@ -166,10 +188,13 @@ def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
         tuple(reasons),
         any(notice.level is Level.WARNING for notice in explained.notices),
         tuple(_story(explained, operator)),
+        explained.change == CREATED,
     )
 
 
 def _state(explained: Explanation, readiness: str) -> State:
+    if explained.failure:
+        return State.FAILED
     if explained.ending is None:
         return State.LEAVING if _leaves(explained) else State.GONE
     is_exposed = explained.ending is Ending.EXPOSED
@@ -179,6 +204,8 @@ def _state(explained: Explanation, readiness: str) -> State:
 def _exposed(explained: Explanation, readiness: str) -> State:
     if readiness:
         return State(readiness)
+    if explained.is_unknown:
+        return State.UNKNOWN
     resolves = any(it.change not in (CREATED, UNREAD) for it in explained.records)
     is_live = explained.live or (resolves and not explained.resource)
     return State.LIVE if is_live else State.PLANNED
@@ -261,7 +288,8 @@ def counts(exposure: Exposure) -> str:
     states = Counter(it.state for it in rows)
     public = sum(it.access == Access.PUBLIC for it in rows)
     parts = [f"{len(rows):,} {'host' if len(rows) == 1 else 'hosts'}", f"{public:,} public"]
-    told = (State.HELD, State.REFUSED, State.ERROR)
+    parts = [*summary.incomplete(exposure.unread), *parts]
+    told = (State.FAILED, State.HELD, State.REFUSED, State.ERROR)
     parts += [f"{states[it]:,} {_WORDS.get(it, it)}" for it in told if states[it]]
     aside = len(exposure.rows) - len(rows)
     more = f"; {aside:,} {'other' if aside == 1 else 'others'} ignored or gone" if aside else ""

@@ -13,6 +13,7 @@ from pic.core import shares
 from pic.core.frozen import frozen
 from pic.core.model import Plan
 from pic.core.sources import Source
+from pic.core.unread import Gap
 from pic.core.visible import visible
 from pic.report import accounts, summary, tables
 from pic.report import text as text_report
@@ -38,13 +39,15 @@ def render_review(review: Review) -> str:
         f"### Changes to stack {code(review.stack)}{': refused' if review.refusals else ''}",
         "",
         f"**{summary.counts(review)}**",
+        *_unread(review.changes.unread),
     ]
     if review.refusals:
         head += ["", *_refusal(review)]
     if review.changes.held:
         head += ["", *_held(review)]
     sections = [*tables.review_sections(review), *_sources(review.sources, review.all_sources)]
-    foot = ["", *_line_of(review.sources), code(summary.footer(review))]
+    footer = summary.footer(review)
+    foot = ["", *_line_of(review.sources), *([code(footer)] if footer else [])]
     return _document(head, sections, foot)
 
 
@@ -55,11 +58,16 @@ def render_plan(plan: Plan, *, everything: bool = False) -> str:
         plan: The plan.
         everything: Whether to show what became of each Ingress.
     """
-    head = ["### Plan", "", f"**{text_report.counts(plan)}**"]
+    head = ["### Plan", "", f"**{text_report.counts(plan)}**", *_unread(plan.unread)]
     if plan.sources:
         head += ["", code(accounts.line(plan.sources))]
     sections = [*tables.plan_sections(plan), *_sources(plan.sources, everything)]
     return _document(head, sections, [])
+
+
+def _unread(gaps: Sequence[Gap]) -> list[str]:
+    lines = [f"> - {code(str(gap), MAX_REFUSAL)}" for gap in gaps]
+    return ["", "> [!CAUTION]", "> This report is incomplete:", ">", *lines] if gaps else []
 
 
 def _line_of(sources: Sequence[Source]) -> list[str]:

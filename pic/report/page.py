@@ -72,7 +72,7 @@ def render(shown: Exposure, review: Review | None = None) -> str:
         columns=columns,
         filters=list(_filters(columns, shown.rows)),
         sections=_sections(shown, review),
-        accounts=accounts.line(shown.sources),
+        accounts=accounts.line(shown.sources, shown.absent),
         happenings=_happenings(shown),
         horizon=history.horizon(shown.past) if shown.past else "",
         stories=[row.story for row in shown.rows],
@@ -88,6 +88,7 @@ def render_review(review: Review) -> str:
         exposure.changed_first(rows),
         sources=review.sources,
         footer=summary.footer(review),
+        unread=review.changes.unread,
     )
     return render(shown, review)
 

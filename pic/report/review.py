@@ -9,12 +9,14 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from enum import StrEnum
 
+from pic.core.access import ALLOW
 from pic.core.frozen import frozen
 from pic.core.held import Held
 from pic.core.model import LiveRecord, LiveResource, Plan, Record, Resource, Spec, record_id
 from pic.core.notices import Level, Notice, Reason, Ref
 from pic.core.outside import OutsideExposure
 from pic.core.sources import Source
+from pic.core.unread import gaps_json
 from pic.planning import serialise
 from pic.planning.changes import Changes, Move, Update
 from pic.planning.explanation import Explainer
@@ -29,10 +31,14 @@ _PROTECTION = {"sso": "login", "blockAccess": "block"}
 
 
 class Access(StrEnum):
-    """Who can open a host."""
+    """Who can open a host.
+
+    LOGIN_OR_RULE: It has a login, which visitors skip whom a rule allows.
+    """
 
     PUBLIC = "public"
     LOGIN = "login"
+    LOGIN_OR_RULE = "login-or-rule"
     BLOCKED = "blocked"
     OFF = "off"
 
@@ -206,9 +212,10 @@ def access(spec: Spec) -> Access:
     if spec.http.block_access:
         return Access.BLOCKED
     # A rule comes before the login.
-    if any(rule.opens_to_everyone for rule in spec.access.rules or ()):
+    rules = spec.access.rules or ()
+    if not spec.has_login or any(rule.opens_to_everyone for rule in rules):
         return Access.PUBLIC
-    return Access.LOGIN if spec.has_login else Access.PUBLIC
+    return Access.LOGIN_OR_RULE if any(rule.action == ALLOW for rule in rules) else Access.LOGIN
 
 
 def openings(changes: Changes) -> Iterator[Opening]:
@@ -246,12 +253,14 @@ def _losses(plan: Plan, changes: Changes) -> Iterator[Loss]:
 def as_json(review: Review) -> Json:
     """Return the review as JSON; `version` changes when readers have to change."""
     changes = review.changes
+    gone = [{"host": entry.host, **_key(entry.key)} for entry in changes.collected]
     return {
         "version": VERSION,
         "project": review.project,
         "stack": review.stack,
         "cluster": changes.cluster_id,
         "digest": changes.digest,
+        **gaps_json(changes.unread),
         "counts": _json_counts(review),
         "refusal": _json_refusal(review),
         "held": [held_json(held) for held in changes.held],
@@ -275,6 +284,7 @@ def as_json(review: Review) -> Json:
         ],
         "outside": list(map(_json_outside, review.outside)),
         "removed": [_json_removal(live, changes) for live in changes.removed],
+        **({"gone": gone} if gone else {}),
         "moved": [
             {
                 "host": move.resource.host,

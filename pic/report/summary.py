@@ -4,10 +4,12 @@ Text, Markdown and HTML take these lines from here, so that they agree.
 """
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from pic.core.notices import Level
+from pic.core.unread import Gap
 from pic.report.review import Review
+from pic.settings.parse import TargetName
 
 
 def counts(review: Review) -> str:
@@ -16,24 +18,30 @@ def counts(review: Review) -> str:
     # With a branch, the review has only the notices that the branch causes.
     new = "" if review.hidden_notices is None else "new "
     parts = [
+        *incomplete(changes.unread),
         _many(len(review.openings), "host becomes public", "hosts become public"),
         _many(len(review.losses), "host loses protection", "hosts lose protection"),
         _many(len(review.outside), "exposure outside pic", "exposures outside pic"),
         _many(len(changes.removed), "host no longer declared", "hosts no longer declared"),
+        _many(len(changes.collected), "host gone", "hosts gone"),
         _many(len(changes.moved), "host moved", "hosts moved"),
         _many(len(changes.created), "new host", "new hosts"),
         _many(len(changes.updated), "host changed", "hosts changed"),
         *_record_counts(review),
         _many(len(changes.held), "change held", "changes held"),
-        _many(len(changes.register), "part of the register", "parts of the register"),
         _many(levels[Level.WARNING], f"{new}warning", f"{new}warnings"),
         _many(levels[Level.NORMAL], f"{new}remark", f"{new}remarks"),
     ]
     shown = [part for part in parts if part]
     # Without changes there may still be notices.
-    if not review.has_changes:
+    if not (review.has_changes or changes.unread or changes.collected):
         shown.insert(0, "no changes")
     return f"{', '.join(shown)} ({_sizes(review)})"
+
+
+def incomplete(gaps: Sequence[Gap]) -> list[str]:
+    """Return what a line of counts begins with if targets were not read; else nothing."""
+    return [f"incomplete without {' and '.join(gap.target for gap in gaps)}"] if gaps else []
 
 
 def _record_counts(review: Review) -> Iterator[str]:
@@ -47,6 +55,8 @@ def _record_counts(review: Review) -> Iterator[str]:
 def _sizes(review: Review) -> str:
     changes, records = review.changes, review.changes.records
     hosts = f"{changes.live_count:,} live, {changes.planned_count:,} planned"
+    if any(gap.target == TargetName.PANGOLIN_API and not gap.partly for gap in changes.unread):
+        hosts = "hosts not compared"
     if not review.has_records:
         return hosts
     live = f"{records.live_count:,} live" if records.compared else "not compared"
@@ -55,7 +65,10 @@ def _sizes(review: Review) -> str:
 
 def footer(review: Review) -> str:
     """Return the digest and the cluster of a review, and how many notices it hides."""
-    parts = [f"digest {review.changes.digest}"]
+    # It names only removals, moves and weakenings, so without them it is the same for all reviews.
+    changes = review.changes
+    is_telling = changes.removed or changes.moved or changes.weakened or changes.records.removed
+    parts = [f"digest {changes.digest}"] if is_telling else []
     if review.changes.cluster_id:
         parts.append(f"cluster {review.changes.cluster_id}")
     if review.hidden_notices:

@@ -10,6 +10,7 @@ from dataclasses import replace
 from pic.core.model import LiveRecord, LiveResource, Plan, Record, Resource, Target
 from pic.core.notices import Notice
 from pic.core.outside import OutsideChange, OutsideExposure
+from pic.core.register import HostEntry
 from pic.planning.changes import Changes, FieldChange, Update
 from pic.report import groups
 from pic.report.review import Review, access
@@ -87,10 +88,25 @@ def review_sections(review: Review) -> list[Section]:
         _records("Held DNS records", review.held_records),
         *_exposure(review),
         *_removals(review.changes),
+        _collected(review.changes),
         *map(folding, _additions(review.changes)),
         *_notices(title, review.notices),
     )
     return [section for section in sections if section.rows]
+
+
+def collected(entry: HostEntry) -> str:
+    """Say how a host went that Kubernetes has deleted."""
+    kind, _, name = entry.source.partition("/")
+    source = f"{kind} {entry.namespace}/{name}" if name else "its Ingress"
+    return f"Kubernetes deleted its object together with {source}"
+
+
+def _collected(changes: Changes) -> Section:
+    rows = ((it.namespace, (it.host, collected(it))) for it in changes.collected)
+    return _section(
+        "Gone, but Pangolin may still serve them", (Column("Host"), Column("Why")), rows
+    )
 
 
 def plan_sections(plan: Plan) -> list[Section]:

@@ -10,6 +10,7 @@ from pic.core.model import LiveResource, Plan, Record, Resource
 from pic.core.notices import Level, Notice
 from pic.core.outside import OutsideChange, OutsideExposure
 from pic.core.sources import Source
+from pic.core.unread import Gap
 from pic.core.visible import visible
 from pic.planning.changes import Changes, FieldChange, Update
 from pic.planning.record_changes import RecordChanges
@@ -22,6 +23,7 @@ MAX_FIELDS = 6
 # The engine shows each notice as a warning of its own, so its log has so many of them at most.
 SHOWN_NOTICES = 50
 ABSENT = "(absent)"
+STILL_SERVED = "Pangolin may still serve the hosts that are no longer declared: see docs/limits.md"
 
 _CHANGED = OutsideChange.CHANGED
 _WEAKENINGS = {
@@ -61,9 +63,15 @@ def render_plan(plan: Plan, view: View = USUAL) -> str:
         columns.table(list(_records(plan)), view.width),
         sources(plan.sources, view),
         _notices(plan.notices, view),
+        unread(plan.unread),
         "\n".join(filter(None, (accounts.line(plan.sources), counts(plan)))),
     ]
     return "\n\n".join(filter(None, parts))
+
+
+def unread(gaps: Sequence[Gap]) -> str:
+    """Return a line for each target that was not read; empty if all were."""
+    return "\n".join(visible(str(gap)) for gap in gaps)
 
 
 def sources(rows: Sequence[Source], view: View) -> str:
@@ -76,7 +84,8 @@ def sources(rows: Sequence[Source], view: View) -> str:
 def counts(plan: Plan) -> str:
     """Return the counts of a plan in one line."""
     levels = Counter(notice.level for notice in plan.notices)
-    parts = [_many(len(plan.resources), "resource"), *_held_count(plan.resources)]
+    parts = [*summary.incomplete(plan.unread), _many(len(plan.resources), "resource")]
+    parts += _held_count(plan.resources)
     if plan.records:
         parts += [_many(len(plan.records), "DNS record"), *_held_count(plan.records)]
     parts.append(_many(levels[Level.WARNING], "warning"))
@@ -176,7 +185,7 @@ def render_changes(
         *_additions(changes),
         *_record_additions(changes.records),
     ]
-    return "\n".join(lines) or "No changes."
+    return "\n".join(lines) or ("" if changes.unread else "No changes.")
 
 
 def render_review(review: Review, view: View = USUAL) -> str:
@@ -184,10 +193,12 @@ def render_review(review: Review, view: View = USUAL) -> str:
     remarks = {it.resource.host: it.remark for it in review.openings if it.remark}
     parts = [
         summary.counts(review),
+        unread(review.changes.unread),
         _refusal(review) if review.refusals else "",
         render_held(review.changes.held, f"pic up --stack {review.stack} --acknowledge {{}}"),
         _held(review.held_records),
         render_changes(review.changes, remarks, review.outside),
+        STILL_SERVED if review.changes.collected else "",
         sources(review.sources, view),
         _notices(review.notices, view),
         "\n".join(filter(None, (accounts.line(review.sources), summary.footer(review)))),
@@ -274,6 +285,8 @@ def _removals(changes: Changes) -> Iterator[str]:
     for live in changes.removed:
         why = changes.departures.get(live.key)
         yield f"- {live.host} ({tables.place(live)}) is no longer declared{_because(why)}"
+    for entry in changes.collected:
+        yield visible(f"- {entry.host} ({'/'.join(entry.key)}) is gone: {tables.collected(entry)}")
     for move in changes.moved:
         old, new = tables.place(move.live), tables.place(move.resource)
         yield f"- {move.live.host} moves from {old} to {new}"

@@ -17,7 +17,6 @@ from pic.run.explaining import Trails
 from pic.run.planning import Closer
 from pic.run.stack_config import StackConfig
 from pic.settings.stack_file import PROJECT
-from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.branch import Branch, propose
 
@@ -107,6 +106,6 @@ def _empties(snapshot: Snapshot, changes: Changes) -> bool:
 def _planned(
     config: StackConfig, raw: RawSnapshot, closer: Closer, new_trail: Callable[[], Trail] = Trail
 ) -> tuple[Snapshot, Plan]:
-    snapshot = planning.decided(config, assemble.snapshot(raw))
+    snapshot = planning.decided(config, reading.assembled(raw))
     snapshot, plan = planning.planned(config, snapshot, closer, new_trail)
     return snapshot, stack_config.with_remarks(plan, config.remarks)

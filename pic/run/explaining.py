@@ -16,7 +16,7 @@ from pic.run import planning, reading
 from pic.run.planning import Closer
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import RESOURCE
-from pic.snapshot import assemble, branch
+from pic.snapshot import branch
 from pic.snapshot.branch import Branch, propose
 from pic.snapshot.manifests import FileOptions
 
@@ -74,7 +74,7 @@ def read(config: StackConfig, sources: Sources, environment: Mapping[str, str]) 
     raw = reading.read_cluster_or_file(settings, environment, sources.snapshot)
     report = status.build_report(raw.objects.get(RESOURCE, ()), config.ownership)
     raw = propose(raw, Branch(sources.manifests, options=sources.options), settings).after
-    snapshot = planning.decided(config, assemble.snapshot(raw))
+    snapshot = planning.decided(config, reading.assembled(raw))
     if settings.publishes:
         # It imports the client of the cluster, which runs on files do not need.
         from pic.run import published_status  # noqa: PLC0415

@@ -54,6 +54,7 @@ class Kind(StrEnum):
 _EXPECTED: Mapping[str, frozenset[Kind]] = {
     Access.PUBLIC: frozenset({Kind.BACKEND}),
     Access.LOGIN: frozenset({Kind.LOGIN}),
+    Access.LOGIN_OR_RULE: frozenset({Kind.LOGIN}),
     Access.BLOCKED: frozenset({Kind.REFUSED, Kind.NOTHING}),
     Access.OFF: frozenset({Kind.REFUSED, Kind.NOTHING}),
 }
@@ -180,7 +181,7 @@ def _judged(row: StatusRow, found: Found) -> StatusRow:
 
 
 def _problem(row: StatusRow, found: Found) -> str:
-    if row.access == Access.LOGIN and found.kind is Kind.BACKEND:
+    if row.access in (Access.LOGIN, Access.LOGIN_OR_RULE) and found.kind is Kind.BACKEND:
         return (
             f"the backend answers a request without a login ({found.detail}): its rules let this"
             " machine pass, or the login does not work"

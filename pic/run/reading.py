@@ -2,13 +2,15 @@
 
 import sys
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pic.core.model import Snapshot
 from pic.run import targets
 from pic.run.targets.interface import ReadTimeouts
+from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import Settings
-from pic.snapshot import assemble
+from pic.snapshot import assemble, failures
 from pic.snapshot.assemble import RawSnapshot
 
 if TYPE_CHECKING:
@@ -72,6 +74,11 @@ def read_targets(
     for target in targets.active(settings):
         raw = target.read(raw, settings, environment, timeouts)
     return raw
+
+
+def assembled(raw: RawSnapshot) -> Snapshot:
+    """Return the snapshot of what was read, with the failures that deployments have noted."""
+    return replace(assemble.snapshot(raw), failures=failures.read(raw.objects.get(CONFIG_MAP, ())))
 
 
 def live_snapshot(

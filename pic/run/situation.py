@@ -8,7 +8,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import field, replace
 
 from pic.cluster.listing import Transport
-from pic.core.errors import PangolinError, TargetError
+from pic.core.errors import TargetError
 from pic.core.frozen import frozen
 from pic.core.model import LiveResource, Plan, Snapshot
 from pic.core.register import StateMemory
@@ -21,8 +21,7 @@ from pic.run import planning, reading, targets
 from pic.run.planning import Closer
 from pic.run.stack_config import StackConfig
 from pic.run.targets.interface import Declaration
-from pic.settings.parse import Settings, TargetName
-from pic.snapshot import assemble
+from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
 
 
@@ -92,15 +91,7 @@ class Situation:
     @property
     def partly_unread(self) -> dict[str, TargetError]:
         """The same for a Pangolin that answers, but has not shown all that a host depends on."""
-        published = self.snapshot.published
-        if published is None:
-            return {}
-        lists = published.members.unread.values() if published.members else ()
-        # A list that no host of this stack needs is not missed.
-        needed = (why for why in lists if any(why in it.message for it in self.plan.notices))
-        why = next(iter((*published.unread.values(), *needed)), "")
-        error = PangolinError(f"pic has not read all of Pangolin: {why}")
-        return {str(TargetName.PANGOLIN_API): error} if why else {}
+        return {gap.target: gap.error for gap in self.plan.unread if gap.partly}
 
 
 def read_and_plan(
@@ -138,7 +129,7 @@ def plan_raw(
     new_trail: Callable[[], Trail] = Trail,
 ) -> Situation:
     """Plan for contents that were read before."""
-    snapshot = planning.decided(config, assemble.snapshot(raw))
+    snapshot = planning.decided(config, reading.assembled(raw))
     snapshot, plan = planning.planned(config, snapshot, closer, new_trail)
     changes = planning.changes_for(config, snapshot, plan)
     return Situation(config, transport, snapshot, plan, changes, closer=closer)

@@ -14,6 +14,7 @@ from http import HTTPStatus
 from pathlib import Path
 
 from pic.core import logs
+from pic.core.errors import TargetError
 from pic.core.logs import Log
 from pic.watch.child_process import ChildProcess
 from pic.watch.http_server import HttpPage
@@ -87,12 +88,16 @@ class PageMaker:
     def _make(self, started: threading.Event) -> None:
         self._exit_code, self._made_at = 1, self.clock()
         half = self.folder / "half.html"
+        half.unlink(missing_ok=True)
         try:
             command = self.command(half)
             self._child = ChildProcess(command, self.environment, self.log, lambda: None)
         finally:
             started.set()
         code = self._child.wait()
+        if code == TargetError.exit_code and half.exists():
+            # The page itself names the target that was not read.
+            code = 0
         if code == 0:
             # A reader of the page before keeps its file.
             half.replace(self._page)

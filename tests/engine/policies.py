@@ -25,10 +25,11 @@ class _Refusal(NamedTuple):
     expression: str
     message: str
     probe: Object
+    operation: str = "CREATE"
 
 
 @contextmanager
-def denied(stage: Stage, word: str) -> Iterator[None]:
+def denied(stage: Stage, word: str, also: str = "CREATE") -> Iterator[None]:
     """Let the API server refuse the objects of a host."""
     probe = {
         "apiVersion": "tunnel.pangolin.io/v1alpha1",
@@ -38,7 +39,7 @@ def denied(stage: Stage, word: str) -> Iterator[None]:
     }
     expression = f"object.spec.name != '{stage.host(word)}'"
     group, plural, message = "tunnel.pangolin.io", "pangolinresources", f"no {word} hosts here"
-    with _refused(stage, _Refusal(stage.name, group, plural, expression, message, probe)):
+    with _refused(stage, _Refusal(stage.name, group, plural, expression, message, probe, also)):
         yield
 
 
@@ -59,7 +60,7 @@ def _refused(stage: Stage, refusal: _Refusal) -> Iterator[None]:
     rule = {
         "apiGroups": [refusal.group],
         "apiVersions": ["*"],
-        "operations": ["CREATE"],
+        "operations": sorted({"CREATE", refusal.operation}),
         "resources": [refusal.plural],
     }
     selector = {"matchLabels": {"kubernetes.io/metadata.name": refusal.namespace}}

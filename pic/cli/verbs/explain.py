@@ -7,17 +7,20 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from difflib import get_close_matches
 
-from pic.cli import common, file_flags, reporting
+from pic.cli import common, file_flags, file_summary, reporting
 from pic.cluster import status
 from pic.core import pages
 from pic.core.errors import SettingsError
 from pic.core.names import SOURCE_KINDS
 from pic.core.notices import Ref
 from pic.core.sources import Source
+from pic.core.unread import gaps_json, require_read
 from pic.core.visible import visible
 from pic.planning import hosts as host_names
 from pic.planning.explanation import Explainer, Explanation
+from pic.report import accounts
 from pic.report import explanation as report
+from pic.report import text as text_report
 from pic.run import explaining
 from pic.run.explaining import World
 
@@ -61,14 +64,32 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     _, config = common.load(options, environment, offline=options.offline)
     world = explaining.read(config, reporting.sources(options), environment)
     explainer = explaining.explainer(world)
-    source = _source(explainer, about) if about else None
-    names = explainer.hosts_of(source) if source else [_host(explainer, options.what[0])]
-    explanations = [explainer.explain(name) for name in names]
+    file_summary.say_unselected(options, explainer.snapshot, explainer.plan, config.settings)
+    source, explanations = _explained(explainer, about, options.what[0])
     as_json = options.output == "json"
-    sys.stdout.write(_text(explanations, source, world, as_json=as_json))
+    sys.stdout.write(_text(explanations, source, world, explainer, as_json=as_json))
     if options.verbose and not as_json:
         sys.stdout.writelines(f"{line}\n" for line in _pages(explanations))
+    require_read(explainer.plan.unread)
     return 0
+
+
+def _explained(
+    explainer: Explainer, about: Ref | None, word: str
+) -> tuple[Source | None, list[Explanation]]:
+    """Return the Ingress that a user asks about, if any, and the explanation of each host."""
+    if explainer.snapshot.silent:
+        # Without an answer of Pangolin no Ingress was looked at, so nothing is known of any host.
+        return None, []
+    try:
+        source = _source(explainer, about) if about else None
+        names = explainer.hosts_of(source) if source else [_host(explainer, word)]
+    except SettingsError:
+        if not explainer.snapshot.unanswered:
+            raise
+        # Pi-hole may have it.
+        return None, []
+    return source, [explainer.explain(name) for name in names]
 
 
 def _named(words: Sequence[str]) -> Ref | None:
@@ -96,7 +117,11 @@ def _host(explainer: Explainer, text: str) -> str:
     text = rest.partition("/")[0] if scheme_end else text
     shown = visible(text[:LONGEST_SHOWN])
     if "/" in text:
+        kind, _, rest = shown.partition("/")
         problem = f"{shown} is not a host: for an Ingress, write pic explain ingress {shown}"
+        if kind.lower() in KINDS:
+            name = rest if "/" in rest else f"NAMESPACE/{rest}"
+            problem = f"{shown} is not a host: write pic explain {kind.lower()} {name}"
         raise SettingsError([problem])
     known = explainer.hosts
     if text in known:
@@ -120,6 +145,9 @@ def _host(explainer: Explainer, text: str) -> str:
 def _source(explainer: Explainer, about: Ref) -> Source:
     if source := explainer.source(about.key):
         return source
+    if not explainer.settings.reads(about.kind):
+        kind = about.kind.lower()
+        raise SettingsError([f"pic reads no {about.kind}: add {kind} to pic:sources"])
     names = [str(it.about) for it in explainer.plan.sources if it.about.kind == about.kind]
     wanted = str(about)
     near = get_close_matches(wanted, names, n=MOST_NEAR)
@@ -133,15 +161,22 @@ def _source(explainer: Explainer, about: Ref) -> Source:
 
 
 def _text(
-    explanations: Sequence[Explanation], source: Source | None, world: World, *, as_json: bool
+    explanations: Sequence[Explanation],
+    source: Source | None,
+    world: World,
+    explainer: Explainer,
+    *,
+    as_json: bool,
 ) -> str:
+    plan = explainer.plan
     if as_json:
         hosts = [report.as_json(it, _operator_json(it, world)) for it in explanations]
-        document = report.document(hosts, source)
+        document = {**report.document(hosts, source), **gaps_json(plan.unread)}
         return json.dumps(document, indent=2, ensure_ascii=False) + "\n"
-    parts = [report.render_source(source)] if source else []
+    absent = accounts.absent_hosts(plan, explainer.changes)
+    parts = [report.render_source(source, absent)] if source else []
     parts += [report.render(it, _operator(it, world)) for it in explanations]
-    return "\n\n".join(parts) + "\n"
+    return "\n\n".join(filter(None, (text_report.unread(plan.unread), *parts))) + "\n"
 
 
 def _pages(explanations: Sequence[Explanation]) -> list[str]:

@@ -4,15 +4,16 @@ import argparse
 import sys
 from collections.abc import Mapping, Sequence
 
-from pic.cli import common, file_flags, reporting
+from pic.cli import common, file_flags, file_summary, reporting
 from pic.cli.verbs import history
 from pic.cluster import status
 from pic.core.errors import SettingsError
+from pic.core.unread import require_read
 from pic.core.version import installed_version
 from pic.planning import past
 from pic.planning.explanation import Explanation
 from pic.planning.past import Past
-from pic.report import exposure, page
+from pic.report import accounts, exposure, page
 from pic.report.exposure import Exposure
 from pic.run import explaining
 from pic.run.explaining import World
@@ -69,20 +70,24 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     stack, config = common.load(options, environment, offline=options.offline)
     world = explaining.read(config, reporting.sources(options), environment)
     explainer = explaining.explainer(world)
+    file_summary.say_unselected(options, explainer.snapshot, explainer.plan, config.settings)
     rows = exposure.rows(explainer, lambda it: _says(it, world), everything=options.all)
     notices = [*explainer.plan.notices, *config.remarks]
     known = _past(stack, world, options, environment)
     shown = Exposure(
         "What these files would expose" if options.offline else f"What stack {stack} exposes",
-        rows,
+        rows if options.offline else exposure.live_first(rows),
         exposure.unplaced(notices, rows),
         explainer.plan.sources,
         known,
         world.snapshot.now,
         _footer(stack, world),
         known is not None and known.deployments >= options.last,
+        explainer.plan.unread,
+        {} if options.offline else accounts.absent_hosts(explainer.plan, explainer.changes),
     )
     reporting.write(page.render(shown), options.out)
+    require_read(explainer.plan.unread)
     return 0
 
 

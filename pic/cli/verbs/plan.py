@@ -10,7 +10,8 @@ from collections.abc import Callable, Mapping
 
 from pic.cli import common, file_flags, file_summary, reporting, screen
 from pic.core.model import Plan, Snapshot
-from pic.planning import serialise
+from pic.core.unread import gaps_json, require_read
+from pic.planning import gaps, serialise
 from pic.planning.foreign import moving
 from pic.planning.foreign.reading import CONTROLLERS
 from pic.planning.trail import FullTrail
@@ -76,6 +77,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     file_summary.say(options, snapshot.files)
     if options.origin:
         sys.stdout.write(MOVES[options.output](moving.moves(snapshot.ingresses, options.origin)))
+        require_read(gaps.of(snapshot))
         return 0
     plan = planning.plan_for(config, planning.decided(config, snapshot), FullTrail())
     file_summary.say_unselected(options, snapshot, plan, config.settings)
@@ -83,12 +85,14 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     text = FORMATS[options.output](plan, reporting.view(options))
     is_text = options.output == "text"
     sys.stdout.write(screen.painted(text, sys.stdout, environment) if is_text else text)
+    require_read(plan.unread)
     return 0
 
 
 def _json(plan: Plan, view: View) -> serialise.Json:
     sources = accounts.as_json(plan.sources, rows=view.sources)
-    return {**serialise.plan(plan), **({"sources": sources} if plan.sources else {})}
+    document = {**serialise.plan(plan), **gaps_json(plan.unread)}
+    return {**document, **({"sources": sources} if plan.sources else {})}
 
 
 def _snapshot(

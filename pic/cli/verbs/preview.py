@@ -43,10 +43,12 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     stack, config = common.deployable(options, environment)
     migrating.refuse(config.settings)
     comparison = reporting.compare(options, environment)
+    if comparison.changes.unread:
+        # The engine could confirm nothing about what pic has not read.
+        return reporting.deliver(comparison.review, options, environment)
     access = listing.resolve(config.settings, environment)
-    transport = listing.connect_to(access)
     situation = Situation(
-        config, transport, comparison.snapshot, comparison.plan, comparison.changes
+        config, listing.connect_to(access), comparison.snapshot, comparison.plan, comparison.changes
     )
     progress = Progress(options)
     progress.expect(situation.changes)

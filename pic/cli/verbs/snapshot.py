@@ -6,6 +6,8 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from pic.cli import common
+from pic.core.unread import require_read
+from pic.planning import gaps
 from pic.run import reading
 from pic.snapshot import snapshot_file
 
@@ -21,7 +23,8 @@ def add(verbs: common.Verbs) -> None:
         " the file with --snapshot, for example for a pull request from a fork, whose job must not"
         " have credentials of the cluster.\n\n"
         "The file contains no Secrets, and no annotations but those that pic reads. If pic cannot"
-        " read the whole cluster, it writes nothing.",
+        " read the whole cluster, it writes nothing. If it cannot read a target, the file says so,"
+        " and the exit code is 5, here and in each run on that file.",
         "  pic snapshot --stack prod --out prod.json\n"
         "  pic diff --stack prod --snapshot prod.json --manifests deploy/",
     )
@@ -44,4 +47,5 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         sys.stdout.write(text)
     else:
         snapshot_file.write(text, Path(options.out))
+    require_read(gaps.of(reading.assembled(raw)))
     return 0

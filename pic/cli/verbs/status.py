@@ -2,6 +2,7 @@
 
 import argparse
 from collections.abc import Mapping, Sequence
+from dataclasses import field
 from functools import partial
 
 from pic.cli import common, reporting
@@ -12,6 +13,7 @@ from pic.core.errors import FailedError
 from pic.core.frozen import frozen
 from pic.core.held import Held
 from pic.core.sources import Source
+from pic.core.unread import Gap, gaps_json, require_read
 from pic.planning import guard
 from pic.planning.serialise import Json
 from pic.planning.trail import FullTrail
@@ -29,7 +31,9 @@ def add(verbs: common.Verbs) -> None:
         " errors first, then pending objects, then ready ones. Then show which changes wait for an"
         " acknowledgement, and which hosts Ingresses ask for that are refused, held or not deployed"
         " yet. This changes nothing.\n\n"
-        "Exit codes: 0 if all objects are ready; 6 if some are pending or in error.",
+        "Exit codes: 0 if all objects are ready; 5 if a target cannot be read; 6 if some are"
+        " pending or in error, if a change has failed, or if hosts are asked for and none is"
+        " exposed.",
         "  pic status --stack prod\n"
         "  pic status --stack prod --wait 300    wait at most five minutes until all are ready\n"
         "  pic status --stack prod --namespace shop --access public    what is public there\n"
@@ -56,7 +60,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Print the status, after the wait that the user requested.
 
     Raises:
-        TargetError: pic changes Pangolin itself, and it does not answer.
+        TargetError: A target was not read.
     """
     # The other verbs save this import: the Kubernetes client takes a fifth of a second.
     from pic.cluster import listing, wait  # noqa: PLC0415
@@ -79,18 +83,23 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         read = partial(published_status.read_again, situation)
     if options.probe:
         read = partial(probing.probed, read, probing.asking(), options.namespace)
-    report = read()
+    report = StatusReport() if situation and situation.snapshot.silent else read()
     if options.wait and not report.is_ready:
         keys = [row.key for row in report.rows]
         clock = wait.Clock(lambda line: common.say(options, line))
         report = wait.wait_for(read, keys, options.wait, clock)
     situation = situation or plan()
-    sources = situation.plan.sources
-    asked = list(accounts.unexposed(sources, {row.host for row in report.rows}))
-    everything = _Shown(report, situation.plan.held, sources, asked)
+    planned, changes = situation.plan, situation.changes
+    asked, absent = (
+        list(accounts.unexposed(planned, changes)),
+        accounts.absent_hosts(planned, changes),
+    )
+    report = status.with_failures(report, changes.failed)
+    everything = _Shown(report, planned.held, planned.sources, asked, absent, planned.unread)
     shown = everything.only(options.namespace, options.access)
     _print(options, shown, f"pic up --stack {stack} --acknowledge {{}}")
-    return 0 if shown.report.is_ready else FailedError.exit_code
+    require_read(planned.unread)
+    return 0 if shown.is_well else FailedError.exit_code
 
 
 @frozen
@@ -99,12 +108,26 @@ class _Shown:
 
     Attributes:
         asked: The hosts that Ingresses ask for, and that are not exposed as asked.
+        absent: The planned hosts that are not live, each with the word for it.
     """
 
     report: StatusReport
     held: Sequence[Held] = ()
     sources: Sequence[Source] = ()
     asked: Sequence[Json] = ()
+    absent: Mapping[str, str] = field(default_factory=dict)
+    unread: Sequence[Gap] = ()
+
+    @property
+    def none_exposed(self) -> str:
+        """The line that says that hosts are asked for in vain; empty if that is not so."""
+        return "" if self.report.rows else accounts.none_exposed(self.sources, self.absent)
+
+    @property
+    def is_well(self) -> bool:
+        """Whether a pipeline may go on."""
+        has_failed = any(it["state"] == accounts.FAILED for it in self.asked)
+        return self.report.is_ready and not has_failed and not self.none_exposed
 
     def only(self, namespace: str, access: str) -> "_Shown":
         """Return what a user wants to see; an empty text wants all.
@@ -112,19 +135,22 @@ class _Shown:
         Args:
             namespace: Only this namespace.
             access: Only hosts with this access. Then nothing but the live objects is shown.
+                `login` includes `login-or-rule`.
         """
         rows = tuple(
             row
             for row in self.report.rows
-            if namespace in ("", row.namespace) and access in ("", row.access)
+            if namespace in ("", row.namespace) and row.access.startswith(access)
         )
         if access:
-            return _Shown(StatusReport(rows))
+            return _Shown(StatusReport(rows), unread=self.unread)
         return _Shown(
             StatusReport(rows),
             [it for it in self.held if namespace in ("", it.namespace)],
             [it for it in self.sources if namespace in ("", it.about.namespace)],
             [it for it in self.asked if namespace in ("", it["namespace"])],
+            self.absent,
+            self.unread,
         )
 
     def as_text(self, command: str, none: str, view: View) -> str:
@@ -136,11 +162,13 @@ class _Shown:
             view: How much a reader wants to see.
         """
         parts = (
-            status.as_text(self.report, view.width, none=none),
+            text.unread(self.unread),
+            status.as_text(self.report, view.width, none="" if self.unread else none),
             _asked(self.asked, view.width),
             text.sources(self.sources, view),
             text.render_held(self.held, command),
-            accounts.line(self.sources),
+            self.none_exposed and f"{self.none_exposed}.",
+            accounts.line(self.sources, self.absent),
         )
         return "\n\n".join(filter(None, parts))
 
@@ -150,6 +178,7 @@ def _print(options: argparse.Namespace, shown: _Shown, command: str) -> None:
         extra = {
             "asked": shown.asked,
             "sources": accounts.as_json(shown.sources, rows=options.all),
+            **gaps_json(shown.unread),
         }
         print(status.as_json(shown.report, [held_json(change) for change in shown.held], extra))
     else:

@@ -80,6 +80,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
             # The other hosts are done by now, but the run must not end as a success.
             unread = {**deployment.situation.partly_unread, **result.unread_targets}
             result = replace(result, unread_targets=unread)
+            deploying.say_if_none_exposed(deployment.situation)
             deploying.conclude(options, deployment.situation, result)
             if options.wait:
                 _wait(deployment, options)

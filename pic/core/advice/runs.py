@@ -7,7 +7,7 @@ from pic.core.notices import Reason
 
 ADVICE: Mapping[Reason, Advice] = {
     Reason.HOST_FAILED: Advice(
-        "The API server or Pangolin rejected the last change of the host.",
+        "The API server, Pangolin or Pi-hole did not take the last change of the host.",
         "Correct what the message names, and run pic up.",
     ),
 }

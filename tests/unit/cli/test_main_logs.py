@@ -175,10 +175,7 @@ def test_unexpected_changes_are_a_line_of_the_log(capsys: Capture) -> None:
 
     code, _, err = run_pic(capsys, "diff", *flags)
 
-    message = (
-        "there are changes: 1 host becomes public, 1 new host, 1 part of the register (0 live, 1"
-        " planned)"
-    )
+    message = "there are changes: 1 host becomes public, 1 new host (0 live, 1 planned)"
     assert (code, log_lines(err)) == (7, [line("ERROR", message, exit_code=7)])
 
 

@@ -313,8 +313,7 @@ def test_without_a_snapshot_the_cluster_is_read(root: Path, capsys: Capture) -> 
 
     assert code == 0
     assert out.splitlines()[:4] == [
-        "1 host becomes public, 1 host no longer declared, 1 new host, 2 parts of the register"
-        " (1 live, 1 planned)",
+        "1 host becomes public, 1 host no longer declared, 1 new host (1 live, 1 planned)",
         "",
         "+ app.example.com (prod/pic-prod-web-7144d925) is created, access: public",
         "- gone.example.com (prod/pic-gone.example.com) is no longer declared: Ingress prod/web has"

@@ -53,7 +53,7 @@ def test_a_review_shows_that_the_source_moves_and_removes_nothing(capsys: Captur
         return capsys.readouterr().out
 
     assert review("text").splitlines()[:-1] == [
-        "1 host changed, 1 part of the register (1 live, 1 planned)",
+        "1 host changed (1 live, 1 planned)",
         "",
         f"~ {HOST}: source moves: {MOVE}",
         "",
@@ -74,7 +74,7 @@ def test_explain_names_the_gateway_and_what_comes_from_it(capsys: Capture) -> No
 
     assert main(["explain", *ON_FILE, "HTTPRoute", "apps/web"], {}) == 0
     assert {
-        "HTTPRoute apps/web is exposed",
+        "HTTPRoute apps/web is planned",
         f"  source       HTTPRoute apps/web, rule {HOST}",
         "  gateway      edge/public (spec.parentRefs)",
         "  sso          true (annotation pangolin.ingress.k8s.io/sso of Gateway edge/public)",

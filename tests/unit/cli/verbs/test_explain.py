@@ -53,7 +53,7 @@ def test_an_exposed_host_shows_the_whole_way(capsys: Capture) -> None:
     assert (code, err) == (0, "")
     lines = [" ".join(line.split()) for line in out.splitlines()]
     assert lines[:3] == [
-        f"{HOST} is exposed: login",
+        f"{HOST} would be exposed: login",
         f"source Ingress prod/web (web.yaml:1), rule {HOST}",
         "class pangolin (spec.ingressClassName)",
     ]
@@ -85,9 +85,9 @@ def test_an_ingress_shows_each_of_its_hosts(capsys: Capture) -> None:
     code, out, _ = explain(capsys, "ingress", "prod/web", *OFFLINE)
 
     assert code == 0
-    assert out.startswith("Ingress prod/web is exposed\n")
+    assert out.startswith("Ingress prod/web is planned\n")
     assert "\n*.example.com is refused\n  stopped by   InvalidHost: " in out
-    assert f"\n{HOST} is exposed: login\n" in out
+    assert f"\n{HOST} would be exposed: login\n" in out
 
 
 def test_the_json_has_the_same_content(capsys: Capture) -> None:
@@ -160,7 +160,7 @@ def test_a_host_that_goes_shows_why(api: Api, capsys: Capture) -> None:
     _, out, _ = explain(capsys, HOST)
 
     assert out.startswith(
-        f"{HOST} is asked for by no Ingress\n"
+        f"{HOST} is exposed: public\n  plan         a deployment removes it\n"
         "  stopped by   Ingress prod/web has no rule for it any more\n"
     )
     assert ", a deployment removes it\n" in out
@@ -182,7 +182,7 @@ def test_the_status_lists_hosts_that_are_not_exposed_and_all_ingresses(
     planned = f"planned {HOST} prod/web - it is not deployed yet: run pic up"
     assert planned in lines
     assert any(line.startswith("prod/other ignored - OtherClass ") for line in lines)
-    assert lines[-1] == "2 Ingresses: 1 exposed, 1 ignored; 2 hosts: 1 refused, 1 exposed"
+    assert lines[-1] == "2 Ingresses: 1 planned, 1 ignored; 2 hosts: 1 refused, 1 planned"
 
 
 @pytest.mark.parametrize("form", ["text", "markdown", "json"])

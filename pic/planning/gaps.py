@@ -1,0 +1,28 @@
+"""Says which targets a snapshot lacks, although the run was meant to read them."""
+
+from collections.abc import Iterator, Sequence
+
+from pic.core.errors import PangolinError
+from pic.core.model import Snapshot
+from pic.core.notices import Notice
+from pic.core.unread import Gap
+from pic.settings.parse import TargetName
+
+
+def of(snapshot: Snapshot, notices: Sequence[Notice] = ()) -> tuple[Gap, ...]:
+    """Return the gaps of a snapshot; the notices of its plan say which lists a host needs."""
+    return tuple(_gaps(snapshot, notices))
+
+
+def _gaps(snapshot: Snapshot, notices: Sequence[Notice]) -> Iterator[Gap]:
+    if snapshot.silent:
+        yield Gap(str(TargetName.PANGOLIN_API), snapshot.silent.error)
+    elif published := snapshot.published:
+        lists = published.members.unread.values() if published.members else ()
+        # A list that no host of this stack needs is not missed.
+        needed = (why for why in lists if any(why in it.message for it in notices))
+        if why := next(iter((*published.unread.values(), *needed)), ""):
+            error = PangolinError(f"pic has not read all of Pangolin: {why}")
+            yield Gap(str(TargetName.PANGOLIN_API), error, partly=True)
+    if snapshot.unanswered:
+        yield Gap(str(TargetName.PIHOLE), snapshot.unanswered.error)

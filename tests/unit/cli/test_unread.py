@@ -1,0 +1,83 @@
+"""Tests that each verb, in each format, names a target that it could not read, and ends with 5."""
+
+import threading
+from http.server import BaseHTTPRequestHandler, HTTPServer
+
+import pytest
+
+from pic.settings.stack_file import StackFile
+from tests.support.api import CLUSTER, REMEMBERING, ingress
+from tests.support.fakes import run_pic
+from tests.support.publishing import HOST, publishing
+
+REVIEWS = ("text", "json", "markdown", "html")
+COMMANDS = [
+    *(f"plan --output {it}" for it in REVIEWS[:3]),
+    *(
+        f"{verb} --expect-no-changes --output {it}"
+        for verb in ("diff", "preview")
+        for it in REVIEWS
+    ),
+    *(f"{verb} --output {it}" for verb in ("status", f"explain {HOST}") for it in REVIEWS[:2]),
+    "page",
+    "snapshot --out gap.json",
+    "diff --snapshot gap.json",
+]
+
+
+class Answering(BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        status, kind, body = self.server.answer
+        self.send_response(status)
+        self.send_header("Content-Type", kind)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def do_POST(self):
+        self.do_GET()
+
+    def log_message(self, *_):
+        """Keep standard error for pic."""
+
+
+@pytest.fixture(
+    params=[(401, "application/json", b"{}"), (200, "text/html", b"<html></html>"), None],
+    ids=["wrong secret", "HTML answer", "server down"],
+)
+def url(request):
+    with HTTPServer(("127.0.0.1", 0), Answering) as server:
+        server.answer = request.param
+        if request.param:
+            threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        else:
+            server.server_close()
+        yield f"http://127.0.0.1:{server.server_port}"
+        if request.param:
+            server.shutdown()
+
+
+@pytest.mark.parametrize("target", ["pangolin-api", "pihole"])
+def test_an_unread_target_is_never_an_empty_one(target, url, tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "Pulumi.yaml").write_text("name: pic\n")
+    values = {
+        "pangolin-api": {"pangolinUrl": url, "pangolinOrg": "home"},
+        "pihole": {"piholeUrl": url, "piholeTargetIp": "192.0.2.1"},
+    }[target]
+    StackFile(tmp_path, "prod").merge(
+        {"targets": target, "clusterId": CLUSTER, **REMEMBERING, **values}
+    )
+    with publishing(tmp_path) as publisher:
+        publisher.ingresses(ingress("web", HOST))
+        for command in COMMANDS:
+            code, out, err = run_pic(
+                capsys, *command.split(), **publisher.environment, PIHOLE_PASSWORD=tmp_path.name
+            )
+
+            assert (command, code) == (command, 5), err
+            assert f"{target} was not read: " in err
+            assert "no changes" not in out.lower()
+            shown = f'"target": "{target}"' if "output json" in command else "incomplete|not read"
+            assert "--out " in command or any(it in out for it in shown.split("|")), command

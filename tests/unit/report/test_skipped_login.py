@@ -1,0 +1,21 @@
+"""Tests that a login which a rule lets visitors skip is not called a plain login."""
+
+import pytest
+
+from pic.core.access import Access, rule
+from pic.core.model import HttpConfig, Spec
+from pic.report.review import access
+
+
+@pytest.mark.parametrize(
+    ("lines", "word"),
+    [
+        (("allow country US", "deny country ALL"), "login-or-rule"),
+        (("pass country US", "deny country ALL"), "login"),
+        (("allow cidr 0.0.0.0/0",), "public"),
+    ],
+)
+def test_a_rule_that_allows_comes_before_the_login(lines, word):
+    spec = Spec(http=HttpConfig(sso=True), access=Access(rules=tuple(map(rule, lines))))
+
+    assert access(spec) == word
