@@ -97,7 +97,7 @@ class HostRow:
     notices: tuple[str, ...] = ()
     warns: bool = False
     story: tuple[Entry, ...] = ()
-    is_new: bool = False
+    is_new: bool = field(default=False, compare=False)
     after: str = ""
 
 

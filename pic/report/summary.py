@@ -68,7 +68,7 @@ def footer(review: Review) -> str:
     # It names only removals, moves and weakenings, so without them it is the same for all reviews.
     changes = review.changes
     is_telling = changes.removed or changes.moved or changes.weakened or changes.records.removed
-    parts = [f"digest {changes.digest}"] if is_telling else []
+    parts = [f"digest {changes.digest}"] if is_telling or review.refusals else []
     if review.changes.cluster_id:
         parts.append(f"cluster {review.changes.cluster_id}")
     if review.hidden_notices:

@@ -116,8 +116,8 @@ def test_a_run_that_fails_shows_what_is_held_too(
 
     code, out, err = run_pic(capsys, "up", "--report", "report.json")
 
-    assert (code, out) == (6, f"{CREATED}{held_text(digest_in(out))}")
-    assert err.startswith("pic: 1 resource failed; the others are done:")
+    assert (code, out) == (6, held_text(digest_in(out)))
+    assert "pic: 1 resource failed; the others are done:" in err.splitlines()
     report = read_report(root / "report.json")
     assert (report["exitCode"], [held["host"] for held in report["held"]]) == (6, [HOST])
 

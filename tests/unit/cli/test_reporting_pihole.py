@@ -98,11 +98,12 @@ def test_the_review_of_a_branch_says_if_records_were_not_compared(
     raw = RawSnapshot({"Ingress": [WEB]}, "cluster-1", unanswered=unanswered)
 
     assert diff(capsys, raw, "--manifests", "branch.yaml") == (
-        0,
+        5,
         [
-            "no changes, 1 new warning (0 live, 0 planned; DNS records: not compared, 1 planned)",
+            "incomplete without pihole, 1 new warning (0 live, 0 planned; DNS records: not"
+            " compared, 1 planned)",
             "",
-            "No changes.",
+            "pihole was not read: no answer. Check the network",
             "",
             f"Warning: PiholeUnreadable: Pi-hole {URL}: its records are unknown, so pic neither"
             " compares nor holds them: no answer. Check the network",

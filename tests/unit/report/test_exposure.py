@@ -113,12 +113,12 @@ def test_hosts_with_dns_records_only_have_a_state() -> None:
     }
 
 
-def test_a_record_is_planned_where_nothing_read_pihole() -> None:
+def test_a_record_is_unknown_where_nothing_read_pihole() -> None:
     web = replace(ingress("new.lan"), annotations=ASKED)
 
     (row,) = shown(cluster([web]), settled(**DNS)).values()
 
-    assert (row.state, row.change) == (State.PLANNED, "")
+    assert (row.state, row.change) == (State.UNKNOWN, "")
     assert ("record", "A 192.0.2.1, Pi-hole was not read") in row.story
 
 

@@ -92,7 +92,7 @@ def test_a_review_without_changes_is_one_line() -> None:
         "\n"
         "**no changes (0 live, 0 planned)**\n"
         "\n"
-        f"`digest {NONE.digest} · cluster cluster-1`\n"
+        "`cluster cluster-1`\n"
     )
 
 

@@ -46,8 +46,6 @@ def test_the_text_has_one_safe_line_for_each() -> None:
         f"! {head} changed, host: a.org, access: public, was: blocked, a remark",
         f"! {head} changed, host: (absent), access: unknown, was: unknown, no \\u001b map",
         f"- {head} removed, host: a.org, access: blocked",
-        "",
-        f"digest {NONE.digest}",
     ]
 
 

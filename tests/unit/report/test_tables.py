@@ -117,7 +117,7 @@ def test_a_plan_has_resources_records_and_notices() -> None:
 
 
 def test_the_footer_counts_the_notices_that_are_not_shown() -> None:
-    footer = f"digest {NONE.digest} · cluster cluster-1"
+    footer = "cluster cluster-1"
     plan = Plan(notices=(WARNING, REMARK))
     nameless = replace(NONE, cluster_id="")
 
@@ -126,7 +126,7 @@ def test_the_footer_counts_the_notices_that_are_not_shown() -> None:
         f"{footer} · 1 notice is not shown: it exists without the branch too"
     )
     assert summary.footer(hide_notices(build(PROD, plan, nameless), {WARNING, REMARK})) == (
-        f"digest {nameless.digest} · 2 notices are not shown: they exist without the branch too"
+        "2 notices are not shown: they exist without the branch too"
     )
 
 

@@ -85,9 +85,7 @@ def test_a_review_says_if_records_were_not_compared() -> None:
 def test_a_review_without_pihole_does_not_mention_records() -> None:
     report = reviewed(RecordChanges(), Plan())
 
-    assert text_report.render_review(report) == (
-        f"no changes (0 live, 0 planned)\n\nNo changes.\n\ndigest {report.changes.digest}"
-    )
+    assert text_report.render_review(report) == ("no changes (0 live, 0 planned)\n\nNo changes.")
     assert "records" not in review.as_json(report)
 
 
