@@ -17,13 +17,13 @@ from pic.core.ingress import Owner
 from pic.core.model import LiveResource, Plan, Resource, Snapshot, Spec, record_id
 from pic.core.register import HostEntry
 from pic.core.unread import Gap
-from pic.planning import departures, serialise, views, weakening
+from pic.planning import departures, serialise, views
 from pic.planning.inventory import Inventory
+from pic.planning.lost_protection import lost
 from pic.planning.memory import Memory
 from pic.planning.ownership import OwnerKind
 from pic.planning.record_changes import RecordChanges, record_changes
 from pic.planning.registering import changed_buckets
-from pic.planning.weakening import Posture
 
 DIGEST_LENGTH = 12
 _GAP = " (run pic up before the old one goes, or Kubernetes deletes the object with it)"
@@ -133,8 +133,7 @@ class Changes:
         going: Objects of ours that Kubernetes is deleting. They count as gone.
         waiting: The resources that have to wait for one of those. Everything else here counts
             them as if they had not to.
-        departures: Why objects are removed, by namespace and name, and DNS records, by host and
-            family.
+        departures: Why objects go, by namespace and name, and DNS records, by host and family.
         weakenings: Why hosts lose protection, by host.
         unread: The targets that were not compared, or not wholly.
         collected: The hosts whose object Kubernetes has deleted since the last deployment.
@@ -247,6 +246,7 @@ def between(
     changes = _Comparison(snapshot, plan, Inventory(snapshot.live, memory)).changes(
         stack, snapshot.cluster_id
     )
+    failures = snapshot.failures.get(stack, {})
     return replace(
         changes,
         no_host_survives=plan.no_host_survives,
@@ -258,13 +258,9 @@ def between(
         weakenings=plan.weakenings,
         unread=plan.unread,
         collected=departures.collected(plan, memory.stored, changes.names),
-        failed=_failed(snapshot.failures.get(stack, {}), changes),
+        # A plain `pulumi up` may have made a change since it failed.
+        failed={name: failures[name] for name in sorted(changes.names & failures.keys())},
     )
-
-
-def _failed(failures: Mapping[str, str], changes: Changes) -> dict[str, str]:
-    """Return the failures that still count: a plain `pulumi up` may have made the change since."""
-    return {name: failures[name] for name in sorted(changes.names & failures.keys())}
 
 
 def _given_up(changes: Changes, held: Sequence[Held]) -> dict[tuple[str, str], str]:
@@ -350,7 +346,7 @@ class _Comparison:
                 *self.inventory.going_for(resource.host),
             ]
             objects += filter(None, [self.adopted.get(resource.key)])
-            yield from (Weakening(resource.host, field) for field in _lost(resource, objects))
+            yield from (Weakening(resource.host, field) for field in lost(resource, objects))
 
     def waiting(self) -> Iterator[Waiting]:
         by_key = {live.key: live for live in self.inventory.going}
@@ -363,18 +359,6 @@ class _Comparison:
             live = by_key.get(resource.key) or next(iter(same_host), None)
             if live:
                 yield Waiting(resource, live)
-
-
-def _lost(resource: Resource, objects: Sequence[LiveResource]) -> Iterator[str]:
-    """Yield what a resource loses or loosens, compared with the live objects of its host."""
-    spec = resource.spec
-    if any(live.spec.has_login for live in objects) and not spec.has_login:
-        yield "sso"
-    if any(live.spec.http.block_access for live in objects) and not spec.http.block_access:
-        yield "blockAccess"
-    if spec.access.protects:
-        before, after = (Posture.of(live.spec) for live in objects), Posture.of(spec)
-        yield from dict.fromkeys(it for old in before for it in weakening.phrases(old, after))
 
 
 def differences(resource: Resource, live: LiveResource) -> Iterator[FieldChange]:

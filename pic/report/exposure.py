@@ -243,7 +243,9 @@ def _change(explained: Explanation) -> str:
 def _tunnel(explained: Explanation, shown: Resource | LiveResource | None) -> str:
     if shown:
         return tables.tunnel(shown)
-    return next((fact.value for fact in explained.facts if fact.name == "tunnel"), "")
+    named = next((fact.value for fact in explained.facts if fact.name == "tunnel"), "")
+    # As for a host with an object, so that the filter has each tunnel once.
+    return named.removeprefix(f"{_namespace(explained, shown)}/")
 
 
 def _namespace(explained: Explanation, shown: Resource | LiveResource | None) -> str:

@@ -12,7 +12,7 @@ from enum import StrEnum
 from pic.core.access import ALLOW
 from pic.core.frozen import frozen
 from pic.core.held import Held
-from pic.core.model import LiveRecord, LiveResource, Plan, Record, Resource, Spec, record_id
+from pic.core.model import Plan, Record, Resource, Spec, record_id
 from pic.core.notices import Level, Notice, Reason, Ref
 from pic.core.outside import OutsideExposure
 from pic.core.sources import Source
@@ -23,7 +23,7 @@ from pic.planning.explanation import Explainer
 from pic.planning.guard import Refusal
 from pic.planning.record_changes import RecordChanges
 from pic.planning.serialise import Json
-from pic.report import groups
+from pic.report import groups, json_rows
 
 VERSION = 1
 
@@ -253,7 +253,7 @@ def _losses(plan: Plan, changes: Changes) -> Iterator[Loss]:
 def as_json(review: Review) -> Json:
     """Return the review as JSON; `version` changes when readers have to change."""
     changes = review.changes
-    gone = [{"host": entry.host, **_key(entry.key)} for entry in changes.collected]
+    gone = [{"host": entry.host, **json_rows.place(entry.key)} for entry in changes.collected]
     return {
         "version": VERSION,
         "project": review.project,
@@ -283,27 +283,22 @@ def as_json(review: Review) -> Json:
             for loss in review.losses
         ],
         "outside": list(map(_json_outside, review.outside)),
-        "removed": [_json_removal(live, changes) for live in changes.removed],
+        "removed": [json_rows.removal(live, changes) for live in changes.removed],
         **({"gone": gone} if gone else {}),
         "moved": [
             {
                 "host": move.resource.host,
-                "from": _key(move.live.key),
-                "to": _key(move.resource.key),
+                "from": json_rows.place(move.live.key),
+                "to": json_rows.place(move.resource.key),
             }
             for move in changes.moved
         ],
         "created": [serialise.resource(resource) for resource in changes.created],
-        "updated": [_json_update(update) for update in changes.updated],
+        "updated": [json_rows.update_of(update) for update in changes.updated],
         **({"records": _json_records(review)} if review.has_records else {}),
         "noticeReasons": groups.as_json(review.notices),
         "notices": [serialise.notice(notice) for notice in review.notices],
     }
-
-
-def _json_removal(live: LiveResource, changes: Changes) -> Json:
-    why = changes.departures.get(live.key)
-    return {"host": live.host or None, **_key(live.key), **({"why": why} if why else {})}
 
 
 def held_json(held: Held) -> Json:
@@ -342,26 +337,17 @@ def _json_records(review: Review) -> Json:
         "live": changes.live_count,
         "planned": changes.planned_count,
         "compared": changes.compared,
-        "removed": [_json_gone(record, review.changes) for record in changes.removed],
+        "removed": [json_rows.removed_record(record, review.changes) for record in changes.removed],
         "updated": [
             {"host": update.record.host, "old": update.live.ip, "new": update.record.ip}
             for update in changes.updated
         ],
         "created": [
-            {**_json_record(record), "owners": serialise.owners(record.owners)}
+            {**json_rows.dns_record(record), "owners": serialise.owners(record.owners)}
             for record in changes.created
         ],
-        "held": [_json_record(record) for record in review.held_records],
+        "held": [json_rows.dns_record(record) for record in review.held_records],
     }
-
-
-def _json_gone(record: LiveRecord, changes: Changes) -> Json:
-    why = changes.departures.get(record.key)
-    return {**_json_record(record), **({"why": why} if why else {})}
-
-
-def _json_record(record: Record | LiveRecord) -> Json:
-    return {"host": record.host, "ip": record.ip}
 
 
 def _json_counts(review: Review) -> Mapping[str, int | None]:
@@ -393,18 +379,3 @@ def _json_refusal(review: Review) -> Json | None:
         "command": review.command if review.acknowledgeable else None,
         "variable": review.variable if review.acknowledgeable else None,
     }
-
-
-def _json_update(update: Update) -> Json:
-    return {
-        "host": update.resource.host,
-        **_key(update.resource.key),
-        **({"sourceMoves": update.source_move} if update.source_move else {}),
-        "fields": [
-            {"path": field.path, "old": field.old, "new": field.new} for field in update.fields
-        ],
-    }
-
-
-def _key(key: tuple[str, str]) -> Json:
-    return dict(zip(("namespace", "name"), key, strict=True))

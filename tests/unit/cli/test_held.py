@@ -134,3 +134,13 @@ def test_a_run_with_nothing_else_to_do_shows_what_is_held(
 
     nothing = "Nothing to do: everything is as it was deployed.\n"
     assert (code, out, err) == (8, f"{nothing}{held_text(digest_in(out))}", "")
+
+
+def test_the_command_for_what_is_held_keeps_the_stack(
+    root: Path, capsys: Capture, engines: UseEngine
+) -> None:
+    engines(FakeEngine(root, None, None, Outcome()))
+
+    _, out, _ = run_pic(capsys, "up", "--stack", "prod")
+
+    assert "If you want it: pic up --stack prod --acknowledge " in out

@@ -109,6 +109,8 @@ def test_failures_are_logged_and_the_last_line_has_the_exit_code(
     words = f"1 resource failed; the others are done:\n{HOST} (rateLimited): HTTP 429"
     assert code == 6
     assert log_lines(err) == [
+        # This API server takes no ConfigMap.
+        line("WARN", "cannot note what failed, so pic status may not show it: not found"),
         line(
             "ERROR",
             "resource failed",
@@ -132,7 +134,8 @@ def test_a_notice_is_logged_once_with_its_fields(
     engines(FakeEngine(root, {}, None, Outcome(warnings=[warning_of_the_program])))
 
     assert log_lines(run_pic(capsys, "up", "--log-format", "json", "--quiet")[2]) == [
-        line("WARN", "notice", reason="InvalidHost", ingress="prod/web", host="*", text=words)
+        line("WARN", "No host is exposed, although 1 is asked for: pic status says why"),
+        line("WARN", "notice", reason="InvalidHost", ingress="prod/web", host="*", text=words),
     ]
 
 

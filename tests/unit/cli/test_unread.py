@@ -4,7 +4,9 @@ import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import pytest
+import urllib3
 
+from pic.pihole.v6_session import Session
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, REMEMBERING, ingress
 from tests.support.fakes import run_pic
@@ -61,6 +63,9 @@ def url(request):
 @pytest.mark.parametrize("target", ["pangolin-api", "pihole"])
 def test_an_unread_target_is_never_an_empty_one(target, url, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
+    # The clients try again as usual, but without their pauses.
+    monkeypatch.setattr(urllib3.Retry, "sleep", lambda *_, **__: None)
+    monkeypatch.setattr(Session.__init__, "__defaults__", (0,))
     (tmp_path / "Pulumi.yaml").write_text("name: pic\n")
     values = {
         "pangolin-api": {"pangolinUrl": url, "pangolinOrg": "home"},

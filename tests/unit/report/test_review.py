@@ -50,7 +50,10 @@ def update(host: str, current: LiveResource, http: HttpConfig = PUBLIC) -> Updat
         (spec(BLOCKED), Access.BLOCKED),
         (spec(PUBLIC, enabled=False), Access.OFF),
         (replace(spec(PUBLIC), access=Parts(emails=("a@example.com",))), Access.LOGIN),
-        (replace(spec(LOGIN), access=Parts(rules=(rule("allow ip 10.0.0.1"),))), Access.LOGIN),
+        (
+            replace(spec(LOGIN), access=Parts(rules=(rule("allow ip 10.0.0.1"),))),
+            Access.LOGIN_OR_RULE,
+        ),
         (replace(spec(LOGIN), access=Parts(rules=(rule("allow path /*"),))), Access.PUBLIC),
     ],
 )

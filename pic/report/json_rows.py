@@ -1,0 +1,39 @@
+"""Turns single changes into rows of the JSON of a review."""
+
+from pic.core.model import LiveRecord, LiveResource, Record
+from pic.planning.changes import Changes, Update
+from pic.planning.serialise import Json
+
+
+def removal(live: LiveResource, changes: Changes) -> Json:
+    """Return a host that is removed."""
+    why = changes.departures.get(live.key)
+    return {"host": live.host or None, **place(live.key), **({"why": why} if why else {})}
+
+
+def removed_record(record: LiveRecord, changes: Changes) -> Json:
+    """Return a DNS record that is removed."""
+    why = changes.departures.get(record.key)
+    return {**dns_record(record), **({"why": why} if why else {})}
+
+
+def dns_record(record: Record | LiveRecord) -> Json:
+    """Return a DNS record."""
+    return {"host": record.host, "ip": record.ip}
+
+
+def update_of(update: Update) -> Json:
+    """Return the fields of a host that change."""
+    return {
+        "host": update.resource.host,
+        **place(update.resource.key),
+        **({"sourceMoves": update.source_move} if update.source_move else {}),
+        "fields": [
+            {"path": field.path, "old": field.old, "new": field.new} for field in update.fields
+        ],
+    }
+
+
+def place(key: tuple[str, str]) -> Json:
+    """Return namespace and name."""
+    return dict(zip(("namespace", "name"), key, strict=True))
