@@ -8,6 +8,7 @@ from dev.controlplane import crds
 from dev.controlplane.crds import DEFINITIONS
 from dev.controlplane.processes import Deadline
 from pic.core.names import STACK_LABEL
+from pic.report.text import STILL_SERVED
 from tests.engine.stage import Object, PicRun, Stage
 from tests.support.waiting import until
 
@@ -85,7 +86,10 @@ def test_09_20_what_a_finalizer_keeps_or_a_tenant_has_taken_fails_no_run(stage: 
     release(stage, "old")
     stage.cluster.delete("PangolinResource", tenant, taken["metadata"]["name"])
 
-    assert stage.pic("up") == PicRun(0, "Done: 2 deleted.\n", "")
+    run = stage.pic("up")
+    *gone, warning, done = run.out.splitlines()
+    assert [line.split()[1] for line in gone] == [stage.host("old"), stage.host("own")]
+    assert (run.code, warning, done, run.err) == (0, STILL_SERVED, "Done: 2 deleted.", "")
     assert stage.remembered == [stage.host("www")]
 
 
@@ -134,7 +138,10 @@ def test_26_a_namespace_that_is_being_deleted_disturbs_nothing(stage: Stage) -> 
     until(lambda: not stage.cluster.has("Namespace", "", namespace), "the namespace is gone")
 
     # No namespace takes the Event about the deletion, which is worth no warning.
-    assert stage.pic("up") == PicRun(0, "Done: 1 deleted.\n", not_found(namespace))
+    run = stage.pic("up")
+    assert (run.code, run.err) == (0, not_found(namespace))
+    assert run.out.startswith(f"- {stage.host('preview')} ")
+    assert run.out.endswith(f"{STILL_SERVED}\nDone: 1 deleted.\n")
     assert stage.remembered == [stage.host("www")]
 
 
