@@ -229,7 +229,8 @@ def _permissions() -> str:
         "- With `pic:events: false`, it creates no Events. With `pic:piholeAnnotate: false`, it"
         " changes no Ingress.\n"
         "- With `httproute` in `pic:sources`, it also lists and watches `httproutes`, `gateways`,"
-        " `listenersets` and `referencegrants`: see [Gateway API](gateway-api.md#permissions).\n"
+        " `listenersets` and `referencegrants`: see [Gateway API](gateway-api.md#permissions)."
+        " If it may, it lists `securitypolicies` too.\n"
         '- With `""` in `pic:ingressClasses`, it also lists and watches `ingressclasses`.\n\n'
         "`pic init` and `pic doctor` check each permission on the cluster. The roles in"
         " [deploy/roles](../deploy/roles) grant exactly these permissions. The one to change"

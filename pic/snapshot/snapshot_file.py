@@ -19,7 +19,7 @@ from pic.core.published import Published
 from pic.core.unread import Silent, Unanswered
 from pic.planning import dns_requests
 from pic.settings import permissions
-from pic.settings.kinds import CONFIG_MAP
+from pic.settings.kinds import BY_NAME, CONFIG_MAP, POLICY
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import assemble, pangolin, privacy, projection, published_file
 from pic.snapshot.assemble import RawSnapshot
@@ -152,8 +152,10 @@ def read(path: str, settings: Settings, stdin: BinaryIO) -> RawSnapshot:
     fixed = pangolin.fixed_schema(settings.resource_schema)
     fixed = pangolin.SCHEMA_API if settings.publishes else fixed
     published, silent = _published(where, content)
+    # Earlier releases read no policies. Those of a branch count all the same.
+    policies: dict[str, list[Raw]] = {POLICY: []} if BY_NAME[POLICY].needed(settings) else {}
     return RawSnapshot(
-        _objects(where, content.get("objects")),
+        {**policies, **_objects(where, content.get("objects"))},
         cluster_id,
         fixed or _schema(where, content.get("schema")),
         _records(where, content.get("records")),

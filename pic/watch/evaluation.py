@@ -144,7 +144,8 @@ class Evaluator:
             if evaluation.verdict.in_sync:
                 return evaluation, None
         self._register = listing.read_register(self.transport, self.config.settings)
-        objects = {**raw.objects, **self._register, **self._of_operator}
+        policies = listing.read_policies(self.transport, self.config.settings)
+        objects = {**raw.objects, **self._register, **self._of_operator, **policies}
         raw = replace(raw, objects=objects, now=self.transport.now())
         closer = Closer(self.environment, self.timeouts)
         situation = plan_raw(self.config, self.transport, raw, closer)

@@ -131,7 +131,8 @@ ADVICE: Mapping[Reason, Advice] = {
     Reason.HOST_CONFLICT: Advice(
         "The host belongs to another namespace, or to an object that this stack does not own.",
         "Remove the host from one of the two. The message names the other one. If the current "
-        "owner gives the host up, the next Ingress gets it.",
+        "owner gives the host up, the next Ingress gets it. To move a host between namespaces, "
+        "acknowledge the digest in the message.",
         Fate.HELD,
     ),
     Reason.HOST_NOT_ALLOWED: Advice(
@@ -208,9 +209,11 @@ ADVICE: Mapping[Reason, Advice] = {
     ),
     Reason.NOT_RENDERED: Advice(
         "A folder contains a kustomization. pic reads the other files as they are, without its "
-        "namespace, prefixes and patches.",
+        "namespace, prefixes and patches. Or the files have a HelmRelease, or a variable without a "
+        "value.",
         "Pass the folder of the kustomization with --render kustomize, or pipe the output of "
-        "kustomize build into pic with --manifests -. The message has the command.",
+        "kustomize build into pic with --manifests -. The message has the command. For Flux, see "
+        "pic help argo-cd-and-flux.",
     ),
     Reason.NO_HOSTS: Advice(
         "The Ingress requests DNS records but has no usable host.",
