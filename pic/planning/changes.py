@@ -257,7 +257,7 @@ def between(
         departures={**_given_up(changes, plan.held), **plan.departures},
         weakenings=plan.weakenings,
         unread=plan.unread,
-        collected=departures.collected(plan, memory.stored, changes.names),
+        collected=departures.collected(plan, memory.stored, snapshot.live),
         # A plain `pulumi up` may have made a change since it failed.
         failed={name: failures[name] for name in sorted(changes.names & failures.keys())},
     )

@@ -55,11 +55,13 @@ def record_of_records(request: PlanRequest, planned: Sequence[Record], trail: Tr
             trail.departures[record.key] = departures.record_reason(record.host, entry)
 
 
-def collected(plan: Plan, before: Register, changing: Collection[str]) -> tuple[HostEntry, ...]:
+def collected(plan: Plan, before: Register, live: Sequence[LiveResource]) -> tuple[HostEntry, ...]:
     """Return the hosts that Kubernetes has deleted since the register was written, by host."""
     after = plan.register.hosts if plan.register else {}
     gone = sorted(host for host, it in after.items() if it.gone_by is GoneBy.KUBERNETES)
-    entries = (before.hosts.get(host) for host in gone if host not in changing)
+    # An object that a finalizer keeps, or that someone has taken over, still exists.
+    existing = {it.host for it in live} if gone else set()
+    entries = (before.hosts.get(host) for host in gone if host not in existing)
     return tuple(entry for entry in entries if entry and not entry.gone)
 
 
