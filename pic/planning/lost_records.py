@@ -22,7 +22,11 @@ def report(request: PlanRequest, planned: Iterable[Record], notices: NoticeLog) 
     _report_edited(request, snapshot.records, notices)
     live = {record_id(record) for record in snapshot.records}
     entries = memory.stored.records
-    remembered = [record_id(it) for it in planned if record_id(it) in entries]
+    # The register is written first, so it also has the records that Pi-hole then rejected.
+    failed = snapshot.failures.get(memory.ownership.stack, {})
+    remembered = [
+        name for name in map(record_id, planned) if name in entries and name not in failed
+    ]
     lost = sorted(name for name in remembered if name not in live and not entries[name].gone)
     if lost:
         shown = ", ".join(lost[:3]) + (", …" if len(lost) > 3 else "")

@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from enum import StrEnum
 
+from pic.core.access import ALLOW
 from pic.core.frozen import frozen
 from pic.core.register import GoneBy, HostEntry, RecordEntry, Register
 from pic.planning.changes import FieldChange
@@ -179,7 +180,10 @@ def _access(entry: HostEntry) -> str:
         return ""
     if entry.block_access:
         return "blocked"
-    return "login" if entry.has_login else "public"
+    rules = entry.access.rules or ()
+    if not entry.has_login or any(rule.opens_to_everyone for rule in rules):
+        return "public"
+    return "login-or-rule" if any(rule.action == ALLOW for rule in rules) else "login"
 
 
 def _clocks(deployments: Sequence[Deployment]) -> Iterator[str]:

@@ -1,9 +1,16 @@
 """Tests the notice about records that are no longer on a line of pic."""
 
+from dataclasses import replace
+from types import SimpleNamespace
+
 import pytest
 
+from pic.core.model import Record
 from pic.core.register import RecordEntry
 from pic.pihole import hosts_lines
+from pic.planning import lost_records
+from pic.planning.notice_log import NoticeLog
+from pic.planning.ownership import Ownership
 from tests.support.memories import register
 from tests.support.tenants import PIHOLE, cluster, plan, settled
 
@@ -26,3 +33,16 @@ def test_a_line_with_an_added_name_is_reported(line, is_edited):
     planned = plan(cluster((), (), stored, records=records), settled(targets=PIHOLE))
 
     assert ("RecordLineEdited" in {it.reason for it in planned.notices}) == is_edited
+
+
+@pytest.mark.parametrize(("failed", "is_lost"), [({}, True), ({"a.lan/A": "403"}, False)])
+def test_a_record_that_was_rejected_is_not_lost(failed, is_lost):
+    stored = register(records=[RecordEntry("a.lan/A", "192.0.2.1", "prod")])
+    snapshot = replace(cluster((), (), stored, records=()), failures={"pic.prod": failed})
+    memory = SimpleNamespace(stored=stored, ownership=Ownership("pic.prod"))
+    request = SimpleNamespace(memory=memory, snapshot=snapshot, settings=settled(targets=PIHOLE))
+    notices = NoticeLog()
+
+    lost_records.report(request, [Record("a.lan", "192.0.2.1", ())], notices)
+
+    assert [it.reason for it in notices.sorted()] == ["RecordsLost"] * is_lost

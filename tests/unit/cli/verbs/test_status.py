@@ -193,3 +193,13 @@ def test_a_wait_is_a_number_of_seconds(capsys: Capture, value: str) -> None:
 
     assert code == 2
     assert "--wait" in err
+
+
+def test_hosts_that_are_asked_for_and_none_exposed_are_exit_code_6(
+    api: Api, capsys: Capture
+) -> None:
+    fill_cluster(api, [ingress("web", HOST)])
+
+    code, printed, errors = run_pic(capsys, "status")
+
+    assert (code, HOST in printed) == (6, True), errors
