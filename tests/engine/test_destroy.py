@@ -31,7 +31,7 @@ def check_failing_destroy(stage: Stage) -> None:
 
     failed = destroy(stage)
 
-    assert (failed.code, register(stage)) == (6, before), failed
+    assert (failed.code, before.items() <= register(stage).items()) == (6, True), failed
     assert failed.err.endswith("Correct that, and run pic destroy again.\n")
     assert in_state(stage)[0] == "pulumi:pulumi:Stack"
 

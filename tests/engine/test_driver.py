@@ -114,7 +114,8 @@ def test_a_lock_of_another_host_is_respected(stage: Stage) -> None:
         4,
         "",
         f"pic: stack {stage.name} is locked by me@far (pid 7) since 2100-01-01 00:00:00 UTC. pic"
-        " cannot see from here whether that run lives: if it is gone, run pic up --steal-locks once"
+        " cannot see from here whether that run lives: if it is gone, run pic up --stack"
+        f" {stage.name} --steal-locks once"
         f" the lock is older than pic:lockTimeout, or pulumi cancel --stack {stage.name}\n",
     )
     assert [file.name for file in stage.locks.iterdir()] == ["one.json"]
