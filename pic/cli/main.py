@@ -1,6 +1,7 @@
 """Parses the command line, runs a verb, and turns its errors into messages and exit codes."""
 
 import argparse
+import codecs
 import io
 import os
 import re
@@ -136,7 +137,8 @@ def main(
     logs.configure(_log_format(options.log_format), logs.INFO)
     if isinstance(sys.stdout, io.TextIOWrapper):
         # The encoding of a terminal may lack the arrows in a report. That must not fail a run.
-        sys.stdout.reconfigure(errors="backslashreplace")
+        codecs.register_error("pic-plain", _plain)
+        sys.stdout.reconfigure(errors="pic-plain")
     code = _run(options, os.environ if environment is None else environment)
     # The last line of a log for programs is the error itself (docs/logs.md).
     if code and options.verbose and not options.log_format:
@@ -171,6 +173,17 @@ def _selects(log_format: LogFormat, words: Sequence[str]) -> bool:
 
 def _log_format(value: str | None) -> LogFormat | None:
     return LogFormat(value) if value else None
+
+
+def _plain(error: UnicodeError) -> tuple[str | bytes, int]:
+    """Write pic's own signs in ASCII, and any other character as an escape."""
+    if not isinstance(error, UnicodeEncodeError):
+        raise error
+    text = error.object[error.start : error.end].translate(_IN_ASCII)
+    return text.encode("ascii", "backslashreplace").decode(), error.end
+
+
+_IN_ASCII = str.maketrans({"→": "->", "…": "...", "·": "-"})
 
 
 def _run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:

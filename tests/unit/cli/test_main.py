@@ -325,7 +325,7 @@ def test_a_closed_pipe_is_no_error(monkeypatch: pytest.MonkeyPatch) -> None:
         assert main.main(PLAN_FILES, ENVIRONMENT) == 0
 
 
-@pytest.mark.parametrize(("encoding", "arrow"), [("ascii", b"\\u2192"), ("utf-8", "→".encode())])
+@pytest.mark.parametrize(("encoding", "arrow"), [("ascii", b"->"), ("utf-8", "→".encode())])
 def test_arrows_are_escaped_where_the_encoding_lacks_them(
     monkeypatch: pytest.MonkeyPatch, encoding: str, arrow: bytes
 ) -> None:
