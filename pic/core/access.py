@@ -134,9 +134,22 @@ class Access:
 
     @property
     def restricts(self) -> bool:
-        """Whether only those pass whom it names. Rules do that if they end by denying everyone."""
-        final = next((it for it in self.rules or () if it.value in _EVERYONE), None)
-        return bool(self.roles or self.users or self.emails or (final and final.action == DENY))
+        """Whether only those pass whom it names.
+
+        Rules do that if they end by denying everyone, and open no path to everyone before.
+        """
+        named = self.roles or self.users or self.emails
+        for rule in self.rules or ():
+            if rule.value in _EVERYONE and (rule.action != PASS or not named):
+                return rule.action == DENY
+            if rule.match == "path" and rule.action != DENY and not named:
+                return False
+        return bool(named)
+
+    @property
+    def opens_to_everyone(self) -> bool:
+        """Whether a rule lets every visitor pass, whatever login there is."""
+        return any(rule.opens_to_everyone for rule in self.rules or ())
 
     @property
     def kept(self) -> "Access":

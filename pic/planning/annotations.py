@@ -171,7 +171,8 @@ class IngressOptions:
     @property
     def restricts(self) -> bool:
         """Whether only those pass whom the annotations name."""
-        return self.sso or self.block_access or self.access.restricts
+        has_login = self.sso and not self.access.opens_to_everyone
+        return has_login or self.block_access or self.access.restricts
 
 
 NO_OPTIONS = IngressOptions()
@@ -328,7 +329,7 @@ class _Reader:
         if members and switch(self.values, "sso") is Switch.OFF:
             allowed = f"true or absent beside {members[0]}"
             self.report("sso", allowed, "pic requires a login")
-        return asked or bool(members)
+        return asked or bool(members) or any(alike.name in MEMBERS for alike in self.alikes)
 
     def access(self) -> Access:
         return Access(

@@ -81,12 +81,13 @@ class Merger:
 
     def _is_withheld(self, contest: Contest, resource: Resource) -> bool:
         """Say whether to withhold a new host that only another controller protects; report it."""
-        if resource.spec.has_login or resource.spec.http.block_access:
+        spec = resource.spec
+        if (spec.has_login and not spec.access.opens_to_everyone) or spec.http.block_access:
             return False
         hold = self.settings.foreign_protection is ForeignProtection.HOLD and contest.live is None
         claims = [claim for claim in contest.claims if claim.options.unguarded]
         for claim in claims:
-            problem = foreign_notices.unprotected(contest.host, claim.options.unguarded, hold=hold)
+            problem = foreign_notices.unprotected(contest.host, claim.options, hold=hold)
             self.notices.add(claim.ingress, problem)
             if hold:
                 self._stop(contest, problem)

@@ -25,21 +25,22 @@ def protecting(
     if options.restricts:
         return ()
     found = [it for it in others if it.effect is Effect.PROTECTS]
-    if _SSO in annotations:
+    if _SSO in annotations and not options.sso:
         # A controller with our prefix reads sso too: there, false stands beside a password.
         found = [it for it in found if it.key.startswith(PREFIX)]
     denies = any(rule.action == DENY for rule in options.access.rules or ())
     return tuple(it.key for it in found if not (denies and it.word.topic is Topic.DENIED))
 
 
-def unprotected(host: str, keys: Sequence[str], *, hold: bool) -> Problem:
+def unprotected(host: str, options: IngressOptions, *, hold: bool) -> Problem:
     """Return the warning about a host that only another controller protects.
 
     Args:
         host: The public host.
-        keys: The annotations and policies that protect it there.
+        options: Has the annotations and policies that protect it there.
         hold: The host is not exposed for this reason.
     """
+    keys = options.unguarded
     effect = "so the host is not exposed" if hold else "so the host is public"
     verb = "has" if len(keys) == 1 else "have"
     shared = [key for key in keys if key.startswith(PREFIX)]
@@ -48,6 +49,8 @@ def unprotected(host: str, keys: Sequence[str], *, hold: bool) -> Problem:
         f"{_listed(keys)} {verb} no effect here, {effect}: set {_SSO} to true to require a login,"
         f" or {public} if it should be public"
     )
+    if options.access.rules:
+        message += ". Its rules count if they open no path, and end with deny path /*"
     return Problem(Reason.FOREIGN_PROTECTION, message, host)
 
 

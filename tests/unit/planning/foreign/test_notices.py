@@ -1,7 +1,7 @@
 """Tests what is said about the annotations of other controllers."""
 
 from pic.core.notices import Reason
-from pic.planning.annotations import NO_OPTIONS
+from pic.planning.annotations import NO_OPTIONS, IngressOptions
 from pic.planning.foreign.notices import MOST_KEYS, protecting, unprotected, without_effect
 from pic.planning.foreign.reading import read
 from pic.planning.notice_log import Problem
@@ -18,7 +18,7 @@ def test_a_warning_names_the_annotations_and_the_ways_out() -> None:
     keys = protecting(others, NO_OPTIONS, {})
 
     assert keys == (f"{NGINX}auth-type", f"{NGINX}auth-url")
-    assert unprotected("a.example.com", keys, hold=False) == Problem(
+    assert unprotected("a.example.com", IngressOptions(unguarded=keys), hold=False) == Problem(
         Reason.FOREIGN_PROTECTION,
         f"{NGINX}auth-type, {NGINX}auth-url have no effect here, so the host is public: {WAYS_OUT}",
         "a.example.com",
@@ -26,7 +26,9 @@ def test_a_warning_names_the_annotations_and_the_ways_out() -> None:
 
 
 def test_a_held_host_is_said_not_to_be_exposed() -> None:
-    problem = unprotected("a.example.com", [f"{NGINX}auth-url"], hold=True)
+    problem = unprotected(
+        "a.example.com", IngressOptions(unguarded=[f"{NGINX}auth-url"]), hold=True
+    )
 
     assert problem.message == (
         f"{NGINX}auth-url has no effect here, so the host is not exposed: {WAYS_OUT}"
@@ -36,7 +38,10 @@ def test_a_held_host_is_said_not_to_be_exposed() -> None:
 def test_a_warning_names_a_bounded_number_of_annotations() -> None:
     keys = [f"a/{number:02}" for number in range(MOST_KEYS + 3)]
 
-    assert " a/09 and 3 more have no effect" in unprotected("a.org", keys, hold=False).message
+    assert (
+        " a/09 and 3 more have no effect"
+        in unprotected("a.org", IngressOptions(unguarded=keys), hold=False).message
+    )
 
 
 def test_one_remark_says_what_happens_here_in_place_of_each_annotation() -> None:
