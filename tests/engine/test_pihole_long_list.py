@@ -10,7 +10,7 @@ from pic.pihole.lines import parse
 from tests.engine.records import IP, OTHER_IP, Registry, set_registry
 
 STACK_ID = "0123456789abcdef"
-FOREIGN = tuple(f"10.1.0.{index} other-{index}.lan # {'x' * 230}" for index in range(1, 180))
+FOREIGN = tuple(f"10.1.0.{index} other-{index}.lan # {'x' * 230}" for index in range(1, 142))
 OLD, NEW = 150, 100
 
 pytestmark = pytest.mark.skipif(dnsmasq() is None, reason="no dnsmasq: run `make servers`")

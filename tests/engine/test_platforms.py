@@ -57,7 +57,8 @@ def test_on_macos_a_watcher_takes_over_from_a_plain_pulumi_up_and_stops(mac: Sta
     lease = f"/apis/coordination.k8s.io/v1/namespaces/{mac.name}/leases/pic-{mac.name}"
 
     with watching(mac, "--leader-elect", "--lease-namespace", mac.name) as watcher:
-        watcher.wait_for("Nothing to do")
+        # Without /proc, pic cannot know that the plain run has skipped no step.
+        watcher.wait_for("Done: nothing changed.")
         assert watcher.terminate() == 0
 
     assert mac.cluster.api.has(lease)
