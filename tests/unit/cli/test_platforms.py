@@ -86,7 +86,8 @@ def test_on_windows_a_verb_without_the_engine_runs(windows: System, project: Pat
     results = run_each(windows, RUNNING, project)
 
     for (line, word), (code, printed, errors) in zip(RUNNING.items(), results, strict=True):
-        assert (code, word in printed) == (0, True), (line, errors)
+        # The host is asked for and not deployed, so status fails.
+        assert (code, word in printed) == (6 if line == "status" else 0, True), (line, errors)
 
 
 def test_on_windows_the_page_of_a_live_stack_names_wsl(windows: System, project: Path) -> None:
