@@ -46,7 +46,7 @@ from pic.planning import dns_requests, guard
 from pic.planning.changes import Changes
 from pic.report import event_texts
 from pic.report import text as text_report
-from pic.run import register, stack_config
+from pic.run import failing, register, stack_config
 from pic.run import situation as situations
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
@@ -70,10 +70,12 @@ class Checks:
     Attributes:
         check_cluster: Raises an error if the engine may have reached another cluster.
         report: Gets the changes at the end, and warns about those that are held.
+        notes_failures: Whether the program keeps the note of failed changes up to date.
     """
 
     check_cluster: Callable[[], None] = lambda: None
     report: Callable[[Changes], None] = lambda _: None
+    notes_failures: bool = False
 
 
 NO_CHECKS = Checks()
@@ -119,7 +121,9 @@ def run(
             situation = completing.remember(situation, new_engine)
             situation = completing.complete(situation, new_engine)
             bind(situation, hooks)
-            checks = Checks(lambda: cluster.check_unchanged(resolve()), _report_held)
+            checks = Checks(
+                lambda: cluster.check_unchanged(resolve()), _report_held, notes_failures=True
+            )
             situation, shown = _for_operation(situation, environment, new_engine)
             declare(situation, hooks, checks, shown)
             for failure in withholding.failures(situation.withheld):
@@ -331,6 +335,8 @@ async def _register(
         checks.report(situation.changes)
         return
     checks.check_cluster()
+    if checks.notes_failures:
+        await asyncio.to_thread(failing.withdraw, situation, pulumi.log.warn)
     warning = asyncio.ensure_future(_warn(situation, hooks))
     try:
         failed = await stack_outputs.vouching(registration.register_in_order(order))
@@ -338,6 +344,8 @@ async def _register(
         await warning
     # By now the plugin has read its kubeconfig. The engine deletes only after the program's end.
     checks.check_cluster()
+    if checks.notes_failures:
+        await asyncio.to_thread(failing.note_unexplained, situation, failed, pulumi.log.warn)
     checks.report(situation.changes)
     stale = write_backs.stale(
         situation.snapshot.ingresses, situation.plan, situation.settings, failed

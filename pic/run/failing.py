@@ -1,24 +1,36 @@
 """Notes in the cluster which changes failed, for the verbs that read no state and for app teams."""
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
+from functools import partial
+from typing import TypeAlias
 
-from pic.cluster import events
+from pic.cluster import events, listing
 from pic.cluster.listing import CORE, StatusError
 from pic.core import logs, names
 from pic.core.errors import ClusterError
+from pic.core.json_values import Raw, mapping
 from pic.core.model import FIELD_MANAGER, record_id
 from pic.core.notices import Notice, Reason
 from pic.report import event_texts
 from pic.run.situation import Situation
-from pic.settings.kinds import register_namespace
+from pic.settings.kinds import CONFIG_MAP, register_namespace
 from pic.settings.stack_file import PROJECT
 from pic.snapshot import failures
 
 NOT_FOUND = 404
+UNEXPLAINED = "see the output of pulumi up for the reason, or run pic up"
+
+Warn: TypeAlias = Callable[[str], None]
+_LOG: Warn = partial(logs.log, logs.WARN)
 
 
 def note(
-    situation: Situation, failed: Mapping[str, str], done: Collection[str], *, is_whole: bool
+    situation: Situation,
+    failed: Mapping[str, str],
+    done: Collection[str],
+    *,
+    is_whole: bool,
+    warn: Warn = _LOG,
 ) -> None:
     """Store the failures of a run, and warn at their Ingresses. This never fails the run.
 
@@ -28,25 +40,57 @@ def note(
         done: The hosts and records whose change has ended.
         is_whole: Whether the run has made every change. If not, it may not have tried one that
             failed before.
+        warn: Gets what could not be written.
     """
+    kept = {} if is_whole else _noted_besides(situation, done)
+    new = {name: failed[name][: failures.LONGEST] for name in situation.changes.names & {*failed}}
+    if (kept | new or None) != situation.snapshot.failures.get(situation.config.label):
+        _try_to_store(situation, kept | new, warn)
+    _post_events(situation, new, warn)
+
+
+def withdraw(situation: Situation, warn: Warn) -> None:
+    """Take back what is noted of the changes that a plain `pulumi up` is about to try.
+
+    Its program may not live to see a change succeed: the engine ends it at the first failure, and
+    deletes after its end. The old reason would then pass for that of the next change of the host.
+    """
+    note(situation, {}, situation.changes.names, is_whole=False, warn=warn)
+
+
+def note_unexplained(situation: Situation, failed: Collection[str], warn: Warn) -> None:
+    """Note what has failed after `withdraw`. The engine tells a program no reason."""
+    tried = situation.changes.names
+    if new := dict.fromkeys(tried & {*failed}, UNEXPLAINED):
+        _try_to_store(situation, _noted_besides(situation, tried) | new, warn)
+        _post_events(situation, new, warn)
+
+
+def _noted_besides(situation: Situation, ended: Collection[str]) -> dict[str, str]:
+    """Return the noted failures of other changes that may still be pending."""
     changes = situation.changes
-    before = situation.snapshot.failures.get(situation.config.label)
+    before = situation.snapshot.failures.get(situation.config.label, {})
     # What is pending in a target that was not read is unknown.
-    pending = (before or {}) if changes.unread else changes.failed
-    kept = {} if is_whole else {name: why for name, why in pending.items() if name not in done}
-    new = {name: failed[name][: failures.LONGEST] for name in changes.names & failed.keys()}
+    pending = before if changes.unread else changes.failed
+    return {name: why for name, why in pending.items() if name not in ended}
+
+
+def _try_to_store(situation: Situation, failed: Mapping[str, str], warn: Warn) -> None:
     try:
-        if (kept | new or None) != before:
-            _store(situation, kept | new)
+        _store(situation, failed)
     except (StatusError, ClusterError) as error:
-        logs.log(logs.WARN, f"cannot note what failed, so pic status may not show it: {error}")
+        warn(f"cannot note what failed, so pic status may not show it: {error}")
+
+
+def _post_events(situation: Situation, failed: Mapping[str, str], warn: Warn) -> None:
+    if not (failed and situation.settings.events):
+        return
+    notices = _notices(situation, failed)
     try:
-        if new and situation.settings.events:
-            notices = _notices(situation, new)
-            for warning in event_texts.warnings(notices, situation.snapshot.ingresses):
-                events.warn(situation.transport, warning)
+        for warning in event_texts.warnings(notices, situation.snapshot.ingresses):
+            events.warn(situation.transport, warning)
     except (StatusError, ClusterError) as error:
-        logs.log(logs.WARN, f"cannot create the Events for what failed: {error}")
+        warn(f"cannot create the Events for what failed: {error}")
 
 
 def _store(situation: Situation, failed: Mapping[str, str]) -> None:
@@ -57,6 +101,8 @@ def _store(situation: Situation, failed: Mapping[str, str]) -> None:
     path = f"{CORE}/namespaces/{namespace}/configmaps/{name}"
     if failed:
         body = failures.config_map(name, label, failed)
+        owned = {**mapping(body["metadata"], "metadata"), "ownerReferences": [*_owners(situation)]}
+        body = {**body, "metadata": owned}
         situation.transport.request(
             "APPLY", f"{path}?fieldManager={FIELD_MANAGER}&force=true", body
         )
@@ -66,6 +112,20 @@ def _store(situation: Situation, failed: Mapping[str, str]) -> None:
     except StatusError as error:
         if error.status != NOT_FOUND:
             raise
+
+
+def _owners(situation: Situation) -> Iterator[Raw]:
+    """Yield the ConfigMaps of the register, so that Kubernetes deletes the note with the last one.
+
+    A plain `pulumi destroy` may run no program. They are read again: this run may have made them.
+    """
+    for body in listing.read_register(situation.transport, situation.settings).get(CONFIG_MAP, ()):
+        metadata = mapping(body.get("metadata"), "metadata")
+        labels = mapping(metadata.get("labels"), "labels")
+        is_ours = labels.get(names.STACK_LABEL) == situation.config.label
+        if is_ours and labels.get(names.BUCKET_LABEL) != failures.BUCKET:
+            identity = {key: metadata.get(key) for key in ("name", "uid")}
+            yield {"apiVersion": "v1", "kind": CONFIG_MAP, **identity}
 
 
 def _notices(situation: Situation, failed: Mapping[str, str]) -> Iterator[Notice]:
