@@ -336,7 +336,7 @@ async def _register(
         return
     checks.check_cluster()
     if checks.notes_failures:
-        await asyncio.to_thread(failing.withdraw, situation, pulumi.log.warn)
+        await asyncio.to_thread(failing.begin, situation, pulumi.log.warn)
     warning = asyncio.ensure_future(_warn(situation, hooks))
     try:
         failed = await stack_outputs.vouching(registration.register_in_order(order))
@@ -345,7 +345,7 @@ async def _register(
     # By now the plugin has read its kubeconfig. The engine deletes only after the program's end.
     checks.check_cluster()
     if checks.notes_failures:
-        await asyncio.to_thread(failing.note_unexplained, situation, failed, pulumi.log.warn)
+        await asyncio.to_thread(failing.end, situation, failed, pulumi.log.warn)
     checks.report(situation.changes)
     stale = write_backs.stale(
         situation.snapshot.ingresses, situation.plan, situation.settings, failed

@@ -90,7 +90,7 @@ class Update:
             protected = "" if self._is_closed or not self._live.targets else self._protect()
             if not protected:
                 raise
-            message = f"{error}. {protected}"
+            message = f"{error}. {protected}".removesuffix(f": {error}")
             raise PangolinError(message, kind=error.kind, retry_after=error.retry_after) from error
         return Lag(self._access_pause, self._route_pause)
 

@@ -19,18 +19,14 @@ from pic.snapshot import failures
 
 NOT_FOUND = 404
 UNEXPLAINED = "see the output of pulumi up for the reason, or run pic up"
+_BEGUN = "pulumi up has begun to change it"
 
 Warn: TypeAlias = Callable[[str], None]
 _LOG: Warn = partial(logs.log, logs.WARN)
 
 
 def note(
-    situation: Situation,
-    failed: Mapping[str, str],
-    done: Collection[str],
-    *,
-    is_whole: bool,
-    warn: Warn = _LOG,
+    situation: Situation, failed: Mapping[str, str], done: Collection[str], *, is_whole: bool
 ) -> None:
     """Store the failures of a run, and warn at their Ingresses. This never fails the run.
 
@@ -40,39 +36,49 @@ def note(
         done: The hosts and records whose change has ended.
         is_whole: Whether the run has made every change. If not, it may not have tried one that
             failed before.
-        warn: Gets what could not be written.
     """
     kept = {} if is_whole else _noted_besides(situation, done)
     new = {name: failed[name][: failures.LONGEST] for name in situation.changes.names & {*failed}}
     if (kept | new or None) != situation.snapshot.failures.get(situation.config.label):
-        _try_to_store(situation, kept | new, warn)
-    _post_events(situation, new, warn)
+        _try_to_store(situation, kept | new, _LOG)
+    _post_events(situation, new, _LOG)
 
 
-def withdraw(situation: Situation, warn: Warn) -> None:
+def begin(situation: Situation, warn: Warn) -> None:
     """Take back what is noted of the changes that a plain `pulumi up` is about to try.
 
     Its program may not live to see a change succeed: the engine ends it at the first failure, and
     deletes after its end. The old reason would then pass for that of the next change of the host.
     """
-    note(situation, {}, situation.changes.names, is_whole=False, warn=warn)
+    before = situation.snapshot.failures.get(situation.config.label)
+    if ((noted := _meanwhile(situation)) or None) != before:
+        _try_to_store(situation, noted, warn)
 
 
-def note_unexplained(situation: Situation, failed: Collection[str], warn: Warn) -> None:
-    """Note what has failed after `withdraw`. The engine tells a program no reason."""
+def end(situation: Situation, failed: Collection[str], warn: Warn) -> None:
+    """Note what has failed since `begin`. The engine tells a program no reason."""
     tried = situation.changes.names
-    if new := dict.fromkeys(tried & {*failed}, UNEXPLAINED):
-        _try_to_store(situation, _noted_besides(situation, tried) | new, warn)
-        _post_events(situation, new, warn)
+    new = dict.fromkeys(tried & {*failed}, UNEXPLAINED)
+    if (noted := _noted_besides(situation, tried) | new) != _meanwhile(situation):
+        _try_to_store(situation, noted, warn)
+    _post_events(situation, new, warn)
+
+
+def _meanwhile(situation: Situation) -> dict[str, str]:
+    """Return the note during a plain `pulumi up`: it has other verbs ask Pangolin what is live."""
+    updated = situation.changes.updated if situation.settings.publishes else ()
+    begun = {f"{it.resource.host}{failures.UNCONFIRMED}": _BEGUN for it in updated}
+    return _noted_besides(situation, situation.changes.names) | begun
 
 
 def _noted_besides(situation: Situation, ended: Collection[str]) -> dict[str, str]:
-    """Return the noted failures of other changes that may still be pending."""
-    changes = situation.changes
+    """Return what is noted of other changes that may still be pending."""
     before = situation.snapshot.failures.get(situation.config.label, {})
+    subjects = {name: name.removesuffix(failures.UNCONFIRMED) for name in before}
     # What is pending in a target that was not read is unknown.
-    pending = before if changes.unread else changes.failed
-    return {name: why for name, why in pending.items() if name not in ended}
+    pending = {*subjects.values()} if situation.changes.unread else {*situation.changes.names}
+    pending.difference_update(ended)
+    return {name: why for name, why in before.items() if subjects[name] in pending}
 
 
 def _try_to_store(situation: Situation, failed: Mapping[str, str], warn: Warn) -> None:

@@ -13,6 +13,8 @@ from pic.core.json_values import MalformedError, Raw, mapping, text
 
 BUCKET = "failed"
 _KEY = "failures"
+# Ends the name of a host whose change has begun, and of which no run has seen the end.
+UNCONFIRMED = "/unconfirmed"
 # A ConfigMap holds 1 MiB.
 MOST, LONGEST = 500, 500
 

@@ -27,7 +27,7 @@ from pic.settings.kinds import (
 )
 from pic.settings.parse import Settings, TargetName
 from pic.settings.permissions import Permission
-from pic.snapshot import register
+from pic.snapshot import failures, register
 from pic.snapshot.assemble import RawSnapshot
 
 if TYPE_CHECKING:
@@ -75,10 +75,17 @@ class PangolinApi(Target):
         # The lists may change the plan, so they come first.
         lists = known.needs_lists(published, plan, everything=everything)
         ids = publishing.unclear(snapshot, plan, look.memory, everything=everything)
+        # The register is written first, so it also vouches for a block that Pangolin then rejected.
+        noted = snapshot.failures.get(look.memory.ownership.stack, {})
+        doubted = {name.removesuffix(failures.UNCONFIRMED) for name in noted}
+        also = {
+            *look.also,
+            *(it.published for it in snapshot.live if it.labels and it.host in doubted),
+        }
         ids += tuple(
             it.published
             for it in snapshot.live
-            if it.shallow and it.published in look.also and it.published not in published.unread
+            if it.shallow and it.published in also and it.published not in published.unread
         )
         if not lists and not ids:
             return snapshot
