@@ -9,16 +9,19 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from pic.core.errors import ManifestError
+from pic.core.json_values import Unquoted
 from pic.snapshot.bounded_reading import MIB
+from pic.snapshot.expansions import expanded
 from pic.snapshot.yaml_scalars import parse_scalar
 
 NAME = re.compile(r"[A-Za-z_]\w*", re.ASCII)
 MOST_FILLED = 32 * MIB  # characters
+_NUMBERS = ("number", "port", "targetPort", "weight")
 _SWITCH = "kustomize.toolkit.fluxcd.io/substitute"
-_VARIABLE = re.compile(rf"\$\$|\$\{{({NAME.pattern})((?:[^${{}}]|\$\{{\w+\}})*)\}}", re.ASCII)
-_DEFAULT = re.compile(r"(?::=|:-|=)(.*)", re.DOTALL)
-_SLICE = re.compile(r":(\d{1,9})(?::(\d{1,9}))?", re.ASCII)
-_REPLACE = re.compile(r"(//?)([^/#%*?][^/*?]*)/([^/]{0,253})")
+_ARGUMENTS = r"(?:[^${}]|\$(?!\{)|\$\{[^${}]*\})*+"
+_VARIABLE = re.compile(rf"\$\$|\$\{{(#?)((?>{NAME.pattern}))({_ARGUMENTS})\}}", re.ASCII)
+_NESTED = re.compile(rf"\$\{{(#?)((?>{NAME.pattern}))([^${{}}]*)\}}", re.ASCII)
+_QUOTED = re.compile(r"""(?:"([^"\\]*)"|'([^']*)')""")
 
 
 class Substitution:
@@ -38,35 +41,38 @@ class Substitution:
         if _is_disabled(body):
             return
         self._where = where
+        metadata = body.get("metadata")
+        annotations = metadata.get("annotations") if isinstance(metadata, dict) else None
         for holder, key, text, section in list(texts(body)):
             filled = _VARIABLE.sub(self._replace, text)
-            if filled != text:
-                # Flux fills in YAML, so `${PORT}` becomes a number.
-                value = parse_scalar(filled) if section == "spec" else filled
-                is_port = key in ("number", "port", "targetPort") and isinstance(value, int)
-                holder[key] = value if is_port or key == "weight" else filled
+            if filled == text:
+                continue
+            # Flux fills in YAML that has lost its quotes. So `${PORT}` becomes a number, and people
+            # write `${quote}${SSO}${quote}` to get a text.
+            value = parse_scalar(filled)
+            if text.startswith("${") and (quoted := _QUOTED.fullmatch(filled)):
+                holder[key] = quoted[1] or quoted[2] or ""
+            elif holder is annotations and isinstance(value, int | float):
+                holder[key] = Unquoted(filled)
+            else:
+                is_number = section == "spec" and key in _NUMBERS and isinstance(value, int)
+                holder[key] = value if is_number else filled
+        if isinstance(annotations, dict):
+            for key in [key for key in annotations if "$" in key]:
+                annotations[_VARIABLE.sub(self._replace, key)] = annotations.pop(key)
 
     def _replace(self, match: re.Match[str]) -> str:
-        if not match[1]:
+        if not match[2]:
             return "$"
-        value = _expanded(self._values.get(match[1]), _VARIABLE.sub(self._replace, match[2]))
+        value, operation = self._values.get(match[2]), _NESTED.sub(self._replace, match[3])
+        if match[1]:
+            value = None if value is None or operation else str(len(value.encode()))
+        else:
+            value = expanded(value, operation)
         self._filled += len(value or "")
         if self._filled > MOST_FILLED:
             raise ManifestError(self._where, f"the variables fill in over {MOST_FILLED // MIB} MiB")
         return match[0] if value is None else value
-
-
-def _expanded(value: str | None, operation: str) -> str | None:
-    """Return what a variable stands for; None without a value, and for an unknown operation."""
-    if default := _DEFAULT.fullmatch(operation):
-        return value or default[1]
-    if value is None:
-        return None
-    if part := _SLICE.fullmatch(operation):
-        return value[int(part[1]) :][: int(part[2]) if part[2] else None]
-    if change := _REPLACE.fullmatch(operation):
-        return value.replace(change[2], change[3], 1 if change[1] == "/" else -1)
-    return {"": value, "^^": value.upper(), ",,": value.lower()}.get(operation)
 
 
 def _is_disabled(body: Mapping[str, object]) -> bool:

@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from pic.core.json_values import Unquoted
 from pic.settings.parse import Settings
 from pic.snapshot import snapshot_file
 from pic.snapshot.assemble import RawSnapshot
@@ -135,7 +136,10 @@ def test_a_kind_of_another_project_is_no_mistake(capsys: Capture, head: str) -> 
         ("${X:=x}.${D:-y}", "x.b.org"),
         ("${X:=${D}}", "b.org"),
         ("${D/./-} ${D:2} ${D:0:1} ${D^^}", "b-org org b B.ORG"),
-        ("$D $${D} ${X} ${D%.*}", "$D ${D} ${X} ${D%.*}"),
+        ("$D $${D} ${X} ${D/./${X}} ${D-x}", "$D ${D} ${X} ${D/./${X}} ${D-x}"),
+        ("${D%.*} ${D#*.} ${D##*r} ${D%%?r*} ${#D} ${D^}", "b org g b. 5 B.org"),
+        ("${D/#b/c} ${D/%org/net} ${D/%org/} ${D/./\\/} ${D/*/x}", "c.org b.net b.org b/org b.org"),
+        ("${D:+x} ${X:?y} ${X:=^a$} ${X:=${Y:=z}}", "b.org y ^a$ z"),
     ],
 )
 def test_variables_are_filled_in(text: str, filled: str) -> None:
@@ -144,6 +148,16 @@ def test_variables_are_filled_in(text: str, filled: str) -> None:
     Substitution({"D": "b.org", "P": "80"}).fill(body, "")
 
     assert body == {"spec": {"host": filled, "port": 80}}
+
+
+def test_annotations_are_filled_in_as_yaml() -> None:
+    annotations = {"${KEY}": "a", "bare": "${SSO}", "quoted": "${quote}${SSO}${quote}"}
+
+    values = {"KEY": "key", "SSO": "true", "quote": '"'}
+    Substitution(values).fill({"metadata": {"annotations": annotations}}, "")
+
+    assert annotations == {"key": "a", "bare": "true", "quoted": "true"}
+    assert [type(annotations[key]) for key in ("bare", "quoted")] == [Unquoted, str]
 
 
 def test_an_object_can_refuse_substitution() -> None:
