@@ -10,7 +10,7 @@ from pathlib import Path
 from pic.cli import common, scaffold
 from pic.core.errors import EngineError, SettingsError
 from pic.run import stack_config
-from pic.settings import project_file
+from pic.settings import other_sources, project_file
 from pic.settings.parse import Tenants
 from pic.settings.stack_file import StackFile
 
@@ -24,8 +24,8 @@ def add(verbs: common.Verbs) -> None:
         " with this cluster only, so a wrong kubeconfig cannot remove hosts. The settings of"
         " --config go into the file too, and an existing file keeps its other settings.\n\n"
         "In a folder without Pulumi.yaml, also write the files of a project. No file that exists"
-        " is overwritten. pic refuses a project or a stack that has other resources than its own."
-        "\n\n"
+        " is overwritten. pic refuses a subfolder of a project of pic, and a project or a stack"
+        " that has other resources than its own.\n\n"
         "Then list the CRDs and permissions that the cluster lacks, with exit code 5 if there are"
         " any. Nothing in the cluster changes.",
         "  pic init --stack prod\n"
@@ -65,6 +65,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
     if not options.stack:
         raise SettingsError(["a new stack needs a name: run pic init --stack NAME"])
+    if above := other_sources.project_above(Path.cwd()):
+        raise SettingsError([f"{above}. A second project needs a folder outside of it"])
     _refuse_foreign(StackFile(Path.cwd(), options.stack), environment)
     overrides = stack_config.overrides(options.config)
     if options.tunnel_namespace:

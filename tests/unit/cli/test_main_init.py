@@ -64,6 +64,19 @@ def test_init_writes_the_stack_file_and_prints_the_next_steps(
     )
 
 
+def test_init_makes_no_project_inside_another(
+    root: Path, capsys: Capture, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (root / "Pulumi.yaml").write_text("name: pic\n")
+    (root / "stacks").mkdir()
+    monkeypatch.chdir(root / "stacks")
+
+    code, _, err = run_pic(capsys, "init", "--stack", "prod")
+
+    assert (code, f"inside the project {root}, so run pic there" in err) == (2, True)
+    assert list(Path.cwd().iterdir()) == []
+
+
 class Keyboard(io.StringIO):
     """Standard input of a user at a terminal."""
 
