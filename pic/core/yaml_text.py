@@ -27,8 +27,11 @@ class YamlError(ValueError):
     """A text that is not YAML; the message has the problem and its place, and nothing of it."""
 
 
-class _Loader(yaml.SafeLoader):
+class Loader(yaml.SafeLoader):
+    """Builds plain values, and reports a wrong one by its place."""
+
     def construct_object(self, node: yaml.Node, deep: bool = False) -> object:  # noqa: FBT001, FBT002 - as in the library
+        """Return the value of a node."""
         try:
             value: object = super().construct_object(node, deep)
         except _BAD_SCALAR:
@@ -37,14 +40,14 @@ class _Loader(yaml.SafeLoader):
         return value
 
 
-def parse(text: str) -> object:
+def parse(text: str, loader: type[Loader] = Loader) -> object:
     """Return the only document of a text; None if it has none.
 
     Raises:
         YamlError: The text is not YAML.
     """
     try:
-        document: object = yaml.load(text, Loader=_Loader)  # noqa: S506 - it is a SafeLoader
+        document: object = yaml.load(text, Loader=loader)  # noqa: S506 - it is a SafeLoader
     except RecursionError:
         raise YamlError("it is nested too deeply") from None
     except yaml.reader.ReaderError as error:
@@ -66,7 +69,7 @@ def read(path: Path) -> object:
     return parse(_text(path))
 
 
-def read_with_lines(path: Path) -> tuple[object, dict[KeyPath, int]]:
+def read_with_lines(path: Path, loader: type[Loader] = Loader) -> tuple[object, dict[KeyPath, int]]:
     """Return the only document of a file, and the line of each key.
 
     Raises:
@@ -74,9 +77,9 @@ def read_with_lines(path: Path) -> tuple[object, dict[KeyPath, int]]:
         YamlError: It is not YAML, or not UTF-8, or a map has a key twice.
     """
     text = _text(path)
-    document = parse(text)
+    document = parse(text, loader)
     lines: dict[KeyPath, int] = {}
-    waiting: list[tuple[KeyPath, object]] = [((), yaml.compose(text, Loader=_Loader))]
+    waiting: list[tuple[KeyPath, object]] = [((), yaml.compose(text, Loader=loader))]
     seen: set[int] = set()
     while waiting:
         above, node = waiting.pop()

@@ -127,6 +127,9 @@ def deployable(
     Raises:
         SettingsError: The settings are wrong, or are enough for a plan but not for a deployment.
     """
+    # A plain `pulumi up` runs in the folder of the project, and passes on only `config`.
+    if stack in stacks(Path.cwd()):
+        StackFile(Path.cwd(), stack).refuse_lost_settings()
     unbound = [] if values.get("clusterId") else [_unbound(stack)]
     try:
         settings, remarks = parse(values, environment)

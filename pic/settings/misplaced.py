@@ -12,27 +12,71 @@ _CONFIG = "config"
 _OURS = re.compile(rf"\s*{PROJECT}(\W+|_|$)", re.IGNORECASE)
 # Its provider has settings of the same names, such as `context`.
 _KUBERNETES = "kubernetes:"
+_IN_TEXT = re.compile(rf"(?<!\S){PREFIX}(\w+)[:=]")
+# Without a colon before a space or the end, YAML sees no key in the line.
+_NO_KEY = re.compile(rf"\s*{PREFIX}(\w+)(?!.*:(\s|$))")
 
 
 def problems(content: Mapping[str, object]) -> Iterator[tuple[KeyPath, str]]:
     """Yield the place of each such key, with what is wrong."""
+    yield from lost(content)
+    if content.get("environment"):
+        unread = "Pulumi takes settings from the ESC environments here, and pic cannot open them"
+        yield ("environment",), f"environment: {unread}: write the settings below config:"
+    for key, value in _config(content).items():
+        if problem := _only_for_pulumi(key, value):
+            yield (_CONFIG, key), problem
+
+
+def lost(content: Mapping[str, object]) -> Iterator[tuple[KeyPath, str]]:
+    """Yield those of the problems for which a plain `pulumi up` does not get the setting either."""
+    config = _config(content)
     for key, value in content.items():
-        if key == _CONFIG and isinstance(value, dict):
-            for name, item in value.items():
-                if problem := _inside(str(name), item):
-                    yield (key, str(name)), problem
-        elif problem := _outside(str(key), value):
-            yield (str(key),), problem
+        # Such as the anchor of a merge key.
+        is_merged = isinstance(value, dict) and value and value.items() <= config.items()
+        if key != _CONFIG and not is_merged:
+            if problem := _outside(str(key), value):
+                yield (str(key),), problem
+            else:
+                yield from _nested((str(key),), value)
+    for key, value in config.items():
+        if problem := _inside(key):
+            yield (_CONFIG, key), problem
+        else:
+            yield from _nested((_CONFIG, key), value)
+
+
+def without_key(text: str) -> Iterator[tuple[int, str]]:
+    """Yield each line that begins like a setting and is no key, such as `pic:adopt:true`."""
+    for number, line in enumerate(text.splitlines(), 1):
+        if (match := _NO_KEY.match(line)) and not odd_space(line):
+            key = _spelling(match[1])
+            yield number, f"{key} needs a colon and a space before its value: write {key}: VALUE"
+
+
+def _config(content: Mapping[str, object]) -> dict[str, object]:
+    config = content.get(_CONFIG)
+    return {str(key): it for key, it in config.items()} if isinstance(config, dict) else {}
+
+
+def _nested(top: KeyPath, value: object) -> Iterator[tuple[KeyPath, str]]:
+    """Yield the settings that their indentation makes a part of another key's value."""
+    for path, part in _parts(top, value):
+        key = path[-1]
+        # A key in lower case may be a namespace, and other programs have keys of their own.
+        is_bare = top[-1].startswith(PREFIX) and not key.islower() and setting_named(key)
+        found = [key] if path != top and (key.startswith(PREFIX) or is_bare) else []
+        if isinstance(part, str):
+            found += filter(setting_named, _IN_TEXT.findall(part))
+        if found:
+            yield path, f"{_spelling(found[0])} is inside {top[-1]}: put it directly below config:"
 
 
 def _outside(key: str, value: object) -> str:
-    if key == _CONFIG:
-        return ""
     if space := odd_space(key):
         return f"{space}: replace it by a plain space"
     if key == "environment":
-        unread = "Pulumi takes settings from the ESC environments here, and pic cannot open them"
-        return f"environment: {unread}: write the settings below config:" if value else ""
+        return ""
     holds_ours = isinstance(value, dict) and any(_OURS.match(str(name)) for name in value)
     if holds_ours or difflib.get_close_matches(key.lower(), [_CONFIG], cutoff=0.8):
         return f"{key} is not read; did you mean config?"
@@ -41,16 +85,23 @@ def _outside(key: str, value: object) -> str:
     return ""
 
 
-def _inside(key: str, value: object) -> str:
+def _only_for_pulumi(key: str, value: object) -> str:
+    if _inside(key):
+        return ""
+    if ":" not in key:
+        return f"{key} lacks its prefix: write {PREFIX}{key}"
+    # pic reads the file without Pulumi, so it cannot decrypt anything.
+    if key.startswith(PREFIX) and any(_is_secret(part) for _, part in _parts((), value)):
+        return f"{key} is encrypted, but pic settings cannot be secrets: set it as plain text"
+    return ""
+
+
+def _inside(key: str) -> str:
     if space := odd_space(key):
         return f"{space}: replace it by a plain space"
-    if key.startswith(PREFIX):
-        # pic reads the file without Pulumi, so it cannot decrypt anything.
-        secret = f"{key} is encrypted, but pic settings cannot be secrets: set it as plain text"
-        return unknown_key(key.removeprefix(PREFIX)) or (secret if _has_secret(value) else "")
-    if ":" not in key and not _OURS.match(key):
-        # Pulumi gives such a key to the project.
-        return unknown_key(key) or f"{key} lacks its prefix: write {PREFIX}{key}"
+    # Pulumi gives a key without a prefix to the project.
+    if key.startswith(PREFIX) or (":" not in key and not _OURS.match(key)):
+        return unknown_key(key.removeprefix(PREFIX))
     name = key.rpartition(":")[2]
     if _OURS.match(key) or (setting_named(name) and not key.startswith(_KUBERNETES)):
         return f"{key} is not read: write each setting as one key, {_spelling(key)}"
@@ -62,14 +113,18 @@ def _spelling(key: str) -> str:
     return f"{PREFIX}{setting_named(name) or 'NAME'}"
 
 
-def _has_secret(value: object) -> bool:
-    """Say whether `pulumi config set --secret` wrote a value, or a part of it."""
-    waiting, seen = [value], set()
+def _is_secret(value: object) -> bool:
+    """Say whether `pulumi config set --secret` wrote a value."""
+    return isinstance(value, dict) and len(value) == 1 and isinstance(value.get("secure"), str)
+
+
+def _parts(top: KeyPath, value: object) -> Iterator[tuple[KeyPath, object]]:
+    """Yield a value and all that it holds, with their places. Aliases count once."""
+    waiting, seen = [(top, value)], set()
     while waiting:
-        part = waiting.pop()
+        path, part = waiting.pop()
+        yield path, part
         if isinstance(part, dict | list) and id(part) not in seen:
             seen.add(id(part))
-            if isinstance(part, dict) and set(part) == {"secure"}:
-                return True
-            waiting.extend(part.values() if isinstance(part, dict) else part)
-    return False
+            items = list(part.items() if isinstance(part, dict) else enumerate(part))
+            waiting.extend(((*path, str(key)), item) for key, item in reversed(items))

@@ -5,16 +5,14 @@ Pulumi reads and writes the same file. The settings of pic are the keys of `conf
 """
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from pathlib import Path
-
-import yaml
 
 from pic.core import yaml_text
 from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
 from pic.core.yaml_text import KeyPath, YamlError
-from pic.settings import misplaced, other_sources
+from pic.settings import misplaced, other_sources, pulumi_yaml
 from pic.settings.other_sources import FOLDER, PREFIX, PROJECT
 from pic.settings.parse import value_problems
 
@@ -78,20 +76,34 @@ class StackFile:
         self.refuse_other_sources()
         content, lines = self._content()
         settings = {
-            key.removeprefix(PREFIX): value
+            # Pulumi makes an empty text of a key without a value.
+            key.removeprefix(PREFIX): "" if value is None else value
             for key, value in self._config(content).items()
             if key.startswith(PREFIX)
         }
         if wrong := dict(misplaced.problems(content)):
-            problems = [
-                f"{self.display_path}:{lines.get(path, 1)}: {problem}"
-                for path, problem in wrong.items()
-            ]
+            named = {path[:2] for path in wrong}
             rest = {
-                key: it for key, it in settings.items() if ("config", PREFIX + key) not in wrong
+                key: it for key, it in settings.items() if ("config", PREFIX + key) not in named
             }
-            raise SettingsError([*problems, *value_problems(rest)])
+            raise SettingsError([*self._located(wrong.items(), lines), *value_problems(rest)])
         return settings
+
+    def refuse_lost_settings(self) -> None:
+        """Refuse a file with a setting that Pulumi does not hand to the program.
+
+        Raises:
+            SettingsError: It has one, or cannot be read.
+        """
+        content, lines = self._content()
+        if problems := self._located(misplaced.lost(content), lines):
+            raise SettingsError(problems)
+
+    def _located(
+        self, problems: Iterable[tuple[KeyPath, str]], lines: Mapping[KeyPath, int]
+    ) -> list[str]:
+        found = sorted(((_line(path, lines), it) for path, it in problems), key=lambda it: it[0])
+        return [f"{self.display_path}:{line}: {problem}" for line, problem in found]
 
     def refuse_other_sources(self) -> None:
         """Refuse a project that has settings for this stack in another file.
@@ -119,7 +131,7 @@ class StackFile:
             self._write({**content, "config": new})
 
     def _write(self, content: Mapping[str, object]) -> None:
-        text = yaml.safe_dump(content, sort_keys=False, allow_unicode=True)
+        text = pulumi_yaml.dump(content)
         try:
             self.path.parent.mkdir(exist_ok=True)
             self.path.write_text(text, encoding="utf-8")
@@ -130,7 +142,7 @@ class StackFile:
 
     def _content(self) -> tuple[dict[str, object], dict[KeyPath, int]]:
         try:
-            content, lines = yaml_text.read_with_lines(self.path)
+            content, lines = yaml_text.read_with_lines(self.path, pulumi_yaml.Loader)
         except FileNotFoundError as error:
             raise SettingsError([f"{self.display_path} does not exist: {self._hint()}"]) from error
         except OSError as error:
@@ -138,22 +150,33 @@ class StackFile:
                 [f"{self.display_path} cannot be read: {error.strerror}"]
             ) from error
         except YamlError as error:
-            raise SettingsError([f"{self.display_path} cannot be read: {error}"]) from error
+            raise self._malformed(f" cannot be read: {error}") from error
         if not isinstance(content, dict | None):
-            raise SettingsError([f"{self.display_path} must contain a YAML map"])
+            raise self._malformed(" must contain a YAML map")
+        if content and not isinstance(content.get("config"), dict | None):
+            raise self._malformed(f":{_line(('config',), lines)}: config must be a map of settings")
         return content or {}, lines
+
+    def _malformed(self, problem: str) -> SettingsError:
+        """Return the error for a file that has no map of settings, with the cause if it shows."""
+        causes = misplaced.without_key(self.path.read_text(encoding="utf-8", errors="replace"))
+        located = [f"{self.display_path}:{line}: {cause}" for line, cause in causes]
+        return SettingsError([*located, f"{self.display_path}{problem}"])
 
     def _config(self, content: Mapping[str, object]) -> dict[str, object]:
         config = content.get("config")
-        if not isinstance(config, dict | None):
-            raise SettingsError([f"{self.display_path}: config must be a map of settings"])
-        return {str(key): value for key, value in (config or {}).items()}
+        return {str(key): it for key, it in config.items()} if isinstance(config, dict) else {}
 
     def _hint(self) -> str:
         if names := stacks(self.root):
             return f"use one of the stacks {', '.join(names)}, or run pic init --stack {self.stack}"
         above = other_sources.project_above(self.root)
         return above or f"run pic init --stack {self.stack} to create it"
+
+
+def _line(path: KeyPath, lines: Mapping[KeyPath, int]) -> int:
+    """Return the line of a key. A list item or a part of an alias has that of its holder."""
+    return next((lines[path[:n]] for n in range(len(path), 0, -1) if path[:n] in lines), 1)
 
 
 def stacks(root: Path) -> list[str]:

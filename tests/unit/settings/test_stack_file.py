@@ -32,7 +32,7 @@ def test_a_file_gives_the_settings_of_this_project_without_the_prefix(tmp_path: 
     assert write(tmp_path, text).settings() == {
         "domains": ["a.org"],
         "adopt": True,
-        "context": None,
+        "context": "",
     }
 
 
@@ -62,7 +62,7 @@ def test_the_error_for_a_missing_first_file_suggests_init(tmp_path: Path) -> Non
     ("text", "message"),
     [
         ("- a\n", " must contain a YAML map"),
-        ("config: [a]\n", ": config must be a map of settings"),
+        ("config: [a]\n", ":1: config must be a map of settings"),
         (
             "config: {pic:adopt: {secure: v1:x}, pic:context: {secure: v1:y}}\n",
             ":1: pic:adopt is encrypted, but pic settings cannot be secrets: set it as plain text\n"
@@ -77,6 +77,42 @@ def test_the_error_for_a_missing_first_file_suggests_init(tmp_path: Path) -> Non
 )
 def test_a_file_that_is_wrong_is_refused(tmp_path: Path, text: str, message: str) -> None:
     assert problem(write(tmp_path, text)) == f"stacks/Pulumi.prod.yaml{message}"
+
+
+@pytest.mark.parametrize(
+    ("body", "said"),
+    [
+        ("pic:adopt:true", "2: pic:adopt needs a colon and a space"),
+        ("pic:adopt=true|pic:context: a", "2: pic:adopt needs a colon and a space"),
+        ("pic:context: a|pic:adopt:true", "3: pic:adopt needs a colon and a space"),
+        ("pic:context: a|pic:adopt true|pic:events: no", "3: pic:adopt needs a colon"),
+        ("pic:hostPolicy:|  a: [a.org]|  pic:adopt: true", "4: pic:adopt is inside pic:hostPolicy"),
+        ("pic:hostPolicy:|  a: [a.org]|  maxMoves: 1", "4: pic:maxMoves is inside pic:hostPolicy"),
+        ("pic:domains:|- a.org|- pic:adopt: true", "4: pic:adopt is inside pic:domains"),
+        ("aws:tags:|  a: b|  pic:adopt: true", "4: pic:adopt is inside aws:tags"),
+        ("aws:note: >|  a|  pic:adopt: true", "2: pic:adopt is inside aws:note"),
+        ("- pic:adopt: true", "1: config must be a map"),
+    ],
+)
+def test_a_misplaced_setting_is_named_with_its_line(tmp_path: Path, body: str, said: str) -> None:
+    file = write(tmp_path, f"config:|{body}".replace("|", "\n  "))
+
+    assert problem(file).startswith(f"stacks/Pulumi.prod.yaml:{said}")
+
+
+@pytest.mark.parametrize("text", ["0123456789012389", "12345678901234e5", "08", "0o10", "no"])
+def test_a_text_that_looks_like_another_value_is_quoted(tmp_path: Path, text: str) -> None:
+    file = StackFile(tmp_path, "prod")
+
+    file.merge({"stackId": text})
+
+    assert file.path.read_text() == f"config:\n  pic:stackId: '{text}'\n"
+
+
+def test_an_id_that_a_release_wrote_without_quotes_stays_text(tmp_path: Path) -> None:
+    file = write(tmp_path, "config:\n  pic:stackId: 0123456789012389\n")
+
+    assert file.settings() == {"stackId": "0123456789012389"}
 
 
 def test_a_file_that_is_not_text_is_refused(tmp_path: Path) -> None:

@@ -1,0 +1,74 @@
+"""Reads the same stack files with pic and with the Pulumi CLI."""
+
+import json
+import subprocess
+from pathlib import Path
+
+from dev.toolchain import Toolchain
+from pic.settings.parse import parse
+from pic.settings.stack_file import StackFile
+from tests.engine.stage import Stage
+
+TYPED = """shared: &shared
+  pic:defaultTunnel: on
+config:
+  <<: *shared
+  pic:adopt: yes
+  pic:events: Off
+  pic:ownerReferences: False
+  pic:unpublish: off
+  pic:context: 1:30
+  pic:maxRemovals: 010
+  pic:maxMoves: 1e2
+  pic:maxWeakened:
+  pic:keepHistory: 0o10
+  pic:quietMs: 1_000
+  pic:maxRemovalRatio: 5e-1
+  pic:namespaces: &names [no, y, 08, 0x10, "08"]
+  pic:ephemeral: *names
+  pic:hostPolicy:
+    no: [a.org]
+    secure: [b.org]
+    <<: [{no: [c.org], shop: [d.org]}, {shop: [e.org]}]
+"""
+
+
+def test_pic_and_pulumi_take_the_same_values(tmp_path: Path, tools: Toolchain) -> None:
+    environment = {
+        **tools.environment(),
+        "HOME": str(tmp_path),
+        "PULUMI_HOME": str(tmp_path / "home"),
+        "PULUMI_BACKEND_URL": f"file://{tmp_path}",
+        "PULUMI_CONFIG_PASSPHRASE": "test",
+        "PULUMI_SKIP_UPDATE_CHECK": "true",
+    }
+
+    def pulumi(*words: str) -> bytes:
+        return subprocess.check_output([tools.pulumi, *words], cwd=tmp_path, env=environment)
+
+    def assert_the_same() -> None:
+        config = json.loads(pulumi("config", "--json"))
+        theirs = {key.removeprefix("pic:"): it["value"] for key, it in config.items()}
+        assert parse(file.settings(), {}) == parse(theirs, {})
+
+    (tmp_path / "Pulumi.yaml").write_text("name: pic\nruntime: python\nstackConfigDir: stacks\n")
+    file = StackFile(tmp_path, "prod")
+    file.path.parent.mkdir()
+    pulumi("stack", "init", "prod")
+    file.path.write_text(TYPED)
+
+    assert_the_same()
+    file.merge({"stackId": "0123456789012389"})
+    assert_the_same()
+
+
+def test_pulumi_up_refuses_a_setting_outside_of_config(stage: Stage) -> None:
+    stage.ingress("web", "web")
+    path = StackFile(stage.workspace.path, stage.name).path
+    text = path.read_text()
+    path.write_text(f"{text}pic:maxRemovals: 0\n")
+
+    answer = stage.up()
+
+    assert f"{path.name}:{len(text.splitlines()) + 1}: pic:maxRemovals is outside" in answer.printed
+    assert stage.objects() == []
