@@ -75,7 +75,7 @@ def test_what_pangolin_rejects_is_failed_until_it_succeeds(plane, tools):
 
         # The engine ends this program at the failure, and the register has the block.
         assert stage.up().code != 0
-        assert " is exposed: public\n" in explained(stage, "shop")
+        assert " is exposed: public\n  plan" in explained(stage, "shop")
 
         pangolin.heal()
         assert stage.up().code == 0
