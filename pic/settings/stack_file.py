@@ -76,8 +76,9 @@ class StackFile:
         self.refuse_other_sources()
         content, lines = self._content()
         settings = {
-            # Pulumi makes an empty text of a key without a value.
-            key.removeprefix(PREFIX): "" if value is None else value
+            # Releases took a key without a value as not set. For this one that would allow every
+            # host, while `pulumi up` refuses the empty text that Pulumi makes of it.
+            key.removeprefix(PREFIX): "" if (key, value) == (f"{PREFIX}hostPolicy", None) else value
             for key, value in self._config(content).items()
             if key.startswith(PREFIX)
         }

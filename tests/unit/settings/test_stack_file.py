@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from pic.core.errors import SettingsError
-from pic.settings.parse import Settings, TargetName, parse
+from pic.settings.parse import Settings, TargetName, parse, value_problems
 from pic.settings.stack_file import EXAMPLE, FOLDER, PROJECT, StackFile, stacks
 
 EXAMPLE_FILE = Path(__file__).parents[3] / FOLDER / f"Pulumi.{EXAMPLE}.yaml"
@@ -32,7 +32,7 @@ def test_a_file_gives_the_settings_of_this_project_without_the_prefix(tmp_path: 
     assert write(tmp_path, text).settings() == {
         "domains": ["a.org"],
         "adopt": True,
-        "context": "",
+        "context": None,
     }
 
 
@@ -244,3 +244,9 @@ def test_the_example_with_every_line_uncommented_holds_settings_that_exist() -> 
         "http://192.168.1.2",
         "192.168.1.10",
     )
+
+
+def test_a_key_without_a_value_is_not_set_unless_that_allows_every_host(tmp_path: Path) -> None:
+    assert value_problems(write(tmp_path, "config:\n  pic:maxRemovals:\n").settings()) == []
+    [refused] = value_problems(write(tmp_path, "config:\n  pic:hostPolicy:\n").settings())
+    assert refused.startswith("pic:hostPolicy is ")
