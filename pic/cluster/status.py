@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from pic.cluster import readiness
 from pic.cluster.readiness import ReadyState
-from pic.core import columns
+from pic.core import columns, commands
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, string_map, text
 from pic.core.model import LiveResource
@@ -187,7 +187,8 @@ def _cells(row: StatusRow, *, has_probes: bool) -> dict[str, str]:
 def short_line(message: str) -> str:
     """Return a message as one short line without characters that could control a terminal."""
     line = " ".join(blanked(message).split())
-    return line if len(line) <= LONGEST_MESSAGE else f"{line[: LONGEST_MESSAGE - 1]}…"
+    longest = commands.room(line, LONGEST_MESSAGE)
+    return line if len(line) <= longest else f"{line[: longest - 1]}…"
 
 
 def operator_line(row: StatusRow) -> str:

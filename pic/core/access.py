@@ -6,6 +6,7 @@ pic has set there before.
 
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
+from ipaddress import ip_network
 from typing import Any, Protocol
 
 from pic.core.frozen import frozen
@@ -152,6 +153,20 @@ class Access:
         return any(rule.opens_to_everyone for rule in self.rules or ())
 
     @property
+    def is_allow_list(self) -> bool:
+        """Whether its rules alone refuse every visitor but those whom they name, if any.
+
+        Only `deny path /*` refuses all others: a range is of one IP version, and `ALL` skips
+        private addresses.
+        """
+        rules = self.rules or ()
+        if _DENY_ALL not in rules:
+            return False
+        opening = [it for it in rules[: rules.index(_DENY_ALL)] if it.action != DENY]
+        is_open = any(it.match == "path" or it.value in _EVERYONE for it in opening)
+        return not is_open and not _is_vast(it.value for it in opening if it.match == "cidr")
+
+    @property
     def kept(self) -> "Access":
         """What is in force: the same without what is empty."""
         return _with(self, {name: None for name, value in _parts(self) if not value})
@@ -171,6 +186,7 @@ class Access:
 
 
 NO_ACCESS = Access()
+_DENY_ALL = AccessRule(DENY, "path", "/*")
 # The names that the parts have in JSON, which the register and reports contain.
 NAMES = {
     "roles": "roles",
@@ -183,6 +199,15 @@ NAMES = {
     "checked": "healthChecks",
     "headers": "headers",
 }
+
+
+def _is_vast(ranges: Iterable[str]) -> bool:
+    """Say whether ranges name an eighth of the addresses of an IP version, or cannot be read."""
+    try:
+        # All public addresses of IPv6 are in an eighth, 2000::/3.
+        return sum(0.5 ** ip_network(it, strict=False).prefixlen for it in ranges) >= 1 / 8
+    except ValueError:
+        return True
 
 
 def _with(access: Access, parts: Mapping[str, Any]) -> Access:

@@ -68,6 +68,11 @@ class Gap:
         )
 
 
+def hosts_unread(gaps: Sequence[Gap]) -> bool:
+    """Say whether Pangolin has not said which hosts it has."""
+    return any(isinstance(gap.error, PangolinError) and not gap.partly for gap in gaps)
+
+
 def require_read(gaps: Sequence[Gap]) -> None:
     """End a verb that has shown what it could read.
 

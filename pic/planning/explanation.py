@@ -228,7 +228,10 @@ class Explainer:
         if not isinstance(head.tunnel, ResolvedTunnel):
             return Fact("tunnel", f"{selected.tunnel} (cannot be used)", origin)
         state = f" (status: {head.tunnel.waiting})" if head.tunnel.waiting else ""
-        return Fact("tunnel", f"{_ref(head.tunnel.ref, head.ingress.home)}{state}", origin)
+        ref = head.tunnel.ref
+        # A site of Pangolin is in no namespace.
+        name = ref.name if self.settings.publishes else _ref(ref, head.ingress.home)
+        return Fact("tunnel", f"{name}{state}", origin)
 
     def _access(self, claims: Sequence[Claim], resource: Resource | None) -> Iterator[Fact]:
         http = resource.spec.http if resource else None

@@ -47,6 +47,11 @@ class Deployment:
     acknowledged: str = ""
     inferred: bool = False
 
+    @property
+    def has_failed(self) -> bool:
+        """Whether it ended in another way than with success. It may have changed some hosts."""
+        return self.result not in ("", "succeeded")
+
 
 @frozen
 class Happening:
@@ -84,10 +89,11 @@ class Past:
     """Everything that pic can tell, the latest first.
 
     Attributes:
-        deployments: How many deployments it knows.
+        deployments: How many runs of the engine it knows, with those that failed.
         since: When the first of them began; empty without one.
         remarks: What it cannot tell, and why.
         older: How many older deployments the backend has, which were not read.
+        failed: How many of the runs that it knows have failed.
     """
 
     happenings: tuple[Happening, ...] = ()
@@ -95,6 +101,7 @@ class Past:
     since: str = ""
     remarks: tuple[str, ...] = ()
     older: int = 0
+    failed: int = 0
 
     @property
     def hosts(self) -> frozenset[str]:
@@ -141,6 +148,7 @@ def tell(
         len(deployments),
         next((it.time for it in deployments if it.time), ""),
         (*remarks, *map(never_made, sorted(unmade)), *_clocks(deployments)),
+        failed=sum(it.has_failed for it in deployments),
     )
 
 
@@ -181,6 +189,8 @@ def _access(entry: HostEntry) -> str:
     if entry.block_access:
         return "blocked"
     rules = entry.access.rules or ()
+    if not entry.has_login and entry.access.is_allow_list:
+        return "rules-only"
     if not entry.has_login or any(rule.opens_to_everyone for rule in rules):
         return "public"
     return "login-or-rule" if any(rule.action == ALLOW for rule in rules) else "login"

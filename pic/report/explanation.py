@@ -62,7 +62,8 @@ def entries(explained: Explanation, operator: Sequence[str] = ()) -> Iterator[En
     yield from (("record", _record(record)) for record in explained.records)
     yield from _guard(explained)
     yield from _object(explained)
-    yield from (("operator", line) for line in operator)
+    speaker = "Pangolin" if explained.live and explained.live.published else "operator"
+    yield from ((speaker, line) for line in operator)
     if explained.entry:
         yield "since", _since(explained.entry)
     yield from (("notice", notice_line(told)) for told in explained.notices)

@@ -15,7 +15,7 @@ from pic.core.model import LiveResource, Resource
 from pic.core.notices import Level, Notice
 from pic.core.register import moment
 from pic.core.sources import Ending, Source
-from pic.core.unread import Gap
+from pic.core.unread import Gap, hosts_unread
 from pic.core.visible import visible
 from pic.planning.explanation import Claimant, Explainer, Explanation
 from pic.planning.lookup import CREATED, UNREAD
@@ -288,10 +288,8 @@ def counts(exposure: Exposure) -> str:
     """Return the page in one line: the hosts, those that are public, and what changed lately."""
     rows = [it for it in exposure.rows if it.state not in ASIDE]
     states = Counter(it.state for it in rows)
-    public = sum(it.access == Access.PUBLIC for it in rows)
-    parts = [f"{len(rows):,} {'host' if len(rows) == 1 else 'hosts'}", f"{public:,} public"]
-    parts = [*summary.incomplete(exposure.unread), *parts]
-    told = (State.FAILED, State.HELD, State.REFUSED, State.ERROR)
+    parts = [*summary.incomplete(exposure.unread), *_sizes(rows, exposure.unread)]
+    told = (State.FAILED, State.UNKNOWN, State.HELD, State.REFUSED, State.ERROR)
     parts += [f"{states[it]:,} {_WORDS.get(it, it)}" for it in told if states[it]]
     aside = len(exposure.rows) - len(rows)
     more = f"; {aside:,} {'other' if aside == 1 else 'others'} ignored or gone" if aside else ""
@@ -299,6 +297,20 @@ def counts(exposure: Exposure) -> str:
 
 
 _WORDS = {State.ERROR: "in error"}
+
+
+def _sizes(shown: Sequence[HostRow], gaps: Sequence[Gap]) -> Iterator[str]:
+    """Yield how many hosts there are, and how many of them have no login, as far as it is known."""
+    hosts = f"{len(shown):,} {'host' if len(shown) == 1 else 'hosts'}"
+    if shown or not gaps:
+        yield f"at least {hosts}" if gaps else hosts
+    kinds = Counter(it.access for it in shown)
+    if hosts_unread(gaps):
+        yield "access unknown"
+    elif kinds[Access.PUBLIC] or not gaps:
+        yield f"{kinds[Access.PUBLIC]:,} public"
+    if kinds[Access.RULES_ONLY]:
+        yield f"{kinds[Access.RULES_ONLY]:,} {Access.RULES_ONLY}"
 
 
 def _lately(exposure: Exposure) -> Iterator[str]:

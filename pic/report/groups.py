@@ -23,7 +23,7 @@ class Group:
     @property
     def objects(self) -> str:
         """The first objects, and how many more there are."""
-        return listed(list(dict.fromkeys(f"{it.about.kind} {it.about}" for it in self.notices)))
+        return listed(list(dict.fromkeys(map(subject, self.notices))))
 
 
 def listed(names: Sequence[str]) -> str:
@@ -36,6 +36,11 @@ def besides(held: Sequence[Held], notices: Iterable[Notice]) -> Iterator[Notice]
     """Yield the notices without those about held changes, for a report that lists these itself."""
     hosts, reasons = {it.host for it in held}, (Reason.HELD, Reason.LEFT_OUTSIDE)
     return (it for it in notices if it.reason not in reasons or it.host not in hosts)
+
+
+def subject(notice: Notice) -> str:
+    """Return what a notice is about. A stack has one register, which needs no name."""
+    return "the register" if notice.about.kind == "Register" else notice.about.title
 
 
 def grouped(notices: Sequence[Notice]) -> list[Group]:

@@ -38,13 +38,13 @@ def horizon(past: Past) -> str:
     """Say how far back the past goes."""
     if not past.deployments:
         return "No deployment is known: what is shown is what the register remembers."
-    noun = "deployment" if past.deployments == 1 else "deployments"
+    made = past.deployments - past.failed
+    runs = f"{made} {'deployment' if made == 1 else 'deployments'}"
+    if past.failed:
+        runs += f" and {past.failed} failed {'run' if past.failed == 1 else 'runs'}"
     since = f" since {past.since}" if past.since else ""
     older = f"{past.older} more, which pic has not read" if past.older else "no older ones"
-    return (
-        f"{past.deployments} {noun}{since}. The backend has {older}; what is older is known by the"
-        " register only."
-    )
+    return f"{runs}{since}. The backend has {older}; what is older is known by the register only."
 
 
 def row(happening: Happening) -> dict[str, str]:
@@ -65,7 +65,7 @@ def _by(happening: Happening) -> str:
         return happening.remark
     commit = f"commit {made.commit[:COMMIT_LENGTH]}" if made.commit else ""
     acknowledged = f"acknowledged {made.acknowledged}" if made.acknowledged else ""
-    failed = f"the run {made.result}" if made.result not in ("", "succeeded") else ""
+    failed = f"the run {made.result}" if made.has_failed else ""
     actor = f"perhaps {made.actor} (the last committer)" if made.inferred else made.actor
     run = ", ".join(filter(None, (actor, commit, made.pipeline, acknowledged, failed)))
     if happening.remark == REASONS[GoneBy.KUBERNETES]:
@@ -83,7 +83,8 @@ def as_json(past: Past) -> Json:
     """Return the past as JSON; `version` changes when readers have to change."""
     return {
         "version": VERSION,
-        "deployments": past.deployments,
+        "deployments": past.deployments - past.failed,
+        **({"failed": past.failed} if past.failed else {}),
         "since": past.since or None,
         "remarks": list(past.remarks),
         "history": list(map(_json, past.happenings)),

@@ -1,6 +1,7 @@
 """Turns single changes into rows of the JSON of a review."""
 
 from pic.core.model import LiveRecord, LiveResource, Record
+from pic.core.unread import hosts_unread
 from pic.planning.changes import Changes, Update
 from pic.planning.serialise import Json
 
@@ -37,3 +38,10 @@ def update_of(update: Update) -> Json:
 def place(key: tuple[str, str]) -> Json:
     """Return namespace and name."""
     return dict(zip(("namespace", "name"), key, strict=True))
+
+
+def unknown_counts(changes: Changes) -> dict[str, int | None]:
+    """Return null for each count of hosts that would make an unread target look empty."""
+    is_blank = bool(changes.unread) and not (changes.live_count or changes.planned_count)
+    names = ("live", "planned", "public", "weakened", "removed", "moved", "created", "updated")
+    return dict.fromkeys(names if is_blank or hosts_unread(changes.unread) else ())

@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import accumulate
 from operator import itemgetter
 
-from pic.core import shares
+from pic.core import commands, shares
 from pic.core.frozen import frozen
 from pic.core.model import Plan
 from pic.core.sources import Source
@@ -117,11 +117,14 @@ def code(text: str, limit: int = MAX_TEXT) -> str:
         limit: How many characters of it to show.
     """
     shown = visible(text)
+    limit = commands.room(shown, limit)
     if not _TAME.fullmatch(shown):
         # Each character may become an entity of up to 18 characters.
         limit = MAX_TEXT
     if len(shown) > limit:
-        shown = f"{shown[:limit]}… ({len(shown):,} characters)"
+        digest = commands.offered(shown)
+        end = f" pic up --acknowledge {digest}" if digest else ""
+        shown = f"{shown[:limit]}… ({len(shown):,} characters){end}"
     if _TAME.fullmatch(shown):
         return f"`{shown}`"
     return f"<code>{''.join(map(_entity, shown))}</code>" if shown else ABSENT

@@ -28,24 +28,30 @@ from pic.report import groups, json_rows
 VERSION = 1
 
 _PROTECTION = {"sso": "login", "blockAccess": "block"}
+_PARTIAL = frozenset({Reason.NOT_RENDERED, Reason.FILE_SKIPPED, Reason.FILES_EXCLUDED})
 
 
 class Access(StrEnum):
     """Who can open a host.
 
     LOGIN_OR_RULE: It has a login, which visitors skip whom a rule allows.
+    RULES_ONLY: It has no login, and its rules refuse every visitor whom they do not name.
     """
 
     PUBLIC = "public"
+    RULES_ONLY = "rules-only"
     LOGIN = "login"
     LOGIN_OR_RULE = "login-or-rule"
     BLOCKED = "blocked"
     OFF = "off"
 
 
+WITHOUT_LOGIN = (Access.PUBLIC, Access.RULES_ONLY)
+
+
 @frozen
 class Opening:
-    """A host that becomes public.
+    """A host that becomes public, or that only its rules protect from now on.
 
     Attributes:
         before: Who could open it before; None if the host is new.
@@ -55,6 +61,11 @@ class Opening:
     resource: Resource
     before: Access | None
     remark: str = ""
+
+    @property
+    def after(self) -> Access:
+        """Who can open it afterwards."""
+        return access(self.resource.spec)
 
 
 @frozen
@@ -92,6 +103,7 @@ class Review:
         sources: What became of each Ingress.
         all_sources: Whether to show them all, and not only their counts.
         explainer: Explains every host, for the page; None if it is not known.
+        partial: Whether files were left out, or not rendered, so that they may change more.
     """
 
     project: str
@@ -108,6 +120,7 @@ class Review:
     sources: tuple[Source, ...] = ()
     all_sources: bool = False
     explainer: Explainer | None = field(default=None, repr=False, compare=False)
+    partial: bool = False
 
     @property
     def has_changes(self) -> bool:
@@ -176,6 +189,7 @@ def build(
         stale_acknowledgement=_stale(acknowledgement, changes, refusals),
         held_records=tuple(_unresolved(plan)),
         sources=plan.sources,
+        partial=any(notice.reason in _PARTIAL for notice in plan.notices),
     )
 
 
@@ -211,6 +225,8 @@ def access(spec: Spec) -> Access:
     # A block comes before a login: it keeps out users who are logged in (docs/limits.md).
     if spec.http.block_access:
         return Access.BLOCKED
+    if not spec.has_login and spec.access.is_allow_list:
+        return Access.RULES_ONLY
     # A rule comes before the login.
     rules = spec.access.rules or ()
     if not spec.has_login or any(rule.opens_to_everyone for rule in rules):
@@ -219,15 +235,15 @@ def access(spec: Spec) -> Access:
 
 
 def openings(changes: Changes) -> Iterator[Opening]:
-    """Yield the hosts that become public."""
+    """Yield the hosts that visitors can newly open without a login, be it by a rule."""
     for resource in changes.created:
-        if access(resource.spec) is Access.PUBLIC:
+        if access(resource.spec) in WITHOUT_LOGIN:
             yield Opening(resource, None)
     existing: list[Update | Move] = [*changes.updated, *changes.moved]
     # A host that loses its block but keeps its login is no opening, only a loss.
     for change in existing:
-        before = access(change.live.spec)
-        if before is not Access.PUBLIC and access(change.resource.spec) is Access.PUBLIC:
+        before, after = access(change.live.spec), access(change.resource.spec)
+        if before not in (Access.PUBLIC, after) and after in WITHOUT_LOGIN:
             yield Opening(change.resource, before)
 
 
@@ -269,6 +285,7 @@ def as_json(review: Review) -> Json:
             {
                 "host": opening.resource.host,
                 "before": opening.before or "new",
+                **({} if opening.after is Access.PUBLIC else {"after": opening.after}),
                 "remark": opening.remark or None,
             }
             for opening in review.openings
@@ -334,7 +351,7 @@ def _json_records(review: Review) -> Json:
     """Return the DNS records; `compared` is false if Pi-hole was not read."""
     changes = review.changes.records
     return {
-        "live": changes.live_count,
+        "live": changes.live_count if changes.compared else None,
         "planned": changes.planned_count,
         "compared": changes.compared,
         "removed": [json_rows.removed_record(record, review.changes) for record in changes.removed],
@@ -352,7 +369,7 @@ def _json_records(review: Review) -> Json:
 
 def _json_counts(review: Review) -> Mapping[str, int | None]:
     changes, levels = review.changes, Counter(notice.level for notice in review.notices)
-    return {
+    counts: dict[str, int | None] = {
         "live": changes.live_count,
         "planned": changes.planned_count,
         "public": len(review.openings),
@@ -368,6 +385,7 @@ def _json_counts(review: Review) -> Mapping[str, int | None]:
         "remarks": levels[Level.NORMAL],
         "knownNotices": review.hidden_notices,
     }
+    return counts | json_rows.unknown_counts(changes)
 
 
 def _json_refusal(review: Review) -> Json | None:

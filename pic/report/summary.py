@@ -7,9 +7,8 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from pic.core.notices import Level
-from pic.core.unread import Gap
-from pic.report.review import Review
-from pic.settings.parse import TargetName
+from pic.core.unread import Gap, hosts_unread
+from pic.report.review import Access, Review
 
 
 def counts(review: Review) -> str:
@@ -17,9 +16,11 @@ def counts(review: Review) -> str:
     changes, levels = review.changes, Counter(notice.level for notice in review.notices)
     # With a branch, the review has only the notices that the branch causes.
     new = "" if review.hidden_notices is None else "new "
+    opened = Counter(opening.after for opening in review.openings)
     parts = [
         *incomplete(changes.unread),
-        _many(len(review.openings), "host becomes public", "hosts become public"),
+        _many(opened[Access.PUBLIC], "host becomes public", "hosts become public"),
+        _many(opened[Access.RULES_ONLY], "host becomes rules-only", "hosts become rules-only"),
         _many(len(review.losses), "host loses protection", "hosts lose protection"),
         _many(len(review.outside), "exposure outside pic", "exposures outside pic"),
         _many(len(changes.removed), "host no longer declared", "hosts no longer declared"),
@@ -35,8 +36,13 @@ def counts(review: Review) -> str:
     shown = [part for part in parts if part]
     # Without changes there may still be notices.
     if not (review.has_changes or changes.unread or changes.collected):
-        shown.insert(0, "no changes")
+        shown.insert(0, no_changes(review))
     return f"{', '.join(shown)} ({_sizes(review)})"
+
+
+def no_changes(review: Review) -> str:
+    """Return the words for a review without changes, which claim no more than was read."""
+    return "no changes in what was read" if review.partial else "no changes"
 
 
 def incomplete(gaps: Sequence[Gap]) -> list[str]:
@@ -55,7 +61,7 @@ def _record_counts(review: Review) -> Iterator[str]:
 def _sizes(review: Review) -> str:
     changes, records = review.changes, review.changes.records
     hosts = f"{changes.live_count:,} live, {changes.planned_count:,} planned"
-    if any(gap.target == TargetName.PANGOLIN_API and not gap.partly for gap in changes.unread):
+    if hosts_unread(changes.unread):
         hosts = "hosts not compared"
     if not review.has_records:
         return hosts

@@ -13,7 +13,7 @@ from pic.core.outside import OutsideChange, OutsideExposure
 from pic.core.register import HostEntry
 from pic.planning.changes import Changes, FieldChange, Update
 from pic.report import groups
-from pic.report.review import Review, access
+from pic.report.review import WITHOUT_LOGIN, Opening, Review, access
 from pic.report.sections import Column, Row, Section
 
 
@@ -148,12 +148,12 @@ def _held(review: Review) -> Section:
     )
 
 
-def _exposure(review: Review) -> Iterator[Section]:
+def _openings(title: str, openings: Sequence[Opening]) -> Section:
     # Few hosts that become public have a remark, so its column often is not there.
-    remarked = any(opening.remark for opening in review.openings)
+    remarked = any(opening.remark for opening in openings)
     columns = (_HOST, Column("Access before", literal=False), _BACKENDS)
-    yield _section(
-        "Hosts that become public",
+    return _section(
+        title,
         (*columns, Column("Remark")) if remarked else columns,
         (
             (
@@ -165,9 +165,15 @@ def _exposure(review: Review) -> Iterator[Section]:
                     *([opening.remark or None] if remarked else []),
                 ),
             )
-            for opening in review.openings
+            for opening in openings
         ),
     )
+
+
+def _exposure(review: Review) -> Iterator[Section]:
+    for kind in WITHOUT_LOGIN:
+        hosts = [it for it in review.openings if it.after is kind]
+        yield _openings(f"Hosts that become {kind}", hosts)
     explained = any(loss.why for loss in review.losses)
     yield _section(
         "Hosts that lose protection",
@@ -363,7 +369,7 @@ def _each_notice(title: str, notices: Sequence[Notice]) -> Section:
                 (
                     notice.level.value,
                     notice.reason.value,
-                    f"{notice.about.kind} {notice.about}",
+                    groups.subject(notice),
                     notice.text,
                 ),
             )

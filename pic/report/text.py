@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
-from pic.core import columns, pages
+from pic.core import columns, commands, pages
 from pic.core.frozen import frozen
 from pic.core.held import Held, Verdict, acknowledging
 from pic.core.model import LiveResource, Plan, Record, Resource
@@ -48,7 +48,7 @@ class View:
 
     def clip(self, line: str) -> str:
         """Return a line that fits the screen."""
-        fits = not self.width or len(line) <= self.width
+        fits = not self.width or len(line) <= commands.room(line, self.width)
         return line if fits else f"{line[: self.width - 1]}…"
 
 
@@ -160,13 +160,15 @@ def notice_line(notice: Notice) -> str:
 def notice_text(notice: Notice) -> str:
     """Return a notice in one line without its level, for a log that has levels of its own."""
     # A message quotes texts from the cluster, whose control characters could move the cursor.
-    return visible(f"{notice.reason.value}: {notice.about.kind} {notice.about}: {notice.text}")
+    about = groups.subject(notice)
+    return visible(f"{notice.reason.value}: {about}: {notice.text}")
 
 
 def render_changes(
     changes: Changes,
     remarks: Mapping[str, str] | None = None,
     outside: Sequence[OutsideExposure] = (),
+    none: str = "no changes",
 ) -> str:
     """Return the changes, one line each: what becomes public, what is removed, what changes.
 
@@ -177,6 +179,7 @@ def render_changes(
         changes: What would change.
         remarks: What to say about hosts that become public.
         outside: What the branch exposes past pic.
+        none: What to say without changes.
     """
     lines = [
         *_exposures(changes, remarks or {}),
@@ -185,7 +188,7 @@ def render_changes(
         *_additions(changes),
         *_record_additions(changes.records),
     ]
-    return "\n".join(lines) or ("" if changes.unread else "No changes.")
+    return "\n".join(lines) or ("" if changes.unread else f"{none.capitalize()}.")
 
 
 def render_review(review: Review, view: View = USUAL) -> str:
@@ -197,7 +200,7 @@ def render_review(review: Review, view: View = USUAL) -> str:
         _refusal(review) if review.refusals else "",
         render_held(review.changes.held, f"pic up --stack {review.stack} --acknowledge {{}}"),
         _held(review.held_records),
-        render_changes(review.changes, remarks, review.outside),
+        render_changes(review.changes, remarks, review.outside, summary.no_changes(review)),
         STILL_SERVED if review.changes.collected else "",
         sources(review.sources, view),
         _notices(review.notices, view),
@@ -299,7 +302,7 @@ def _exposures(changes: Changes, remarks: Mapping[str, str]) -> Iterator[str]:
     for opening in openings(changes):
         host, because = opening.resource.host, _because(remarks.get(opening.resource.host))
         if opening.before:
-            yield f"! {host} becomes public (was: {opening.before}){because}"
+            yield f"! {host} becomes {opening.after} (was: {opening.before}){because}"
         else:
             yield f"{_creation(opening.resource)}{because}"
     for weakening in changes.weakened:

@@ -75,13 +75,16 @@ def read(config: StackConfig, sources: Sources, environment: Mapping[str, str]) 
     report = status.build_report(raw.objects.get(RESOURCE, ()), config.ownership)
     raw = propose(raw, Branch(sources.manifests, options=sources.options), settings).after
     snapshot = planning.decided(config, reading.assembled(raw))
+    # A snapshot file holds all that may be read.
+    closer = planning.BLIND if sources.snapshot else Closer(environment)
     if settings.publishes:
         # It imports the client of the cluster, which runs on files do not need.
         from pic.run import published_status  # noqa: PLC0415
 
-        report = published_status.build_report(config, snapshot)
-    # A snapshot file holds all that may be read.
-    closer = planning.BLIND if sources.snapshot else Closer(environment)
+        snapshot, report = published_status.inspected(config, snapshot, closer)
+        if sources.manifests:
+            # A host lacks nothing that only a branch asks for.
+            report = published_status.build_report(config, snapshot)
     return World(config, snapshot, _rows(report), closer)
 
 

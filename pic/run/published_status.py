@@ -1,12 +1,12 @@
 """Reports what Pangolin itself says of our hosts, for `pic status` and `pic up --wait`."""
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 
 from pic.cluster import status
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
-from pic.core.model import LiveResource, Resource, Snapshot, Spec
+from pic.core.model import LiveResource, Plan, Snapshot, Spec
 from pic.core.published import PublicResource, Published
 from pic.planning import in_pangolin
 from pic.planning.inventory import Inventory
@@ -14,6 +14,7 @@ from pic.planning.memory import recall
 from pic.planning.served_path import served_path
 from pic.report.review import access
 from pic.run import planning
+from pic.run.planning import Closer
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
 from pic.run.targets.pangolin_api import PangolinApi
@@ -28,34 +29,45 @@ def read_again(situation: Situation) -> StatusReport:
     Raises:
         TargetError: Pangolin does not answer.
     """
-    listed = _listed(situation)
-    # This looks as closely as a run does, and at each block and rule, which the list does not show.
-    guarded = (it for it in listed.live if it.spec.http.block_access or it.spec.access.rules)
-    also = frozenset(live.published for live in guarded)
-    closer = replace(situation.closer, everything=False, also=also)
-    snapshot, plan = planning.planned(situation.config, listed, closer)
+    snapshot, report = inspected(situation.config, _listed(situation), situation.closer)
     if snapshot.silent:
         raise snapshot.silent.error
-    return build_report(situation.config, snapshot, plan.resources)
+    return report
+
+
+def inspected(
+    config: StackConfig, listed: Snapshot, closer: Closer
+) -> tuple[Snapshot, StatusReport]:
+    """Look closer at the hosts in the list of Pangolin; return what was read, and the report."""
+    # This looks as closely as a run does, and at each block and rule, which the list does not show.
+    plain = replace(closer, everything=False, also=frozenset())
+    snapshot, plan = planning.planned(config, listed, plain)
+    guarded = (it for it in snapshot.live if it.spec.http.block_access or it.spec.access.rules)
+    unseen = frozenset(live.published for live in guarded if live.shallow)
+    if unseen:
+        snapshot, plan = planning.planned(config, snapshot, replace(plain, also=unseen))
+    return snapshot, build_report(config, snapshot, plan, unseen)
 
 
 def build_report(
-    config: StackConfig, snapshot: Snapshot, planned: Iterable[Resource] = ()
+    config: StackConfig, snapshot: Snapshot, plan: Plan | None = None, unseen: Collection[int] = ()
 ) -> StatusReport:
     """Return a report on our hosts in Pangolin; an empty one if it was not read.
 
     Args:
         config: The settings of the run.
         snapshot: What was read.
-        planned: The plan for it. A host that was not read on its own has the paths of the plan.
+        plan: The plan for it. A host that was not read on its own has the paths of the plan.
+        unseen: The ids of the resources that were read on their own, as a plain run would not.
     """
     published = snapshot.published or Published()
     rows = {row.id: row for row in published.resources}
     memory = recall(snapshot, config.ownership, config.settings)
     ours = (live for live in Inventory(snapshot.live, memory).ours if live.published)
-    specs = {resource.key: resource.spec for resource in planned}
+    specs = {resource.key: resource.spec for resource in plan.resources} if plan else {}
     return status.sort_rows(
-        _row(live, rows[live.published], published, specs.get(live.key, Spec())) for live in ours
+        _row(live, rows[live.published], published, specs.get(live.key, Spec()), unseen)
+        for live in ours
     )
 
 
@@ -87,8 +99,15 @@ def _listed(situation: Situation) -> Snapshot:
     return planning.decided(config, now)
 
 
-def _row(live: LiveResource, row: PublicResource, published: Published, planned: Spec) -> StatusRow:
-    problems = [*_problems(row), *_offline(row, published), *_of_access(live, row, planned)]
+def _row(
+    live: LiveResource,
+    row: PublicResource,
+    published: Published,
+    planned: Spec,
+    unseen: Collection[int],
+) -> StatusRow:
+    repair = "pic up --full" if live.published in unseen else "pic up"
+    problems = [*_problems(row), *_offline(row, published), *_of_access(live, row, planned, repair)]
     blocked = bool(live.spec.http.block_access)
     phase = DISABLED if not row.enabled else BLOCKED if blocked else PUBLISHED
     readiness = min((it[0] for it in problems), key=_severity, default=ReadyState.READY)
@@ -115,7 +134,7 @@ def _access(live: LiveResource, row: PublicResource) -> str:
 
 
 def _of_access(
-    live: LiveResource, row: PublicResource, planned: Spec
+    live: LiveResource, row: PublicResource, planned: Spec, repair: str
 ) -> Iterator[tuple[ReadyState, str]]:
     if live.unread:
         yield ReadyState.ERROR, f"pic does not know who passes: {live.unread}"
@@ -123,7 +142,7 @@ def _of_access(
         is_short = planned.access.kept.protects or (planned.http.sso and not live.spec.http.sso)
         yield ReadyState.ERROR if is_short else ReadyState.READY, in_pangolin.shared_policy(live)
     elif lacking := _lacking(live, planned):
-        yield ReadyState.ERROR, f"it lacks the {lacking} that is asked for: run pic up --full"
+        yield ReadyState.ERROR, f"it lacks the {lacking} that is asked for: run {repair}"
     if row.locks:
         yield ReadyState.READY, "it has a password, a PIN or a basic login that pic did not set"
     if not row.ssl:

@@ -93,7 +93,7 @@ def test_without_the_verb_for_the_register_pic_says_that_it_remembers_nothing(st
 
     assert (answer.code, answer.err) == (0, "")
     assert (
-        f"Warning: RegisterMissing: Register register: pic may not list ConfigMaps in namespace"
+        f"Warning: RegisterMissing: the register: pic may not list ConfigMaps in namespace"
         f" {stage.name}, so it remembers nothing: grant it (docs/permissions.md)\n"
     ) in answer.out
 

@@ -8,17 +8,18 @@ from functools import partial
 from pic.cli import common, reporting
 from pic.cluster import status
 from pic.cluster.status import StatusReport
-from pic.core import columns
+from pic.core import columns, commands
 from pic.core.errors import FailedError
 from pic.core.frozen import frozen
 from pic.core.held import Held
-from pic.core.sources import Source
-from pic.core.unread import Gap, gaps_json, require_read
+from pic.core.notices import Reason
+from pic.core.sources import Ending, Source
+from pic.core.unread import Gap, gaps_json, hosts_unread, require_read
 from pic.planning import guard
 from pic.planning.serialise import Json
 from pic.planning.trail import FullTrail
 from pic.report import accounts, text
-from pic.report.review import Access, held_json
+from pic.report.review import WITHOUT_LOGIN, Access, held_json
 from pic.report.text import View
 
 
@@ -135,12 +136,13 @@ class _Shown:
         Args:
             namespace: Only this namespace.
             access: Only hosts with this access. Then nothing but the live objects is shown.
-                `login` includes `login-or-rule`.
+                `login` includes `login-or-rule`, and `public` includes `rules-only`.
         """
+        kinds = WITHOUT_LOGIN if access == Access.PUBLIC else (access,)
         rows = tuple(
             row
             for row in self.report.rows
-            if namespace in ("", row.namespace) and row.access.startswith(access)
+            if namespace in ("", row.namespace) and row.access.startswith(kinds)
         )
         if access:
             return _Shown(StatusReport(rows), unread=self.unread)
@@ -165,6 +167,7 @@ class _Shown:
             text.unread(self.unread),
             status.as_text(self.report, view.width, none="" if self.unread else none),
             _asked(self.asked, view.width),
+            _offers(self.asked, command),
             text.sources(self.sources, view),
             text.render_held(self.held, command),
             self.none_exposed and f"{self.none_exposed}.",
@@ -175,16 +178,33 @@ class _Shown:
 
 def _print(options: argparse.Namespace, shown: _Shown, command: str) -> None:
     if options.output == "json":
-        extra = {
+        sources = accounts.as_json(shown.sources, rows=options.all)
+        if hosts_unread(shown.unread):
+            # Without the hosts of Pangolin, pic cannot say what became of an Ingress.
+            sources = {**sources, "counts": dict.fromkeys(map(str, Ending))}
+        extra: dict[str, object] = {
             "asked": shown.asked,
-            "sources": accounts.as_json(shown.sources, rows=options.all),
+            "sources": sources,
             **gaps_json(shown.unread),
         }
+        if shown.unread and not shown.report.rows:
+            extra["counts"] = dict.fromkeys(state.value for state in shown.report.counts)
         print(status.as_json(shown.report, [held_json(change) for change in shown.held], extra))
     else:
         is_part = options.namespace or options.access
         none = "No live object of this stack is so." if is_part else status.NONE_LIVE
         print(shown.as_text(command, none, reporting.view(options)))
+
+
+def _offers(hosts: Sequence[Json], command: str) -> str:
+    """Return the commands that move hosts, each in one line: a table may wrap them."""
+    return "\n".join(
+        f"To move {status.short_line(str(host['host']))} to {host['namespace']}:"
+        f" {command.format(digest)}"
+        for host in hosts
+        if host["reason"] == Reason.HOST_CONFLICT
+        and (digest := commands.offered(str(host["message"])))
+    )
 
 
 def _asked(hosts: Sequence[Json], width: int) -> str:

@@ -1,5 +1,7 @@
 """Tests that each verb, in each format, names a target that it could not read, and ends with 5."""
 
+import json
+import re
 import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
@@ -85,4 +87,9 @@ def test_an_unread_target_is_never_an_empty_one(target, url, tmp_path, monkeypat
             assert f"{target} was not read: " in err
             assert "no changes" not in out.lower()
             shown = f'"target": "{target}"' if "output json" in command else "incomplete|not read"
+            assert not re.search(r"\b0 (hosts|public)", out), command
+            if "output json" in command and command.startswith(("diff", "preview")):
+                assert json.loads(out)["counts"]["live"] is None, command
+            elif command == "status --output json":
+                assert set(json.loads(out)["counts"].values()) == {None}
             assert "--out " in command or any(it in out for it in shown.split("|")), command

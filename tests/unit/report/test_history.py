@@ -3,8 +3,9 @@
 import csv
 import io
 
+from pic.core.register import Register
 from pic.planning.changes import FieldChange
-from pic.planning.past import REGISTER, Deployment, Happening, Past, What
+from pic.planning.past import REGISTER, Deployment, Happening, Past, What, tell
 from pic.report import history
 
 TIME = "2026-01-01T00:00:00Z"
@@ -33,6 +34,14 @@ def test_the_text_has_one_line_for_each_happening_and_says_how_far_back_it_goes(
     ]
     assert remark == "one\\u001b remark"
     assert horizon.startswith(f"2 deployments since {TIME}. The backend has no older ones")
+
+
+def test_a_failed_run_is_no_deployment() -> None:
+    runs = [Deployment(1, TIME, "succeeded"), Deployment(2, TIME, "failed")]
+    told = tell(runs, [], Register())
+
+    assert history.horizon(told).startswith(f"1 deployment and 1 failed run since {TIME}.")
+    assert [history.as_json(told)[key] for key in ("deployments", "failed")] == [1, 1]
 
 
 def test_nothing_is_said_plainly() -> None:

@@ -6,9 +6,11 @@ from pathlib import Path
 import pytest
 
 from pic.cluster.readiness import ReadyState
+from pic.cluster.status import operator_line
 from pic.core.errors import TargetError
 from pic.core.model import Snapshot
-from pic.run import published_status
+from pic.report import explanation
+from pic.run import explaining, published_status
 from tests.support.api import ingress
 from tests.support.publishing import HOST, Publisher, publishing
 
@@ -100,6 +102,35 @@ def test_a_blocked_host_is_ready_and_says_so(publisher: Publisher) -> None:
     publisher.deploy()
 
     assert status(publisher) == [(HOST, "ready", "blocked", "")]
+
+
+def test_a_full_run_is_advised_only_for_what_a_plain_one_does_not_see(publisher: Publisher) -> None:
+    publisher.ingresses(ingress("web", HOST, block_access="true"), ingress("shop", OTHER))
+    publisher.deploy()
+    publisher.server.store.resources[publisher.id_of()]["blockAccess"] = False
+    publisher.ingresses(
+        ingress("web", HOST, block_access="true"), ingress("shop", OTHER, sso="true")
+    )
+
+    assert [it.resource.host for it in publisher.situation().changes.updated] == [OTHER]
+    assert [row[3] for row in status(publisher)] == [
+        "it lacks the login that is asked for: run pic up",
+        "it lacks the block that is asked for: run pic up --full",
+    ]
+
+
+def test_an_explanation_says_what_a_status_says(publisher: Publisher) -> None:
+    publisher.ingresses(ingress("web", HOST, block_access="true"))
+    publisher.deploy()
+    publisher.server.store.resources[publisher.id_of()]["blockAccess"] = False
+
+    world = explaining.read(publisher.config(), explaining.Sources(), publisher.environment)
+    explained = explaining.explainer(world).explain(HOST)
+    text = explanation.render(explained, [operator_line(world.row(explained))])
+
+    assert text.startswith(f"{HOST} is exposed: public\n")
+    assert "\n  tunnel       home (" in text
+    assert "\n  Pangolin     error: it lacks the block" in text
 
 
 def test_a_pangolin_that_does_not_answer_is_an_error(publisher: Publisher) -> None:

@@ -1,0 +1,44 @@
+"""Tests that no verb shows a block as set whose update was rejected."""
+
+from dev.pangolin_api import Fault, Pangolin
+from pic.planning.annotations import PREFIX
+from tests.engine.policies import denied
+from tests.engine.published import public_stage
+
+BLOCK = {f"{PREFIX}block-access": "true"}
+
+
+def assert_still_public(stage):
+    for words, code, texts in (
+        (("diff", "--expect-no-changes"), 7, ("1 host changed", "blockAccess")),
+        (("explain", stage.host("www")), 0, ("is exposed: public\n",)),
+        (("status",), 6, (" public ",)),
+        (("page",), 0, ("1 host, 1 public", "public</span> → blocked")),
+    ):
+        run = stage.pic(*words)
+        assert (run.code, [it for it in texts if it not in run.out]) == (code, []), run.out
+
+
+def test_a_block_that_the_api_server_rejects_is_not_set(stage):
+    stage.ingress("web", "www")
+    assert stage.pic("up").code == 0
+    stage.ingress("web", "www", annotations=BLOCK)
+    with denied(stage, "www", "UPDATE"):
+        assert stage.pic("up").code == 6
+
+    assert_still_public(stage)
+
+
+def test_a_block_that_pangolin_rejects_is_not_set(plane, tools):
+    with Pangolin() as pangolin, public_stage(plane, tools, pangolin) as public:
+        stage = public.stage
+        stage.ingress("web", "www")
+        assert stage.pic("up").code == 0
+        stage.ingress("web", "www", annotations=BLOCK)
+        pangolin.inject(Fault("answer", method="POST", path="/resource/", status=400, times=99))
+
+        assert (stage.pic("up").code, public.reach("www")) == (6, "open")
+        assert_still_public(stage)
+
+        assert stage.up().code != 0
+        assert_still_public(stage)

@@ -1,0 +1,85 @@
+"""Tests that reports claim neither more nor less than pic knows, and cut nothing to copy."""
+
+import pytest
+
+from pic.cli.verbs.status import _Shown
+from pic.cluster.status import StatusReport
+from pic.core.access import Access, rule
+from pic.core.model import HttpConfig, Plan, Resource, Spec
+from pic.core.notices import Notice, Reason, Ref
+from pic.planning.changes import Changes
+from pic.planning.handover import Offer
+from pic.report import markdown, review, text
+
+STACK = review.StackRef("pic", "prod")
+DIGEST = "0123456789abcdef"
+OFFER = f"{'a.' * 200}org goes to Ingress a/web. {Offer('b', 'from a to b', DIGEST).advice}"
+
+
+def ruled(*lines):
+    return Spec(http=HttpConfig(sso=False), access=Access(rules=tuple(map(rule, lines))))
+
+
+@pytest.mark.parametrize(
+    ("lines", "word"),
+    [
+        (("allow cidr 10.0.0.0/8", "deny path /*"), "rules-only"),
+        (("pass country DE", "deny path /*"), "rules-only"),
+        (("deny path /*",), "rules-only"),
+        (("allow cidr 10.0.0.0/8",), "public"),
+        (("deny country US",), "public"),
+        (("deny cidr ::/0",), "public"),
+        (("allow country US", "deny country ALL"), "public"),
+        (("allow path /api/*", "deny path /*"), "public"),
+        (("pass asn ALL", "deny path /*"), "public"),
+        (("allow cidr 2000::/3", "deny path /*"), "public"),
+        (("allow cidr 0.0.0.0/1", "allow cidr 128.0.0.0/1", "deny path /*"), "public"),
+    ],
+)
+def test_a_host_without_a_login_is_public_unless_its_rules_refuse_all_others(lines, word):
+    assert review.access(ruled(*lines)) == word
+
+
+def test_a_new_host_with_an_allow_list_is_not_called_public_but_a_gate_still_counts_it():
+    spec = ruled("allow ip 192.0.2.1", "deny path /*")
+    new = Resource(host="a.org", namespace="prod", name="pic-a", spec=spec, labels={}, owners=())
+    report = review.build(STACK, Plan((new,)), Changes("s", "c", created=(new,)))
+
+    for shown in (text.render_review(report), markdown.render_review(report)):
+        assert ("1 host becomes rules-only" in shown, "public" in shown) == (True, False)
+    document = review.as_json(report)
+    assert (document["counts"]["public"], document["public"][0]["after"]) == (1, "rules-only")
+
+
+@pytest.mark.parametrize("reason", [Reason.NOT_RENDERED, Reason.FILE_SKIPPED])
+def test_no_changes_is_said_only_of_what_was_read(reason):
+    notice = Notice(reason, Ref("HelmRelease", "apps", "wiki"), "it is not rendered")
+    report = review.build(STACK, Plan(notices=(notice,)), Changes("s", "c"))
+
+    for shown in (report, review.hide_notices(report, [notice])):
+        headline, _, body, *_ = text.render_review(shown).splitlines()
+        assert headline.startswith("no changes in what was read")
+        assert body == "No changes in what was read."
+
+
+@pytest.mark.parametrize("width", [0, 40])
+def test_status_has_the_command_that_moves_a_host_in_one_piece(width):
+    asked = {"state": "refused", "host": "a.org", "namespace": "b", "ingress": "web"}
+    shown = _Shown(StatusReport(), asked=[{**asked, "reason": "HostConflict", "message": OFFER}])
+
+    out = shown.as_text("pic up --stack prod --acknowledge {}", "", text.View(width=width))
+
+    assert f"To move a.org to b: pic up --stack prod --acknowledge {DIGEST}" in out.splitlines()
+    assert "…" not in out
+
+
+def test_no_report_cuts_a_digest():
+    assert text.View(width=80).clip(OFFER) == OFFER
+    assert DIGEST in markdown.code(OFFER)
+    assert DIGEST in markdown.code(f"|{OFFER}")
+
+
+def test_the_register_is_named_once():
+    notice = Notice(Reason.REGISTER_BEGUN, Ref("Register", "", "register"), "pic up writes it")
+
+    assert text.notice_text(notice) == "RegisterBegun: the register: pic up writes it"
