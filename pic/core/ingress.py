@@ -145,10 +145,12 @@ class Slips:
     Attributes:
         not_text: The keys whose value YAML does not read as text, in the order of the file.
         repeated: The keys that occur more than once; `annotations` if the whole map does.
+        stray: Protecting keys of ours outside of its annotations and labels, each with its place.
     """
 
     not_text: tuple[str, ...] = ()
     repeated: tuple[str, ...] = ()
+    stray: tuple[str, ...] = ()
 
 
 @frozen

@@ -120,7 +120,7 @@ _SENSITIVE = frozenset({"enabled", "sso", "block-access", *WHO_PASSES})
 _PROTECTING = frozenset({"sso", "block-access"})
 # Keys that decide the public hosts.
 _MOVING = frozenset({"domain-name", "subdomain"})
-_GUARDS = {simplified(name): name for name in ("sso", "block-access", *WHO_PASSES)}
+_GUARDS = {simplified(name): name for name in ("enabled", "sso", "block-access", *WHO_PASSES)}
 # Pangolin's own words, which are no slips of the key that is one letter away.
 _WORDS = {"ssoenabled": "sso", "roles": "sso-roles", "users": "sso-users", "ssl": None}
 
@@ -216,14 +216,16 @@ def read(
 def is_guard(key: str, value: str | None) -> bool:
     """Say whether a key is, or looks like, one of ours that asks for protection."""
     name = LOOK_ALIKES.labelled(key)
-    return name in WHO_PASSES or (name in _PROTECTING and _asks(LookAlike(key, "", value)))
+    if name is None:
+        return False
+    alike = LookAlike(key, name, value)
+    return _holds(alike) or (name in _PROTECTING and _asks(alike))
 
 
-def with_misplaced(options: IngressOptions, source: Ingress) -> IngressOptions:
-    """Hold the hosts of a source whose protection is written on another object."""
+def with_misplaced(options: IngressOptions, keys: Sequence[str], place: str) -> IngressOptions:
+    """Hold the hosts of a source whose protection is not written in its right place."""
     message = (
-        f"pic does not read {', '.join(source.misplaced[:MOST_KEYS])}: write it on the"
-        f" {source.kind}. Until then {HOLDS}"
+        f"pic does not read {', '.join(keys[:MOST_KEYS])}: write it {place}. Until then {HOLDS}"
     )
     problem = Problem(Reason.UNKNOWN_ANNOTATION, message)
     problems = (*options.problems, problem)
@@ -285,7 +287,7 @@ class _Reader:
         for alike in self.alikes:
             problem = Problem(Reason.UNKNOWN_ANNOTATION, _alike_message(alike))
             self.problems.append(problem)
-            if alike.name in WHO_PASSES:
+            if _holds(alike):
                 self.unreadable[alike.name] = problem
         alike_keys = {alike.key.removeprefix(PREFIX) for alike in self.alikes}
         others = self.values.keys() - set(NAMES) - alike_keys
@@ -403,12 +405,20 @@ def _asks(alike: LookAlike) -> bool:
     return switch({alike.key: alike.value}, alike.key, null=Switch.UNREADABLE) is not Switch.OFF
 
 
+def _holds(alike: LookAlike) -> bool:
+    """Say whether a look-alike keeps visitors out in a way that pic must not guess."""
+    # To take it for `enabled: "false"` would delete a live host.
+    if alike.name == "enabled":
+        return switch({alike.key: alike.value}, alike.key) is not Switch.ON
+    return alike.name in WHO_PASSES
+
+
 def _alike_message(alike: LookAlike) -> str:
     key, right = alike.key[:MOST_SHOWN], f"{PREFIX}{alike.name}"
     message = f"{key} is not a known annotation; did you mean {right}?"
     if alike.is_label:
         message = f"label {key} is not read: write the annotation {right}."
-    if alike.name in WHO_PASSES:
+    if _holds(alike):
         return f"{message} Until then {HOLDS}"
     if alike.name not in _PROTECTING or not _asks(alike):
         return message

@@ -109,10 +109,12 @@ def select(
 def options_of(ingress: Ingress, settings: Settings) -> IngressOptions:
     """Return what the annotations of an Ingress ask for, those of other controllers included."""
     options = annotations.read(ingress.annotations, ingress.labels)
+    if stray := ingress.slips.stray:
+        options = annotations.with_misplaced(options, stray, "in metadata.annotations")
     if not (ingress.annotations or ingress.misplaced):
         return options
     if ingress.misplaced and not foreign_notices.is_decided(options, ingress.annotations):
-        options = annotations.with_misplaced(options, ingress)
+        options = annotations.with_misplaced(options, ingress.misplaced, f"on the {ingress.kind}")
     others = reading.read(ingress.annotations)
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
     unguarded = () if ignoring else foreign_notices.protecting(others, options, ingress.annotations)

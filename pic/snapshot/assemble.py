@@ -169,7 +169,8 @@ class _Assembly:
     def sources(self, kind: str, reader: Callable[[Raw], Ingress]) -> tuple[Ingress, ...]:
         def with_origin(body: Raw) -> Ingress:
             origin = self.raw.origins.get(id(body))
-            return replace(reader(body), origin=origin) if origin else reader(body)
+            source = misplaced.with_stray(reader(body), body)
+            return replace(source, origin=origin) if origin else source
 
         return self.read(kind, with_origin) or ()
 

@@ -1,4 +1,4 @@
-"""Finds protecting annotations of ours on objects where pic does not read them. No I/O.
+"""Finds protecting annotations of ours in places where pic does not read them. No I/O.
 
 Whoever writes one there means the hosts that the object serves, so their sources get to know it.
 """
@@ -10,26 +10,64 @@ from pic.core.ingress import Ingress, ServiceBackend
 from pic.core.json_values import Raw, text
 from pic.planning import annotations
 from pic.planning.selection import class_of
-from pic.settings.kinds import BY_NAME, INGRESS_CLASS, LISTENER_SET, NAMESPACE, SERVICE
+from pic.settings.kinds import BY_NAME, GATEWAY, INGRESS_CLASS, LISTENER_SET, NAMESPACE, SERVICE
 
 _Key = tuple[str, str, str]
+# The maps and lists that a source or a Gateway rightly has, by the part that has them.
+_PROPER = {
+    "": {"metadata", "spec", "status"},
+    "metadata": {"annotations", "labels", "managedFields", "ownerReferences"},
+    "spec": {"rules", "tls", "parentRefs", "listeners"},
+}
 
 
-def keys(body: object) -> list[str]:
-    """Return the annotations and labels of an object that ask pic for protection."""
+def keys(body: object) -> dict[str, str]:
+    """Return the annotations and labels that ask pic for protection, with a value that does."""
     metadata = _part(body, "metadata")
     values = {**_part(metadata, "labels"), **_part(metadata, "annotations")}
-    return sorted(key for key, it in values.items() if annotations.is_guard(str(key), text(it)))
+    return {
+        key: "true" if annotations.is_guard(key, "true") else "false"
+        for key in sorted(_guards(values))
+    }
+
+
+def with_stray(source: Ingress, body: Raw) -> Ingress:
+    """Return a source with the protecting keys that its file has beside its annotations."""
+    stray = tuple(_stray(body))
+    return replace(source, slips=replace(source.slips, stray=stray)) if stray else source
+
+
+def _stray(body: Raw) -> Iterator[str]:
+    """Yield the protecting keys below a misspelt `annotations`, or at a wrong indentation."""
+    for name, proper in _PROPER.items():
+        part = _part(body, name) if name else body
+        for key in _guards(part):
+            yield f"{key[: annotations.MOST_SHOWN]} in {name or 'the top level'}"
+        for field, value in part.items():
+            if isinstance(value, dict | list) and field not in proper:
+                place = f"{name}{name and '.'}{field}"[: annotations.MOST_SHOWN]
+                for item in value if isinstance(value, list) else [value]:
+                    for key in _guards(item if isinstance(item, dict) else {}):
+                        yield f"{key[: annotations.MOST_SHOWN]} in {place}"
+
+
+def _guards(values: Raw) -> Iterator[str]:
+    # Each key of ours has a prefix, so the fields of Kubernetes need no closer look.
+    prefixed = (key for key in values if "." in str(key) or "/" in str(key))
+    return (key for key in prefixed if annotations.is_guard(str(key), text(values[key])))
 
 
 def marked(sources: Sequence[Ingress], objects: Mapping[str, Sequence[Raw]]) -> Sequence[Ingress]:
     """Return the sources, each with what is misplaced on the objects that it uses."""
     found = {
-        _key(kind, body): guards[0][: annotations.MOST_SHOWN]
+        _key(kind, body): next(iter(guards))[: annotations.MOST_SHOWN]
         for kind in (SERVICE, INGRESS_CLASS, NAMESPACE, LISTENER_SET)
         for body in objects.get(kind, ())
         if (guards := keys(body))
     }
+    for body in objects.get(GATEWAY, ()):
+        if stray := next(_stray(body), ""):
+            found[_key(GATEWAY, body)] = stray
     if not found:
         return sources
     return [replace(it, misplaced=tuple(_said(it, found))) for it in sources]

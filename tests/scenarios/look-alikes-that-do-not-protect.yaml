@@ -11,7 +11,7 @@ manifests: |
       pangolin.ingress.k8s.io/subdomain: "x"
     annotations:
       pangolin.k8s.io/backend-scheme: https
-      pangolin.io/enabled: "false"
+      pangolin.io/enabled: "true"
   spec:
     ingressClassName: pangolin
     rules:

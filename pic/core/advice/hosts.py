@@ -380,7 +380,8 @@ ADVICE: Mapping[Reason, Advice] = {
     Reason.UNKNOWN_ANNOTATION: Advice(
         "pic does not know the annotation, although it has a prefix of pic or looks like one of "
         "its annotations. Or one of its annotations is a label. If it asks for sso or "
-        "block-access, it protects all the same.",
+        "block-access, it protects all the same. If it looks like `enabled` and is not true, or "
+        "names who may pass, live hosts stay unchanged and new hosts are not exposed.",
         "Correct its name. The message suggests the right one.",
     ),
     Reason.UNSUPPORTED_PROTOCOL: Advice(

@@ -1,0 +1,89 @@
+"""Tests that a protecting key with a slip, or in a wrong place, neither exposes nor removes."""
+
+from dataclasses import replace
+
+import pytest
+
+from dev.gateway_api.objects import gateway, route
+from pic.core.notices import Reason
+from pic.planning.annotations import HOLDS, PREFIX
+from pic.run import planning
+from pic.snapshot import assemble
+from pic.snapshot.assemble import RawSnapshot
+from tests.support import api
+from tests.support.memories import entry
+from tests.support.routes import World, with_metadata
+from tests.support.tenants import cluster, ingress, live, places, plan
+
+OLD, NEW = "old.example.com", "new.example.com"
+SSO, OFF = {f"{PREFIX}sso": "true"}, {f"{PREFIX}enabled": "false"}
+
+
+def assert_holds(source):
+    planned = plan(cluster([source], [live(OLD)], [entry(OLD)]))
+
+    assert [(it.host, it.held) for it in planned.resources] == [(OLD, True)]
+    [notice] = [it for it in planned.notices if it.reason is Reason.UNKNOWN_ANNOTATION]
+    assert notice.message.endswith(HOLDS)
+    return notice.message
+
+
+@pytest.mark.parametrize("value", ["false", "flase", None])
+@pytest.mark.parametrize(
+    "key", [f"{PREFIX}enabld", f"{PREFIX}enable", f"{PREFIX}Enabled", "pangolin.io/enabled"]
+)
+def test_a_slip_of_enabled_leaves_the_hosts_as_they_are(key, value):
+    assert_holds(replace(ingress(OLD, NEW), annotations={key: value}))
+
+
+def test_a_slip_of_enabled_that_says_true_asks_for_what_happens_anyway():
+    assert places(plan(cluster([ingress(NEW, enable="true")]))) == {NEW: "prod"}
+
+
+def parsed(part, fields):
+    body = api.ingress("web", NEW)
+    (body[part] if part else body).update(fields)
+    [source] = assemble.snapshot(RawSnapshot({"Ingress": [body]})).ingresses
+    return replace(ingress(OLD, NEW, sso="false"), slips=source.slips)
+
+
+@pytest.mark.parametrize(
+    ("part", "fields", "said"),
+    [
+        ("metadata", {"annotation": SSO}, "sso in metadata.annotation:"),
+        ("metadata", {"Annotations": [OFF]}, "enabled in metadata.Annotations:"),
+        ("metadata", SSO, "sso in metadata:"),
+        ("spec", {"annotations": SSO}, "sso in spec.annotations:"),
+        ("", {"annotations": SSO}, "sso in annotations:"),
+    ],
+)
+def test_a_key_beside_the_annotations_leaves_the_hosts_as_they_are(part, fields, said):
+    assert said in assert_holds(parsed(part, fields))
+
+
+def test_a_stray_key_that_asks_for_no_protection_holds_nothing():
+    source = parsed("metadata", {"annotation": {f"{PREFIX}sso": "false", "a.org/b": "true"}})
+
+    assert set(places(plan(cluster([source])))) == {OLD, NEW}
+
+
+@pytest.mark.parametrize(
+    "fields", [{"annotation": SSO}, {"annotations": {f"{PREFIX}enable": "no"}}, {"labels": OFF}]
+)
+def test_a_slip_on_a_route_or_its_gateway_gives_no_host(fields):
+    def hosts(*objects):
+        world = World()
+        return places(planning.plan_for(world.config, assemble.snapshot(world.raw(*objects))))
+
+    assert hosts(gateway(), route())
+    assert not hosts(gateway(), with_metadata(route(), **fields))
+    assert not hosts(with_metadata(gateway(), **fields), route())
+
+
+@pytest.mark.parametrize(("value", "held"), [("false", True), ("true", False)])
+def test_enabled_on_a_namespace_holds_unless_it_is_true(value, held):
+    body = api.ingress("web", NEW)
+    metadata = {"name": body["metadata"]["namespace"], "annotations": {f"{PREFIX}enabled": value}}
+    raw = RawSnapshot({"Ingress": [body], "Namespace": [{"metadata": metadata}]})
+
+    assert bool(assemble.snapshot(raw).ingresses[0].misplaced) is held
