@@ -246,13 +246,13 @@ plan:
     object: {kind: Ingress, namespace: shop, name: login}
     host: null
     hosts: [c.example.net]
-    message: 'no effect here: nginx.ingress.kubernetes.io/auth-url (it protects nothing)'
+    message: 'no effect here: nginx.ingress.kubernetes.io/auth-url (its protection does not apply)'
   - level: Normal
     reason: ForeignAnnotation
     object: {kind: Ingress, namespace: shop, name: public}
     host: null
     hosts: [d.example.net]
-    message: 'no effect here: nginx.ingress.kubernetes.io/whitelist-source-range (it protects nothing)'
+    message: 'no effect here: nginx.ingress.kubernetes.io/whitelist-source-range (its protection does not apply)'
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web}

@@ -72,7 +72,7 @@ def without_effect(others: Sequence[Found], reported: Sequence[str]) -> Problem 
 def _here(found: Found) -> str:
     # What protects is reported here only where an annotation of ours decides, or the settings do.
     protects = found.effect is Effect.PROTECTS
-    return "it protects nothing" if protects else found.word.here_in_text
+    return "its protection does not apply" if protects else found.word.here_in_text
 
 
 def _listed(keys: Sequence[str]) -> str:

@@ -54,7 +54,8 @@ def test_one_remark_says_what_happens_here_in_place_of_each_annotation() -> None
 
     assert without_effect(read(values), []) == Problem(
         Reason.FOREIGN_ANNOTATION,
-        f"no effect here: {NGINX}auth-url (it protects nothing); {NGINX}rewrite-target (the backend"
+        f"no effect here: {NGINX}auth-url (its protection does not apply);"
+        f" {NGINX}rewrite-target (the backend"
         f" gets the path as the visitor sent it; with pangolin-api, set"
         f" pangolin.ingress.k8s.io/rewrite-path); {NGINX}use-regex (paths are plain text; set"
         ' pangolin.ingress.k8s.io/path-regex: "true")',
