@@ -53,6 +53,7 @@ class HostEntry:
         form: Names its targets, where the list of Pangolin does not show all of them; else empty.
         access: What pic has set of access as code.
         tenants: The namespaces with routes for it, if it leads through a Gateway.
+        moved_from: The namespace that it has moved from, as long as that one still asks for it.
     """
 
     host: str
@@ -69,6 +70,7 @@ class HostEntry:
     form: str = ""
     access: Access = NO_ACCESS
     tenants: tuple[str, ...] = ()
+    moved_from: str = ""
 
     @property
     def has_login(self) -> bool:

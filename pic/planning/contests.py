@@ -50,10 +50,17 @@ def settle(
         known = entry and (entry.namespace in incumbents or not inventory.ours_for(host))
         first = entry.namespace if entry and known else ""
         offers = list(handover.offers(entry, contenders, memory)) if entry and known else []
+        left = entry.moved_from if entry else ""
+        advice = {it.namespace: it.advice for it in offers}
         if taken := next((it for it in offers if it.digest in given), None):
+            notices.trail.handovers[host] = taken.digest
+            notices.trail.moved_from[host] = first
             yield _hand_over(contenders, incumbents, taken, notices)
-        else:
-            yield _decide(contenders, incumbents, first, offers, notices)
+            continue
+        if advice and any(claim.ingress.home == left for claim in contenders):
+            notices.trail.moved_from[host] = left
+            advice[left] = handover.FINISH
+        yield _decide(contenders, incumbents, first, advice, notices)
 
 
 def _refuse_unseen(claims: Sequence[Claim], stack: str, notices: NoticeLog) -> None:
@@ -86,7 +93,8 @@ def _hand_over(
     notices: NoticeLog,
 ) -> Contest:
     winner = next(it.ingress for it in claims if it.ingress.home == offer.namespace)
-    message = f"{claims[0].host} goes to {winner.about.title}, because {offer.why}"
+    why = f"its move is acknowledged with {offer.digest}"
+    message = f"{claims[0].host} goes to {winner.about.title}, because {why}"
     for claim in claims:
         if claim.ingress.home != winner.home:
             _refuse(claim, message, notices)
@@ -97,7 +105,7 @@ def _decide(
     claims: Sequence[Claim],
     incumbents: Mapping[str, LiveResource],
     first: str,
-    offers: Sequence[Offer],
+    advice: Mapping[str, str],
     notices: NoticeLog,
 ) -> Contest:
     """Give the host to the oldest claim of an incumbent's namespace, else to the oldest of all.
@@ -108,7 +116,7 @@ def _decide(
         claims: All claims, the oldest first.
         incumbents: Our live objects for the host, by their namespace.
         first: The namespace that has the host by the register; empty for none.
-        offers: The moves that an acknowledgement would let through.
+        advice: What the claims of a namespace that loses can do, by namespace.
         notices: Gets a notice for each claim that loses.
     """
 
@@ -130,7 +138,7 @@ def _decide(
     if not owns(ranked[0]) and winner.age > min(claim.ingress.age for claim in claims):
         why = "the older Ingress is being deleted"
     message = f"{claims[0].host} goes to {winner.about.title}, because {why}"
-    advised = {it.namespace: f"{message}. {it.advice}" for it in offers}
+    advised = {namespace: f"{message}. {step}" for namespace, step in advice.items()}
     for claim in claims:
         if claim.ingress.home != winner.home:
             _refuse(claim, advised.get(claim.ingress.home, message), notices)

@@ -137,7 +137,17 @@ def unasked(resource: Resource, ingresses: Mapping[Key, Ingress], names_: Collec
     """
     keys = [owner.about.key for owner in resource.owners]
     asking = [ingresses[key] for key in keys if key in ingresses]
-    return join(_says(ingress, name) for name in sorted(names_, reverse=True) for ingress in asking)
+    said = join(_says(ingress, name) for name in sorted(names_, reverse=True) for ingress in asking)
+    # pic does not remember whether a route or its Gateway had asked, so it names both.
+    parents = {
+        str(parent): None
+        for source in asking
+        if source.route
+        and any(f"{annotations.PREFIX}{name}" not in source.annotations for name in names_)
+        for parent in source.route.parents
+    }
+    inherited = f", and inherits none from {', '.join(parents)}" if parents else ""
+    return Why(f"{said.text}{inherited}", said.origin)
 
 
 def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:

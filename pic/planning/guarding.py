@@ -1,6 +1,7 @@
 """Judges a plan: what needs an acknowledgement is held, and all the rest goes through."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
 from datetime import datetime
 
 from pic.core.held import Held, Verdict, digest_of_all
@@ -8,7 +9,7 @@ from pic.core.model import KIND, Plan, Record, Resource, record_id
 from pic.core.notices import Notice, Reason, Ref
 from pic.core.register import GoneBy, moment, timestamp
 from pic.planning import changes as comparing
-from pic.planning import guarding_crd, handover, holds, known, record_holds, removals
+from pic.planning import guarding_crd, holds, known, record_holds, removals
 from pic.planning.holds import Candidate, HostGuard
 from pic.planning.inventory import Inventory
 from pic.planning.live_form import live_form
@@ -26,7 +27,7 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
     inventory = Inventory(request.snapshot.live, request.memory)
     resources = {resource.host: resource for resource in plan.resources}
     records = {record_id(record): record for record in plan.records}
-    taken = handover.taken(notices.trail, request.settings.acknowledge)
+    taken = notices.trail.handovers
     resources |= _unmoved(taken, resources, inventory, notices)
     hosts = HostGuard(request, inventory, resources, trail=notices.trail)
     entries = RecordGuard(request, records, notices.trail)
@@ -48,7 +49,7 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
         notices.put(_notice(candidate))
     used = {it.held.host for it in candidates if it.held.digest in acknowledged}
     registrar = _registrar(request, inventory, {it.held.host for it in waiting}, used)
-    register = registrar.register(
+    register = replace(registrar, moved_from=notices.trail.moved_from).register(
         resources,
         _registered(request, records),
         {**hosts.removal_reasons, **_released(candidates, acknowledged)},

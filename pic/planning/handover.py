@@ -7,16 +7,15 @@ changes nothing and lets no run end with 8, and a tenant gains nothing by it (do
 from collections.abc import Iterator, Sequence
 
 from pic.core.frozen import frozen
-from pic.core.held import DIGEST_LENGTH, Verdict, digest_of
-from pic.core.notices import Reason
+from pic.core.held import Verdict, digest_of
 from pic.core.register import HostEntry
 from pic.planning import access_merge
 from pic.planning.claims import Claim
 from pic.planning.memory import Memory
-from pic.planning.trail import Trail
 
 LOGIN, BLOCK = "login", "access block"
-_ACKNOWLEDGED = "its move is acknowledged with "
+# In place of an offer to move it back, which would read like a change that waits.
+FINISH = "It has moved there from this namespace: remove the host here to finish the move"
 
 
 @frozen
@@ -40,11 +39,6 @@ class Offer:
             f"To move it {self.change}, the platform team runs pic up --acknowledge {self.digest}"
         )
 
-    @property
-    def why(self) -> str:
-        """Why the other claims lose once it is taken; `taken` finds it by this."""
-        return f"{_ACKNOWLEDGED}{self.digest}"
-
 
 def offers(entry: HostEntry, claims: Sequence[Claim], memory: Memory) -> Iterator[Offer]:
     """Yield an offer for each other namespace whose claims can be read, the oldest first."""
@@ -61,18 +55,6 @@ def offers(entry: HostEntry, claims: Sequence[Claim], memory: Memory) -> Iterato
             change = f"from {old} to {home} ({_asked(usable)})"
             digest = digest_of(*stack, entry.host, Verdict.MOVED, change, entry.serial, entry.since)
             yield Offer(home, change, digest)
-
-
-def taken(trail: Trail, acknowledge: str) -> dict[str, str]:
-    """Return the digests of the offers that a plan has taken, by host."""
-    # Other refusals quote what a tenant wrote, so their words prove nothing.
-    endings = tuple(f"{_ACKNOWLEDGED}{digest}" for digest in acknowledge.split(",") if digest)
-    return {
-        host: stop.message[-DIGEST_LENGTH:]
-        for stops in trail.refused.values()
-        for host, stop in stops.items()
-        if stop.reason is Reason.HOST_CONFLICT and stop.message.endswith(endings)
-    }
 
 
 def protection(*, login: bool, block: bool) -> str:

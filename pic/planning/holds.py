@@ -18,7 +18,7 @@ from pic.core.held import Held, Verdict, digest_of
 from pic.core.ingress import Ingress
 from pic.core.model import LiveResource, Resource, Target
 from pic.core.register import GoneBy, HostEntry
-from pic.planning import annotations, departures, guarding_reasons, handover, removals, weakening
+from pic.planning import annotations, departures, handover, removals, weakening
 from pic.planning.annotations import Switch
 from pic.planning.handover import BLOCK, LOGIN
 from pic.planning.inventory import Inventory
@@ -168,8 +168,8 @@ class HostGuard:
             lost = entry and _lost_protection(entry, objects, resource)
             if entry and lost:
                 names_ = [_ANNOTATIONS[it] for it in (LOGIN, BLOCK) if it in lost]
-                why = guarding_reasons.unasked(resource, self._by_key, names_)
-                reason = f"no Ingress asks for its {lost} any more{why}"
+                why = departures.unasked(resource, self._by_key, names_).text
+                reason = f"no Ingress asks for its {lost} any more{why and ': '}{why}"
                 reason = departures.of_login(reason, entry, live) if LOGIN in lost else reason
                 change = (lost, _protection(resource))
                 yield self._candidate(Verdict.WEAKENED, entry, change, reason, (live, resource))

@@ -6,7 +6,7 @@ counts it (`pic.planning.removals`).
 """
 
 from collections.abc import Collection, Iterator, Mapping
-from dataclasses import replace
+from dataclasses import field, replace
 from typing import TypeVar
 
 from pic.core.frozen import frozen
@@ -45,6 +45,7 @@ class Registrar:
         keeps_protection: Whether to remember logins and blocks, since the CRD cannot keep them.
         known: What to remember of the organisation in Pangolin.
         pihole: The URL of the Pi-hole that this run has read; empty if it has read none.
+        moved_from: As in `Trail`.
     """
 
     memory: Memory
@@ -58,6 +59,7 @@ class Registrar:
     keeps_protection: bool = False
     known: Known | None = None
     pihole: str = ""
+    moved_from: Mapping[str, str] = field(default_factory=dict)
 
     def register(
         self,
@@ -100,6 +102,7 @@ class Registrar:
             http = [resource.spec.http, *(live.spec.http for live in lives)]
             had = self.memory.entry(host) if self.keeps_protection else None
             had = had if had and had.namespace == resource.namespace else None
+            left = self.moved_from.get(host, "")
             yield (
                 host,
                 HostEntry(
@@ -115,6 +118,8 @@ class Registrar:
                     form=self._form(resource) if self.settings.publishes else "",
                     access=resource.spec.access.kept,
                     tenants=resource.tenants or (old.tenants if old else ()),
+                    # A move may fail, and then the host stays.
+                    moved_from="" if left == resource.namespace else left,
                 ),
             )
 

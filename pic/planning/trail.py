@@ -57,6 +57,8 @@ class Trail:
         departures: Why live objects of ours are not planned, by namespace and name, and DNS
             records, by host and family.
         weakenings: Which Ingresses no longer ask for the protection of a host.
+        handovers: The digest of each acknowledged move that both namespaces ask for, by host.
+        moved_from: The namespace that lost a host by such a move and still asks for it, by host.
     """
 
     def __init__(self) -> None:
@@ -65,6 +67,8 @@ class Trail:
         self.refused_records: dict[Key, dict[str, Stop]] = defaultdict(dict)
         self.departures: dict[Key, Why] = {}
         self.weakenings: dict[str, Why] = {}
+        self.handovers: dict[str, str] = {}
+        self.moved_from: dict[str, str] = {}
         self._stops: dict[str, tuple[Stop, Collection[Claim]]] = {}
 
     def refuse(self, ingress: Ingress, host: str, problem: "Problem") -> None:

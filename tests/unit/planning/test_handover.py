@@ -7,9 +7,6 @@ import pytest
 from pic.core.held import DIGEST_LENGTH
 from pic.core.ingress import Rule
 from pic.core.notices import Reason
-from pic.planning import handover
-from pic.planning.notice_log import Problem
-from pic.planning.trail import Trail
 from pic.settings.parse import Tenants
 from tests.support.memories import entry
 from tests.support.tenants import cluster, ingress, live, places, plan, settled
@@ -53,7 +50,8 @@ def test_the_digest_moves_the_host_in_one_run_and_only_to_its_namespace(new, ten
 def test_the_host_stays_where_it_went_and_the_digest_counts_once():
     settings = settled(acknowledge=offered(world(NEW)))
     moved = plan(world(NEW), settings).register
-    after = cluster([OLD, NEW], [live(A, "store", sso=True)], moved)
+    lives = [live(A, "store", sso=True)]
+    after = cluster([OLD, NEW], lives, plan(cluster([NEW], lives, moved)).register)
     back = plan(after, settled(acknowledge=offered(after, "prod"))).register
 
     assert (places(plan(after)), plan(after).held) == ({A: "store"}, ())
@@ -73,11 +71,13 @@ def test_a_claim_that_has_changed_since_leaves_the_host_as_it_is(changed):
     assert Reason.ACKNOWLEDGEMENT_UNUSED in {it.reason for it in planned.notices}
 
 
-@pytest.mark.parametrize(
-    ("reason", "given"), [(Reason.INVALID_ANNOTATION, "a" * 16), (Reason.HOST_CONFLICT, "")]
-)
-def test_the_words_of_an_acknowledgement_alone_are_none(reason, given):
-    trail = Trail()
-    trail.refuse(NEW, A, Problem(reason, handover.Offer("store", "", "a" * 16).why))
+def test_the_old_ingress_is_told_to_give_the_host_up_and_gets_no_digest():
+    moved = plan(world(NEW), settled(acknowledge=offered(world(NEW)))).register
 
-    assert handover.taken(trail, given) == {}
+    after = plan(cluster([OLD, NEW], [live(A, "store", sso=True)], moved))
+
+    assert (places(after), after.held, after.register) == ({A: "store"}, (), moved)
+    assert [it.message for it in after.notices] == [
+        f"{A} goes to Ingress store/web, because its namespace already has it. It has moved there"
+        " from this namespace: remove the host here to finish the move"
+    ]
