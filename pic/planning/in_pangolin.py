@@ -31,11 +31,11 @@ def uncovered(contest: Contest, head: Claim) -> Problem | None:
     return Problem(Reason.DOMAIN_NOT_VERIFIED, message, contest.host)
 
 
-def taken(host: str, other: LiveResource, kind: OwnerKind) -> Problem:
+def taken(host: str, other: LiveResource, kind: OwnerKind, way_out: str = "") -> Problem:
     """Return that a resource in Pangolin has a host, which this stack did not make."""
     message = (
         f"the resource {other.spec.name!r} ({other.name}) of Pangolin already exposes {host}, and"
-        f" {_WAYS_OUT.get(kind, _WAY_OUT)}"
+        f" {way_out or _WAYS_OUT.get(kind, _WAY_OUT)}"
     )
     return Problem(Reason.HOST_CONFLICT, message, host)
 

@@ -29,6 +29,7 @@ class Inventory:
         self._predecessors: dict[str, list[LiveResource]] = defaultdict(list)
         self._foreign: dict[str, list[LiveResource]] = defaultdict(list)
         self._stacks: dict[tuple[str, str], str] = {}
+        self._earlier_names: dict[tuple[str, str], str] = {}
         self._going: dict[str, list[LiveResource]] = defaultdict(list)
         for resource in sorted(live, key=lambda resource: resource.key):
             kind = memory.kind_of(resource)
@@ -51,6 +52,8 @@ class Inventory:
         else:
             self._foreign[live.host].append(live)
             self._stacks[live.key] = _stack(live, self._memory.ownership.stack)
+            if kind is OwnerKind.OTHER_STACK:
+                self._earlier_names[live.key] = self._memory.earlier_name(live)
 
     def _add_owners(self, live: LiveResource) -> None:
         if not live.host:
@@ -128,6 +131,10 @@ class Inventory:
     def stack_of(self, key: tuple[str, str]) -> str:
         """Return how a message names the stack of a foreign object, as far as its labels tell."""
         return self._stacks.get(key) or "another stack"
+
+    def earlier_name(self, key: tuple[str, str]) -> str:
+        """Return the name of the stack of a foreign object, if ours may have had that name."""
+        return self._earlier_names.get(key, "")
 
     def predecessors_for(self, host: str) -> list[LiveResource]:
         """Return the objects of the predecessor for a host."""

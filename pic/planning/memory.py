@@ -40,6 +40,7 @@ class Memory:
         earlier_keys: Those of the stack in `pic:adoptFrom`; None if it has no register.
         now: The time of the API server; empty if it is unknown.
         unseen: The stack of each host that another one exposes outside of `pic:namespaces`.
+        same_id: The stack of each host in the register of another stack that has our id.
     """
 
     ownership: Ownership
@@ -51,6 +52,7 @@ class Memory:
     earlier_keys: frozenset[tuple[str, str]] | None = None
     now: str = ""
     unseen: Mapping[str, str] = field(default_factory=dict)
+    same_id: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def other_stack_id(self) -> str:
@@ -65,6 +67,17 @@ class Memory:
         if entry and entry.gone and expired(entry.gone, self.now, self.limits.move_after):
             return None
         return entry
+
+    def earlier_name(self, live: LiveResource) -> str:
+        """Return the name of the stack of a foreign object, if ours may be that one, renamed."""
+        ours = self.ownership
+        label = self.same_id.get(live.host, "")
+        if ours.stack_id and live.labels.get(names.STACK_ID_LABEL) == ours.stack_id:
+            label = live.labels.get(names.STACK_LABEL, "")
+        # A stack that remembers the host is the earlier one itself, and was replaced.
+        if label == ours.stack or live.host in self.stored.hosts:
+            return ""
+        return label.partition(".")[2]
 
     def record(self, record: str) -> RecordEntry | None:
         """Return the entry of a DNS record, as `entry` does for a host."""
@@ -116,7 +129,19 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
         earlier_keys=frozenset(entry.key for entry in earlier.hosts.values()) if earlier else None,
         now=timestamp(moment(snapshot.now)) if snapshot.now else "",
         unseen=_unseen(registers or {}, ownership, settings),
+        same_id=_same_id(registers or {}, ownership),
     )
+
+
+def _same_id(registers: Mapping[str, Register], ownership: Ownership) -> dict[str, str]:
+    return {
+        host: stack
+        for stack in sorted(registers.keys() - {ownership.stack})
+        if ownership.stack_id
+        and any(it.stack_id == ownership.stack_id for it in registers[stack].buckets.values())
+        for host, entry in registers[stack].hosts.items()
+        if not entry.gone
+    }
 
 
 def _unseen(

@@ -202,7 +202,7 @@ class Merger:
         other = self.inventory.blocking(contest.host, contest.live)
         if other is not None and other.published:
             kind = self.inventory.owner_kinds[other.key]
-            return in_pangolin.taken(contest.host, other, kind)
+            return in_pangolin.taken(contest.host, other, kind, self._renamed(other.key))
         if other is not None:
             return self._taken(f"already exposes {contest.host}", other.key, contest.host)
         key = (head.ingress.home, name)
@@ -214,11 +214,20 @@ class Merger:
     def _taken(self, what: str, key: tuple[str, str], host: str) -> Problem:
         kind = self.inventory.owner_kinds[key]
         way_out = _WAYS_OUT.get(kind, "pic did not make it: delete it, or use another host")
-        way_out = way_out.format(self.inventory.stack_of(key))
+        way_out = self._renamed(key) or way_out.format(self.inventory.stack_of(key))
         if kind is OwnerKind.PREDECESSOR and self.inventory.adopt:
             way_out = "the Go controller made it for another Ingress: remove the host there"
         message = f"PangolinResource {'/'.join(key)} {what}, and {way_out}"
         return Problem(Reason.HOST_CONFLICT, message, host)
+
+    def _renamed(self, key: tuple[str, str]) -> str:
+        """Return the way out if an object may be of this stack by its old name; else nothing."""
+        name = self.inventory.earlier_name(key)
+        return name and (
+            f"it belongs to stack {name}, which has the id of this one: if this stack was renamed"
+            f" or replaces it, set pic:adoptFrom to {name} (docs/moving-a-stack.md); if not, remove"
+            " the host there"
+        )
 
     def _unverified(self, contest: Contest, head: Claim) -> Problem | None:
         if self.settings.publishes:

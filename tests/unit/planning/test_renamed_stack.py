@@ -1,0 +1,44 @@
+"""Tests that a plan of a renamed stack names the way to its hosts."""
+
+from dataclasses import replace
+
+import pytest
+
+from pic.core.names import STACK_LABEL
+from pic.core.notices import Reason
+from tests.support.memories import entry, register
+from tests.support.tenants import STACK, cluster, ingress, live, plan
+
+A, OLD = "a.example.com", "pic.old"
+WAY = "set pic:adoptFrom to old "
+
+
+def of_old(**fields):
+    made = live(A, **fields)
+    return replace(made, labels={**made.labels, STACK_LABEL: OLD})
+
+
+def conflict(made, **registers):
+    snapshot = replace(cluster([ingress(A)], [made]), registers=registers)
+    [notice] = [it for it in plan(snapshot).notices if it.reason is Reason.HOST_CONFLICT]
+    return notice.message
+
+
+def test_an_object_with_our_id_and_another_name_leads_to_the_setting():
+    assert WAY in conflict(of_old())
+
+
+def test_in_pangolin_the_register_tells_the_earlier_name():
+    row = replace(live(A), labels={STACK_LABEL: "pic-0123-a"}, published=7)
+
+    assert WAY in conflict(row, **{OLD: register([entry(A)])})
+    assert "adoptFrom" not in conflict(row)
+
+
+@pytest.mark.parametrize(
+    ("made", "registers"),
+    [(of_old(stack_id="0b0b0b0b"), {}), (of_old(), {STACK: register([entry(A)])})],
+    ids=["another stack", "the stack that was replaced"],
+)
+def test_no_other_stack_is_advised_to_take_the_host(made, registers):
+    assert conflict(made, **registers).endswith("stack pic.old: remove the host there")
