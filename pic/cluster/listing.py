@@ -25,6 +25,7 @@ from pic.cluster.connection import (
 from pic.core import names
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
+from pic.core.ingress import UNLISTED
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.core.operator_objects import Schema
 from pic.settings.kinds import (
@@ -167,6 +168,8 @@ def read_objects_of_operator(transport: Transport, settings: Settings) -> dict[s
 def read_policies(transport: Transport, settings: Settings) -> dict[str, list[Raw]]:
     """Return the SecurityPolicies by their kind, as far as pic may read them.
 
+    If the cluster has the kind and pic may not list it, one more object stands for the unread ones.
+
     Raises:
         ClusterError: They could not be read completely.
     """
@@ -174,11 +177,25 @@ def read_policies(transport: Transport, settings: Settings) -> dict[str, list[Ra
     if not kind.needed(settings):
         return {}
     found: list[Raw] = []
+    forbidden = False
     for namespace in kind.namespaces(settings):
-        # RBAC also forbids a kind that the cluster does not have, and most clusters have none.
-        with suppress(ForbiddenError):
+        try:
             found += list_objects(transport, Listing(kind, namespace))
+        except ForbiddenError:
+            forbidden = True
+    # RBAC also forbids a kind that the cluster does not have, and most clusters have none.
+    if forbidden and _is_served(transport, kind):
+        found.append({"metadata": {"name": UNLISTED}})
     return {POLICY: found}
+
+
+def _is_served(transport: Transport, kind: Kind) -> bool:
+    """Say whether discovery, which every account may read, shows a kind."""
+    with suppress(StatusError):
+        match transport.get(kind.path):
+            case {"resources": list() as served}:
+                return any(isinstance(it, dict) and it.get("name") == kind.plural for it in served)
+    return False
 
 
 def read_cluster_id(transport: Transport, settings: Settings) -> str:

@@ -19,6 +19,9 @@ if TYPE_CHECKING:
 
 # Kubernetes first deletes every object that names an object with this finalizer as its owner.
 FOREGROUND = "foregroundDeletion"
+# The name of an object that stands for those that pic may not list, also in a snapshot file. No
+# object of Kubernetes has such a name, so it counts as unreadable.
+UNLISTED = "*"
 
 
 @frozen

@@ -72,6 +72,7 @@ class Reason(StrEnum):
     PATH_PATTERN = "PathPattern"
     PATH_TOO_LONG = "PathTooLong"
     PIHOLE_UNREADABLE = "PiholeUnreadable"
+    POLICIES_UNREAD = "PoliciesUnread"
     PROTECTION_UNSUPPORTED = "ProtectionUnsupported"
     RECORD_CONFLICT = "RecordConflict"
     RECORD_EXISTS = "RecordExists"
@@ -117,6 +118,7 @@ NORMAL = frozenset(
         Reason.NAMESPACE_ASSUMED,
         Reason.NOT_IN_FILES,
         Reason.PATH_PATTERN,
+        Reason.POLICIES_UNREAD,
         Reason.RECORD_EXISTS,
         Reason.RECORD_TAKEN_OVER,
         Reason.REGISTER_BEGUN,

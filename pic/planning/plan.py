@@ -10,7 +10,15 @@ from dataclasses import replace
 from pic.core.model import Plan
 from pic.core.notices import Notice, Reason, Ref
 from pic.core.sources import Source
-from pic.planning import accounting, edits, file_notices, gaps, guarding, register_notices
+from pic.planning import (
+    accounting,
+    edits,
+    file_notices,
+    gaps,
+    guarding,
+    register_notices,
+    unreadable,
+)
 from pic.planning.notice_log import NoticeLog
 from pic.planning.request import Planner, PlanRequest
 from pic.planning.trail import FullTrail, Trail
@@ -27,9 +35,6 @@ def build(request: PlanRequest, planners: Iterable[Planner], trail: Trail | None
         trail: Gets the decisions. Only with a `FullTrail` does the plan account for every Ingress.
     """
     notices = NoticeLog(trail)
-    for unreadable in request.snapshot.unreadable:
-        about = Ref(unreadable.kind, unreadable.namespace, unreadable.name)
-        notices.put(Notice(Reason.INVALID_OBJECT, about, unreadable.problem))
     for namespace in request.snapshot.namespaces or ():
         if not namespace.exists:
             about = Ref("Namespace", "", namespace.name)
@@ -42,6 +47,8 @@ def build(request: PlanRequest, planners: Iterable[Planner], trail: Trail | None
         resources=tuple(resource for part in parts for resource in part.resources),
         records=tuple(record for part in parts for record in part.records),
     )
+    for notice in unreadable.notices(request, plan):
+        notices.put(notice)
     if request.memory.ownership.stack:
         plan = guarding.judge(request, plan, notices)
         register_notices.add(request, notices)

@@ -64,7 +64,7 @@ class TargetReading:
         )
 
 
-Version = tuple[int, TargetReading, tuple[bytes, ...] | None]
+Version = tuple[int, TargetReading, tuple[bytes, ...] | None, Mapping[str, list[bytes]]]
 """The changes of the store so far, the records, and the namespaces."""
 
 
@@ -144,8 +144,7 @@ class Evaluator:
             if evaluation.verdict.in_sync:
                 return evaluation, None
         self._register = listing.read_register(self.transport, self.config.settings)
-        policies = listing.read_policies(self.transport, self.config.settings)
-        objects = {**raw.objects, **self._register, **self._of_operator, **policies}
+        objects = {**raw.objects, **self._register, **self._of_operator}
         raw = replace(raw, objects=objects, now=self.transport.now())
         closer = Closer(self.environment, self.timeouts)
         situation = plan_raw(self.config, self.transport, raw, closer)
@@ -160,14 +159,17 @@ class Evaluator:
         namespaces = self._read_namespaces()
         if namespaces is not None:
             objects = {**objects, NAMESPACE: UnpackedObjects(namespaces)}
+        # No follower watches them, since roles grant at most `list`, and most clusters have none.
+        listed = listing.read_policies(self.transport, self.config.settings)
+        policies = {kind: sorted(pack(kind, it) for it in listed[kind]) for kind in listed}
         # The register of the last plan says what a target need not read again.
-        known = {**objects, **self._register}
+        known = {**objects, **listed, **self._register}
         raw = RawSnapshot(known, *(self._cluster or ("", Schema())), now=self.transport.now())
         if read_targets:
             settings = self.config.settings
             raw = reading.read_targets(raw, settings, self.environment, self.timeouts)
             self._reading = TargetReading.of(raw)
-        version = change_count, self._reading, namespaces
+        version = change_count, self._reading, namespaces, policies
         return self._reading.added_to(raw), version
 
     @property

@@ -6,6 +6,11 @@ from pic.core.advice.model import Advice, Fate
 from pic.core.notices import Reason
 
 ADVICE: Mapping[Reason, Advice] = {
+    Reason.POLICIES_UNREAD: Advice(
+        "The cluster serves SecurityPolicies, but pic may not list them. So it cannot tell whether "
+        "one protects a route that it exposes.",
+        "Grant list on securitypolicies.gateway.envoyproxy.io, as the current roles of pic do.",
+    ),
     Reason.REF_NOT_PERMITTED: Advice(
         "A rule of the route uses a Service of another namespace, and no ReferenceGrant allows it.",
         "Create a ReferenceGrant in the namespace of the Service, or remove the rule.",

@@ -2,18 +2,23 @@
 
 import pytest
 
+from dev.gateway_api.objects import gateway, route, rule
 from pic.cluster import listing
 from pic.core.errors import ClusterError
 from pic.settings.parse import parse
 from tests.support.api import Answer, serving
+from tests.support.routes import EXPOSED, THROUGH, World
 
 PATH = "/apis/gateway.envoyproxy.io/v1alpha1/securitypolicies"
 SETTINGS, _ = parse({"sources": "httproute", "gateways": "*/*"}, {})
 POLICY = {"metadata": {"namespace": "apps", "name": "guard"}, "spec": {}}
 
 
-def read(answer, tmp_path):
+def read(answer, tmp_path, *served):
     with serving() as api:
+        if served:
+            resources = [{"name": name} for name in served]
+            api.set_answers(PATH.rpartition("/")[0], Answer({"resources": resources}))
         api.set_answers(PATH, answer)
         transport = listing.connect(SETTINGS, {"KUBECONFIG": api.kubeconfig(tmp_path / "config")})
         return listing.read_policies(transport, SETTINGS)["SecurityPolicy"]
@@ -26,8 +31,31 @@ def test_a_policy_is_read(tmp_path):
 
 
 @pytest.mark.parametrize("status", [403, 404])
-def test_a_cluster_without_the_kind_or_the_permission_has_none(status, tmp_path):
+def test_a_cluster_without_the_kind_has_none(status, tmp_path):
     assert read(Answer({"kind": "Status", "message": "no"}, status), tmp_path) == []
+
+
+@pytest.mark.parametrize(
+    ("served", "settings", "routes", "count"),
+    [
+        ("securitypolicies", {}, [route(), route(rule(), key="apps/other")], 1),
+        ("backends", {}, [route()], 0),
+        ("securitypolicies", {}, [], 0),
+        ("securitypolicies", {"gateways": [THROUGH]}, [route()], 0),
+        ("securitypolicies", {"foreignProtection": "ignore"}, [route()], 0),
+    ],
+)
+def test_forbidden_policies_get_one_remark_where_they_matter(
+    served, settings, routes, count, tmp_path
+):
+    unread = read(Answer({"kind": "Status", "message": "no"}, 403), tmp_path, served)
+    world = World(**settings)
+
+    hosts = world.see(gateway(), *routes, *({**it, "kind": "SecurityPolicy"} for it in unread))
+
+    told = [it for it in world.plan.notices if it.about.kind == "SecurityPolicy"]
+    assert hosts == (EXPOSED if routes else {})
+    assert [(it.reason, it.level) for it in told] == [("PoliciesUnread", "Normal")] * count
 
 
 def test_another_answer_is_an_error(tmp_path):
