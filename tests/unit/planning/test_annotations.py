@@ -137,7 +137,7 @@ def test_a_long_value_is_cut_in_the_message() -> None:
 
 
 def test_an_unknown_annotation_is_reported_with_the_nearest_name() -> None:
-    assert read({f"{PREFIX}subdomains": "x", f"{PREFIX}Enabled": "x"}).problems == (
+    assert read({f"{PREFIX}subdomains": "x", f"{PREFIX}Enabled": "on"}).problems == (
         Problem(
             Reason.UNKNOWN_ANNOTATION,
             f"{PREFIX}Enabled is not a known annotation; did you mean {PREFIX}enabled?",
