@@ -179,6 +179,11 @@ class LiveResource:
     unread: str = ""
 
     @property
+    def is_bare(self) -> bool:
+        """Whether it is in Pangolin without a target, so that the proxy has no route for it."""
+        return bool(self.published) and not self.spec.targets
+
+    @property
     def key(self) -> tuple[str, str]:
         """Namespace and name."""
         return self.namespace, self.name

@@ -148,6 +148,7 @@ def absent_hosts(plan: Plan, changes: Changes) -> dict[str, str]:
     named = {it.host for it in plan.records} - {it.host for it in plan.resources}
     missing = named - {it.host for it in plan.records if it.key not in new}
     missing |= {it.host for it in changes.created}
+    missing |= {it.resource.host for it in changes.updated if it.live.is_bare}
     failed = {name.partition("/")[0] for name in changes.failed}
     unknown = {} if changes.records.compared else dict.fromkeys(named, UNKNOWN)
     return {**{host: FAILED if host in failed else PLANNED for host in missing}, **unknown}

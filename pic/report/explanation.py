@@ -100,13 +100,15 @@ def _without_object(explained: Explanation) -> str:
         return "is unknown: Pi-hole was not read"
     if not explained.resource and any(it.change != CREATED for it in explained.records):
         return "is exposed"
-    return "is not exposed: its deployment failed" if explained.failure else "is not exposed yet"
+    if not explained.failure:
+        return "is not exposed yet"
+    return "is not exposed: its deployment failed" if explained.resource else "has no DNS record"
 
 
 def _live_access(explained: Explanation) -> str:
     """Return who can open a host now; empty without a live object."""
     live = explained.live
-    if live is None or explained.change == CREATED:
+    if live is None or live.is_bare or explained.change == CREATED:
         return ""
     return "unknown" if live.unread else access(live.spec).value
 

@@ -194,13 +194,16 @@ def render_changes(
 def render_review(review: Review, view: View = USUAL) -> str:
     """Return a review: its counts, a refusal, what is held, the changes, then the notices."""
     remarks = {it.resource.host: it.remark for it in review.openings if it.remark}
+    none = summary.no_changes(review)
+    if review.changes.held:
+        none = none.replace("no ", "no other ", 1)
     parts = [
         summary.counts(review),
         unread(review.changes.unread),
         _refusal(review) if review.refusals else "",
         render_held(review.changes.held, f"pic up --stack {review.stack} --acknowledge {{}}"),
         _held(review.held_records),
-        render_changes(review.changes, remarks, review.outside, summary.no_changes(review)),
+        render_changes(review.changes, remarks, review.outside, none),
         STILL_SERVED if review.changes.collected else "",
         sources(review.sources, view),
         _notices(review.notices, view),

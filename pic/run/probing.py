@@ -53,6 +53,7 @@ class Kind(StrEnum):
 # carried out by having no route.
 _EXPECTED: Mapping[str, frozenset[Kind]] = {
     Access.PUBLIC: frozenset({Kind.BACKEND}),
+    Access.RULES_ONLY: frozenset({Kind.BACKEND}),
     Access.LOGIN: frozenset({Kind.LOGIN}),
     Access.LOGIN_OR_RULE: frozenset({Kind.LOGIN}),
     Access.BLOCKED: frozenset({Kind.REFUSED, Kind.NOTHING}),

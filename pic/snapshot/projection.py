@@ -107,7 +107,7 @@ def _with_misplaced(inner: Projection) -> Projection:
             metadata = projected["metadata"]
             kept = metadata.get("annotations")
             others = kept if isinstance(kept, dict) else {}
-            metadata["annotations"] = {**others, **dict.fromkeys(guards, "true")}
+            metadata["annotations"] = {**others, **guards}
         return projected
 
     return project

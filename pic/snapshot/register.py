@@ -120,6 +120,7 @@ def _host(host: str, value: Raw) -> Iterator[HostEntry]:
         form=text(value.get("form")),
         access=access.from_json(mapping(value.get("access"), "access")),
         tenants=tuple(text(value.get("tenants")).split()),
+        moved_from=text(value.get("movedFrom")),
     )
 
 
@@ -189,6 +190,7 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         block=entry.block_access,
         form=entry.form,
         tenants=" ".join(entry.tenants),
+        movedFrom=entry.moved_from,
         access=access.as_json(entry.access),
         since=entry.since,
         serial=entry.serial,

@@ -23,3 +23,6 @@ def test_a_claim_changes_nothing_until_its_digest_moves_the_host(stage: Stage) -
     [www] = stage.objects(other)
     assert (moved.code, stage.objects(), www["spec"]["httpConfig"]["sso"]) == (0, [], True), moved
     assert (stage.pic("up").code, stage.objects(other)) == (0, [www])
+    after = stage.pic("diff")
+    said = " ".join((after.out + after.err).split())
+    assert ("remove the host here" in said, "--acknowledge" in said) == (True, False), after

@@ -54,6 +54,18 @@ def test_a_host_whose_login_is_rejected_is_public_and_failed_until_it_succeeds(s
         assert "Pangolin may still serve" in out
 
 
+def test_a_new_host_whose_target_pangolin_rejects_is_not_exposed(plane, tools):
+    with Pangolin() as pangolin, public_stage(plane, tools, pangolin) as public:
+        stage = public.stage
+        stage.ingress("web", "www")
+        body = {"success": False, "error": True, "message": "not today", "status": 400}
+        pangolin.inject(Fault(method="PUT", path="/target", body=body, **REJECTION))
+
+        assert stage.pic("up").code == 6
+        assert " is not exposed: its deployment failed" in explained(stage, "www")
+        assert "1 host: 1 failed" in stage.pic("status").out
+
+
 def test_what_pangolin_rejects_is_failed_until_it_succeeds(plane, tools):
     wishes = {"www": "sso", "shop": "block-access"}
     with Pangolin() as pangolin, public_stage(plane, tools, pangolin) as public:

@@ -8,7 +8,7 @@ from dev.gateway_api.objects import gateway, route
 from pic.core.notices import Reason
 from pic.planning.annotations import HOLDS, PREFIX
 from pic.run import planning
-from pic.snapshot import assemble
+from pic.snapshot import assemble, projection
 from pic.snapshot.assemble import RawSnapshot
 from tests.support import api
 from tests.support.memories import entry
@@ -84,6 +84,7 @@ def test_a_slip_on_a_route_or_its_gateway_gives_no_host(fields):
 def test_enabled_on_a_namespace_holds_unless_it_is_true(value, held):
     body = api.ingress("web", NEW)
     metadata = {"name": body["metadata"]["namespace"], "annotations": {f"{PREFIX}enabled": value}}
-    raw = RawSnapshot({"Ingress": [body], "Namespace": [{"metadata": metadata}]})
+    namespace = projection.PROJECTIONS["Namespace"]({"metadata": metadata})
+    raw = RawSnapshot({"Ingress": [body], "Namespace": [namespace]})
 
     assert bool(assemble.snapshot(raw).ingresses[0].misplaced) is held
