@@ -195,6 +195,8 @@ def _is_served(transport: Transport, kind: Kind) -> bool:
         match transport.get(kind.path):
             case {"resources": list() as served}:
                 return any(isinstance(it, dict) and it.get("name") == kind.plural for it in served)
+            case _:
+                pass
     return False
 
 

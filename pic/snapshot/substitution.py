@@ -49,10 +49,10 @@ class Substitution:
                 continue
             # Flux fills in YAML that has lost its quotes. So `${PORT}` becomes a number, and people
             # write `${quote}${SSO}${quote}` to get a text.
-            value = parse_scalar(filled)
+            value, is_annotation = parse_scalar(filled), holder is annotations
             if text.startswith("${") and (quoted := _QUOTED.fullmatch(filled)):
                 holder[key] = quoted[1] or quoted[2] or ""
-            elif holder is annotations and isinstance(value, int | float):
+            elif is_annotation and isinstance(value, int | float):
                 holder[key] = Unquoted(filled)
             else:
                 is_number = section == "spec" and key in _NUMBERS and isinstance(value, int)
