@@ -6,6 +6,7 @@ import zipfile
 import zlib
 from collections.abc import Iterator, Mapping
 from datetime import datetime
+from functools import cached_property
 from pathlib import Path
 
 from pic.core.errors import ForgeError, SettingsError
@@ -18,14 +19,18 @@ from pic.forge.interface import (
     Act,
     Comment,
     PullRequest,
+    Report,
     variable,
 )
+
+_FAILED = frozenset({"failure", "timed_out", "startup_failure", "cancelled"})
 
 
 class GitHub:
     """The repository of the job."""
 
     def __init__(self, environment: Mapping[str, str]) -> None:
+        self.absence = ""
         self._environment = environment
         server = variable(environment, "GITHUB_API_URL")
         self._api = Client(
@@ -39,35 +44,67 @@ class GitHub:
 
     def snapshot(self, stack: str) -> bytes | None:
         """Return the file of a scheduled run: a pull request can start runs of other events."""
-        path = "actions/workflows/pic-snapshot.yml/runs"
+        self.absence = "Run this check again after the first scheduled snapshot."
+        run = self._scheduled(f"pic-snapshot-{stack}.yml") or self._scheduled("pic-snapshot.yml")
+        if run is None:
+            return None
+        content = self._artifact(run, f"pic-snapshot-{stack}", SNAPSHOT, LARGEST)
+        if content is None:
+            self.absence = (
+                "The last snapshot has expired, or its run wrote none for this stack. Look at the"
+                " snapshot workflow: GitHub turns off the schedules of a quiet public repository."
+            )
+        return content
+
+    def _scheduled(self, workflow: str) -> Json | None:
+        path = f"actions/workflows/{workflow}/runs"
         try:
-            runs = self._api.get(path, event="schedule", status="success")["workflow_runs"]
+            answer = self._api.get(path, event="schedule", status="success", per_page=1)
         except MissingError:
             return None
-        if not runs:
-            return None
-        return self._artifact(runs[0], f"pic-snapshot-{stack}", SNAPSHOT, LARGEST)
+        runs: list[Json] = answer["workflow_runs"]
+        return runs[0] if runs else None
 
-    def reports(self, stack: str) -> Iterator[tuple[PullRequest, bytes]]:
-        """Yield the report of the run that has ended, for the pull request that it planned."""
+    def share(self, stack: str, snapshot: bytes) -> str:  # noqa: ARG002 - the interface
+        """Do nothing: each review can read the artifact of the job."""
+        return ""
+
+    @cached_property
+    def _run(self) -> Json:
         event = json.loads(Path(variable(self._environment, "GITHUB_EVENT_PATH")).read_bytes())
-        run = event.get("workflow_run", {})
+        run: Json = event.get("workflow_run", {})
         if run.get("event") != "pull_request":
             raise SettingsError(["pic comment needs the event workflow_run of a pull request"])
-        report = self._artifact(run, f"pic-diff-{stack}", REPORT, LONGEST_REPORT)
+        return run
+
+    def reviewed(self) -> Iterator[PullRequest]:
+        """Yield the pull request of the run that has ended, unless it has a newer commit."""
+        run = self._run
+        # A fork that was deleted is null.
+        if not run["head_repository"]:
+            return
         head = f"{run['head_repository']['owner']['login']}:{run['head_branch']}"
         for pull in self._api.items("pulls", state="open", head=head):
-            if report and pull["head"]["sha"] == run["head_sha"]:
-                yield PullRequest(pull["number"], run["head_sha"]), report
+            if pull["head"]["sha"] == run["head_sha"]:
+                yield PullRequest(pull["number"], run["head_sha"])
+
+    def report(self, pull: PullRequest, stack: str) -> Report:
+        """Return what the run that has ended left."""
+        run = self._run
+        if pull.commit != run["head_sha"]:
+            return Report()
+        content = self._artifact(run, f"pic-diff-{stack}", REPORT, LONGEST_REPORT)
+        return Report(content or b"", run["html_url"] if run["conclusion"] in _FAILED else "")
 
     def _artifact(self, run: Json, name: str, file: str, limit: int) -> bytes | None:
         artifacts = self._api.get(f"actions/runs/{run['id']}/artifacts", name=name)["artifacts"]
-        if not artifacts:
+        if not artifacts or artifacts[0]["expired"]:
             return None
-        if artifacts[0]["expired"]:
-            raise ForgeError(f"the artifact {name} has expired: check the workflow that writes it")
-        path = f"actions/artifacts/{artifacts[0]['id']}/zip"
-        return _unpacked(self._api.send("GET", path, limit=limit), file, limit)
+        try:
+            path = f"actions/artifacts/{artifacts[0]['id']}/zip"
+            return _unpacked(self._api.send("GET", path, limit=limit), file, limit)
+        except MissingError:
+            return None
 
     def merged(self, since: datetime) -> Iterator[PullRequest]:
         """Yield what was merged into the branch of this job."""
@@ -121,7 +158,8 @@ def _unpacked(archive: bytes, name: str, limit: int) -> bytes:
     try:
         with zipfile.ZipFile(io.BytesIO(archive)) as files, files.open(name) as file:
             content = file.read(limit + 1)
-    except (zipfile.BadZipFile, zlib.error, KeyError) as error:
+    # An encrypted file and an unknown compression are RuntimeErrors.
+    except (zipfile.BadZipFile, zlib.error, KeyError, RuntimeError, EOFError) as error:
         raise ForgeError(f"the artifact has no readable {name}") from error
     if len(content) > limit:
         raise TooLargeError(f"{name} has more than {limit:,} bytes")

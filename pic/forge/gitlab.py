@@ -1,29 +1,34 @@
 """Implements `Forge` for a job of GitLab CI."""
 
 from collections.abc import Iterator, Mapping
-from datetime import datetime
+from datetime import UTC, datetime
 from functools import partial
-from urllib.parse import quote
+from itertools import islice
 
+from pic.forge.gitlab_snapshots import Snapshots
 from pic.forge.http import Client, Json, MissingError, TooLargeError
 from pic.forge.interface import (
     LABEL,
     LONGEST_REPORT,
     REPORT,
-    SNAPSHOT,
     Act,
     Comment,
     PullRequest,
+    Report,
     variable,
 )
 
 DEVELOPER = 30
+# How many of the newest pipelines of a merge request may be of its last commit.
+RECENT = 10
 
 
 class GitLab:
     """The project of the job."""
 
     def __init__(self, environment: Mapping[str, str]) -> None:
+        self.absence = ""
+        self._environment = environment
         self._variable = partial(variable, environment)
         self._server = self._variable("CI_API_V4_URL")
         self._project = f"projects/{self._variable('CI_PROJECT_ID')}"
@@ -39,40 +44,59 @@ class GitLab:
 
     def snapshot(self, stack: str) -> bytes | None:
         """Return the file of the target branch. This needs only the token of the job."""
-        api = Client(self._server, ("JOB-TOKEN", self._variable("CI_JOB_TOKEN")))
-        project = self._variable("CI_MERGE_REQUEST_PROJECT_ID")
-        ref = quote(self._variable("CI_MERGE_REQUEST_TARGET_BRANCH_NAME"), safe="")
-        path = f"projects/{project}/jobs/artifacts/{ref}/raw/{SNAPSHOT}?job=pic-snapshot-{stack}"
-        try:
-            return api.send("GET", path)
-        except MissingError:
-            return None
+        found = Snapshots(self._environment, stack).latest(datetime.now(UTC))
+        if isinstance(found, bytes):
+            return found
+        self.absence = found
+        return None
 
-    def reports(self, stack: str) -> Iterator[tuple[PullRequest, bytes]]:
-        """Yield the report of each open merge request into the default branch."""
+    def share(self, stack: str, snapshot: bytes) -> str:
+        """Put a snapshot into the package registry."""
+        return f"{Snapshots(self._environment, stack).share(snapshot)}\n"
+
+    def reviewed(self) -> Iterator[PullRequest]:
+        """Yield each open merge request into the default branch."""
         for request in self._listed(state="opened"):
-            if report := self._report(request["iid"], stack):
-                yield PullRequest(request["iid"], request["sha"]), report
+            yield PullRequest(request["iid"], request["sha"])
 
     def _listed(self, **query: str) -> Iterator[Json]:
         target = self._variable("CI_DEFAULT_BRANCH")
         return self._api.items(self._requests, target_branch=target, **query)
 
-    def _report(self, number: int, stack: str) -> bytes:
-        pipeline = next(self._api.items(f"{self._requests}/{number}/pipelines"), None)
-        # The pipeline of a fork runs in the fork, and its owner can write any artifact.
-        if pipeline is None or f"projects/{pipeline['project_id']}" != self._project:
-            return b""
-        jobs = self._api.items(f"{self._project}/pipelines/{pipeline['id']}/jobs")
-        job = next((job for job in jobs if job["name"] == f"pic-diff-{stack}"), None)
+    def report(self, pull: PullRequest, stack: str) -> Report:
+        """Return what the newest job for the commit left."""
+        job = next((job for job in self._jobs(pull) if job["name"] == f"pic-diff-{stack}"), None)
         if job is None:
-            return b""
+            return Report()
+        failed_run = job["web_url"] if job["status"] in {"failed", "canceled"} else ""
         path = f"{self._project}/jobs/{job['id']}/artifacts/{REPORT}"
         try:
-            return self._api.send("GET", path, limit=LONGEST_REPORT)
+            return Report(self._api.send("GET", path, limit=LONGEST_REPORT), failed_run)
         except (MissingError, TooLargeError):
-            # One merge request must not stop the comments of the others.
-            return b""
+            # A job that the guard failed had a report, and its comment outlasts the artifact.
+            expiry = job.get("artifacts_expire_at")
+            if expiry and datetime.fromisoformat(expiry) < datetime.now(UTC):
+                return Report()
+            return Report(b"", failed_run)
+
+    def _jobs(self, pull: PullRequest) -> Iterator[Json]:
+        # The list has the pipelines of all commits, and a push need not start one.
+        pipelines = self._api.items(f"{self._requests}/{pull.number}/pipelines")
+        for pipeline in islice(pipelines, RECENT):
+            # The pipeline of a fork runs in the fork, and its owner can write any artifact.
+            is_ours = f"projects/{pipeline['project_id']}" == self._project
+            if is_ours and self._is_for(pipeline, pull):
+                yield from self._api.items(f"{self._project}/pipelines/{pipeline['id']}/jobs")
+
+    def _is_for(self, pipeline: Json, pull: PullRequest) -> bool:
+        if pipeline["ref"] != f"refs/merge-requests/{pull.number}/merge":
+            return bool(pipeline["sha"] == pull.commit)
+        # A merged-results pipeline runs for a merge of the target branch and the source.
+        try:
+            merge = self._api.get(f"{self._project}/repository/commits/{pipeline['sha']}")
+        except MissingError:
+            return False
+        return bool(merge["parent_ids"][1:] == [pull.commit])
 
     def merged(self, since: datetime) -> Iterator[PullRequest]:
         """Yield what was merged into the default branch."""

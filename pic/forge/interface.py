@@ -22,6 +22,19 @@ class PullRequest:
 
 
 @frozen
+class Report:
+    """What the review of a commit left.
+
+    Attributes:
+        content: Its artifact, which the author may have forged; empty if there is none.
+        failed_run: The address of the run, if it failed.
+    """
+
+    content: bytes = b""
+    failed_run: str = ""
+
+
+@frozen
 class Act:
     """Who did something, and when."""
 
@@ -42,14 +55,23 @@ class Comment:
 class Forge(Protocol):
     """One repository. Each method raises ForgeError if the forge fails."""
 
+    # Why `snapshot` returned None, and what to do, as Markdown.
+    absence: str
+
     def bot(self) -> str:
         """Return the user that posts the reports."""
 
     def snapshot(self, stack: str) -> bytes | None:
-        """Return the latest snapshot of a trusted job; None before the first one."""
+        """Return the latest snapshot; None if there is none, it expired, or it is not for us."""
 
-    def reports(self, stack: str) -> Iterator[tuple[PullRequest, bytes]]:
-        """Yield open pull requests with their reports, which their authors may have forged."""
+    def share(self, stack: str, snapshot: bytes) -> str:
+        """Put a snapshot where reviews find it, and return lines for the log, also of a failure."""
+
+    def reviewed(self) -> Iterator[PullRequest]:
+        """Yield the open pull requests whose comments this job keeps up to date."""
+
+    def report(self, pull: PullRequest, stack: str) -> Report:
+        """Return the report of exactly the commit of this pull request."""
 
     def merged(self, since: datetime) -> Iterator[PullRequest]:
         """Yield what was merged into the branch of this job."""

@@ -8,6 +8,7 @@ of the author. A deployment accepts a row only if it computes the same row itsel
 import re
 
 from pic.core.held import Held
+from pic.forge import inert
 from pic.forge.interface import LABEL
 from pic.settings.stack_file import PROJECT
 
@@ -35,10 +36,37 @@ def comment(stack: str, commit: str, report: str) -> str:
     """Return the comment for a report."""
     matches = filter(None, map(_HELD.fullmatch, report.split("\n")))
     head = _table([match[1] + match[2] for match in matches][:MOST_ROWS])
-    text = "\n".join([_opening(stack, commit), *head, _END, report.removeprefix(marker(stack))])
-    if len(text) > LONGEST:
-        return f"{text[:LONGEST]}\n\n**Trimmed.** The artifact of the job has the whole report."
-    return text.strip()
+    lines = [_opening(stack, commit), *head, _END]
+    room = LONGEST - len("\n".join(lines))
+    # A cut within a line could open a piece of code, and its text would be markup.
+    for piece in inert.pieces(report.removeprefix(marker(stack))):
+        room -= len(piece.encode()) + 1
+        if room < 0:
+            lines.append("\n**Trimmed.** The artifact of the job has the whole report.")
+            break
+        lines.append(piece)
+    return "\n".join(lines).strip()
+
+
+def failure(stack: str, commit: str, run: str) -> str:
+    """Return the comment for a review that failed without a report."""
+    return (
+        f"{marker(stack)}**The review of stack `{stack}` failed** for commit {commit}, so there is"
+        f" no report and nothing to acknowledge. [The log of the run]({run}) says why."
+    )
+
+
+def outdated(stack: str, commit: str) -> str:
+    """Return what replaces the comment of an earlier commit while this one has no report."""
+    return (
+        f"{marker(stack)}**Stack `{stack}` has no report** for commit {commit}, so there is nothing"
+        " to acknowledge. If no review is running, start one."
+    )
+
+
+def is_about(text: str, stack: str, commit: str) -> bool:
+    """Say whether a comment is about this commit. Its first sentence is never the author's."""
+    return f" for commit {commit}" in text.removeprefix(marker(stack)).partition("\n")[0]
 
 
 def _table(rows: list[str]) -> list[str]:

@@ -3,12 +3,13 @@
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime, timedelta
 
-from pic.core.errors import SettingsError
+from pic.core.errors import ForgeError, SettingsError
 from pic.core.held import Held
 from pic.forge import offer
 from pic.forge.github import GitHub
 from pic.forge.gitlab import GitLab
-from pic.forge.interface import Comment, Forge, PullRequest
+from pic.forge.http import RateLimitError
+from pic.forge.interface import Comment, Forge, PullRequest, Report
 
 # The manifests of a merge may reach the cluster long after its own pipeline.
 VALID_FOR = timedelta(days=7)
@@ -28,20 +29,52 @@ def forge_of(environment: Mapping[str, str]) -> Forge:
 
 
 def post(forge: Forge, stack: str) -> Iterator[str]:
-    """Give each pull request one comment with its report, and yield what happened."""
-    for pull, report in forge.reports(stack):
-        yield f"#{pull.number}: {_post(forge, stack, pull, report.decode('utf-8', 'replace'))}"
+    """Give each pull request one comment with its report, and yield what happened.
+
+    Raises:
+        ForgeError: A pull request did not get its comment. The others did, short of a rate limit.
+    """
+    problems = []
+    for pull in forge.reviewed():
+        try:
+            if outcome := _post(forge, stack, pull):
+                yield f"#{pull.number}: {outcome}"
+        except RateLimitError:
+            # GitHub may ban a client that goes on.
+            raise
+        except ForgeError as error:
+            problems.append(f"#{pull.number}: {error}")
+    if problems:
+        raise ForgeError("; ".join(problems))
 
 
-def _post(forge: Forge, stack: str, pull: PullRequest, report: str) -> str:
-    if not report.startswith(offer.marker(stack)):
-        return "not posted: the artifact is not a report of this stack"
-    text = offer.comment(stack, pull.commit, report)
+def _post(forge: Forge, stack: str, pull: PullRequest) -> str:
+    try:
+        report = forge.report(pull, stack)
+    except RateLimitError:
+        raise
+    except ForgeError:
+        # An artifact that is broken on purpose must not keep the report of another commit.
+        _show(forge, stack, pull, Report())
+        raise
+    return _show(forge, stack, pull, report)
+
+
+def _show(forge: Forge, stack: str, pull: PullRequest, report: Report) -> str:
     earlier = _own(forge.comments(pull.number), forge.bot(), stack)
+    content = report.content.decode("utf-8", "replace")
+    if content.startswith(offer.marker(stack)):
+        text, remark = offer.comment(stack, pull.commit, content), ""
+    elif report.failed_run:
+        text, remark = offer.failure(stack, pull.commit, report.failed_run), ": the review failed"
+    elif earlier and not offer.is_about(earlier.text, stack, pull.commit):
+        text, remark = offer.outdated(stack, pull.commit), ": its last commit has no report"
+    else:
+        return "not posted: the artifact is not a report of this stack" if content else ""
     if earlier and earlier.text == text:
-        return "unchanged"
+        return f"unchanged{remark}"
     forge.write(pull.number, text, earlier)
-    return "edited" if earlier else "posted"
+    return f"{'edited' if earlier else 'posted'}{remark}"
 
 
 def _own(comments: Iterable[Comment], bot: str, stack: str) -> Comment | None:

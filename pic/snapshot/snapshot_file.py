@@ -7,7 +7,9 @@ an Ingress requests.
 """
 
 import json
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from datetime import datetime
 from pathlib import Path
 from typing import BinaryIO, NoReturn
 
@@ -123,6 +125,15 @@ def write(text: str, path: Path) -> None:
         path.write_text(text, encoding="ascii")
     except OSError as error:
         raise SettingsError([f"{path} cannot be written: {error.strerror}"]) from error
+
+
+def written_at(content: bytes) -> datetime | None:
+    """Return the time in the head of a file, without decoding all of it; None if it has none."""
+    match = re.search(rb'"now": "([0-9T:-]{19}Z)"', content[:1_000])
+    try:
+        return datetime.fromisoformat(match[1].decode()) if match else None
+    except ValueError:
+        return None
 
 
 def listing_names(settings: Settings) -> list[str]:

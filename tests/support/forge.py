@@ -2,6 +2,7 @@
 
 import io
 import json
+import re
 import subprocess
 import threading
 import zipfile
@@ -18,12 +19,35 @@ KINDS = ("github", "gitlab")
 BOT, WRITER, READER = "github-actions[bot]", "writer", "reader"
 READING, WRITING = "token-that-reads", "token-that-writes"
 HUB, LAB = "/repos/acme/apps", "/projects/1"
+RUN = "https://forge.example.com/runs/2"
 Json = dict[str, Any]
 
 
 @dataclass
+class Refusal:
+    """An error with headers and a message, for the next few requests."""
+
+    status: int
+    headers: dict[str, str] = field(default_factory=dict)
+    message: str = ""
+    times: int = 100
+
+
+@dataclass
 class FakeForge:
-    """Pull request 7. Each act takes one second of its own clock."""
+    """Pull request 7. Each act takes one second of its own clock.
+
+    Attributes:
+        planned: The commit of the last review, if it is not the head.
+        merge_commit: What a merged-results pipeline of GitLab runs for.
+        paid: On GitLab's free tier, the artifacts API answers each job token with 404.
+        searches: GitLab looks beyond the newest successful pipeline only from 18.10, if asked to.
+        newer_pipeline: Whether a successful pipeline without the snapshot job came after it.
+        member: Whether the user of the job is a Developer of the project.
+        maintainer: Only a Maintainer deletes files of packages.
+        packages: The copies of the snapshot in GitLab's generic package, by their ids.
+        commands: The quick actions that GitLab took from notes.
+    """
 
     kind: str
     event: Path
@@ -37,6 +61,19 @@ class FakeForge:
     labels: list[Json] = field(default_factory=list)
     files: dict[str, bytes] = field(default_factory=dict)
     overrides: dict[str, object] = field(default_factory=dict)
+    planned: str = ""
+    merge_commit: str = ""
+    failed: bool = False
+    expired: bool = False
+    paid: bool = False
+    searches: bool = True
+    newer_pipeline: bool = True
+    visibility: str = "private"
+    member: bool = True
+    maintainer: bool = True
+    packages: dict[int, bytes] = field(default_factory=dict)
+    commands: list[str] = field(default_factory=list)
+    refusal: Refusal | None = None
 
     def environment(self, token: str = WRITING) -> dict[str, str]:
         if self.kind == "gitlab":
@@ -48,9 +85,17 @@ class FakeForge:
                 "CI_MERGE_REQUEST_TARGET_BRANCH_NAME": "main",
                 "CI_DEFAULT_BRANCH": "main",
                 "CI_JOB_TOKEN": READING,
+                "CI_PROJECT_VISIBILITY": self.visibility,
                 **({"PIC_COMMENT_TOKEN": token} if token == WRITING else {}),
             }
-        run = {"id": 2, "event": "pull_request", "head_sha": self.commit, "head_branch": "a&b"}
+        run = {
+            "id": 2,
+            "event": "pull_request",
+            "head_sha": self.planned or self.commit,
+            "head_branch": "a&b",
+            "conclusion": "failure" if self.failed else "success",
+            "html_url": RUN,
+        }
         fork = {"head_repository": {"owner": {"login": "fork"}}}
         self.event.write_text(json.dumps({"workflow_run": {**run, **fork}}))
         return {
@@ -97,11 +142,25 @@ class FakeForge:
         runs = [{"id": 1}] if "snapshot.json" in self.files else []
         reports = [{"id": 2, "expired": False}] if "comment.md" in self.files else []
         scheduled = f"{HUB}/actions/workflows/pic-snapshot.yml/runs?event=schedule&status=success"
-        latest = f"{LAB}/jobs/artifacts/main/raw/snapshot.json"
+        planned = self.planned or self.commit
+        pipeline = {
+            "id": 2,
+            "project_id": 1,
+            "sha": self.merge_commit or planned,
+            "ref": f"refs/merge-requests/7/{'merge' if self.merge_commit else 'head'}",
+        }
+        expiry = datetime.now(UTC) + timedelta(-1 if self.expired else 3)
+        job = {
+            "id": 2,
+            "name": f"pic-diff-{self.stack}",
+            "status": "failed" if self.failed else "success",
+            "web_url": RUN,
+            "artifacts_expire_at": expiry.isoformat() if reports else None,
+        }
         return {
             scheduled: {"workflow_runs": runs},
             f"{HUB}/actions/runs/1/artifacts?name=pic-snapshot-{self.stack}": {
-                "artifacts": [{"id": 1, "expired": False}]
+                "artifacts": [{"id": 1, "expired": self.expired}]
             },
             f"{HUB}/actions/runs/2/artifacts?name=pic-diff-{self.stack}": {"artifacts": reports},
             f"{HUB}/actions/artifacts/1/zip": "snapshot.json",
@@ -113,14 +172,14 @@ class FakeForge:
             f"{HUB}/collaborators/{WRITER}/permission": {"permission": "write"},
             f"{HUB}/collaborators/{READER}/permission": {"permission": "read"},
             "/user": {"id": BOT},
-            f"{latest}?job=pic-snapshot-{self.stack}": "snapshot.json",
             f"{LAB}/merge_requests?state=opened&target_branch=main": opened,
             f"{LAB}/merge_requests?state=merged&target_branch=main": closed,
-            f"{LAB}/merge_requests/7/pipelines": [{"id": 2, "project_id": 1}],
+            f"{LAB}/merge_requests/7/pipelines": [pipeline],
+            f"{LAB}/repository/commits/{self.merge_commit}": {"parent_ids": ["0" * 40, planned]},
             f"{LAB}/merge_requests/7/notes?sort=asc": self.comments,
             f"{LAB}/merge_requests/7/resource_label_events": [{"label": None}, *self.labels],
-            f"{LAB}/pipelines/2/jobs": [{"id": 2, "name": f"pic-diff-{self.stack}"}],
-            f"{LAB}/jobs/2/artifacts/comment.md": "comment.md",
+            f"{LAB}/pipelines/2/jobs": [job],
+            f"{LAB}/jobs/2/artifacts/comment.md": 404 if self.expired else "comment.md",
             f"{LAB}/members/all/{WRITER}": {"access_level": 30},
             f"{LAB}/members/all/{READER}": {"access_level": 20},
         }
@@ -135,7 +194,53 @@ class FakeForge:
                 return answer[(page - 1) * size :][:size] if isinstance(answer, list) else answer
         return 404
 
+    def for_job(self, method: str, address: str, body: bytes) -> object:
+        """Answer a job token of GitLab, which opens only a few routes."""
+        path, query = urlsplit(address).path, dict(parse_qsl(urlsplit(address).query))
+        copies = f"{LAB}/packages/5/package_files"
+        if path in self.overrides:
+            return self.overrides[path]
+        if path == f"{LAB}/jobs/artifacts/main/raw/snapshot.json":
+            return self._latest_artifact(query)
+        if path.startswith(f"{LAB}/jobs/artifacts/"):
+            return 404
+        if path == f"{LAB}/packages/generic/pic-snapshot-{self.stack}/latest/snapshot.json":
+            return self._package(method, query, body)
+        if path == copies:
+            return [{"id": number, "file_name": "snapshot.json"} for number in self.packages]
+        if method == "DELETE" and path.startswith(copies):
+            if self.maintainer:
+                del self.packages[int(path.rpartition("/")[2])]
+            return 204 if self.maintainer else 403
+        return 401
+
+    def _latest_artifact(self, query: dict[str, str]) -> object:
+        searching = self.searches and query.get("search_recent_successful_pipelines") == "true"
+        found = query["job"] == f"pic-snapshot-{self.stack}" and "snapshot.json" in self.files
+        if not self.paid or not found or self.expired or (self.newer_pipeline and not searching):
+            return 404
+        return "snapshot.json" if self.member else 403
+
+    def _package(self, method: str, query: dict[str, str], body: bytes) -> object:
+        if not self.member and (method == "PUT" or self.visibility == "private"):
+            return 403
+        newest = max(self.packages, default=0)
+        if method == "GET":
+            return self.packages.get(newest, 404)
+        # An upload adds a file of the same name, and replaces none.
+        self.packages[newest + 1] = body
+        selected = query.get("select") == "package_file"
+        return {"id": newest + 1, "package_id": 5} if selected else {"message": "201 Created"}
+
     def write(self, method: str, path: str, text: str) -> int:
+        if self.kind == "gitlab":
+            # GitLab drops carriage returns, then takes lines that begin with a slash. It spares
+            # some blocks, which differ between its versions, so this spares none.
+            text = text.replace("\r", "").rstrip()
+            self.commands += re.findall(r"(?m)^/\w.*", text)
+            text = re.sub(r"(?m)^/\w.*\n?", "", text)
+        if len(text) > (1_000_000 if self.kind == "gitlab" else 65_536):
+            return 422
         notes = f"{LAB}/merge_requests/7/notes"
         parent, _, number = path.rpartition("/")
         if method == "POST" and path in {notes, f"{HUB}/issues/7/comments"}:
@@ -165,6 +270,11 @@ class _Handler(BaseHTTPRequestHandler):
         if self.path.startswith("/store/"):
             # So every download shows that the token does not follow a redirect.
             return 400 if token else self.forge.stored(self.path.removeprefix("/store/"))
+        if (refusal := self.forge.refusal) and refusal.times:
+            refusal.times -= 1
+            return refusal
+        if self.headers.get("JOB-TOKEN") == READING:
+            return self.forge.for_job(self.command, self.path, body)
         if self.command == "GET":
             return self.forge.read(self.path) if token in {READING, WRITING} else 401
         text = json.loads(body)["body"]
@@ -172,7 +282,12 @@ class _Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         answer = self._answer()
-        if isinstance(answer, str):
+        if isinstance(answer, Refusal):
+            self.send_response(answer.status)
+            for header in answer.headers.items():
+                self.send_header(*header)
+            answer = {"message": answer.message}
+        elif isinstance(answer, str):
             self.send_response(302)
             self.send_header("Location", f"/store/{answer}")
         else:
@@ -181,7 +296,7 @@ class _Handler(BaseHTTPRequestHandler):
         if not isinstance(answer, int | str):
             self.wfile.write(answer if isinstance(answer, bytes) else json.dumps(answer).encode())
 
-    do_POST = do_PUT = do_PATCH = do_GET  # noqa: N815 - the names that the server calls
+    do_POST = do_DELETE = do_PUT = do_PATCH = do_GET  # noqa: N815 - the names that the server calls
 
     def log_message(self, *_: Any) -> None:
         pass

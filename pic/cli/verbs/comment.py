@@ -18,7 +18,7 @@ def add(verbs: common.Verbs) -> None:
         " stack. Run it in a trusted job of GitHub Actions or GitLab CI, with a token in"
         " PIC_COMMENT_TOKEN.\n\n"
         "pic takes the report from the artifacts of the pull request, and only as text. It needs"
-        " neither the cluster nor a checkout.",
+        " neither the cluster nor a checkout. If the review failed, the comment says so.",
         "  pic comment --stack prod",
     )
     verb.set_defaults(run=run)
@@ -27,6 +27,10 @@ def add(verbs: common.Verbs) -> None:
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Post the reports."""
     stack = options.stack or stack_config.only_stack(Path.cwd())
-    lines = reviews.post(reviews.forge_of(environment), stack)
-    print("\n".join(lines) or "No open pull request has a report for its last commit.")
+    line = ""
+    # Each line at once: a later pull request may fail.
+    for line in reviews.post(reviews.forge_of(environment), stack):
+        print(line)
+    if not line:
+        print("No open pull request has a report for its last commit.")
     return 0

@@ -10,7 +10,18 @@ import pytest
 from pic.core.errors import ForgeError, SettingsError
 from pic.core.held import Held, Verdict
 from pic.forge import reviews
-from tests.support.forge import BOT, HUB, KINDS, LAB, READER, WRITER, FakeForge, serving
+from tests.support.forge import (
+    BOT,
+    HUB,
+    KINDS,
+    LAB,
+    READER,
+    RUN,
+    WRITER,
+    FakeForge,
+    Refusal,
+    serving,
+)
 
 REPORT = (Path(__file__).parents[1] / "data/pull-request/review.md").read_text(encoding="utf-8")
 MARKER = "<!-- pic:review:pic.prod -->\n"
@@ -174,7 +185,6 @@ def test_a_stale_foreign_or_missing_report_is_not_posted(
         ("pulls", 502, "HTTP 502. Run the job again"),
         ("pulls", b"<html>", "not JSON"),
         ("actions/artifacts/2/zip", b"text", "no readable comment.md"),
-        ("actions/runs/2/artifacts", {"artifacts": [{"expired": True}]}, "has expired"),
     ],
 )
 def test_a_failure_is_one_message(
@@ -183,6 +193,115 @@ def test_a_failure_is_one_message(
     forge.overrides[f"{HUB}/{path}"] = answer
 
     with pytest.raises(ForgeError, match=message):
+        post(forge)
+
+
+def test_the_report_of_an_older_commit_is_not_shown_for_the_newer(forge: FakeForge) -> None:
+    forge.planned, forge.commit = forge.commit, "b" * 40
+
+    post(forge)
+    forge.label(WRITER)
+
+    assert (forge.comments, acknowledged(forge)) == ([], set())
+
+
+@on_gitlab
+@pytest.mark.parametrize("merge_commit", ["", "c" * 40])
+def test_a_push_without_a_pipeline_takes_the_report_away(
+    forge: FakeForge, merge_commit: str
+) -> None:
+    forge.merge_commit = merge_commit
+    assert post(forge) == ["#7: posted"]
+    forge.planned, forge.commit = forge.commit, "b" * 40
+
+    assert post(forge) + post(forge) == ["#7: edited: its last commit has no report"]
+    assert f"has no report** for commit {forge.commit}" in forge.comments[0]["body"]
+    forge.label(WRITER)
+    assert acknowledged(forge) == set()
+
+
+@pytest.mark.parametrize("commit", ["a" * 40, "b" * 40])
+def test_a_failed_review_replaces_the_comment(forge: FakeForge, commit: str) -> None:
+    post(forge)
+    forge.commit, forge.failed, forge.files = commit, True, {}
+
+    lines = list(reviews.post(reviews.forge_of(forge.environment()), "prod"))
+    forge.label(WRITER)
+
+    (text,) = (it["body"] for it in forge.comments)
+    assert lines == ["#7: edited: the review failed"]
+    assert f"failed** for commit {commit}" in text
+    assert f"]({RUN})" in text
+    assert acknowledged(forge) == set()
+
+
+@on_gitlab
+def test_the_report_of_a_refusal_is_posted_and_outlasts_its_artifact(forge: FakeForge) -> None:
+    forge.failed = True
+    assert post(forge) == ["#7: posted"]
+    forge.expired = True
+
+    assert post(forge) == []
+
+
+@on_github
+def test_a_broken_artifact_does_not_keep_the_report_of_another_commit(forge: FakeForge) -> None:
+    post(forge)
+    forge.commit, forge.overrides[f"{HUB}/actions/artifacts/2/zip"] = "b" * 40, b"text"
+
+    with pytest.raises(ForgeError, match="no readable"):
+        post(forge)
+
+    assert "has no report" in forge.comments[0]["body"]
+
+
+@on_gitlab
+@pytest.mark.parametrize("pipelines", [500, [{"id": 2, "project_id": 1, "sha": "x", "ref": "r"}]])
+def test_a_request_that_fails_does_not_stop_the_others(forge: FakeForge, pipelines: object) -> None:
+    forge.overrides = {
+        f"{LAB}/merge_requests": [{"iid": 6, "sha": "x"}, {"iid": 7, "sha": forge.commit}],
+        f"{LAB}/merge_requests/6/pipelines": pipelines,
+        f"{LAB}/merge_requests/6/notes": [],
+    }
+
+    with pytest.raises(ForgeError, match=r"^#6: (GET|POST) "):
+        post(forge)
+
+    assert len(forge.comments) == 1
+
+
+@pytest.mark.parametrize(
+    ("status", "headers"),
+    [
+        (403, {"retry-after": "0"}),
+        (429, {"Retry-After": "0"}),
+        (403, {"x-ratelimit-remaining": "0", "x-ratelimit-reset": "1"}),
+    ],
+)
+def test_a_short_rate_limit_is_waited_for(
+    forge: FakeForge, status: int, headers: dict[str, str]
+) -> None:
+    forge.refusal = Refusal(status, headers, times=2)
+
+    assert post(forge) == ["#7: posted"]
+
+
+@on_github
+@pytest.mark.parametrize(
+    ("headers", "message", "said"),
+    [
+        ({"retry-after": "0"}, "", "rate limit"),
+        ({"retry-after": "900"}, "", "rate limit .* in 900 seconds"),
+        ({}, "You have exceeded a secondary rate limit", "rate limit .* later"),
+        ({"x-ratelimit-remaining": "9", "x-ratelimit-reset": "1"}, "Forbidden", "Check the token"),
+    ],
+)
+def test_a_lasting_rate_limit_is_named(
+    forge: FakeForge, headers: dict[str, str], message: str, said: str
+) -> None:
+    forge.refusal = Refusal(403, headers, message)
+
+    with pytest.raises(ForgeError, match=said):
         post(forge)
 
 
@@ -217,4 +336,4 @@ def test_another_event_has_no_report(forge: FakeForge) -> None:
     forge.event.write_text("{}")
 
     with pytest.raises(SettingsError, match="needs the event workflow_run"):
-        list(client.reports("prod"))
+        list(client.reviewed())

@@ -1,0 +1,102 @@
+"""Tests that text from a branch stays text in a comment, and that an honest report stays whole."""
+
+import json
+from pathlib import Path
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from pic.cli import main
+from pic.forge import inert, offer, reviews
+from tests.support.api import ingress
+from tests.support.comment_effects import effects
+from tests.support.forge import KINDS, FakeForge, serving
+
+MARKER = offer.marker("prod")
+HOSTILE = (
+    *("/merge", "\r/approve", "/label ~pic-acknowledged", "@all", "&#64;all", "#1", "!1", "GH-1"),
+    *("![x](https://evil.example/x)", "[x](//evil.example)", "[x]: //evil.example", "[[Home]]"),
+    *("<img src=x>", "<a href=x>x</a>", "<!--", "https://evil.example", "www.evil.example"),
+    *("a@evil.example", ":tada:", "deadbeef1", "$`x`$", "::include{file=x}", "\\`@all`"),
+    *("<details>\n`<img src=x>`", "</details>\n`<img src=x>`", "a | b\n--- | ---\n`x | @all`"),
+    *("<details>\n<summary>@all</summary>\n", "`a\n`@all`", "```\n```\n/close", "`a``b` @all `"),
+)
+# These act only together with other text, or on GitLab's quick actions.
+ELSEWHERE = ("<!--", "[x]: //evil.example", "```\n```\n/close")
+PARTS = ("`", "``", "`@a`", "`<img>`", "<code>", "</code>", "\n", "\n\n", "> ", "|", "- ", "*", " ")
+BLOCKS = ("<details>\n<summary>a</summary>\n", "</details>\n", "> ```sh\n", "> ```", "a", "\\")
+
+
+def passed(report: str) -> str:
+    return "\n".join(inert.pieces(report))
+
+
+def posted(forge: FakeForge, report: str) -> str:
+    """Return the comment below its head."""
+    forge.files["comment.md"] = (MARKER + report).encode()
+    list(reviews.post(reviews.forge_of(forge.environment()), "prod"))
+    return forge.comments[0]["body"].partition("<!-- pic:report -->\n")[2]
+
+
+@pytest.mark.parametrize("text", HOSTILE)
+def test_hostile_text_would_take_effect_and_does_not(text: str) -> None:
+    assert effects(text) or text.lstrip().startswith("/") or text in ELSEWHERE
+    assert effects(passed(text)) == []
+
+
+@given(st.lists(st.sampled_from([*HOSTILE, *PARTS * 3, *BLOCKS * 3])).map("".join))
+def test_no_mixture_takes_effect(text: str) -> None:
+    result = passed(text)
+
+    assert effects(result) == []
+    assert not any(line.lstrip().startswith("/") for line in result.splitlines())
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_a_forged_artifact_is_shown_and_does_nothing(kind: str, tmp_path: Path) -> None:
+    with serving(kind, tmp_path) as forge:
+        text = posted(forge, "\n\n".join(HOSTILE))
+
+    assert (forge.commands, effects(text)) == ([], [])
+    assert "`/merge`" in text
+
+
+@pytest.mark.parametrize("shift", range(0, 40, 8))
+def test_trimming_opens_no_code(shift: int) -> None:
+    report = "x" * shift + "\n\n`@all @all @all @all @all @all @all`" * 2_000
+
+    text = offer.comment("prod", "a" * 40, MARKER + report)
+
+    assert "**Trimmed.**" in text
+    assert effects(text.partition("<!-- pic:report -->")[2]) == []
+
+
+@pytest.mark.parametrize(
+    "path", sorted((Path(__file__).parents[1] / "data").glob("*/*.md")), ids=lambda it: it.stem
+)
+def test_an_honest_report_stays_as_it_is(path: Path) -> None:
+    report = path.read_text(encoding="utf-8").removeprefix(MARKER)
+
+    assert passed(report) == report.removesuffix("\n")
+
+
+def test_an_honest_report_of_hostile_manifests_stays_as_it_is(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    for number, text in enumerate(HOSTILE):
+        annotated = ingress(f"a{number}", f"a{number}.example.com")
+        annotated["metadata"]["annotations"] = {
+            f"pangolin.ingress.k8s.io/{key}": text for key in ("sso", text)
+        }
+        objects = {"kind": "List", "items": [ingress(f"h{number}", text), annotated]}
+        Path(f"{number}.json").write_text(json.dumps(objects))
+        Path(f"{text.replace('/', '')}.yaml").write_text("{")
+
+    words = ["plan", "--offline", "--manifests=.", "--skip-broken", "--all", "--output=markdown"]
+    assert main.main(words, {}) == 0
+
+    report = capsys.readouterr().out
+    assert all(it in report for it in ("<details>", "@all.yaml", "evil.example"))
+    assert (passed(report).rstrip(), effects(report)) == (report.rstrip(), [])
