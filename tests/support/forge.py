@@ -200,10 +200,8 @@ class FakeForge:
         copies = f"{LAB}/packages/5/package_files"
         if path in self.overrides:
             return self.overrides[path]
-        if path == f"{LAB}/jobs/artifacts/main/raw/snapshot.json":
-            return self._latest_artifact(query)
         if path.startswith(f"{LAB}/jobs/artifacts/"):
-            return 404
+            return self._latest_artifact(query) if path.endswith("/main/raw/snapshot.json") else 404
         if path == f"{LAB}/packages/generic/pic-snapshot-{self.stack}/latest/snapshot.json":
             return self._package(method, query, body)
         if path == copies:
