@@ -68,10 +68,14 @@ class Health:
         with self._lock:
             self._state.synced[kind] = ok
 
-    def leading(self, *, yes: bool) -> None:
+    def leading(self, *, yes: bool, obstacle: str = "") -> None:
         """Report whether this watcher leads; without an election it does.
 
         A standby drops the values that it had as the leader, because the new leader reports them.
+
+        Args:
+            yes: It holds the Lease.
+            obstacle: Why it cannot get the Lease; empty if it has it, or saw another holder.
         """
         with self._lock:
             # The start period of readiness begins with the election, not with the process.
@@ -87,7 +91,7 @@ class Health:
                     removals_refused=0,
                     last_success=None,
                 )
-            self._state.leading = yes
+            self._state.leading, self._state.obstacle = yes, obstacle
             self._values = replace(self._values, leader=yes)
 
     def queue(self, oldest_change_at: float | None) -> None:

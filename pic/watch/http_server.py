@@ -81,7 +81,10 @@ class _Server(ThreadingHTTPServer):
     request_queue_size = MAX_CONNECTIONS
 
     def __init__(self, address: tuple[str, int], pages: Pages, seconds: float) -> None:
-        self.address_family = socket.AF_INET6 if ":" in address[0] else socket.AF_INET
+        # Without a host, both families: a pod may have an address of either.
+        self._is_dual = not address[0] and socket.has_dualstack_ipv6()
+        is_ipv6 = self._is_dual or ":" in address[0]
+        self.address_family = socket.AF_INET6 if is_ipv6 else socket.AF_INET
         self.pages, self.seconds = pages, seconds
         self._lock = threading.Lock()
         self._connections: dict[socket.socket, float] = {}
@@ -90,6 +93,8 @@ class _Server(ThreadingHTTPServer):
     def server_bind(self) -> None:
         """Bind without a DNS query: the base class looks up the name of this host."""
         self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        if self._is_dual:
+            self.socket.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
         self.socket.bind(self.server_address)
         self.server_address = self.socket.getsockname()
 

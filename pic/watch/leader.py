@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 
 from pic.cluster.listing import StatusError, Timeouts, Transport
+from pic.core import names
 from pic.core.clock import boot_clock
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
@@ -22,6 +23,14 @@ TIMEOUTS = Timeouts(connect=1.0, read=3.0, retry_after=1, backoff=0.2, retries=1
 # `_read` handles a 404 for the Lease. Any other 404 means that the namespace is missing.
 PERMANENT_STATUSES = (401, 403, 404)
 CONFLICT = 409
+
+
+def lease_name(stack: str) -> str:
+    """Return the name of a stack's Lease: `pic-<stack>` in lower case, wherever that is legal."""
+    # As for the register, the organisation does not count: `acme/prod` may also be called `prod`.
+    short = stack.rpartition("/")[2]
+    plain = f"pic-{short}".lower()
+    return plain if names.is_object_name(plain) else names.name_of_stack(short, "lease")
 
 
 def _wall_clock() -> datetime:
@@ -69,6 +78,7 @@ class Leader:
             notice that it has expired.
         wall: The time that is written into the Lease, for people only.
         problem: Why the last attempt failed; empty if it succeeded.
+        cause: The kind of that problem. It has no text of an error, so anyone may read it.
     """
 
     transport: Transport
@@ -79,6 +89,7 @@ class Leader:
     wall: Callable[[], datetime] = _wall_clock
     times: LeaseTimes = field(default_factory=LeaseTimes)
     problem: str = field(default="", init=False)
+    cause: str = field(default="", init=False)
     _renewed_at: float | None = field(default=None, init=False)
     _record: tuple[object, Raw] | None = field(default=None, init=False)
     _record_since: float = field(default=0.0, init=False)
@@ -92,7 +103,8 @@ class Leader:
     def hold(self) -> bool:
         """Acquire or renew the Lease now, and say whether this contender holds it.
 
-        A failed attempt does not end a Lease that is held until its renewal is overdue.
+        A failed attempt does not end a Lease that is held until its renewal is overdue. False
+        without a `problem` means that another contender holds it.
 
         Raises:
             ClusterError: The Lease is not held, and cannot be before an operator acts.
@@ -103,14 +115,23 @@ class Leader:
             self._renewed_at = start if self._attempt() else None
         except (StatusError, ClusterError) as error:
             self.problem = str(error)
-            if self.held:
+            self.cause = (
+                f"the API server answers HTTP {error.status}"
+                if isinstance(error, StatusError)
+                else "the API server gives no usable answer"
+            )
+            # After a second conflict, someone else writes the Lease and may hold it.
+            is_contested = isinstance(error, StatusError) and error.status == CONFLICT
+            if self.held and not is_contested:
                 return True
             self._renewed_at = None
             self._raise_if_permanent(error)
             return False
-        self.problem = ""
+        held = self.held
         # The answer may have come so late that the next renewal is already overdue.
-        return self.held
+        is_late = self._renewed_at is not None and not held
+        self.problem = self.cause = "the API server answers too late" if is_late else ""
+        return held
 
     def release(self) -> None:
         """Give the Lease up, so that another contender gets it at once.
@@ -131,13 +152,12 @@ class Leader:
     def _attempt(self) -> bool:
         # A conflict need not come from another contender. This one may have written, and the answer
         # was lost.
-        for _ in range(2):
-            try:
-                return self._acquire()
-            except StatusError as error:
-                if error.status != CONFLICT:
-                    raise
-        return False
+        try:
+            return self._acquire()
+        except StatusError as error:
+            if error.status != CONFLICT:
+                raise
+        return self._acquire()
 
     def _acquire(self) -> bool:
         lease = self._read()

@@ -59,6 +59,7 @@ class Loop:
     settings_changed: Callable[[], bool] = lambda: False
     state: ScheduleState = field(default_factory=ScheduleState)
     _leading: bool | None = field(default=None, init=False)
+    _lease_problem: str = field(default="", init=False)
     _has_planned: bool = field(default=False, init=False)
     _last_problem: str = field(default="", init=False)
     _reported_held: frozenset[str] = field(default=frozenset(), init=False)
@@ -109,23 +110,20 @@ class Loop:
     def _hold_lease(self) -> None:
         if self.leader is None or not self._is_due("lease", RENEWAL_SECONDS):
             return
-        leading, before = self._is_leader(self.leader), self._leading
-        self._leading = leading
-        if leading != before:
-            self.health.leading(yes=leading)
-            self.log(logs.INFO, f"this watcher is {'the leader' if leading else 'on standby'}")
+        leading, problem = _elect(self.leader)
+        if (leading, problem) != (self._leading, self._lease_problem):
+            self.health.leading(yes=leading, obstacle=self.leader.cause if problem else "")
+            if problem:
+                self.log(logs.WARN, f"this watcher is not ready: {problem}")
+            else:
+                self.log(logs.INFO, f"this watcher is {'the leader' if leading else 'on standby'}")
+        if leading != self._leading:
             # Another leader may deploy meanwhile, so this watcher no longer knows what is deployed.
             self.evaluator.deployed = None
             self.state = schedule.after_takeover(self.state)
+        self._leading, self._lease_problem = leading, problem
         if not leading:
             self.runs.stop(self.clock(), "this watcher has lost the Lease")
-
-    def _is_leader(self, leader: "Leader") -> bool:
-        try:
-            return leader.hold()
-        except ClusterError as error:
-            self._log_problem(str(error))
-            return False
 
     def _check_run(self) -> float:
         """Take in a run that has ended, and return when to check again."""
@@ -232,3 +230,14 @@ class Loop:
         # Only after the run: the next leader may start one at once.
         if self.leader:
             self.leader.release()
+
+
+def _elect(leader: "Leader") -> tuple[bool, str]:
+    """Return whether this watcher leads, and what keeps it from that, other than another holder."""
+    try:
+        leading = leader.hold()
+    except ClusterError as error:
+        return False, str(error)
+    if leading or not leader.problem:
+        return leading, ""
+    return False, f"cannot hold {leader}: {leader.problem}"

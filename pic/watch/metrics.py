@@ -108,7 +108,7 @@ def families(values: MetricValues) -> Iterable[Metric]:
             values.queue_age,
         ),
         GaugeMetricFamily(
-            "pic_leader", "1 if this watcher holds the Lease, 0 if it is a standby.", values.leader
+            "pic_leader", "1 if this watcher holds the Lease, 0 if it does not.", values.leader
         ),
         CounterMetricFamily(
             "pic_unexpected_changes", "Changes that only a full pass has found.", values.unexpected

@@ -68,6 +68,7 @@ class HealthState:
         beat_at: When the loop last went round.
         contact_at: When the API server last answered.
         leading: None before the first election.
+        obstacle: Why the watcher cannot get its Lease, unless another one holds it.
         synced: For each kind, whether the store has all its objects.
         checked_at: When a run or an evaluation last found out whether there is work.
         run_started_at: When the current run started.
@@ -79,6 +80,7 @@ class HealthState:
     beat_at: float
     contact_at: float | None = None
     leading: bool | None = None
+    obstacle: str = ""
     synced: dict[str, bool] = field(default_factory=dict)
     checked_at: float | None = None
     run_started_at: float | None = None
@@ -90,6 +92,10 @@ def ready(
     state: HealthState, now: float, max_ages: MaxAges, targets: Sequence[str]
 ) -> Iterator[Check]:
     """Yield the checks of readiness."""
+    if state.obstacle:
+        reason = f"cannot get the Lease: {state.obstacle}; see the log"
+        yield Check("leader", ok=False, reason=reason)
+        return
     if not state.leading:
         # A standby does nothing that could be checked.
         is_standby = state.leading is False

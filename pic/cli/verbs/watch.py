@@ -64,6 +64,12 @@ def add(verbs: common.Verbs) -> None:
         action="store_true",
         help="also serve the exposure page of pic page at /; whoever can connect can read it",
     )
+    verb.add_argument(
+        "--page-listen",
+        type=_address,
+        metavar="ADDR",
+        help="with --page, serve the page at this HOST:PORT instead, apart from health and metrics",
+    )
     _add_times(verb)
     _add_election(verb)
     verb.set_defaults(run=run)
@@ -200,31 +206,35 @@ def _health(
     settings, limits = watch_config.config.settings, watch_config.limits
     max_ages = MaxAges.for_resync(settings.resync_period, limits.run + limits.grace)
     health = Health(max_ages, settings.targets, installed_version())
-    if options.listen is None:
-        yield health
-        return
-    with (
-        _pages(options, stack, watch_config) as pages,
-        serve(options.listen, health, pages) as port,
-    ):
-        paths = ", ".join(sorted([*pages, "/healthz", "/readyz"]))
-        logs.log(logs.INFO, f"serving {paths} and /metrics on port {port}")
-        yield health
+    with _pages(options, stack, watch_config) as pages:
+        if options.listen is None:
+            yield health
+            return
+        with serve(options.listen, health, pages) as port:
+            paths = ", ".join(sorted([*pages, "/healthz", "/readyz"]))
+            logs.log(logs.INFO, f"serving {paths} and /metrics on port {port}")
+            yield health
 
 
 @contextmanager
 def _pages(
     options: argparse.Namespace, stack: str, watch_config: "WatchConfig"
 ) -> "Iterator[Pages]":
-    """Yield the pages beside those of the health."""
-    from pic.watch import page  # noqa: PLC0415 - as above
+    """Yield the pages beside those of the health; serve one that has an address of its own."""
+    from pic.watch import http_server, page  # noqa: PLC0415 - as above
 
-    if not options.page:
+    if not (options.page and (options.listen or options.page_listen)):
         yield {}
         return
     command = partial(_page_command, options, stack)
     with page.making(command, watch_config.environment) as maker:
-        yield {"/": maker.answer}
+        pages: Pages = {"/": maker.answer}
+        if options.page_listen is None:
+            yield pages
+            return
+        with http_server.serve(options.page_listen, pages) as port:
+            logs.log(logs.INFO, f"serving the page on port {port}")
+            yield {}
 
 
 def _leader(
@@ -234,13 +244,13 @@ def _leader(
     access: "ClusterAccess",
 ) -> "Leader | None":
     from pic.cluster import listing  # noqa: PLC0415 - as above
-    from pic.watch.leader import TIMEOUTS, Leader  # noqa: PLC0415
+    from pic.watch.leader import TIMEOUTS, Leader, lease_name  # noqa: PLC0415
 
     if not _is_elected(options, environment):
         return None
     transport = listing.connect_to(access, TIMEOUTS)
     identity = f"{socket.gethostname()}-{os.getpid()}-{secrets.token_hex(4)}"
-    return Leader(transport, _namespace(options), f"pic-{stack}".lower(), identity)
+    return Leader(transport, _namespace(options), lease_name(stack), identity)
 
 
 def _namespace(options: argparse.Namespace, file: Path = NAMESPACE_FILE) -> str:

@@ -197,3 +197,16 @@ def test_an_invalid_port_is_an_error() -> None:
 def test_the_server_also_serves_ipv6() -> None:
     with health.serve(("::1", 0), Health()) as port:
         assert get(port, "/healthz", host="::1")[0] == 200
+
+
+@pytest.mark.skipif(not socket.has_dualstack_ipv6(), reason="needs IPv6")
+def test_an_address_without_a_host_serves_both_families() -> None:
+    with http_server.serve(("", 0), PAGES) as port:
+        assert [get(port, "/healthz", host=host)[0] for host in (LOCALHOST, "::1")] == [200, 200]
+
+
+def test_an_address_without_a_host_works_without_ipv6(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(socket, "has_dualstack_ipv6", lambda: False)
+
+    with http_server.serve(("", 0), PAGES) as port:
+        assert get(port, "/healthz")[0] == 200

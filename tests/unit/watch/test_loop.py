@@ -3,7 +3,9 @@
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from pic.cluster.listing import Listing
+import pytest
+
+from pic.cluster.listing import Listing, StatusError
 from pic.core import held as holding
 from pic.core.errors import ClusterError
 from pic.core.held import Held
@@ -20,7 +22,7 @@ from pic.watch.schedule import Verdict
 from pic.watch.store import Store
 from pic.watch.wakeup import Wakeup
 from tests.support.fakes import unchanged_situation
-from tests.support.leases import Leases
+from tests.support.leases import NO_ANSWER, FakeTime, Leases, failing, two_contenders
 
 SERVICES = Listing(kinds.BY_NAME[kinds.SERVICE])
 DONE = RunReport(0, deployed={"digest": "d"}, raw={"exitCode": 0})
@@ -111,7 +113,8 @@ class LoggingHealth(Health):
         super().__init__()
         self.events = log
 
-    def leading(self, *, yes: bool) -> None:
+    def leading(self, *, yes: bool, obstacle: str = "") -> None:
+        super().leading(yes=yes, obstacle=obstacle)
         self.events.append(("leading", yes))
 
     def run_ended(self, now: float, report: Mapping[str, object]) -> None:
@@ -317,7 +320,41 @@ def test_a_lease_that_cannot_be_held_is_logged_once() -> None:
 
     stage.play(do_nothing, do_nothing, do_nothing)
 
-    assert stage.lines == ["grant create on leases", "this watcher is on standby"]
+    assert stage.lines == ["this watcher is not ready: grant create on leases"]
+
+
+@pytest.mark.parametrize(
+    ("error", "cause"),
+    [
+        (NO_ANSWER, "gives no usable answer"),
+        (StatusError(422, "the name is invalid"), "answers HTTP 422"),
+        (StatusError(409, "it was modified"), "answers HTTP 409"),
+        (StatusError(403, "you may not"), "answers HTTP 403"),
+    ],
+)
+def test_a_watcher_is_a_standby_only_while_it_sees_another_holder(
+    error: Exception, cause: str
+) -> None:
+    leases, stage = Leases(before=failing(error, "POST")), Stage([])
+    stage.loop.leader, other = two_contenders(leases, FakeTime())
+    answers = []
+
+    def ask() -> None:
+        answers.extend(map(str, stage.loop.health.ready()))
+
+    def another_takes_it() -> None:
+        leases.before = lambda _: None
+        other.hold()
+
+    stage.play(ask, another_takes_it, ask)
+
+    assert answers == [
+        f"[-]leader: cannot get the Lease: the API server {cause}; see the log",
+        "[+]leader: standby",
+    ]
+    problem, standby = stage.lines
+    assert problem.startswith(f"this watcher is not ready: cannot hold Lease pic/prod: {error}")
+    assert standby == "this watcher is on standby"
 
 
 def test_each_held_change_is_logged_once_and_again_after_it_has_gone() -> None:

@@ -50,7 +50,7 @@ pic_removals_refused 0.0
  0 if none waits.
 # TYPE pic_queue_age_seconds gauge
 pic_queue_age_seconds 0.0
-# HELP pic_leader 1 if this watcher holds the Lease, 0 if it is a standby.
+# HELP pic_leader 1 if this watcher holds the Lease, 0 if it does not.
 # TYPE pic_leader gauge
 pic_leader 0.0
 # HELP pic_unexpected_changes_total Changes that only a full pass has found.

@@ -135,11 +135,21 @@ def test_a_watcher_without_the_lease_starts_no_run(api: Api, tmp_path: Path) -> 
     api.refuse(LEASE, 403, "you may not")
 
     words = ["watch", "--leader-elect", "--lease-namespace", "ops", "--listen", ""]
-    with Terminal(tmp_path, lambda text: "this watcher is on standby" in text) as terminal:
+    with Terminal(tmp_path, lambda text: "this watcher is not ready" in text) as terminal:
         assert main.main(words, WITHOUT_PULUMI) == 0
 
     assert "grant get, create and update on leases" in terminal.text
     assert "starting a run" not in terminal.text
+
+
+@pytest.mark.usefixtures("api")
+def test_a_page_with_its_own_address_is_not_beside_the_metrics(tmp_path: Path) -> None:
+    words = ["watch", "--page", "--listen=127.0.0.1:0", "--page-listen=127.0.0.1:0"]
+    with Terminal(tmp_path, lambda text: "watching for stack" in text) as terminal:
+        assert main.main(words, WITHOUT_PULUMI) == 0
+
+    assert "serving the page on port" in terminal.text
+    assert "serving /healthz, /readyz and /metrics on port" in terminal.text
 
 
 @pytest.mark.usefixtures("api")
