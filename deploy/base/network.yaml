@@ -21,4 +21,7 @@ spec:
         - {protocol: TCP, port: 53}
     - ports:
         - {protocol: TCP, port: 443}
+        # A policy sees the port of the API server itself, not that of its Service.
         - {protocol: TCP, port: 6443}
+        - {protocol: TCP, port: 8443}
+        - {protocol: TCP, port: 16443}

@@ -10,19 +10,21 @@ image:
   tag: ""
   digest: ""
 
+# NAME, or ORG/NAME in Pulumi Cloud.
 stack: prod
 # The text of the stack file: --set-file stackFile=stacks/Pulumi.prod.yaml. A change restarts the
 # watcher. Leave it empty if the Secret has the file.
 stackFile: ""
 
-# The Secret that you create beforehand. It has the key passphrase. It may have the keys backend and
+# An optional Secret. It has the key passphrase if the stack has one. It may have the keys backend and
 # Pulumi.STACK.yaml, which win over the values.
 secret: pic-secrets
 
 state:
   # PULUMI_BACKEND_URL, without a password. Leave it empty if the Secret has the URL.
   url: ""
-  # An optional Secret. Each key becomes a variable, such as AWS_ACCESS_KEY_ID or PGPASSWORD.
+  # An optional Secret. Each key becomes a variable, such as AWS_ACCESS_KEY_ID, PGPASSWORD or
+  # PULUMI_ACCESS_TOKEN.
   credentialsSecret: pic-backend-credentials
   # Opens port 5432. A url of PostgreSQL opens it too.
   postgres: false
@@ -46,15 +48,23 @@ cronjob:
     limits: {cpu: "2", memory: 1Gi}
 
 operator:
-  # The Git repository with the project and the stack file.
+  # The Git repository with stacks/Pulumi.STACK.yaml. The program comes from the image.
   repository: ""
   branch: main
   resources:
     requests: {cpu: 100m, memory: 512Mi}
     limits: {cpu: "2", memory: 2Gi}
 
-# For the pods of the modes watch and cronjob.
+serviceAccount:
+  # For the account of the mode, such as eks.amazonaws.com/role-arn for workload identity.
+  annotations: {}
+
+# The mode operator ignores extraArgs and goMemoryLimit.
 pod:
+  # More labels, such as azure.workload.identity/use: "true".
+  labels: {}
+  # The uid and gid. With auto the cluster chooses them, as OpenShift does.
+  user: 65532
   # More flags for pic, such as --allow-held.
   extraArgs: []
   # A third of the memory limit.
@@ -92,8 +102,11 @@ ingressClasses: []
 
 networkPolicy:
   enabled: true
-  # More outgoing TCP ports, such as that of your own S3 server.
+  # Outgoing TCP ports besides 443, 6443, 8443 and 16443: that of your API server, of your own S3
+  # server, or of the node's agent for workload identity.
   extraPorts: []
+  # The namespaces that may read health and metrics. Empty means all.
+  metricsNamespaces: []
 
 # For the mode watch.
 monitoring:

@@ -69,3 +69,22 @@ def test_every_other_component_has_its_value(control_plane: ControlPlane, tmp_pa
     (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(kustomization))
 
     assert in_order(render(EVERYTHING)) == expected(control_plane, tmp_path)
+
+
+def test_the_stack_of_the_operator_gets_the_secrets_of_the_targets(
+    control_plane: ControlPlane, tmp_path: Path
+) -> None:
+    kustomization = {
+        "resources": ["deploy/overlays/pulumi-operator"],
+        "components": ["deploy/components/pihole", "deploy/components/pangolin-api"],
+    }
+    (tmp_path / "deploy").symlink_to(DEPLOY)
+    (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(kustomization))
+    values = yaml.safe_load((CHART / "examples" / "pulumi-operator.yaml").read_text())
+
+    objects = render(values | {"pihole": {"enabled": True}, "pangolinApi": {"enabled": True}})
+
+    assert objects == expected(control_plane, tmp_path)
+    assert {"PIHOLE_PASSWORD", "PANGOLIN_API_KEY"} < set(
+        objects["Stack/pic/pic-prod"]["spec"]["envRefs"]
+    )

@@ -1,14 +1,18 @@
 """Checks the chart with the real helm: lint, what it refuses, and values that no overlay has."""
 
 import tomllib
+from functools import reduce
+from operator import getitem
 from pathlib import Path
 
 import pytest
 
+from pic.cli import main
 from tests.support.helm import CHART, DEPLOY, HelmError, Object, helm, needs_helm, pod_of, render
 
 pytestmark = needs_helm
 VOLUME = {"volume": {"enabled": True}}
+OPERATOR = {"mode": "operator", "operator": {"repository": "r"}, "state": {"url": "s3://states"}}
 WATCHER = "Deployment/pic/pic-watch"
 
 
@@ -39,6 +43,8 @@ def test_the_package_has_the_version_of_pic_and_the_linked_files(tmp_path: Path)
         ({"state": VOLUME, "mode": "pipeline"}, "need the mode watch or cronjob"),
         ({"mode": "cronjob", "monitoring": {"enabled": True}}, "only the watcher has metrics"),
         ({"mode": "operator"}, "needs operator.repository"),
+        ({**OPERATOR, "pod": {"user": "auto"}}, "give pod.user a number"),
+        ({"pod": {"user": 0}}, "user"),
     ],
 )
 def test_wrong_values_are_refused_with_the_reason(values: Object, message: str) -> None:
@@ -81,3 +87,67 @@ def test_a_release_for_single_namespaces_may_patch_ingresses_only_there() -> Non
         "RoleBinding/blog/pic-pihole",
         "RoleBinding/shop/pic-pihole",
     }
+
+
+@pytest.mark.parametrize(
+    ("mode", "account", "path"),
+    [
+        ({}, "watch", (WATCHER, "spec", "template")),
+        (
+            {"mode": "cronjob"},
+            "up",
+            ("CronJob/pic/pic-up", "spec", "jobTemplate", "spec", "template"),
+        ),
+        (
+            OPERATOR,
+            "up",
+            ("Stack/pic/pic-prod", "spec", "workspaceTemplate", "spec", "podTemplate"),
+        ),
+    ],
+)
+def test_every_mode_can_have_a_workload_identity(
+    mode: Object, account: str, path: tuple[str, ...]
+) -> None:
+    role, label = {"eks.amazonaws.com/role-arn": "pic"}, {"azure.workload.identity/use": "true"}
+    pod = {"labels": {**label, "app.kubernetes.io/name": "other"}, "user": 1000680000}
+    values = {"serviceAccount": {"annotations": role}, "rbac": {"extraAccounts": ["preview"]}}
+
+    objects = render({**mode, **values, "pod": pod})
+
+    template = reduce(getitem, path, objects)
+    assert objects[f"ServiceAccount/pic/pic-{account}"]["metadata"]["annotations"] == role
+    assert "annotations" not in objects["ServiceAccount/pic/pic-preview"]["metadata"]
+    own = {"app.kubernetes.io/name": "pic", "app.kubernetes.io/component": account}
+    assert template["metadata"]["labels"] == own | label
+    context = template["spec"]["securityContext"]
+    assert [repr(context[it]) for it in ("runAsUser", "fsGroup")] == ["1000680000"] * 2
+
+
+def test_the_cluster_may_choose_the_user() -> None:
+    pod = pod_of(render({"pod": {"user": "auto"}})[WATCHER])
+
+    assert set(pod["securityContext"]) == {"runAsNonRoot", "seccompProfile"}
+
+
+def test_the_organisation_of_a_stack_is_in_no_name() -> None:
+    watch = render({"stack": "acme/Prod_EU.1", "stackFile": "config: {}\n"})
+    operator = render({**OPERATOR, "stack": "acme/Prod_EU.1"})
+
+    assert list(watch["ConfigMap/pic/pic-stacks"]["data"]) == ["Pulumi.Prod_EU.1.yaml"]
+    assert "--stack=acme/Prod_EU.1" in pod_of(watch[WATCHER])["containers"][0]["args"]
+    assert operator["Stack/pic/pic-prod-eu-1"]["spec"]["stack"] == "acme/Prod_EU.1"
+
+
+def test_the_page_stays_in_the_pod_and_metrics_can_be_kept_to_namespaces() -> None:
+    network = {"metricsNamespaces": ["monitoring"], "extraPorts": [7443]}
+    objects = render({"pod": {"extraArgs": ["--page"]}, "networkPolicy": network})
+
+    words = pod_of(objects[WATCHER])["containers"][0]["args"]
+    options = main.parser(words).parse_args(words)
+    assert (options.listen, options.page_listen) == (("", 8080), ("127.0.0.1", 8081))
+    (rule,) = objects["NetworkPolicy/pic/pic-watch"]["spec"]["ingress"]
+    assert rule["from"] == [
+        {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "monitoring"}}}
+    ]
+    (rule,) = objects["NetworkPolicy/pic/pic-extra"]["spec"]["egress"]
+    assert rule["ports"] == [{"protocol": "TCP", "port": 7443}]

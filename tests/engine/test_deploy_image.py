@@ -4,17 +4,21 @@ No image is built. The files of the image are copied to a folder, and a mount na
 everything but /tmp and the state read-only, as `readOnlyRootFilesystem` does.
 """
 
+import json
 import os
+import re
 import shutil
 import subprocess
-from collections.abc import Mapping
+import threading
+from collections.abc import Iterable, Mapping
+from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 
 import pytest
 import yaml
 
 from tests.engine.stage import PicRun, Stage
-from tests.support.containerfile import ROOT, copied_paths
+from tests.support.containerfile import CONTAINERFILE, ROOT, copied_paths
 
 PIC_USER = ("--map-user=65532", "--map-group=65532", "--keep-caps")
 UNSHARE = ("unshare", "--user", *PIC_USER, "--mount")
@@ -50,8 +54,11 @@ def lay_out(root: Path, stage: Stage) -> dict[str, str]:
     environment = stage.workspace.environment()
     plugins = Path(environment["PULUMI_HOME"]) / "plugins"
     shutil.copytree(plugins, root / "home" / "plugins", copy_function=os.link)
+    (credentials,) = re.findall(r"PULUMI_CREDENTIALS_PATH=(\S+)", CONTAINERFILE)
     return {
         **environment,
+        "PATH": f"{root}/app/.venv/bin:{environment['PATH']}",
+        "PULUMI_CREDENTIALS_PATH": f"{root}{credentials}",
         "HOME": str(root / "tmp"),
         "USER": "pic",
         "TMPDIR": str(root / "tmp"),
@@ -62,19 +69,28 @@ def lay_out(root: Path, stage: Stage) -> dict[str, str]:
     }
 
 
-def run(stage: Stage, root: Path, environment: Mapping[str, str], *words: str) -> PicRun:
-    python = root / "app" / ".venv" / "bin" / "python"
-    command = (*UNSHARE, "sh", "-c", READ_ONLY, "sh", str(python), "-m", "pic", *words)
+def start(folder: Path, environment: Mapping[str, str], *command: str) -> PicRun:
     process = subprocess.run(
-        [*command, f"--stack={stage.name}"],
+        command,
         check=False,
         capture_output=True,
         text=True,
-        cwd=root / "app",
+        cwd=folder,
         env=dict(environment),
         timeout=120,
     )
     return PicRun(process.returncode, process.stdout, process.stderr)
+
+
+def placed(root: Path, words: Iterable[str]) -> list[str]:
+    """Return a command of a container, with its paths in the folder that stands for it."""
+    return [f"{root}{word}" if word.startswith("/") else word for word in words]
+
+
+def run(stage: Stage, root: Path, environment: Mapping[str, str], *words: str) -> PicRun:
+    (entry_point,) = re.findall(r"^ENTRYPOINT (.*)", CONTAINERFILE, re.MULTILINE)
+    command = (*placed(root, json.loads(entry_point)), *words, f"--stack={stage.name}")
+    return start(root / "app", environment, *UNSHARE, "sh", "-c", READ_ONLY, "sh", *command)
 
 
 def test_the_image_writes_only_to_tmp_and_the_state_so_it_cannot_add_a_salt(
@@ -99,3 +115,74 @@ def test_the_image_writes_only_to_tmp_and_the_state_so_it_cannot_add_a_salt(
     assert (first.code, first.err, set(stage.identities())) == (0, "", {stage.host("www")})
     assert again == PicRun(0, "Nothing to do: everything is as it was deployed.\n", "")
     assert [path.name for path in (tmp_path / "home").iterdir()] == ["plugins"]
+    assert (tmp_path / "tmp/pulumi-home/plugins").resolve() == tmp_path / "home" / "plugins"
+
+
+class Cloud(BaseHTTPRequestHandler):
+    """Answers the one request that a login to Pulumi Cloud depends on."""
+
+    def do_GET(self) -> None:
+        self.send_response_only(200 if self.path == "/api/user" else 404)
+        self.end_headers()
+        self.wfile.write(b'{"githubLogin": "pic", "organizations": []}')
+
+
+def test_a_login_to_pulumi_cloud_can_store_its_token(stage: Stage, tmp_path: Path) -> None:
+    environment = lay_out(tmp_path, stage)
+    with HTTPServer(("127.0.0.1", 0), Cloud) as cloud:
+        threading.Thread(target=cloud.serve_forever, daemon=True).start()
+        url = f"http://127.0.0.1:{cloud.server_port}"
+        environment |= {"PULUMI_BACKEND_URL": url, "PULUMI_ACCESS_TOKEN": "made-up"}
+        command = (*UNSHARE, "sh", "-c", READ_ONLY, "sh", "pulumi", "whoami")
+        result = start(tmp_path / "app", environment, *command)
+        cloud.shutdown()
+
+    assert (result.code, result.out) == (0, "pic\n"), result.err
+    assert url in Path(environment["PULUMI_CREDENTIALS_PATH"], "credentials.json").read_text()
+
+
+def test_the_commands_of_the_operator_expose_a_host_without_a_passphrase(
+    stage: Stage, tmp_path: Path
+) -> None:
+    """Runs what version 2.9 runs: see workspace_controller.go and the agent's server.go."""
+    stage.ingress("web", "www")
+    overlay = ROOT / "deploy" / "overlays" / "pulumi-operator"
+    spec = yaml.safe_load((overlay / "stack.yaml").read_text())["spec"]
+    environment = lay_out(tmp_path, stage)
+    environment |= yaml.safe_load((overlay / "defaults.yaml").read_text())["data"]
+    environment |= {name: it["literal"]["value"] for name, it in spec["envRefs"].items()}
+    shutil.rmtree(stage.workspace.state / ".pulumi")
+    source, workspace = tmp_path / "share" / "source", tmp_path / "share" / "workspace"
+    source.mkdir(parents=True)
+    file = (tmp_path / "app/stacks").rename(source / "stacks") / f"Pulumi.{stage.name}.yaml"
+    file.write_text(yaml.safe_dump({"config": yaml.safe_load(file.read_text())["config"]}))
+    (source / "requirements.txt").write_text("pic @ git+https://git.example/pic\n")
+    workspace.symlink_to(source)
+    (init,) = spec["workspaceTemplate"]["spec"]["podTemplate"]["spec"]["initContainers"]
+
+    def in_pod(*command: str) -> PicRun:
+        return start(workspace, environment, "unshare", "--user", *PIC_USER[:2], *command)
+
+    def pulumi(*words: str) -> PicRun:
+        return in_pod("pulumi", *words, "--non-interactive")
+
+    prepared = [in_pod(*placed(tmp_path, init["command"])) for _ in ("start", "restart")]
+    missing = pulumi("stack", "select", "--stack", stage.name)
+    steps = [
+        *prepared,
+        # The official language host does this in `pulumi install`; that of the tests does not.
+        in_pod("python3", "-m", "venv", str(source / ".venv")),
+        pulumi("install"),
+        pulumi("stack", "init", stage.name),
+        pulumi("stack", "select", "--stack", stage.name),
+        pulumi("stack", "ls", "--json"),
+        pulumi("up", "--yes", "--skip-preview", "--diff", "--exec-kind=auto.local"),
+    ]
+    imported = in_pod(".venv/bin/python", "-c", "import pic; print(pic.__path__[0])")
+
+    assert "no stack named" in missing.err
+    assert [step for step in steps if step.code] == []
+    assert set(stage.identities()) == {stage.host("www")}
+    assert Path(imported.out.strip()).resolve() == tmp_path / "app" / "pic"
+    assert (source / "plugins" / "pihole" / "pulumi-resource-pihole").is_file()
+    assert not (source / "requirements.txt").exists()

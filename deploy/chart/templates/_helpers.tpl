@@ -18,9 +18,13 @@ namespace: {{ (first .).Release.Namespace | quote }}
 {{- with .Values.image.digest }}@{{ . }}{{ end }}
 {{- end }}
 
-{{/* The variables that must come from Secrets. */}}
+{{/* The name of the stack file, which leaves out the organisation. */}}
+{{- define "pic.stackFile" -}}
+Pulumi.{{ base .Values.stack }}.yaml
+{{- end }}
+
+{{/* The variables of the targets, which must come from Secrets. */}}
 {{- define "pic.secrets" -}}
-PULUMI_CONFIG_PASSPHRASE: {name: {{ quote .Values.secret }}, key: passphrase}
 {{- if .Values.pihole.enabled }}
 PIHOLE_URL: {name: {{ quote .Values.pihole.secret }}, key: url}
 PIHOLE_PASSWORD: {name: {{ quote .Values.pihole.secret }}, key: password}

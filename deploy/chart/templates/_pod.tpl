@@ -1,18 +1,37 @@
-{{/* What the pods of the watcher and of the CronJob share. */}}
-{{- define "pic.pod" -}}
-serviceAccountName: {{ .Release.Name }}-{{ include "pic.account" . }}
-enableServiceLinks: false
+{{/* The labels of a pod. Those that selectors use win. */}}
+{{- define "pic.podLabels" -}}
+{{ merge (include "pic.labels" . | fromYaml) (.Values.pod.labels | default dict) | toJson }}
+{{- end }}
+
+{{/* As whom and where a pod of any mode runs. */}}
+{{- define "pic.placement" -}}
 securityContext:
   runAsNonRoot: true
-  runAsUser: 65532
-  runAsGroup: 65532
-  fsGroup: 65532
+  {{- $user := .Values.pod.user | default 65532 }}
+  {{- if ne (toString $user) "auto" }}
+  runAsUser: {{ int64 $user }}
+  runAsGroup: {{ int64 $user }}
+  fsGroup: {{ int64 $user }}
+  {{- end }}
   seccompProfile: {type: RuntimeDefault}
 {{- range $field, $value := pick .Values.pod "imagePullSecrets" "nodeSelector" "tolerations" }}
 {{- if $value }}
 {{ $field }}: {{ toJson $value }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{- define "pic.passphrase" -}}
+- name: PULUMI_CONFIG_PASSPHRASE
+  valueFrom:
+    secretKeyRef: {name: {{ quote .Values.secret }}, key: passphrase, optional: true}
+{{- end }}
+
+{{/* What the pods of the watcher and of the CronJob share. */}}
+{{- define "pic.pod" -}}
+serviceAccountName: {{ .Release.Name }}-{{ include "pic.account" . }}
+enableServiceLinks: false
+{{ include "pic.placement" . }}
 volumes:
   - name: tmp
     emptyDir: {sizeLimit: 1Gi}
@@ -23,7 +42,7 @@ volumes:
         - secret:
             name: {{ quote .Values.secret }}
             optional: true
-            items: [{key: Pulumi.{{ .Values.stack }}.yaml, path: Pulumi.{{ .Values.stack }}.yaml}]
+            items: [{key: {{ include "pic.stackFile" . }}, path: {{ include "pic.stackFile" . }}}]
   {{- if .Values.state.volume.enabled }}
   - name: state
     persistentVolumeClaim: {claimName: {{ .Release.Name }}-state}
@@ -34,6 +53,7 @@ volumes:
 {{- define "pic.container" -}}
 image: {{ include "pic.image" . | quote }}
 env:
+  {{- include "pic.passphrase" . | nindent 2 }}
   {{- range $name, $source := include "pic.secrets" . | fromYaml }}
   - name: {{ $name }}
     valueFrom:

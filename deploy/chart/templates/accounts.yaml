@@ -5,6 +5,10 @@
 apiVersion: v1
 kind: ServiceAccount
 metadata: {{- include "pic.named" (list $ $account) | nindent 2 }}
+{{- /* Only the account of the mode: an identity that writes the state is not for previews. */}}
+{{- if and (eq $account (include "pic.account" $)) ($.Values.serviceAccount).annotations }}
+  annotations: {{ toJson $.Values.serviceAccount.annotations }}
+{{- end }}
 {{- range $scope, $rules := include "pic.rules" $account | fromYaml }}
 {{- include "pic.role" (dict
   "release" $.Release "name" (printf "%s-%s" $account $scope) "rules" $rules "accounts" (list $account)

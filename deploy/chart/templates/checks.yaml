@@ -12,6 +12,9 @@
 {{- if and (or .Values.monitoring.enabled .Values.monitoring.dashboard) (ne .Values.mode "watch") }}
 {{- fail "only the watcher has metrics: monitoring needs the mode watch" }}
 {{- end }}
+{{- if and (eq .Values.mode "operator") (eq (toString .Values.pod.user) "auto") }}
+{{- fail "the operator always sets a user: give pod.user a number" }}
+{{- end }}
 {{- if regexMatch "://[^/@]*:[^/@]*@|[?&]password=" (print .Values.state.url " " .Values.operator.repository) }}
 {{- fail "state.url or operator.repository contains a password: move it to a Secret" }}
 {{- end }}

@@ -22,7 +22,7 @@ spec:
       ttlSecondsAfterFinished: 86400
       template:
         metadata:
-          labels: {{ include "pic.labels" . }}
+          labels: {{ include "pic.podLabels" . }}
         spec: {{- include "pic.pod" . | nindent 10 }}
           terminationGracePeriodSeconds: 180
           restartPolicy: Never

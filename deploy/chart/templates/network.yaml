@@ -16,7 +16,10 @@ spec:
         - {protocol: TCP, port: 53}
     - ports:
         - {protocol: TCP, port: 443}
+        # A policy sees the port of the API server itself, not that of its Service.
         - {protocol: TCP, port: 6443}
+        - {protocol: TCP, port: 8443}
+        - {protocol: TCP, port: 16443}
 {{- $postgres := or .Values.state.postgres (hasPrefix "postgres" .Values.state.url) }}
 {{- range $name, $ports := dict
   "pihole" (ternary (list 80 443) list .Values.pihole.enabled)
@@ -58,6 +61,7 @@ spec:
 {{- if eq .Values.mode "watch" }}
 ---
 # Opens the port for health and metrics to any pod, since Prometheus may run in any namespace.
+# The exposure page is not on this port.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {{- include "pic.named" (list $ "watch") | nindent 2 }}
@@ -67,7 +71,12 @@ spec:
   policyTypes: [Ingress]
   ingress:
     - from:
+        {{- range .Values.networkPolicy.metricsNamespaces }}
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: {{ quote . }}}
+        {{- else }}
         - namespaceSelector: {}
+        {{- end }}
       ports:
         - {protocol: TCP, port: 8080}
 {{- end }}

@@ -7,9 +7,22 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "system:
 subjects:
   - {kind: ServiceAccount, name: {{ .Release.Name }}-up, namespace: {{ quote .Release.Namespace }}}
 ---
+# A plain `pulumi up` wants the variable even for a stack without a passphrase. A Secret wins over it.
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "pic.named" (list $ "workspace") | nindent 2 }}
+data:
+  PULUMI_CONFIG_PASSPHRASE: ""
+  # Each pod has a new clone. If its stack file has no salt, keep the one of the state.
+  PULUMI_FALLBACK_TO_STATE_SECRETS_MANAGER: "true"
+---
 apiVersion: pulumi.com/v1
 kind: Stack
-metadata: {{- include "pic.named" (list $ (.Values.stack | lower | replace "_" "-")) | nindent 2 }}
+metadata:
+  {{- /* The operator adds -workspace, for a Service and for a StatefulSet of at most 52 characters. */}}
+  {{- $name := printf "%s-%s" .Release.Name (base .Values.stack) | lower }}
+  name: {{ regexReplaceAll "-+$" (regexReplaceAll "[_.]" $name "-" | trunc 42) "" | quote }}
+  namespace: {{ quote .Release.Namespace }}
 spec:
   serviceAccountName: {{ .Release.Name }}-up
   projectRepo: {{ required "the mode operator needs operator.repository" .Values.operator.repository | quote }}
@@ -45,9 +58,25 @@ spec:
       image: {{ include "pic.image" . | quote }}
       podTemplate:
         metadata:
-          labels: {{ include "pic.labels" . }}
-        spec:
+          labels: {{ include "pic.podLabels" . }}
+        spec: {{- include "pic.placement" . | nindent 10 }}
+          initContainers:
+            # It runs after the operator's own, which fetch the repository.
+            - name: pic
+              image: {{ include "pic.image" . | quote }}
+              command: [sh, /app/deploy/image/workspace.sh, /share/workspace]
+              securityContext:
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities: {drop: [ALL]}
+              volumeMounts:
+                - {name: share, mountPath: /share}
           containers:
             - name: pulumi
+              # Not in envRefs, where a Secret cannot be optional.
+              env: {{- include "pic.passphrase" . | nindent 16 }}
+              envFrom:
+                - configMapRef: {name: {{ .Release.Name }}-workspace}
+                - secretRef: {name: {{ quote .Values.state.credentialsSecret }}, optional: true}
               resources: {{ toJson .Values.operator.resources }}
 {{- end }}

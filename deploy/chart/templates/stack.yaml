@@ -3,7 +3,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata: {{- include "pic.named" (list $ "stacks") | nindent 2 }}
-data: {{- dict (printf "Pulumi.%s.yaml" $.Values.stack) . | toYaml | nindent 2 }}
+data: {{- dict (include "pic.stackFile" $) . | toYaml | nindent 2 }}
 {{- end }}
 {{- $url := ternary "file:///state" .Values.state.url .Values.state.volume.enabled }}
 {{- if and $url (has .Values.mode (list "watch" "cronjob")) }}

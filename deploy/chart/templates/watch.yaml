@@ -16,7 +16,7 @@ spec:
     matchLabels: {{ $labels }}
   template:
     metadata:
-      labels: {{ $labels }}
+      labels: {{ include "pic.podLabels" . }}
       {{- with print .Values.stackFile .Values.state.url }}
       # A changed setting restarts the watcher.
       annotations: {checksum/stack: {{ sha256sum . | quote }}}
@@ -39,6 +39,8 @@ spec:
             - watch
             - --stack={{ .Values.stack }}
             - --listen=:8080
+            # If you add --page, only `kubectl port-forward` reaches it.
+            - --page-listen=127.0.0.1:8081
             - --log-format=json
             - --leader-elect
             {{- range .Values.pod.extraArgs }}

@@ -49,3 +49,14 @@ patches:
                       - name: PANGOLIN_API_KEY
                         valueFrom:
                           secretKeyRef: {name: pic-pangolin, key: key}
+  - target: {group: pulumi.com, kind: Stack}
+    patch: |-
+      - op: add
+        path: /spec/envRefs/PANGOLIN_URL
+        value: {type: Secret, secret: {name: pic-pangolin, key: url}}
+      - op: add
+        path: /spec/envRefs/PANGOLIN_ORG
+        value: {type: Secret, secret: {name: pic-pangolin, key: org}}
+      - op: add
+        path: /spec/envRefs/PANGOLIN_API_KEY
+        value: {type: Secret, secret: {name: pic-pangolin, key: key}}

@@ -44,3 +44,11 @@ patches:
                       - name: PIHOLE_PASSWORD
                         valueFrom:
                           secretKeyRef: {name: pic-pihole, key: password}
+  - target: {group: pulumi.com, kind: Stack}
+    patch: |-
+      - op: add
+        path: /spec/envRefs/PIHOLE_URL
+        value: {type: Secret, secret: {name: pic-pihole, key: url}}
+      - op: add
+        path: /spec/envRefs/PIHOLE_PASSWORD
+        value: {type: Secret, secret: {name: pic-pihole, key: password}}

@@ -45,7 +45,7 @@ spec:
               env:
                 - name: PULUMI_CONFIG_PASSPHRASE
                   valueFrom:
-                    secretKeyRef: {name: pic-secrets, key: passphrase}
+                    secretKeyRef: {name: pic-secrets, key: passphrase, optional: true}
                 # Without this key, the ConfigMap pic-backend names the backend.
                 - name: PULUMI_BACKEND_URL
                   valueFrom:

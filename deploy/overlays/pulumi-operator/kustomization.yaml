@@ -4,6 +4,7 @@ kind: Kustomization
 resources:
   - ../../base
   - ../../roles/up
+  - defaults.yaml
   - delegate.yaml
   - network.yaml
   - stack.yaml

@@ -1,5 +1,5 @@
-# The repository must contain Pulumi.yaml, __main__.py, pic/, requirements.txt and
-# stacks/Pulumi.prod.yaml.
+# The repository must contain stacks/Pulumi.prod.yaml. The program, plugins/ and the packages come
+# from the image.
 apiVersion: pulumi.com/v1
 kind: Stack
 metadata:
@@ -13,9 +13,6 @@ spec:
   stack: prod
   backend: s3://my-states/team?region=eu-central-1
   envRefs:
-    PULUMI_CONFIG_PASSPHRASE:
-      type: Secret
-      secret: {name: pic-secrets, key: passphrase}
     # The guards run before the engine refreshes its state: see docs/operating.md.
     PULUMI_RUN_PROGRAM:
       type: Literal
@@ -35,15 +32,41 @@ spec:
   destroyOnFinalize: false
   workspaceTemplate:
     spec:
-      # The image from deploy/Containerfile. The `images` field of kustomize does not reach this one,
-      # so patch it.
+      # The image from deploy/Containerfile. The `images` field of kustomize does not reach this
+      # field, so patch it, and give the init container the same image.
       image: pic:0.2.0
       podTemplate:
         metadata:
           labels: {app.kubernetes.io/name: pic, app.kubernetes.io/component: up}
         spec:
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 65532
+            runAsGroup: 65532
+            fsGroup: 65532
+            seccompProfile: {type: RuntimeDefault}
+          initContainers:
+            # It runs after the operator's own, which fetch the repository.
+            - name: pic
+              image: pic:0.2.0
+              command: [sh, /app/deploy/image/workspace.sh, /share/workspace]
+              securityContext:
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities: {drop: [ALL]}
+              volumeMounts:
+                - {name: share, mountPath: /share}
           containers:
             - name: pulumi
+              # Not in envRefs, where a Secret cannot be optional.
+              env:
+                - name: PULUMI_CONFIG_PASSPHRASE
+                  valueFrom:
+                    secretKeyRef: {name: pic-secrets, key: passphrase, optional: true}
+              envFrom:
+                - configMapRef: {name: pic-workspace}
+                # For example AWS_ACCESS_KEY_ID or PULUMI_ACCESS_TOKEN.
+                - secretRef: {name: pic-backend-credentials, optional: true}
               resources:
                 requests: {cpu: 100m, memory: 512Mi}
                 limits: {cpu: "2", memory: 2Gi}

@@ -28,12 +28,14 @@ spec:
             - watch
             - --stack=prod
             - --listen=:8080
+            # If you add --page, only `kubectl port-forward` reaches it.
+            - --page-listen=127.0.0.1:8081
             - --log-format=json
             - --leader-elect
           env:
             - name: PULUMI_CONFIG_PASSPHRASE
               valueFrom:
-                secretKeyRef: {name: pic-secrets, key: passphrase}
+                secretKeyRef: {name: pic-secrets, key: passphrase, optional: true}
             # Without this key, the ConfigMap pic-backend names the backend.
             - name: PULUMI_BACKEND_URL
               valueFrom:

@@ -1,4 +1,5 @@
 # Opens the port for health and metrics to any pod, since Prometheus may run in any namespace.
+# The exposure page is not on this port.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
