@@ -1,30 +1,27 @@
 """Writes the files of a new project for `pic init`. It never overwrites one."""
 
 import os
-import re
 import sys
 from collections.abc import Iterator
+from importlib.util import find_spec
 from pathlib import Path
 
-from pic.cli import shipped
+from pic.cli import requirements, shipped, wheel
 from pic.core.errors import SettingsError
+from pic.core.origin import origin
 
 PROJECT_FILE = "Pulumi.yaml"
-# The files of each forge, and where they go.
-PIPELINES = {
-    "github": ("github/*.yml", ".github/workflows/"),
-    "gitlab": ("gitlab/pic.gitlab-ci.yml", ""),
-}
+_PROGRAM = "__main__.py"
 _COPIED = (
-    *("__main__.py", "requirements.txt", "stacks/Pulumi.example.yaml", "plugins/start.sh"),
+    *(_PROGRAM, "stacks/Pulumi.example.yaml", "plugins/start.sh"),
     *(f"plugins/{name}/pulumi-resource-{name}" for name in ("pangolin", "pihole")),
     # Last, so that a second `pic init` completes a project that the first could not.
     PROJECT_FILE,
 )
 
 
-def write(root: Path, stack: str, forge: str | None) -> Iterator[str]:
-    """Write a project unless the folder has one, and its pipelines; yield a line for each file.
+def write(root: Path) -> Iterator[str]:
+    """Write a project unless the folder has one; yield a line for each file.
 
     Raises:
         SettingsError: A file cannot be written.
@@ -32,35 +29,46 @@ def write(root: Path, stack: str, forge: str | None) -> Iterator[str]:
     try:
         if not (root / PROJECT_FILE).exists():
             yield from _project(root)
-        if forge:
-            yield from _pipelines(root, stack, forge)
+        # A checkout of pic is a project too, and its program imports the folder next to it.
+        elif (root / _PROGRAM).exists() and not (root / "pic" / "__init__.py").exists():
+            yield from _requirements(root)
     except OSError as error:
         problem = f"{error.filename}: {error.strerror}. Correct that, and run pic init again"
         raise SettingsError([problem]) from error
 
 
 def _project(root: Path) -> Iterator[str]:
-    yield _create(root, ".gitignore", ".venv\n.pulumi/\n__pycache__/\n")
+    yield _create(root, ".gitignore", b".venv\n.pulumi/\n__pycache__/\n")
+    yield from _requirements(root)
     for name in _COPIED:
-        yield _create(root, name, (shipped.ROOT / name).read_text(encoding="utf-8"))
-    if sys.prefix != sys.base_prefix and not os.path.lexists(root / ".venv"):
+        yield _create(root, name, (shipped.ROOT / name).read_bytes())
+    # Pulumi runs `python -m pip list` there, and an environment of uv has no pip. Without the
+    # link, Pulumi builds its own from requirements.txt.
+    if sys.prefix != sys.base_prefix and find_spec("pip") and not os.path.lexists(root / ".venv"):
         (root / ".venv").symlink_to(sys.prefix)
         yield "linked .venv to the environment of pic, for a plain pulumi up"
 
 
-def _pipelines(root: Path, stack: str, forge: str) -> Iterator[str]:
-    pattern, folder = PIPELINES[forge]
-    for source in sorted((shipped.ROOT / "deploy" / "ci").glob(pattern)):
-        text = re.sub(r"\bprod\b", stack, source.read_text(encoding="utf-8"))
-        yield _create(root, f"{folder}{source.name}", text)
-    yield "The pipelines need secrets and a version of pic: see pic help pipelines"
+def _requirements(root: Path) -> Iterator[str]:
+    installed = origin()
+    source, path = requirements.source_of(installed), root / requirements.FILE
+    if os.path.lexists(path):
+        written = path.read_text(encoding="utf-8", errors="replace")
+        if problem := requirements.problem(written, source, installed.commit):
+            yield problem
+        return
+    if source.is_wheel:
+        yield _create(root, source.line.removeprefix("./"), wheel.packed())
+    yield _create(root, requirements.FILE, requirements.text(root, source).encode())
+    if source.caveat:
+        yield source.caveat
 
 
-def _create(root: Path, name: str, text: str) -> str:
+def _create(root: Path, name: str, content: bytes) -> str:
     path = root / name
     if os.path.lexists(path):
         return f"kept {name}, which exists already"
     path.parent.mkdir(parents=True, exist_ok=True)
-    path.touch(0o777 if text.startswith("#!") else 0o666, exist_ok=False)
-    path.write_text(text, encoding="utf-8")
+    path.touch(0o777 if content.startswith(b"#!") else 0o666, exist_ok=False)
+    path.write_bytes(content)
     return f"wrote {name}"

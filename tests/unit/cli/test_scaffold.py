@@ -6,12 +6,13 @@ from pathlib import Path
 import pytest
 import yaml
 
-from pic.cli import scaffold
+from pic.cli import scaffold, wheel
 from pic.core.errors import SettingsError
+from pic.core.origin import DISTRIBUTION, Origin
 
 
 def test_a_new_project_can_start_its_plugins_and_its_python(tmp_path: Path) -> None:
-    assert "wrote Pulumi.yaml" in list(scaffold.write(tmp_path, "live", None))
+    assert "wrote Pulumi.yaml" in list(scaffold.write(tmp_path))
 
     project = yaml.safe_load((tmp_path / "Pulumi.yaml").read_text())
     programs = [
@@ -19,7 +20,7 @@ def test_a_new_project_can_start_its_plugins_and_its_python(tmp_path: Path) -> N
     ]
     programs += [f"{project['runtime']['options']['virtualenv']}/bin/python"]
     assert [os.access(tmp_path / name, os.X_OK) for name in programs] == [True] * 3
-    assert list(scaffold.write(tmp_path, "other", None)) == []
+    assert list(scaffold.write(tmp_path)) == []
 
 
 def test_no_file_is_overwritten_and_no_link_is_followed(tmp_path: Path) -> None:
@@ -27,26 +28,61 @@ def test_no_file_is_overwritten_and_no_link_is_followed(tmp_path: Path) -> None:
     (tmp_path / ".gitignore").write_text("mine")
     (tmp_path / "__main__.py").symlink_to("elsewhere")
 
-    lines = [line for line in scaffold.write(tmp_path, "live", None) if "wrote" not in line]
+    lines = [line for line in scaffold.write(tmp_path) if "kept" in line]
 
     assert lines == [f"kept {name}, which exists already" for name in (".gitignore", "__main__.py")]
     assert (tmp_path / ".gitignore").read_text() == "mine"
     assert not (tmp_path / "elsewhere").exists()
 
 
-@pytest.mark.parametrize(
-    ("forge", "name"), [("github", ".github/workflows/pic-up.yml"), ("gitlab", "pic.gitlab-ci.yml")]
-)
-def test_a_pipeline_names_the_stack(tmp_path: Path, forge: str, name: str) -> None:
-    assert f"wrote {name}" in list(scaffold.write(tmp_path, "stack-7", forge))
+def test_an_environment_without_pip_is_not_linked(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(scaffold, "find_spec", lambda _: None)
 
-    assert {"stack-7", "prod"} & {*(tmp_path / name).read_text().split()} == {"stack-7"}
+    assert "wrote requirements.txt" in list(scaffold.write(tmp_path))
+    assert not os.path.lexists(tmp_path / ".venv")
+
+
+def test_a_wheel_goes_into_the_project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(scaffold, "origin", lambda: Origin("wheel", path=tmp_path / "gone.whl"))
+    monkeypatch.setattr(wheel, "name", lambda: "pangolin_ingress_controller-1-py3-none-any.whl")
+    monkeypatch.setattr(wheel, "packed", lambda: b"zip")
+
+    list(scaffold.write(tmp_path))
+
+    path = (tmp_path / "requirements.txt").read_text().splitlines()[1].split()[0]
+    assert (tmp_path / path).read_bytes() == b"zip"
+    assert list(scaffold.write(tmp_path)) == []
+
+
+@pytest.mark.parametrize(
+    ("text", "problem"),
+    [
+        ("pulumi==3.272.0", "lacks pic"),
+        (f"# {DISTRIBUTION}", "lacks pic"),
+        (f"{DISTRIBUTION} @ git+https://git.example/pic@{'0' * 40}", "names another"),
+    ],
+)
+def test_earlier_requirements_are_reported_and_written_anew_only_when_deleted(
+    tmp_path: Path, text: str, problem: str
+) -> None:
+    list(scaffold.write(tmp_path))
+    file = tmp_path / "requirements.txt"
+    file.write_text(text)
+
+    (line,) = scaffold.write(tmp_path)
+
+    assert (problem in line, file.read_text()) == (True, text)
+    file.unlink()
+    assert "wrote requirements.txt" in list(scaffold.write(tmp_path))
+    assert list(scaffold.write(tmp_path)) == []
 
 
 def test_a_second_run_completes_a_project_that_could_not_be_written(tmp_path: Path) -> None:
     (tmp_path / "plugins").touch()
     with pytest.raises(SettingsError, match=r"plugins: File exists\. Correct that"):
-        list(scaffold.write(tmp_path, "live", None))
+        list(scaffold.write(tmp_path))
     (tmp_path / "plugins").unlink()
 
-    assert "wrote plugins/start.sh" in list(scaffold.write(tmp_path, "live", None))
+    assert "wrote plugins/start.sh" in list(scaffold.write(tmp_path))

@@ -1,0 +1,83 @@
+"""Tests how a project says where pic comes from."""
+
+import hashlib
+import io
+import re
+import tomllib
+import zipfile
+from pathlib import Path
+
+import pytest
+
+from pic.cli import requirements, shipped, wheel
+from pic.core.origin import DISTRIBUTION, Origin
+
+COMMIT, URL = "c" * 40, "https://git.example/pic"
+LOCK = (shipped.ROOT / "requirements.txt").read_text()
+INFO = "pangolin_ingress_controller-1.2.3.dist-info"
+
+
+@pytest.mark.parametrize(
+    ("origin", "place", "caveat"),
+    [
+        (Origin("git", URL, COMMIT), f"git+{URL}@{COMMIT}", ""),
+        (Origin("git", "file:///pic", COMMIT), f"git+file:///pic@{COMMIT}", "Only this machine"),
+        (Origin("checkout", URL, COMMIT), f"git+{URL}@{COMMIT}", "A clone gets only"),
+        (
+            Origin("checkout", "", COMMIT, Path("/p")),
+            f"git+file:///p@{COMMIT}",
+            "Only this machine",
+        ),
+        (Origin("checkout", path=Path("/p")), "file:///p", "Only this machine"),
+    ],
+)
+def test_a_repository_comes_with_the_pins_and_no_hash(
+    tmp_path: Path, origin: Origin, place: str, caveat: str
+) -> None:
+    source = requirements.source_of(origin)
+
+    _, first, *pins = requirements.text(tmp_path, source).splitlines()
+
+    assert (first, source.caveat[:17]) == (f"{DISTRIBUTION} @ {place}", caveat)
+    assert pins == re.findall(r"^\S+==\S+", LOCK, re.MULTILINE)
+
+
+def test_a_wheel_comes_with_its_hash_and_the_whole_lock(tmp_path: Path) -> None:
+    (tmp_path / "pic.whl").write_bytes(b"zip")
+
+    text = requirements.text(tmp_path, requirements.Source("./pic.whl", is_wheel=True))
+
+    assert text.endswith(f"\n./pic.whl --hash=sha256:{hashlib.sha256(b'zip').hexdigest()}\n{LOCK}")
+
+
+def test_a_pic_that_no_installer_knows_is_not_asked_of_an_index(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(wheel, "name", lambda: "")
+    source = requirements.source_of(Origin("unknown"))
+
+    assert DISTRIBUTION not in requirements.text(tmp_path, source)
+    assert "add its git URL" in source.caveat
+
+
+def test_the_wheel_has_the_installed_files_and_nothing_of_the_installer(tmp_path: Path) -> None:
+    kept = [f"{INFO}/METADATA", f"{INFO}/licenses/LICENSE", "pic/a.py", "pic_files/Pulumi.yaml"]
+    own = [f"{INFO}/direct_url.json", f"{INFO}/INSTALLER", "pic/__pycache__/a.pyc", "../bin/pic"]
+    site = tmp_path / "site"
+    for name in (*kept, *own):
+        (site / name).parent.mkdir(parents=True, exist_ok=True)
+        (site / name).write_text(f"Name: {DISTRIBUTION}\nVersion: 1.2.3\n")
+    (site / INFO / "RECORD").write_text("".join(f"{name},,\n" for name in (*own, *kept)))
+
+    with zipfile.ZipFile(io.BytesIO(wheel.packed(site))) as archive:
+        recorded = [row.split(",")[0] for row in archive.read(f"{INFO}/RECORD").decode().split()]
+        assert archive.namelist() == recorded == [*kept, f"{INFO}/RECORD"]
+    assert wheel.name(site) == "pangolin_ingress_controller-1.2.3-py3-none-any.whl"
+    assert wheel.name(tmp_path) == ""
+
+
+def test_every_installer_takes_the_plugin_of_the_lock() -> None:
+    project = tomllib.loads((shipped.ROOT / "pyproject.toml").read_text())["project"]
+
+    (pin,) = re.findall(r"^pulumi-kubernetes==\S+", LOCK, re.MULTILINE)
+    assert pin in project["dependencies"]
