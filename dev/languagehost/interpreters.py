@@ -16,7 +16,7 @@ _DESCRIBE = "import json, platform, sys; print(json.dumps([platform.python_versi
 
 
 class InterpreterError(Exception):
-    """Says that the virtual environment of a project does not exist."""
+    """Says that the virtual environment of a project cannot be built or used."""
 
 
 @dataclass(frozen=True)
@@ -68,6 +68,15 @@ class Interpreter:
     def version(self) -> str:
         """The version of this Python."""
         return _version_and_path(self.command)[0]
+
+    def require_pip(self) -> None:
+        """Fail where Pulumi's own host does, which lists the packages by `python -m pip list`.
+
+        Raises:
+            InterpreterError: This Python has no pip.
+        """
+        if not any(Path(directory, "pip", "__main__.py").is_file() for directory in self._path()):
+            raise InterpreterError(f"{self.command} -m pip list failed: No module named pip")
 
     def plugins(self) -> list[Plugin]:
         """List the engine plugins of all installed packages, sorted by name."""

@@ -1,7 +1,7 @@
 """Answers the calls of the engine: the LanguageRuntime service for programs in Python.
 
-It describes what is installed, and starts programs with Pulumi's own runner. It installs nothing,
-generates no code, and supports only the runtime option `virtualenv`.
+It describes what is installed, and starts programs with Pulumi's own runner. It builds a missing
+virtual environment, generates no code, and supports only the runtime option `virtualenv`.
 """
 # ruff: noqa: N802, D102 - the gRPC protocol defines the methods and what they mean
 
@@ -21,7 +21,7 @@ from pulumi.runtime.proto import language_pb2 as proto
 from pulumi.runtime.proto.language_pb2_grpc import LanguageRuntimeServicer
 from pulumi.runtime.proto.plugin_pb2 import PackageDependency, PluginDependency, PluginInfo
 
-from dev.languagehost import streams
+from dev.languagehost import streams, virtualenvs
 from dev.languagehost.children import Children
 from dev.languagehost.interpreters import Interpreter, InterpreterError
 
@@ -48,7 +48,7 @@ class LanguageHost(LanguageRuntimeServicer):
     def GetRequiredPackages(
         self, request: proto.GetRequiredPackagesRequest, context: grpc.ServicerContext
     ) -> proto.GetRequiredPackagesResponse:
-        plugins = _interpreter(request.info, context).plugins()
+        plugins = _with_pip(request.info, context, build=True).plugins()
         return proto.GetRequiredPackagesResponse(
             packages=[
                 PackageDependency(name=p.name, kind="resource", version=p.version, server=p.server)
@@ -59,7 +59,7 @@ class LanguageHost(LanguageRuntimeServicer):
     def GetRequiredPlugins(
         self, request: proto.GetRequiredPluginsRequest, context: grpc.ServicerContext
     ) -> proto.GetRequiredPluginsResponse:
-        plugins = _interpreter(request.info, context).plugins()
+        plugins = _with_pip(request.info, context, build=True).plugins()
         return proto.GetRequiredPluginsResponse(
             plugins=[
                 PluginDependency(name=p.name, kind="resource", version=p.version, server=p.server)
@@ -70,7 +70,7 @@ class LanguageHost(LanguageRuntimeServicer):
     def GetProgramDependencies(
         self, request: proto.GetProgramDependenciesRequest, context: grpc.ServicerContext
     ) -> proto.GetProgramDependenciesResponse:
-        packages = _interpreter(request.info, context).packages(
+        packages = _with_pip(request.info, context).packages(
             transitive=request.transitiveDependencies
         )
         return proto.GetProgramDependenciesResponse(
@@ -86,10 +86,9 @@ class LanguageHost(LanguageRuntimeServicer):
     def InstallDependencies(
         self, request: proto.InstallDependenciesRequest, context: grpc.ServicerContext
     ) -> Iterator[proto.InstallDependenciesResponse]:
-        python = _interpreter(request.info, context).command
-        yield proto.InstallDependenciesResponse(
-            stdout=f"{python} runs with its installed packages; nothing is installed\n".encode()
-        )
+        # Only a missing one, because the projects of the tests link to the one of the checkout.
+        python = _with_pip(request.info, context, build=True).command
+        yield proto.InstallDependenciesResponse(stdout=f"the program runs in {python}\n".encode())
 
     def Run(self, request: proto.RunRequest, context: grpc.ServicerContext) -> proto.RunResponse:
         python = _interpreter(request.info, context)
@@ -157,6 +156,21 @@ def _interpreter(info: proto.ProgramInfo, context: grpc.ServicerContext) -> Inte
     except InterpreterError as error:
         context.abort(grpc.StatusCode.FAILED_PRECONDITION, str(error))
         raise
+
+
+def _with_pip(
+    info: proto.ProgramInfo, context: grpc.ServicerContext, *, build: bool = False
+) -> Interpreter:
+    name = MessageToDict(info.options).get("virtualenv")
+    try:
+        if build and name:
+            virtualenvs.ensure(Path(info.root_directory, name), Path(info.program_directory))
+        python = Interpreter.of(MessageToDict(info.options), info.root_directory)
+        python.require_pip()
+    except InterpreterError as error:
+        context.abort(grpc.StatusCode.FAILED_PRECONDITION, str(error))
+        raise
+    return python
 
 
 def _program_environment(request: proto.RunRequest) -> dict[str, str]:

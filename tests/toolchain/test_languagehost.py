@@ -89,6 +89,8 @@ def project(tmp_path: Path) -> Path:
     """Make a project with a virtual environment that has four packages."""
     venv.create(tmp_path / "env", with_pip=False)
     (site,) = (tmp_path / "env" / "lib").glob("python3.*/site-packages")
+    (site / "pip").mkdir()
+    (site / "pip" / "__main__.py").touch()
     package(site, "pulumi-own", '{"resource": true}', "Requires-Dist: pulumi-needed (>=1)")
     package(
         site,
@@ -185,15 +187,29 @@ def test_the_host_reports_its_version_and_answers_a_handshake(host: Host) -> Non
     assert answer == proto.LanguageHandshakeResponse()
 
 
-def test_the_host_installs_nothing_and_says_so(host: Host, project: Path) -> None:
+def test_an_existing_environment_is_left_as_it_is(host: Host, project: Path) -> None:
     request = proto.InstallDependenciesRequest(info=info(project, virtualenv="env"))
 
     (answer,) = host.calls.InstallDependencies(request)
 
     python = project / "env" / "bin" / "python"
-    assert answer.stdout.decode() == (
-        f"{python} runs with its installed packages; nothing is installed\n"
-    )
+    assert answer.stdout.decode() == f"the program runs in {python}\n"
+
+
+def test_an_environment_without_pip_cannot_list_its_packages(host: Host, tmp_path: Path) -> None:
+    venv.create(tmp_path / "env", with_pip=False)
+    request = proto.GetRequiredPackagesRequest(info=info(tmp_path, virtualenv="env"))
+
+    with pytest.raises(grpc.RpcError, match="No module named pip"):
+        host.calls.GetRequiredPackages(request)
+
+
+def test_a_missing_environment_is_built_from_the_requirements(host: Host, tmp_path: Path) -> None:
+    (tmp_path / "requirements.txt").write_text("--no-index\nabsent-package\n")
+    request = proto.GetRequiredPackagesRequest(info=info(tmp_path, virtualenv="env"))
+
+    with pytest.raises(grpc.RpcError, match="No matching distribution found for absent-package"):
+        host.calls.GetRequiredPackages(request)
 
 
 def test_pythonsafepath_in_the_environment_changes_nothing(host: Host, tmp_path: Path) -> None:
