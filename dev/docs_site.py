@@ -1,7 +1,8 @@
 """Prepares the pages for MkDocs: `make docs-site`.
 
 The pages are written to be read in the repository. On the site, links to other files lead to the
-repository, each block of commands says whether a test runs it, and there are screenshots.
+repository if it has an address, each block of commands says whether a test runs it, and there are
+screenshots.
 """
 
 import os
@@ -14,7 +15,7 @@ from pathlib import Path
 
 from dev import browser
 from dev.workspace import ROOT
-from pic.core.pages import REPOSITORY
+from pic.core.origin import REPOSITORY
 
 OUT = ROOT / ".toolchain" / "site"
 TESTED, SCREENSHOT = "<!-- tested -->\n", "<!-- screenshot -->\n"
@@ -24,7 +25,7 @@ _OTHERS = {
     "CONTRIBUTING.md": "contributing.md",
     "CHANGELOG.md": "changelog.md",
 }
-_LINK = re.compile(r"(?<=\]\()(?!https?:)[^)#\s]+")
+_LINK = re.compile(r"\[(?P<text>[^]]*)\]\((?!https?:)(?P<path>[^)#\s]+)(?P<rest>[^)]*)\)")
 _COMMANDS = re.compile(f"({TESTED})?(```(?:console|sh|shell|bash))$", re.MULTILINE)
 # GitHub lets a list follow its sentence at once, and MkDocs does not.
 _TIGHT_LIST = re.compile(r"^([A-Z*`].*:\n)(?=- |1\. )", re.MULTILINE)
@@ -41,11 +42,16 @@ def converted(text: str, page: Path, names: Mapping[Path, str]) -> str:
     """Return the text of a page as the site needs it."""
 
     def link(match: re.Match[str]) -> str:
-        target = (page.parent / match[0]).resolve()
+        target = (page.parent / match["path"]).resolve()
         if target in names:
-            return os.path.relpath(names[target], Path(names[page]).parent)
-        # MkDocs reports a link that stays broken.
-        return f"{REPOSITORY}/blob/main/{target.relative_to(ROOT)}" if target.exists() else match[0]
+            address = os.path.relpath(names[target], Path(names[page]).parent)
+        elif not target.exists():
+            return match[0]  # MkDocs reports it
+        elif REPOSITORY:
+            address = f"{REPOSITORY}/blob/main/{target.relative_to(ROOT)}"
+        else:
+            return match["text"]
+        return f"[{match['text']}]({address}{match['rest']})"
 
     def titled(match: re.Match[str]) -> str:
         return f'{match[2]} title="{"Run" if match[1] else "Not run"} by a test"'

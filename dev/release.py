@@ -1,15 +1,19 @@
-"""Prepares a checkout for a release: checks the tag, pins the pipelines, and writes the SBOM."""
+"""Prepares a checkout for a release: checks the tag, names the repository, and writes the SBOM.
+
+With a URL as its argument, it only names the repository.
+"""
 
 import json
 import os
 import re
+import sys
 import tomllib
 from collections.abc import Mapping
 from pathlib import Path
 
 # No commit has this name, so a pipeline that is not pinned runs no code at all.
 NO_COMMIT = "0" * 40
-REPOSITORY = "pangolin-ingress-controller/pic"
+_URL = re.compile(r"https://[\w.-]+(:\d+)?(/[\w.-]+){2,}")
 
 
 def prepare(root: Path, environment: Mapping[str, str]) -> None:
@@ -17,12 +21,38 @@ def prepare(root: Path, environment: Mapping[str, str]) -> None:
     project = tomllib.loads((root / "pyproject.toml").read_text())["project"]
     if environment["GITHUB_REF"] != f"refs/tags/v{project['version']}":
         raise SystemExit(f"run this workflow on the tag v{project['version']}")
+    name_repository(root, f"{environment['GITHUB_SERVER_URL']}/{environment['GITHUB_REPOSITORY']}")
+    # A wheel knows no commit of its own.
     for path in root.glob("deploy/ci/*/*.yml"):
-        text = path.read_text().replace(NO_COMMIT, environment["GITHUB_SHA"])
-        path.write_text(text.replace(REPOSITORY, environment["GITHUB_REPOSITORY"]))
+        path.write_text(path.read_text().replace(NO_COMMIT, environment["GITHUB_SHA"]))
     sbom = _sbom(project, (root / "requirements.txt").read_text())
     (root / "dist").mkdir(exist_ok=True)
     (root / "dist" / "pic.cdx.json").write_text(json.dumps(sbom, indent=2))
+
+
+def name_repository(root: Path, url: str) -> None:
+    """Set `pic.core.origin.REPOSITORY`, and the links in the files that cannot import it."""
+    url = url.removesuffix("/").removesuffix(".git")
+    if not _URL.fullmatch(url):
+        raise SystemExit("name the repository as https://HOST/OWNER/NAME, without credentials")
+    runbook = rf"\1\2\n\1runbook_url: {url}/blob/main/docs/\3.md\4\n"
+    # Each pattern also takes the link of an earlier call.
+    for name, pattern, replacement in (
+        ("pic/core/origin.py", r"^REPOSITORY = .*", f'REPOSITORY = "{url}"'),
+        (
+            "pyproject.toml",
+            r"^(requires-python = .*\n)(urls\.Documentation = .*\n)?",
+            rf'\1urls.Documentation = "{url}"\n',
+        ),
+        ("deploy/chart/Chart.yaml", r"^(appVersion: .*\n)(home: .*\n)?", rf"\1home: {url}\n"),
+        (
+            "deploy/monitoring/rules.yaml",
+            r"^( +)(runbook: pic help (\w+)(#\w+))\n( +runbook_url: .*\n)?",
+            runbook,
+        ),
+    ):
+        path = root / name
+        path.write_text(re.sub(pattern, replacement, path.read_text(), flags=re.MULTILINE))
 
 
 def _sbom(project: Mapping[str, str], lock: str) -> dict[str, object]:
@@ -40,4 +70,7 @@ def _sbom(project: Mapping[str, str], lock: str) -> dict[str, object]:
 
 
 if __name__ == "__main__":
-    prepare(Path.cwd(), os.environ)
+    if sys.argv[1:]:
+        name_repository(Path.cwd(), sys.argv[1])
+    else:
+        prepare(Path.cwd(), os.environ)

@@ -4,4 +4,3 @@ description: Exposes Ingresses and HTTPRoutes through Pangolin, and registers th
 type: application
 version: 0.2.0
 appVersion: 0.2.0
-home: https://github.com/pangolin-ingress-controller/pic

@@ -15,28 +15,28 @@ spec:
           labels: {severity: critical}
           annotations:
             summary: "Prometheus scrapes no pic watcher."
-            runbook_url: https://github.com/pangolin-ingress-controller/pic/blob/main/docs/troubleshooting.md#picabsent
+            runbook: pic help troubleshooting#picabsent
         - alert: PicNoLeader
           expr: sum by (namespace) (pic_leader) == 0
           for: 5m
           labels: {severity: critical}
           annotations:
             summary: "Watchers run, but none of them is the leader."
-            runbook_url: https://github.com/pangolin-ingress-controller/pic/blob/main/docs/troubleshooting.md#picnoleader
+            runbook: pic help troubleshooting#picnoleader
         - alert: PicTwoLeaders
           expr: sum by (namespace) (pic_leader) > 1
           for: 2m
           labels: {severity: critical}
           annotations:
             summary: "{{ $value }} watchers in one namespace act at the same time."
-            runbook_url: https://github.com/pangolin-ingress-controller/pic/blob/main/docs/troubleshooting.md#pictwoleaders
+            runbook: pic help troubleshooting#pictwoleaders
         - alert: PicNoSuccess
           expr: (time() - pic_last_success_timestamp_seconds > 1800) and pic_leader == 1
           for: 5m
           labels: {severity: critical}
           annotations:
             summary: "No run has succeeded for {{ $value | humanizeDuration }}."
-            runbook_url: https://github.com/pangolin-ingress-controller/pic/blob/main/docs/troubleshooting.md#picnosuccess
+            runbook: pic help troubleshooting#picnosuccess
         - alert: PicNeverSucceeded
           expr: >-
             pic_leader == 1 unless on (namespace, pod) pic_last_success_timestamp_seconds
@@ -44,7 +44,7 @@ spec:
           labels: {severity: critical}
           annotations:
             summary: "A watcher is the leader, but none of its runs has succeeded yet."
-            runbook_url: https://github.com/pangolin-ingress-controller/pic/blob/main/docs/troubleshooting.md#picneversucceeded
+            runbook: pic help troubleshooting#picneversucceeded
         - alert: PicRunsFail
           expr: >-
             sum by (namespace, outcome) (increase(pic_runs_total{outcome=~"failed|unreachable|settings|error"}[30m]))
@@ -53,35 +53,35 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: "Runs end with {{ $labels.outcome }}."
-            runbook_url: https://github.com/pangolin-ingress-controller/pic/blob/main/docs/troubleshooting.md#picrunsfail
+            runbook: pic help troubleshooting#picrunsfail
         - alert: PicLocked
           expr: sum by (namespace) (increase(pic_runs_total{outcome="locked"}[30m])) >= 3
           for: 5m
           labels: {severity: warning}
           annotations:
             summary: "Another run holds the stack."
-            runbook_url: https://github.com/pangolin-ingress-controller/pic/blob/main/docs/troubleshooting.md#piclocked
+            runbook: pic help troubleshooting#piclocked
         - alert: PicRemovalsRefused
           expr: pic_removals_refused > 0 and pic_leader == 1
           for: 5m
           labels: {severity: warning}
           annotations:
             summary: "The guard refuses to remove {{ $value }} hosts."
-            runbook_url: https://github.com/pangolin-ingress-controller/pic/blob/main/docs/troubleshooting.md#picremovalsrefused
+            runbook: pic help troubleshooting#picremovalsrefused
         - alert: PicHeld
           expr: sum by (namespace, verdict) (pic_held) > 0
           for: 1h
           labels: {severity: warning}
           annotations:
             summary: "{{ $value }} changes ({{ $labels.verdict }}) wait for an acknowledgement."
-            runbook_url: https://github.com/pangolin-ingress-controller/pic/blob/main/docs/troubleshooting.md#picheld
+            runbook: pic help troubleshooting#picheld
         - alert: PicChangeWaits
           expr: pic_queue_age_seconds > 900 and pic_leader == 1
           for: 1m
           labels: {severity: warning}
           annotations:
             summary: "A change has been waiting for {{ $value | humanizeDuration }}."
-            runbook_url: https://github.com/pangolin-ingress-controller/pic/blob/main/docs/troubleshooting.md#picchangewaits
+            runbook: pic help troubleshooting#picchangewaits
         - alert: PicHostsDropped
           expr: >-
             sum by (namespace, target) (pic_hosts{state=~"declared|held"}) < 0.8
@@ -90,21 +90,21 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: "More than a fifth of the hosts in {{ $labels.target }} disappeared within an hour."
-            runbook_url: https://github.com/pangolin-ingress-controller/pic/blob/main/docs/troubleshooting.md#pichostsdropped
+            runbook: pic help troubleshooting#pichostsdropped
         - alert: PicHostsHeld
           expr: pic_hosts{state="held"} > 0
           for: 1h
           labels: {severity: warning}
           annotations:
             summary: "pic holds {{ $value }} hosts in {{ $labels.target }} as they were."
-            runbook_url: https://github.com/pangolin-ingress-controller/pic/blob/main/docs/troubleshooting.md#pichostsheld
+            runbook: pic help troubleshooting#pichostsheld
         - alert: PicHostsRefused
           expr: pic_hosts{state="refused"} > 0
           for: 1h
           labels: {severity: info}
           annotations:
             summary: "Ingresses ask for {{ $value }} hosts that are not exposed."
-            runbook_url: https://github.com/pangolin-ingress-controller/pic/blob/main/docs/troubleshooting.md#pichostsrefused
+            runbook: pic help troubleshooting#pichostsrefused
         - alert: PicRunsSlow
           expr: >-
             sum by (namespace) (increase(pic_run_duration_seconds_sum[1h]))
@@ -113,11 +113,11 @@ spec:
           labels: {severity: info}
           annotations:
             summary: "A run takes {{ $value | humanizeDuration }} on average."
-            runbook_url: https://github.com/pangolin-ingress-controller/pic/blob/main/docs/troubleshooting.md#picrunsslow
+            runbook: pic help troubleshooting#picrunsslow
         - alert: PicMemory
           expr: process_resident_memory_bytes > 67108864 and on (namespace, pod) pic_build_info
           for: 30m
           labels: {severity: info}
           annotations:
             summary: "A watcher uses {{ $value | humanize1024 }}B of memory."
-            runbook_url: https://github.com/pangolin-ingress-controller/pic/blob/main/docs/troubleshooting.md#picmemory
+            runbook: pic help troubleshooting#picmemory

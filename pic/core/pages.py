@@ -2,25 +2,29 @@
 
 from collections.abc import Iterable, Mapping
 
+from pic.core import origin
 from pic.core.errors import HELD, LockedError, RefusedError
 from pic.core.held import Verdict
 from pic.core.notices import Reason
 
-# The repository that pyproject.toml names.
-REPOSITORY = "https://github.com/pangolin-ingress-controller/pic"
-DOCS = f"{REPOSITORY}/blob/main/docs"
-
 # Where a code has more to explain than its row in the table of exit codes.
 _MORE: Mapping[int, str] = {
-    RefusedError.exit_code: "operating.md#refusals",
-    LockedError.exit_code: "troubleshooting.md#locked",
-    HELD: "operating.md#held-changes",
+    RefusedError.exit_code: "operating#refusals",
+    LockedError.exit_code: "troubleshooting#locked",
+    HELD: "operating#held-changes",
 }
+
+
+def address(topic: str) -> str:
+    """Return where to read `page#anchor`: in the repository, or without one in `pic help`."""
+    if not origin.REPOSITORY:
+        return f"pic help {topic}"
+    return f"{origin.REPOSITORY}/blob/main/docs/{topic.replace('#', '.md#')}"
 
 
 def of_reason(reason: Reason) -> str:
     """Return the page that explains a reason, with its cause and its remedy."""
-    return f"{DOCS}/notices.md#{reason.value.lower()}"
+    return address(f"notices#{reason.value.lower()}")
 
 
 def of_stop(reason: str) -> str:
@@ -32,8 +36,8 @@ def of_stop(reason: str) -> str:
     if reason in {it.value for it in Reason}:
         return of_reason(Reason(reason))
     if reason in {it.value for it in Verdict}:
-        return f"{DOCS}/operating.md#held-changes"
-    return f"{DOCS}/troubleshooting.md#nothing-is-exposed-at-all"
+        return address("operating#held-changes")
+    return address("troubleshooting#nothing-is-exposed-at-all")
 
 
 def lines(reasons: Iterable[str]) -> list[str]:
@@ -43,5 +47,5 @@ def lines(reasons: Iterable[str]) -> list[str]:
 
 def of_exit_code(code: int) -> tuple[str, ...]:
     """Return the pages that explain an exit code, such as 130."""
-    more = [f"{DOCS}/{_MORE[code]}"] if code in _MORE else []
-    return (*more, f"{DOCS}/operating.md#exit-code-{code}")
+    more = [address(_MORE[code])] if code in _MORE else []
+    return (*more, address(f"operating#exit-code-{code}"))

@@ -4,7 +4,6 @@ import hashlib
 from functools import cache
 from pathlib import Path
 
-DISTRIBUTION = "pangolin-ingress-controller"
 # The image and the pipelines run pic without installing it, so no metadata can say this.
 RELEASE = "0.2.0"
 _PACKAGE = Path(__file__).parents[1]

@@ -79,10 +79,12 @@ def test_the_page_explains_every_alert_in_order() -> None:
 
 @pytest.mark.parametrize("rule", RULES, ids=[rule["alert"] for rule in RULES])
 def test_an_alert_leads_to_its_row(rule: dict[str, Any]) -> None:
-    page, _, anchor = rule["annotations"]["runbook_url"].partition("#")
+    notes = rule["annotations"]
+    page, _, anchor = notes["runbook"].partition("#")
     (row,) = (line for line in ALERTS.splitlines() if f'<a id="{anchor}"></a>' in line)
 
-    assert page == f"{pages.DOCS}/troubleshooting.md"
+    assert page == "pic help troubleshooting"
+    assert notes.get("runbook_url", notes["runbook"]) == pages.address(f"troubleshooting#{anchor}")
     assert row.startswith(f"| `{rule['alert']}` |")
 
 

@@ -1,15 +1,24 @@
 """Tests what the site makes of a page."""
 
+import pytest
+
+from dev import docs_site
 from dev.docs_site import TESTED, converted, pages
 from dev.workspace import ROOT
-from pic.core.pages import REPOSITORY
 
 PAGE = ROOT / "docs" / "tutorial.md"
 
 
-def test_a_link_leads_to_a_page_or_to_the_repository() -> None:
+@pytest.mark.parametrize(
+    ("repository", "link"), [("", "b"), ("https://r", "[b](https://r/blob/main/Makefile)")]
+)
+def test_a_link_leads_to_a_page_or_to_the_repository(
+    monkeypatch: pytest.MonkeyPatch, repository: str, link: str
+) -> None:
+    monkeypatch.setattr(docs_site, "REPOSITORY", repository)
+
     assert converted("[a](../README.md#verbs) [b](../Makefile) [c](gone.md)", PAGE, pages()) == (
-        f"[a](index.md#verbs) [b]({REPOSITORY}/blob/main/Makefile) [c](gone.md)"
+        f"[a](index.md#verbs) {link} [c](gone.md)"
     )
 
 

@@ -5,7 +5,7 @@ import tomllib
 import pytest
 
 from dev.workspace import ROOT
-from pic.core import pages
+from pic.core import origin, pages
 from pic.core.errors import EXIT_CODES
 from pic.core.held import Verdict
 from pic.core.notices import Notice, Reason, Ref
@@ -16,8 +16,8 @@ from tests.support.pages import anchors
 
 def exists(address: str) -> bool:
     """Say whether an address leads to a page of this checkout and to an anchor of it."""
-    path, _, anchor = address.removeprefix(f"{pages.DOCS}/").partition("#")
-    page = ROOT / "docs" / path
+    topic, _, anchor = address.removeprefix(pages.address("")).partition("#")
+    page = (ROOT / "docs" / topic).with_suffix(".md")
     return page.is_file() and anchor in anchors(page)
 
 
@@ -45,22 +45,21 @@ def test_what_stops_a_host_has_its_page(reason: Ignored | Verdict) -> None:
 
 
 def test_refusals_held_changes_and_locks_have_pages_of_their_own() -> None:
-    first = {code: pages.of_exit_code(code)[0].rpartition("/")[2] for code in (3, 4, 8)}
+    first = {code: pages.of_exit_code(code)[0] for code in (3, 4, 8)}
 
     assert first == {
-        3: "operating.md#refusals",
-        4: "troubleshooting.md#locked",
-        8: "operating.md#held-changes",
+        3: pages.address("operating#refusals"),
+        4: pages.address("troubleshooting#locked"),
+        8: pages.address("operating#held-changes"),
     }
 
 
 def test_a_page_that_does_not_exist_is_detected() -> None:
-    assert not exists(f"{pages.DOCS}/nowhere.md#exit-code-3")
-    assert not exists(f"{pages.DOCS}/operating.md#exit-code-99")
+    assert not exists(pages.address("nowhere#exit-code-3"))
+    assert not exists(pages.address("operating#exit-code-99"))
 
 
 def test_the_pages_are_in_the_repository_of_the_package() -> None:
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 
-    assert project["urls"]["Documentation"] == pages.REPOSITORY
-    assert pages.DOCS.startswith(f"{pages.REPOSITORY}/")
+    assert project.get("urls", {}).get("Documentation", "") == origin.REPOSITORY

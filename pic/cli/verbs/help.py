@@ -10,7 +10,7 @@ from pathlib import Path
 from pic.cli import common, shipped
 from pic.cli.verbs import SUMMARIES
 from pic.core.errors import SettingsError
-from pic.core.pages import DOCS
+from pic.core.origin import REPOSITORY
 
 _MARKUP = re.compile(r'<a id="[^"]*"></a>|^<!--.*-->\n', re.MULTILINE)
 _LINK = re.compile(r"\[([^]]+)\]\(([\w-]+)\.md[^)]*\)")
@@ -23,9 +23,11 @@ def add(verbs: common.Verbs) -> None:
         "help",
         "Show a page of the documentation of this version of pic, in your pager. Without a topic,"
         " list the topics.",
-        "  pic help annotations\n  pic help",
+        "  pic help annotations\n  pic help operating#held-changes\n  pic help",
     )
-    verb.add_argument("topic", nargs="?", metavar="TOPIC", help="the name of a page")
+    verb.add_argument(
+        "topic", nargs="?", metavar="TOPIC", help="the name of a page, or PAGE#PLACE to begin there"
+    )
     verb.set_defaults(run=run)
 
 
@@ -35,16 +37,28 @@ def run(options: argparse.Namespace, _environment: Mapping[str, str]) -> int:
     pages |= dict(zip(["pipeline-secrets"], shipped.ROOT.glob("deploy/ci/README.md"), strict=False))
     if options.topic is None:
         lines = [f"{name:<31} {_title(pages[name])}" for name in sorted(pages)]
-        print(*lines, f"\nThe newest pages are at {DOCS}", sep="\n")
-    elif options.topic in pages:
-        pydoc.pager(_text(pages[options.topic]))
-    else:
-        raise SettingsError([f"there is no page {options.topic}: {_advice(options.topic, pages)}"])
+        print(*lines, sep="\n")
+        if REPOSITORY:
+            print(f"\nThe newest pages are at {REPOSITORY}/blob/main/docs")
+        return 0
+    topic, _, anchor = options.topic.partition("#")
+    if topic not in pages:
+        raise SettingsError([f"there is no page {topic}: {_advice(topic, pages)}"])
+    pydoc.pager(_text(pages[topic], anchor))
     return 0
 
 
-def _text(page: Path) -> str:
-    return _LINK.sub(r"\1 (pic help \2)", _MARKUP.sub("", page.read_text(encoding="utf-8")))
+def _text(page: Path, anchor: str = "") -> str:
+    """Return a page from the line of an anchor on; all of it if it has no such anchor."""
+    lines = page.read_text(encoding="utf-8").splitlines(keepends=True)
+    start = next((number for number, line in enumerate(lines) if anchor in _anchors(line)), 0)
+    return _LINK.sub(r"\1 (pic help \2)", _MARKUP.sub("", "".join(lines[start:])))
+
+
+def _anchors(line: str) -> list[str]:
+    headings = re.findall(r"^#+ (.+)", line.lower())
+    own = re.findall(r'<a id="([^"]+)">', line)
+    return [*own, *(re.sub(r"[^\w\- ]", "", it).replace(" ", "-") for it in headings)]
 
 
 def _title(page: Path) -> str:

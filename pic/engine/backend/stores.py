@@ -19,7 +19,6 @@ from pic.core.errors import EngineError
 from pic.core.frozen import frozen
 from pic.engine.backend.store_options import Query, bucket_options, table_options
 
-DISTRIBUTION = "pangolin-ingress-controller"
 FILE = "file://"
 Load = Callable[[str], Any]
 
@@ -61,9 +60,11 @@ def open_store(
         return
     match parts.scheme:
         case "s3":
-            yield _bucket(_import("obstore", "s3", load), parts, query)
+            yield _bucket(_import("obstore", "obstore", load), parts, query)
         case "postgres":
-            with _table(_import("psycopg", "postgres", load), parts, query, environment) as store:
+            with _table(
+                _import("psycopg", "psycopg[binary]", load), parts, query, environment
+            ) as store:
                 yield store
         case "http" | "https" | "":
             yield NoStore()
@@ -296,12 +297,13 @@ def split(url: str) -> SplitResult:
         raise EngineError("the URL of the backend cannot be read") from None
 
 
-def _import(package: str, extra: str, load: Load) -> Any:
+def _import(package: str, requirement: str, load: Load) -> Any:
     try:
         return load(package)
     except ImportError:
+        # Not as an extra of pic: pip would ask an index for a name that is not ours there.
         raise EngineError(
-            f"the package {package} is missing: pip install '{DISTRIBUTION}[{extra}]'"
+            f"the package {package} is missing: install '{requirement}' into the environment of pic"
         ) from None
 
 

@@ -45,6 +45,18 @@ def test_each_listed_page_is_shown_with_its_title(capsys: Capture) -> None:
     assert "performance (pic help performance)" in pages["large-stacks"]
 
 
+@pytest.mark.parametrize(
+    ("topic", "start"),
+    [
+        ("operating#held-changes", "## Held changes"),
+        ("troubleshooting#picabsent", "| `PicAbsent`"),
+        ("pipelines#gone", "# Pipelines"),
+    ],
+)
+def test_a_page_begins_at_the_named_place(capsys: Capture, topic: str, start: str) -> None:
+    assert run_pic(capsys, "help", topic)[1].startswith(start)
+
+
 @pytest.mark.parametrize(("typed", "offered"), [("sta", "status"), ("up --ack", "--acknowledge")])
 def test_bash_completes_verbs_and_flags(capsys: Capture, typed: str, offered: str) -> None:
     script = run_pic(capsys, "completion", "bash")[1]

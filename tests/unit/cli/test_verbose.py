@@ -10,11 +10,11 @@ from tests.support.api import Api, fill_cluster, ingress, live_object
 from tests.support.deploying import OLD, Capture, UseEngine
 from tests.support.fakes import FakeEngine, run_pic
 
-DOCS = pages.DOCS
+DOCS = pages.address("")
 
 
 def explained(code: int) -> str:
-    return f"pic: exit code {code}: {DOCS}/operating.md#exit-code-{code}\n"
+    return f"pic: exit code {code}: {pages.address(f'operating#exit-code-{code}')}\n"
 
 
 @pytest.mark.usefixtures("api")
@@ -27,7 +27,7 @@ def test_a_refusal_leads_to_the_page_on_refusals(
     code, _, err = run_pic(capsys, "up", "--verbose")
 
     assert code == 3
-    assert err.endswith(f"pic: exit code 3: {DOCS}/operating.md#refusals\n{explained(3)}")
+    assert err.endswith(f"pic: exit code 3: {pages.address('operating#refusals')}\n{explained(3)}")
 
 
 def test_wrong_usage_and_wrong_settings_lead_to_their_page(
@@ -60,7 +60,7 @@ def test_each_reason_leads_to_its_row_once(api: Api, capsys: Capture) -> None:
 
     _, out, _ = run_pic(capsys, "plan", "--verbose")
 
-    assert out.count(f"UnknownAnnotation: {DOCS}/notices.md#unknownannotation\n") == 1
+    assert out.count(f"UnknownAnnotation: {pages.address('notices#unknownannotation')}\n") == 1
 
 
 @pytest.mark.usefixtures("root")
@@ -75,9 +75,9 @@ def test_an_explanation_leads_to_what_stopped_the_host_and_to_its_notices(
     refused = run_pic(capsys, "explain", "b.example.com", "--verbose")[1]
 
     assert ignored.endswith(
-        f"\nMisspeltClass: {DOCS}/troubleshooting.md#nothing-is-exposed-at-all\n"
+        f"\nMisspeltClass: {pages.address('troubleshooting#nothing-is-exposed-at-all')}\n"
     )
-    assert refused.endswith(f"\nTunnelNotFound: {DOCS}/notices.md#tunnelnotfound\n")
+    assert refused.endswith(f"\nTunnelNotFound: {pages.address('notices#tunnelnotfound')}\n")
     assert DOCS not in run_pic(capsys, "explain", "b.example.com")[1]
     assert DOCS not in run_pic(capsys, "explain", "b.example.com", "--output", "json")[1]
 

@@ -133,14 +133,14 @@ def test_the_error_for_a_url_does_not_show_its_secrets(url: str, message: str) -
 
 
 @pytest.mark.parametrize(
-    ("url", "package", "extra"),
-    [("s3://states", "obstore", "s3"), ("postgres://host/db", "psycopg", "postgres")],
+    ("url", "package", "requirement"),
+    [("s3://states", "obstore", "obstore"), ("postgres://host/db", "psycopg", "psycopg[binary]")],
 )
 def test_the_error_for_a_missing_package_says_how_to_install_it(
-    url: str, package: str, extra: str
+    url: str, package: str, requirement: str
 ) -> None:
     assert error_of(lambda: open_and_close(url, fail_to_import)) == (
-        f"the package {package} is missing: pip install 'pangolin-ingress-controller[{extra}]'"
+        f"the package {package} is missing: install '{requirement}' into the environment of pic"
     )
 
 
