@@ -11,20 +11,15 @@ import tomllib
 from collections.abc import Mapping
 from pathlib import Path
 
-# No commit has this name, so a pipeline that is not pinned runs no code at all.
-NO_COMMIT = "0" * 40
 _URL = re.compile(r"https://[\w.-]+(:\d+)?(/[\w.-]+){2,}")
 
 
 def prepare(root: Path, environment: Mapping[str, str]) -> None:
-    """Make the pipelines that `pic init` copies name the commit of this release."""
+    """Make the package name the repository of this release, and list what it depends on."""
     project = tomllib.loads((root / "pyproject.toml").read_text())["project"]
     if environment["GITHUB_REF"] != f"refs/tags/v{project['version']}":
         raise SystemExit(f"run this workflow on the tag v{project['version']}")
     name_repository(root, f"{environment['GITHUB_SERVER_URL']}/{environment['GITHUB_REPOSITORY']}")
-    # A wheel knows no commit of its own.
-    for path in root.glob("deploy/ci/*/*.yml"):
-        path.write_text(path.read_text().replace(NO_COMMIT, environment["GITHUB_SHA"]))
     sbom = _sbom(project, (root / "requirements.txt").read_text())
     (root / "dist").mkdir(exist_ok=True)
     (root / "dist" / "pic.cdx.json").write_text(json.dumps(sbom, indent=2))

@@ -13,7 +13,6 @@ from dev.workspace import ROOT
 
 TAG = {
     "GITHUB_REF": "refs/tags/v1.2.3",
-    "GITHUB_SHA": "c" * 40,
     "GITHUB_REPOSITORY": "acme/pic",
     "GITHUB_SERVER_URL": "https://git.example",
 }
@@ -22,7 +21,6 @@ LINKING = ("pic/core/origin.py", "deploy/chart/Chart.yaml", "deploy/monitoring/r
 
 @pytest.fixture
 def root(tmp_path: Path) -> Path:
-    shutil.copytree(ROOT / "deploy/ci", tmp_path / "deploy/ci")
     for name in (*LINKING, "requirements.txt"):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, tmp_path / name)
@@ -30,13 +28,6 @@ def root(tmp_path: Path) -> Path:
         '[project]\nname = "pic"\nversion = "1.2.3"\nrequires-python = ">=3.11"\n'
     )
     return tmp_path
-
-
-def test_each_pipeline_of_a_release_names_its_commit(root: Path) -> None:
-    release.prepare(root, TAG)
-
-    texts = [path.read_text() for path in root.glob("deploy/ci/*/*.yml")]
-    assert {"c" * 40 in text and "0000" not in text for text in texts} == {True}
 
 
 def test_one_setting_names_the_repository_everywhere(root: Path) -> None:
