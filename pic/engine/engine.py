@@ -303,6 +303,8 @@ class Engine:
         if self.command.code == 0 or outcome.failures or outcome.pardoned:
             return
         self._check_whole(stderr)
+        if conflict := locks.conflict(self.stack, stderr):
+            raise LockedError(conflict)
         owners = locks.parse(stderr)
         if owners is not None:
             raise self._locked(owners)

@@ -29,6 +29,8 @@ _OWNER = re.compile(
     r"created by (?P<user>.*)@(?P<host>[^@\s]+) \(pid (?P<pid>\d+)\) at (?P<time>\S+)"
 )
 _LOCKED = "the stack is currently locked by"
+# What the CLI adds to the answer 409 of a service, whatever its text is.
+_CONFLICT = re.compile(r"\[409\] Conflict: Another update|/update-conflicts\b|#conflict\b")
 
 
 class Owner(Enum):
@@ -105,6 +107,17 @@ def parse(message: str) -> tuple[Lock, ...] | None:
     return tuple(
         Lock(match["user"], match["host"], int(match["pid"]), _time(match["time"]))
         for match in _OWNER.finditer(message)
+    )
+
+
+def conflict(stack: str, message: str) -> str:
+    """Return what to tell if a message of the CLI says that a service has another update open."""
+    if not _CONFLICT.search(message):
+        return ""
+    return (
+        f"stack {stack} is locked by another update, says the Pulumi service: wait for it to end."
+        " --steal-locks does not work there, since pic cannot see whether that run lives. If it is"
+        f" gone, run pulumi cancel --stack {stack}, which would also stop a live one"
     )
 
 
