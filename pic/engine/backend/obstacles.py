@@ -17,7 +17,17 @@ from pic.run import register
 STACK_TYPE = "pulumi:pulumi:Stack"
 # What any release has exported. A name must stay here when pic no longer writes it.
 OUTPUTS = frozenset(
-    {"deepRead", "deployed", "digest", "means", "register", "resources", "targetedSince", "told"}
+    {
+        "deepRead",
+        "deployed",
+        "digest",
+        "hosts",
+        "means",
+        "register",
+        "resources",
+        "targetedSince",
+        "told",
+    }
 )
 MOST_NAMED = 20
 _OBJECT_TYPE = f"kubernetes:{API_VERSION}:{KIND}"
