@@ -39,8 +39,8 @@ def add(verbs: Verbs, name: str, description: str, examples: str) -> argparse.Ar
     verb.add_argument(
         "--stack",
         metavar="NAME",
-        help="the stack, with its settings in stacks/Pulumi.NAME.yaml (default: the only one;"
-        " with --offline, none)",
+        help="the stack, with its settings in stacks/Pulumi.NAME.yaml; ORG/NAME in Pulumi Cloud"
+        " (default: the only one; with --offline, none)",
     )
     verb.add_argument(
         "--config",

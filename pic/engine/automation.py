@@ -85,6 +85,8 @@ class Automation:
                 "PULUMI_SKIP_CHECKPOINTS": "true",
                 "PULUMI_PARALLEL": str(self.parallel),
                 "PULUMI_OPTION_REFRESH": "false",
+                # They have several lines for each host, which nothing here reads.
+                "PULUMI_OPTION_SUPPRESS_OUTPUTS": "true",
                 # A target that fails does not stop the others. But a destroy that goes on deletes
                 # the stack itself from the state, and the engine refuses what is left.
                 "PULUMI_CONTINUE_ON_ERROR": "false" if operation == "destroy" else "true",

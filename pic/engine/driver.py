@@ -42,7 +42,7 @@ from pic.planning import guard
 from pic.run import fingerprint
 from pic.run.situation import Situation, with_details
 from pic.settings.parse import Settings
-from pic.settings.stack_file import PROJECT
+from pic.settings.stack_file import PROJECT, short_name
 
 __all__ = ["destroy", "engine_for", "full_removal", "preview", "unchanged", "up"]
 
@@ -198,7 +198,7 @@ def _write_back(situation: Situation, plan: Plan, tell: Tell) -> None:
 def _prune(engine: Engine, settings: Settings, tell: Tell) -> None:
     """Keep the history short: each run adds a copy of the whole state to it."""
     backend = history.backend_url(engine.root, engine.environment)
-    history.prune(backend, PROJECT, engine.stack, settings.keep_history, tell)
+    history.prune(backend, PROJECT, short_name(engine.stack), settings.keep_history, tell)
 
 
 def _reported_warnings(outputs: Raw) -> tuple[str, ...]:

@@ -36,7 +36,7 @@ from pic.engine import (
     unread,
     withholding,
 )
-from pic.engine.backend import history, place, processes, run_records
+from pic.engine.backend import history, obstacles, place, processes, run_records
 from pic.engine.engine import Engine
 from pic.engine.event_shares import event_shares
 from pic.engine.hooks import Hooks, RunContext
@@ -61,6 +61,10 @@ ONLY_DESTROY = (
     f"{RELEASE}=1 is only for pulumi destroy: with it, an update would remove every host. Nothing"
     f" was changed. Unset {RELEASE}, and run again"
 )
+PREVIEW_STOPS = (
+    "If one change is rejected, pulumi up stops in its preview and makes none of the others. To"
+    " make them, run pic up, or pulumi up --run-program --skip-preview --continue-on-error"
+)
 
 
 @frozen
@@ -71,11 +75,15 @@ class Checks:
         check_cluster: Raises an error if the engine may have reached another cluster.
         report: Gets the changes at the end, and warns about those that are held.
         notes_failures: Whether the program keeps the note of failed changes up to date.
+        may_skip: Whether the engine may answer a step that it skips like one that it has done.
+        is_refresh: Whether it skips all steps.
     """
 
     check_cluster: Callable[[], None] = lambda: None
     report: Callable[[Changes], None] = lambda _: None
     notes_failures: bool = False
+    may_skip: bool = False
+    is_refresh: bool = False
 
 
 NO_CHECKS = Checks()
@@ -88,7 +96,8 @@ def run(
 ) -> None:
     """Declare what the cluster's Ingresses request. The entry point for `pulumi up`.
 
-    With PIC_RELEASE=1 it only registers the hooks, which a destroy needs, and refuses an update.
+    In a destroy it only registers the hooks. PIC_RELEASE=1 says that it is one where the system
+    hides the command line, and makes it refuse an update.
 
     Args:
         environment: The environment of this process.
@@ -110,21 +119,29 @@ def run(
         )
         cluster = resolve()
         transport = listing.connect_to(cluster)
-        if environment.get(RELEASE) == "1":
+        operation = selection.operation(words := _command_line())
+        if environment.get(RELEASE) == "1" or operation == "destroy":
             release(config, transport, hooks)
             unread.refuse(unread.probed(config, environment))
             destruction.refuse_shared(config, transport)
             pulumi.run(partial(_refuse_update, config.settings))
         else:
             situation = situations.read_and_plan(config, transport, environment)
+            if operation == "up" and pulumi.runtime.is_dry_run():
+                # After its preview, the update would refresh here first, and empty the state.
+                guard.check_cluster(situation.snapshot.cluster_id, config.settings)
             situation = completing.settle(situation, environment)
             situation = completing.remember(situation, new_engine)
             situation = completing.complete(situation, new_engine)
             bind(situation, hooks)
             checks = Checks(
-                lambda: cluster.check_unchanged(resolve()), _report_held, notes_failures=True
+                lambda: cluster.check_unchanged(resolve()),
+                _report_held,
+                notes_failures=True,
+                may_skip=selection.may_skip(words, environment),
+                is_refresh=operation == "refresh",
             )
-            situation, shown = _for_operation(situation, environment, new_engine)
+            situation, shown = _for_operation(situation, checks, new_engine)
             declare(situation, hooks, checks, shown)
             for failure in withholding.failures(situation.withheld):
                 pulumi.log.warn(f"{failure.host}: {failure.message}")
@@ -133,13 +150,17 @@ def run(
 
 
 def _for_operation(
-    situation: Situation, environment: Mapping[str, str], new_engine: completing.NewEngine
+    situation: Situation, checks: Checks, new_engine: completing.NewEngine
 ) -> tuple[Situation, Mapping[str, object]]:
     """Return what to declare, and the outputs that differ from those of a whole deployment."""
+    if checks.is_refresh:
+        # The engine stores what the program of a refresh exports, though it deploys nothing.
+        stored = stack_outputs.shown(completing.engine(new_engine), obstacles.OUTPUTS)
+        return situation, {stack_outputs.DIGEST: "", **stored}
     if pulumi.runtime.is_dry_run():
         return situation, stack_outputs.shown(completing.engine(new_engine))
-    if selection.may_skip(_command_line(), environment):
-        plan = selection.unsettled(situation.plan, _changing(situation.changes))
+    if checks.may_skip:
+        plan = selection.unsettled(situation.plan, stack_outputs.written(situation.changes))
         return replace(situation, plan=plan), {stack_outputs.DIGEST: ""}
     return situation, {}
 
@@ -286,8 +307,8 @@ def declare(
     batches = _batches(situation, hooks, only.declared if only else scope.declarations(situation))
     # The SDK awaits this coroutine before it waits for the remaining outputs.
     pulumi.run(partial(_register, situation, batches, hooks, checks))
-    for name, value in {**stack_outputs.of(situation), **shown}.items():
-        pulumi.export(name, value)
+    hosts = stack_outputs.hosts(situation, () if pulumi.runtime.is_dry_run() else None)
+    stack_outputs.export({**stack_outputs.of(situation), **hosts, **shown})
     if only:
         pulumi.export(scope.SINCE, only.since)
 
@@ -330,8 +351,11 @@ async def _register(
     situation: Situation, batches: Sequence[Batch], hooks: Hooks, checks: Checks
 ) -> None:
     order = _order(batches, situation.changes)
-    if pulumi.runtime.is_dry_run():
+    if checks.is_refresh:
         await registration.register_in_order(order)
+        return
+    if pulumi.runtime.is_dry_run():
+        await _preview(order, checks)
         checks.report(situation.changes)
         return
     checks.check_cluster()
@@ -342,6 +366,8 @@ async def _register(
         failed = await stack_outputs.vouching(registration.register_in_order(order))
     finally:
         await warning
+    if not checks.may_skip:
+        stack_outputs.export(stack_outputs.hosts(situation, failed))
     # By now the plugin has read its kubeconfig. The engine deletes only after the program's end.
     checks.check_cluster()
     if checks.notes_failures:
@@ -352,6 +378,17 @@ async def _register(
     )
     if stale:
         await asyncio.to_thread(write_backs.write, situation.transport, stale, pulumi.log.warn)
+
+
+async def _preview(order: Order, checks: Checks) -> None:
+    failed = None
+    try:
+        # A preview writes nothing, so it can show the register after what the reader looks for.
+        reordered = replace(order, first=order.then, then=order.first)
+        failed = await registration.register_in_order(reordered)
+    finally:
+        if failed != frozenset() and checks.notes_failures:
+            pulumi.log.warn(PREVIEW_STOPS)
 
 
 def _report_held(changes: Changes) -> None:
@@ -366,7 +403,7 @@ def _order(batches: Sequence[Batch], changes: Changes) -> Order:
     The register comes before what changes: a run that is killed must not have forgotten what it
     exposed. A host that stays as it is is exposed already, so it waits for nothing.
     """
-    changing = _changing(changes)
+    changing = stack_outputs.written(changes)
     first, then, meanwhile = list[Batch](), list[Batch](), list[Batch]()
     for batch in batches:
         match batch.declarations.hooks:
@@ -378,17 +415,6 @@ def _order(batches: Sequence[Batch], changes: Changes) -> Order:
                 then.append(batch.only(lambda name: name in changing))
                 meanwhile.append(batch.only(lambda name: name not in changing))
     return Order(first, then, meanwhile)
-
-
-def _changing(changes: Changes) -> frozenset[str]:
-    """Return the hosts that a run writes."""
-    written = [
-        *changes.created,
-        *(update.resource for update in changes.updated),
-        *(move.resource for move in changes.moved),
-        *(waiting.resource for waiting in changes.waiting),
-    ]
-    return frozenset(resource.host for resource in written)
 
 
 async def _warn(situation: Situation, hooks: Hooks) -> None:

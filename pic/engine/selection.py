@@ -6,6 +6,7 @@ The engine answers a step that it skips like one that it has done, so only its o
 import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
+from itertools import pairwise
 
 from pic.core.errors import SettingsError
 from pic.core.model import Plan
@@ -15,6 +16,14 @@ from pic.planning import forms
 _LISTS = ("EXCLUDE", "TARGET", "TARGET_REPLACE")
 _SWITCHES = ("EXCLUDE_PROTECTED", "PREVIEW_ONLY")
 _FLAG = re.compile(r"--target|--exclude|-[dfjy]*t")
+_OPERATIONS = {
+    **dict.fromkeys(("up", "update", "watch"), "up"),
+    **dict.fromkeys(("preview", "pre"), "preview"),
+    **dict.fromkeys(("destroy", "down", "dn"), "destroy"),
+    "refresh": "refresh",
+}
+# Flags that may come before the operation, with a value that may read like one.
+_WITH_VALUE = ("-C", "--cwd", "-s", "--stack", "-m", "--message")
 
 
 def variables(environment: Mapping[str, str]) -> list[str]:
@@ -46,6 +55,14 @@ def refuse(environment: Mapping[str, str]) -> None:
     """
     if found := objection(environment):
         raise SettingsError([": ".join(found)])
+
+
+def operation(words: Sequence[str] | None) -> str:
+    """Return the operation on a command line of the CLI, without aliases; empty if it has none."""
+    for before, word in pairwise(("", *(words or ()))):
+        if word in _OPERATIONS and before not in _WITH_VALUE:
+            return _OPERATIONS[word]
+    return ""
 
 
 def may_skip(words: Sequence[str] | None, environment: Mapping[str, str]) -> bool:

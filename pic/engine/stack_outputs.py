@@ -1,23 +1,26 @@
 """Makes the outputs of a stack, in which a run tells the next one what it has deployed."""
 
-from collections.abc import Awaitable, Mapping
+from collections.abc import Awaitable, Collection, Mapping
 
 import pulumi
 
 from pic.core.errors import EngineError
 from pic.engine import remembering, scope
 from pic.engine.engine import Engine
-from pic.report import event_texts
+from pic.planning.changes import Changes
+from pic.report import event_texts, hosts_output
 from pic.run import fingerprint
 from pic.run.situation import Situation
 
 DIGEST = "digest"
-# They change with every plan, and tell a reader of a preview nothing.
+# They change with every plan, and tell a reader of a preview nothing new. For one changed host,
+# the engine would print all of them.
 BOOKKEEPING = frozenset(
     {
         DIGEST,
         "deployed",
         "told",
+        hosts_output.NAME,
         fingerprint.DEEP_READ,
         remembering.OUTPUT,
         scope.MEANS,
@@ -45,6 +48,48 @@ def of(situation: Situation) -> dict[str, object]:
     return outputs
 
 
+def hosts(situation: Situation, failed: Collection[str] | None) -> Mapping[str, object]:
+    """Return the output `hosts`, in which a change counts only once the engine has made it.
+
+    Args:
+        situation: What the run declares.
+        failed: The hosts whose change failed; None if it is open which changes are made.
+    """
+    if situation.snapshot.silent:
+        last = situation.last_hosts
+        return {} if last is None else {hosts_output.NAME: last}
+    changes, entries = situation.changes, hosts_output.of(situation.plan.resources)
+    lives = [*(it.live for it in changes.updated), *(it.live for it in changes.moved)]
+    before = hosts_output.of(it for it in lives if not it.is_bare)
+    # The API server takes an object whole or not at all. Pangolin takes a host in several steps.
+    is_as_before = failed is not None and not situation.settings.publishes
+    for host in written(changes) if failed is None else written(changes).intersection(failed):
+        planned, live = entries.pop(host, None), before.get(host)
+        if planned and live:
+            is_known = is_as_before or planned["access"] == live["access"]
+            entries[host] = live if is_known else {**live, "access": hosts_output.UNKNOWN}
+    if failed is None:
+        entries = hosts_output.of(it for it in changes.removed if it.host) | entries
+    return {hosts_output.NAME: entries}
+
+
+def export(outputs: Mapping[str, object]) -> None:
+    """Set outputs. The engine gets their last values when the program ends."""
+    for name, value in outputs.items():
+        pulumi.export(name, value)
+
+
+def written(changes: Changes) -> frozenset[str]:
+    """Return the hosts that a run writes."""
+    resources = [
+        *changes.created,
+        *(update.resource for update in changes.updated),
+        *(move.resource for move in changes.moved),
+        *(waiting.resource for waiting in changes.waiting),
+    ]
+    return frozenset(resource.host for resource in resources)
+
+
 async def vouching(registering: Awaitable[frozenset[str]]) -> frozenset[str]:
     """Return the names that fail to register, and withdraw the digest unless all succeed.
 
@@ -60,10 +105,10 @@ async def vouching(registering: Awaitable[frozenset[str]]) -> frozenset[str]:
     return failed
 
 
-def shown(engine: Engine) -> Mapping[str, object]:
-    """Return the outputs that a preview shows as the last deployment stored them."""
+def shown(engine: Engine, names: Collection[str] = BOOKKEEPING) -> Mapping[str, object]:
+    """Return the outputs that a preview or a refresh keeps as the last deployment stored them."""
     try:
         outputs = engine.outputs() or {}
     except EngineError:
         return {}
-    return {name: value for name, value in outputs.items() if name in BOOKKEEPING}
+    return {name: value for name, value in outputs.items() if name in names}

@@ -18,6 +18,7 @@ from pic.engine.outcome import Failure, target_of
 from pic.planning.deletions import description
 from pic.planning.ownership import OwnerKind
 from pic.planning.twins import UNPROVEN
+from pic.report import hosts_output
 from pic.run.situation import Situation
 from pic.run.targets.interface import Declaration
 from pic.settings.parse import TargetName
@@ -65,7 +66,8 @@ def _without_silent(situation: Situation, state: StackState) -> Situation:
     """Keep all that is in Pangolin itself as the state has it, if Pangolin does not answer."""
     if not situation.snapshot.silent:
         return situation
-    return replace(situation, kept=_kept(state, _published(state)))
+    last_hosts = state.outputs.get(hosts_output.NAME)
+    return replace(situation, kept=_kept(state, _published(state)), last_hosts=last_hosts)
 
 
 def _published(state: StackState) -> set[str]:

@@ -37,6 +37,7 @@ class Situation:
             deletion they wait for.
         kept: What this run declares exactly as the last one did, by target.
         closer: How to look at what the reading left open.
+        last_hosts: The output `hosts` of the last deployment, if Pangolin does not answer.
     """
 
     config: StackConfig
@@ -49,6 +50,7 @@ class Situation:
     withheld: Mapping[str, LiveResource] = field(default_factory=dict)
     kept: Mapping[str, Sequence[Declaration]] = field(default_factory=dict)
     closer: Closer = planning.BLIND
+    last_hosts: object = None
 
     @property
     def size(self) -> int:

@@ -14,7 +14,7 @@ from pic.planning.ownership import Ownership
 from pic.run import targets
 from pic.settings import other_sources
 from pic.settings.parse import Settings, parse
-from pic.settings.stack_file import PROJECT, StackFile, stacks
+from pic.settings.stack_file import PROJECT, StackFile, short_name, stacks
 
 OFFLINE_STACK = "offline"
 
@@ -36,22 +36,23 @@ class StackConfig:
 
 def stack_label(stack: str) -> str:
     """Return the value of the stack label of a stack of this project."""
-    return label_value(f"{PROJECT}.{stack}")
+    return label_value(f"{PROJECT}.{short_name(stack)}")
 
 
 def only_stack(root: Path, environment: Mapping[str, str] = os.environ) -> str:
-    """Return the name of the only stack of a project.
+    """Return the name of the only stack of a project, with the organization that Pulumi would use.
 
     Raises:
         SettingsError: The project has no stack, or more than one, or Pulumi would take another.
     """
     names = stacks(root)
     if len(names) == 1:
-        for variable in ("PULUMI_OPTION_STACK", "PULUMI_STACK"):
-            if environment.get(variable, "").rpartition("/")[2] not in ("", names[0]):
+        variables = "PULUMI_OPTION_STACK", "PULUMI_STACK"
+        for variable in variables:
+            if short_name(environment.get(variable, "")) not in ("", names[0]):
                 problem = f"{variable} selects another stack than {names[0]} for Pulumi"
                 raise SettingsError([f"{problem}: name the stack with --stack"])
-        return names[0]
+        return next(filter(None, map(environment.get, variables)), names[0])
     if names:
         raise SettingsError([f"name the stack with --stack: {', '.join(names)}"])
     if above := other_sources.project_above(root):
@@ -128,7 +129,7 @@ def deployable(
         SettingsError: The settings are wrong, or are enough for a plan but not for a deployment.
     """
     # A plain `pulumi up` runs in the folder of the project, and passes on only `config`.
-    if stack in stacks(Path.cwd()):
+    if short_name(stack) in stacks(Path.cwd()):
         StackFile(Path.cwd(), stack).refuse_lost_settings()
     unbound = [] if values.get("clusterId") else [_unbound(stack)]
     try:

@@ -16,13 +16,20 @@ from pic.settings import misplaced, other_sources, pulumi_yaml
 from pic.settings.other_sources import FOLDER, PREFIX, PROJECT
 from pic.settings.parse import value_problems
 
-__all__ = ["EXAMPLE", "FOLDER", "PROJECT", "StackFile", "stacks"]
+__all__ = ["EXAMPLE", "FOLDER", "PROJECT", "StackFile", "short_name", "stacks"]
 
 # stacks/Pulumi.example.yaml explains the settings to readers. It is in every checkout, so it must
 # not count when a verb looks for the only stack.
 EXAMPLE = "example"
-# Pulumi's rule for the names of stacks. Without a slash, a name cannot lead out of the folder.
-_STACK_NAME = re.compile(r"[A-Za-z0-9_.-]{1,100}")
+# Pulumi's rule for the names of stacks. Only the last part names the file, so that no name can
+# lead out of the folder.
+_PART = "[A-Za-z0-9_.-]{1,100}"
+_STACK_NAME = re.compile(f"(?:[A-Za-z0-9][A-Za-z0-9_.-]*/(?:{PROJECT}/)?)?{_PART}")
+
+
+def short_name(stack: str) -> str:
+    """Return a stack's name without organization and project, as files and labels have it."""
+    return stack.rpartition("/")[2]
 
 
 @frozen
@@ -31,7 +38,7 @@ class StackFile:
 
     Attributes:
         root: The folder of the project, which contains `stacks/`.
-        stack: The name of the stack.
+        stack: The name of the stack: `NAME`, `ORG/NAME` or `ORG/pic/NAME`.
 
     Raises:
         SettingsError: The name is not a valid stack name, or it is the name of the example.
@@ -45,10 +52,10 @@ class StackFile:
             raise SettingsError(
                 [
                     f"{self.stack!r} is not a valid stack name: use up to 100 letters, digits,"
-                    " hyphens, underscores and dots"
+                    f" hyphens, underscores and dots, alone or after ORG/ or ORG/{PROJECT}/"
                 ]
             )
-        if self.stack == EXAMPLE:
+        if short_name(self.stack) == EXAMPLE:
             raise SettingsError(
                 [
                     f"{EXAMPLE!r} cannot be a stack: {self.display_path} only explains the"
@@ -59,7 +66,7 @@ class StackFile:
     @property
     def path(self) -> Path:
         """The path of the file, which need not exist."""
-        return self.root / FOLDER / f"Pulumi.{self.stack}.yaml"
+        return self.root / FOLDER / f"Pulumi.{short_name(self.stack)}.yaml"
 
     @property
     def display_path(self) -> str:
@@ -114,7 +121,7 @@ class StackFile:
         """
         if problems := [
             *other_sources.in_project(self.root, self.display_path),
-            *other_sources.in_other_files(self.root, self.stack),
+            *other_sources.in_other_files(self.root, short_name(self.stack)),
         ]:
             raise SettingsError(problems)
 

@@ -57,6 +57,8 @@ def the_next_pass_finishes_one_that_failed_half_way(large, proxy, tmp_path):
     ]
     assert (path_of(large, "a"), path_of(large, "b")) == (NEW, "/")
 
+    stored = json.loads(large.state_file.read_text())["checkpoint"]["latest"]["resources"][0]
+    assert stored["outputs"]["hosts"].keys() == large.identities().keys() - {large.host("c")}
     assert "initErrors" in large.state_file.read_text()
     # The outputs have the digest of the whole plan by now, as if the pass had succeeded.
     proxy.rule = forward

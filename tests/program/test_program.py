@@ -130,6 +130,15 @@ def test_the_stack_exports_the_number_of_resources_their_digest_and_the_versions
 
     assert outputs == {
         "resources": 2.0,
+        "hosts": {
+            host: {
+                "url": f"https://{host}",
+                "access": "public",
+                "namespace": "prod",
+                "sources": ["Ingress/prod/web"],
+            }
+            for host in (A, B)
+        },
         "digest": outputs["digest"],
         "deployed": {
             "pic": installed_version(),

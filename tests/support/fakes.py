@@ -67,6 +67,9 @@ class FakeEngine(Engine):
     def obstacles(self) -> Obstacles:
         return self.stored_state.obstacles
 
+    def find_state(self) -> StackState | None:
+        return self.state()
+
     def state(self) -> StackState:
         self.log.append("state")
         return self.stored_state

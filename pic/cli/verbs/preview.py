@@ -2,12 +2,16 @@
 
 import argparse
 from collections.abc import Mapping
+from typing import TYPE_CHECKING
 
 from pic.cli import common, reporting
 from pic.cli.progress import Progress
 from pic.core import logs
 from pic.core.errors import SettingsError
-from pic.engine.outcome import counts_as_text
+from pic.engine.outcome import Outcome, counts_as_text
+
+if TYPE_CHECKING:
+    from pic.run.situation import Situation
 
 
 def add(verbs: common.Verbs) -> None:
@@ -36,7 +40,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         )
     # The other verbs save these imports, which take a tenth of a second.
     from pic.cluster import listing  # noqa: PLC0415
-    from pic.engine import driver, migrating, repair  # noqa: PLC0415
+    from pic.engine import driver, migrating  # noqa: PLC0415
     from pic.engine.withholding import withhold  # noqa: PLC0415
     from pic.run.situation import Situation  # noqa: PLC0415
 
@@ -55,13 +59,28 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     engine = driver.engine_for(stack, environment, progress.step, access.pinned)
     engine.hosts = situation.size
     common.progress(options, "asking the engine for a preview")
-    state = engine.state()
+    state = engine.find_state()
+    if state is None:
+        # The engine previews only a stack that exists, and a preview must not create one.
+        code = reporting.deliver(comparison.review, options, environment)
+        common.say(
+            options,
+            f"the engine was not asked: the backend has no stack {stack} yet. pic up creates it",
+        )
+        return code
     state.obstacles.refuse(stack)
     if situation.changes.going:
         # The state decides what a run would leave as it is.
         situation = withhold(situation, state)
     outcome = driver.preview(engine, situation)
     code = reporting.deliver(comparison.review, options, environment)
+    _say_if_agreed(options, situation, outcome)
+    return code
+
+
+def _say_if_agreed(options: argparse.Namespace, situation: "Situation", outcome: Outcome) -> None:
+    from pic.engine import repair  # noqa: PLC0415 - as in run
+
     if removals := repair.unplanned_removals(situation.snapshot, situation.plan, outcome):
         hosts = ", ".join(live.host for live in removals)
         logs.log(
@@ -70,4 +89,3 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     else:
         counts = counts_as_text(outcome.changed) or "nothing to do"
         common.say(options, f"the engine agrees: {counts}")
-    return code

@@ -225,9 +225,9 @@ def test_a_variable_that_differs_from_a_setting_is_a_notice(root: Path, capsys: 
             "stacks/Pulumi.prod.yaml does not exist: run pic init --stack prod to create it",
         ),
         (
-            ["plan", "--stack", "a/b"],
-            "'a/b' is not a valid stack name: use up to 100 letters, digits, hyphens,"
-            " underscores and dots",
+            ["plan", "--stack", "a/b/c"],
+            "'a/b/c' is not a valid stack name: use up to 100 letters, digits, hyphens,"
+            " underscores and dots, alone or after ORG/ or ORG/pic/",
         ),
         (
             ["plan", "--offline", "--manifests", "web.yaml", "--config", "x", "--config", "=y"],

@@ -158,6 +158,7 @@ def test_a_run_saves_its_state_once_and_reports_progress_for_each_event() -> Non
             "PULUMI_SKIP_CHECKPOINTS": "true",
             "PULUMI_PARALLEL": "32",
             "PULUMI_OPTION_REFRESH": "false",
+            "PULUMI_OPTION_SUPPRESS_OUTPUTS": "true",
             "PULUMI_CONTINUE_ON_ERROR": "true",
             "PIC_PYTHON": sys.executable,
             "PIC_RUN_RECORD": cli.environment["PIC_RUN_RECORD"],

@@ -216,6 +216,10 @@ def test_hosts_are_kept_as_the_state_has_them_while_pangolin_does_not_answer(
     assert {name: [it.name for it in declared] for name, declared in kept.items()} == {
         "pangolin-api": [HOST]
     }
+    last = {"hosts": {HOST: {"access": "login"}}}
+    for stored in (last, {}):
+        withheld = withholding.withhold(silent, replace(state, outputs=stored))
+        assert stack_outputs.hosts(withheld, ()) == stored
     assert driver.unchanged(silent, outputs)
     assert not driver.unchanged(silent, {**outputs, "deployed": {}})
 

@@ -44,3 +44,17 @@ def test_any_failure_withdraws_the_digest(monkeypatch, failed, outputs) -> None:
     loop.close()
 
     assert exported == outputs
+
+
+@pytest.mark.parametrize(
+    ("words", "operation"),
+    [
+        (("destroy", "--yes"), "destroy"),
+        (("--color", "never", "down"), "destroy"),
+        (("up", "--message", "destroy"), "up"),
+        (("--cwd", "destroy", "up"), "up"),
+        (None, ""),
+    ],
+)
+def test_the_operation_is_the_first_word_that_is_no_value(words, operation):
+    assert selection.operation(words) == operation

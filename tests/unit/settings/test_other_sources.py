@@ -90,7 +90,7 @@ def test_a_program_takes_what_the_engine_has_merged() -> None:
 def test_the_only_stack_is_not_taken_where_pulumi_would_take_another(tmp_path: Path) -> None:
     load(tmp_path, {})
 
-    assert stack_config.only_stack(tmp_path, {"PULUMI_STACK": "organization/pic/prod"}) == "prod"
+    assert stack_config.only_stack(tmp_path, {"PULUMI_STACK": "acme/prod"}) == "acme/prod"
     with pytest.raises(SettingsError, match="PULUMI_STACK selects another stack"):
         stack_config.only_stack(tmp_path, {"PULUMI_STACK": "test"})
 

@@ -137,15 +137,20 @@ def test_a_file_that_is_nested_too_deeply_is_refused(tmp_path: Path) -> None:
     assert message == "stacks/Pulumi.prod.yaml cannot be read: it is nested too deeply"
 
 
-@pytest.mark.parametrize("name", ["", "a/b", "../prod", "ü", "a b", "x" * 101])
+@pytest.mark.parametrize("name", ["", "a/b/c", "a/", "../prod", "ü", "a b", "x" * 101])
 def test_an_invalid_stack_name_is_refused(tmp_path: Path, name: str) -> None:
     with pytest.raises(SettingsError) as caught:
         StackFile(tmp_path, name)
 
     assert str(caught.value) == (
         f"{name!r} is not a valid stack name: use up to 100 letters, digits, hyphens, underscores"
-        " and dots"
+        " and dots, alone or after ORG/ or ORG/pic/"
     )
+
+
+@pytest.mark.parametrize("name", ["acme/prod", "acme/pic/prod"])
+def test_the_file_has_the_name_without_the_organization(tmp_path: Path, name: str) -> None:
+    assert StackFile(tmp_path, name).path == StackFile(tmp_path, "prod").path
 
 
 def test_a_new_file_keeps_the_order_of_the_settings(tmp_path: Path) -> None:

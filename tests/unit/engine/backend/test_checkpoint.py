@@ -34,6 +34,12 @@ def test_outputs_beyond_the_head_of_the_file_are_read_too(tmp_path: Path) -> Non
     assert engine.outputs() == {"digest": "long" * 20_000}
 
 
+def test_the_outputs_of_many_hosts_are_read_without_the_resources() -> None:
+    content = PLAIN.replace("file", "x" * 3_000_000).replace("}]", "}, not decoded]")
+
+    assert checkpoint.outputs(content.encode()) == {"digest": "x" * 3_000_000}
+
+
 @pytest.mark.parametrize(
     "files",
     [

@@ -1,0 +1,26 @@
+"""Makes the output `hosts`, which other stacks read by a StackReference. No I/O."""
+
+from collections.abc import Iterable
+
+from pic.core.model import LiveResource, Resource
+from pic.report.review import access
+
+NAME = "hosts"
+# The access of a host whose change may have been made in part.
+UNKNOWN = "unknown"
+
+
+def of(resources: Iterable[Resource | LiveResource]) -> dict[str, dict[str, object]]:
+    """Return URL, access, namespace and sources of each host, by its name."""
+    return {
+        it.host: {
+            "url": f"https://{it.host}",
+            "access": str(access(it.spec)),
+            "namespace": it.namespace,
+            "sources": [
+                f"{owner.kind}/{owner.namespace}/{owner.name}"
+                for owner in (it.owners if isinstance(it, Resource) else it.sources)
+            ],
+        }
+        for it in resources
+    }
