@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from pic.cluster import endpoint, kubeconfig, static_access
+from pic.cluster import credentials, endpoint, kubeconfig
 from pic.cluster.endpoint import Access
 from pic.cluster.pinned import Pinned, no_access_error, pin
 from pic.core.errors import ClusterError
@@ -88,7 +88,7 @@ def resolve(
     Args:
         settings: Name the kubeconfig and the context.
         environment: Holds KUBECONFIG and HOME, or the address of the API server in a pod.
-        in_subprocess: Read credentials in a process of its own, which saves this one 20 MB.
+        in_subprocess: Ask an `auth-provider` in a process of its own, which saves this one 20 MB.
         service_account: The folder with the files of a pod's service account.
 
     Raises:
@@ -97,12 +97,13 @@ def resolve(
     files = kubeconfig_files(settings, environment)
     if pinned := pin(files, settings.context):
 
-        def read(current: Pinned) -> Access:
-            if static := static_access.read(current, environment):
-                return static
+        def provider(current: Pinned) -> str:
             if in_subprocess:
                 return kubeconfig.read_in_subprocess(current, environment)
             return kubeconfig.read(current)
+
+        def read(current: Pinned) -> Access:
+            return credentials.read(current, environment, provider)
 
         return ClusterAccess(pinned, read, lambda: pin(files, pinned.context))
     if settings.kubeconfig or not endpoint.in_pod(environment, service_account):

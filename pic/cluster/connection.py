@@ -5,9 +5,11 @@ official client takes more memory than everything else in a watcher.
 """
 
 import json
+import threading
+import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 from email.utils import parsedate_to_datetime
 from pathlib import Path
@@ -17,6 +19,8 @@ import urllib3
 
 from pic.cluster import endpoint
 from pic.cluster.access import SERVICE_ACCOUNT, ClusterAccess, resolve
+from pic.cluster.credentials import MALFORMED_URL
+from pic.cluster.endpoint import Access
 from pic.cluster.pinned import no_access_error
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
@@ -97,17 +101,43 @@ class Credentials:
     """The credentials that each request carries.
 
     Attributes:
-        header: The value of the Authorization header; empty sends no header.
-        renew: Reads the header again from its source, such as a rotated token file.
+        access: The latest ones.
+        renew: Reads them again from their source, such as a rotated file or an exec plugin.
     """
 
-    header: str
-    renew: Callable[[], str]
+    access: Access
+    renew: Callable[[], Access]
+    # Threads that need new ones at once must not each start a login.
+    _lock: threading.Lock = field(default_factory=threading.Lock)
 
-    def refresh(self) -> bool:
-        """Renew the header after the API server rejected it, and say whether it changed."""
-        before, self.header = self.header, self.renew()
-        return self.header != before
+    def current(self, pool: urllib3.PoolManager) -> Access:
+        """Return the credentials for a request, renewed if it is time."""
+        with self._lock:
+            now = time.time()
+            if now >= self.access.expires:
+                self._renew(pool)
+            elif now >= self.access.reread:
+                self.access = replace(self.access, reread=now + endpoint.REREAD)
+                # A file may be in the middle of its rotation, and the old ones still serve.
+                with suppress(ClusterError):
+                    self._renew(pool)
+            return self.access
+
+    def refresh(self, pool: urllib3.PoolManager, rejected: Access) -> bool:
+        """Renew credentials that the API server has rejected, and say whether there are others."""
+        with self._lock:
+            if self.access is rejected:
+                self._renew(pool)
+            return self.access != rejected
+
+    def _renew(self, pool: urllib3.PoolManager) -> None:
+        old, new = self.access, self.renew()
+        if (new.certificate, new.key, new.authority) != (old.certificate, old.key, old.authority):
+            try:
+                endpoint.renew_certificates(pool, new)
+            except OSError as error:
+                raise no_access_error(str(error)) from error
+        self.access = new
 
 
 @dataclass(slots=True)
@@ -152,23 +182,32 @@ class ApiTransport:
 
     def request(self, method: str, path: str, body: object) -> object:
         """Send a body to a path and return the decoded JSON of the answer."""
-        answer = self._send(method, path, body)
-        # The tokens of service accounts and of exec plugins expire while a watcher runs. Kubernetes
-        # renews the file of a service account, and an exec plugin returns a new token.
-        if answer.status == 401 and self.credentials.refresh():
-            answer = self._send(method, path, body)
-        self.clock.set(answer.headers.get("Date"))
-        return _decode(answer.status, answer.data, f"{self.server}{path}")
 
-    def _send(self, method: str, path: str, body: object) -> urllib3.BaseHTTPResponse:
-        with _network_errors(self.server):
+        def send(headers: urllib3.HTTPHeaderDict) -> urllib3.BaseHTTPResponse:
+            headers.update(_content(method))
             return self.pool.request(
                 "PATCH" if method == "APPLY" else method,
                 f"{self.server}{path}",
                 body=None if body is None else json.dumps(body).encode(),
-                headers={"Accept": "application/json", **_content(method), **self._credentials()},
+                headers=headers,
                 timeout=urllib3.Timeout(connect=self.timeouts.connect, read=self.timeouts.read),
             )
+
+        answer = self._authenticated(send)
+        self.clock.set(answer.headers.get("Date"))
+        return _decode(answer.status, answer.data, f"{self.server}{path}")
+
+    def _authenticated(
+        self, send: Callable[[urllib3.HTTPHeaderDict], urllib3.BaseHTTPResponse]
+    ) -> urllib3.BaseHTTPResponse:
+        """Send a request, and once more if its credentials are rejected and there are new ones."""
+        access = self.credentials.current(self.pool)
+        with _network_errors(self.server):
+            answer = send(_headers(access))
+            if answer.status == 401 and self.credentials.refresh(self.pool, access):
+                answer.drain_conn()
+                return send(_headers(self.credentials.access))
+            return answer
 
     def stream(self, path: str, silence: float) -> "Stream":
         """Request an answer that arrives line by line, such as a watch.
@@ -181,23 +220,30 @@ class ApiTransport:
             StatusError: The API server answered with an error status.
             ClusterError: No answer arrived.
         """
-        with _network_errors(self.server):
+
+        def send(headers: urllib3.HTTPHeaderDict) -> urllib3.BaseHTTPResponse:
             # A watch has no end to wait for, and its caller decides when to try again.
-            answer = self.pool.request(
+            return self.pool.request(
                 "GET",
                 f"{self.server}{path}",
-                headers={"Accept": "application/json", **self._credentials()},
+                headers=headers,
                 timeout=urllib3.Timeout(connect=self.timeouts.connect, read=silence),
                 preload_content=False,
                 retries=False,
             )
-            if answer.status >= 400:
+
+        answer = self._authenticated(send)
+        if answer.status >= 400:
+            with _network_errors(self.server):
                 _decode(answer.status, answer.read(), f"{self.server}{path}")
         return Stream(answer, self.server)
 
-    def _credentials(self) -> dict[str, str]:
-        header = self.credentials.header
-        return {"Authorization": header} if header else {}
+
+def _headers(access: Access) -> urllib3.HTTPHeaderDict:
+    headers = urllib3.HTTPHeaderDict([("Accept", "application/json"), *access.impersonation])
+    if access.authorization:
+        headers["Authorization"] = access.authorization
+    return headers
 
 
 class Stream:
@@ -333,6 +379,5 @@ def connect_to(cluster: ClusterAccess, timeouts: Timeouts = TIMEOUTS) -> ApiTran
         raise no_access_error(str(error)) from error
     except (ValueError, urllib3.exceptions.HTTPError) as error:
         # The text of the error has the whole URL, and so a password in it.
-        raise no_access_error("the URL of the server or of its proxy is malformed") from error
-    credentials = Credentials(access.authorization, lambda: cluster.renewed().authorization)
-    return ApiTransport(pool, access.server, timeouts, credentials)
+        raise no_access_error(MALFORMED_URL) from error
+    return ApiTransport(pool, access.server, timeouts, Credentials(access, cluster.renewed))

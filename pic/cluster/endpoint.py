@@ -4,20 +4,28 @@ This module does not use the Kubernetes client, because the import of the client
 than everything else in a watcher.
 """
 
+import base64
+import math
 import socket
 import ssl
 import sys
 import tempfile
+import time
 from collections.abc import Mapping
-from ipaddress import ip_address, ip_network
+from dataclasses import field
 from pathlib import Path
 from typing import Any
+from urllib.parse import SplitResult, urlsplit
 
 import urllib3
+from urllib3.connection import HTTPConnection, HTTPSConnection
+from urllib3.util.connection import create_connection
 from urllib3.util.ssl_ import create_urllib3_context
 
+from pic.cluster import proxies
 from pic.core.frozen import frozen
 
+REREAD = 60.0  # seconds after which credentials in files are read again, as by client-go
 # As many as the threads that send requests at once: readers of a snapshot, or hooks of a run.
 CONNECTIONS = 16
 _HOST, _PORT = "KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"
@@ -50,8 +58,11 @@ class Access:
         key: The private key of the client certificate as PEM.
         verify: Whether to verify the certificate of the server.
         server_name: The host name to verify; empty verifies the host of the URL.
-        proxy: The URL of an HTTP proxy; empty connects directly.
+        proxy: The URL of an HTTP, HTTPS or SOCKS 5 proxy; empty connects directly.
         authorization: The value of the Authorization header; empty sends no header.
+        impersonation: The headers that say as whom to act; a name may repeat.
+        expires: When the credentials end, in seconds since 1970.
+        reread: When their files may have newer ones, in the same unit.
     """
 
     server: str
@@ -62,6 +73,9 @@ class Access:
     server_name: str = ""
     proxy: str = ""
     authorization: str = ""
+    impersonation: tuple[tuple[str, str], ...] = ()
+    expires: float = field(default=math.inf, compare=False)
+    reread: float = field(default=math.inf, compare=False)
 
     def __repr__(self) -> str:
         """Return the server without any secret."""
@@ -99,8 +113,9 @@ def in_cluster(environment: Mapping[str, str], folder: Path) -> Access:
     return Access(
         server=server_of_pod(environment),
         authority=_content(folder / "ca.crt"),
-        proxy=_proxy(environment[_HOST], environment),
+        proxy=proxies.of_environment(server_of_pod(environment), environment),
         authorization=f"Bearer {_content(folder / 'token').strip()}",
+        reread=time.time() + REREAD,
     )
 
 
@@ -112,23 +127,6 @@ def _content(file: Path) -> str:
     if not content.strip():
         raise ValueError(f"{file} is empty")
     return content
-
-
-def _proxy(host: str, environment: Mapping[str, str]) -> str:
-    def variable(name: str) -> str:
-        return environment.get(name.lower()) or environment.get(name) or ""
-
-    bypassed = any(_covers(pattern.strip(), host) for pattern in variable("NO_PROXY").split(","))
-    return "" if bypassed else variable("HTTPS_PROXY")
-
-
-def _covers(pattern: str, host: str) -> bool:
-    """Say whether an entry of NO_PROXY covers a host: `*`, a network, or a domain of the host."""
-    try:
-        return ip_address(host) in ip_network(pattern, strict=False)
-    except ValueError:
-        name = pattern.lstrip(".")
-        return pattern == "*" or (bool(name) and f".{host}".endswith(f".{name}"))
 
 
 def connection_pool(access: Access, retries: urllib3.Retry) -> urllib3.PoolManager:
@@ -147,14 +145,69 @@ def connection_pool(access: Access, retries: urllib3.Retry) -> urllib3.PoolManag
         "assert_hostname": None if access.verify else False,
         "socket_options": KEEP_ALIVE,
     }
-    if access.proxy:
-        return urllib3.ProxyManager(access.proxy, **options)
-    return urllib3.PoolManager(**options)
+    if not access.proxy:
+        return urllib3.PoolManager(**options)
+    proxy = urlsplit(access.proxy)
+    if not proxy.hostname or proxy.port == 0:
+        raise ValueError("the proxy has no address")
+    if proxy.scheme in ("socks5", "socks5h"):
+        return _through_socks(urllib3.PoolManager(**options), proxy)
+    if proxy.username:
+        login = base64.b64encode(b":".join(proxies.login(proxy))).decode()
+        options["proxy_headers"] = {"Proxy-Authorization": f"Basic {login}"}
+    if proxy.scheme == "https":
+        # Go verifies a proxy with the settings of the server.
+        options["proxy_ssl_context"] = _context(access)
+        options["proxy_assert_hostname"] = (access.server_name or None) if access.verify else False
+    # Errors quote this URL, so it has no password.
+    return urllib3.ProxyManager(f"{proxy.scheme}://{proxy.netloc.rpartition('@')[2]}", **options)
+
+
+def renew_certificates(pool: urllib3.PoolManager, access: Access) -> None:
+    """Let further requests of a pool use the certificates of an access.
+
+    Raises:
+        OSError: A certificate or a key is malformed; then the pool stays as it is.
+    """
+    if access.server.startswith("https:"):
+        pool.connection_pool_kw["ssl_context"] = _context(access)
+        # An open connection keeps the identity of its handshake.
+        pool.clear()
+
+
+def _through_socks(pool: urllib3.PoolManager, proxy: SplitResult) -> urllib3.PoolManager:
+    class Plain(HTTPConnection):
+        def _new_conn(self) -> socket.socket:
+            address = (proxy.hostname or "", proxy.port or 1080)
+            link = create_connection(address, self.timeout, socket_options=KEEP_ALIVE)
+            try:
+                proxies.socks_tunnel(link, proxy, self.host.strip("[]"), self.port)
+            except OSError:
+                link.close()
+                raise
+            return link
+
+    class Secure(Plain, HTTPSConnection):
+        pass
+
+    class PlainPool(urllib3.HTTPConnectionPool):
+        ConnectionCls = Plain
+
+    class SecurePool(urllib3.HTTPSConnectionPool):
+        ConnectionCls = Secure
+
+    classes: Any = {"http": PlainPool, "https": SecurePool}
+    pool.pool_classes_by_scheme = classes
+    return pool
 
 
 def _context(access: Access) -> ssl.SSLContext:
     requirement = ssl.CERT_REQUIRED if access.verify else ssl.CERT_NONE
     context = create_urllib3_context(cert_reqs=requirement)
+    # As in Go, an intermediate can be the authority, and an old one need not have the extensions
+    # that Python asks for since 3.13.
+    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     if access.authority:
         context.load_verify_locations(cadata=access.authority)
     else:
@@ -165,5 +218,6 @@ def _context(access: Access) -> ssl.SSLContext:
         with tempfile.NamedTemporaryFile("w") as file:
             file.write(f"{access.certificate}\n{access.key}\n")
             file.flush()
-            context.load_cert_chain(file.name)
+            # Without a password, OpenSSL would ask at the terminal for that of an encrypted key.
+            context.load_cert_chain(file.name, password="")
     return context

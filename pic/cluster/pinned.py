@@ -18,6 +18,7 @@ from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
 from pic.core.yaml_text import YamlError
 
 REMEDY = "Set KUBECONFIG, or pic:context to one of its contexts"
+WRONG_FORM = "the cluster or the user of the context has a value of the wrong form"
 # The keys of a cluster and of a user that hold a path, relative to the file.
 _PATHS = ("certificate-authority", "client-certificate", "client-key", "tokenFile")
 _CLUSTER, _USER = "cluster", "user"
@@ -71,6 +72,17 @@ class Pinned:
 def no_access_error(reason: str) -> ClusterError:
     """Return the error for a configuration that leads to no cluster."""
     return ClusterError(f"cannot connect to the cluster: {reason.rstrip('.')}. {REMEDY}")
+
+
+def strict_text(value: object) -> str:
+    """Return a text of a kubeconfig; empty if it is absent.
+
+    Raises:
+        MalformedError: It is something else, which kubectl refuses too.
+    """
+    if not isinstance(value, str | None):
+        raise MalformedError(WRONG_FORM)
+    return value or ""
 
 
 def pin(files: Sequence[Path], context: str) -> Pinned | None:

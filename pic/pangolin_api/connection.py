@@ -211,6 +211,10 @@ def open_connection(url: str, key: str, timeouts: Timeouts, ca: str = "") -> Con
 
 def _context(ca: str) -> ssl.SSLContext:
     context = create_urllib3_context()
+    # What is trusted may be an intermediate, or the certificate of the server itself. A private
+    # authority often lacks the extensions that Python asks for since 3.13.
+    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     if not ca:
         context.load_default_certs()
         return context
@@ -222,8 +226,6 @@ def _context(ca: str) -> ssl.SSLContext:
             " certificates",
             kind=FailureClass.INVALID,
         ) from error
-    # The file may hold the certificate of the server itself instead of an authority's.
-    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
     return context
 
 

@@ -258,7 +258,7 @@ def test_in_a_pod_its_service_account_is_used(pod: dict[str, str], tmp_path: Pat
     transport = listing.connect(DEFAULT, pod, service_account=tmp_path)
 
     assert transport.server == "https://10.0.0.1:443"
-    assert transport.credentials.header == "Bearer of-the-pod"
+    assert transport.credentials.access.authorization == "Bearer of-the-pod"
 
 
 def test_an_authority_that_is_not_a_certificate_is_an_error(

@@ -12,6 +12,7 @@ from urllib.parse import parse_qs, urlsplit
 import urllib3
 
 from pic.cluster.connection import Credentials
+from pic.cluster.endpoint import Access
 from pic.cluster.listing import ApiTransport, Timeouts
 
 Object = dict[str, Any]
@@ -99,7 +100,9 @@ class FakeCollection:
         """Connect to the server, without retries."""
         server = f"http://127.0.0.1:{self.port}"
         pool = urllib3.PoolManager(retries=urllib3.Retry(0, raise_on_status=False))
-        return ApiTransport(pool, server, Timeouts(read=read), Credentials("", lambda: ""))
+        return ApiTransport(
+            pool, server, Timeouts(read=read), Credentials(Access(""), lambda: Access(""))
+        )
 
 
 class _Handler(BaseHTTPRequestHandler):

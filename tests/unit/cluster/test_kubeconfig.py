@@ -1,17 +1,13 @@
 """Reading credentials, in this process and in one of its own, and renewing them."""
 
 import base64
-import io
-import json
 import os
-import runpy
 from pathlib import Path
 
-import certifi
 import pytest
 import yaml
 
-from pic.cluster import kubeconfig, listing
+from pic.cluster import credentials, kubeconfig, listing
 from pic.cluster.endpoint import Access
 from pic.cluster.pinned import Pinned
 from pic.core.errors import ClusterError
@@ -19,10 +15,8 @@ from pic.core.json_values import Raw
 from pic.settings.parse import Settings
 from tests.support.api import SHORT_TIMEOUTS, Answer, serving
 from tests.support.api import kubeconfig as kubeconfig_for
-from tests.support.deployed import write_executable
 from tests.support.planted import TOKEN
 
-EXEC = "client.authentication.k8s.io/v1"
 SERVER = "https://one.example.com"
 
 
@@ -30,60 +24,29 @@ def pinned_of(user: Raw | None = None, cluster: Raw | None = None) -> Pinned:
     return Pinned("here", {"server": SERVER, **(cluster or {})}, user or {"token": TOKEN})
 
 
-def test_every_setting_of_a_cluster_is_read() -> None:
-    data = base64.b64encode(certifi.contents().encode()).decode()
-    pinned = pinned_of(
-        cluster={
-            "certificate-authority-data": data,
-            "tls-server-name": "other",
-            "proxy-url": "http://p:1",
-        }
-    )
+def test_a_process_of_its_own_reads_the_same_of_a_provider() -> None:
+    claims = base64.urlsafe_b64encode(b'{"exp": 99999999999}').decode().rstrip("=")
+    token = f"e30.{claims}.c2ln"
+    pinned = pinned_of({"auth-provider": {"name": "oidc", "config": {"id-token": token}}})
 
-    assert kubeconfig.read(pinned) == Access(
-        SERVER,
-        authority=certifi.contents(),
-        server_name="other",
-        proxy="http://p:1",
-        authorization=f"Bearer {TOKEN}",
-    )
+    assert kubeconfig.read(pinned) == f"Bearer {token}"
+    assert kubeconfig.read_in_subprocess(pinned, os.environ) == f"Bearer {token}"
 
 
-def test_the_newline_at_the_end_of_a_token_file_is_left_out(tmp_path: Path) -> None:
-    (tmp_path / "token").write_text("secret\n")
-
-    access = kubeconfig.read(pinned_of({"tokenFile": str(tmp_path / "token")}))
-
-    assert access.authorization == "Bearer secret"
-
-
-def test_an_exec_plugin_is_asked_for_the_token(tmp_path: Path) -> None:
-    answer = {"apiVersion": EXEC, "kind": "ExecCredential", "status": {"token": "of-the-plugin"}}
-    plugin = write_executable(tmp_path / "login", f"#!/bin/sh\necho '{json.dumps(answer)}'\n")
-    user = {"exec": {"apiVersion": EXEC, "command": str(plugin)}}
-
-    assert kubeconfig.read(pinned_of(user)).authorization == "Bearer of-the-plugin"
-
-
-def test_a_process_of_its_own_reads_the_same() -> None:
-    pinned = pinned_of()
-
-    assert kubeconfig.read_in_subprocess(pinned, os.environ) == kubeconfig.read(pinned)
-    assert json.loads(kubeconfig.main(pinned.as_text()))["server"] == SERVER
-
-
-def test_a_process_of_its_own_reports_the_same_error() -> None:
-    pinned = pinned_of(cluster={"certificate-authority": "/none"})
-    with pytest.raises(ClusterError) as in_subprocess:
+def test_a_provider_without_a_token_is_an_error_also_in_a_process_of_its_own() -> None:
+    pinned = pinned_of({"auth-provider": {"name": "unknown"}})
+    with pytest.raises(ClusterError, match="gives no token") as in_subprocess:
         kubeconfig.read_in_subprocess(pinned, os.environ)
     with pytest.raises(SystemExit) as in_process:
         kubeconfig.main(pinned.as_text())
 
     assert str(in_subprocess.value) == str(in_process.value)
-    assert str(in_subprocess.value) == (
-        "cannot connect to the cluster: File does not exist: /none. Set KUBECONFIG, or pic:context"
-        " to one of its contexts"
-    )
+
+
+def test_no_credentials_cross_a_network_in_clear() -> None:
+    pinned = pinned_of(cluster={"server": "http://one.example.com"})
+
+    assert credentials.read(pinned, {}, kubeconfig.read) == Access("http://one.example.com")
 
 
 def test_rejected_credentials_are_read_again(tmp_path: Path) -> None:
@@ -122,17 +85,6 @@ def test_without_credentials_no_header_is_sent(tmp_path: Path) -> None:
 
         assert listing.connect(Settings(), environment, SHORT_TIMEOUTS).get("/x") == [1]
         assert "Authorization" not in api.requests[0].headers
-
-
-def test_as_a_program_it_prints_the_access(
-    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    # No output of a test may contain the planted token.
-    pinned = pinned_of({"username": "u"})
-    monkeypatch.setattr("sys.stdin", io.StringIO(pinned.as_text()))
-    runpy.run_path(str(Path(kubeconfig.__file__)), run_name="__main__")
-
-    assert Access(**json.loads(capsys.readouterr().out)).server == SERVER
 
 
 @pytest.mark.parametrize(

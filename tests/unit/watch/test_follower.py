@@ -8,6 +8,7 @@ import pytest
 import urllib3
 
 from pic.cluster.connection import Credentials, Stream
+from pic.cluster.endpoint import Access
 from pic.cluster.listing import ApiTransport, Listing, Timeouts
 from pic.core import logs
 from pic.core.errors import ClusterError
@@ -328,7 +329,7 @@ class LateTransport(ApiTransport):
 
 
 def test_a_watch_that_opens_after_the_stop_is_closed() -> None:
-    credentials = Credentials("", lambda: "")
+    credentials = Credentials(Access(""), lambda: Access(""))
     transport = LateTransport(urllib3.PoolManager(), "", Timeouts(), credentials)
     store = Store([SERVICES], lambda: 1.0, lambda: None)
     follower = Follower(SERVICES, transport, store, ProblemLog(lambda *_: None), SHORT_TIMES)

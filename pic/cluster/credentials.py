@@ -1,0 +1,149 @@
+"""Reads what a pinned context says of its server and its user, by the rules of client-go.
+
+The engine's plugin reads the same context with client-go, so any other rule would give one run two
+identities. No error quotes a value, since it may be a secret.
+"""
+
+import base64
+import time
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import replace
+from pathlib import Path
+from urllib.parse import quote, urlsplit
+
+from pic.cluster import exec_plugin, proxies
+from pic.cluster.endpoint import REREAD, Access
+from pic.cluster.pinned import WRONG_FORM, Pinned, no_access_error, strict_text
+from pic.core.json_values import MalformedError, Raw, mapping, sequence
+
+MALFORMED_URL = "the URL of the server or of its proxy is malformed"
+
+
+def read(
+    pinned: Pinned, environment: Mapping[str, str], provider: Callable[[Pinned], str]
+) -> Access:
+    """Return the access that a pinned context describes.
+
+    Args:
+        pinned: The context.
+        environment: Names proxies; an exec plugin gets it.
+        provider: Returns the Authorization header of a user with an `auth-provider`.
+
+    Raises:
+        ClusterError: The context is unusable, or its exec plugin gives no credentials.
+    """
+    try:
+        access = _server(pinned.cluster, environment)
+        access = replace(access, impersonation=tuple(_impersonation(pinned.user)))
+        # Like kubectl, pic sends no credentials over a network in clear.
+        if access.server.startswith("https:") or proxies.is_local(access.server):
+            return _with_user(access, pinned, environment, provider)
+    except OSError as error:
+        raise no_access_error(f"{error.filename} cannot be read: {error.strerror}") from error
+    except ValueError:
+        raise no_access_error(WRONG_FORM) from None
+    return access
+
+
+def _server(cluster: Raw, environment: Mapping[str, str]) -> Access:
+    server = strict_text(cluster.get("server")).rstrip("/")
+    scheme, has_scheme, rest = server.partition("://")
+    server = f"{scheme.lower()}://{rest}" if has_scheme else f"http://{server}"
+    insecure = cluster.get("insecure-skip-tls-verify") or False
+    if not isinstance(insecure, bool):
+        raise MalformedError(WRONG_FORM)
+    authority = _pem(cluster, "certificate-authority") if server.startswith("https:") else ""
+    if insecure and authority:
+        raise no_access_error(
+            "the cluster has both insecure-skip-tls-verify and a certificate authority: remove one"
+        )
+    named = strict_text(cluster.get("proxy-url"))
+    try:
+        proxy = named or proxies.of_environment(server, environment)
+        is_known = not named or urlsplit(named).scheme in proxies.SCHEMES
+    except ValueError:
+        raise no_access_error(MALFORMED_URL) from None
+    if not is_known:
+        raise no_access_error(MALFORMED_URL)
+    name = strict_text(cluster.get("tls-server-name"))
+    return Access(server, authority, verify=not insecure, server_name=name, proxy=proxy)
+
+
+def _with_user(
+    access: Access,
+    pinned: Pinned,
+    environment: Mapping[str, str],
+    provider: Callable[[Pinned], str],
+) -> Access:
+    user = pinned.user
+    certificate = _pem(user, "client-certificate")
+    key = _pem(user, "client-key") if certificate else ""
+    if certificate and not key:
+        raise no_access_error("the user has a client certificate but no client-key")
+    access = replace(access, certificate=certificate, key=key, authorization=_authorization(user))
+    if user.get("tokenFile") or user.get("client-certificate"):
+        access = replace(access, reread=time.time() + REREAD)
+    if user.get("exec") is not None:
+        if user.get("auth-provider"):
+            raise no_access_error("the user has both exec and auth-provider: remove one")
+        plugin = exec_plugin.parse(mapping(user["exec"], "exec"))
+        if not (access.authorization or certificate):
+            return exec_plugin.run(plugin, access, pinned.cluster, environment)
+    if user.get("auth-provider") and not access.authorization:
+        return replace(access, authorization=provider(pinned))
+    return access
+
+
+def _authorization(user: Raw) -> str:
+    token = _token(user)
+    name, password = strict_text(user.get("username")), strict_text(user.get("password"))
+    if token and (name or password):
+        raise no_access_error("the user has both a token and a password: remove one")
+    if name:
+        return f"Basic {base64.b64encode(f'{name}:{password}'.encode()).decode()}"
+    return f"Bearer {token}" if token else ""
+
+
+def _token(user: Raw) -> str:
+    """Return the token of the file, which is renewed; else that of the kubeconfig."""
+    inline, file = strict_text(user.get("token")).strip(), strict_text(user.get("tokenFile"))
+    if not file:
+        return inline
+    try:
+        token = Path(file).read_text(encoding="utf-8").strip() or inline
+    except OSError:
+        if not inline:
+            raise
+        return inline
+    if not token:
+        raise no_access_error(f"{file} is empty")
+    return token
+
+
+def _pem(values: Raw, key: str) -> str:
+    data, file = strict_text(values.get(f"{key}-data")), strict_text(values.get(key))
+    if data and file:
+        raise no_access_error(f"the context has both {key} and {key}-data: remove one")
+    content = Path(file).read_bytes() if file else base64.b64decode(data)
+    # Only comments between the blocks can have other characters.
+    pem = content.decode("ascii", "ignore")
+    if (data or file) and not pem.strip():
+        raise no_access_error(f"{file or f'{key}-data'} is empty")
+    return pem
+
+
+def _impersonation(user: Raw) -> Iterator[tuple[str, str]]:
+    uid = strict_text(user.get("as-uid"))
+    further = [("Uid", uid)] if uid else []
+    further += [("Group", strict_text(it)) for it in sequence(user.get("as-groups"), "as-groups")]
+    for key, values in mapping(user.get("as-user-extra"), "as-user-extra").items():
+        escaped = quote(strict_text(key), safe="!#$&'*+^`|")
+        further += [(f"Extra-{escaped}", strict_text(it)) for it in sequence(values, "an extra")]
+    name = strict_text(user.get("as"))
+    if further and not name:
+        raise no_access_error("the user has as-uid, as-groups or as-user-extra without as")
+    for header, value in [("User", name), *further] if name else []:
+        if not value.isprintable():
+            raise MalformedError(WRONG_FORM)
+        # The server reads UTF-8, and http.client writes Latin-1.
+        yield f"Impersonate-{header}", value.encode().decode("latin-1")

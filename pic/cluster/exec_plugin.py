@@ -1,0 +1,158 @@
+"""Asks the exec plugin of a kubeconfig for credentials, as client-go does.
+
+The plugin writes to pic's standard error, since it may ask the user to log in. Its standard output
+is a secret, which no error quotes.
+"""
+
+import base64
+import json
+import math
+import os
+import shutil
+import subprocess
+from collections.abc import Mapping
+from dataclasses import field, replace
+from datetime import datetime
+
+from pic.cluster.endpoint import Access
+from pic.cluster.pinned import no_access_error, strict_text
+from pic.core import yaml_text
+from pic.core.errors import ClusterError
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw, mapping, sequence
+
+_GROUP = "client.authentication.k8s.io"
+_V1, _BETA = f"{_GROUP}/v1", f"{_GROUP}/v1beta1"
+_KIND = "ExecCredential"
+
+
+@frozen
+class Plugin:
+    """The `exec` of a user; `mode` is its `interactiveMode`."""
+
+    command: str
+    version: str
+    mode: str
+    hint: str
+    wants_cluster: bool
+    arguments: tuple[str, ...] = field(repr=False)
+    variables: Mapping[str, str] = field(repr=False)
+
+
+def parse(value: Raw) -> Plugin:
+    """Return the plugin that an `exec` describes.
+
+    Raises:
+        ClusterError: kubectl would refuse it.
+        MalformedError: A value has the wrong form.
+    """
+    command, version = strict_text(value.get("command")), strict_text(value.get("apiVersion"))
+    mode = strict_text(value.get("interactiveMode")) or ("IfAvailable" if version == _BETA else "")
+    entries = [mapping(it, "env") for it in sequence(value.get("env"), "env")]
+    variables = {strict_text(it.get("name")): strict_text(it.get("value")) for it in entries}
+    for is_met, need in (
+        (bool(command), "a command"),
+        (version in (_V1, _BETA), f"the apiVersion {_V1} or {_BETA}"),
+        (
+            mode in ("Never", "IfAvailable", "Always"),
+            "interactiveMode Never, IfAvailable or Always",
+        ),
+        ("" not in variables, "a name for each entry of env"),
+    ):
+        if not is_met:
+            raise no_access_error(f"the exec plugin of the user needs {need}")
+    return Plugin(
+        command,
+        version,
+        mode,
+        strict_text(value.get("installHint")),
+        value.get("provideClusterInfo") is True,
+        tuple(map(strict_text, sequence(value.get("args"), "args"))),
+        variables,
+    )
+
+
+def run(plugin: Plugin, access: Access, cluster: Raw, environment: Mapping[str, str]) -> Access:
+    """Return an access with the credentials of a plugin.
+
+    Raises:
+        ClusterError: The plugin is missing, fails, or gives no credentials.
+    """
+    interactive = plugin.mode != "Never" and os.isatty(0)
+    if plugin.mode == "Always" and not interactive:
+        raise _error(plugin, "needs a terminal, since its interactiveMode is Always")
+    # The PATH of the plugin's own `env` does not say where the plugin is.
+    program = shutil.which(plugin.command, path=environment.get("PATH"))
+    if program is None:
+        hint = "".join(filter(str.isprintable, " ".join(plugin.hint.split())))
+        raise _error(plugin, f"is not found, or not executable. {hint or 'Install it'}")
+    spec: dict[str, object] = {"interactive": interactive}
+    if plugin.wants_cluster:
+        spec["cluster"] = _cluster_info(access, cluster)
+    info = json.dumps({"kind": _KIND, "apiVersion": plugin.version, "spec": spec}, default=str)
+    try:
+        result = subprocess.run(  # noqa: S603 - the user's kubeconfig names it
+            [program, *plugin.arguments],
+            stdin=None if interactive else subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            env={**environment, **plugin.variables, "KUBERNETES_EXEC_INFO": info},
+            check=False,
+        )
+    except OSError as error:
+        raise _error(plugin, f"cannot be started: {error.strerror}") from error
+    if result.returncode:
+        raise _error(plugin, f"failed with exit code {result.returncode}. Log in, and try again")
+    try:
+        return _with_answer(plugin, access, _decoded(result.stdout.decode()))
+    except (ValueError, yaml_text.YamlError):
+        raise _error(plugin, f"printed no {_KIND}") from None
+
+
+def _decoded(output: str) -> Raw:
+    try:
+        return mapping(json.loads(output), _KIND)
+    except json.JSONDecodeError:
+        return mapping(yaml_text.parse(output), _KIND)
+
+
+def _with_answer(plugin: Plugin, access: Access, answer: Raw) -> Access:
+    if (answer.get("apiVersion", plugin.version), answer.get("kind", _KIND)) != (
+        plugin.version,
+        _KIND,
+    ):
+        raise _error(plugin, f"printed no {_KIND} of {plugin.version}")
+    status = mapping(answer.get("status"), "status")
+    token, certificate, key = (
+        strict_text(status.get(it)) for it in ("token", "clientCertificateData", "clientKeyData")
+    )
+    if bool(certificate) != bool(key) or not (token.strip() or certificate):
+        raise _error(plugin, "must print a token, or a certificate with its key")
+    end = status.get("expirationTimestamp")
+    return replace(
+        access,
+        authorization=f"Bearer {token.strip()}" if token else "",
+        certificate=certificate,
+        key=key,
+        expires=datetime.fromisoformat(str(end)).timestamp() if end else math.inf,
+    )
+
+
+def _cluster_info(access: Access, cluster: Raw) -> Raw:
+    extensions = [mapping(it, "extension") for it in sequence(cluster.get("extensions"), "them")]
+    configs = (it.get("extension") for it in extensions if it.get("name") == f"{_GROUP}/exec")
+    values = {
+        "server": cluster.get("server"),
+        "tls-server-name": access.server_name,
+        "insecure-skip-tls-verify": not access.verify,
+        "certificate-authority-data": base64.b64encode(access.authority.encode()).decode(),
+        "proxy-url": cluster.get("proxy-url"),
+        "disable-compression": cluster.get("disable-compression"),
+    }
+    return {**{name: it for name, it in values.items() if it}, "config": next(configs, None)}
+
+
+def _error(plugin: Plugin, problem: str) -> ClusterError:
+    return ClusterError(
+        f"cannot connect to the cluster: the exec plugin {plugin.command} of the kubeconfig"
+        f" {problem}"
+    )
