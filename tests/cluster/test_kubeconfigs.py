@@ -14,7 +14,6 @@ import pytest
 from pic.cluster import connection
 from pic.core.errors import ClusterError
 from pic.settings.parse import Settings
-from tests.support.api import SHORT_TIMEOUTS
 from tests.support.identities import Proxy, Whoami, make_certificates, serving
 
 V1, BETA = "client.authentication.k8s.io/v1", "client.authentication.k8s.io/v1beta1"
@@ -43,9 +42,9 @@ def script(text, **more):
 def plugin(status, version=BETA, **more):
     answer = {"apiVersion": version, "kind": "ExecCredential", "status": status}
     env = [{"name": "ANSWER", "value": json.dumps(answer)}]
-    return script(
-        'printf %s "$ANSWER" | awk -v ORS="" \'NR > 1 { print "\\\\n" } 1\'', env=env, **more
-    )
+    # A certificate is filled in later, with line breaks that JSON must have escaped.
+    escaped = r"""awk -v ORS= 'NR > 1 { print "\\n" } 1'"""
+    return script(f'printf %s "$ANSWER" | {escaped}', env=env, **more)
 
 
 def echo(**more):
@@ -177,7 +176,7 @@ def environment_of(world, cluster, user, variables=None):
 
 
 def connect(environment):
-    return connection.connect(Settings(), environment, SHORT_TIMEOUTS)
+    return connection.connect(Settings(), environment, connection.Timeouts(retries=0))
 
 
 def watched(transport):
@@ -188,6 +187,7 @@ def watched(transport):
         stream.close()
 
 
+@pytest.mark.filterwarnings("ignore::urllib3.exceptions.InsecureRequestWarning")
 @pytest.mark.parametrize("name", CASES)
 def test_kubectl_and_pic_are_the_same_user_or_both_refuse(world, name, monkeypatch) -> None:
     cluster, user, expected, *variables = CASES[name]
@@ -224,21 +224,24 @@ def test_a_missing_plugin_is_named_with_its_hint(world) -> None:
 @pytest.mark.parametrize("ask", [watched, lambda transport: transport.get("/whoami")])
 @pytest.mark.parametrize("is_rejected", [True, False], ids=["after 401", "after a minute"])
 @pytest.mark.parametrize("source", ["files", "exec"])
-def test_renewed_credentials_are_used(world, tmp_path, monkeypatch, *, ask, is_rejected, source):
+def test_renewed_credentials_are_used(world, monkeypatch, *, ask, is_rejected, source):
+    own = world.folder / "renewed"
+    own.mkdir(exist_ok=True)
+
     def issue(name):
         for part in ("crt", "key"):
-            shutil.copy(world.folder / f"{name}.{part}", tmp_path / part)
-        (tmp_path / "token").write_text(name)
+            shutil.copy(world.folder / f"{name}.{part}", own / part)
+        (own / "token").write_text(name)
         end = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 60))
         status = {"token": name, "expirationTimestamp": end}
-        status["clientCertificateData"] = (tmp_path / "crt").read_text()
-        status["clientKeyData"] = (tmp_path / "key").read_text()
-        (tmp_path / "answer").write_text(json.dumps({"apiVersion": BETA, "status": status}))
+        status["clientCertificateData"] = (own / "crt").read_text()
+        status["clientKeyData"] = (own / "key").read_text()
+        (own / "answer").write_text(json.dumps({"apiVersion": BETA, "status": status}))
         return [f"authorization=Bearer {name}", f"cn={name}"]
 
     files = {"client-certificate": "crt", "client-key": "key", "tokenFile": "token"}
-    user = {key: str(tmp_path / file) for key, file in files.items()}
-    user = user if source == "files" else script(f"cat {tmp_path}/answer")
+    user = {key: str(own / file) for key, file in files.items()}
+    user = user if source == "files" else script(f"cat {own}/answer")
     clock = SimpleNamespace(time=lambda: 0)
     monkeypatch.setattr(connection, "time", clock)
     old = issue("alice")
