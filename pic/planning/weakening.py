@@ -82,6 +82,8 @@ def _passed(value: str, before: Collection[str]) -> bool:
 
 def _rules(before: Posture, after: Posture) -> Iterator[str]:
     old, new = before.access.rules or (), after.access.rules or ()
+    if old == new:
+        return
     is_closed = before.has_login or any(rule.action != ALLOW for rule in old)
     old = tuple(_successor(rule, old, new) for rule in old)
     for at, rule in enumerate(new):
@@ -119,9 +121,9 @@ def _has(action: str, rules: Sequence[AccessRule]) -> bool:
 
 
 def _reordered(old: Sequence[AccessRule], new: Sequence[AccessRule]) -> Iterator[str]:
-    kept = [rule for rule in new if rule in old]
-    for first, second in combinations(kept, 2):
-        is_turned = old.index(first) > old.index(second)
+    kept = [(rule, old.index(rule)) for rule in new if rule in old]
+    for (first, was_first), (second, was_second) in combinations(kept, 2):
+        is_turned = was_first > was_second
         if is_turned and OPENNESS.index(first.action) > OPENNESS.index(second.action):
             yield f"{first} before {second}"
 
