@@ -83,6 +83,7 @@ class Reason(StrEnum):
     RECORDS_LOST = "RecordsLost"
     REF_NOT_PERMITTED = "RefNotPermitted"
     REGISTER_BEGUN = "RegisterBegun"
+    REGISTER_FULL = "RegisterFull"
     REGISTER_MISSING = "RegisterMissing"
     REGISTER_STALE = "RegisterStale"
     RESOURCE_BACKEND = "ResourceBackend"

@@ -163,6 +163,14 @@ class Register:
         """The digits of its ConfigMaps that could be read."""
         return (*self.buckets, *((ORGANISATION,) if self.known else ()))
 
+    def by_bucket(self) -> dict[str, list[HostEntry | RecordEntry]]:
+        """Return the entries of each bucket that has any, by its digit; hosts come first."""
+        buckets: dict[str, list[HostEntry | RecordEntry]] = {}
+        entries: list[HostEntry | RecordEntry] = [*self.hosts.values(), *self.records.values()]
+        for entry in entries:
+            buckets.setdefault(bucket_of(entry.host), []).append(entry)
+        return buckets
+
 
 @frozen
 class StateMemory:

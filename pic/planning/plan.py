@@ -17,6 +17,7 @@ from pic.planning import (
     gaps,
     guarding,
     register_notices,
+    register_room,
     unreadable,
 )
 from pic.planning.notice_log import NoticeLog
@@ -50,7 +51,7 @@ def build(request: PlanRequest, planners: Iterable[Planner], trail: Trail | None
     for notice in unreadable.notices(request, plan):
         notices.put(notice)
     if request.memory.ownership.stack:
-        plan = guarding.judge(request, plan, notices)
+        plan = guarding.judge(request, register_room.fitted(request, plan, notices), notices)
         register_notices.add(request, notices)
     for notice in edits.notices(request.snapshot.live, plan.resources):
         notices.put(notice)

@@ -2,7 +2,8 @@
 
 from importlib.metadata import version
 
-from pic.core import names
+from pic.core import bucket_data, names
+from pic.core.errors import RefusedError
 from pic.core.model import FIELD_MANAGER, Plan, Snapshot
 from pic.core.register import Register
 from pic.run.targets.interface import Declaration, Declarations, HookSet
@@ -28,6 +29,9 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings, stack: str)
         snapshot: Says which ConfigMaps exist, so that the engine imports those that it lost.
         settings: Name the namespace of the register.
         stack: The value of the stack label.
+
+    Raises:
+        RefusedError: The API server would reject one for its size.
     """
     stored = (snapshot.registers or {}).get(stack, Register())
     live = {*stored.parts, *stored.unreadable}
@@ -54,6 +58,12 @@ def _declaration(
     digit: str, data: dict[str, str], namespace: str, stack: str, *, is_live: bool
 ) -> Declaration:
     name = names.register_name(stack.removeprefix(f"{PROJECT}."), digit)
+    # Planning holds what would not fit. It cannot hold what is live and not yet registered.
+    if sum(map(len, data.values())) > bucket_data.MOST_BYTES:
+        raise RefusedError(
+            f"the register would pass the 1 MiB of ConfigMap {namespace}/{name}: shorten the access"
+            " rules of hosts, or divide the namespaces among stacks with pic:namespaces"
+        )
     inputs = {
         "apiVersion": "v1",
         "kind": "ConfigMap",

@@ -1,15 +1,14 @@
 """Reads the register from its ConfigMaps, and writes the data of a ConfigMap. No I/O.
 
-Each of the sixteen buckets is a ConfigMap with one key for each host. The value is a map in JSON,
-so that `kubectl get configmap -o yaml` shows one readable line for each host. A key that is no host
-name, `_bucket`, holds what is about the bucket itself.
+Each of the sixteen buckets is a ConfigMap; `pic.core.bucket_data` describes its data.
 """
 
 import json
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from pic.core import access, names
+from pic.core import access, bucket_data, names
+from pic.core.bucket_data import HEAD, usual_name
 from pic.core.json_values import MalformedError, Raw, integer, mapping, text
 from pic.core.model import Family
 from pic.core.published import Known
@@ -26,7 +25,6 @@ from pic.core.register import (
 )
 from pic.snapshot import organisation
 
-HEAD = "_bucket"
 KNOWN = "_organisation"
 _FAMILIES = tuple(map(str, Family))
 
@@ -72,10 +70,11 @@ def _with_known(register: Register, body: Raw) -> Register:
 def _with_bucket(register: Register, digit: str, body: Raw) -> Register:
     try:
         data = mapping(body.get("data"), "data")
-        bucket = _bucket(_decoded(data.get(HEAD)))
+        head = _decoded(data.get(HEAD))
+        bucket, packed = _bucket(head), bucket_data.unpacked(head)
         # A host is in its own bucket, or someone else has written it.
         values = {host: _decoded(data[host]) for host in data if _belongs(host, digit)}
-        hosts = {host: entry for host in values for entry in _host(host, values[host])}
+        hosts = {host: it for host in values for it in _host(host, values[host], packed.get(host))}
         records = {entry.record: entry for host in values for entry in _records(host, values[host])}
     except (MalformedError, ValueError):
         # Someone has edited it. The next run writes it again from what is live.
@@ -101,14 +100,14 @@ def _bucket(head: Raw) -> Bucket:
     return Bucket(text(head.get("stack")), text(head.get("cluster")), serial, pihole)
 
 
-def _host(host: str, value: Raw) -> Iterator[HostEntry]:
+def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
     if "namespace" not in value:
         return
     namespace, source = text(value["namespace"]), text(value.get("source"))
     yield HostEntry(
         host,
         namespace,
-        text(value.get("name")) or _usual_name(namespace, source, host),
+        text(value.get("name")) or usual_name(namespace, source, host),
         source,
         text(value.get("tunnel")),
         sso=value.get("login") is True,
@@ -118,7 +117,9 @@ def _host(host: str, value: Raw) -> Iterator[HostEntry]:
         gone=text(value.get("gone")),
         gone_by=_gone_by(value),
         form=text(value.get("form")),
-        access=access.from_json(mapping(value.get("access"), "access")),
+        access=access.from_json(
+            {**mapping(value.get("access"), "access"), **mapping(packed, "access")}
+        ),
         tenants=tuple(text(value.get("tenants")).split()),
         moved_from=text(value.get("movedFrom")),
     )
@@ -144,76 +145,11 @@ def _gone_by(value: Raw) -> GoneBy | None:
     return GoneBy(text(value.get("goneBy"))) if value.get("gone") else None
 
 
-def _usual_name(namespace: str, source: str, host: str) -> str:
-    return names.object_name(namespace, source.partition("/")[2], host)
-
-
 def data(register: Register) -> dict[str, dict[str, str]]:
     """Return the data of each ConfigMap that is not empty, by its digit."""
-    values: dict[str, dict[str, Raw]] = {}
-    for entry in register.hosts.values():
-        _value(values, entry.host).update(_host_value(entry))
-    for record in register.records.values():
-        family = record.record.rpartition("/")[2]
-        _value(values, record.host)[family] = _record_value(record)
     known = register.known
-    content = {KNOWN: _encoded(organisation.known(known))} if known else {}
+    content = {KNOWN: bucket_data.encoded(organisation.known(known))} if known else {}
     return ({ORGANISATION: content} if content else {}) | {
-        digit: {
-            HEAD: _encoded(_head(register.buckets.get(digit, Bucket()))),
-            **{host: _encoded(value) for host, value in sorted(values[digit].items())},
-        }
-        for digit in sorted(values)
+        digit: bucket_data.data(register.buckets.get(digit, Bucket()), entries)
+        for digit, entries in sorted(register.by_bucket().items())
     }
-
-
-def _value(values: dict[str, dict[str, Raw]], host: str) -> dict[str, object]:
-    value = values.setdefault(bucket_of(host), {}).setdefault(host, {})
-    assert isinstance(value, dict)  # noqa: S101 - Raw is the type of maps that are only read
-    return value
-
-
-def _head(bucket: Bucket) -> dict[str, object]:
-    return _present(
-        stack=bucket.stack_id, cluster=bucket.cluster_id, serial=bucket.serial, pihole=bucket.pihole
-    )
-
-
-def _host_value(entry: HostEntry) -> dict[str, object]:
-    usual = _usual_name(entry.namespace, entry.source, entry.host)
-    return _present(
-        namespace=entry.namespace,
-        name="" if entry.name == usual else entry.name,
-        source=entry.source,
-        tunnel=entry.tunnel,
-        login=entry.sso,
-        block=entry.block_access,
-        form=entry.form,
-        tenants=" ".join(entry.tenants),
-        movedFrom=entry.moved_from,
-        access=access.as_json(entry.access),
-        since=entry.since,
-        serial=entry.serial,
-        gone=entry.gone,
-        goneBy=entry.gone_by,
-    )
-
-
-def _record_value(entry: RecordEntry) -> dict[str, object]:
-    return _present(
-        ip=entry.ip,
-        namespace=entry.namespace,
-        source=entry.source,
-        since=entry.since,
-        serial=entry.serial,
-        gone=entry.gone,
-        goneBy=entry.gone_by,
-    )
-
-
-def _present(**fields: object) -> dict[str, object]:
-    return {name: value for name, value in fields.items() if value}
-
-
-def _encoded(value: Mapping[str, object]) -> str:
-    return json.dumps(value, separators=(",", ":"))

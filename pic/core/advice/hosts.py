@@ -308,6 +308,13 @@ ADVICE: Mapping[Reason, Advice] = {
         "The stack has no register yet, in which pic remembers who has which host.",
         "Nothing. The next pic up writes it.",
     ),
+    Reason.REGISTER_FULL: Advice(
+        "The part of the register that has to remember the host has no room for it, or for its "
+        "change. Namespaces that take the most room wait first.",
+        "Shorten the rules, roles and users of the hosts of the namespace, remove hosts, or divide "
+        "the namespaces among stacks. A removed host frees its room when pic forgets it.",
+        Fate.HELD,
+    ),
     Reason.REGISTER_MISSING: Advice(
         "pic has no register, so it decides from the live objects alone who has a host.",
         "Run pic init, grant pic the ConfigMaps that the message names, or find out who deleted "
