@@ -5,10 +5,12 @@ the guard refuses any other cluster.
 """
 
 import secrets
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from pic.cli.setup import target
+from pic.cli.setup.questions import Ask, is_yes
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.cluster.review_access import CRDS, is_allowed, served_kinds
@@ -20,7 +22,6 @@ from pic.settings.parse import Settings, Tenants, parse
 from pic.settings.stack_file import StackFile
 from pic.snapshot.parse import identity
 
-Ask = Callable[[str], str]
 REGISTER_QUESTION = """pic remembers who has which host, in a namespace where only the platform team
 may write ConfigMaps. Which namespace? """
 TUNNELS_QUESTION = """All tunnels are in namespace {}. Every host may use them.
@@ -60,7 +61,22 @@ def bind_stack(
     stored = file.settings() if file.path.exists() else {}
     settings, _ = parse({**stored, **overrides}, environment)
     transport = listing.connect(settings, environment)
-    return write_stack_file(file, overrides, settings, transport, ask)
+    given = {**stored, **overrides}
+    if "targets" not in given:
+        overrides = {**overrides, **_target(given, settings, transport, ask)}
+        settings, _ = parse({**stored, **overrides}, environment)
+    result = write_stack_file(file, overrides, settings, transport, ask)
+    return replace(result, text="\n".join([result.text, *target.advice(settings, environment)]))
+
+
+def _target(
+    given: Mapping[str, object], settings: Settings, transport: Transport, ask: Ask
+) -> Mapping[str, object]:
+    has_operator = not any(_missing_crds(transport))
+    # The operator may have hosts of a stack that is bound already: moving them is a migration.
+    if settings.cluster_id and has_operator:
+        return {}
+    return target.offer(given, ask, has_operator=has_operator)
 
 
 def write_stack_file(
@@ -91,8 +107,11 @@ def write_stack_file(
         values["stackId"] = secrets.token_hex(8)
     values.update(chosen)
     settings = _with_namespaces(settings, chosen)
+    crds = [] if settings.publishes else list(_missing_crds(transport))
+    if crds:
+        crds.append(f"or do without an operator: pic init --stack {file.stack} {target.FLAGS}")
     missing = [
-        *(() if settings.publishes else _missing_crds(transport)),
+        *crds,
         *_missing_permissions(transport, settings),
         *_missing_register(settings),
     ]
@@ -121,7 +140,7 @@ def _is_trusted(namespace: str, settings: Settings, ask: Ask) -> bool:
     # A tenant who made the only tunnel would otherwise get the hosts of all, and the register.
     if settings.tenants is Tenants.ONE:
         return True
-    return ask(TUNNELS_QUESTION.format(namespace)).lower() in ("y", "yes")
+    return is_yes(ask(TUNNELS_QUESTION.format(namespace)))
 
 
 def _with_namespaces(settings: Settings, chosen: Mapping[str, str]) -> Settings:

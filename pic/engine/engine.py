@@ -19,7 +19,7 @@ from pic.core import logs, private_folder
 from pic.core.command_result import CommandResult
 from pic.core.errors import EngineError, InterruptedRunError, LockedError
 from pic.core.json_values import MalformedError, Raw, mapping
-from pic.engine import private_kubeconfig
+from pic.engine import passphrase, private_kubeconfig
 from pic.engine.backend import (
     checkpoint,
     history,
@@ -231,6 +231,8 @@ class Engine:
         return answer
 
     def _check_whole(self, complaint: str) -> None:
+        if passphrase.is_missing(complaint, self.environment):
+            raise EngineError(f"stack {self.stack} has a passphrase: the {passphrase.MISSING}")
         if diagnosis := obstacles.diagnosis(self.stack, complaint):
             raise EngineError(": ".join(diagnosis))
 

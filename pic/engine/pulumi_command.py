@@ -6,7 +6,6 @@ supervisor ends them in both cases.
 
 import contextlib
 import os
-import shutil
 import signal
 import subprocess
 import sys
@@ -20,6 +19,7 @@ from typing import IO, TYPE_CHECKING, TypeAlias
 from pic.core import process_group, supervisor
 from pic.core.command_result import CommandResult
 from pic.core.errors import EngineError
+from pic.engine import installation, passphrase
 
 if TYPE_CHECKING:
     from semver import VersionInfo
@@ -35,7 +35,7 @@ PATIENCE_SIGNALS = 2
 
 
 class Command:
-    """The CLI on PATH, with the methods that the Automation API calls, but without importing it.
+    """The installed CLI, with the methods that the Automation API calls, but without importing it.
 
     Unlike the API's own command, it starts no extra process that reads the version.
 
@@ -48,14 +48,14 @@ class Command:
         self, environment: Mapping[str, str] = os.environ, platform: str = sys.platform
     ) -> None:
         del platform  # callers may pass it, but every system has the supervisor
-        path = shutil.which("pulumi", path=environment.get("PATH", os.defpath))
+        path = installation.find_cli(environment)
         if not path:
             raise EngineError(
-                "there is no pulumi on PATH: install the Pulumi CLI, or `make toolchain` in a"
-                " checkout and put its folder on PATH"
+                "there is no pulumi on PATH: install the Pulumi CLI, or run pic init"
+                " --install-pulumi"
             )
         self.command = path
-        self._environment = environment
+        self._environment = {**environment, **passphrase.variables(environment)}
         self.interrupted = False
         self.code = 0
 

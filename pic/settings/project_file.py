@@ -1,13 +1,17 @@
-"""Reads whose Pulumi project a folder is."""
+"""Reads whose Pulumi project a folder is, and reads and sets its backend."""
 
+import json
 from pathlib import Path
+from typing import Any
 
 from pic.core import yaml_text
 from pic.core.errors import RefusedError, SettingsError
 from pic.core.yaml_text import YamlError
+from pic.settings import pulumi_yaml
 from pic.settings.other_sources import PROJECT, PROJECT_FILES
 from pic.settings.readers import describe
 
+NAME = "Pulumi.yaml"
 OWN_FOLDER = "run pic init in an empty folder, which makes a project for pic"
 
 
@@ -43,3 +47,31 @@ def foreign(content: object) -> str:
     runtime = project.get("runtime", "python")
     language = runtime.get("name") if isinstance(runtime, dict) else runtime
     return "" if language == "python" else f"the runtime {describe(language)}"
+
+
+def backend(root: Path) -> str:
+    """Return the URL of the backend that the project names; empty if it names none."""
+    try:
+        project: Any = yaml_text.read(root / NAME)
+        return str(project["backend"]["url"] or "")
+    except (OSError, ValueError, KeyError, TypeError):
+        return ""  # the engine reports a file that it cannot read
+
+
+def set_backend(root: Path, url: str) -> None:
+    """Name a backend in a project that has none.
+
+    Raises:
+        OSError: The file cannot be read or written.
+    """
+    file = root / NAME
+    text = file.read_text(encoding="utf-8")
+    project: Any = yaml_text.read(file)
+    # Appending keeps the comments, but needs a plain map that goes on to the end of the file.
+    if "backend" in project or any(
+        it.startswith(("{", "...", " name")) for it in text.splitlines()
+    ):
+        text = pulumi_yaml.dump({**project, "backend": {"url": url}})
+    else:
+        text = f"{text.rstrip()}\nbackend:\n  url: {json.dumps(url)}\n"
+    file.write_text(text, encoding="utf-8")

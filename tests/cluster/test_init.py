@@ -7,6 +7,7 @@ import yaml
 
 from dev.controlplane import ControlPlane
 from pic.cli import main
+from tests.support.pulumi_machine import equipped
 
 TUNNEL = """
 apiVersion: tunnel.pangolin.io/v1alpha1
@@ -28,6 +29,8 @@ def cluster_id(control_plane: ControlPlane, tmp_path: Path, monkeypatch: pytest.
     """Let pic run in an empty project with the kubeconfig of the cluster; return its id."""
     monkeypatch.chdir(tmp_path)
     (tmp_path / "Pulumi.yaml").write_text("name: pic\n")
+    for name, value in equipped(tmp_path / "home").items():
+        monkeypatch.setenv(name, value)
     monkeypatch.setenv("KUBECONFIG", str(control_plane.kubeconfig))
     command = ("get", "namespace", "kube-system", "--output=jsonpath={.metadata.uid}")
     return control_plane.kubectl(*command)

@@ -14,6 +14,7 @@ from pic.run.targets import permissions_for_up
 from pic.settings.parse import ResourceSchema, Settings
 from pic.settings.permissions import Permission
 from pic.settings.stack_file import StackFile
+from tests.support.pulumi_machine import equipped
 
 SECONDS = 20.0
 NOTHING = "0 resources, 0 warnings, 0 remarks\n"
@@ -97,6 +98,8 @@ def pic(
     capsys: pytest.CaptureFixture[str],
 ) -> Callable[..., tuple[int, str]]:
     """Provide a function that runs pic as this account and returns exit code and output."""
+    for name, value in equipped(tmp_path / "home").items():
+        monkeypatch.setenv(name, value)
     monkeypatch.chdir(tmp_path)
     (tmp_path / "Pulumi.yaml").write_text("name: pic\n")
     monkeypatch.setenv("KUBECONFIG", str(account.kubeconfig))

@@ -16,6 +16,7 @@ from pic.core.operator_objects import Schema
 from pic.settings.kinds import BY_NAME
 from pic.settings.parse import ResourceSchema, Settings, TargetName
 from pic.snapshot.assemble import snapshot
+from tests.support.pulumi_machine import equipped
 
 SECONDS = 20.0
 DEFAULT = Settings()
@@ -203,6 +204,8 @@ def test_init_names_the_missing_crds(
 ) -> None:
     monkeypatch.chdir(tmp_path)
     (tmp_path / "Pulumi.yaml").write_text("name: pic\n")
+    for name, value in equipped(tmp_path / "home").items():
+        monkeypatch.setenv(name, value)
     monkeypatch.setenv("KUBECONFIG", str(bare_control_plane.kubeconfig))
 
     words = ["init", "--stack", "prod", "--tunnel-namespace", "tunnels"]
@@ -214,4 +217,6 @@ def test_init_names_the_missing_crds(
             f"  CRD {plural}.tunnel.pangolin.io is missing: {HINT}"
             for plural in ("pangolinresources", "pangolintunnels", "pangolinorganizations")
         ),
+        "  or do without an operator: pic init --stack prod --pangolin-url URL --pangolin-org ID"
+        " --site NAME --register-namespace NAMESPACE",
     ]

@@ -1,9 +1,11 @@
 """Runs every check of `pic doctor`, one after the other."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pic.cli.doctor import backend, cluster, project, toolchain
 from pic.core.findings import USAGE, Finding, as_json, as_text, exit_code, failed
+from pic.engine import installation, passphrase
 from pic.run import targets
 from pic.run.doctor_context import DoctorContext
 
@@ -15,6 +17,10 @@ def examine(context: DoctorContext) -> Iterator[Finding]:
 
     A failed check does not stop the others, unless they depend on it: then they are skipped.
     """
+    # The CLI, and its passphrase, are those that a run would have.
+    given = context.environment
+    of_run = {"PATH": installation.search_path(given), **passphrase.variables(given)}
+    context = replace(context, environment={**given, **of_run})
     yield from toolchain.examine(context)
     of_project = list(project.examine(context))
     yield from of_project

@@ -14,6 +14,7 @@ from pic.core import private_folder
 from pic.core.command_result import CommandResult
 from pic.core.findings import USAGE, Finding, failed, passed, run_check, skipped
 from pic.core.json_values import mapping, sequence, text
+from pic.engine import passphrase
 from pic.engine.backend import locks, obstacles, place, run_records, state, stores
 from pic.engine.backend.locks import Judge, Lock, Owner
 from pic.engine.backend.stores import FolderStore
@@ -25,7 +26,6 @@ from pic.settings.stack_file import PROJECT, StackFile
 CHECKS = ("passphrase", "locks", "state")
 NO_STACK = 6  # the exit code of the Pulumi CLI if the backend has no such stack
 UNKNOWN_STACK = "the name of the stack is unknown"
-_FILE_VARIABLE = "PULUMI_CONFIG_PASSPHRASE_FILE"
 _USER_INFO = re.compile(r"//[^/@]*@")
 
 
@@ -136,7 +136,7 @@ def _passphrase(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
     if result.code == NO_STACK:
         yield skipped(name, "the backend does not have the stack yet")
     elif result.code != 0:
-        yield failed(name, *_unusable(stack.name, result.reason), USAGE)
+        yield failed(name, *_unusable(context, stack.name, result.reason), USAGE)
     else:
         yield passed(name, "it can encrypt secrets of the stack")
 
@@ -151,18 +151,18 @@ def _first_run(context: DoctorContext, copy: Path) -> CommandResult:
         "PULUMI_BACKEND_URL": f"file://{folder}",
         "PULUMI_CREDENTIALS_PATH": str(folder),
     }
-    if path := environment.get(_FILE_VARIABLE):
-        environment[_FILE_VARIABLE] = str(context.root / path)
+    if path := environment.get(passphrase.FILE_VARIABLE):
+        environment[passphrase.FILE_VARIABLE] = str(context.root / path)
     elsewhere = replace(context, root=folder, environment=environment)
     return elsewhere.run_pulumi("stack", "init", "probe", "--no-select")
 
 
-def _unusable(stack: str, reason: str) -> tuple[str, str]:
+def _unusable(context: DoctorContext, stack: str, reason: str) -> tuple[str, str]:
     """Return why the CLI cannot encrypt, and the remedy."""
+    if "passphrase must be set" in reason or passphrase.is_missing(reason, context.environment):
+        return "there is no passphrase", f"set {obstacles.KEY_VARIABLES}"
     if diagnosis := obstacles.diagnosis(stack, reason):
         return diagnosis
-    if "passphrase must be set" in reason:
-        return "there is no passphrase", f"set {obstacles.KEY_VARIABLES}"
     return reason, "check the secrets provider of the stack, and your access to it"
 
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
+from pic.cli.doctor import plain_pulumi
 from pic.core import yaml_text
 from pic.core.findings import USAGE, Finding, failed, passed, run_check
 from pic.core.frozen import frozen
@@ -68,6 +69,8 @@ def _project(context: DoctorContext) -> Iterator[Finding]:
     else:
         message = f"{PROJECT_FILE} has options.refresh: always, and the program runs first"
         yield passed(name, message)
+    if not reason:
+        yield from plain_pulumi.examine(context, project)
 
 
 def _experiments(context: DoctorContext) -> Iterator[Finding]:

@@ -6,17 +6,15 @@ from importlib import metadata
 from pathlib import Path
 
 from pic.core.findings import Finding, failed, passed, run_check, skipped
+from pic.engine.installation import PLUGIN_SDK, cached_plugins, home, parse_version
 from pic.run.doctor_context import DoctorContext
-
-Version = tuple[int, int, int]
 
 # The first with an exit code for a stack that does not exist. Pulumi.yaml demands the same.
 CLI_MINIMUM = (3, 227, 0)
 PLUGIN_MINIMUM, PLUGIN_END = (4, 25, 0), (5, 0, 0)
-PLUGIN, SDK = "resource-kubernetes", "pulumi-kubernetes"
+SDK = PLUGIN_SDK
 REQUIREMENTS = "requirements.txt"
 
-_VERSION = re.compile(r"v?(\d+)\.(\d+)\.(\d+)")
 # Does not match a pin with a marker: it applies to other systems only.
 _PIN = re.compile(r"^([A-Za-z0-9][A-Za-z0-9._-]*)==([^\s;]+)\s*\\?$", re.MULTILINE)
 
@@ -28,12 +26,6 @@ def examine(context: DoctorContext) -> Iterator[Finding]:
     yield from run_check("packages", lambda: _packages(context.root / REQUIREMENTS))
 
 
-def parse_version(text: str) -> Version | None:
-    """Read a text that begins with a version such as `v1.2.3`; None if it does not."""
-    match = _VERSION.match(text)
-    return (int(match[1]), int(match[2]), int(match[3])) if match else None
-
-
 def _as_text(version: Sequence[int]) -> str:
     return ".".join(map(str, version))
 
@@ -41,7 +33,8 @@ def _as_text(version: Sequence[int]) -> str:
 def _cli(context: DoctorContext) -> Iterator[Finding]:
     name, remedy = "pulumi", f"install Pulumi {_as_text(CLI_MINIMUM)} or newer"
     if not context.pulumi:
-        yield failed(name, "there is no pulumi on PATH", f"{remedy}, or add its folder to PATH")
+        remedy = f"{remedy} with pic init --install-pulumi, or add its folder to PATH"
+        yield failed(name, "there is no pulumi on PATH", remedy)
         return
     result = context.run_pulumi("version")
     version = parse_version(result.stdout.strip())
@@ -54,7 +47,7 @@ def _cli(context: DoctorContext) -> Iterator[Finding]:
 
 
 def _plugin(context: DoctorContext) -> Iterator[Finding]:
-    name, cached, sdk = "plugin", _cached_plugins(context), _installed(SDK)
+    name, cached, sdk = "plugin", cached_plugins(context.environment), _installed(SDK)
     version = parse_version(sdk or "")
     if version is None:
         yield failed(name, f"the Python package {SDK} is missing", f"install {REQUIREMENTS}")
@@ -68,25 +61,9 @@ def _plugin(context: DoctorContext) -> Iterator[Finding]:
         # The engine needs exactly the version of the Python package.
         yield failed(
             name,
-            f"kubernetes {sdk} is missing: {_home(context)}/plugins has {versions}",
+            f"kubernetes {sdk} is missing: {home(context.environment)}/plugins has {versions}",
             f"pulumi plugin install resource kubernetes {sdk}",
         )
-
-
-def _cached_plugins(context: DoctorContext) -> set[Version]:
-    """Return the versions of the plugin that the engine accepts from its cache."""
-    versions = set()
-    for folder in (_home(context) / "plugins").glob(f"{PLUGIN}-v*"):
-        # Pulumi creates this file while it installs a plugin, and deletes it at the end.
-        is_partial = folder.with_name(f"{folder.name}.partial").exists()
-        if (folder / f"pulumi-{PLUGIN}").is_file() and not is_partial:
-            versions.add(parse_version(folder.name.removeprefix(f"{PLUGIN}-")))
-    return {version for version in versions if version}
-
-
-def _home(context: DoctorContext) -> Path:
-    home = context.environment.get("PULUMI_HOME")
-    return Path(home) if home else Path(context.environment.get("HOME", "")) / ".pulumi"
 
 
 def _packages(file: Path) -> Iterator[Finding]:

@@ -2,17 +2,27 @@
 
 import argparse
 import contextlib
-import sys
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from functools import partial
 from pathlib import Path
 
-from pic.cli import common, scaffold
+from pic.cli import common, pipeline_files, scaffold
+from pic.cli.setup import questions
 from pic.core.errors import EngineError, SettingsError
 from pic.run import stack_config
 from pic.settings import other_sources, project_file
 from pic.settings.parse import Tenants
-from pic.settings.stack_file import StackFile
+from pic.settings.stack_file import StackFile, stacks
+
+DEFAULT_STACK = "prod"
+# The flags that are short for a setting.
+SETTINGS = {
+    "tunnel_namespace": "tunnelNamespace",
+    "register_namespace": "registerNamespace",
+    "pangolin_url": "pangolinUrl",
+    "pangolin_org": "pangolinOrg",
+    "site": "defaultTunnel",
+}
 
 
 def add(verbs: common.Verbs) -> None:
@@ -22,13 +32,19 @@ def add(verbs: common.Verbs) -> None:
         "init",
         "Write stacks/Pulumi.NAME.yaml with the id of the current cluster. From then on pic works"
         " with this cluster only, so a wrong kubeconfig cannot remove hosts. The settings of"
-        " --config go into the file too, and an existing file keeps its other settings.\n\n"
+        " --config go into the file too, and an existing file keeps its other settings."
+        f" The first stack is {DEFAULT_STACK}, unless --stack names another.\n\n"
         "In a folder without Pulumi.yaml, also write the files of a project. No file that exists"
         " is overwritten. pic refuses a subfolder of a project of pic, and a project or a stack"
         " that has other resources than its own.\n\n"
+        "At a terminal, ask for the backend and the target, and offer to install Pulumi if it is"
+        " missing. Without a terminal the flags answer: a new project without a backend keeps its"
+        " state in the folder, and nothing is downloaded.\n\n"
         "Then list the CRDs and permissions that the cluster lacks, with exit code 5 if there are"
         " any. Nothing in the cluster changes.",
-        "  pic init --stack prod\n"
+        "  pic init\n"
+        "  pic init --pangolin-url https://api.example.com --pangolin-org home --site lab \\\n"
+        "    --register-namespace kube-system --install-pulumi\n"
         "  pic init --stack prod --tunnel-namespace pangolin --config context=prod-cluster",
     )
     verb.add_argument(
@@ -51,37 +67,81 @@ def add(verbs: common.Verbs) -> None:
         " the others (default: asked for on a terminal, else many)",
     )
     verb.add_argument(
+        "--pangolin-url",
+        metavar="URL",
+        help="change Pangolin itself, without an operator: the URL of its Integration API. The key"
+        " comes from PANGOLIN_API_KEY",
+    )
+    verb.add_argument("--pangolin-org", metavar="ID", help="the id of the organisation in Pangolin")
+    verb.add_argument(
+        "--site", metavar="NAME", help="the site of Pangolin for hosts that name no tunnel"
+    )
+    verb.add_argument(
+        "--backend",
+        metavar="URL",
+        help="record this state backend in Pulumi.yaml, such as s3://my-states/pic (default: the"
+        " one that Pulumi has; without one, file://state in a new project)",
+    )
+    verb.add_argument(
+        "--install-pulumi",
+        action="store_true",
+        help="let Pulumi's installer download the CLI and its Kubernetes plugin, if missing",
+    )
+    verb.add_argument(
         "--ci",
-        choices=tuple(scaffold.PIPELINES),
+        choices=tuple(pipeline_files.FORGES),
         help="also write pipelines that review pull requests, and deploy on a schedule",
     )
     verb.set_defaults(run=run)
 
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
-    """Write the stack file, and print what the cluster lacks."""
-    # The other verbs save this import: the Kubernetes client takes a fifth of a second.
+    """Write the project and the stack file, and print what is still missing."""
+    # The other verbs save these imports: the Kubernetes client takes a fifth of a second.
     from pic.cli import bind  # noqa: PLC0415
+    from pic.cli.setup import backend, tools  # noqa: PLC0415
 
-    if not options.stack:
-        raise SettingsError(["a new stack needs a name: run pic init --stack NAME"])
-    if above := other_sources.project_above(Path.cwd()):
+    root, ask = Path.cwd(), partial(questions.ask, options)
+    if above := other_sources.project_above(root):
         raise SettingsError([f"{above}. A second project needs a folder outside of it"])
-    _refuse_foreign(StackFile(Path.cwd(), options.stack), environment)
-    overrides = stack_config.overrides(options.config)
-    if options.tunnel_namespace:
-        overrides["tunnelNamespace"] = options.tunnel_namespace
-    if options.register_namespace:
-        overrides["registerNamespace"] = options.register_namespace
-    if tenants := options.tenants or _ask_tenants(options, overrides):
-        overrides["tenants"] = tenants
+    stack = options.stack or (
+        stack_config.only_stack(root, environment) if stacks(root) else DEFAULT_STACK
+    )
+    file = StackFile(root, stack)
+    _refuse_foreign(file, environment)
+    overrides = _overrides(options, file)
+    url = backend.choose(root, options.backend, environment, ask)
     common.progress(options, "checking the cluster")
-    ask = partial(_ask, options)
-    result = bind.bind_stack(Path.cwd(), options.stack, overrides, environment, ask)
-    for line in scaffold.write(Path.cwd(), options.stack, options.ci):
-        print(line)
-    print(result.text)
+    result = bind.bind_stack(root, stack, overrides, environment, ask)
+    _print(scaffold.write(root))
+    if url:
+        _print(backend.record(root, url))
+    if options.ci:
+        _print(pipeline_files.write(root, stack, options.ci))
+    _print(backend.advice(root, environment, has_pipeline=bool(options.ci)))
+    try:
+        _print(tools.provide(environment, ask, agreed=options.install_pulumi))
+    finally:
+        # Who names no stack has only one, and need not name it later either.
+        print(result.text if options.stack else result.text.replace(f" --stack {stack}", ""))
     return result.exit_code
+
+
+def _print(lines: Iterable[str]) -> None:
+    for line in lines:
+        print(line, flush=True)
+
+
+def _overrides(options: argparse.Namespace, file: StackFile) -> dict[str, object]:
+    """Return the settings that the flags give, and who uses the cluster."""
+    stored = file.settings() if file.path.exists() else {}
+    overrides = stack_config.overrides(options.config)
+    overrides.update({key: it for flag, key in SETTINGS.items() if (it := getattr(options, flag))})
+    given = {**stored, **overrides}
+    question = f"{TENANTS_QUESTION}\n[many] "
+    if tenants := options.tenants or ("tenants" not in given and questions.ask(options, question)):
+        overrides["tenants"] = tenants
+    return overrides
 
 
 def _refuse_foreign(file: StackFile, environment: Mapping[str, str]) -> None:
@@ -106,23 +166,3 @@ def _refuse_foreign(file: StackFile, environment: Mapping[str, str]) -> None:
 TENANTS_QUESTION = """Who uses this cluster?
   many  several teams: pic protects the hosts of each namespace from the people of the others
   one   one team, such as in a home lab: hosts move between namespaces without an acknowledgement"""
-
-
-def _ask_tenants(options: argparse.Namespace, overrides: Mapping[str, object]) -> str:
-    """Ask who uses the cluster, unless the stack file or a flag says it."""
-    file = StackFile(Path.cwd(), options.stack)
-    stored = file.settings() if file.path.exists() else {}
-    if "tenants" in {**stored, **overrides}:
-        return ""
-    return _ask(options, f"{TENANTS_QUESTION}\n[many] ")
-
-
-def _ask(options: argparse.Namespace, question: str) -> str:
-    """Return the answer of a user at a terminal; empty without a terminal."""
-    # A process may have no standard input at all.
-    at_terminal = sys.stdin and sys.stdin.isatty() and sys.stderr.isatty()
-    if options.quiet or options.log_format or not at_terminal:
-        return ""
-    sys.stderr.write(question)
-    sys.stderr.flush()
-    return sys.stdin.readline().strip()

@@ -10,11 +10,10 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
-from typing import Any
 
-from pic.core import yaml_text
 from pic.core.errors import EngineError
 from pic.engine.backend import stores
+from pic.settings import project_file
 
 # Names as in pkg/backend/diy/state.go of pulumi/pulumi: addToHistory and backupStack. The number is
 # the time in nanoseconds.
@@ -75,7 +74,7 @@ def backend_url(root: Path, environment: Mapping[str, str] = os.environ) -> str:
     """
     url = (
         environment.get("PULUMI_BACKEND_URL")
-        or _of_project(root / "Pulumi.yaml")
+        or project_file.backend(root)
         or _of_login(_credentials(environment))
     )
     return stores.absolute(url, root)
@@ -86,14 +85,6 @@ def _credentials(environment: Mapping[str, str]) -> Path:
     if folder:
         return Path(folder) / "credentials.json"
     return Path(environment.get("HOME") or Path.home()) / ".pulumi" / "credentials.json"
-
-
-def _of_project(file: Path) -> str:
-    try:
-        project: Any = yaml_text.read(file)
-        return str(project["backend"]["url"] or "")
-    except (OSError, ValueError, KeyError, TypeError):
-        return ""  # the engine reports a file that it cannot read
 
 
 def _of_login(file: Path) -> str:

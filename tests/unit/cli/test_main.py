@@ -237,7 +237,6 @@ def test_a_variable_that_differs_from_a_setting_is_a_notice(root: Path, capsys: 
             ["plan", "--offline", "--manifests", "nowhere"],
             "nowhere: cannot be read: No such file or directory",
         ),
-        (["init"], "a new stack needs a name: run pic init --stack NAME"),
         (
             ["init", "--stack", "example"],
             "'example' cannot be a stack: stacks/Pulumi.example.yaml only explains the settings."

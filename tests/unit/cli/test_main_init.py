@@ -7,11 +7,13 @@ from pathlib import Path
 import pytest
 
 from pic.cli import main
+from pic.cli.setup.target import FLAGS, OPERATOR_QUESTION
 from pic.cluster.listing import PANGOLIN
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, Answer, Api, fill_cluster, ingress, serving
 from tests.support.fakes import ENVIRONMENT, Terminal, run_pic
+from tests.support.pulumi_machine import equipped
 
 Capture = pytest.CaptureFixture[str]
 
@@ -46,7 +48,7 @@ def test_init_writes_the_stack_file_and_prints_the_next_steps(
     words = ["init", "--stack", "prod", "--tunnel-namespace", "net", "--config", "context=here"]
     words += ["--register-namespace", "pic", "--tenants", "one"]
 
-    code, out, _ = run_pic(capsys, *words)
+    code, out, _ = run_pic(capsys, *words, **equipped(root / "home"))
 
     assert code == 0
     assert out == (
@@ -94,7 +96,8 @@ def init_at_terminal(
     monkeypatch.setattr("sys.stdin", stdin)
     monkeypatch.setattr("sys.stderr", terminal := Terminal())
     flags = ("--stack", "prod", "--config", "tunnelNamespaces=.")
-    return main.main(["init", *flags, *words], ENVIRONMENT), terminal.getvalue()
+    environment = {**ENVIRONMENT, **equipped(Path.cwd() / "home")}
+    return main.main(["init", *flags, *words], environment), terminal.getvalue()
 
 
 def test_init_asks_a_user_at_a_terminal(
@@ -102,7 +105,7 @@ def test_init_asks_a_user_at_a_terminal(
 ) -> None:
     is_ready(api)
 
-    answer = init_at_terminal(monkeypatch, Keyboard("one\n pic \n"))
+    answer = init_at_terminal(monkeypatch, Keyboard("one\n\n pic \n"))
 
     assert answer == (
         0,
@@ -111,7 +114,7 @@ def test_init_asks_a_user_at_a_terminal(
         " others\n"
         "  one   one team, such as in a home lab: hosts move between namespaces without an"
         " acknowledgement\n"
-        f"[many] {PROGRESS}"
+        f"[many] {PROGRESS}{OPERATOR_QUESTION}"
         "pic remembers who has which host, in a namespace where only the platform team\n"
         "may write ConfigMaps. Which namespace? ",
     )
@@ -133,7 +136,10 @@ def test_init_does_not_ask_what_a_flag_says(
 ) -> None:
     is_ready(api)
 
-    assert init_at_terminal(monkeypatch, Keyboard("one\n"), *words) == (0, PROGRESS)
+    assert init_at_terminal(monkeypatch, Keyboard("\n"), *words) == (
+        0,
+        PROGRESS + OPERATOR_QUESTION,
+    )
     assert StackFile(root, "prod").settings()["tenants"] == "many"
 
 
@@ -192,3 +198,43 @@ def test_init_writes_nothing_if_it_cannot_review_the_permissions(
         "pic: cannot review the permissions: no (HTTP 403)\n",
     )
     assert not (root / "stacks").exists()
+
+
+def test_a_bare_init_makes_the_stack_prod_with_a_state_in_the_folder(
+    root: Path, capsys: Capture, api: Api
+) -> None:
+    is_ready(api)
+
+    code, out, _ = run_pic(capsys, "init", "--tunnel-namespace", "net", HOME=str(root), PATH="")
+
+    assert (code, out.endswith("Next:\n  pic diff\n  pic up\n")) == (0, True)
+    assert "recorded the backend file://state in Pulumi.yaml" in out
+    assert StackFile(root, "prod").settings()["clusterId"] == CLUSTER
+
+
+def test_without_an_operator_init_names_the_flags_and_takes_them(
+    root: Path, capsys: Capture, api: Api
+) -> None:
+    is_ready(api)
+    api.set_answers(PANGOLIN, Answer({"resources": []}))
+    flags = ["--pangolin-url", "https://api.example.com", "--pangolin-org", "home", "--site", "lab"]
+
+    code, out, _ = run_pic(capsys, "init", HOME=str(root))
+    assert (code, f"pic init {FLAGS}" in out) == (5, True)
+    code, out, _ = run_pic(capsys, "init", *flags, "--register-namespace", "pic", HOME=str(root))
+
+    assert (code, "export PANGOLIN_API_KEY" in out) == (0, True)
+    assert StackFile(root, "prod").settings()["targets"] == ["pangolin-api"]
+
+
+def test_without_an_operator_a_user_is_asked_for_pangolin(
+    root: Path, monkeypatch: pytest.MonkeyPatch, api: Api
+) -> None:
+    is_ready(api)
+    api.set_answers(PANGOLIN, Answer({"resources": []}))
+
+    code, _ = init_at_terminal(monkeypatch, Keyboard("\nhttps://api.example.com\nhome\nlab\npic\n"))
+
+    settings = StackFile(root, "prod").settings()
+    asked = [settings[it] for it in ("pangolinOrg", "defaultTunnel", "registerNamespace")]
+    assert (code, settings["targets"], asked) == (0, ["pangolin-api"], ["home", "lab", "pic"])

@@ -146,6 +146,5 @@ def test_the_error_for_a_missing_cli_names_the_next_step(tmp_path: Path) -> None
         Command({"PATH": str(tmp_path)})
 
     assert str(caught.value) == (
-        "there is no pulumi on PATH: install the Pulumi CLI, or `make toolchain` in a checkout and"
-        " put its folder on PATH"
+        "there is no pulumi on PATH: install the Pulumi CLI, or run pic init --install-pulumi"
     )

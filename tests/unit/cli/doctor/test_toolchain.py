@@ -33,7 +33,9 @@ def plugin(checkout: FakeCheckout, *folders: str, home: str = ".pulumi") -> None
 
 def test_a_missing_cli_is_a_failure(checkout: FakeCheckout) -> None:
     assert findings(checkout)["pulumi"] == failed(
-        "pulumi", "there is no pulumi on PATH", f"{REMEDY}, or add its folder to PATH"
+        "pulumi",
+        "there is no pulumi on PATH",
+        f"{REMEDY} with pic init --install-pulumi, or add its folder to PATH",
     )
 
 

@@ -1,0 +1,108 @@
+"""Chooses the state backend of a project, and records it where the Pulumi CLI finds it too."""
+
+import re
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+from pic.cli.setup.questions import Ask, is_yes
+from pic.core.errors import SettingsError
+from pic.engine.backend import history, stores
+from pic.settings import project_file
+
+IN_FOLDER = "file://state"
+SCHEMES = ("file", "s3", "gs", "azblob", "postgres", "https", "http")
+TEAM = "a shared backend, such as a bucket: pic help backends"
+QUESTION = f"""Pulumi has no backend for its state. A state in this folder serves one person.
+A team needs {TEAM}
+Keep the state in this folder? """
+URL_QUESTION = "URL of the backend, such as s3://my-states/pic (empty: decide later): "
+IGNORED = """\
+# The checkpoints are committed, so that a clone has the stacks. History, backups and locks are not.
+!/.pulumi/
+/.pulumi/*
+!/.pulumi/meta.yaml
+!/.pulumi/stacks/
+*.attrs
+*.bak
+*.bak.*
+"""
+_CREDENTIAL = re.compile(
+    r"://[^/@]*:[^@]*@|[?&][^=&]*(password|secret|token|sig)[^=&]*=", re.IGNORECASE
+)
+
+
+def choose(root: Path, named: str | None, environment: Mapping[str, str], ask: Ask) -> str:
+    """Return the URL to record in the project; empty to record none. This writes nothing.
+
+    Raises:
+        SettingsError: The URL cannot go into the project.
+    """
+    url = named or ("" if _is_configured(root, environment) else _offer(root, ask))
+    if not url:
+        return ""
+    scheme, _, place = url.partition("://")
+    if scheme not in SCHEMES or not place:
+        schemes = ", ".join(f"{it}://" for it in SCHEMES)
+        raise SettingsError([f"the URL of a backend is a place after one of {schemes}"])
+    if _CREDENTIAL.search(url):
+        problem = "the URL of the backend has a credential, and Pulumi.yaml is committed"
+        raise SettingsError([f"{problem}: put it into the environment (pic help backends)"])
+    if (recorded := project_file.backend(root)) not in ("", url):
+        problem = "Pulumi.yaml names another backend, which may have the state"
+        raise SettingsError([f"{problem}: change backend.url there (pic help moving-a-stack)"])
+    return "" if recorded else url
+
+
+def _is_configured(root: Path, environment: Mapping[str, str]) -> bool:
+    # With a token alone, the CLI takes Pulumi Cloud.
+    return bool(history.backend_url(root, environment) or environment.get("PULUMI_ACCESS_TOKEN"))
+
+
+def _offer(root: Path, ask: Ask) -> str:
+    # An existing project may have a state that only the variables of its pipeline name.
+    is_new = not (root / project_file.NAME).exists()
+    answer = ask(QUESTION + ("[Y/n] " if is_new else "[y/N] "))
+    if is_yes(answer) or (is_new and not answer):
+        return IN_FOLDER
+    return answer if "://" in answer else ask(URL_QUESTION)
+
+
+def record(root: Path, url: str) -> Iterator[str]:
+    """Write the URL into the project, make its folder if it has one, and yield what was done.
+
+    Raises:
+        SettingsError: A file cannot be written.
+    """
+    store = stores.folder(url, root)
+    try:
+        if store:
+            # The CLI does not make it.
+            store.root.parent.mkdir(parents=True, exist_ok=True)
+            ignore = store.root.parent / ".gitignore"
+            if root in ignore.parents and not ignore.exists():
+                ignore.write_text(IGNORED, encoding="utf-8")
+        project_file.set_backend(root, url)
+    except OSError as error:
+        problem = f"{error.filename}: {error.strerror}. Correct that, and run pic init"
+        raise SettingsError([f"{problem} --backend {url}"]) from error
+    yield f"recorded the backend {url} in {project_file.NAME}"
+    if url == IN_FOLDER:
+        yield "  The state is in this folder, and has no secret: commit it with the project."
+        yield f"  A team needs {TEAM}"
+
+
+def advice(root: Path, environment: Mapping[str, str], *, has_pipeline: bool) -> Iterator[str]:
+    """Yield what the user must know about the backend that is now in force."""
+    if not _is_configured(root, environment):
+        yield (
+            f"pic up needs a backend: set PULUMI_BACKEND_URL, or run pic init --backend {IN_FOLDER}"
+            " for a state in this folder"
+        )
+    recorded = project_file.backend(root)
+    if recorded and environment.get("PULUMI_BACKEND_URL", "") not in ("", recorded):
+        yield f"PULUMI_BACKEND_URL is set, and wins over the backend in {project_file.NAME}"
+    if has_pipeline and history.backend_url(root, environment).startswith(stores.FILE):
+        yield (
+            "A state in a folder cannot serve a pipeline: a job would lose what it writes, and"
+            f" share no lock. Give the jobs, and yourself, a PULUMI_BACKEND_URL of {TEAM}"
+        )

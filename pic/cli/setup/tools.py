@@ -1,0 +1,32 @@
+"""Offers to install the Pulumi CLI and its Kubernetes plugin. Only a yes downloads anything."""
+
+from collections.abc import Iterator, Mapping
+
+from pic.cli.setup.questions import Ask, is_yes
+from pic.engine import installation
+
+
+def provide(environment: Mapping[str, str], ask: Ask, *, agreed: bool) -> Iterator[str]:
+    """Install what is missing if the user agrees, and yield what to tell them.
+
+    Raises:
+        EngineError: An installer failed.
+    """
+    cli, has_plugin = installation.find_cli(environment), installation.has_plugin(environment)
+    needed = {"the Pulumi CLI": cli, "Pulumi's Kubernetes plugin": has_plugin}
+    missing = " and ".join(name for name, found in needed.items() if not found)
+    if not missing:
+        return
+    folder = installation.home(environment)
+    question = f"pic up needs {missing}.\nLet Pulumi's installer download that to {folder}? [y/N] "
+    if not (agreed or is_yes(ask(question))):
+        yield f"pic up needs {missing}: pic init --install-pulumi downloads that"
+        return
+    if not cli:
+        yield "downloading the Pulumi CLI"
+        cli = installation.install_cli(environment)
+        yield f"installed {cli}: pic finds it there without PATH"
+    if not has_plugin:
+        yield "downloading Pulumi's Kubernetes plugin"
+        installation.install_plugin(cli, environment)
+        yield "installed Pulumi's Kubernetes plugin"

@@ -1,0 +1,107 @@
+"""Finds the Pulumi CLI and its Kubernetes plugin, and has Pulumi's installers fetch them."""
+
+import os
+import re
+import shutil
+import subprocess
+from collections.abc import Mapping
+from http.client import HTTPException
+from importlib import metadata
+from pathlib import Path
+
+from pic.core.errors import EngineError
+
+Version = tuple[int, int, int]
+
+PLUGIN, PLUGIN_SDK = "resource-kubernetes", "pulumi-kubernetes"
+_VERSION = re.compile(r"v?(\d+)\.(\d+)\.(\d+)")
+
+
+def parse_version(text: str) -> Version | None:
+    """Read a text that begins with a version such as `v1.2.3`; None if it does not."""
+    match = _VERSION.match(text)
+    return (int(match[1]), int(match[2]), int(match[3])) if match else None
+
+
+def home(environment: Mapping[str, str]) -> Path:
+    """Return the folder in which Pulumi keeps its plugins and versions."""
+    named = environment.get("PULUMI_HOME")
+    return Path(named) if named else Path(environment.get("HOME", "")) / ".pulumi"
+
+
+def find_cli(environment: Mapping[str, str]) -> str | None:
+    """Return the CLI on PATH, or else the newest that an installer has left; None without one."""
+    return shutil.which("pulumi", path=search_path(environment))
+
+
+def search_path(environment: Mapping[str, str]) -> str:
+    """Return PATH, followed by the folders of Pulumi's installers."""
+    folder = home(environment)
+    versions = sorted(folder.glob("versions/*"), key=lambda it: parse_version(it.name) or (0, 0, 0))
+    # Without a home the folder lies in the project, and a branch must not bring its own CLI.
+    roots = [*reversed(versions), folder] if folder.is_absolute() else []
+    installed = (str(it / "bin") for it in roots if (it / "bin" / "pulumi").is_file())
+    return os.pathsep.join([environment.get("PATH", os.defpath), *installed])
+
+
+def cached_plugins(environment: Mapping[str, str]) -> set[Version]:
+    """Return the versions of the plugin that the engine accepts from its cache."""
+    versions = set()
+    for folder in (home(environment) / "plugins").glob(f"{PLUGIN}-v*"):
+        # Pulumi creates this file while it installs a plugin, and deletes it at the end.
+        is_partial = folder.with_name(f"{folder.name}.partial").exists()
+        if (folder / f"pulumi-{PLUGIN}").is_file() and not is_partial:
+            versions.add(parse_version(folder.name.removeprefix(f"{PLUGIN}-")))
+    return {version for version in versions if version}
+
+
+def has_plugin(environment: Mapping[str, str]) -> bool:
+    """Say whether the engine has the plugin, in the version of the Python package or on PATH."""
+    on_path = shutil.which(f"pulumi-{PLUGIN}", path=search_path(environment))
+    needed = parse_version(metadata.version(PLUGIN_SDK))
+    return bool(on_path) or needed in cached_plugins(environment)
+
+
+def install_cli(environment: Mapping[str, str]) -> str:
+    """Download the CLI in the version of the Python package, and return its path.
+
+    Raises:
+        EngineError: The installer failed.
+    """
+    from pulumi import automation  # noqa: PLC0415 - a fifth of a second to import
+
+    root = home(environment).absolute() / "versions" / metadata.version("pulumi")
+    try:
+        return automation.PulumiCommand.install(root=str(root)).command
+    except (OSError, HTTPException, subprocess.SubprocessError) as error:
+        printed = getattr(error, "output", None) or b""
+        reason = printed.decode(errors="replace").strip().rpartition("\n")[2] or error
+        raise EngineError(
+            f"Pulumi's installer failed: {reason}. It needs get.pulumi.com, and curl. Run pic init"
+            " --install-pulumi again, or put a Pulumi CLI on PATH: https://www.pulumi.com/docs/install/"
+        ) from error
+
+
+def install_plugin(cli: str, environment: Mapping[str, str]) -> None:
+    """Download the plugin in the version of the Python package.
+
+    Raises:
+        EngineError: The CLI failed.
+    """
+    words = ["plugin", "install", "resource", "kubernetes", metadata.version(PLUGIN_SDK)]
+    answer = subprocess.run(  # noqa: S603 - the user's CLI, without a shell
+        [cli, *words, "--non-interactive"],
+        env={**environment, "PULUMI_SKIP_UPDATE_CHECK": "true"},
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        errors="replace",
+        check=False,
+    )
+    if answer.returncode != 0:
+        reason = answer.stderr.strip().rpartition("\n")[2].removeprefix("error: ")
+        raise EngineError(
+            f"Pulumi could not install its Kubernetes plugin: {reason or 'it gave no reason'}. Run"
+            " pic init --install-pulumi again, or bring the plugin's archive here and run"
+            f" {cli} {' '.join(words)} --file ARCHIVE"
+        )

@@ -1,0 +1,77 @@
+"""Tests which backend `pic init` records, and what of a state in the folder git takes."""
+
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from pic.cli.setup import backend
+from pic.core.errors import SettingsError
+from pic.engine.backend import history
+from pic.settings import project_file
+
+
+def choose(root, *answers, named=None, **variables):
+    rest = iter(answers)
+    return backend.choose(root, named, {"HOME": str(root), **variables}, lambda _: next(rest))
+
+
+@pytest.mark.parametrize(
+    ("answers", "url"),
+    [([""], "file://state"), (["n", "s3://b"], "s3://b"), (["s3://b"], "s3://b"), (["n", ""], "")],
+)
+def test_a_new_project_is_offered_the_folder(tmp_path: Path, answers, url) -> None:
+    assert choose(tmp_path, *answers) == url
+
+
+def test_an_existing_project_gets_the_folder_only_by_a_yes(tmp_path: Path) -> None:
+    (tmp_path / "Pulumi.yaml").write_text("name: pic\n")
+
+    assert (choose(tmp_path, "", ""), choose(tmp_path, "y")) == ("", "file://state")
+
+
+@pytest.mark.parametrize("variable", ["PULUMI_BACKEND_URL", "PULUMI_ACCESS_TOKEN"])
+def test_a_backend_of_the_environment_is_not_recorded(tmp_path: Path, variable) -> None:
+    assert choose(tmp_path, **{variable: "s3://b"}) == ""
+
+
+@pytest.mark.parametrize(
+    "url", ["state", "s3://", "postgres://me:hush@db/x", "postgres://db/x?password=hush", "s3://b"]
+)
+def test_a_bad_url_a_credential_and_a_second_backend_are_refused(tmp_path: Path, url) -> None:
+    (tmp_path / "Pulumi.yaml").write_text("name: pic\nbackend: {url: 's3://first'}\n")
+
+    with pytest.raises(SettingsError) as caught:
+        choose(tmp_path, named=url)
+
+    assert "hush" not in str(caught.value)
+
+
+@pytest.mark.parametrize("text", ["name: pic # ours", "{name: pic}", "name: pic\nbackend:\n"])
+def test_the_variable_wins_over_the_recorded_folder(tmp_path: Path, text) -> None:
+    (tmp_path / "Pulumi.yaml").write_text(text)
+
+    list(backend.record(tmp_path, backend.IN_FOLDER))
+
+    project_file.refuse_foreign(tmp_path)
+    assert history.backend_url(tmp_path, {}) == f"file://{tmp_path}/state"
+    assert history.backend_url(tmp_path, {"PULUMI_BACKEND_URL": "s3://b"}) == "s3://b"
+    (advice,) = backend.advice(tmp_path, {}, has_pipeline=True)
+    assert "cannot serve a pipeline" in advice
+
+
+def test_git_takes_only_the_checkpoint(tmp_path: Path) -> None:
+    (tmp_path / "Pulumi.yaml").write_text("name: pic\n")
+    (tmp_path / ".gitignore").write_text(".pulumi/\n")
+    list(backend.record(tmp_path, backend.IN_FOLDER))
+    kept = ["meta.yaml", "stacks/pic/prod.json"]
+    others = ["stacks/pic/prod.json.bak", "stacks/pic/prod.json.attrs", "meta.yaml.attrs"]
+    for name in (*kept, *others, "history/pic/a.json", "backups/pic/a.json", "locks/a.json"):
+        path = tmp_path / "state" / ".pulumi" / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.touch()
+
+    listing = "git init --quiet && git ls-files --others --exclude-standard state/.pulumi"
+    seen = subprocess.check_output(["sh", "-c", listing], cwd=tmp_path, text=True)
+
+    assert seen.split() == [f"state/.pulumi/{name}" for name in kept]
