@@ -1,0 +1,62 @@
+"""Goes from an empty folder to a host in Pangolin, with no backend and no passphrase."""
+
+import subprocess
+import sys
+from pathlib import Path
+
+from dev import toolchain
+from dev.controlplane import ControlPlane
+from dev.pangolin_api import Pangolin
+from dev.pangolin_api.server import ORG
+from dev.workspace import ROOT, workspace
+from pic.engine import passphrase
+
+EXAMPLE = ROOT / "dev" / "examples" / "01-one-host"
+
+
+def test_init_diff_and_up_reach_a_host_and_a_passphrase_stays(tmp_path: Path) -> None:
+    tools, root = toolchain.resolve(echo=lambda _: None), tmp_path / "project"
+    root.mkdir()
+    with (
+        ControlPlane(crds="targets", binaries=tools.controlplane) as plane,
+        Pangolin() as pangolin,
+        workspace(tools, plane.kubeconfig, PULUMI_CREDENTIALS_PATH=str(tmp_path)) as machine,
+    ):
+        environment = {**machine.environment(), "PANGOLIN_API_KEY": pangolin.key}
+        environment["PYTHONPATH"] = str(ROOT)
+        del environment["PULUMI_BACKEND_URL"], environment[passphrase.VARIABLE]
+
+        def run(*command: str, code: int = 0, **variables: str) -> str:
+            given = {**environment, **variables}
+            done = subprocess.run(
+                command, cwd=root, env=given, capture_output=True, text=True, check=False
+            )
+            assert done.returncode == code, done.stdout + done.stderr
+            return done.stdout + done.stderr
+
+        pic = (sys.executable, "-m", "pic")
+        plane.kubectl("apply", f"--filename={EXAMPLE}")
+        flags = ("--pangolin-url", pangolin.url, "--pangolin-org", ORG, "--site", "home")
+        run(*pic, "init", *flags, "--register-namespace", "kube-system")
+        assert "+ hello.example.com" in run(*pic, "diff")
+        assert "1 created" in run(*pic, "up")
+        assert "0 failed" in run(*pic, "doctor")
+
+        # It is meant to be committed.
+        state = (root / "state/.pulumi/stacks/pic/prod.json").read_text()
+        secrets = (pangolin.key, "ciphertext", "client-key", "token", "kubeconfig")
+        assert [it for it in secrets if it in state] == []
+
+        file = root / "stacks" / "Pulumi.prod.yaml"
+        change = "echo mine | pulumi stack change-secrets-provider passphrase --stack prod"
+        run("sh", "-c", change, **{passphrase.VARIABLE: ""})
+        locked = file.read_text()
+        assert passphrase.MISSING in run(*pic, "up", "--full", code=5)
+        assert file.read_text() == locked
+        run(*pic, "up", "--full", **{passphrase.VARIABLE: "mine"})
+
+        # Also where only the state has the salt.
+        (salt,) = (it for it in locked.splitlines() if it.startswith("encryptionsalt"))
+        file.write_text(locked.replace(salt, ""))
+        assert passphrase.MISSING in run(*pic, "up", "--full", code=5)
+        assert salt.split()[1] in (root / "state/.pulumi/stacks/pic/prod.json").read_text()
