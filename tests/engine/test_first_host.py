@@ -22,8 +22,11 @@ def test_init_diff_and_up_reach_a_host_and_a_passphrase_stays(tmp_path: Path) ->
         Pangolin() as pangolin,
         workspace(tools, plane.kubeconfig, PULUMI_CREDENTIALS_PATH=str(tmp_path)) as machine,
     ):
-        environment = {**machine.environment(), "PANGOLIN_API_KEY": pangolin.key}
-        environment["PYTHONPATH"] = str(ROOT)
+        environment = {
+            **machine.environment(),
+            "PYTHONPATH": str(ROOT),
+            "PANGOLIN_API_KEY": pangolin.key,
+        }
         del environment["PULUMI_BACKEND_URL"], environment[passphrase.VARIABLE]
 
         def run(*command: str, code: int = 0, **variables: str) -> str:
@@ -44,7 +47,7 @@ def test_init_diff_and_up_reach_a_host_and_a_passphrase_stays(tmp_path: Path) ->
 
         # It is meant to be committed.
         state = (root / "state/.pulumi/stacks/pic/prod.json").read_text()
-        secrets = (pangolin.key, "ciphertext", "client-key", "token", "kubeconfig")
+        secrets = (pangolin.key, "ciphertext", "client-key", "token", "apiVersion: v1")
         assert [it for it in secrets if it in state] == []
 
         file = root / "stacks" / "Pulumi.prod.yaml"

@@ -307,6 +307,8 @@ def test_init_lists_what_the_cluster_lacks_and_still_writes_the_file(
         "The cluster lacks:\n"
         f"  CRD pangolintunnels.tunnel.pangolin.io is missing: {HINT}\n"
         f"  CRD pangolinorganizations.tunnel.pangolin.io is missing: {HINT}\n"
+        "  or do without an operator: pic init --stack prod --pangolin-url URL --pangolin-org ID"
+        " --site NAME --register-namespace NAMESPACE\n"
         "  not allowed: list services (to look up the ports of backends)\n"
         "  not allowed: create events (to create Events on Ingresses)",
         5,
@@ -326,7 +328,7 @@ def test_each_missing_crd_is_named(tmp_path: Path) -> None:
 
     lines = init(tmp_path, cluster, user=User("pic")).text.splitlines()
 
-    assert lines[6:] == [
+    assert lines[6:-1] == [
         f"  CRD {plural}.tunnel.pangolin.io is missing: {HINT}"
         for plural in ("pangolinresources", "pangolintunnels", "pangolinorganizations")
     ]

@@ -2,6 +2,7 @@
 
 import json
 import os
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -108,8 +109,14 @@ def test_a_wrong_passphrase_is_detected_with_a_copy_of_the_stack_file(
     StackFile(checkout.root, "prod").merge({"maxRemovals": 3})
     before = StackFile(checkout.root, "prod").path.read_bytes()
     checkout.answer("config", err="error: incorrect passphrase", code=255)
+    context = checkout.context()
+    given = {**context.environment, "PULUMI_CONFIG_PASSPHRASE": "another"}
 
-    assert findings(checkout)[1] == failed(
+    _, found, *_ = backend.examine(
+        replace(context, environment=given), Stack("prod"), has_project=True
+    )
+
+    assert found == failed(
         "passphrase",
         "the passphrase is wrong: it is not the one of this stack",
         "set PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE to the passphrase that the"
