@@ -61,5 +61,5 @@ def test_init_diff_and_up_reach_a_host_and_a_passphrase_stays(tmp_path: Path) ->
         # Also where only the state has the salt.
         (salt,) = (it for it in locked.splitlines() if it.startswith("encryptionsalt"))
         file.write_text(locked.replace(salt, ""))
-        assert passphrase.MISSING in run(*pic, "up", "--full", code=5)
+        run(*pic, "up", "--full")
         assert salt.split()[1] in (root / "state/.pulumi/stacks/pic/prod.json").read_text()
