@@ -42,7 +42,7 @@ def add(verbs: common.Verbs) -> None:
         " state in the folder, and nothing is downloaded.\n\n"
         "Then list the CRDs and permissions that the cluster lacks, with exit code 5 if there are"
         " any. Nothing in the cluster changes.",
-        "  pic init\n"
+        "  pic init          asks what it cannot find out\n"
         "  pic init --pangolin-url https://api.example.com --pangolin-org home --site lab \\\n"
         "    --register-namespace kube-system --install-pulumi\n"
         "  pic init --stack prod --tunnel-namespace pangolin --config context=prod-cluster",
