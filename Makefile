@@ -71,9 +71,10 @@ docs-site: setup $(PUBLISHING)/.ready ## Builds the documentation into site/, wh
 toolchain: setup ## Finds or builds the Pulumi engine, its Kubernetes plugin and the control plane
 	@$(PY) -m dev.toolchain
 
-servers: $(MOTO)/.ready ## Installs moto, which simulates S3 in tests, dnsmasq and helm; as root on Debian also PostgreSQL and Chromium
+servers: $(MOTO)/.ready ## Installs moto, which simulates S3 in tests, dnsmasq, helm and actionlint; as root on Debian also PostgreSQL and Chromium
 	@dev/packages.sh
 	@$(PY) -m dev.helm
+	@$(PY) -m dev.actionlint
 	@$(PY) -m dev.pihole fetch
 
 $(MOTO)/.ready: dev/moto.txt | $(VENV)/.ready
@@ -111,7 +112,7 @@ test: setup ## Runs every test that needs nothing but Python, in a few minutes
 	@$(PY) -m pytest -q -n auto --maxprocesses 4 --dist worksteal -m "not ($(HEAVY))" \
 	  $(addprefix --ignore ,$(HEAVY_FOLDERS) tests/installed) $(ARGS)
 	@echo "make test-all adds the tests on the real engine, the real API server and a browser, and the tutorial."
-	@echo "It also installs helm and dnsmasq, without which some tests here are skipped."
+	@echo "It also installs helm, actionlint and dnsmasq, without which some tests here are skipped."
 
 test-fast: test ## Is another name of test
 
@@ -186,7 +187,7 @@ demo-pihole: setup ## Shows the Pi-hole target on a temporary cluster, in less t
 
 ci: setup ## Runs lint, test-all with test in it, and docs-site, as .ci/run does
 	@$(MAKE) --no-print-directory lint
-	@$(MAKE) --no-print-directory test-all
+	@PIC_NEEDS_ACTIONLINT=1 $(MAKE) --no-print-directory test-all
 	@$(MAKE) --no-print-directory docs-site
 
 clean: ## Removes everything that the targets create in the checkout

@@ -9,6 +9,9 @@ inputs:
   stack:
     description: The stack, with its settings in stacks/Pulumi.NAME.yaml.
     required: true
+  organization:
+    description: The organization of the stack in Pulumi Cloud.
+    default: ""
   manifests:
     description: The files or folders with the manifests, one on each line.
     default: deploy
@@ -17,6 +20,12 @@ inputs:
     default: default
   render:
     description: Renders each folder with the runner's helm or kustomize.
+    default: ""
+  substitute:
+    description: Values for the variables of Flux in the manifests, one NAME=VALUE on each line.
+    default: ""
+  substitute-from:
+    description: Files of the repository with such values, one on each line.
     default: ""
   base:
     description: The commit to compare with. The default is the target of the pull request.
@@ -37,7 +46,10 @@ inputs:
     description: The URL of the state backend, from a secret.
     default: ""
   passphrase:
-    description: The passphrase of the stack, from a secret.
+    description: The passphrase of the stack, if it has one, from a secret.
+    default: ""
+  secrets:
+    description: Variables for the backend and the targets, one NAME=VALUE on each line. An empty value sets nothing.
     default: ""
 
 outputs:
@@ -55,24 +67,30 @@ runs:
         folder=$(mktemp -d "$RUNNER_TEMP/pic.XXXXXX")
         mkdir "$folder/out"
         echo "folder=$folder" >> "$GITHUB_OUTPUT"
-        echo "lock=$(git hash-object --stdin < "$GITHUB_ACTION_PATH/requirements.txt")" >> "$GITHUB_OUTPUT"
-    - uses: actions/setup-python@a26af69be951a213d495a4c3e4e4022e16d87065 # v5.6.0
+        lock="$GITHUB_ACTION_PATH/requirements.txt"
+        # A copy of this action in a project has no lock of its own.
+        [ -f "$lock" ] || lock=requirements.txt
+        echo "lock=$(git hash-object --stdin < "$lock")" >> "$GITHUB_OUTPUT"
+    - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
       with:
         python-version: "3.12"
     # A cache is an archive that the runner unpacks, so only the job without secrets uses one.
-    - uses: actions/cache@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
+    - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       if: ${{ inputs.cache == 'true' && inputs.verb == 'diff' }}
       with:
         path: ${{ runner.temp }}/pic-cache
         key: pic-${{ runner.os }}-${{ runner.arch }}-${{ steps.prepare.outputs.lock }}
-    - name: Install pic from the checkout of this action
+    - name: Install pic
       shell: bash
       env:
         FOLDER: ${{ steps.prepare.outputs.folder }}
         PIP_CACHE_DIR: ${{ runner.temp }}/pic-cache
+        PIC_INPUT_VERB: ${{ inputs.verb }}
+        PIC_INPUT_BASE: ${{ inputs.base }}
+        PIC_FORK: ${{ github.event.pull_request.head.repo.full_name != github.repository }}
       run: sh "$GITHUB_ACTION_PATH/deploy/ci/install.sh" "$FOLDER/venv"
     # Without a command, this action only installs the CLI.
-    - uses: pulumi/actions@8582a9e8cc630786854029b4e09281acd6794b58 # v6.6.1
+    - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
       if: ${{ inputs.verb == 'up' || inputs.verb == 'preview' || inputs.verb == 'drift' }}
       with:
         pulumi-version: 3.274.1
@@ -83,11 +101,15 @@ runs:
         PIC_INPUT_OUT: ${{ steps.prepare.outputs.folder }}/out
         PIC_INPUT_VERB: ${{ inputs.verb }}
         PIC_INPUT_STACK: ${{ inputs.stack }}
+        PIC_INPUT_ORGANIZATION: ${{ inputs.organization }}
         PIC_INPUT_MANIFESTS: ${{ inputs.manifests }}
         PIC_INPUT_NAMESPACE: ${{ inputs.namespace }}
         PIC_INPUT_RENDER: ${{ inputs.render }}
+        PIC_INPUT_SUBSTITUTE: ${{ inputs.substitute }}
+        PIC_INPUT_SUBSTITUTE_FROM: ${{ inputs.substitute-from }}
         PIC_INPUT_BASE: ${{ inputs.base }}
         PIC_INPUT_ACKNOWLEDGE: ${{ inputs.acknowledge }}
+        PIC_INPUT_SECRETS: ${{ inputs.secrets }}
         PIC_COMMENT_TOKEN: ${{ github.token }}
         KUBECONFIG_DATA: ${{ inputs.kubeconfig }}
         BACKEND_URL: ${{ inputs.backend-url }}
@@ -110,7 +132,7 @@ runs:
         FOLDER: ${{ steps.prepare.outputs.folder }}
       run: rm -f "$FOLDER/kubeconfig"
     # Also after a refusal: the report says what the guard refused.
-    - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+    - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
       if: ${{ !cancelled() && steps.prepare.outputs.folder && (inputs.verb != 'diff' || inputs.comment == 'true') }}
       with:
         name: pic-${{ inputs.verb }}-${{ inputs.stack }}

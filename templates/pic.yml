@@ -2,10 +2,12 @@
 spec:
   inputs:
     repository:
-      description: The Git URL of pic.
+      description: The Git URL of pic. Without it, the copy in .gitlab/pic installs what requirements.txt names.
+      default: ""
     commit:
       description: The commit of pic to install.
-      regex: ^[0-9a-f]{40}$
+      default: ""
+      regex: ^([0-9a-f]{40})?$
     verb:
       description: The jobs to add. Either all, or some of diff, comment, up, drift and snapshot.
       default: all
@@ -13,6 +15,12 @@ spec:
     stack:
       description: The stack, with its settings in stacks/Pulumi.NAME.yaml.
       regex: ^[A-Za-z0-9_.-]+$
+    organization:
+      description: The organization of the stack in Pulumi Cloud.
+      default: ""
+    environment:
+      description: The first part of the names of the environments NAME-read and NAME-write, which have the secrets.
+      default: pic
     manifests:
       description: The file or folder with the manifests.
       default: deploy
@@ -26,6 +34,12 @@ spec:
       description: Renders the folder. The image must contain the tool.
       default: ""
       options: ["", helm, kustomize]
+    substitute:
+      description: Values for the variables of Flux in the manifests, one NAME=VALUE on each line.
+      default: ""
+    substitute-from:
+      description: Files of the repository with such values, one on each line.
+      default: ""
     base:
       description: The commit to compare with.
       default: $CI_MERGE_REQUEST_DIFF_BASE_SHA
@@ -47,6 +61,7 @@ spec:
       description: The stage of the jobs.
       default: deploy
 ---
+# A schedule starts the jobs that its description names after "pic", as in "pic snapshot up", or the one of PIC_JOB.
 .pic-$[[ inputs.stack ]]:
   stage: $[[ inputs.stage ]]
   image: $[[ inputs.image ]]
@@ -62,11 +77,17 @@ spec:
     PIC_SOURCE: $[[ inputs.repository ]]
     PIC_SOURCE_COMMIT: $[[ inputs.commit ]]
     PIC_INPUT_STACK: $[[ inputs.stack ]]
+    PIC_INPUT_ORGANIZATION: $[[ inputs.organization ]]
   script:
     - folder=$(mktemp -d)
-    - git init --quiet "$folder/pic"
-    - git -C "$folder/pic" fetch --quiet --depth 1 -- "$PIC_SOURCE" "$PIC_SOURCE_COMMIT"
-    - git -C "$folder/pic" checkout --quiet --detach "$PIC_SOURCE_COMMIT"
+    - |
+      if [ -n "${PIC_SOURCE:-}" ]; then
+        git init --quiet "$folder/pic"
+        git -C "$folder/pic" fetch --quiet --depth 1 -- "$PIC_SOURCE" "$PIC_SOURCE_COMMIT"
+        git -C "$folder/pic" checkout --quiet --detach "$PIC_SOURCE_COMMIT"
+      else
+        cp -R .gitlab/pic "$folder/pic"
+      fi
     - if [ "${PIC_CACHE:-}" = true ]; then export PIP_CACHE_DIR="$PWD/.pic-cache"; fi
     - sh "$folder/pic/deploy/ci/install.sh" "$folder/venv"
     - '"$folder/venv/bin/python" -I "$folder/pic/deploy/ci/job.py"'
@@ -77,15 +98,18 @@ spec:
     name: pulumi/pulumi-python-3.12:3.274.1
     # The entrypoint of the image is the CLI, which cannot run a job script.
     entrypoint: [""]
+  # Only for AWS_ROLE_ARN. It is valid as long as the job may run.
+  id_tokens:
+    PIC_ID_TOKEN: {aud: sts.amazonaws.com}
 
 # Writes what the cluster contains to a file. pic-diff plans merge requests from it, without credentials.
 pic-snapshot-$[[ inputs.stack ]]:
   extends: .pic-$[[ inputs.stack ]]
   rules:
     - {if: '"$[[ inputs.verb ]]" !~ /all|snapshot/', when: never}
-    - if: $CI_PIPELINE_SOURCE == "schedule" && $PIC_JOB == "snapshot" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+    - if: $CI_PIPELINE_SOURCE == "schedule" && ($CI_PIPELINE_SCHEDULE_DESCRIPTION =~ /^pic\b.* snapshot\b/ || $PIC_JOB == "snapshot") && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   environment:
-    name: pic-read
+    name: $[[ inputs.environment ]]-read
     action: access
   variables:
     PIC_INPUT_VERB: snapshot
@@ -108,6 +132,8 @@ pic-diff-$[[ inputs.stack ]]:
     PIC_INPUT_MANIFESTS: $[[ inputs.manifests ]]
     PIC_INPUT_NAMESPACE: $[[ inputs.namespace ]]
     PIC_INPUT_RENDER: $[[ inputs.render ]]
+    PIC_INPUT_SUBSTITUTE: $[[ inputs.substitute ]]
+    PIC_INPUT_SUBSTITUTE_FROM: $[[ inputs.substitute-from ]]
     PIC_INPUT_BASE: $[[ inputs.base ]]
     # The job needs the commit that the merge request branched from.
     GIT_DEPTH: "0"
@@ -130,29 +156,28 @@ pic-comment-$[[ inputs.stack ]]:
   rules:
     - {if: '"$[[ inputs.verb ]]" !~ /all|comment/', when: never}
     - {if: '"$[[ inputs.comment ]]" != "true"', when: never}
-    - if: $CI_PIPELINE_SOURCE == "schedule" && $PIC_JOB == "comment" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+    - if: $CI_PIPELINE_SOURCE == "schedule" && ($CI_PIPELINE_SCHEDULE_DESCRIPTION =~ /^pic\b.* comment\b/ || $PIC_JOB == "comment") && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   environment:
     name: pic-comment
     action: access
   variables:
     PIC_INPUT_VERB: comment
-    GIT_STRATEGY: none
 
 # Deploys what the Ingresses ask for. Only this job may write to the cluster and to the state.
 pic-up-$[[ inputs.stack ]]:
   extends: .pic-engine-$[[ inputs.stack ]]
   rules:
     - {if: '"$[[ inputs.verb ]]" !~ /all|up/', when: never}
-    - if: $CI_PIPELINE_SOURCE == "schedule" && $PIC_JOB == "up" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+    - if: $CI_PIPELINE_SOURCE == "schedule" && ($CI_PIPELINE_SCHEDULE_DESCRIPTION =~ /^pic\b.* up\b/ || $PIC_JOB == "up") && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
     - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
       changes: ["$[[ inputs.manifests ]]", "$[[ inputs.manifests ]]/**/*", "$[[ inputs.changes ]]", "stacks/**/*"]
-    # To let refused changes through, run a pipeline by hand with the variable PIC_ACKNOWLEDGE.
+    # To let refused changes through, set the variable PIC_ACKNOWLEDGE and run a pipeline by hand.
     - if: $CI_PIPELINE_SOURCE == "web" && $PIC_ACKNOWLEDGE && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   # One run at a time: a second one waits.
   resource_group: pic-up-$[[ inputs.stack ]]
   timeout: 1h
   environment:
-    name: pic-write
+    name: $[[ inputs.environment ]]-write
   variables:
     PIC_INPUT_VERB: up
     PIC_INPUT_ACKNOWLEDGE: $[[ inputs.acknowledge ]]
@@ -168,9 +193,9 @@ pic-drift-$[[ inputs.stack ]]:
   extends: .pic-engine-$[[ inputs.stack ]]
   rules:
     - {if: '"$[[ inputs.verb ]]" !~ /all|drift/', when: never}
-    - if: $CI_PIPELINE_SOURCE == "schedule" && $PIC_JOB == "drift" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+    - if: $CI_PIPELINE_SOURCE == "schedule" && ($CI_PIPELINE_SCHEDULE_DESCRIPTION =~ /^pic\b.* drift\b/ || $PIC_JOB == "drift") && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   environment:
-    name: pic-read
+    name: $[[ inputs.environment ]]-read
     action: access
   variables:
     PIC_INPUT_VERB: drift

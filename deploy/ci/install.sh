@@ -1,11 +1,46 @@
-# Makes the virtual environment $1 with the pic of this checkout and its locked packages.
+# Makes the virtual environment $1 with pic: the one of this checkout and its locked packages, or, if
+# this file is a copy in a project, the one that the project's requirements.txt names.
 # With -I, Python imports nothing from the working directory, which may be a pull request.
 set -eu
-checkout=$(cd "$(dirname "$0")/../.." && pwd)
+here=$(cd "$(dirname "$0")/../.." && pwd)
+checkout=$here
 python -I -m venv "$1"
-# pip checks the hash of a cached wheel too, so a branch cannot poison the cache.
-"$1/bin/python" -I -m pip install --quiet --only-binary :all: --require-hashes \
-    --requirement "$checkout/requirements.txt" --requirement "$checkout/deploy/backends.txt"
-for packages in "$1"/lib/python*/site-packages; do
-    printf '%s\n' "$checkout" > "$packages/pic.pth"
-done
+
+has_pic() {
+    git cat-file -e "$1:pic/__main__.py" 2> /dev/null ||
+        git grep --quiet -i '^[^#]*pangolin.ingress.controller' "$1" -- requirements.txt
+}
+
+if [ ! -f "$here/pic/__main__.py" ]; then
+    commit=HEAD
+    case ${PIC_INPUT_VERB:-} in diff | preview)
+        # The target branch decides what runs. Only the pull request that brings pic has no other choice.
+        if has_pic "$PIC_INPUT_BASE"; then
+            commit=$PIC_INPUT_BASE
+        elif [ "${PIC_FORK:-}" = true ]; then
+            echo "pic: requirements.txt of the target branch does not name pic, and that of a fork does not count" >&2
+            exit 2
+        fi
+    esac
+    if ! has_pic "$commit"; then
+        echo "pic: requirements.txt does not name pic: add the line pangolin-ingress-controller @ git+URL@COMMIT" >&2
+        exit 2
+    fi
+    checkout=$1/project
+    mkdir "$checkout"
+    git archive "$commit" | tar -x -C "$checkout"
+fi
+
+if [ -f "$checkout/pic/__main__.py" ]; then
+    # pip checks the hash of a cached wheel too, so a branch cannot poison the cache.
+    "$1/bin/python" -I -m pip install --quiet --only-binary :all: --require-hashes \
+        --requirement "$checkout/requirements.txt"
+    for packages in "$1"/lib/python*/site-packages; do
+        printf '%s\n' "$checkout" > "$packages/pic.pth"
+    done
+else
+    # The path of a wheel starts at the project. A commit has no hash that would protect a cache.
+    (cd "$checkout" && "$1/bin/python" -I -m pip install --quiet --no-cache-dir --requirement requirements.txt)
+fi
+"$1/bin/python" -I -m pip install --quiet --only-binary :all: --require-hashes --no-deps \
+    --requirement "$here/deploy/backends.txt"

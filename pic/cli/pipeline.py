@@ -2,6 +2,7 @@
 
 import contextlib
 import io
+import os
 import subprocess
 import sys
 import tempfile
@@ -10,17 +11,18 @@ from dataclasses import field
 from datetime import UTC, datetime
 from pathlib import Path
 
-from pic.cli import main, reporting
+from pic.cli import job_variables, main, reporting
 from pic.core.errors import PicError, SettingsError
 from pic.core.frozen import frozen
 from pic.forge import offer, reviews
 from pic.forge.interface import REPORT, SNAPSHOT, variable
 
 REVIEWED = "reviewed"
+ENGINE_VERBS = ("preview", "up", "drift")
 NO_SNAPSHOT = (
-    "> [!WARNING]\n> There is no snapshot of the cluster yet, so this plan is from the files alone."
-    " It lacks what is live: removals, held changes, conflicts and the verdict of the guard."
-    " Run this check again after the first scheduled snapshot.\n\n"
+    "> [!WARNING]\n> This review has no snapshot of the cluster, so it is from the files alone."
+    " It lacks what is live: removals, lost logins, held changes, conflicts and the verdict of the"
+    " guard."
 )
 
 
@@ -31,10 +33,15 @@ class Job:
     environment: Mapping[str, str] = field(repr=False)
     stack: str
     out: Path
+    notes: list[str] = field(default_factory=list)
 
     def input(self, name: str) -> str:
         """Return an input; empty if it is not set."""
         return self.environment.get(f"PIC_INPUT_{name.upper()}", "").strip()
+
+    def lines(self, name: str) -> list[str]:
+        """Return the values of an input that takes one on each line."""
+        return [line.strip() for line in self.input(name).splitlines() if line.strip()]
 
     def pic(self, verb: str, *flags: str, acknowledge: str = "") -> int:
         """Run a verb. Only `comment` gets the token of the forge."""
@@ -43,7 +50,9 @@ class Job:
             environment.pop("PIC_COMMENT_TOKEN", None)
         given = (acknowledge, self.input("acknowledge"), environment.get("PIC_ACKNOWLEDGE"))
         environment["PIC_ACKNOWLEDGE"] = ",".join(it for it in given if it and it != REVIEWED)
-        return main.main([verb, f"--stack={self.stack}", *flags], environment)
+        organization = self.input("organization") if verb in ENGINE_VERBS else ""
+        stack = f"{organization}/{self.stack}" if organization else self.stack
+        return main.main([verb, f"--stack={stack}", *flags], environment)
 
     def summarise(self, text: str) -> None:
         """Add Markdown to the page of the job, where the forge has one."""
@@ -54,12 +63,13 @@ class Job:
 
 def run(environment: MutableMapping[str, str]) -> int:
     """Run the job and return its exit code. The token leaves the environment that tools inherit."""
-    variables = dict(environment)
-    environment.pop("PIC_COMMENT_TOKEN", None)
+    token = environment.pop("PIC_COMMENT_TOKEN", "")
     try:
-        out = Path(variables.get("PIC_INPUT_OUT", "")).resolve()
-        job = Job(variables, variable(variables, "PIC_INPUT_STACK"), out)
-        return _chosen(job)(job)
+        with job_variables.prepared(environment):
+            variables = {**environment, "PIC_COMMENT_TOKEN": token}
+            out = Path(variables.get("PIC_INPUT_OUT", "")).resolve()
+            job = Job(variables, variable(variables, "PIC_INPUT_STACK"), out)
+            return _chosen(job)(job)
     except PicError as error:
         print(f"pic: {error}", file=sys.stderr)
         return error.exit_code
@@ -95,20 +105,41 @@ def _in_base(job: Job) -> Iterator[list[str]]:
             _git("worktree", "remove", "--force", base)
 
 
-def _manifests(job: Job) -> list[str]:
-    return [line.strip() for line in job.input("manifests").splitlines() if line.strip()]
+def _manifests(job: Job, branch: Path) -> list[str]:
+    """Return those that the branch has. A new project has none, and a branch may delete them."""
+    found = []
+    for path in job.lines("manifests"):
+        if os.path.lexists(branch / path):
+            found.append(str(branch / path))
+        elif not os.path.lexists(path):
+            note = (
+                f"Neither branch has `{path}` of the input manifests, so pic reads no file there."
+            )
+            print(note, file=sys.stderr)
+            job.notes.append(note)
+    return found
+
+
+def _inside(branch: Path, path: str) -> Path:
+    # A report shows the values, so a link must not lead to a file of the runner.
+    file = Path(os.path.realpath(branch / path))
+    if not file.is_relative_to(branch):
+        raise SettingsError([f"{path} of the input substitute-from is outside of the repository"])
+    return file
 
 
 def _file_flags(job: Job, branch: Path) -> list[str]:
     # A project may have settings and no manifests.
     Path("../empty.yaml").touch()
-    paths = [str(branch / path) for path in _manifests(job)] or ["../empty.yaml"]
+    paths = _manifests(job, branch) or ["../empty.yaml"]
     flags = [f"--{name}={job.input(name)}" for name in ("namespace", "render") if job.input(name)]
+    flags += [f"--substitute={value}" for value in job.lines("substitute")]
+    flags += [f"--substitute-from={_inside(branch, it)}" for it in job.lines("substitute_from")]
     return [*flags, "--manifests", *paths]
 
 
 def _base_flags(job: Job) -> list[str]:
-    paths = [path for path in _manifests(job) if Path(path).exists()]
+    paths = [path for path in job.lines("manifests") if Path(path).exists()]
     return ["--base", *paths] if paths else []
 
 
@@ -117,24 +148,31 @@ def _stack_file(job: Job) -> Path:
 
 
 def _diff(job: Job) -> int:
-    snapshot = reviews.forge_of(job.environment).snapshot(job.stack)
+    forge = reviews.forge_of(job.environment)
+    snapshot = forge.snapshot(job.stack)
     # The branch's settings do no harm in a job without secrets. git follows no link.
     settings = _git("show", f"HEAD:{_stack_file(job)}")
     with _in_base(job) as files:
         _stack_file(job).parent.mkdir(exist_ok=True)
         _stack_file(job).write_bytes(settings)
         if snapshot is None:
-            return _plan_offline(job, files)
-        Path("..", SNAPSHOT).write_bytes(snapshot)
-        report = ("--output=markdown", f"--out={job.out / REPORT}")
-        return job.pic("diff", f"--snapshot=../{SNAPSHOT}", *report, *files, *_base_flags(job))
+            code = _plan_offline(job, files, forge.absence)
+        else:
+            Path("..", SNAPSHOT).write_bytes(snapshot)
+            report = ("--output=markdown", f"--out={job.out / REPORT}")
+            code = job.pic("diff", f"--snapshot=../{SNAPSHOT}", *report, *files, *_base_flags(job))
+    # A mistyped folder must not pass for a branch without changes.
+    if (job.out / REPORT).exists():
+        with (job.out / REPORT).open("a", encoding="utf-8") as file:
+            file.writelines(f"\n{note}\n" for note in job.notes)
+    return code
 
 
-def _plan_offline(job: Job, files: list[str]) -> int:
+def _plan_offline(job: Job, files: list[str], reason: str) -> int:
     with contextlib.redirect_stdout(io.StringIO()) as plan:
         code = job.pic("plan", "--offline", "--output=markdown", *files)
     if code == 0:
-        report = offer.marker(job.stack) + NO_SNAPSHOT + plan.getvalue()
+        report = f"{offer.marker(job.stack)}{NO_SNAPSHOT} {reason}\n\n{plan.getvalue()}"
         reporting.write(report, str(job.out / REPORT))
         job.summarise(report)
     return code
@@ -178,11 +216,19 @@ def _drift(job: Job) -> int:
     return code
 
 
+def _snapshot(job: Job) -> int:
+    code = job.pic("snapshot", f"--out={job.out / SNAPSHOT}")
+    if code == 0:
+        forge = reviews.forge_of(job.environment)
+        print(forge.share(job.stack, (job.out / SNAPSHOT).read_bytes()), end="")
+    return code
+
+
 VERBS: Mapping[str, Callable[[Job], int]] = {
     "diff": _diff,
     "preview": _preview,
     "comment": lambda job: job.pic("comment"),
     "up": _up,
     "drift": _drift,
-    "snapshot": lambda job: job.pic("snapshot", f"--out={job.out / SNAPSHOT}"),
+    "snapshot": _snapshot,
 }

@@ -6,7 +6,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-from dev.release import NO_COMMIT, REPOSITORY
+import pytest
+
 from dev.toolchain.versions import PULUMI
 from dev.workspace import ROOT
 from tests.support.pipelines import (
@@ -21,18 +22,21 @@ from tests.support.pipelines import (
     load,
 )
 
-PIC = f"{REPOSITORY}@{NO_COMMIT}"
+PIC = "./.github/actions/pic"
 RELEASE, INSTALL = ROOT / ".github/workflows/release.yml", ROOT / "deploy/ci/install.sh"
 FILES = [*WORKFLOWS.values(), ACTION, COMPONENT, PIPELINE, RELEASE, INSTALL]
 
 # The environment and permissions of each job. Review a new job, or a job with more permissions.
 JOBS = {
-    "pic-comment/comment": (None, {"actions": "read", "pull-requests": "write"}),
-    "pic-drift/drift": ("pic-read", {"contents": "read"}),
+    "pic-comment/comment": (
+        None,
+        {"contents": "read", "actions": "read", "pull-requests": "write"},
+    ),
+    "pic-drift/drift": ("pic-read", {"contents": "read", "id-token": "write"}),
     "pic-preview/diff": (None, {"contents": "read", "actions": "read"}),
-    "pic-preview/preview": ("pic-preview", {"contents": "read"}),
+    "pic-preview/preview": ("pic-preview", {"contents": "read", "id-token": "write"}),
     "pic-snapshot/snapshot": ("pic-read", {"contents": "read"}),
-    "pic-up/up": ("pic-write", {"contents": "read", "pull-requests": "read"}),
+    "pic-up/up": ("pic-write", {"contents": "read", "pull-requests": "read", "id-token": "write"}),
 }
 
 
@@ -75,13 +79,44 @@ def test_each_input_is_used_and_explained() -> None:
 
 
 def test_secrets_reach_only_the_step_that_runs_pic() -> None:
-    texts = "".join(path.read_text() for path in WORKFLOWS.values())
-    names = set(re.findall(r"(\S+): .*\{\{.*secrets\.", texts))
+    calls = [job["steps"][-1]["with"] for job in jobs().values()]
+    names = {name for given in calls for name, value in given.items() if "secrets." in value}
     secret = re.compile(rf"github\.token|inputs\.({'|'.join(names)})")
 
-    assert names == {"kubeconfig", "backend-url", "passphrase"}
+    assert names == {"kubeconfig", "backend-url", "passphrase", "secrets"}
+    assert str(jobs()).count("secrets.") == str(calls).count("secrets.")
     (step,) = (step for step in load(ACTION)["runs"]["steps"] if secret.search(str(step)))
     assert (step["name"], step["run"].splitlines()[0]) == ("Run pic", "umask 077")
+
+
+def test_each_job_gets_the_secrets_of_what_it_reads_and_no_others() -> None:
+    targets = {"PANGOLIN_API_KEY", "PIHOLE_PASSWORD", "PIHOLE_API_TOKEN"}
+    state = {"PULUMI_BACKEND_URL", "PULUMI_CONFIG_PASSPHRASE", "PULUMI_ACCESS_TOKEN", "PGPASSWORD"}
+    state |= {"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"}
+
+    assert {name: set(re.findall(r"secrets\.(\w+)", str(it))) for name, it in jobs().items()} == {
+        "pic-comment/comment": set(),
+        "pic-drift/drift": {"KUBECONFIG_READ", *targets, *state},
+        "pic-preview/diff": set(),
+        "pic-preview/preview": {"KUBECONFIG_READ", *targets, *state},
+        "pic-snapshot/snapshot": {"KUBECONFIG_READ", *targets},
+        "pic-up/up": {"KUBECONFIG_WRITE", *targets, *state},
+    }
+    for page in (PIPELINE, ROOT / "deploy/ci/README.md"):
+        assert [name for name in targets | state if name not in page.read_text()] == []
+
+
+@pytest.mark.parametrize(
+    ("description", "verbs"),
+    [("pic up", {"up"}), ("pic snapshot, comment", {"snapshot", "comment"}), ("clean up", set())],
+)
+def test_a_schedule_starts_the_jobs_of_its_description(description: str, verbs: set[str]) -> None:
+    rule = r'DESCRIPTION =~ /(.*?)/ \|\| \$PIC_JOB == "(\w+)"'
+    rules = [it["if"] for job in gitlab_jobs().values() for it in job["rules"]]
+    patterns = re.findall(rule, "\n".join(rules))
+
+    assert len(patterns) == 4
+    assert {verb for pattern, verb in patterns if re.search(pattern, description)} == verbs
 
 
 def test_only_builtins_of_the_shell_get_a_secret_as_an_argument() -> None:
@@ -95,7 +130,9 @@ def test_only_builtins_of_the_shell_get_a_secret_as_an_argument() -> None:
 def test_only_locked_packages_are_installed_and_no_registry_is_named() -> None:
     texts = "".join(path.read_text() for path in FILES)
 
-    assert ["--require-hashes" in it for it in re.findall(r"pip install.*", texts)] == [True] * 2
+    # That is the project's own file. It may name a commit, which has no hash.
+    (unlocked,) = (it for it in re.findall(r"pip install.*", texts) if "--require-hashes" not in it)
+    assert unlocked.endswith("--no-cache-dir --requirement requirements.txt)")
     assert re.findall(r"pypi|\w+\.io\b|registry\.|--index-url", texts) == []
 
 
@@ -138,7 +175,8 @@ def test_code_of_a_fork_never_runs_with_secrets() -> None:
     }
     own = "${{ github.event.pull_request.head.repo.full_name == github.repository }}"
     assert jobs()["pic-preview/preview"]["if"] == own
-    assert [step["uses"] for step in jobs()["pic-comment/comment"]["steps"]] == [PIC]
+    checkout, comment = jobs()["pic-comment/comment"]["steps"]
+    assert (checkout["with"], comment["uses"]) == ({"persist-credentials": False}, PIC)
 
 
 def test_no_run_is_cancelled_and_every_job_has_a_timeout() -> None:
@@ -163,9 +201,7 @@ def test_everything_is_pinned() -> None:
 
     assert actions
     pinned = re.compile(r"[a-z-]+/[a-z-]+@[0-9a-f]{40} # v\d+\.\d+\.\d+")
-    assert {action for action in actions if not pinned.fullmatch(action)} == {
-        f"{PIC} # a commit of pic"
-    }
+    assert {action for action in actions if not pinned.fullmatch(action)} == {PIC}
     assert {job["runs-on"] for job in jobs().values()} == {"ubuntu-24.04"}
     assert versions == {PULUMI}
     assert names == {"python:3.12.12-bookworm", f"pulumi/pulumi-python-3.12:{PULUMI}"}
@@ -210,15 +246,11 @@ def test_a_merge_request_from_a_fork_gets_no_token_of_this_project() -> None:
     assert {name: found for name, found in rules.items() if found} == {
         "pic-diff-prod": [f"{merge_request} && {own}"]
     }
-    assert "TOKEN" not in json.dumps(gitlab_jobs())
+    assert "TOKEN" not in json.dumps(gitlab_jobs()["pic-diff-prod"])
 
 
 def test_no_workflow_gives_the_code_of_a_fork_a_token_that_writes() -> None:
-    forks = {
-        name: job["permissions"] for name, job in jobs().items() if name.startswith("pic-preview/")
-    }
-
-    assert {access for permissions in forks.values() for access in permissions.values()} == {"read"}
+    assert set(jobs()["pic-preview/diff"]["permissions"].values()) == {"read"}
     texts = [path.read_text() for path in WORKFLOWS.values()]
     triggers = [line.strip() for text in texts for line in text.splitlines() if "_target" in line]
     assert [line for line in triggers if not line.startswith("#")] == []

@@ -1,42 +1,116 @@
-"""Takes a pull request from its report to its deployment, by the action and by the component."""
+"""Takes what `pic init --ci` writes from the first pull request to drift, with s3 and Pangolin."""
 
 import json
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 
-from tests.engine.runner import Runner
-from tests.engine.stage import Stage
-from tests.support.forge import KINDS, WRITER, commit, serving
+from dev.controlplane import ControlPlane
+from dev.pangolin_api import Pangolin
+from dev.toolchain import Toolchain
+from tests.engine import servers
+from tests.engine.published import SITE, PublicStage, public_stage
+from tests.engine.runner import REMOTE, Runner
+from tests.support.forge import WRITER, commit, serving
 
 SSO = "pangolin.ingress.k8s.io/sso"
 
 
-@pytest.mark.parametrize("kind", KINDS)
-def test_a_label_opens_the_reviewed_host_and_no_other(
-    kind: str, stage: Stage, tmp_path: Path
-) -> None:
-    project, hosts = stage.workspace.path, ("wiki", "bank")
-    wiki, _ = (stage.ingress(host, host, annotations={SSO: "true"}) for host in hosts)
-    assert stage.pic("up").code == 0
-    commit(project, "stacks", "Pulumi.yaml")
-    wiki["metadata"] = {"name": "wiki", "namespace": stage.name, "annotations": {SSO: "false"}}
-    (project / "deploy").mkdir()
-    (project / "deploy/wiki.json").write_text(json.dumps(wiki))
-    for module in ("venv", "pip"):
-        (project / f"{module}.py").write_text("raise SystemExit('code of the branch ran')")
-    commit(project, "deploy")
-    with serving(kind, tmp_path, stage.name) as forge:
-        runner = Runner(stage, forge, tmp_path)
+@pytest.fixture
+def public(plane: ControlPlane, tools: Toolchain) -> Iterator[PublicStage]:
+    with Pangolin() as pangolin, public_stage(plane, tools, pangolin) as public:
+        yield public
 
-        assert list(map(runner.job, ("snapshot", "diff", "comment"))) == [0, 0, 0], runner.log
+
+@contextmanager
+def first_pull_request(public: PublicStage, kind: str, remote: str, temp: Path) -> Iterator[Runner]:
+    stage, pangolin = public.stage, public.pangolin
+    with serving(kind, temp, stage.name) as forge:
+        runner = Runner(stage.workspace, forge, temp, remote)
+        commit(runner.project)
+        settings = {
+            "targets": '["pangolin-api"]',
+            "namespaces": f'["{stage.name}"]',
+            "pangolinUrl": pangolin.url,
+            "pangolinOrg": "home",
+            "defaultTunnel": SITE,
+            "registerNamespace": stage.name,
+        }
+        laptop = {
+            "KUBECONFIG": str(stage.workspace.kubeconfig),
+            "PANGOLIN_API_KEY": pangolin.key,
+            "PULUMI_BACKEND_URL": f"file://{stage.workspace.state}",
+        }
+        flags = (f"--config={name}={value}" for name, value in settings.items())
+        assert runner.init(laptop, *flags) == 0, runner.log
+        commit(runner.project, ".")
+        yield runner
+
+
+def passes(runner: Runner, *verbs: str) -> None:
+    for verb in verbs:
+        # GitLab has no such job.
+        if (verb, runner.forge.kind) != ("preview", "gitlab"):
+            assert runner.job(verb) == 0, runner.log
+
+
+@pytest.mark.parametrize(("kind", "remote"), [("github", ""), ("gitlab", REMOTE)])
+def test_the_first_pull_request_is_green_before_any_secret_is_stored(
+    kind: str, remote: str, public: PublicStage, tmp_path: Path
+) -> None:
+    with first_pull_request(public, kind, remote, tmp_path) as runner:
+        passes(runner, "diff", "preview")
+
+    assert b"no snapshot" in runner.forge.files["comment.md"]
+
+
+@pytest.mark.parametrize(("kind", "remote"), [("github", REMOTE), ("gitlab", "")])
+def test_a_label_opens_the_reviewed_host_and_no_other(
+    kind: str, remote: str, public: PublicStage, tmp_path: Path
+) -> None:
+    stage, hosts = public.stage, ("wiki", "bank")
+    wiki, _ = (stage.ingress(host, host, annotations={SSO: "true"}) for host in hosts)
+    with (
+        servers.bucket() as bucket,
+        first_pull_request(public, kind, remote, tmp_path) as runner,
+    ):
+        forge, project = runner.forge, runner.project
+        kubeconfig = stage.workspace.kubeconfig.read_text()
+        runner.secrets = {
+            **dict.fromkeys(("KUBECONFIG_READ", "KUBECONFIG_WRITE"), kubeconfig),
+            **{it: bucket.credentials[it] for it in ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")},
+            "PULUMI_BACKEND_URL": bucket.url,
+            "PANGOLIN_API_KEY": public.pangolin.key,
+        }
+        passes(runner, "diff", "preview", "comment")
+
+        # The target branch has the stack now, and the bucket has no state.
+        commit(project)
+        passes(runner, "preview", "drift", "up", "snapshot")
+        assert list(map(public.reach, hosts)) == ["login", "login"]
+
+        wiki["metadata"] = {"name": "wiki", "namespace": stage.name, "annotations": {SSO: "false"}}
+        (project / "deploy").mkdir()
+        (project / "deploy/wiki.json").write_text(json.dumps(wiki))
+        for module in ("venv", "pip"):
+            (project / f"{module}.py").write_text("raise SystemExit('code of the branch ran')")
+        commit(project, ".")
+        passes(runner, "diff", "preview", "comment")
         assert ["1 change held" in comment["body"] for comment in forge.comments] == [True]
 
         forge.label(WRITER)
         forge.merge()
+        for module in ("venv", "pip"):
+            (project / f"{module}.py").unlink()
+        commit(project, ".")
         for host in hosts:
             stage.ingress(host, host, annotations={SSO: "false"})
         assert runner.job("up") == 8, runner.log
+        assert [public.reach(host) == "login" for host in hosts] == [False, True], runner.log
 
-    logins = [bool(stage.object(host)["spec"]["httpConfig"].get("sso")) for host in hosts]
-    assert logins == [False, True], runner.log
+        passes(runner, "drift")
+        public.pangolin.store.resources[public.resources[stage.host("bank")][0]]["sso"] = False
+        assert runner.job("drift") == 7, runner.log
+        assert stage.host("bank") in runner.log

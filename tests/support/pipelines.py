@@ -33,24 +33,24 @@ def with_defaults(declared: Json, given: Json) -> Json:
     return {name: given[name] if name in given else it["default"] for name, it in declared.items()}
 
 
-def component(**inputs: str) -> Json:
+def component(path: Path = COMPONENT, /, **inputs: str) -> Json:
     """Return the component as the copied pipeline includes it."""
     given = {**load(PIPELINE)["include"][0]["inputs"], **inputs}
-    values = with_defaults(load(COMPONENT)["spec"]["inputs"], given)
+    values = with_defaults(load(path)["spec"]["inputs"], given)
 
     def filled(value: Any) -> Any:
         if isinstance(value, str):
-            return re.sub(r"\$\[\[ inputs\.(\w+) \]\]", lambda it: values[it[1]], value)
+            return re.sub(r"\$\[\[ inputs\.([\w-]+) \]\]", lambda it: values[it[1]], value)
         if isinstance(value, dict):
             return {filled(key): filled(item) for key, item in value.items()}
         return list(map(filled, value)) if isinstance(value, list) else value
 
-    return dict(filled(list(yaml.safe_load_all(COMPONENT.read_text()))[1]))
+    return dict(filled(list(yaml.safe_load_all(path.read_text()))[1]))
 
 
-def gitlab_jobs(**inputs: str) -> dict[str, Json]:
+def gitlab_jobs(path: Path = COMPONENT, /, **inputs: str) -> dict[str, Json]:
     """Return the jobs, merged with the jobs that they extend."""
-    pipeline = component(**inputs)
+    pipeline = component(path, **inputs)
 
     def merged(job: Json) -> Json:
         parent = merged(pipeline[job["extends"]]) if "extends" in job else {}

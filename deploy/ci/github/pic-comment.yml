@@ -14,7 +14,7 @@ on:
 permissions: {}
 
 concurrency:
-  group: pic-comment-${{ github.event.workflow_run.head_sha }}
+  group: pic-comment-prod-${{ github.event.workflow_run.head_sha }}
   cancel-in-progress: false
 
 jobs:
@@ -23,10 +23,14 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 5
     permissions:
+      contents: read
       actions: read # to download the report
       pull-requests: write # to comment
     steps:
-      - uses: pangolin-ingress-controller/pic@0000000000000000000000000000000000000000 # a commit of pic
+      # The default branch, never the pull request.
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false}
+      - uses: ./.github/actions/pic
         with:
           verb: comment
-          stack: prod
+          stack: "prod"

@@ -1,6 +1,6 @@
 # Reports what a pull request would change.
 #
-# Both jobs run the pinned commit of pic. From the pull request they take only manifests, as data.
+# Both jobs run the pinned pic. From the pull request they take only manifests, as data.
 # "diff" runs for every pull request, also from forks. It has no secrets and cannot reach the cluster:
 # it plans from the file of pic-snapshot.yml, and pic-comment.yml posts its report. "preview" also runs
 # the engine's preview, against the live cluster, with read-only credentials. It never runs for a fork.
@@ -16,7 +16,7 @@ on:
 permissions: {}
 
 concurrency:
-  group: pic-preview-${{ github.event.pull_request.number }}
+  group: pic-preview-prod-${{ github.event.pull_request.number }}
   # A killed engine leaves its lock.
   cancel-in-progress: false
 
@@ -28,12 +28,12 @@ jobs:
       contents: read
       actions: read # to download the snapshot
     steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false, fetch-depth: 2}
-      - uses: pangolin-ingress-controller/pic@0000000000000000000000000000000000000000 # a commit of pic
+      - uses: ./.github/actions/pic
         with:
           verb: diff
-          stack: prod
+          stack: "prod"
           manifests: deploy
           namespace: default # of the objects that name none
 
@@ -46,15 +46,29 @@ jobs:
     environment: pic-preview
     permissions:
       contents: read
+      id-token: write # only for AWS_ROLE_ARN
     steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false, fetch-depth: 2}
-      - uses: pangolin-ingress-controller/pic@0000000000000000000000000000000000000000 # a commit of pic
+      - uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c # v6.2.3
+        if: ${{ vars.AWS_ROLE_ARN }}
+        with:
+          role-to-assume: ${{ vars.AWS_ROLE_ARN }}
+          aws-region: ${{ vars.AWS_REGION }}
+      - uses: ./.github/actions/pic
         with:
           verb: preview
-          stack: prod
+          stack: "prod"
           manifests: deploy
           namespace: default # of the objects that name none
           kubeconfig: ${{ secrets.KUBECONFIG_READ }}
           backend-url: ${{ secrets.PULUMI_BACKEND_URL }}
           passphrase: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
+          secrets: |
+            AWS_ACCESS_KEY_ID=${{ secrets.AWS_ACCESS_KEY_ID }}
+            AWS_SECRET_ACCESS_KEY=${{ secrets.AWS_SECRET_ACCESS_KEY }}
+            PGPASSWORD=${{ secrets.PGPASSWORD }}
+            PULUMI_ACCESS_TOKEN=${{ secrets.PULUMI_ACCESS_TOKEN }}
+            PANGOLIN_API_KEY=${{ secrets.PANGOLIN_API_KEY }}
+            PIHOLE_PASSWORD=${{ secrets.PIHOLE_PASSWORD }}
+            PIHOLE_API_TOKEN=${{ secrets.PIHOLE_API_TOKEN }}

@@ -13,7 +13,7 @@ on:
 permissions: {}
 
 concurrency:
-  group: pic-snapshot
+  group: pic-snapshot-prod
   cancel-in-progress: false
 
 jobs:
@@ -24,10 +24,14 @@ jobs:
     permissions:
       contents: read
     steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
-      - uses: pangolin-ingress-controller/pic@0000000000000000000000000000000000000000 # a commit of pic
+      - uses: ./.github/actions/pic
         with:
           verb: snapshot
-          stack: prod
+          stack: "prod"
           kubeconfig: ${{ secrets.KUBECONFIG_READ }}
+          secrets: |
+            PANGOLIN_API_KEY=${{ secrets.PANGOLIN_API_KEY }}
+            PIHOLE_PASSWORD=${{ secrets.PIHOLE_PASSWORD }}
+            PIHOLE_API_TOKEN=${{ secrets.PIHOLE_API_TOKEN }}

@@ -35,14 +35,28 @@ jobs:
     permissions:
       contents: read
       pull-requests: read # to find acknowledgements
+      id-token: write # only for AWS_ROLE_ARN
     steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
-      - uses: pangolin-ingress-controller/pic@0000000000000000000000000000000000000000 # a commit of pic
+      - uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c # v6.2.3
+        if: ${{ vars.AWS_ROLE_ARN }}
+        with:
+          role-to-assume: ${{ vars.AWS_ROLE_ARN }}
+          aws-region: ${{ vars.AWS_REGION }}
+      - uses: ./.github/actions/pic
         with:
           verb: up
-          stack: prod
+          stack: "prod"
           acknowledge: ${{ inputs.acknowledge || 'reviewed' }}
           kubeconfig: ${{ secrets.KUBECONFIG_WRITE }}
           backend-url: ${{ secrets.PULUMI_BACKEND_URL }}
           passphrase: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
+          secrets: |
+            AWS_ACCESS_KEY_ID=${{ secrets.AWS_ACCESS_KEY_ID }}
+            AWS_SECRET_ACCESS_KEY=${{ secrets.AWS_SECRET_ACCESS_KEY }}
+            PGPASSWORD=${{ secrets.PGPASSWORD }}
+            PULUMI_ACCESS_TOKEN=${{ secrets.PULUMI_ACCESS_TOKEN }}
+            PANGOLIN_API_KEY=${{ secrets.PANGOLIN_API_KEY }}
+            PIHOLE_PASSWORD=${{ secrets.PIHOLE_PASSWORD }}
+            PIHOLE_API_TOKEN=${{ secrets.PIHOLE_API_TOKEN }}

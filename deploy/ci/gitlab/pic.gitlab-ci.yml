@@ -1,20 +1,17 @@
-# pic on GitLab. Include this file and create pipeline schedules on the default branch. Each schedule
-# needs the variable PIC_JOB with the value up, drift, snapshot or comment.
-#
-#   include:
-#     - local: pic.gitlab-ci.yml
+# pic on GitLab. Include this file in .gitlab-ci.yml, and create pipeline schedules on the default branch,
+# with the descriptions "pic snapshot", "pic comment", "pic up" and "pic drift".
 #
 # Store the secrets as protected CI/CD variables of an environment, so that merge requests cannot read
-# them:
-#   pic-write    KUBECONFIG (type File), PULUMI_BACKEND_URL, PULUMI_CONFIG_PASSPHRASE
-#   pic-read     the same, with a read-only kubeconfig
-#   pic-comment  PIC_COMMENT_TOKEN: a project access token, role Reporter, scope api
-# For acknowledgements by label or comment, pic-write needs the same PIC_COMMENT_TOKEN.
+# them. Leave out what your backend and your targets do not need.
+#   pic-write    KUBECONFIG (type File), PIC_COMMENT_TOKEN
+#                the backend: PULUMI_BACKEND_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY or AWS_ROLE_ARN,
+#                PGPASSWORD, PULUMI_ACCESS_TOKEN, PULUMI_CONFIG_PASSPHRASE
+#                the targets: PANGOLIN_API_KEY, PIHOLE_PASSWORD or PIHOLE_API_TOKEN
+#   pic-read     the same without PIC_COMMENT_TOKEN, and with credentials that only read
+#   pic-comment  PIC_COMMENT_TOKEN: the access token of an account with the role Reporter, scope api
 include:
-  - remote: https://raw.githubusercontent.com/pangolin-ingress-controller/pic/0000000000000000000000000000000000000000/templates/pic.yml
+  - local: .gitlab/pic/templates/pic.yml
     inputs:
-      repository: https://github.com/pangolin-ingress-controller/pic
-      commit: "0000000000000000000000000000000000000000" # a commit of pic
-      stack: prod
+      stack: "prod"
       manifests: deploy
       namespace: default # of the objects that name none

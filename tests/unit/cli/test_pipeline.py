@@ -163,6 +163,39 @@ def test_a_base_that_was_not_fetched_is_an_error(forge: FakeForge, capsys: Captu
     assert "the fetch depth" in capsys.readouterr().err
 
 
+@pytest.mark.usefixtures("weakened")
+def test_manifests_that_no_branch_has_are_named_in_the_report(forge: FakeForge) -> None:
+    for _ in ("without a snapshot", "with one"):
+        assert [job(forge, it, manifests="depoy") for it in ("diff", "preview")] == [0, 0]
+        assert forge.files["comment.md"].count(b"Neither branch has `depoy`") == 1
+        job(forge, "snapshot")
+
+
+@pytest.mark.parametrize(
+    "inputs", [{"substitute": "A=b\nDOMAIN=example.org\n"}, {"substitute_from": "values.env"}]
+)
+def test_the_variables_of_flux_are_filled_in(
+    forge: FakeForge, root: Path, inputs: dict[str, str]
+) -> None:
+    commit(root)
+    Path("values.env").write_text("DOMAIN=example.org")
+    push("app.${DOMAIN}")
+
+    assert job(forge, "diff", **inputs) == 0
+    assert b"`app.example.org`" in forge.files["comment.md"]
+
+
+def test_values_come_from_no_file_outside_of_the_repository(
+    forge: FakeForge, root: Path, capsys: Capture
+) -> None:
+    commit(root)
+    push()
+    Path("values.env").symlink_to(root.parent / "values.env")
+
+    assert job(forge, "diff", substitute_from="values.env") == 2
+    assert "is outside of the repository" in capsys.readouterr().err
+
+
 def test_drift_is_in_the_log_and_on_the_page_of_the_job(
     forge: FakeForge, root: Path, engines: UseEngine, capsys: Capture
 ) -> None:

@@ -1,0 +1,189 @@
+"""Tests the pipelines that `pic init --ci` writes, for each source of pic and for two stacks."""
+
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+import yaml
+
+from dev import actionlint
+from dev.toolchain.context import Context
+from dev.workspace import ROOT
+from pic.cli import pipeline_files
+from pic.core import origin
+from pic.core.errors import SettingsError
+from pic.core.origin import Origin
+from tests.support.deployed import write_executable
+from tests.support.forge import KINDS, commit
+from tests.support.pipelines import gitlab_jobs
+
+COMMIT = "c" * 40
+PUBLIC, WHEEL = Origin("git", "https://github.com/acme/pic.git", COMMIT), Origin("wheel")
+LINE = "pangolin-ingress-controller @ git+%s@" + COMMIT
+
+
+@pytest.fixture(autouse=True)
+def installed(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(origin, "origin", lambda: getattr(request, "param", PUBLIC))
+
+
+def write(root: Path, forge: str, *stacks: str) -> str:
+    return "\n".join(line for it in stacks for line in pipeline_files.write(root, it, forge))
+
+
+def texts(root: Path) -> dict[str, str]:
+    return {str(it.relative_to(root)): it.read_text() for it in root.rglob("*") if it.is_file()}
+
+
+@pytest.mark.parametrize("installed", [PUBLIC, WHEEL], indirect=True)
+def test_actionlint_finds_nothing(tmp_path: Path) -> None:
+    program = actionlint.find(Context())
+    if not program:
+        is_ci = os.environ.get("CI") or os.environ.get("PIC_NEEDS_ACTIONLINT")
+        (pytest.fail if is_ci else pytest.skip)("no actionlint: run `make servers` with micromamba")
+    write(tmp_path, "github", "prod", "acme/1.10")
+    (tmp_path / ".github/workflows/release.yml").symlink_to(ROOT / ".github/workflows/release.yml")
+    commit(tmp_path)
+
+    result = subprocess.run([program], cwd=tmp_path, capture_output=True, text=True, check=False)
+
+    assert (result.returncode, result.stdout + result.stderr) == (0, "")
+
+
+@pytest.mark.parametrize(
+    ("forge", "schema", "pattern"),
+    [
+        ("github", ["vendor.github-workflows"], "*/.github/workflows/*"),
+        ("gitlab", ["vendor.gitlab-ci", "--regex-variant=nonunicode"], "*/*.gitlab-ci.yml"),
+    ],
+)
+def test_the_files_are_valid_against_the_public_schema(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, forge: str, schema: list[str], pattern: str
+) -> None:
+    write(tmp_path / "pinned", forge, "prod", "acme/1.10")
+    monkeypatch.setattr(origin, "origin", lambda: WHEEL)
+    write(tmp_path / "copied", forge, "prod", "acme/1.10")
+
+    command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", *schema]
+    result = subprocess.run([*command, *tmp_path.glob(pattern)], capture_output=True, check=False)
+
+    assert result.stdout == b"ok -- validation done\n"
+
+
+@pytest.mark.parametrize("forge", KINDS)
+@pytest.mark.parametrize(
+    "installed",
+    [PUBLIC, Origin("checkout", "ssh://git@github.com/acme/pic", COMMIT)],
+    indirect=True,
+)
+def test_each_pipeline_pins_where_pic_came_from(tmp_path: Path, forge: str) -> None:
+    write(tmp_path, forge, "prod")
+
+    files = [text for name, text in texts(tmp_path).items() if name != ".gitlab-ci.yml"]
+    assert {bool(re.search(f"acme/pic[@/]{COMMIT}", text)) for text in files} == {True}
+
+
+@pytest.mark.parametrize("forge", KINDS)
+@pytest.mark.parametrize(
+    "installed", [WHEEL, Origin("git", "https://git.example/acme/pic", COMMIT)], indirect=True
+)
+@pytest.mark.parametrize(
+    ("line", "said"),
+    [
+        ("./vendor/pangolin_ingress_controller-1-py3-none-any.whl", "jobs install the pic that"),
+        (LINE % "https://git.example/acme/pic", "jobs install the pic that"),
+        (LINE % "file:///srv/pic", "cannot install pic yet"),
+        ("pulumi==3", "cannot install pic yet"),
+    ],
+)
+def test_another_source_comes_from_the_requirements(
+    tmp_path: Path, forge: str, line: str, said: str
+) -> None:
+    (tmp_path / "requirements.txt").write_text(line)
+
+    assert said in write(tmp_path, forge, "prod")
+    assert [name for name, text in texts(tmp_path).items() if "github.com" in text] == []
+
+
+@pytest.mark.parametrize("forge", KINDS)
+def test_a_second_stack_changes_no_file_and_a_second_run_adds_none(
+    tmp_path: Path, forge: str
+) -> None:
+    write(tmp_path, forge, "live")
+    first = texts(tmp_path)
+    write(tmp_path, forge, "prod")
+    both = texts(tmp_path)
+
+    assert first.items() < both.items()
+    assert "wrote" not in write(tmp_path, forge, "live", "prod")
+    assert [name for name, text in first.items() if "prod" in text] == []
+
+
+def test_the_workflows_of_two_stacks_share_no_name_group_or_secret(tmp_path: Path) -> None:
+    said = write(tmp_path, "github", "prod", "acme/eu-1.10")
+
+    files = texts(tmp_path / ".github/workflows")
+    flows = {name: yaml.safe_load(text) for name, text in files.items()}
+    assert len({it["name"] for it in flows.values()}) == 10
+    assert len({it["concurrency"]["group"] for it in flows.values()}) == 10
+    trigger = flows["pic-comment-eu-1.10.yml"][True]["workflow_run"]
+    assert trigger["workflows"] == [flows["pic-preview-eu-1.10.yml"]["name"]]
+    given = flows["pic-up-eu-1.10.yml"]["jobs"]["up"]["steps"][-1]["with"]
+    assert (given["organization"], given["stack"]) == ("acme", "eu-1.10")
+    assert set(re.findall(r"secrets\.\w+?(_EU_1_10)? ", str(given))) == {"_EU_1_10"}
+    assert "end with _EU_1_10" in said
+
+
+def test_the_jobs_of_two_stacks_share_no_name_and_no_cluster(tmp_path: Path) -> None:
+    assert "Add `- local: pic-lab.gitlab-ci.yml`" in write(tmp_path, "gitlab", "prod", "lab")
+
+    (include,) = yaml.safe_load((tmp_path / "pic-lab.gitlab-ci.yml").read_text())["include"]
+    jobs = gitlab_jobs(**include["inputs"])
+    assert not jobs.keys() & gitlab_jobs().keys()
+    assert jobs["pic-up-lab"]["environment"]["name"] == "pic-lab-write"
+
+
+def test_a_file_in_the_way_is_named(tmp_path: Path) -> None:
+    (tmp_path / ".github").touch()
+
+    with pytest.raises(SettingsError, match=r"\.github.*Correct that"):
+        write(tmp_path, "github", "prod")
+
+
+@pytest.mark.parametrize("installed", [WHEEL], indirect=True)
+@pytest.mark.parametrize(
+    ("base", "verb", "fork", "expected"),
+    [
+        (LINE % "target", "diff", "true", "git+target"),
+        (LINE % "target", "preview", "false", "git+target"),
+        (LINE % "target", "up", "true", "git+branch"),
+        ("pulumi==3", "diff", "false", "git+branch"),
+        ("pulumi==3", "diff", "true", "that of a fork does not count"),
+    ],
+)
+def test_a_review_installs_the_pic_of_the_target_branch(
+    tmp_path: Path, base: str, verb: str, fork: str, expected: str
+) -> None:
+    write(tmp_path, "github", "prod")
+    for line in (base, LINE % "branch"):
+        (tmp_path / "requirements.txt").write_text(line)
+        commit(tmp_path, ".")
+    # It stands in for `-m venv` and `-m pip`, and prints the requirements.
+    python = 'if [ "$3" = venv ]; then mkdir -p "$4/bin"; cp "$0" "$4/bin"; exit; fi'
+    write_executable(tmp_path / "python", f'#!/bin/sh\n{python}\nfor last; do :; done; cat "$last"')
+    job = {"PIC_INPUT_VERB": verb, "PIC_INPUT_BASE": "HEAD^1", "PIC_FORK": fork}
+
+    result = subprocess.run(
+        ["sh", ".github/actions/pic/deploy/ci/install.sh", tmp_path / "venv"],
+        cwd=tmp_path,
+        env={**job, "PATH": f"{tmp_path}{os.pathsep}{os.environ['PATH']}"},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+
+    assert expected in result.stdout + result.stderr
+    assert ("psycopg" in result.stdout) == (result.returncode == 0) == ("git+" in expected)
