@@ -14,7 +14,9 @@ from pic.core.version import installed_version
 
 FILE = "requirements.txt"
 _HASH = re.compile(r" \\\n\s+--hash=\S+")
-_PIC = re.compile(rf"^[^#\n]*{DISTRIBUTION.replace('-', '[-_.]')}", re.MULTILINE | re.IGNORECASE)
+NAMES_PIC = re.compile(
+    rf"^[^#\n]*{DISTRIBUTION.replace('-', '[-_.]')}", re.MULTILINE | re.IGNORECASE
+)
 
 
 @dataclass(frozen=True)
@@ -60,7 +62,7 @@ def text(root: Path, source: Source) -> str:
 def problem(written: str, source: Source, commit: str) -> str:
     """Say why an existing file does not give a clone the running pic; empty if it does."""
     remedy = "To have it written anew, delete it and run pic init again"
-    if not _PIC.search(written):
+    if not NAMES_PIC.search(written):
         return f"{FILE} lacks pic, so a clone cannot run a plain pulumi up. {remedy}"
     # By the commit alone, because one colleague uses ssh and another https.
     if (commit or source.line) not in written:

@@ -179,7 +179,7 @@ def _through_socks(pool: urllib3.PoolManager, proxy: SplitResult) -> urllib3.Poo
     class Plain(HTTPConnection):
         def _new_conn(self) -> socket.socket:
             address = (proxy.hostname or "", proxy.port or 1080)
-            link = create_connection(address, self.timeout, socket_options=KEEP_ALIVE)
+            link = create_connection(address, self.timeout, socket_options=[*KEEP_ALIVE])
             try:
                 proxies.socks_tunnel(link, proxy, self.host.strip("[]"), self.port)
             except OSError:

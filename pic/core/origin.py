@@ -37,7 +37,9 @@ class Origin:
         if not (self.url and self.commit):
             return ""
         below = f"#subdirectory={self.subdirectory}" if self.subdirectory else ""
-        return f"{DISTRIBUTION} @ git+{self.url}@{self.commit}{below}"
+        # pip rejects a URL without a host in this form of a requirement.
+        url = self.url.replace("file:///", "file://localhost/", 1)
+        return f"{DISTRIBUTION} @ git+{url}@{self.commit}{below}"
 
 
 def origin() -> Origin:

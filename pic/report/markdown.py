@@ -19,6 +19,7 @@ from pic.report import accounts, summary, tables
 from pic.report import text as text_report
 from pic.report.review import Review
 from pic.report.sections import Section
+from pic.settings.stack_file import short_name
 
 # GitHub accepts 65,536 characters. The rest is room for lines that a pipeline adds.
 LIMIT = 64_000
@@ -35,7 +36,7 @@ _PLAIN = re.compile(r"[A-Za-z0-9 ]")
 def render_review(review: Review) -> str:
     """Return a review. A pipeline finds the comment to replace by the first line."""
     head = [
-        f"<!-- pic:review:{review.project}.{review.stack} -->",
+        f"<!-- pic:review:{review.project}.{short_name(review.stack)} -->",
         f"### Changes to stack {code(review.stack)}{': refused' if review.refusals else ''}",
         "",
         f"**{summary.counts(review)}**",

@@ -21,7 +21,7 @@ from pic.engine.backend.stores import FolderStore
 from pic.run import stack_config
 from pic.run.doctor_context import DoctorContext
 from pic.settings.parse import Settings
-from pic.settings.stack_file import PROJECT, StackFile
+from pic.settings.stack_file import PROJECT, StackFile, short_name
 
 CHECKS = ("passphrase", "locks", "state")
 NO_STACK = 6  # the exit code of the Pulumi CLI if the backend has no such stack
@@ -66,10 +66,10 @@ def _backend(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
         yield failed("backend", *(_damage(context, stack) or (result.reason, remedy)))
         return
     stacks = sequence(json.loads(result.stdout), "stacks")
-    names = {text(mapping(entry, "stack").get("name")) for entry in stacks}
+    names = {short_name(text(mapping(entry, "stack").get("name"))) for entry in stacks}
     # The URL of a PostgreSQL backend may contain a password.
     url = _USER_INFO.sub("//…@", _url(context))
-    if stack.name and stack.name not in names:
+    if stack.name and short_name(stack.name) not in names:
         advice = f"pic up creates it, or run pulumi stack init {stack.name}"
         yield passed("backend", f"{url} has no stack {stack.name} yet", advice)
     else:
@@ -98,7 +98,8 @@ def _state(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
         yield failed(name, *(obstacles.diagnosis(stack.name, result.stderr) or other))
         return
     stored = state.read(mapping(json.loads(result.stdout), "state"))
-    found, own = stored.obstacles, (stack.name, (stack.settings or Settings()).adopt_from)
+    found = stored.obstacles
+    own = short_name(stack.name), (stack.settings or Settings()).adopt_from
     labels = (stack_config.stack_label(it) for it in own if it)
     if found.damage:
         yield failed(name, *obstacles.damaged(stack.name, found.damage))

@@ -4,18 +4,17 @@ The verbs of pic run the program in their own process, so they work either way.
 """
 
 import os
-import re
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
+from pic.cli.requirements import NAMES_PIC
 from pic.core.findings import USAGE, Finding, failed, passed
 from pic.core.json_values import Raw
-from pic.core.origin import DISTRIBUTION
 from pic.run.doctor_context import DoctorContext
 
 NAME, REQUIREMENTS = "plain pulumi", "requirements.txt"
-_PIC = re.compile(rf"^[^#\n]*{DISTRIBUTION.replace('-', '[-_.]')}", re.MULTILINE | re.IGNORECASE)
+
 _MISSING = """import importlib.util, sys
 print(*(name for name in sys.argv[1:] if not importlib.util.find_spec(name)))"""
 
@@ -47,7 +46,7 @@ def examine(context: DoctorContext, project: Raw) -> Iterator[Finding]:
 def _brings_pic(root: Path) -> bool:
     file = root / REQUIREMENTS
     lines = file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
-    return (root / "pic" / "__init__.py").is_file() or bool(_PIC.search(lines))
+    return (root / "pic" / "__init__.py").is_file() or bool(NAMES_PIC.search(lines))
 
 
 def _problem(python: Path, context: DoctorContext) -> str:

@@ -67,7 +67,7 @@ def _plugin(context: DoctorContext) -> Iterator[Finding]:
 
 
 def _packages(file: Path) -> Iterator[Finding]:
-    name, remedy = "packages", f"pip install --require-hashes -r {REQUIREMENTS}"
+    name, remedy = "packages", f"pip install -r {REQUIREMENTS}"
     if not file.is_file():
         yield skipped(name, f"{REQUIREMENTS} is not in this folder")
         return

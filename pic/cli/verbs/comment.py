@@ -7,6 +7,7 @@ from pathlib import Path
 from pic.cli import common
 from pic.forge import reviews
 from pic.run import stack_config
+from pic.settings.stack_file import short_name
 
 
 def add(verbs: common.Verbs) -> None:
@@ -26,7 +27,7 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Post the reports."""
-    stack = options.stack or stack_config.only_stack(Path.cwd())
+    stack = short_name(options.stack or stack_config.only_stack(Path.cwd()))
     line = ""
     # Each line at once: a later pull request may fail.
     for line in reviews.post(reviews.forge_of(environment), stack):

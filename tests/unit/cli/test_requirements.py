@@ -21,11 +21,15 @@ INFO = "pangolin_ingress_controller-1.2.3.dist-info"
     ("origin", "place", "caveat"),
     [
         (Origin("git", URL, COMMIT), f"git+{URL}@{COMMIT}", ""),
-        (Origin("git", "file:///pic", COMMIT), f"git+file:///pic@{COMMIT}", "Only this machine"),
+        (
+            Origin("git", "file:///pic", COMMIT),
+            f"git+file://localhost/pic@{COMMIT}",
+            "Only this machine",
+        ),
         (Origin("checkout", URL, COMMIT), f"git+{URL}@{COMMIT}", "A clone gets only"),
         (
             Origin("checkout", "", COMMIT, Path("/p")),
-            f"git+file:///p@{COMMIT}",
+            f"git+file://localhost/p@{COMMIT}",
             "Only this machine",
         ),
         (Origin("checkout", path=Path("/p")), "file:///p", "Only this machine"),

@@ -167,7 +167,7 @@ def test_a_missing_python_package_is_a_failure(
             passed(
                 "packages",
                 "2 installed, but not in the pinned version: pyyaml, tabulate",
-                "pip install --require-hashes -r requirements.txt",
+                "pip install -r requirements.txt",
             ),
         ),
         (
@@ -175,7 +175,7 @@ def test_a_missing_python_package_is_a_failure(
             failed(
                 "packages",
                 "missing: no-such-thing",
-                "pip install --require-hashes -r requirements.txt",
+                "pip install -r requirements.txt",
             ),
         ),
     ],
