@@ -78,6 +78,16 @@ def test_each_input_is_used_and_explained() -> None:
         assert [name for name in header["inputs"] if f"`{name}`" not in page] == []
 
 
+def test_the_pipelines_of_earlier_releases_give_all_inputs_that_are_needed() -> None:
+    both = {"verb", "stack", "manifests", "namespace", "render", "base", "comment", "cache"}
+    action = {*both, "acknowledge", "kubeconfig", "backend-url", "passphrase"}
+    included = {*both, "acknowledge", "repository", "commit", "image", "stage", "changes"}
+
+    for header, earlier in ((load(ACTION), action), (load(COMPONENT)["spec"], included)):
+        assert earlier <= header["inputs"].keys()
+        assert [name for name, it in header["inputs"].items() if "default" not in it] == ["stack"]
+
+
 def test_secrets_reach_only_the_step_that_runs_pic() -> None:
     calls = [job["steps"][-1]["with"] for job in jobs().values()]
     names = {name for given in calls for name, value in given.items() if "secrets." in value}

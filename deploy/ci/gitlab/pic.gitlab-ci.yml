@@ -3,12 +3,15 @@
 #
 # Store the secrets as protected CI/CD variables of an environment, so that merge requests cannot read
 # them. Leave out what your backend and your targets do not need.
-#   pic-write    KUBECONFIG (type File), PIC_COMMENT_TOKEN
-#                the backend: PULUMI_BACKEND_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY or AWS_ROLE_ARN,
-#                PGPASSWORD, PULUMI_ACCESS_TOKEN, PULUMI_CONFIG_PASSPHRASE
-#                the targets: PANGOLIN_API_KEY, PIHOLE_PASSWORD or PIHOLE_API_TOKEN
-#   pic-read     the same without PIC_COMMENT_TOKEN, and with credentials that only read
-#   pic-comment  PIC_COMMENT_TOKEN: the access token of an account with the role Reporter, scope api
+#   pic-write:
+#     KUBECONFIG (type File), PIC_COMMENT_TOKEN
+#     the backend: PULUMI_BACKEND_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY or AWS_ROLE_ARN,
+#       PGPASSWORD, PULUMI_ACCESS_TOKEN, PULUMI_CONFIG_PASSPHRASE
+#     the targets: PANGOLIN_API_KEY, PIHOLE_PASSWORD or PIHOLE_API_TOKEN
+#   pic-read:
+#     the same without PIC_COMMENT_TOKEN, and with credentials that only read
+#   pic-comment:
+#     PIC_COMMENT_TOKEN, the access token of an account with the role Reporter, scope api
 include:
   - local: .gitlab/pic/templates/pic.yml
     inputs:

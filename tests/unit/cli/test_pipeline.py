@@ -196,6 +196,18 @@ def test_values_come_from_no_file_outside_of_the_repository(
     assert "is outside of the repository" in capsys.readouterr().err
 
 
+def test_only_the_engine_gets_the_organization(
+    forge: FakeForge, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    calls = []
+    monkeypatch.setattr(pipeline.main, "main", lambda words, _: calls.append(words[:2]))
+
+    for verb in ("up", "comment"):
+        job(forge, verb, organization="acme")
+
+    assert calls == [["up", "--stack=acme/prod"], ["comment", "--stack=prod"]]
+
+
 def test_drift_is_in_the_log_and_on_the_page_of_the_job(
     forge: FakeForge, root: Path, engines: UseEngine, capsys: Capture
 ) -> None:
