@@ -13,7 +13,6 @@ from pathlib import Path
 from dev import toolchain
 from dev.controlplane import ControlPlane
 from dev.docs_site import TESTED
-from dev.toolchain.versions import KUBERNETES_PLUGIN
 from dev.workspace import ROOT, workspace
 
 PAGE = (ROOT / "docs" / "tutorial.md").read_text(encoding="utf-8")
@@ -36,8 +35,7 @@ def as_chosen(command: str) -> str:
     replacements = {
         **SOURCES[os.environ.get("PIC_TUTORIAL_SOURCE") or "wheel"],
         "python3": shlex.quote(os.environ.get("PIC_TUTORIAL_PYTHON") or "python3"),
-        # The toolchain has the plugin of this version alone.
-        "pip install": f"pip install --no-compile pulumi-kubernetes=={KUBERNETES_PLUGIN}",
+        "pip install": "pip install --no-compile",
     }
     for old, new in replacements.items():
         command = command.replace(old, new)
