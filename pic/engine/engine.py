@@ -181,7 +181,8 @@ class Engine:
 
     def refresh(self, urns: Sequence[str]) -> Outcome:
         """Refresh some resources from the cluster; raises as `up` does."""
-        return self._run("refresh", target=list(urns), run_program=False)
+        # Without a program, the CLI starts the project's Python host, which first builds a .venv.
+        return self._run("refresh", program=lambda: None, target=list(urns), run_program=False)
 
     def destroy(self, program: Program) -> Outcome:
         """Delete everything in the state; raises as `up` does. The program registers the hooks."""
@@ -266,7 +267,6 @@ class Engine:
             self.on_progress(outcome)
 
         with self._pinned_environment() as environment:
-            # A refresh has no program.
             program = arguments.get("program")
             parallel = getattr(program, "parallel", automation.PARALLEL)
             given = environment, self.command, record.path, parallel

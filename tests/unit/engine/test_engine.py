@@ -223,7 +223,7 @@ def test_a_refresh_reads_only_the_given_resources() -> None:
     assert make_engine(cli).refresh([urn(A), "urn:b"]) == Outcome({"refresh": [urn(A)]})
     assert cli.command_lines == [
         f"refresh --skip-preview --yes --run-program=false --target {urn(A)}"
-        " --target urn:b --exec-kind auto.local --stack prod"
+        " --target urn:b --client=HERE --exec-kind auto.inline --stack prod"
     ]
 
 

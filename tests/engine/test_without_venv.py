@@ -1,0 +1,27 @@
+"""Tests that the verbs need no Python environment in the project."""
+
+
+def test_no_pass_builds_a_venv(stage):
+    # The stage runs pic from its .venv, so the project names another one, which is not there.
+    project, venv = stage.workspace.path / "Pulumi.yaml", stage.workspace.path / "absent"
+    text = project.read_text().replace("virtualenv: .venv", f"virtualenv: {venv.name}")
+    project.unlink()
+    project.write_text(text)
+
+    def run(*words):
+        ran = stage.pic(*words, PIP_NO_INDEX="1")
+        assert not venv.exists(), ran
+        return ran
+
+    stage.ingress("web", "www")
+    assert run("up").code == 0
+    stage.cluster.delete("PangolinResource", stage.name, stage.object("www")["metadata"]["name"])
+    assert "is missing" in run("drift").out
+    assert run("preview").code == 0
+
+    repaired = run("up")
+
+    assert (repaired.code, "Done: 1 created" in repaired.out) == (0, True), repaired
+    assert list(stage.identities()) == [stage.host("www")]
+    digest = run("destroy").err.rpartition("--acknowledge ")[2].split()[0]
+    assert run("destroy", "--acknowledge", digest).code == 0
