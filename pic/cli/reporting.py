@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from pic.cli import common, file_flags, file_summary, screen
-from pic.core.errors import RefusedError, SettingsError
+from pic.core.errors import RefusedError, SettingsError, TargetError
 from pic.core.unread import require_read
 from pic.core.visible import visible
 from pic.planning.serialise import Json
@@ -177,8 +177,17 @@ def deliver(review: Review, options: argparse.Namespace, environment: Mapping[st
     write(text, options.out)
     if path := environment.get(SUMMARY):
         _write(markdown.render_review(review), path, "a")
-    require_read(review.changes.unread)
+    gaps = review.changes.unread
+    # A log needs the reason on standard error. A terminal has just shown it.
+    if gaps and is_shown and options.output == "text" and _is_one_terminal():
+        names = " and ".join(dict.fromkeys(gap.target for gap in gaps))
+        raise TargetError(f"the report is incomplete: see {names} above", kind=gaps[0].error.kind)
+    require_read(gaps)
     return _conclude(review, options)
+
+
+def _is_one_terminal() -> bool:
+    return sys.stdout.isatty() and sys.stderr.isatty()
 
 
 def write(text: str, out: str) -> None:
