@@ -24,7 +24,7 @@ from pic.core.errors import (
 from pic.core.frozen import frozen
 from pic.core.model import Plan, record_id
 from pic.core.notices import Level, Reason
-from pic.engine.outcome import Failure, Outcome, counts_as_text
+from pic.engine.outcome import UNREGISTERED, Failure, Outcome, counts_as_text
 from pic.planning import guard
 from pic.planning.changes import Changes
 from pic.planning.serialise import present
@@ -174,6 +174,8 @@ def conclude(options: argparse.Namespace, situation: "Situation", result: "Deplo
         return
     context = LogContext(situation.plan, result.changes, situation.snapshot.ingresses)
     _log_outcome(options, result.outcome, context)
+    if result.outcome.is_unregistered:
+        raise FailedError("\n".join([f"{UNREGISTERED}:", *_causes(result.outcome.failures)]))
     if result.unexpected:
         names = _listed(result.unexpected)
         logs.log(logs.ERROR, f"only a full pass found that {names} differed: {_REPORT_IT}")
@@ -308,16 +310,19 @@ def _log(lines: Iterable[LogLine]) -> None:
         logs.log(line.level, line.message, **line.fields)
 
 
-def _failure_message(failures: tuple[Failure, ...]) -> str:
+def _causes(failures: tuple[Failure, ...]) -> list[str]:
     hosts: dict[str, list[str]] = {}
     for failure in failures:
         cause = f"({failure.kind.value}): {failure.plain_message}"
         hosts.setdefault(cause, []).append(failure.host)
-    lines = [f"{_listed(names)} {cause}" for cause, names in hosts.items()]
+    return [f"{_listed(names)} {cause}" for cause, names in hosts.items()]
+
+
+def _failure_message(failures: tuple[Failure, ...]) -> str:
     only_records = all(failure.target == TargetName.PIHOLE for failure in failures)
     noun = "DNS record" if only_records else "resource"
     noun = noun if len(failures) == 1 else f"{noun}s"
-    return "\n".join([f"{len(failures)} {noun} failed; the others are done:", *lines])
+    return "\n".join([f"{len(failures)} {noun} failed; the others are done:", *_causes(failures)])
 
 
 def _listed(names: Sequence[str]) -> str:

@@ -122,6 +122,10 @@ def read_snapshot(transport: Transport, settings: Settings) -> RawSnapshot:
             is_bound = settings.cluster_id in ("", raw.cluster_id)
             if is_bound and (read := namespaces.result()) is not None:
                 objects[NAMESPACE] = read
+            if is_bound and not objects.get(CONFIG_MAP):
+                known = objects.get(NAMESPACE, [])
+                if missing := _missing_register_namespace(transport, settings, known):
+                    objects[NAMESPACE] = [*known, missing]
         finally:
             # After an error, the results of the other requests are not needed.
             pool.shutdown(wait=False, cancel_futures=True)
@@ -143,6 +147,27 @@ def read_register(transport: Transport, settings: Settings) -> dict[str, list[Ra
     except ForbiddenError:
         # Until the platform team grants it, pic plans without a register.
         return {}
+
+
+def _missing_register_namespace(
+    transport: Transport, settings: Settings, known: Sequence[Raw]
+) -> Raw | None:
+    """Return the namespace of the register if pic can see that it does not exist.
+
+    A listing of ConfigMaps does not show that: it is only empty.
+    """
+    name = register_namespace(settings)
+    if not name or any(mapping(it.get("metadata"), "metadata").get("name") == name for it in known):
+        return None
+    body = _namespace(transport, name)
+    if body is None:
+        # An account that may not get it may still have listed all namespaces.
+        return _not_found(name) if known and not settings.namespaces else None
+    return None if parse.namespace(body).exists else body
+
+
+def _not_found(name: str) -> Raw:
+    return {"metadata": {"name": name}, "status": {"phase": parse.NOT_FOUND}}
 
 
 def read_objects_of_operator(transport: Transport, settings: Settings) -> dict[str, list[Raw]]:
@@ -300,7 +325,7 @@ def _namespace(transport: Transport, name: str) -> Raw | None:
         parse.namespace(body)
     except StatusError as error:
         if error.status == 404:
-            return {"metadata": {"name": name}, "status": {"phase": parse.NOT_FOUND}}
+            return _not_found(name)
         if error.status == 403:
             return None
         raise _refused(f"namespace {name}", "get", error, "") from error

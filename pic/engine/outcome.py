@@ -17,11 +17,12 @@ from pic.core.frozen import frozen
 from pic.core.json_values import mapping, text
 from pic.core.model import KIND, RECORD_TYPE, is_host
 from pic.engine.backend.obstacles import is_bookkeeping
-from pic.run import targets
+from pic.run import register, targets
 
 _KIND = re.compile(r'\{"sequence":\d+,"timestamp":\d+,"(\w+)":')
 _STEP = re.compile(r'\{"metadata":\{"op":"([\w-]+)","urn":"([^"]+)"')
 RATE_LIMITED_SECONDS = 60
+UNREGISTERED = "the register could not be written, so pic changed no host and no DNS record"
 UNCHANGED = ("same", "read", "refresh")
 WORDS = {
     "create": "created",
@@ -135,6 +136,13 @@ class Outcome:
         # The namespace of the register must exist, so what fails there is no object of a tenant.
         urns = [urn for urn in self.failed_urns if KIND in urn]
         return tuple(it for it in self._failures_of(urns) if _NAMESPACE_GONE.search(it.message))
+
+    @property
+    def is_unregistered(self) -> bool:
+        """Whether the run ended at a failed write of the register, before its changes."""
+        # Deletions come last, so with one the run got further.
+        failed = any(f"{register.TYPE}::" in urn for urn in self.failed_urns)
+        return failed and "delete" not in self.steps
 
     def _all_failures(self) -> tuple[Failure, ...]:
         return self._failures_of(self.failed_urns)

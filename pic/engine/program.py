@@ -40,6 +40,7 @@ from pic.engine.backend import history, obstacles, place, processes, run_records
 from pic.engine.engine import Engine
 from pic.engine.event_shares import event_shares
 from pic.engine.hooks import Hooks, RunContext
+from pic.engine.outcome import UNREGISTERED
 from pic.engine.targets import providers, registration
 from pic.engine.targets.registration import Batch, Order
 from pic.planning import dns_requests, guard
@@ -384,7 +385,7 @@ async def _preview(order: Order, checks: Checks) -> None:
     failed = None
     try:
         # A preview writes nothing, so it can show the register after what the reader looks for.
-        reordered = replace(order, first=order.then, then=order.first)
+        reordered = replace(order, first=order.then, then=order.first, stop="")
         failed = await registration.register_in_order(reordered)
     finally:
         if failed != frozenset() and checks.notes_failures:
@@ -414,7 +415,7 @@ def _order(batches: Sequence[Batch], changes: Changes) -> Order:
             case _:
                 then.append(batch.only(lambda name: name in changing))
                 meanwhile.append(batch.only(lambda name: name not in changing))
-    return Order(first, then, meanwhile)
+    return Order(first, then, meanwhile, stop=UNREGISTERED)
 
 
 async def _warn(situation: Situation, hooks: Hooks) -> None:

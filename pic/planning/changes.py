@@ -126,6 +126,7 @@ class Changes:
         no_host_survives: Whether every host would go, which the guard refuses.
         no_record_survives: The same for the DNS records.
         other_stack_id: The id of another stack that wrote our register; empty if none has.
+        missing_namespace: The namespace of the register, if the cluster is known to lack it.
         namesake: Another stack with our marker in Pangolin; empty without one.
         held: The changes that wait for an acknowledgement. They are in no other part.
         register: The buckets of the register that a run writes or deletes, by their digit.
@@ -161,6 +162,7 @@ class Changes:
     departures: Mapping[tuple[str, str], str] = field(default_factory=dict, compare=False)
     weakenings: Mapping[str, str] = field(default_factory=dict, compare=False)
     namesake: str = ""
+    missing_namespace: str = ""
     unread: tuple[Gap, ...] = field(default=(), compare=False)
     collected: tuple[HostEntry, ...] = field(default=(), compare=False)
     failed: Mapping[str, str] = field(default_factory=dict, compare=False)

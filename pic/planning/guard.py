@@ -146,6 +146,12 @@ def _stack(changes: Changes) -> Iterator[Refusal]:
             " is another one, rename this stack or set another pic:registerNamespace.",
             acknowledgeable=False,
         )
+    if namespace := changes.missing_namespace:
+        yield Refusal(
+            f"The cluster has no namespace {namespace}, so pic cannot write its register. Run"
+            f" kubectl create namespace {namespace}, or correct pic:registerNamespace.",
+            acknowledgeable=False,
+        )
     if changes.namesake:
         yield Refusal(
             f"Stack {changes.namesake} has the same pic:stackId and nearly the same name, so"

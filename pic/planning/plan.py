@@ -37,7 +37,8 @@ def build(request: PlanRequest, planners: Iterable[Planner], trail: Trail | None
     """
     notices = NoticeLog(trail)
     for namespace in request.snapshot.namespaces or ():
-        if not namespace.exists:
+        # The guard speaks of the namespace of the register.
+        if not namespace.exists and namespace.name in request.settings.namespaces:
             about = Ref("Namespace", "", namespace.name)
             message = "pic:namespaces lists it, but the cluster does not have it"
             notices.put(Notice(Reason.NAMESPACE_NOT_FOUND, about, message))

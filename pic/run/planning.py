@@ -17,6 +17,7 @@ from pic.planning.trail import Trail
 from pic.run import targets
 from pic.run.stack_config import StackConfig
 from pic.run.targets.interface import Look, ReadTimeouts
+from pic.settings.kinds import register_namespace
 from pic.settings.parse import PiholeApi
 
 
@@ -125,4 +126,10 @@ def changes_for(config: StackConfig, snapshot: Snapshot, plan: Plan) -> Changes:
         recall(snapshot, config.ownership, config.settings),
         owner_references=config.settings.owner_references and not config.settings.publishes,
     )
-    return replace(changes, namesake=twins.namesake(snapshot, config.ownership, config.settings))
+    namespace = register_namespace(config.settings)
+    is_missing = any(it.name == namespace and not it.exists for it in snapshot.namespaces or ())
+    return replace(
+        changes,
+        namesake=twins.namesake(snapshot, config.ownership, config.settings),
+        missing_namespace=namespace if is_missing else "",
+    )

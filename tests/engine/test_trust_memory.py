@@ -95,7 +95,7 @@ def test_no_damage_to_register_or_state_gives_a_host_away_or_a_login_up(stage: S
     assert remembered(stage, "www")["login"] is True
 
 
-def test_a_namespace_that_forbids_the_register_blocks_no_host(stage: Stage) -> None:
+def test_a_namespace_that_forbids_the_register_gets_no_new_host(stage: Stage) -> None:
     stage.ingress("web", "www")
 
     with without_config_maps(stage, stage.name):
@@ -103,4 +103,4 @@ def test_a_namespace_that_forbids_the_register_blocks_no_host(stage: Stage) -> N
 
     assert answer.code == 6, answer
     assert "register-" in answer.err
-    assert stage.host("www") in stage.identities()
+    assert stage.identities() == {}

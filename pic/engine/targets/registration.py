@@ -58,13 +58,16 @@ class Order:
 
     Attributes:
         first: What comes first.
-        then: What comes after that. What fails there does not stop it.
+        then: What comes after that.
         meanwhile: What waits for nothing.
+        stop: The error that ends the program instead of `then`, if something of `first` fails.
+            Without one, the program goes on.
     """
 
     first: Sequence[Batch] = ()
     then: Sequence[Batch] = ()
     meanwhile: Sequence[Batch] = ()
+    stop: str = ""
 
 
 async def register_in_order(order: Order) -> frozenset[str]:
@@ -77,15 +80,19 @@ async def register_in_order(order: Order) -> frozenset[str]:
         Exception: The engine refuses a registration or ends.
     """
     results = await asyncio.gather(
-        _one_after_another(order.first, order.then),
+        _one_after_another(order),
         register_all(order.meanwhile),
         return_exceptions=True,
     )
     return _failed(results)
 
 
-async def _one_after_another(*phases: Sequence[Batch]) -> frozenset[str]:
-    return frozenset().union(*[await register_all(batches) for batches in phases])
+async def _one_after_another(order: Order) -> frozenset[str]:
+    failed = await register_all(order.first)
+    if failed and order.stop:
+        # The engine deletes what a program leaves out, unless the program fails.
+        raise pulumi.RunError(order.stop)
+    return failed | await register_all(order.then)
 
 
 async def register_all(batches: Sequence[Batch]) -> frozenset[str]:
