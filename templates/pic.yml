@@ -126,7 +126,18 @@ pic-diff-$[[ inputs.stack ]]:
   rules:
     - {if: '"$[[ inputs.verb ]]" !~ /all|diff/', when: never}
     - if: $CI_PIPELINE_SOURCE == "merge_request_event" && $CI_PROJECT_ID == $CI_MERGE_REQUEST_SOURCE_PROJECT_ID
-      changes: ["$[[ inputs.manifests ]]", "$[[ inputs.manifests ]]/**/*", "$[[ inputs.changes ]]", "stacks/**/*"]
+      changes:
+        - "$[[ inputs.manifests ]]"
+        - "$[[ inputs.manifests ]]/**/*"
+        - "$[[ inputs.changes ]]"
+        - "stacks/**/*"
+        - "Pulumi.yaml"
+        # pic itself, and its pipelines
+        - "requirements.txt"
+        - "vendor/pic-*/**/*"
+        - ".gitlab/pic/**/*"
+        - ".gitlab-ci.yml"
+        - "pic*.gitlab-ci.yml"
   variables:
     PIC_INPUT_VERB: diff
     PIC_INPUT_MANIFESTS: $[[ inputs.manifests ]]

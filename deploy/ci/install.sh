@@ -6,24 +6,42 @@ here=$(cd "$(dirname "$0")/../.." && pwd)
 checkout=$here
 python -I -m venv "$1"
 
+requirement() {
+    git grep -h -i '^[^#]*pangolin.ingress.controller' "$1" -- requirements.txt
+}
+
 has_pic() {
-    git cat-file -e "$1:pic/__main__.py" 2> /dev/null ||
-        git grep --quiet -i '^[^#]*pangolin.ingress.controller' "$1" -- requirements.txt
+    git cat-file -e "$1:pic/__main__.py" 2> /dev/null || requirement "$1" > /dev/null
+}
+
+# pic init writes a file: URL if pic came from a folder. A runner of your own may have that folder.
+is_elsewhere() {
+    path=$(requirement "$1" | sed -nE 's,.*file://(localhost)?(/[^@#[:space:]]*).*,\2,p' | sed 's/%20/ /g')
+    [ -n "$path" ] && [ ! -e "$path" ]
 }
 
 if [ ! -f "$here/pic/__main__.py" ]; then
     commit=HEAD
     case ${PIC_INPUT_VERB:-} in diff | preview)
         # The target branch decides what runs. Only the pull request that brings pic has no other choice.
-        if has_pic "$PIC_INPUT_BASE"; then
+        if has_pic "$PIC_INPUT_BASE" && ! is_elsewhere "$PIC_INPUT_BASE"; then
             commit=$PIC_INPUT_BASE
+            if ! git diff --quiet "$commit" HEAD -- requirements.txt; then
+                echo "pic: this review installs requirements.txt of the target branch. Your change to it counts after the merge, also if it corrects an address that fails here" >&2
+            fi
         elif [ "${PIC_FORK:-}" = true ]; then
-            echo "pic: requirements.txt of the target branch does not name pic, and that of a fork does not count" >&2
+            echo "pic: requirements.txt of the target branch names no pic that this runner can install, and that of a fork does not count" >&2
             exit 2
+        else
+            echo "pic: the target branch names no pic that this runner can install, so requirements.txt of this branch counts" >&2
         fi
     esac
     if ! has_pic "$commit"; then
         echo "pic: requirements.txt does not name pic: add the line pangolin-ingress-controller @ git+URL@COMMIT" >&2
+        exit 2
+    fi
+    if is_elsewhere "$commit"; then
+        echo "pic: requirements.txt names pic by a path that this runner lacks: change the line to pangolin-ingress-controller @ git+https://HOST/PATH@COMMIT" >&2
         exit 2
     fi
     checkout=$1/project

@@ -12,10 +12,12 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from pic.cli import job_variables, main, reporting
+from pic.cluster import access, endpoint
 from pic.core.errors import PicError, SettingsError
 from pic.core.frozen import frozen
 from pic.forge import offer, reviews
 from pic.forge.interface import REPORT, SNAPSHOT, variable
+from pic.settings.stack_file import StackFile
 
 REVIEWED = "reviewed"
 ENGINE_VERBS = ("preview", "up", "drift")
@@ -23,6 +25,10 @@ NO_SNAPSHOT = (
     "> [!WARNING]\n> This review has no snapshot of the cluster, so it is from the files alone."
     " It lacks what is live: removals, lost logins, held changes, conflicts and the verdict of the"
     " guard."
+)
+NO_KUBECONFIG = (
+    "No preview ran, because this job has no kubeconfig. The report is from the files alone."
+    " Store the secret that the input kubeconfig names: see pic help pipeline-secrets"
 )
 
 
@@ -156,7 +162,7 @@ def _diff(job: Job) -> int:
         _stack_file(job).parent.mkdir(exist_ok=True)
         _stack_file(job).write_bytes(settings)
         if snapshot is None:
-            code = _plan_offline(job, files, forge.absence)
+            code = _plan_offline(job, files, f"{NO_SNAPSHOT} {forge.absence}")
         else:
             Path("..", SNAPSHOT).write_bytes(snapshot)
             report = ("--output=markdown", f"--out={job.out / REPORT}")
@@ -168,11 +174,11 @@ def _diff(job: Job) -> int:
     return code
 
 
-def _plan_offline(job: Job, files: list[str], reason: str) -> int:
+def _plan_offline(job: Job, files: list[str], warning: str) -> int:
     with contextlib.redirect_stdout(io.StringIO()) as plan:
         code = job.pic("plan", "--offline", "--output=markdown", *files)
     if code == 0:
-        report = f"{offer.marker(job.stack)}{NO_SNAPSHOT} {reason}\n\n{plan.getvalue()}"
+        report = f"{offer.marker(job.stack)}{warning}\n\n{plan.getvalue()}"
         reporting.write(report, str(job.out / REPORT))
         job.summarise(report)
     return code
@@ -184,7 +190,21 @@ def _preview(job: Job) -> int:
         if not _stack_file(job).exists():
             print(f"The target branch has no stack {job.stack} yet: there is nothing to preview.")
             return 0
+        if not _names_cluster(job):
+            # GitHub shows this line next to the green check.
+            print(f"::warning::{NO_KUBECONFIG}")
+            return _plan_offline(job, files, f"> [!WARNING]\n> {NO_KUBECONFIG}")
         return job.pic("preview", *files, *_base_flags(job))
+
+
+def _names_cluster(job: Job) -> bool:
+    """Say whether anything leads to a cluster. If that is broken, the job must fail."""
+    return bool(
+        job.environment.get("KUBECONFIG")
+        or access.home_file(job.environment).exists()
+        or endpoint.in_pod(job.environment, access.SERVICE_ACCOUNT)
+        or StackFile(Path.cwd(), job.stack).settings().get("kubeconfig")
+    )
 
 
 def _up(job: Job) -> int:

@@ -54,9 +54,21 @@ def _write(root: Path, stack: str, forge: str) -> Iterator[str]:
         yield from _include(root, next(iter(files)))
     if is_new:
         yield from _source(root, forge, pin)
-    own = f"end with {_ending(name)}" if forge == "github" else f"are in pic-{name}-read and -write"
-    secrets = f"secrets of their own, which {own}" if is_second else "secrets"
-    yield f"The pipelines need {secrets}: see pic help pipelines"
+    yield _secrets(forge, name if is_second else "")
+    yield "pic help pipelines has the steps, and pic help pipeline-secrets the accounts and secrets"
+
+
+def _secrets(forge: str, second: str) -> str:
+    others = "those of the backend, and PANGOLIN_API_KEY or PIHOLE_PASSWORD if a target needs it"
+    if forge == "github":
+        own = f". For this stack, all their names end with {_ending(second)}" if second else ""
+        names = "KUBECONFIG_READ and KUBECONFIG_WRITE"
+        return f"Before you merge, store the secrets {names}, {others}{own}"
+    prefix = f"pic-{second}" if second else "pic"
+    return (
+        f"Before you merge, store in the environments {prefix}-read and {prefix}-write the file"
+        f" variable KUBECONFIG, {others}. Store PIC_COMMENT_TOKEN in pic-comment and {prefix}-write"
+    )
 
 
 def _pin() -> tuple[str, str] | None:

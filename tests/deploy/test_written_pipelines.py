@@ -4,6 +4,7 @@ import os
 import re
 import subprocess
 import sys
+from fnmatch import fnmatch
 from pathlib import Path
 
 import pytest
@@ -146,6 +147,30 @@ def test_the_jobs_of_two_stacks_share_no_name_and_no_cluster(tmp_path: Path) -> 
     assert jobs["pic-up-lab"]["environment"]["name"] == "pic-lab-write"
 
 
+@pytest.mark.parametrize("forge", KINDS)
+@pytest.mark.parametrize("installed", [WHEEL], indirect=True)
+def test_each_file_of_the_pipelines_and_an_upgrade_start_a_review(
+    tmp_path: Path, forge: str
+) -> None:
+    write(tmp_path, forge, "prod", "lab")
+    if forge == "github":
+        flow = yaml.safe_load((tmp_path / ".github/workflows/pic-preview-lab.yml").read_text())
+        patterns = flow[True]["pull_request"]["paths"]
+    else:
+        patterns = gitlab_jobs()["pic-diff-prod"]["rules"][-1]["changes"]
+
+    files = [*texts(tmp_path), "requirements.txt", "vendor/pic-1/pic.whl", "README.md"]
+    globs = [it.replace("**/*", "**") for it in patterns]
+    assert [it for it in files if not any(fnmatch(it, glob) for glob in globs)] == ["README.md"]
+
+
+@pytest.mark.parametrize(
+    ("forge", "name"), [("github", "KUBECONFIG_WRITE"), ("gitlab", "PIC_COMMENT_TOKEN")]
+)
+def test_the_secrets_are_named(tmp_path: Path, forge: str, name: str) -> None:
+    assert name in write(tmp_path, forge, "prod")
+
+
 def test_a_file_in_the_way_is_named(tmp_path: Path) -> None:
     (tmp_path / ".github").touch()
 
@@ -160,6 +185,10 @@ def test_a_file_in_the_way_is_named(tmp_path: Path) -> None:
         (LINE % "target", "diff", "true", "git+target"),
         (LINE % "target", "preview", "false", "git+target"),
         (LINE % "target", "up", "true", "git+branch"),
+        (LINE % "target", "diff", "false", "counts after the merge"),
+        (LINE % "file://localhost/", "diff", "false", "git+file"),
+        (LINE % "file://localhost/no/such/pic", "preview", "false", "git+branch"),
+        (LINE % "file://localhost/no/such/pic", "diff", "true", "that of a fork does not count"),
         ("pulumi==3", "diff", "false", "git+branch"),
         ("pulumi==3", "diff", "true", "that of a fork does not count"),
     ],
@@ -186,4 +215,4 @@ def test_a_review_installs_the_pic_of_the_target_branch(
     )
 
     assert expected in result.stdout + result.stderr
-    assert ("psycopg" in result.stdout) == (result.returncode == 0) == ("git+" in expected)
+    assert ("psycopg" in result.stdout) == (result.returncode == 0) == ("fork" not in expected)

@@ -62,8 +62,12 @@ def test_the_first_pull_request_is_green_before_any_secret_is_stored(
 ) -> None:
     with first_pull_request(public, kind, remote, tmp_path) as runner:
         passes(runner, "diff", "preview")
+        assert b"no snapshot" in runner.forge.files["comment.md"]
 
-    assert b"no snapshot" in runner.forge.files["comment.md"]
+        # The target branch has the stack now.
+        commit(runner.project)
+        passes(runner, "preview")
+        assert ("No preview ran" in runner.log) == (kind == "github")
 
 
 @pytest.mark.parametrize(("kind", "remote"), [("github", REMOTE), ("gitlab", "")])

@@ -4,6 +4,7 @@
 # "diff" runs for every pull request, also from forks. It has no secrets and cannot reach the cluster:
 # it plans from the file of pic-snapshot.yml, and pic-comment.yml posts its report. "preview" also runs
 # the engine's preview, against the live cluster, with read-only credentials. It never runs for a fork.
+# Until its kubeconfig is stored, it warns and plans from the files alone.
 name: pic preview
 
 on:
@@ -11,7 +12,15 @@ on:
   # this event only a token that reads, and no secrets, unless a setting of the repository says otherwise.
   pull_request:
     branches: [main]
-    paths: ["deploy/**", "stacks/**"]
+    paths:
+      - "deploy/**"
+      - "stacks/**"
+      - "Pulumi.yaml"
+      # pic itself, and its pipelines
+      - "requirements.txt"
+      - "vendor/pic-*/**"
+      - ".github/actions/pic/**"
+      - ".github/workflows/pic-*"
 
 permissions: {}
 

@@ -1,6 +1,7 @@
 """Implements `pic help`: shows the documentation that is installed with pic."""
 
 import argparse
+import posixpath
 import pydoc
 import re
 from collections.abc import Mapping
@@ -13,7 +14,8 @@ from pic.core.errors import SettingsError
 from pic.core.origin import REPOSITORY
 
 _MARKUP = re.compile(r'<a id="[^"]*"></a>|^<!--.*-->\n', re.MULTILINE)
-_LINK = re.compile(r"\[([^]]+)\]\(([\w-]+)\.md[^)]*\)")
+_LINK = re.compile(r"\[([^]]+)\]\(([\w./-]+)(?:#[^)]*)?\)")
+_SECRETS = "deploy/ci/README.md"
 
 
 def add(verbs: common.Verbs) -> None:
@@ -33,8 +35,8 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, _environment: Mapping[str, str]) -> int:
     """Show the page, or the list of pages."""
-    pages = {path.stem: path for path in shipped.ROOT.glob("docs/*.md")}
-    pages |= dict(zip(["pipeline-secrets"], shipped.ROOT.glob("deploy/ci/README.md"), strict=False))
+    paths = (*shipped.ROOT.glob("docs/*.md"), *shipped.ROOT.glob(_SECRETS))
+    pages = {_topic(path.relative_to(shipped.ROOT).as_posix()): path for path in paths}
     if options.topic is None:
         lines = [f"{name:<31} {_title(pages[name])}" for name in sorted(pages)]
         print(*lines, sep="\n")
@@ -52,7 +54,19 @@ def _text(page: Path, anchor: str = "") -> str:
     """Return a page from the line of an anchor on; all of it if it has no such anchor."""
     lines = page.read_text(encoding="utf-8").splitlines(keepends=True)
     start = next((number for number, line in enumerate(lines) if anchor in _anchors(line)), 0)
-    return _LINK.sub(r"\1 (pic help \2)", _MARKUP.sub("", "".join(lines[start:])))
+    return _LINK.sub(lambda link: _reference(page, link), _MARKUP.sub("", "".join(lines[start:])))
+
+
+def _topic(path: str) -> str:
+    """Return the topic of a file of pic's repository; empty if it is no page."""
+    match = re.fullmatch(r"docs/([^/]+)\.md", path)
+    return match[1] if match else "pipeline-secrets" if path == _SECRETS else ""
+
+
+def _reference(page: Path, link: re.Match[str]) -> str:
+    path = posixpath.normpath(f"{page.parent.relative_to(shipped.ROOT).as_posix()}/{link[2]}")
+    place = f"pic help {topic}" if (topic := _topic(path)) else f"{path} in pic's repository"
+    return f"{link[1]} ({place})"
 
 
 def _anchors(line: str) -> list[str]:

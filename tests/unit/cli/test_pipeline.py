@@ -74,6 +74,43 @@ def test_the_first_pull_request_gets_a_plan_that_says_what_it_lacks(
     assert "`new.example.com`" in forge.comments[0]["body"]
 
 
+@pytest.mark.parametrize("source", ["", "variable", "setting", "home"])
+def test_only_a_preview_that_nothing_leads_to_a_cluster_plans_from_the_files(
+    root: Path, source: str, capsys: Capture
+) -> None:
+    broken = root / ".kube/config"
+    if source == "setting":
+        StackFile(root, "prod").merge({"kubeconfig": str(broken)})
+    if source == "home":
+        broken.parent.mkdir()
+        broken.touch()
+    push()
+    push("new.example.com")
+    inputs = {"VERB": "preview", "STACK": "prod", "BASE": "HEAD^1", "MANIFESTS": "deploy"}
+    environment = {
+        **{f"PIC_INPUT_{name}": value for name, value in inputs.items()},
+        "HOME": str(root),
+        "KUBECONFIG": str(broken) if source == "variable" else "",
+        "GITHUB_STEP_SUMMARY": str(root / "summary"),
+    }
+    calls, main = [], pipeline.main.main
+
+    def run(words: list[str], variables: dict[str, str]) -> int:
+        calls.append(words[0])
+        return 5 if words[0] == "preview" else main(words, variables)
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(pipeline.main, "main", run)
+        code = pipeline.run(environment)
+
+    assert (code, calls) == ((5, ["preview"]) if source else (0, ["plan"]))
+    if not source:
+        assert f"::warning::{pipeline.NO_KUBECONFIG}" in capsys.readouterr().out
+        summary = (root / "summary").read_text()
+        assert pipeline.NO_KUBECONFIG in summary
+        assert "`new.example.com`" in summary
+
+
 @on_both
 @pytest.mark.usefixtures("weakened")
 def test_a_held_change_goes_through_after_label_and_merge(
