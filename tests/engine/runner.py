@@ -31,7 +31,7 @@ echo "{sysconfig.get_path("purelib")}" > tests.pth
 cp "$(dirname "$0")/pip.py" .
 """
 PIP = """import pathlib, re, sys
-for folder in re.findall("git.file://(.*)@", pathlib.Path(sys.argv[-1]).read_text()):
+for folder in re.findall("git.file://localhost(.*)@", pathlib.Path(sys.argv[-1]).read_text()):
     pathlib.Path(__file__).with_name("pic.pth").write_text(folder)
 """
 
