@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from pic.cli.setup import target
+from pic.cli.setup import pangolin, register, target
 from pic.cli.setup.questions import Ask, is_yes
 from pic.cluster import listing
 from pic.cluster.listing import Transport
@@ -22,8 +22,6 @@ from pic.settings.parse import Settings, Tenants, parse
 from pic.settings.stack_file import StackFile
 from pic.snapshot.parse import identity
 
-REGISTER_QUESTION = """pic remembers who has which host, in a namespace where only the platform team
-may write ConfigMaps. Which namespace? """
 TUNNELS_QUESTION = """All tunnels are in namespace {}. Every host may use them.
 Can only the platform team create tunnels there? [y/N] """
 
@@ -59,14 +57,21 @@ def bind_stack(
     file = StackFile(root, stack)
     file.refuse_other_sources()
     stored = file.settings() if file.path.exists() else {}
-    settings, _ = parse({**stored, **overrides}, environment)
-    transport = listing.connect(settings, environment)
     given = {**stored, **overrides}
+    # Which names a site or a tunnel may have depends on the target, which may still be open.
+    known = {key: it for key, it in given.items() if key != pangolin.SITE or "targets" in given}
+    settings, _ = parse(known, environment)
+    transport = listing.connect(settings, environment)
     if "targets" not in given:
         overrides = {**overrides, **_target(given, settings, transport, ask)}
         settings, _ = parse({**stored, **overrides}, environment)
-    result = write_stack_file(file, overrides, settings, transport, ask)
-    return replace(result, text="\n".join([result.text, *target.advice(settings, environment)]))
+    has_site = pangolin.SITE in given
+    review = pangolin.review(file, settings, environment, ask, has_site=has_site)
+    if review.site:
+        overrides = {**overrides, pangolin.SITE: review.site}
+        settings, _ = parse({**stored, **overrides}, environment)
+    result = write_stack_file(file, overrides, settings, transport, ask, review=review)
+    return replace(result, text="\n".join([result.text, *target.advice(settings)]))
 
 
 def _target(
@@ -79,12 +84,14 @@ def _target(
     return target.offer(given, ask, has_operator=has_operator)
 
 
-def write_stack_file(
+def write_stack_file(  # noqa: PLR0913 - the last two are optional
     file: StackFile,
     overrides: Mapping[str, object],
     settings: Settings,
     transport: Transport,
     ask: Ask = lambda _: "",
+    *,
+    review: pangolin.Review | None = None,
 ) -> BindResult:
     """Write the stack file for a connected cluster, and check that cluster.
 
@@ -113,13 +120,15 @@ def write_stack_file(
     missing = [
         *crds,
         *_missing_permissions(transport, settings),
-        *_missing_register(settings),
+        *_missing_register(transport, settings, file.stack),
     ]
     # Last, so that an error of the cluster leaves no file behind.
     file.merge(values)
     needs_none = "tunnelNamespace" in chosen or settings.publishes
-    advice = () if needs_none else _tunnel_advice(file.stack, namespaces)
-    return _result(file, values, advice, missing)
+    advice: Sequence[str] = () if needs_none else _tunnel_advice(file.stack, namespaces)
+    if chosen.get("registerNamespace") == register.DEFAULT:
+        advice = (*advice, *_register_advice(file.stack))
+    return _result(file, values, advice, missing, review or pangolin.Review())
 
 
 def _chosen_namespaces(
@@ -131,8 +140,8 @@ def _chosen_namespaces(
         chosen["tunnelNamespace"] = tunnels[0]
     if not settings.register_namespace:
         suggested = settings.tunnel_namespace or chosen.get("tunnelNamespace")
-        if register := suggested or ask(REGISTER_QUESTION):
-            chosen["registerNamespace"] = register
+        if namespace := suggested or register.choose(settings, ask):
+            chosen["registerNamespace"] = namespace
     return chosen
 
 
@@ -165,12 +174,25 @@ def _missing_permissions(transport: Transport, settings: Settings) -> Iterator[s
             yield f"not allowed: {permission} ({permission.why})"
 
 
-def _missing_register(settings: Settings) -> Iterator[str]:
-    if not register_namespace(settings):
+def _missing_register(transport: Transport, settings: Settings, stack: str) -> Iterator[str]:
+    if not (namespace := register_namespace(settings)):
         yield (
-            "no namespace for the register, in which pic remembers who has which host: run pic init"
-            " with --register-namespace and a namespace that only the platform team may write"
+            "no namespace for the register, in which pic remembers who has which host. Name one"
+            f" that only the platform team may write: pic init --stack {stack}"
+            f" --register-namespace {register.DEFAULT}"
         )
+    elif (finding := register.examine(transport, namespace, stack)).is_failure:
+        yield f"{finding.message}: {finding.remedy}"
+
+
+def _register_advice(stack: str) -> Sequence[str]:
+    return (
+        "",
+        f"pic remembers who has which host in ConfigMaps in {register.DEFAULT}, where no tenant"
+        " should be able to write.",
+        "For another namespace, run this before the first pic up:",
+        f"  pic init --stack {stack} --register-namespace NAMESPACE",
+    )
 
 
 def _tunnel_namespaces(transport: Transport, settings: Settings) -> Sequence[str] | None:
@@ -204,12 +226,21 @@ def _tunnel_advice(stack: str, namespaces: Sequence[str] | None) -> Sequence[str
 
 
 def _result(
-    file: StackFile, values: Mapping[str, object], advice: Sequence[str], missing: Sequence[str]
+    file: StackFile,
+    values: Mapping[str, object],
+    advice: Sequence[str],
+    missing: Sequence[str],
+    review: pangolin.Review,
 ) -> BindResult:
     written = [f"  pic:{key}: {value}" for key, value in values.items()]
     lines = [f"wrote {file.display_path}", *written, *advice]
+    if review.notes:
+        lines += ["", *review.notes]
+    if review.problems:
+        lines += ["", "pic cannot use Pangolin yet:", *(f"  {line}" for line in review.problems)]
     if missing:
         lines += ["", "The cluster lacks:", *(f"  {line}" for line in missing)]
+    if missing or review.problems:
         return BindResult("\n".join(lines), ClusterError.exit_code)
     lines += ["", "The cluster has all CRDs and permissions that pic needs. Next:"]
     lines += [f"  pic diff --stack {file.stack}", f"  pic up --stack {file.stack}"]

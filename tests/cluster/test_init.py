@@ -41,9 +41,9 @@ def read_stack_file(root: Path) -> object:
 
 
 def test_init_binds_a_stack_to_the_cluster_and_can_be_repeated(
-    cluster_id: str, tmp_path: Path, capsys: Capture
+    cluster_id: str, namespace: str, tmp_path: Path, capsys: Capture
 ) -> None:
-    words = ["init", "--stack", "prod", "--tunnel-namespace", "tunnels"]
+    words = ["init", "--stack", "prod", "--tunnel-namespace", namespace]
     assert main.main(words) == 0
     first = capsys.readouterr().out
     written = read_stack_file(tmp_path)
@@ -53,17 +53,17 @@ def test_init_binds_a_stack_to_the_cluster_and_can_be_repeated(
     stack_id = written["config"]["pic:stackId"]
     head = (
         "wrote stacks/Pulumi.prod.yaml\n"
-        "  pic:tunnelNamespace: tunnels\n"
+        f"  pic:tunnelNamespace: {namespace}\n"
         f"  pic:clusterId: {cluster_id}\n"
     )
-    more = f"  pic:stackId: {stack_id}\n  pic:registerNamespace: tunnels\n"
+    more = f"  pic:stackId: {stack_id}\n  pic:registerNamespace: {namespace}\n"
     assert (first, capsys.readouterr().out) == (head + more + NEXT, head + NEXT)
     assert read_stack_file(tmp_path) == {
         "config": {
-            "pic:tunnelNamespace": "tunnels",
+            "pic:tunnelNamespace": namespace,
             "pic:clusterId": cluster_id,
             "pic:stackId": stack_id,
-            "pic:registerNamespace": "tunnels",
+            "pic:registerNamespace": namespace,
         }
     }
     assert written == read_stack_file(tmp_path)

@@ -139,7 +139,7 @@ def test_the_documented_permissions_suffice_for_init(
         0,
         "wrote stacks/Pulumi.prod.yaml\n"
         '  pic:ingressClasses: ["pangolin", ""]\n'
-        "  pic:registerNamespace: pic\n"
+        f"  pic:registerNamespace: {account.namespace}\n"
         f"  pic:clusterId: {uid(account.plane)}\n"
         "\n"
         "The cluster has all CRDs and permissions that pic needs. Next:\n"
@@ -147,7 +147,8 @@ def test_the_documented_permissions_suffice_for_init(
         "  pic up --stack prod\n",
     )
 
-    assert eventually(lambda: pic("init", "--stack", "prod", *FLAGS), expected) == expected
+    words = ("init", "--stack", "prod", *FLAGS, "--register-namespace", account.namespace)
+    assert eventually(lambda: pic(*words), expected) == expected
 
 
 def forbidden(user: str, permission: Permission) -> tuple[str, str]:

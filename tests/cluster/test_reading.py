@@ -217,6 +217,7 @@ def test_init_names_the_missing_crds(
             f"  CRD {plural}.tunnel.pangolin.io is missing: {HINT}"
             for plural in ("pangolinresources", "pangolintunnels", "pangolinorganizations")
         ),
-        "  or do without an operator: pic init --stack prod --pangolin-url URL --pangolin-org ID"
-        " --site NAME --register-namespace NAMESPACE",
+        "  or do without an operator: pic init --stack prod --pangolin-url URL --pangolin-org ID",
+        "  namespace tunnels, which is to hold the register, does not exist: kubectl create"
+        " namespace tunnels, or name another: pic init --stack prod --register-namespace NAMESPACE",
     ]

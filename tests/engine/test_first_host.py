@@ -39,8 +39,8 @@ def test_init_diff_and_up_reach_a_host_and_a_passphrase_stays(tmp_path: Path) ->
 
         pic = (sys.executable, "-m", "pic")
         plane.kubectl("apply", f"--filename={EXAMPLE}")
-        flags = ("--pangolin-url", pangolin.url, "--pangolin-org", ORG, "--site", "home")
-        run(*pic, "init", *flags, "--register-namespace", "kube-system")
+        flags = ("--pangolin-url", pangolin.url, "--pangolin-org", ORG)
+        run(*pic, "init", *flags)
         assert "+ hello.example.com" in run(*pic, "diff")
         assert "1 created" in run(*pic, "up")
         assert "0 failed" in run(*pic, "doctor")

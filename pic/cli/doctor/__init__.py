@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from pic.cli.doctor import backend, cluster, project, toolchain
+from pic.cli.setup import remedies
 from pic.core.findings import USAGE, Finding, as_json, as_text, exit_code, failed
 from pic.engine import installation, passphrase
 from pic.run import targets
@@ -17,6 +18,12 @@ def examine(context: DoctorContext) -> Iterator[Finding]:
 
     A failed check does not stop the others, unless they depend on it: then they are skipped.
     """
+    for finding in _examine(context):
+        remedy = remedies.for_stack(finding.remedy, context.root, context.stack)
+        yield replace(finding, remedy=remedy)
+
+
+def _examine(context: DoctorContext) -> Iterator[Finding]:
     # The CLI, and its passphrase, are those that a run would have.
     given = context.environment
     of_run = {"PATH": installation.search_path(given), **passphrase.variables(given)}

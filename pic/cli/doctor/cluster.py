@@ -5,15 +5,16 @@ from dataclasses import replace
 
 from pic.cli.doctor import contents, operator
 from pic.cli.doctor.project import Stack
+from pic.cli.setup import register
 from pic.cluster import listing, review_access
 from pic.cluster.listing import StatusError, Timeouts, Transport
 from pic.core.errors import ClusterError
-from pic.core.findings import USAGE, Finding, failed, passed, run_check, skipped
+from pic.core.findings import USAGE, CheckStatus, Finding, failed, passed, run_check, skipped
 from pic.core.json_values import mapping, text
 from pic.run import stack_config
 from pic.run.doctor_context import DoctorContext
 from pic.run.targets import permissions_for_up
-from pic.settings.kinds import PANGOLIN
+from pic.settings.kinds import PANGOLIN, register_namespace
 from pic.settings.parse import ResourceSchema, Settings
 
 # Shorter than for a run: a user waits for the answer.
@@ -68,7 +69,15 @@ def _depending(transport: Transport, stack: str | None, settings: Settings) -> I
     yield from permissions
     if not reason and any(it.is_failure for it in permissions):
         reason = "the check of the permissions failed"
+    yield from run_check(register.NAME, lambda: _register(transport, stack, settings))
     yield from contents.examine(transport, stack_config.of(stack, settings), reason)
+
+
+def _register(transport: Transport, stack: str | None, settings: Settings) -> Iterator[Finding]:
+    if namespace := register_namespace(settings):
+        finding = register.examine(transport, namespace, stack)
+        if finding.verdict is not CheckStatus.PASS:
+            yield finding
 
 
 def _version(transport: Transport) -> Finding:

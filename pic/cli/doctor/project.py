@@ -1,5 +1,6 @@
 """Checks Pulumi.yaml, the environment of a run, and the stack file."""
 
+import platform
 from collections.abc import Iterator, Sequence
 
 from pic.cli.doctor import plain_pulumi
@@ -62,13 +63,12 @@ def _project(context: DoctorContext) -> Iterator[Finding]:
     elif mapping(project.get("options"), "options").get("refresh") != "always":
         advice = "set it, so that a plain pulumi up repairs objects that were changed by hand"
         yield passed(name, f"{PROJECT_FILE} does not have options.refresh: always", advice)
-    elif not context.flag("PULUMI_RUN_PROGRAM"):
-        # Without it, the engine refreshes before the program runs, and so before the guard.
-        advice = "for a plain pulumi up, set PULUMI_RUN_PROGRAM=true: then the guard runs first"
+    elif platform.system() != "Linux" and not context.flag("PULUMI_RUN_PROGRAM"):
+        # Only Linux shows the program the command line of the CLI, and so its operation.
+        advice = "outside Linux, a plain pulumi up needs --run-program or PULUMI_RUN_PROGRAM=true"
         yield passed(name, f"{PROJECT_FILE} has options.refresh: always", advice)
     else:
-        message = f"{PROJECT_FILE} has options.refresh: always, and the program runs first"
-        yield passed(name, message)
+        yield passed(name, f"{PROJECT_FILE} has options.refresh: always")
     if not reason:
         yield from plain_pulumi.examine(context, project)
 

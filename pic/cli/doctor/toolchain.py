@@ -1,6 +1,7 @@
 """Checks the Pulumi CLI, its Kubernetes plugin, and the Python packages."""
 
 import re
+import sys
 from collections.abc import Iterator, Sequence
 from importlib import metadata
 from pathlib import Path
@@ -77,13 +78,21 @@ def _packages(file: Path) -> Iterator[Finding]:
     different = sorted(
         package for package, version in installed.items() if version not in (None, pins[package])
     )
-    if missing:
+    if (missing or different) and not _runs_in(file.parent):
+        # pipx and uv tool choose the versions themselves, and pip does not reach them.
+        yield passed(name, f"pic has its own; {REQUIREMENTS} pins those of plain pulumi and of CI")
+    elif missing:
         yield failed(name, f"missing: {', '.join(missing)}", remedy)
     elif different:
         message = f"{len(pins)} installed, but not in the pinned version: {', '.join(different)}"
         yield passed(name, message, remedy)
     else:
         yield passed(name, f"{len(pins)} installed in their pinned versions")
+
+
+def _runs_in(root: Path) -> bool:
+    """Say whether this Python is an environment in the folder of the project."""
+    return Path(sys.prefix).parent.resolve() == root.resolve()
 
 
 def _installed(package: str) -> str | None:

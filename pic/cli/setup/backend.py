@@ -83,8 +83,8 @@ def record(root: Path, url: str) -> Iterator[str]:
                 ignore.write_text(IGNORED, encoding="utf-8")
         project_file.set_backend(root, url)
     except OSError as error:
-        problem = f"{error.filename}: {error.strerror}. Correct that, and run pic init"
-        raise SettingsError([f"{problem} --backend {url}"]) from error
+        problem = f"{error.filename}: {error.strerror}. Correct that, and repeat this command"
+        raise SettingsError([f"{problem} with --backend {url}"]) from error
     yield f"recorded the backend {url} in {project_file.NAME}"
     if url == IN_FOLDER:
         yield "  The state is in this folder, and has no secret: commit it with the project."

@@ -10,11 +10,8 @@ PANGOLIN_API = {"targets": ["pangolin-api"]}
 OPERATOR_QUESTION = "The cluster has the CRDs of Pangolin's operator. Use the operator? [Y/n] "
 NO_OPERATOR = "The cluster has no Pangolin operator, but pic can change Pangolin itself.\n"
 URL_QUESTION = "URL of Pangolin's Integration API, such as https://api.example.com (empty: none): "
-QUESTIONS = {
-    "pangolinOrg": "Id of the organisation, as in the URL of the dashboard: ",
-    "defaultTunnel": "Name or niceId of the site that reaches this cluster: ",
-}
-FLAGS = "--pangolin-url URL --pangolin-org ID --site NAME --register-namespace NAMESPACE"
+ORG_QUESTION = "Id of the organisation, as in the URL of the dashboard: "
+FLAGS = "--pangolin-url URL --pangolin-org ID"
 
 
 def offer(given: Mapping[str, object], ask: Ask, *, has_operator: bool) -> dict[str, object]:
@@ -32,15 +29,12 @@ def offer(given: Mapping[str, object], ask: Ask, *, has_operator: bool) -> dict[
         url = ask(URL_QUESTION if has_operator else NO_OPERATOR + URL_QUESTION)
     if not url:
         return {}
-    answers = {key: ask(question) for key, question in QUESTIONS.items() if key not in given}
-    return {**PANGOLIN_API, "pangolinUrl": url, **{key: it for key, it in answers.items() if it}}
+    org = "" if "pangolinOrg" in given else ask(ORG_QUESTION)
+    return {**PANGOLIN_API, "pangolinUrl": url, **({"pangolinOrg": org} if org else {})}
 
 
-def advice(settings: Settings, environment: Mapping[str, str]) -> Iterator[str]:
-    """Yield what the target needs that no file of the project may hold."""
+def advice(settings: Settings) -> Iterator[str]:
+    """Yield what the user must know about settings of a target that is not in force."""
     if settings.pangolin_url and not settings.publishes:
         yield "pic:pangolinUrl has no effect until pic:targets has pangolin-api:"
         yield "  pic help migration-to-pangolin-api"
-    if settings.publishes and not environment.get(KEY_VARIABLE):
-        yield f"pic diff and pic up need the key of Pangolin's API in {KEY_VARIABLE}:"
-        yield f"  read -rs {KEY_VARIABLE} && export {KEY_VARIABLE}"

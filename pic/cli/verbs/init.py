@@ -7,7 +7,7 @@ from functools import partial
 from pathlib import Path
 
 from pic.cli import common, pipeline_files, scaffold
-from pic.cli.setup import questions
+from pic.cli.setup import questions, remedies
 from pic.core.errors import EngineError, SettingsError
 from pic.run import stack_config
 from pic.settings import other_sources, project_file
@@ -40,11 +40,11 @@ def add(verbs: common.Verbs) -> None:
         "At a terminal, ask for the backend and the target, and offer to install Pulumi if it is"
         " missing. Without a terminal the flags answer: a new project without a backend keeps its"
         " state in the folder, and nothing is downloaded.\n\n"
-        "Then list the CRDs and permissions that the cluster lacks, with exit code 5 if there are"
-        " any. Nothing in the cluster changes.",
+        "Then list what the cluster lacks: CRDs, permissions, the namespace of the register. With"
+        " PANGOLIN_API_KEY, also check Pangolin itself if it is the target. The exit code is 5 if"
+        " anything is missing. Nothing changes in the cluster or in Pangolin.",
         "  pic init          asks what it cannot find out\n"
-        "  pic init --pangolin-url https://api.example.com --pangolin-org home --site lab \\\n"
-        "    --register-namespace kube-system --install-pulumi\n"
+        "  pic init --pangolin-url https://api.example.com --pangolin-org home --install-pulumi\n"
         "  pic init --stack prod --tunnel-namespace pangolin --config context=prod-cluster",
     )
     verb.add_argument(
@@ -57,7 +57,7 @@ def add(verbs: common.Verbs) -> None:
         "--register-namespace",
         metavar="NAMESPACE",
         help="the namespace of the register, where only the platform team may write (default: that"
-        " of the tunnels; asked for on a terminal if there is none)",
+        " of the tunnels; without an operator, kube-system)",
     )
     verb.add_argument(
         "--tenants",
@@ -74,7 +74,10 @@ def add(verbs: common.Verbs) -> None:
     )
     verb.add_argument("--pangolin-org", metavar="ID", help="the id of the organisation in Pangolin")
     verb.add_argument(
-        "--site", metavar="NAME", help="the site of Pangolin for hosts that name no tunnel"
+        "--site",
+        metavar="NAME",
+        help="the site of Pangolin for hosts that name no tunnel"
+        " (default: the only one; asked for on a terminal if there are several)",
     )
     verb.add_argument(
         "--backend",
@@ -113,23 +116,24 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     url = backend.choose(root, options.backend, environment, ask)
     common.progress(options, "checking the cluster")
     result = bind.bind_stack(root, stack, overrides, environment, ask)
-    _print(scaffold.write(root))
+    say = partial(_print, root, stack)
+    say(scaffold.write(root))
     if url:
-        _print(backend.record(root, url))
+        say(backend.record(root, url))
     if options.ci:
-        _print(pipeline_files.write(root, stack, options.ci))
-    _print(backend.advice(root, environment, has_pipeline=bool(options.ci)))
+        say(pipeline_files.write(root, stack, options.ci))
+    say(backend.advice(root, environment, has_pipeline=bool(options.ci)))
     try:
-        _print(tools.provide(environment, ask, agreed=options.install_pulumi))
+        say(tools.provide(environment, ask, agreed=options.install_pulumi))
     finally:
         # Who names no stack has only one, and need not name it later either.
         print(result.text if options.stack else result.text.replace(f" --stack {stack}", ""))
     return result.exit_code
 
 
-def _print(lines: Iterable[str]) -> None:
+def _print(root: Path, stack: str, lines: Iterable[str]) -> None:
     for line in lines:
-        print(line, flush=True)
+        print(remedies.for_stack(line, root, stack), flush=True)
 
 
 def _overrides(options: argparse.Namespace, file: StackFile) -> dict[str, object]:

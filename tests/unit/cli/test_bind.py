@@ -8,7 +8,8 @@ import pytest
 import yaml
 
 from pic.cli import bind
-from pic.cluster.listing import IDENTITY, PANGOLIN, StatusError
+from pic.cli.setup.register import QUESTION
+from pic.cluster.listing import CORE, IDENTITY, PANGOLIN, StatusError
 from pic.core.errors import ClusterError, SettingsError
 from pic.settings.parse import parse
 from pic.settings.stack_file import StackFile
@@ -34,6 +35,8 @@ class Cluster:
     def get(self, path: str) -> object:
         if path == IDENTITY:
             return {"metadata": {"uid": THIS_CLUSTER}}
+        if path.startswith(f"{CORE}/namespaces/"):
+            return {"metadata": {}}
         if path == PANGOLIN:
             return {"resources": [{"name": name} for name in answer(self.kinds)]}
         assert path == f"{PANGOLIN}/pangolintunnels?limit=500"
@@ -173,7 +176,7 @@ def test_tunnels_in_no_or_several_namespaces_set_no_namespace_and_init_says_so(
     user = User("pic")
     result = init(tmp_path, Cluster(*tunnels), user=user)
 
-    assert user.questions == [bind.REGISTER_QUESTION]
+    assert user.questions == [QUESTION]
     assert result == bind.BindResult(
         "wrote stacks/Pulumi.prod.yaml\n"
         f"  pic:clusterId: {THIS_CLUSTER}\n"
@@ -230,8 +233,9 @@ def test_a_stack_without_a_namespace_for_its_register_lacks_one(tmp_path: Path) 
         f"  pic:stackId: {stack_id(tmp_path)}\n"
         "\n"
         "The cluster lacks:\n"
-        "  no namespace for the register, in which pic remembers who has which host: run pic init"
-        " with --register-namespace and a namespace that only the platform team may write",
+        "  no namespace for the register, in which pic remembers who has which host. Name one"
+        " that only the platform team may write: pic init --stack prod"
+        " --register-namespace kube-system",
         5,
     )
 
@@ -307,8 +311,7 @@ def test_init_lists_what_the_cluster_lacks_and_still_writes_the_file(
         "The cluster lacks:\n"
         f"  CRD pangolintunnels.tunnel.pangolin.io is missing: {HINT}\n"
         f"  CRD pangolinorganizations.tunnel.pangolin.io is missing: {HINT}\n"
-        "  or do without an operator: pic init --stack prod --pangolin-url URL --pangolin-org ID"
-        " --site NAME --register-namespace NAMESPACE\n"
+        "  or do without an operator: pic init --stack prod --pangolin-url URL --pangolin-org ID\n"
         "  not allowed: list services (to look up the ports of backends)\n"
         "  not allowed: create events (to create Events on Ingresses)",
         5,

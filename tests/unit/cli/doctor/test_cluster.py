@@ -209,3 +209,26 @@ def test_a_missing_optional_permission_fails_nothing(checkout: FakeCheckout, api
             "not allowed: list namespaces (optional, to see which namespaces are being deleted)",
         )
     ]
+
+
+@pytest.mark.parametrize(
+    ("get", "may_list", "message"),
+    [
+        (Answer({}, 404), False, "does not exist"),
+        (Answer({}, 403), True, "does not exist"),
+        (Answer({"metadata": {"deletionTimestamp": "2026"}}), True, "is being deleted"),
+        (Answer({}, 403), False, "may not look whether namespace pic exists"),
+    ],
+)
+def test_the_namespace_of_the_register_must_exist(
+    checkout: FakeCheckout, api: Api, *, get: Answer, may_list: bool, message: str
+) -> None:
+    api.set_answers("/api/v1/namespaces/pic", get)
+    if not may_list:
+        api.refuse("/api/v1/namespaces", 403, "no")
+
+    last = findings(checkout, api, Settings(cluster_id=CLUSTER, register_namespace="pic"))[-1]
+
+    verdict = "skipped" if "may not" in message else "fail"
+    assert (last.name, last.verdict, last.message.endswith(message)) == ("register", verdict, True)
+    assert ("pic init --stack prod --register-namespace" in last.remedy) is last.is_failure

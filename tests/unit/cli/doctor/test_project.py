@@ -29,18 +29,7 @@ def findings(checkout: FakeCheckout, **environment: str) -> dict[str, Finding]:
         (
             REFRESH,
             {"PULUMI_RUN_PROGRAM": "true"},
-            passed(
-                "project", "Pulumi.yaml has options.refresh: always, and the program runs first"
-            ),
-        ),
-        (
-            REFRESH,
-            {},
-            passed(
-                "project",
-                "Pulumi.yaml has options.refresh: always",
-                "for a plain pulumi up, set PULUMI_RUN_PROGRAM=true: then the guard runs first",
-            ),
+            passed("project", "Pulumi.yaml has options.refresh: always"),
         ),
         (
             "name: pic\n",
@@ -174,3 +163,13 @@ def test_a_proxy_and_a_variable_that_skips_steps_are_named(checkout: FakeCheckou
     assert "add 127.0.0.1 to no_proxy" in found["proxy"].remedy
     assert found["options"].remedy.startswith("unset PULUMI_OPTION_TARGET")
     assert (found["proxy"].is_failure, found["options"].is_failure) == (False, True)
+
+
+@pytest.mark.parametrize(("system", "advises"), [("Linux", False), ("Darwin", True)])
+def test_a_plain_up_needs_run_program_only_outside_linux(
+    checkout: FakeCheckout, monkeypatch: pytest.MonkeyPatch, system: str, *, advises: bool
+) -> None:
+    monkeypatch.setattr("platform.system", lambda: system)
+    checkout.write("Pulumi.yaml", REFRESH)
+
+    assert ("PULUMI_RUN_PROGRAM" in findings(checkout)["project"].remedy) is advises

@@ -181,9 +181,18 @@ def test_a_missing_python_package_is_a_failure(
     ],
 )
 def test_packages_are_compared_with_their_pins(
-    checkout: FakeCheckout, pins: str | None, finding: Finding
+    checkout: FakeCheckout, pins: str | None, finding: Finding, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr("sys.prefix", str(checkout.root / ".venv"))
     if pins is not None:
         checkout.write("requirements.txt", pins)
 
     assert findings(checkout)["packages"] == finding
+
+
+def test_the_pins_are_not_for_a_pic_that_is_installed_elsewhere(checkout: FakeCheckout) -> None:
+    checkout.write("requirements.txt", "pyyaml==0.1\nno-such-thing==1\n")
+
+    assert findings(checkout)["packages"] == passed(
+        "packages", "pic has its own; requirements.txt pins those of plain pulumi and of CI"
+    )

@@ -1,0 +1,116 @@
+"""Reads Pangolin for `pic init`: chooses the site, and lists what would stop a run."""
+
+import socket
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import UTC, datetime
+
+from pic.cli.setup.questions import Ask
+from pic.cli.setup.target import KEY_VARIABLE
+from pic.core.errors import PangolinError
+from pic.core.frozen import frozen
+from pic.pangolin_api import client
+from pic.pangolin_api.connection import Timeouts
+from pic.pangolin_api.model import Site
+from pic.run.doctor_context import DoctorContext
+from pic.run.targets.pangolin_api import doctor
+from pic.settings.parse import Settings
+from pic.settings.stack_file import StackFile
+
+SITE = "defaultTunnel"
+SITE_QUESTION = "Name or niceId of the site that reaches this cluster: "
+
+
+@frozen
+class Review:
+    """What `pic init` has found out about Pangolin.
+
+    Attributes:
+        site: The site that was chosen; empty if the settings stay as they are.
+        problems: What would stop a run, with the remedies.
+        notes: What was checked, or what was not.
+    """
+
+    site: str = ""
+    problems: Sequence[str] = ()
+    notes: Sequence[str] = ()
+
+
+def review(
+    file: StackFile, settings: Settings, environment: Mapping[str, str], ask: Ask, *, has_site: bool
+) -> Review:
+    """Choose a site unless the user has named one, and run the doctor's checks. Nothing changes."""
+    if not settings.publishes:
+        return Review()
+    init = f"pic init --stack {file.stack}"
+    if unset := list(_unset(settings, init)):
+        return Review(problems=unset)
+    # In a migration, the setting also names the tunnel of the operator's hosts.
+    chooses = not has_site and not settings.uses_operator
+    if not environment.get(KEY_VARIABLE):
+        site = ask(SITE_QUESTION) if chooses else ""
+        return Review(site, notes=list(_unchecked(init, lacks_site=chooses and not site)))
+    context = DoctorContext(
+        file.root, file.stack, (), environment, socket.gethostname(), datetime.now(UTC)
+    )
+    sites = _sites(context, settings)
+    site = _choose(sites, settings, ask) if chooses else ""
+    settings = replace(settings, default_tunnel=site or settings.default_tunnel)
+    problems = []
+    for finding in doctor.examine(context, settings):
+        # The plugin is of this machine, not of Pangolin.
+        if not finding.is_failure or finding.name == doctor.PLUGIN:
+            continue
+        if finding.name == doctor.SITES and sites:
+            named = f"there is no site {settings.default_tunnel}"
+            problem = named if has_site or site else "no site is chosen"
+            problems.append(f"{problem}. The sites are {_listed(sites)}: {init} --site NAME")
+        else:
+            problems.append(": ".join(filter(None, (finding.message, finding.remedy))))
+    if problems and not sites:
+        problems.append(
+            f"correct that, and run {init} again; --pangolin-url and --pangolin-org change the"
+            f" settings, and the key comes from {KEY_VARIABLE}"
+        )
+    accepted = f"Pangolin accepts the key, and has the site {settings.default_tunnel}."
+    return Review(site, problems, () if problems else (accepted,))
+
+
+def _unset(settings: Settings, init: str) -> Iterator[str]:
+    if not settings.pangolin_url:
+        yield f"the URL of its Integration API is not set: {init} --pangolin-url URL"
+    if not settings.pangolin_org:
+        yield f"the id of the organisation is not set: {init} --pangolin-org ID"
+
+
+def _unchecked(init: str, *, lacks_site: bool) -> Iterator[str]:
+    yield "Pangolin is not checked: neither its URL, the organisation, the site nor its domains."
+    if lacks_site:
+        yield "No site is chosen either. With the key, pic takes the only one, or lists them."
+    yield f"That needs the key of its API in {KEY_VARIABLE}, as pic diff and pic up do:"
+    yield f"  read -rs {KEY_VARIABLE} && export {KEY_VARIABLE}"
+    yield f"  {init}"
+
+
+def _sites(context: DoctorContext, settings: Settings) -> Sequence[Site]:
+    server = client.Server(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
+    timeouts = Timeouts(connect=doctor.CONNECT_SECONDS, read=context.seconds, retries=0)
+    try:
+        return client.connect(server, context.environment, timeouts).reader.sites()
+    except PangolinError:
+        # The doctor's checks say why.
+        return ()
+
+
+def _choose(sites: Sequence[Site], settings: Settings, ask: Ask) -> str:
+    # A stack that relies on the default of the setting keeps its site.
+    if not sites or any(settings.default_tunnel in (it.nice_id, it.name) for it in sites):
+        return ""
+    if len(sites) == 1:
+        return sites[0].nice_id
+    return ask(f"The sites of the organisation are {_listed(sites)}.\n{SITE_QUESTION}")
+
+
+def _listed(sites: Sequence[Site]) -> str:
+    names = (it.nice_id if it.name == it.nice_id else f"{it.nice_id} ({it.name})" for it in sites)
+    return ", ".join(sorted(names))

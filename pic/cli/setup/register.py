@@ -1,0 +1,59 @@
+"""Chooses the namespace of the register, and checks that the cluster has it."""
+
+from pic.cli.setup.questions import Ask
+from pic.cluster.listing import CORE, StatusError, Transport
+from pic.core.errors import ClusterError
+from pic.core.findings import Finding, failed, passed, skipped
+from pic.core.json_values import mapping, sequence
+from pic.settings.parse import Settings
+
+NAME = "register"
+# Every cluster has it, and who may write there controls the cluster anyway.
+DEFAULT = "kube-system"
+QUESTION = """pic remembers who has which host, in a namespace where only the platform team
+may write ConfigMaps. Which namespace? """
+
+
+def choose(settings: Settings, ask: Ask) -> str:
+    """Return the namespace for a stack that names none, nor one of tunnels; empty if it is open."""
+    if settings.uses_operator:
+        # It follows the tunnels, once their namespace is known.
+        return ask(QUESTION)
+    return ask(f"{QUESTION}[{DEFAULT}] ") or DEFAULT
+
+
+def examine(transport: Transport, namespace: str, stack: str | None) -> Finding:
+    """Say whether the namespace exists. A review of permissions passes also if it does not.
+
+    Raises:
+        ClusterError: The cluster does not answer.
+    """
+    try:
+        found = _read(transport, namespace)
+    except StatusError as error:
+        if error.status != 403:
+            raise ClusterError(f"cannot read namespace {namespace}: {error}") from error
+        return skipped(NAME, f"pic may not look whether namespace {namespace} exists")
+    init = f"pic init --stack {stack}" if stack else "pic init"
+    other = f"{init} --register-namespace NAMESPACE"
+    subject = f"namespace {namespace}, which is to hold the register,"
+    if found is None:
+        remedy = f"kubectl create namespace {namespace}, or name another: {other}"
+        return failed(NAME, f"{subject} does not exist", remedy)
+    if mapping(mapping(found, "namespace").get("metadata"), "metadata").get("deletionTimestamp"):
+        remedy = f"create it again when it is gone, or name another: {other}"
+        return failed(NAME, f"{subject} is being deleted", remedy)
+    return passed(NAME, f"namespace {namespace} exists")
+
+
+def _read(transport: Transport, namespace: str) -> object:
+    try:
+        return transport.get(f"{CORE}/namespaces/{namespace}")
+    except StatusError as error:
+        if error.status == 404:
+            return None
+        if error.status != 403:
+            raise
+    # The roles of pic may list namespaces, but get only kube-system.
+    listed = transport.get(f"{CORE}/namespaces?fieldSelector=metadata.name%3D{namespace}")
+    return next(iter(sequence(mapping(listed, "namespaces").get("items"), "items")), None)

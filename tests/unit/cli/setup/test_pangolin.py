@@ -1,0 +1,109 @@
+"""Tests `pic init` for Pangolin itself, with a fake cluster and a simulated Pangolin."""
+
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+import pytest
+
+from dev.pangolin_api import Pangolin
+from dev.pangolin_api.server import ORG
+from pic.cli import bind
+from pic.cluster.review_access import REVIEWS_PATH
+from pic.settings.stack_file import StackFile
+from tests.support.api import Answer, Api, serving
+from tests.support.fakes import ENVIRONMENT, run_pic
+
+Init = Callable[..., tuple[int, str]]
+
+
+@pytest.fixture
+def api(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Api]:
+    monkeypatch.chdir(tmp_path)
+    with serving() as server:
+        server.set_answers(REVIEWS_PATH, Answer({"status": {"allowed": True}}))
+        server.kubeconfig(tmp_path / ENVIRONMENT["KUBECONFIG"])
+        yield server
+
+
+@pytest.fixture
+def pangolin() -> Iterator[Pangolin]:
+    with Pangolin() as server:
+        yield server
+
+
+@pytest.fixture
+def init(api: Api, pangolin: Pangolin, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> Init:
+    assert api.port
+
+    def run(*flags: str, key: str = pangolin.key, org: str = ORG) -> tuple[int, str]:
+        words = ("init", "--stack", "prod", "--pangolin-url", pangolin.url, "--pangolin-org", org)
+        variables = {"HOME": str(tmp_path), "PATH": "", "PANGOLIN_API_KEY": key}
+        code, out, _ = run_pic(capsys, *words, *flags, **variables)
+        return code, out
+
+    return run
+
+
+def test_url_organisation_and_key_suffice(init: Init, pangolin: Pangolin, tmp_path: Path) -> None:
+    code, out = init()
+
+    settings = StackFile(tmp_path, "prod").settings()
+    assert (code, settings["defaultTunnel"]) == (0, "home")
+    assert settings["registerNamespace"] == "kube-system"
+    assert "in ConfigMaps in kube-system" in out
+    assert pangolin.store.resources == {}
+
+
+@pytest.mark.parametrize("wrong", [{"key": "wrong.key"}, {"org": "other"}, {"org": ""}])
+def test_a_wrong_key_or_organisation_is_no_success(init: Init, wrong: dict[str, str]) -> None:
+    code, out = init(**wrong)
+
+    assert (code, "pic cannot use Pangolin yet" in out, "Next:" in out) == (5, True, False)
+    assert init()[0] == 0
+
+
+@pytest.mark.parametrize(
+    ("flags", "problem"), [((), "no site is chosen"), (("--site", "Hom"), "there is no site Hom")]
+)
+def test_the_sites_are_listed_unless_one_is_named(
+    init: Init, pangolin: Pangolin, flags: tuple[str, ...], problem: str
+) -> None:
+    pangolin.store.site(ORG, "Lab")
+
+    code, out = init(*flags)
+
+    assert (code, f"  {problem}. The sites are home" in out) == (5, True)
+    assert out.endswith("lab (Lab): pic init --stack prod --site NAME\n")
+    assert init("--site", "Lab")[0] == 0
+
+
+@pytest.mark.usefixtures("api")
+def test_the_question_lists_the_sites(pangolin: Pangolin, tmp_path: Path) -> None:
+    pangolin.store.site(ORG, "Lab")
+    given = {"targets": "pangolin-api", "pangolinUrl": pangolin.url, "pangolinOrg": ORG}
+    environment = {**ENVIRONMENT, "PANGOLIN_API_KEY": pangolin.key}
+
+    result = bind.bind_stack(
+        tmp_path, "prod", given, environment, lambda it: "lab" if "lab (Lab)" in it else ""
+    )
+
+    assert (result.exit_code, StackFile(tmp_path, "prod").settings()["defaultTunnel"]) == (0, "lab")
+
+
+def test_without_a_key_init_says_what_it_has_not_checked(init: Init) -> None:
+    code, out = init(key="")
+
+    assert (code, "Pangolin is not checked" in out, "No site is chosen" in out) == (0, True, True)
+
+
+def test_a_missing_namespace_is_named_and_each_remedy_has_the_stack(
+    init: Init, api: Api, tmp_path: Path
+) -> None:
+    StackFile(tmp_path, "test").merge({"tenants": "one"})
+    api.refuse("/api/v1/namespaces/pic", 404, "not found")
+
+    code, out = init("--register-namespace", "pic")
+
+    assert (code, "does not exist: kubectl create namespace pic" in out) == (5, True)
+    assert "pic init --stack prod --install-pulumi" in out
+    assert out.count("pic init") == out.count("pic init --stack prod")
