@@ -80,7 +80,7 @@ def _packages(file: Path) -> Iterator[Finding]:
     )
     if (missing or different) and not _runs_in(file.parent):
         # pipx and uv tool choose the versions themselves, and pip does not reach them.
-        yield passed(name, f"pic has its own; {REQUIREMENTS} pins those of plain pulumi and of CI")
+        yield passed(name, f"pic has its own; {REQUIREMENTS} pins those of a clone and of CI")
     elif missing:
         yield failed(name, f"missing: {', '.join(missing)}", remedy)
     elif different:

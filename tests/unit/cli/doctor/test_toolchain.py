@@ -194,5 +194,5 @@ def test_the_pins_are_not_for_a_pic_that_is_installed_elsewhere(checkout: FakeCh
     checkout.write("requirements.txt", "pyyaml==0.1\nno-such-thing==1\n")
 
     assert findings(checkout)["packages"] == passed(
-        "packages", "pic has its own; requirements.txt pins those of plain pulumi and of CI"
+        "packages", "pic has its own; requirements.txt pins those of a clone and of CI"
     )
