@@ -86,7 +86,7 @@ def test_a_reset_may_come_after_the_request_was_carried_out(
 def test_a_truncated_answer_is_cut_in_the_middle(faulty: Proxy, connection: HTTPConnection) -> None:
     faulty.rule = lambda _: Truncated()
 
-    for path in (f"{NAMESPACES}/default", f"{NAMESPACES}?watch=true"):
+    for path in (f"{NAMESPACES}/default", f"{NAMESPACES}?watch=true&resourceVersion=0"):
         answer = send(connection, "GET", path)
         assert answer.status == 200
         with pytest.raises(IncompleteRead):
@@ -115,7 +115,7 @@ def test_cutting_watches_leaves_other_connections_open(
     port = urlsplit(faulty.url).port
     with closing(HTTPConnection("127.0.0.1", port, timeout=30)) as other:
         assert send(other, "GET", f"{NAMESPACES}/default").read()
-        watch = send(connection, "GET", f"{NAMESPACES}?watch=true")
+        watch = send(connection, "GET", f"{NAMESPACES}?watch=true&resourceVersion=0")
         assert json.loads(watch.readline())["type"] == "ADDED"
 
         assert faulty.cut_watches() == 1
