@@ -286,7 +286,7 @@ def test_the_run_fails_if_the_engine_refuses_a_resource(api: Api, tmp_path: Path
     assert str(registered.error) == "the engine says no"
 
 
-def test_the_register_comes_first_and_blocks_no_host_if_it_fails(api: Api, tmp_path: Path) -> None:
+def test_the_register_comes_first_and_no_host_follows_if_it_fails(api: Api, tmp_path: Path) -> None:
     fill_cluster(api, [ingress("web", A, B)])
     environment = {"KUBECONFIG": api.kubeconfig(tmp_path / "config")}
 
@@ -294,8 +294,8 @@ def test_the_register_comes_first_and_blocks_no_host_if_it_fails(api: Api, tmp_p
         lambda: program.run(environment), BOUND, faults=Faults(fails="register-7")
     )
 
-    assert registered.order[:3] == ["cluster", "register-7", "register-c"]
-    assert sorted(registered.order[3:]) == [A, B]
+    assert registered.order == ["cluster", "register-7", "register-c"]
+    assert str(registered.error).startswith("the register could not be written")
     assert [it["object"]["metadata"]["name"] for it in registered.register] == [
         "pic-prod-7",
         "pic-prod-c",
