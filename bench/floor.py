@@ -15,14 +15,14 @@ import pulumi
 
 from bench import commands
 from bench.stage import Object
-from pic.core.model import Plan
+from pic.engine import providers, registration
 from pic.engine.engine import Engine
 from pic.engine.hooks import Bindings
-from pic.engine.targets import providers, registration
-from pic.engine.targets.registration import Batch
-from pic.run.targets.interface import Declaration
-from pic.run.targets.pangolin import declaration
+from pic.engine.registration import Batch
+from pic.model.plan import Plan
 from pic.settings.parse import Settings
+from pic.targets.base.interface import Declaration
+from pic.targets.operator import declaration
 
 
 def declare(objects: list[Object]) -> None:

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from tabulate import tabulate
 
-from pic.core.ingress import (
+from pic.model.ingress import (
     Ingress,
     IngressPath,
     PathType,
@@ -18,13 +18,13 @@ from pic.core.ingress import (
     ServiceBackend,
     ServicePort,
 )
-from pic.core.model import Plan, Snapshot
-from pic.core.operator_objects import Tunnel
-from pic.planning.annotations import NAMES, PREFIX
-from pic.planning.ownership import Ownership
-from pic.run.targets import build_plan
+from pic.model.operator_objects import Tunnel
+from pic.model.plan import Plan, Snapshot
+from pic.planning.ownership.labels import Ownership
+from pic.planning.sources.annotations import NAMES, PREFIX
 from pic.settings.fields import OWN_NAMESPACE
 from pic.settings.parse import Settings
+from pic.targets.registry import build_plan
 
 SIZES = (1_000, 2_500, 5_000, 10_000)
 HOSTS_PER_INGRESS = 2

@@ -16,7 +16,7 @@ from dev.controlplane.processes import Deadline
 from dev.pangolin import verified_domain
 from dev.toolchain import Toolchain
 from dev.workspace import ROOT, Workspace, workspace
-from pic.core.names import BUCKET_LABEL
+from pic.model.names import BUCKET_LABEL
 from pic.settings.stack_file import StackFile
 
 NAMESPACE, DOMAIN = "bench", "example.com"

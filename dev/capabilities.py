@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 
-from pic.core.ingress import (
+from pic.model.ingress import (
     Ingress,
     IngressPath,
     PathType,
@@ -16,15 +16,15 @@ from pic.core.ingress import (
     ServiceBackend,
     ServicePort,
 )
-from pic.core.model import Snapshot
-from pic.core.notices import Level, Reason
-from pic.core.operator_objects import Schema
-from pic.core.operators import BOVF, OPERATORS
-from pic.planning import annotations
-from pic.planning.ownership import Ownership
-from pic.run.targets import build_plan
+from pic.model.notices import Level, Reason
+from pic.model.operator_objects import Schema
+from pic.model.operators import BOVF, OPERATORS
+from pic.model.plan import Snapshot
+from pic.planning.ownership.labels import Ownership
+from pic.planning.sources import annotations
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import pangolin
+from pic.targets.registry import build_plan
 
 HOST = "app.example.com"
 YES = "yes"

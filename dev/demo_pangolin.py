@@ -19,7 +19,7 @@ from dev.demo_steps import HELD, DemoError, say, step
 from dev.pangolin_api import Pangolin
 from dev.pangolin_api.server import ORG
 from dev.workspace import ROOT, workspace
-from pic.pangolin_api.connection import KEY
+from pic.targets.pangolin_api.client.connection import KEY
 
 NAMESPACE, EXAMPLE = "login-and-block", "dev/examples/05-login-and-block"
 FILES = ("cluster.yaml", "ingresses.yaml", "services.yaml")

@@ -9,15 +9,16 @@ from pathlib import Path
 from dev import capabilities
 from dev.gateway_api import conformance, reference
 from dev.toolchain import gateway_api
-from pic.core import operators
-from pic.core.advice import ADVICE
-from pic.core.notices import NORMAL, Level, Reason
-from pic.planning import annotations, dns_requests
-from pic.planning.foreign.reading import CONTROLLERS
-from pic.planning.foreign.words import Controller, Effect
-from pic.run.targets import write_permissions
+from pic.model import operators
+from pic.model.notices import NORMAL, Level, Reason
+from pic.planning.dns import requests as dns_requests
+from pic.planning.sources import annotations
+from pic.planning.sources.foreign.reading import CONTROLLERS
+from pic.planning.sources.foreign.words import Controller, Effect
+from pic.report.advice import ADVICE
 from pic.settings.parse import Settings, TargetName, settings_table
 from pic.settings.permissions import Permission, read_permissions, watch_permissions
+from pic.targets.registry import write_permissions
 
 DOCS = Path(__file__).resolve().parent.parent / "docs"
 

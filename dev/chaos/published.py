@@ -14,8 +14,8 @@ from dev.chaos.target import Object, Verdict, format_counts
 from dev.chaos.world import DOMAIN
 from dev.pangolin_api import PROFILES, Fault, Pangolin
 from dev.pangolin_api.server import ORG
-from pic.core import names
-from pic.core.model import PUBLIC_TYPE
+from pic.model import names
+from pic.model.plan import PUBLIC_TYPE
 
 # Each with its weight. A request that hangs costs a run 20 s, and a crash ends it.
 FAULTS = {

@@ -15,9 +15,9 @@ import yaml
 from dev.gateway_api import expectations, reference
 from dev.gateway_api.expectations import Expectation
 from dev.gateway_api.objects import Object
-from pic.core.model import Plan, Target
-from pic.core.notices import Level, Notice, Reason
-from pic.planning.gateway.hostnames import covers
+from pic.model.notices import Level, Notice, Reason
+from pic.model.plan import Plan, Target
+from pic.planning.hosts.gateway.hostnames import covers
 
 ANY_HOST = "any.conformance.example"
 INFRA = "gateway-conformance-infra"

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from pic.core.names import GATEWAY_API
+from pic.model.names import GATEWAY_API
 
 Object = dict[str, Any]
 WEB: Object = {"name": "web", "port": 80}

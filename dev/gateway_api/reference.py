@@ -3,12 +3,12 @@
 from collections.abc import Iterable, Iterator, Mapping
 
 from dev.gateway_api.objects import WEB, Object, filtered, gateway, route, rule
-from pic.core.model import Plan
-from pic.planning.ownership import Ownership
-from pic.run.targets import build_plan
+from pic.model.plan import Plan
+from pic.planning.ownership.labels import Ownership
 from pic.settings.parse import parse
 from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot
+from pic.targets.registry import build_plan
 
 TARGETS = ("pangolin", "pangolin-api")
 _OTHER, _TEAM = {"name": "other", "port": 80}, {"name": "X-Team", "value": "blue"}

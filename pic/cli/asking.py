@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from pic.cli import screen
 from pic.core.errors import InterruptedRunError
-from pic.planning import guard
+from pic.planning.guard import refusals as guard
 from pic.report import text
 
 if TYPE_CHECKING:

@@ -16,11 +16,11 @@ from pic.cluster.listing import Transport
 from pic.cluster.review_access import CRDS, is_allowed, served_kinds
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.frozen import frozen
-from pic.run.targets import permissions_for_up
 from pic.settings.kinds import BY_NAME, PANGOLIN, TUNNEL, register_namespace
 from pic.settings.parse import Settings, Tenants, parse
 from pic.settings.stack_file import StackFile
 from pic.snapshot.parse import identity
+from pic.targets.registry import permissions_for_up
 
 TUNNELS_QUESTION = """All tunnels are in namespace {}. Every host may use them.
 Can only the platform team create tunnels there? [y/N] """

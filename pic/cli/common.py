@@ -12,9 +12,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING, TypeAlias
 
 from pic.cli.verbs import SUMMARIES
-from pic.core import logs, names
+from pic.core import logs
 from pic.core.errors import SettingsError
 from pic.core.logs import LogFormat
+from pic.model import names
 
 if TYPE_CHECKING:
     from pic.run.stack_config import StackConfig

@@ -22,12 +22,12 @@ from pic.core.errors import (
     TargetError,
 )
 from pic.core.frozen import frozen
-from pic.core.model import Plan, record_id
-from pic.core.notices import Level, Reason
 from pic.engine.outcome import UNREGISTERED, Failure, Outcome, counts_as_text
-from pic.planning import guard
+from pic.model.notices import Level, Reason
+from pic.model.plan import Plan, record_id
+from pic.model.serialise import present
 from pic.planning.changes import Changes
-from pic.planning.serialise import present
+from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail
 from pic.report import accounts, groups
 from pic.report import text as text_report

@@ -3,9 +3,9 @@
 import argparse
 
 from pic.cli import common
-from pic.snapshot import variable_files
-from pic.snapshot.manifests import FileOptions
-from pic.snapshot.rendering import Tool
+from pic.snapshot.files import variable_files
+from pic.snapshot.files.manifests import FileOptions
+from pic.snapshot.files.rendering import Tool
 
 
 def add_manifests(verb: argparse.ArgumentParser) -> None:

@@ -7,11 +7,11 @@ import shlex
 from collections.abc import Iterator, Mapping
 
 from pic.cli import common
-from pic.core.files import FilesRead
-from pic.core.model import Plan, Snapshot
-from pic.core.names import HTTP_ROUTE
 from pic.core.visible import visible
-from pic.planning import foreign_classes, selection
+from pic.model.files import FilesRead
+from pic.model.names import HTTP_ROUTE
+from pic.model.plan import Plan, Snapshot
+from pic.planning.sources import foreign_classes, selection
 from pic.settings.parse import Settings, TargetName
 
 MOST_CLASSES = 10

@@ -16,9 +16,10 @@ from typing import NoReturn
 
 from pic.cli import common
 from pic.cli.verbs import SUMMARIES
-from pic.core import logs, pages, windows
+from pic.core import logs, windows
 from pic.core.errors import EXIT_CODES, INTERRUPTED, PicError, RefusedError, SettingsError
 from pic.core.logs import LogFormat
+from pic.report.advice import pages
 
 DESCRIPTION = """\
 Expose Kubernetes Ingresses through Pangolin, and in the local DNS of Pi-hole.

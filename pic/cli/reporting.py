@@ -9,9 +9,9 @@ from pathlib import Path
 
 from pic.cli import common, file_flags, file_summary, screen
 from pic.core.errors import RefusedError, SettingsError, TargetError
-from pic.core.unread import require_read
 from pic.core.visible import visible
-from pic.planning.serialise import Json
+from pic.model.serialise import Json
+from pic.model.unread import require_read
 from pic.report import accounts, markdown, page, summary
 from pic.report import review as reviews
 from pic.report import text as text_report
@@ -20,7 +20,7 @@ from pic.report.text import View
 from pic.run import comparison
 from pic.run.comparison import Comparison
 from pic.run.explaining import Sources
-from pic.snapshot.branch import Branch, check_stdin
+from pic.snapshot.files.branch import Branch, check_stdin
 
 # A job of GitHub Actions shows the Markdown in the file that this variable names.
 SUMMARY = "GITHUB_STEP_SUMMARY"

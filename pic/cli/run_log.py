@@ -9,12 +9,12 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import field
 
 from pic.core.frozen import frozen
-from pic.core.ingress import Ingress, Owner
-from pic.core.model import RECORD_TYPE, LiveResource, Plan, Record, Resource, is_host, record_id
-from pic.core.notices import Level, Notice, Reason
 from pic.engine.outcome import Failure, Outcome, host_of
-from pic.planning import dns_requests
+from pic.model.ingress import Ingress, Owner
+from pic.model.notices import Level, Notice, Reason
+from pic.model.plan import RECORD_TYPE, LiveResource, Plan, Record, Resource, is_host, record_id
 from pic.planning.changes import Changes
+from pic.planning.dns import requests as dns_requests
 from pic.settings.parse import TargetName
 
 # An annotation may contain 256 KiB. A log line shows this many characters of its value.

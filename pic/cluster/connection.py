@@ -25,7 +25,7 @@ from pic.cluster.pinned import no_access_error
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
-from pic.core.register import timestamp
+from pic.model.register import timestamp
 from pic.settings.parse import Settings
 
 CHUNK = 64 * 1024  # bytes of a watch to read at once, at most

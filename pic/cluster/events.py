@@ -4,10 +4,10 @@ import uuid
 from datetime import UTC, datetime
 
 from pic.cluster.listing import CORE, StatusError, Transport
-from pic.core.ingress import Owner
 from pic.core.json_values import Raw
-from pic.core.names import api_version
-from pic.core.notices import Level
+from pic.model.ingress import Owner
+from pic.model.names import api_version
+from pic.model.notices import Level
 from pic.report.event_texts import EventText
 
 COMPONENT = "pic"

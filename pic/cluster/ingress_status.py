@@ -8,10 +8,10 @@ import ipaddress
 from collections.abc import Collection, Mapping, Sequence
 
 from pic.core.frozen import frozen
-from pic.core.ingress import Ingress
-from pic.core.model import Plan
-from pic.planning import selection
-from pic.planning.foreign_classes import is_ours
+from pic.model.ingress import Ingress
+from pic.model.plan import Plan
+from pic.planning.sources import selection
+from pic.planning.sources.foreign_classes import is_ours
 from pic.settings.parse import Settings
 
 # An apply removes what its manager applied before, and nothing that another one wrote.

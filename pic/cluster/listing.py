@@ -22,12 +22,12 @@ from pic.cluster.connection import (
     connect,
     connect_to,
 )
-from pic.core import names
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
-from pic.core.ingress import UNLISTED
 from pic.core.json_values import MalformedError, Raw, mapping, text
-from pic.core.operator_objects import Schema
+from pic.model import names
+from pic.model.ingress import UNLISTED
+from pic.model.operator_objects import Schema
 from pic.settings.kinds import (
     BY_NAME,
     CONFIG_MAP,

@@ -7,9 +7,9 @@ The annotation informs users. With the interface dns-local it also says which re
 from collections.abc import Collection, Mapping, Sequence
 
 from pic.core.frozen import frozen
-from pic.core.ingress import Ingress
-from pic.core.model import Plan, Record
-from pic.planning.dns_requests import MANAGED_HOSTS
+from pic.model.ingress import Ingress
+from pic.model.plan import Plan, Record
+from pic.planning.dns.requests import MANAGED_HOSTS
 from pic.settings.parse import Settings, TargetName
 
 # Not the field manager of the resources. An apply removes each field that its manager applied

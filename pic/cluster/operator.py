@@ -3,10 +3,10 @@
 from urllib.parse import urlencode
 
 from pic.cluster.listing import StatusError, Transport
-from pic.core import operators
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer, mapping, sequence, text
+from pic.model import operators
 
 PATH = f"/apis/apps/v1/deployments?{urlencode({'labelSelector': operators.DEPLOYMENT_LABEL})}"
 

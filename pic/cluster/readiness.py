@@ -9,8 +9,8 @@ from enum import StrEnum
 from urllib.parse import urlsplit
 
 from pic.core.json_values import Raw, integer, mapping, sequence, text
-from pic.core.model import LiveResource
-from pic.planning import deletions
+from pic.model.plan import LiveResource
+from pic.planning.sources import deletions
 
 
 class ReadyState(StrEnum):

@@ -7,13 +7,14 @@ from dataclasses import replace
 
 from pic.cluster import readiness
 from pic.cluster.readiness import ReadyState
-from pic.core import columns, commands
+from pic.core import columns
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, string_map, text
-from pic.core.model import LiveResource
 from pic.core.visible import blanked
-from pic.planning.ownership import OwnerKind, Ownership
-from pic.planning.served_path import served_path
+from pic.model.plan import LiveResource
+from pic.planning.ownership.labels import OwnerKind, Ownership
+from pic.planning.sources.served_path import served_path
+from pic.report import commands
 from pic.report.review import access
 from pic.snapshot import pangolin
 from pic.snapshot.parse import identity

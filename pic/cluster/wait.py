@@ -13,8 +13,8 @@ from pic.cluster.status import StatusReport, StatusRow
 from pic.core.errors import ClusterError, PicError, TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import mapping, sequence
-from pic.core.model import LiveResource
-from pic.planning.ownership import Ownership
+from pic.model.plan import LiveResource
+from pic.planning.ownership.labels import Ownership
 from pic.settings.kinds import BY_NAME, RESOURCE
 
 RESOURCES = Listing(BY_NAME[RESOURCE])

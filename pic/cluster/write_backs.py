@@ -11,8 +11,8 @@ from pic.cluster.ingress_status import stale_addresses
 from pic.cluster.listing import NETWORKING, StatusError, Transport
 from pic.cluster.managed_hosts import stale_annotations
 from pic.core.errors import ClusterError
-from pic.core.ingress import Ingress
-from pic.core.model import Plan, record_id
+from pic.model.ingress import Ingress
+from pic.model.plan import Plan, record_id
 from pic.settings.parse import Settings
 
 WRITERS = 4

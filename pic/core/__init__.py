@@ -1,1 +1,1 @@
-"""Defines what all layers share: values, names, notices, errors and log lines."""
+"""Has what knows nothing of hosts: errors, logs, text, YAML and child processes."""

@@ -17,11 +17,11 @@ import grpc
 from pulumi import automation
 from pulumi.automation import LocalWorkspace, OutputMap, PulumiCommand, UpdateSummary
 
+from pic.backend import run_records
+from pic.backend.command import Command
 from pic.core.errors import EngineError
 from pic.core.frozen import frozen
 from pic.engine import loopback
-from pic.engine.backend import run_records
-from pic.engine.pulumi_command import Command
 
 PARALLEL = 32  # steps at the same time: they wait for the API server, not for a processor
 # Otherwise the engine and its plugins spend a third of their time on garbage collection.

@@ -11,13 +11,13 @@ from typing import TypeAlias
 
 import pulumi
 
+from pic.backend.state import StackState
 from pic.core.errors import EngineError
 from pic.engine import remembering, repair
-from pic.engine.backend.state import StackState
 from pic.engine.engine import Engine
 from pic.engine.withholding import withhold
-from pic.planning import record_ownership, registering
-from pic.planning.memory import NO_REGISTER
+from pic.planning.ownership import departures, registering
+from pic.planning.ownership.memory import NO_REGISTER
 from pic.run.situation import Situation
 from pic.settings.parse import PiholeApi
 from pic.settings.stack_file import PROJECT
@@ -42,7 +42,7 @@ def complete(situation: Situation, new_engine: NewEngine) -> Situation:
     # Only the state proves a record without a marker whose address the register does not have.
     unmarked = situation.settings.pihole_api is PiholeApi.DNS_LOCAL
     unclear = any(
-        record_ownership.is_unclear(record) or record.doubt or (unmarked and not record.ours)
+        departures.is_unclear(record) or record.doubt or (unmarked and not record.ours)
         for record in situation.snapshot.records or ()
     )
     silent = situation.snapshot.silent is not None

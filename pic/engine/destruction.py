@@ -7,26 +7,27 @@ stops no other and leaves a valid state. The register and the stack go last, onc
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace
 
+from pic.backend.state import StackState
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.core.errors import RefusedError
-from pic.core.model import Plan, Record
-from pic.core.register import Register, RegisterStatus
-from pic.engine import bulk_deletion, repair, unread, withholding
-from pic.engine.backend.state import StackState
+from pic.engine import repair, unread, withholding
 from pic.engine.engine import Engine
+from pic.engine.operator import bulk_deletion
 from pic.engine.outcome import Outcome
 from pic.engine.passes import Tell, counted, declaring, releasing
+from pic.model.plan import Plan, Record
+from pic.model.register import Register, RegisterStatus
 from pic.planning import changes as comparing
-from pic.planning import record_ownership, twins
 from pic.planning.changes import Changes
-from pic.planning.memory import recall
-from pic.run import register
+from pic.planning.ownership import departures, twins
+from pic.planning.ownership.memory import recall
 from pic.run.situation import Situation, with_details
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import TargetName
 from pic.snapshot.register import read as read_registers
+from pic.targets.base import register
 
 
 def full_removal(situation: Situation) -> Changes:
@@ -42,7 +43,7 @@ def full_removal(situation: Situation) -> Changes:
     unclear = tuple(
         it
         for it in snapshot.records or ()
-        if record_ownership.is_unclear(it) or (is_blind and it.doubt == twins.UNPROVEN)
+        if departures.is_unclear(it) or (is_blind and it.doubt == twins.UNPROVEN)
     )
     records = replace(
         changes.records,

@@ -7,8 +7,8 @@ the pass succeeded does not depend on it: the exit code says that.
 import re
 from collections.abc import Iterable
 
-from pic.core.model import RECORD_TYPE, is_host
 from pic.engine.outcome import Outcome, host_of
+from pic.model.plan import RECORD_TYPE, is_host
 
 _STEP = re.compile(r" [-+~=<> ]{2} (\S+) (\S+) (\*\*)?([a-z]+)( replacement| original)?")
 _HEADING = re.compile(r"  (\S+) \((\S+)\):")

@@ -7,20 +7,20 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from enum import StrEnum
 
+from pic.backend.state import StackState, StateResource
 from pic.core.frozen import frozen
-from pic.core.model import Family, LiveRecord, LiveResource
-from pic.core.published import Published
-from pic.engine import public_state
-from pic.engine.backend.state import StackState, StateResource
 from pic.engine.repair import resource_as_live
-from pic.planning import record_ownership
+from pic.model.plan import Family, LiveRecord, LiveResource
+from pic.model.published import Published
 from pic.planning.changes import FieldChange, differences
-from pic.planning.inventory import Inventory
-from pic.planning.memory import Memory, recall
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.memory import Memory, recall
 from pic.report.text import shown_value
 from pic.run.situation import Situation
 from pic.settings.parse import PiholeApi
 from pic.snapshot.pangolin import live_resource as read_resource
+from pic.targets.pangolin_api import state as public_state
+from pic.targets.pihole import live as record_ownership
 
 NOTHING_PUBLISHED = Published()
 UNTRACKED = "belongs to this stack, but the last deployment did not declare it"

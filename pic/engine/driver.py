@@ -8,13 +8,14 @@ from dataclasses import replace
 from datetime import timedelta
 from pathlib import Path
 
+from pic.backend import history
+from pic.backend.command import Command
+from pic.backend.state import StackState
 from pic.cluster import write_backs
 from pic.cluster.pinned import Pinned
 from pic.core.errors import EngineError
 from pic.core.json_values import Raw, sequence, text
-from pic.core.model import Plan
 from pic.engine import (
-    migrating,
     private_kubeconfig,
     remembering,
     repair,
@@ -23,11 +24,10 @@ from pic.engine import (
     unread,
     withholding,
 )
-from pic.engine.backend import history
-from pic.engine.backend.state import StackState
 from pic.engine.destruction import Destruction, full_removal
 from pic.engine.engine import Engine
 from pic.engine.importing import import_ahead
+from pic.engine.operator import migrating
 from pic.engine.outcome import Outcome
 from pic.engine.passes import (
     UP_AGAIN,
@@ -36,9 +36,9 @@ from pic.engine.passes import (
     preview,
     result_of,
 )
-from pic.engine.pulumi_command import Command
 from pic.engine.result import DeployResult
-from pic.planning import guard
+from pic.model.plan import Plan
+from pic.planning.guard import refusals as guard
 from pic.run import fingerprint
 from pic.run.situation import Situation, with_details
 from pic.settings.parse import Settings

@@ -14,28 +14,29 @@ from datetime import UTC, datetime, timedelta
 from functools import cached_property
 from pathlib import Path
 
-from pic.cluster.pinned import Pinned
-from pic.core import logs, private_folder
-from pic.core.command_result import CommandResult
-from pic.core.errors import EngineError, InterruptedRunError, LockedError
-from pic.core.json_values import MalformedError, Raw, mapping
-from pic.engine import passphrase, private_kubeconfig
-from pic.engine.backend import (
+from pic.backend import (
     checkpoint,
     history,
     locks,
     obstacles,
+    passphrase,
     place,
     run_records,
     state,
     stores,
 )
-from pic.engine.backend.obstacles import Obstacles
-from pic.engine.backend.run_records import Recording
-from pic.engine.backend.state import StackState
+from pic.backend.command import Command
+from pic.backend.command_result import CommandResult
+from pic.backend.obstacles import Obstacles
+from pic.backend.run_records import Recording
+from pic.backend.state import StackState
+from pic.cluster.pinned import Pinned
+from pic.core import logs, private_folder
+from pic.core.errors import EngineError, InterruptedRunError, LockedError
+from pic.core.json_values import MalformedError, Raw, mapping
+from pic.engine import private_kubeconfig
 from pic.engine.display import Display
 from pic.engine.outcome import Outcome
-from pic.engine.pulumi_command import Command
 
 NO_STACK = 6  # the exit code of the CLI if the backend has no such stack
 # A pattern, since the engine refuses a plain URN that it does not know.

@@ -9,12 +9,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from operator import itemgetter
 
 from pic.cluster.events import EVENTS_A_RUN
-from pic.core import shares
 from pic.core.frozen import frozen
-from pic.core.ingress import Owner
-from pic.core.model import LiveRecord, Record, record_id
+from pic.model.ingress import Owner
+from pic.model.plan import LiveRecord, Record, record_id
 from pic.planning.changes import Changes
 from pic.planning.record_changes import RecordChanges
+from pic.report import shares
 
 Owners = Mapping[str, Sequence[Owner]]
 

@@ -13,19 +13,20 @@ from typing import Any, TypeVar
 
 from pulumi import ResourceHook, ResourceHookArgs, ResourceHookBinding, ResourceHookOptions
 
-from pic.cluster import events, managed_fields
+from pic.cluster import events
 from pic.cluster.events import EVENTS_A_RUN
 from pic.cluster.listing import PANGOLIN, StatusError, Transport
 from pic.core.frozen import frozen
-from pic.core.ingress import Owner
 from pic.core.json_values import Raw, mapping
-from pic.core.model import FIELD_MANAGER
-from pic.core.names import INGRESS, KIND_LABEL, NAME_LABEL, UID_LABEL
-from pic.core.notices import Level
-from pic.engine.unpublishing import LONGEST_SECONDS, Unpublisher
-from pic.planning.ownership import OwnerKind, Ownership
+from pic.model.ingress import Owner
+from pic.model.names import INGRESS, KIND_LABEL, NAME_LABEL, UID_LABEL
+from pic.model.notices import Level
+from pic.model.plan import FIELD_MANAGER
+from pic.planning.ownership.labels import OwnerKind, Ownership
 from pic.report.event_texts import EventText
 from pic.snapshot.pangolin import live_resource
+from pic.targets.operator import managed_fields
+from pic.targets.operator.unpublishing import LONGEST_SECONDS, Unpublisher
 
 DEADLINE_SECONDS = 30.0
 WORKERS = 8

@@ -11,10 +11,10 @@ from pic.engine.automation import PARALLEL
 from pic.engine.hooks import Hooks
 from pic.engine.outcome import Outcome
 from pic.engine.scope import Scope
-from pic.run import targets
 from pic.run.situation import Situation
-from pic.run.targets.interface import Declarations
-from pic.run.targets.pihole.declaration import RECORDS_AT_ONCE
+from pic.targets import registry as targets
+from pic.targets.base.interface import Declarations
+from pic.targets.pihole.declaration import RECORDS_AT_ONCE
 
 
 @dataclass

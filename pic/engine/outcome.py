@@ -12,12 +12,13 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from pic.backend.obstacles import is_bookkeeping
 from pic.core.errors import FailureClass
 from pic.core.frozen import frozen
 from pic.core.json_values import mapping, text
-from pic.core.model import KIND, RECORD_TYPE, is_host
-from pic.engine.backend.obstacles import is_bookkeeping
-from pic.run import register, targets
+from pic.model.names import BUCKET_TYPE
+from pic.model.plan import KIND, RECORD_TYPE, is_host
+from pic.targets import registry as targets
 
 _KIND = re.compile(r'\{"sequence":\d+,"timestamp":\d+,"(\w+)":')
 _STEP = re.compile(r'\{"metadata":\{"op":"([\w-]+)","urn":"([^"]+)"')
@@ -141,7 +142,7 @@ class Outcome:
     def is_unregistered(self) -> bool:
         """Whether the run ended at a failed write of the register, before its changes."""
         # Deletions come last, so with one the run got further.
-        failed = any(f"{register.TYPE}::" in urn for urn in self.failed_urns)
+        failed = any(f"{BUCKET_TYPE}::" in urn for urn in self.failed_urns)
         return failed and "delete" not in self.steps
 
     def _all_failures(self) -> tuple[Failure, ...]:

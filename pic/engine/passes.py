@@ -10,21 +10,21 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pic.core import model
+from pic.backend.state import StackState
 from pic.core.errors import PicError, RefusedError
 from pic.core.json_values import Raw, mapping
-from pic.core.model import Plan
 from pic.engine import repair, scope, withholding
-from pic.engine.backend.state import StackState
 from pic.engine.engine import Engine
 from pic.engine.outcome import Outcome
 from pic.engine.result import DeployResult
-from pic.planning import guard
+from pic.model import plan as model
+from pic.model.plan import Plan
 from pic.planning.changes import Changes
+from pic.planning.guard import refusals as guard
 from pic.run import fingerprint
 from pic.run.situation import Situation
-from pic.run.targets.interface import Declarations
 from pic.settings.parse import Settings
+from pic.targets.base.interface import Declarations
 
 if TYPE_CHECKING:
     from pic.engine.inline import Program

@@ -15,46 +15,49 @@ from types import MappingProxyType
 import pulumi
 from pulumi.runtime.config import CONFIG
 
+from pic.backend import history, obstacles, place, processes, run_records
 from pic.cluster import access, listing, write_backs
 from pic.cluster.listing import Transport
-from pic.core import private_folder, shares
+from pic.core import private_folder
 from pic.core.errors import (
     PicError,
     RefusedError,
     TargetError,
 )
 from pic.core.frozen import frozen
-from pic.core.ingress import Owner
-from pic.core.notices import Level, Notice
 from pic.engine import (
     completing,
     destruction,
-    migrating,
+    providers,
+    registration,
     scope,
     selection,
     stack_outputs,
     unread,
     withholding,
 )
-from pic.engine.backend import history, obstacles, place, processes, run_records
 from pic.engine.engine import Engine
 from pic.engine.event_shares import event_shares
 from pic.engine.hooks import Hooks, RunContext
+from pic.engine.operator import migrating
 from pic.engine.outcome import UNREGISTERED
-from pic.engine.targets import providers, registration
-from pic.engine.targets.registration import Batch, Order
-from pic.planning import dns_requests, guard
+from pic.engine.registration import Batch, Order
+from pic.model.ingress import Owner
+from pic.model.names import BUCKET_TYPE
+from pic.model.notices import Level, Notice
 from pic.planning.changes import Changes
-from pic.report import event_texts
+from pic.planning.dns import requests as dns_requests
+from pic.planning.guard import refusals as guard
+from pic.report import event_texts, shares
 from pic.report import text as text_report
-from pic.run import failing, register, stack_config
+from pic.run import failing, stack_config
 from pic.run import situation as situations
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
-from pic.run.targets.interface import Declarations, HookSet
-from pic.run.targets.pangolin import declaration
 from pic.settings.parse import Settings, Unpublish
 from pic.settings.stack_file import PROJECT
+from pic.targets.base import kubernetes
+from pic.targets.base.interface import Declarations, HookSet
 
 RELEASE = "PIC_RELEASE"
 ALL_READ: Mapping[str, TargetError] = {}
@@ -274,11 +277,11 @@ async def _refuse_update(settings: Settings) -> None:
         raise RefusedError(ONLY_DESTROY)
 
     hook = pulumi.ResourceHook("pic:release", refuse, pulumi.ResourceHookOptions(on_dry_run=True))
-    cluster = providers.provider_resource(declaration.provider(settings.cluster_id, settings))
+    cluster = providers.provider_resource(kubernetes.provider(settings.cluster_id, settings))
     binding = pulumi.ResourceHookBinding(before_create=[hook])
     options = pulumi.ResourceOptions(provider=cluster, hooks=binding)
     inputs = {"apiVersion": "v1", "kind": "ConfigMap"}
-    await pulumi.CustomResource(register.TYPE, "release", inputs, options).urn.future()
+    await pulumi.CustomResource(BUCKET_TYPE, "release", inputs, options).urn.future()
     if is_update:
         raise pulumi.RunError(ONLY_DESTROY)
 

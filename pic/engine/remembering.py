@@ -7,16 +7,16 @@ time, so pic reads it only where the register leaves a question open.
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
+from pic.backend import obstacles
+from pic.backend.state import StackState
 from pic.core.errors import RefusedError
 from pic.core.json_values import Raw, integer, mapping
-from pic.core.model import record_id
-from pic.core.published import Published
-from pic.core.register import HostEntry, RecordEntry, RegisterStatus, StateMemory
-from pic.engine.backend import obstacles
-from pic.engine.backend.state import StackState
-from pic.planning.memory import recall
-from pic.planning.ownership import OwnerKind
-from pic.planning.registering import entry_of_live
+from pic.model.plan import record_id
+from pic.model.published import Published
+from pic.model.register import HostEntry, RecordEntry, RegisterStatus, StateMemory
+from pic.planning.ownership.labels import OwnerKind
+from pic.planning.ownership.memory import recall
+from pic.planning.ownership.registering import entry_of_live
 from pic.run import situation as situations
 from pic.run.situation import Situation
 from pic.settings.parse import PiholeApi
@@ -95,7 +95,7 @@ def _hosts(state: StackState, published: Published) -> Iterator[HostEntry]:
         # a key for each host, and the API server refuses an empty one. The name stays.
         host = name.partition("/")[0]
         if resource.published:
-            from pic.engine import public_state  # noqa: PLC0415 - only this target needs it
+            from pic.targets.pangolin_api import state as public_state  # noqa: PLC0415 - only this target needs it
 
             yield public_state.entry(host, resource, published)
         else:

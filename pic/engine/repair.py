@@ -9,8 +9,12 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from types import MappingProxyType
 
+from pic.backend.state import StackState, StateResource
 from pic.core.json_values import Raw
-from pic.core.model import (
+from pic.engine.outcome import Outcome
+from pic.model import serialise
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import (
     KIND,
     PUBLIC_TYPE,
     LiveResource,
@@ -20,16 +24,12 @@ from pic.core.model import (
     Snapshot,
     record_id,
 )
-from pic.core.notices import Notice, Reason, Ref
-from pic.engine.backend.state import StackState, StateResource
-from pic.engine.outcome import Outcome
-from pic.planning import serialise
 from pic.planning.changes import Changes, differences
-from pic.planning.live_form import held_spec
-from pic.run import targets
+from pic.planning.ownership.live_form import held_spec
 from pic.run.situation import Situation
 from pic.settings.parse import PiholeApi, Settings
 from pic.snapshot.pangolin import live_resource
+from pic.targets import registry as targets
 
 # The engine's steps after which an object is gone, if only for a moment.
 REMOVING_STEPS = (

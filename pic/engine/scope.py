@@ -11,15 +11,17 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import NamedTuple
 
+from pic.backend.state import STACK_TYPE, StackState
 from pic.core.json_values import Raw, text
-from pic.core.model import RECORD_TYPE, Plan, is_host, record_id
-from pic.core.register import moment, timestamp
-from pic.engine.backend.state import STACK_TYPE, StackState
 from pic.engine.outcome import UNCHANGED, Outcome, host_of
-from pic.run import fingerprint, register, targets
+from pic.model.plan import RECORD_TYPE, Plan, is_host, record_id
+from pic.model.register import moment, timestamp
+from pic.run import fingerprint
 from pic.run.situation import Situation
-from pic.run.targets.interface import Declarations
 from pic.settings.parse import Settings
+from pic.targets import registry as targets
+from pic.targets.base import register
+from pic.targets.base.interface import Declarations
 
 # Outputs of a stack: when the first targeted pass since the last full one was, and `means`.
 SINCE, MEANS = "targetedSince", "means"

@@ -9,8 +9,8 @@ from dataclasses import replace
 from itertools import pairwise
 
 from pic.core.errors import SettingsError
-from pic.core.model import Plan
-from pic.planning import forms
+from pic.model import forms
+from pic.model.plan import Plan
 
 # The CLI takes each of its flags from a variable too.
 _LISTS = ("EXCLUDE", "TARGET", "TARGET_REPLACE")

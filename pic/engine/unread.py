@@ -2,12 +2,12 @@
 
 from collections.abc import Collection, Mapping
 
+from pic.backend.state import StackState
 from pic.core.errors import FailureClass, SettingsError, TargetError, with_class
-from pic.engine.backend.state import StackState
 from pic.engine.outcome import target_of
-from pic.run import targets
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
+from pic.targets import registry as targets
 
 NOT_IN_TARGETS = (
     "pic:targets does not have {0}. Put it back; to give it up, deploy once with it and with no"

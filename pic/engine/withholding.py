@@ -10,18 +10,18 @@ A DNS record stays in the same way while another stack with our id has it too.
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from pic.core.ingress import Deletion
-from pic.core.model import KIND, LiveRecord, LiveResource, record_id
-from pic.core.notices import Notice, Reason, Ref
-from pic.engine.backend.state import StackState
+from pic.backend.state import StackState
 from pic.engine.outcome import Failure, target_of
-from pic.planning.deletions import description
-from pic.planning.ownership import OwnerKind
-from pic.planning.twins import UNPROVEN
+from pic.model.ingress import Deletion
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import KIND, LiveRecord, LiveResource, record_id
+from pic.planning.ownership.labels import OwnerKind
+from pic.planning.ownership.twins import UNPROVEN
+from pic.planning.sources.deletions import description
 from pic.report import hosts_output
 from pic.run.situation import Situation
-from pic.run.targets.interface import Declaration
 from pic.settings.parse import TargetName
+from pic.targets.base.interface import Declaration
 
 _OURS = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED})
 

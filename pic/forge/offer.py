@@ -7,9 +7,9 @@ of the author. A deployment accepts a row only if it computes the same row itsel
 
 import re
 
-from pic.core.held import Held
 from pic.forge import inert
 from pic.forge.interface import LABEL
+from pic.model.held import Held
 from pic.settings.stack_file import PROJECT
 
 COMMAND = "/pic acknowledge"

@@ -4,12 +4,12 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime, timedelta
 
 from pic.core.errors import ForgeError, SettingsError
-from pic.core.held import Held
 from pic.forge import offer
 from pic.forge.github import GitHub
 from pic.forge.gitlab import GitLab
 from pic.forge.http import RateLimitError
 from pic.forge.interface import Comment, Forge, PullRequest, Report
+from pic.model.held import Held
 
 # The manifests of a merge may reach the cluster long after its own pipeline.
 VALID_FOR = timedelta(days=7)

@@ -4,10 +4,10 @@ import os
 import time
 from collections.abc import Mapping
 
-from pic.pangolin_api.client import Client, Server, connect
-from pic.pangolin_api.provider import Connect, Pangolin
-from pic.pangolin_api.seen import Seen
-from pic.provider import serving
+from pic.targets.base import serving
+from pic.targets.pangolin_api.client.client import Client, Server, connect
+from pic.targets.pangolin_api.provider.provider import Connect, Pangolin
+from pic.targets.pangolin_api.provider.seen import Seen
 
 
 def connector(environment: Mapping[str, str]) -> Connect:

@@ -4,11 +4,11 @@ import os
 from collections.abc import Mapping
 from contextlib import AbstractContextManager
 
-from pic.pihole.batching import Owned, window_for
-from pic.pihole.protocol import Hosts
-from pic.pihole.provider import OpenSession, Pihole
-from pic.provider import serving
 from pic.settings.parse import Settings
+from pic.targets.base import serving
+from pic.targets.pihole.client.batching import Owned, window_for
+from pic.targets.pihole.client.protocol import Hosts
+from pic.targets.pihole.client.provider import OpenSession, Pihole
 
 
 def session_opener(environment: Mapping[str, str]) -> OpenSession:
@@ -18,7 +18,7 @@ def session_opener(environment: Mapping[str, str]) -> OpenSession:
         settings: Settings, cluster_id: str, owned: Owned
     ) -> AbstractContextManager[Hosts]:
         # A preview or a run without records never loads the client.
-        from pic.pihole import connect  # noqa: PLC0415
+        from pic.targets.pihole.client import connect  # noqa: PLC0415
 
         return connect.open_session(settings, cluster_id, environment, owned)
 

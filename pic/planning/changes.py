@@ -12,18 +12,20 @@ from dataclasses import field, replace
 from typing import NamedTuple
 
 from pic.core.frozen import frozen
-from pic.core.held import Held, acknowledging
-from pic.core.ingress import Owner
-from pic.core.model import LiveResource, Plan, Resource, Snapshot, Spec, record_id
-from pic.core.register import HostEntry
-from pic.core.unread import Gap
-from pic.planning import departures, serialise, views
-from pic.planning.inventory import Inventory
-from pic.planning.lost_protection import lost
-from pic.planning.memory import Memory
-from pic.planning.ownership import OwnerKind
+from pic.model import serialise
+from pic.model.held import Held, acknowledging
+from pic.model.ingress import Owner
+from pic.model.plan import LiveResource, Plan, Resource, Snapshot, Spec, record_id
+from pic.model.register import HostEntry
+from pic.model.unread import Gap
+from pic.planning import views
+from pic.planning.hosts.lost_protection import lost
+from pic.planning.ownership import departures
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.labels import OwnerKind
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.registering import changed_buckets
 from pic.planning.record_changes import RecordChanges, record_changes
-from pic.planning.registering import changed_buckets
 
 DIGEST_LENGTH = 12
 _GAP = " (run pic up before the old one goes, or Kubernetes deletes the object with it)"

@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Sequence
 
 from pic.core.errors import PangolinError
-from pic.core.model import Snapshot
-from pic.core.notices import Notice
-from pic.core.unread import Gap
+from pic.model.notices import Notice
+from pic.model.plan import Snapshot
+from pic.model.unread import Gap
 from pic.settings.parse import TargetName
 
 

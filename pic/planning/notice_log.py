@@ -1,8 +1,8 @@
 """Collects what planning has to report, and turns it into sorted notices."""
 
 from pic.core.frozen import frozen
-from pic.core.ingress import Ingress
-from pic.core.notices import Notice, Reason
+from pic.model.ingress import Ingress
+from pic.model.notices import Notice, Reason
 from pic.planning.trail import Trail
 
 

@@ -7,22 +7,19 @@ gives the same plan, byte for byte, and one plan serves the preview, the guard a
 from collections.abc import Iterable
 from dataclasses import replace
 
-from pic.core.model import Plan
-from pic.core.notices import Notice, Reason, Ref
-from pic.core.sources import Source
-from pic.planning import (
-    accounting,
-    edits,
-    file_notices,
-    gaps,
-    guarding,
-    register_notices,
-    register_room,
-    unreadable,
-)
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import Plan
+from pic.model.sources import Source
+from pic.planning import gaps, unreadable
+from pic.planning.explain import accounting
+from pic.planning.guard import judge as guarding
+from pic.planning.guard import register_room
 from pic.planning.notice_log import NoticeLog
-from pic.planning.request import Planner, PlanRequest
+from pic.planning.ownership import register_notices
+from pic.planning.ownership.request import Planner, PlanRequest
+from pic.planning.sources import file_notices
 from pic.planning.trail import FullTrail, Trail
+from pic.targets.operator import edits
 
 
 def build(request: PlanRequest, planners: Iterable[Planner], trail: Trail | None = None) -> Plan:

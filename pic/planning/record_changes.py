@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 
 from pic.core.frozen import frozen
-from pic.core.model import Family, LiveRecord, Record, record_id
-from pic.planning import record_ownership
+from pic.model.plan import Family, LiveRecord, Record, record_id
+from pic.planning.ownership import departures
 
 
 @frozen
@@ -48,7 +48,7 @@ def record_changes(live: Sequence[LiveRecord] | None, planned: Sequence[Record])
         return RecordChanges(planned_count=len(planned))
     planned_keys = {record.key for record in planned}
     # Pi-hole keeps its records in a plain list, so the same line may occur twice.
-    unique = set(record_ownership.counted(live, set(map(record_id, planned))))
+    unique = set(departures.counted(live, set(map(record_id, planned))))
     ours = sorted(unique, key=_record_order)
     live_keys = {record.key for record in ours}
     ordered = sorted(planned, key=_record_order)

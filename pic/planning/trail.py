@@ -8,16 +8,16 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING, NamedTuple
 
-from pic.core.ingress import Ingress
-from pic.core.notices import Reason
-from pic.core.sources import NO_STOP, Stop
+from pic.model.ingress import Ingress
+from pic.model.notices import Reason
+from pic.model.sources import NO_STOP, Stop
 
 if TYPE_CHECKING:
-    from pic.planning.claims import Claim, Contest
-    from pic.planning.dns_requests import DnsRequest
+    from pic.planning.dns.requests import DnsRequest
+    from pic.planning.hosts.claims import Claim, Contest
+    from pic.planning.hosts.routes import Routes
     from pic.planning.notice_log import Problem
-    from pic.planning.routes import Routes
-    from pic.planning.selection import Selected
+    from pic.planning.sources.selection import Selected
 
 Key = tuple[str, str]
 

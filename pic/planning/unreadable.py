@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from pic.core.ingress import UNLISTED
-from pic.core.model import Plan
-from pic.core.notices import Notice, Reason, Ref
-from pic.planning.request import PlanRequest
+from pic.model.ingress import UNLISTED
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import Plan
+from pic.planning.ownership.request import PlanRequest
 from pic.settings.kinds import HTTP_ROUTE, POLICY
 from pic.settings.parse import ForeignProtection
 

@@ -5,10 +5,10 @@ from dataclasses import fields, replace
 from operator import attrgetter
 from typing import TypeGuard
 
-from pic.core.access import as_json
-from pic.core.model import Spec, Target
-from pic.planning import serialise
-from pic.planning.serialise import Json
+from pic.model import serialise
+from pic.model.access import as_json
+from pic.model.plan import Spec, Target
+from pic.model.serialise import Json
 
 _BUT_TARGETS = attrgetter(*(it.name for it in fields(Spec) if it.name != "targets"))
 _OF_TARGET = attrgetter(*(it.name for it in fields(Target)))

@@ -4,14 +4,14 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from types import MappingProxyType
 
-from pic.core.model import Plan
-from pic.core.names import HTTP_ROUTE, INGRESS
-from pic.core.notices import Reason
-from pic.core.sources import Ending, HostFate, Ignored, Source, Stop, counts
 from pic.core.visible import visible
-from pic.planning import serialise
+from pic.model import serialise
+from pic.model.names import HTTP_ROUTE, INGRESS
+from pic.model.notices import Reason
+from pic.model.plan import Plan
+from pic.model.serialise import Json
+from pic.model.sources import Ending, HostFate, Ignored, Source, Stop, counts
 from pic.planning.changes import Changes
-from pic.planning.serialise import Json
 from pic.report.sections import Column, Section
 
 MOST_NEAR = 3

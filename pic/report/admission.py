@@ -10,9 +10,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from enum import StrEnum
 from typing import NamedTuple
 
-from pic.core import names
-from pic.planning import annotations, dns_requests, foreign_classes, selection
-from pic.planning.access_values import HOST_NAME, REWRITES
+from pic.model import names
+from pic.planning.dns import requests as dns_requests
+from pic.planning.sources import annotations, foreign_classes, selection
+from pic.planning.sources.access_values import HOST_NAME, REWRITES
 from pic.report import cel
 from pic.settings.parse import Settings, TargetName
 
@@ -286,7 +287,8 @@ _SOME_NAME = "{}.matches('[^,[:space:]]')"
 _IS_SWITCH = f"{{}}.lowerAscii() in {cel.texts(sorted(_TRUE | _FALSE))}"
 _NO_ADDRESS = f"!{{}}.matches({cel.text(cel.LIKE_ADDRESS)})"
 
-# The grammar of `pic.planning.annotations`: name, condition on the value, and what is allowed.
+# The grammar of `pic.planning.sources.annotations`: name, condition on the value, and what is
+# allowed.
 _GRAMMAR = (
     ("enabled", _IS_SWITCH, "true or false"),
     ("tunnel-name", "{} != ''", "the name of a tunnel"),

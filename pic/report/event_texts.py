@@ -8,11 +8,11 @@ import hashlib
 import json
 from collections.abc import Iterable, Sequence
 
-from pic.core import shares
 from pic.core.frozen import frozen
-from pic.core.ingress import Ingress, Owner
-from pic.core.notices import Level, Notice
 from pic.core.visible import visible
+from pic.model.ingress import Ingress, Owner
+from pic.model.notices import Level, Notice
+from pic.report import shares
 
 # A plain `pulumi up` sends a request to the API server for each of these in every run.
 WARNINGS_A_RUN = 100

@@ -2,15 +2,15 @@
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from pic.core.register import HostEntry
-from pic.core.sources import Ending, Source
-from pic.core.stop_advice import advice_on
 from pic.core.visible import visible
-from pic.planning import serialise
-from pic.planning.explanation import Claimant, Explanation, Fact, PathFact
-from pic.planning.lookup import CREATED, RecordFact
-from pic.planning.serialise import Json, notice, spec
+from pic.model import serialise
+from pic.model.register import HostEntry
+from pic.model.serialise import Json, notice, spec
+from pic.model.sources import Ending, Source
+from pic.planning.explain.explanation import Claimant, Explanation, Fact, PathFact
+from pic.planning.explain.lookup import CREATED, RecordFact
 from pic.report import accounts, tables
+from pic.report.advice.stops import advice_on
 from pic.report.review import access, held_json
 from pic.report.text import notice_line
 

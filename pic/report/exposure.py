@@ -11,15 +11,15 @@ from datetime import timedelta
 from enum import StrEnum
 
 from pic.core.frozen import frozen
-from pic.core.model import LiveResource, Resource
-from pic.core.notices import Level, Notice
-from pic.core.register import moment
-from pic.core.sources import Ending, Source
-from pic.core.unread import Gap, hosts_unread
 from pic.core.visible import visible
-from pic.planning.explanation import Claimant, Explainer, Explanation
-from pic.planning.lookup import CREATED, UNREAD
-from pic.planning.past import Past
+from pic.model.notices import Level, Notice
+from pic.model.plan import LiveResource, Resource
+from pic.model.register import moment
+from pic.model.sources import Ending, Source
+from pic.model.unread import Gap, hosts_unread
+from pic.planning.explain.explanation import Claimant, Explainer, Explanation
+from pic.planning.explain.lookup import CREATED, UNREAD
+from pic.planning.explain.past import Past
 from pic.report import explanation, summary, tables
 from pic.report.explanation import Entry
 from pic.report.review import Access, access

@@ -3,9 +3,9 @@
 from collections.abc import Iterable, Iterator, Sequence
 
 from pic.core.frozen import frozen
-from pic.core.held import Held
-from pic.core.notices import Level, Notice, Reason
-from pic.planning.serialise import Json
+from pic.model.held import Held
+from pic.model.notices import Level, Notice, Reason
+from pic.model.serialise import Json
 
 # Up to so many notices are shown one by one.
 FEW = 12

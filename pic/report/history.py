@@ -5,10 +5,10 @@ import io
 from collections.abc import Sequence
 
 from pic.core import columns
-from pic.core.register import GoneBy
 from pic.core.visible import visible
-from pic.planning.past import REASONS, Deployment, Happening, Past
-from pic.planning.serialise import Json
+from pic.model.register import GoneBy
+from pic.model.serialise import Json
+from pic.planning.explain.past import REASONS, Deployment, Happening, Past
 from pic.report import text
 
 VERSION = 1

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from pic.core.model import LiveResource, Resource
+from pic.model.plan import LiveResource, Resource
 from pic.report.review import access
 
 NAME = "hosts"

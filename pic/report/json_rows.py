@@ -1,9 +1,9 @@
 """Turns single changes into rows of the JSON of a review."""
 
-from pic.core.model import LiveRecord, LiveResource, Record
-from pic.core.unread import hosts_unread
+from pic.model.plan import LiveRecord, LiveResource, Record
+from pic.model.serialise import Json
+from pic.model.unread import hosts_unread
 from pic.planning.changes import Changes, Update
-from pic.planning.serialise import Json
 
 
 def removal(live: LiveResource, changes: Changes) -> Json:

@@ -9,13 +9,12 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import accumulate
 from operator import itemgetter
 
-from pic.core import commands, shares
 from pic.core.frozen import frozen
-from pic.core.model import Plan
-from pic.core.sources import Source
-from pic.core.unread import Gap
 from pic.core.visible import visible
-from pic.report import accounts, summary, tables
+from pic.model.plan import Plan
+from pic.model.sources import Source
+from pic.model.unread import Gap
+from pic.report import accounts, commands, shares, summary, tables
 from pic.report import text as text_report
 from pic.report.review import Review
 from pic.report.sections import Section

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 
 from pic.core.visible import visible
-from pic.planning.foreign.moving import Move, Moves
-from pic.planning.foreign.reading import Found
-from pic.planning.foreign.words import Effect
+from pic.planning.sources.foreign.moving import Move, Moves
+from pic.planning.sources.foreign.reading import Found
+from pic.planning.sources.foreign.words import Effect
 from pic.report.markdown import code
 
 _PAGE = "docs/moving-from-another-controller.md lists every annotation"

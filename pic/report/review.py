@@ -9,20 +9,20 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from enum import StrEnum
 
-from pic.core.access import ALLOW
 from pic.core.frozen import frozen
-from pic.core.held import Held
-from pic.core.model import Plan, Record, Resource, Spec, record_id
-from pic.core.notices import Level, Notice, Reason, Ref
-from pic.core.outside import OutsideExposure
-from pic.core.sources import Source
-from pic.core.unread import gaps_json
-from pic.planning import serialise
+from pic.model import serialise
+from pic.model.access import ALLOW
+from pic.model.held import Held
+from pic.model.notices import Level, Notice, Reason, Ref
+from pic.model.outside import OutsideExposure
+from pic.model.plan import Plan, Record, Resource, Spec, record_id
+from pic.model.serialise import Json
+from pic.model.sources import Source
+from pic.model.unread import gaps_json
 from pic.planning.changes import Changes, Move, Update
-from pic.planning.explanation import Explainer
-from pic.planning.guard import Refusal
+from pic.planning.explain.explanation import Explainer
+from pic.planning.guard.refusals import Refusal
 from pic.planning.record_changes import RecordChanges
-from pic.planning.serialise import Json
 from pic.report import groups, json_rows
 
 VERSION = 1

@@ -6,8 +6,8 @@ Text, Markdown and HTML take these lines from here, so that they agree.
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from pic.core.notices import Level
-from pic.core.unread import Gap, hosts_unread
+from pic.model.notices import Level
+from pic.model.unread import Gap, hosts_unread
 from pic.report.review import Access, Review
 
 

@@ -7,10 +7,10 @@ import json
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from pic.core.model import LiveRecord, LiveResource, Plan, Record, Resource, Target
-from pic.core.notices import Notice
-from pic.core.outside import OutsideChange, OutsideExposure
-from pic.core.register import HostEntry
+from pic.model.notices import Notice
+from pic.model.outside import OutsideChange, OutsideExposure
+from pic.model.plan import LiveRecord, LiveResource, Plan, Record, Resource, Target
+from pic.model.register import HostEntry
 from pic.planning.changes import Changes, FieldChange, Update
 from pic.report import groups
 from pic.report.review import WITHOUT_LOGIN, Opening, Review, access

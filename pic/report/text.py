@@ -3,18 +3,19 @@
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
-from pic.core import columns, commands, pages
+from pic.core import columns
 from pic.core.frozen import frozen
-from pic.core.held import Held, Verdict, acknowledging
-from pic.core.model import LiveResource, Plan, Record, Resource
-from pic.core.notices import Level, Notice
-from pic.core.outside import OutsideChange, OutsideExposure
-from pic.core.sources import Source
-from pic.core.unread import Gap
 from pic.core.visible import visible
+from pic.model.held import Held, Verdict, acknowledging
+from pic.model.notices import Level, Notice
+from pic.model.outside import OutsideChange, OutsideExposure
+from pic.model.plan import LiveResource, Plan, Record, Resource
+from pic.model.sources import Source
+from pic.model.unread import Gap
 from pic.planning.changes import Changes, FieldChange, Update
 from pic.planning.record_changes import RecordChanges
-from pic.report import accounts, groups, summary, tables
+from pic.report import accounts, commands, groups, summary, tables
+from pic.report.advice import pages
 from pic.report.groups import Group
 from pic.report.review import Review, access, openings
 

@@ -4,11 +4,11 @@ from collections.abc import Callable, Mapping
 from dataclasses import field, replace
 
 from pic.core.frozen import frozen
-from pic.core.model import Plan, Snapshot
-from pic.core.notices import Notice
-from pic.core.outside import OutsideExposure
-from pic.planning import guard
+from pic.model.notices import Notice
+from pic.model.outside import OutsideExposure
+from pic.model.plan import Plan, Snapshot
 from pic.planning.changes import Changes
+from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail, Trail
 from pic.report import review as reviews
 from pic.report.review import Review, StackRef
@@ -18,7 +18,7 @@ from pic.run.planning import Closer
 from pic.run.stack_config import StackConfig
 from pic.settings.stack_file import PROJECT
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.branch import Branch, propose
+from pic.snapshot.files.branch import Branch, propose
 
 
 @frozen

@@ -6,19 +6,19 @@ from dataclasses import field
 from pic.cluster import status
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core.frozen import frozen
-from pic.core.model import Plan, Snapshot
-from pic.core.register import Register
+from pic.model.plan import Plan, Snapshot
+from pic.model.register import Register
 from pic.planning.changes import Changes
-from pic.planning.explanation import Explainer, Explanation
-from pic.planning.memory import recall
+from pic.planning.explain.explanation import Explainer, Explanation
+from pic.planning.ownership.memory import recall
 from pic.planning.trail import FullTrail
 from pic.run import planning, reading
 from pic.run.planning import Closer
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import RESOURCE
-from pic.snapshot import branch
-from pic.snapshot.branch import Branch, propose
-from pic.snapshot.manifests import FileOptions
+from pic.snapshot.files import branch
+from pic.snapshot.files.branch import Branch, propose
+from pic.snapshot.files.manifests import FileOptions
 
 
 @frozen

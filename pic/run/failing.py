@@ -6,11 +6,12 @@ from typing import TypeAlias
 
 from pic.cluster import events, listing
 from pic.cluster.listing import CORE, StatusError
-from pic.core import logs, names
+from pic.core import logs
 from pic.core.errors import ClusterError
 from pic.core.json_values import Raw, mapping
-from pic.core.model import FIELD_MANAGER, record_id
-from pic.core.notices import Notice, Reason
+from pic.model import names
+from pic.model.notices import Notice, Reason
+from pic.model.plan import FIELD_MANAGER, record_id
 from pic.report import event_texts
 from pic.run.situation import Situation
 from pic.settings.kinds import CONFIG_MAP, register_namespace

@@ -10,13 +10,13 @@ from collections.abc import Iterable
 from dataclasses import replace
 from importlib.metadata import version
 
-from pic.core.model import LiveResource, Plan, Resource
 from pic.core.version import installed_version
-from pic.planning import serialise
+from pic.model import serialise
+from pic.model.plan import LiveResource, Plan, Resource
 from pic.report import event_texts
-from pic.run import targets
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
+from pic.targets import registry as targets
 
 DEEP_READ = "deepRead"
 

@@ -7,18 +7,20 @@ from collections.abc import Callable, Mapping
 from dataclasses import field, replace
 
 from pic.core.frozen import frozen
-from pic.core.model import Plan, Snapshot
+from pic.model.plan import Plan, Snapshot
 from pic.planning import changes as comparing
-from pic.planning import publishing, record_ownership, twins
 from pic.planning.changes import Changes
-from pic.planning.memory import recall
-from pic.planning.publishing import Markers
+from pic.planning.ownership import twins
+from pic.planning.ownership.memory import recall
 from pic.planning.trail import Trail
-from pic.run import targets
 from pic.run.stack_config import StackConfig
-from pic.run.targets.interface import Look, ReadTimeouts
 from pic.settings.kinds import register_namespace
 from pic.settings.parse import PiholeApi
+from pic.targets import registry as targets
+from pic.targets.base.interface import Look, ReadTimeouts
+from pic.targets.pangolin_api import live as publishing
+from pic.targets.pangolin_api.live import Markers
+from pic.targets.pihole import live as record_ownership
 
 
 @frozen
@@ -84,7 +86,7 @@ def _with_live(config: StackConfig, snapshot: Snapshot) -> Snapshot:
 
 def _markers(config: StackConfig, snapshot: Snapshot) -> Markers:
     # Only runs with this target need its values.
-    from pic.run.targets.pangolin_api import declaration  # noqa: PLC0415
+    from pic.targets.pangolin_api import declaration  # noqa: PLC0415
 
     ownership = config.ownership
     earlier = (snapshot.registers or {}).get(ownership.earlier)

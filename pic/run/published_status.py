@@ -6,19 +6,19 @@ from dataclasses import replace
 from pic.cluster import status
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
-from pic.core.model import LiveResource, Plan, Snapshot, Spec
-from pic.core.published import PublicResource, Published
-from pic.planning import in_pangolin
-from pic.planning.inventory import Inventory
-from pic.planning.memory import recall
-from pic.planning.served_path import served_path
+from pic.model.plan import LiveResource, Plan, Snapshot, Spec
+from pic.model.published import PublicResource, Published
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.memory import recall
+from pic.planning.sources.served_path import served_path
 from pic.report.review import access
 from pic.run import planning
 from pic.run.planning import Closer
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
-from pic.run.targets.pangolin_api import PangolinApi
 from pic.snapshot.assemble import RawSnapshot
+from pic.targets.pangolin_api import in_pangolin
+from pic.targets.pangolin_api.target import PangolinApi
 
 DISABLED, BLOCKED, PUBLISHED = "disabled", "blocked", "published"
 
@@ -78,7 +78,7 @@ def still_published(situation: Situation, hosts: Collection[str]) -> tuple[str, 
         TargetError: Pangolin does not answer.
     """
     # Only a run with this target needs its client.
-    from pic.run.targets.pangolin_api import reading  # noqa: PLC0415
+    from pic.targets.pangolin_api import reading  # noqa: PLC0415
 
     word = (situation.snapshot.published or Published()).word
     listed = reading.hosts(situation.settings, situation.closer.environment or {}, word)

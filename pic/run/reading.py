@@ -5,17 +5,17 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from pic.core.model import Snapshot
-from pic.run import targets
-from pic.run.targets.interface import ReadTimeouts
+from pic.model.plan import Snapshot
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, failures
 from pic.snapshot.assemble import RawSnapshot
+from pic.targets import registry as targets
+from pic.targets.base.interface import ReadTimeouts
 
 if TYPE_CHECKING:
     from pic.cluster.listing import Transport
-    from pic.snapshot.manifests import FileOptions
+    from pic.snapshot.files.manifests import FileOptions
 
 
 def read_cluster_or_file(
@@ -101,7 +101,7 @@ def live_snapshot(
         ClusterError: The cluster could not be read completely.
         ManifestError: A file cannot be read.
     """
-    from pic.snapshot import branch, manifests  # noqa: PLC0415 - a deployment reads no files
+    from pic.snapshot.files import branch, manifests  # noqa: PLC0415 - a deployment reads no files
 
     raw = read_cluster_or_file(settings, environment, snapshot_path)
     files = branch.Branch(paths, options=options or manifests.FileOptions())

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 
 from pic.cluster import wait
 from pic.cluster.wait import Clock
-from pic.planning import deletions
+from pic.planning.sources import deletions
 from pic.run import situation as situations
 from pic.run.situation import Situation
 

@@ -10,19 +10,20 @@ from dataclasses import field, replace
 from pic.cluster.listing import Transport
 from pic.core.errors import TargetError
 from pic.core.frozen import frozen
-from pic.core.model import LiveResource, Plan, Snapshot
-from pic.core.register import StateMemory
-from pic.planning import record_ownership
+from pic.model.plan import LiveResource, Plan, Snapshot
+from pic.model.register import StateMemory
 from pic.planning.changes import Changes
 from pic.planning.trail import Trail
 from pic.report import event_texts
 from pic.report.event_texts import EventText
-from pic.run import planning, reading, targets
+from pic.run import planning, reading
 from pic.run.planning import Closer
 from pic.run.stack_config import StackConfig
-from pic.run.targets.interface import Declaration
 from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
+from pic.targets import registry as targets
+from pic.targets.base.interface import Declaration
+from pic.targets.pihole import live as record_ownership
 
 
 @frozen

@@ -7,14 +7,14 @@ from pathlib import Path
 
 from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
-from pic.core.model import Plan
-from pic.core.names import label_value
-from pic.core.notices import Notice
-from pic.planning.ownership import Ownership
-from pic.run import targets
+from pic.model.names import label_value
+from pic.model.notices import Notice
+from pic.model.plan import Plan
+from pic.planning.ownership.labels import Ownership
 from pic.settings import other_sources
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import PROJECT, StackFile, short_name, stacks
+from pic.targets import registry as targets
 
 OFFLINE_STACK = "offline"
 

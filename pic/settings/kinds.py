@@ -8,9 +8,9 @@ that a branch is confined to all come from these rows. A new kind needs a row he
 from collections.abc import Callable, Sequence
 from functools import partial
 
-from pic.core import names
 from pic.core.frozen import frozen
-from pic.core.model import VERSION
+from pic.model import names
+from pic.model.plan import VERSION
 from pic.settings.fields import OWN_NAMESPACE
 from pic.settings.gateways import Lead
 from pic.settings.parse import Settings

@@ -12,7 +12,7 @@ from typing import Any
 
 from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
-from pic.core.notices import Notice, Reason, Ref
+from pic.model.notices import Notice, Reason, Ref
 from pic.settings import other_sources, readers
 from pic.settings.field import (
     Field,

@@ -1,7 +1,7 @@
 """Lists the Kubernetes permissions that a run needs with given settings, and why. No I/O.
 
 The permissions to read come from `pic.settings.kinds`. Those to write come from the targets, in
-`pic.run.targets`.
+`pic.targets.registry`.
 """
 
 from collections.abc import Iterator

@@ -8,16 +8,16 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import field, replace
 from typing import TYPE_CHECKING, TypeVar
 
-from pic.core import names
-from pic.core.files import FilesRead
 from pic.core.frozen import frozen
-from pic.core.ingress import Deletion, Ingress, Namespace
 from pic.core.json_values import MalformedError, Raw, text
-from pic.core.model import LiveRecord, LiveResource, Snapshot
-from pic.core.operator_objects import Schema
-from pic.core.published import Published
-from pic.core.register import Register
-from pic.core.unread import Silent, Unanswered, Unreadable
+from pic.model import names
+from pic.model.files import FilesRead
+from pic.model.ingress import Deletion, Ingress, Namespace
+from pic.model.operator_objects import Schema
+from pic.model.plan import LiveRecord, LiveResource, Snapshot
+from pic.model.published import Published
+from pic.model.register import Register
+from pic.model.unread import Silent, Unanswered, Unreadable
 from pic.settings.kinds import (
     BY_NAME,
     CONFIG_MAP,
@@ -38,7 +38,7 @@ from pic.settings.kinds import (
 from pic.snapshot import misplaced, pangolin, parse, register
 
 if TYPE_CHECKING:
-    from pic.snapshot.manifests import Manifests
+    from pic.snapshot.files.manifests import Manifests
 from pic.snapshot.pangolin import SCHEMA_TARGETS
 
 T = TypeVar("T")

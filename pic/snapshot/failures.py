@@ -8,8 +8,8 @@ import contextlib
 import json
 from collections.abc import Iterable, Mapping
 
-from pic.core import names
 from pic.core.json_values import MalformedError, Raw, mapping, text
+from pic.model import names
 
 BUCKET = "failed"
 _KEY = "failures"

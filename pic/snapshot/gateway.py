@@ -3,7 +3,6 @@
 Each public function raises `MalformedError` for a field that the API server would refuse.
 """
 
-from pic.core.gateway import Allowed, From, Gateway, Grant, Listener, ParentRef, Requirement
 from pic.core.json_values import (
     MalformedError,
     Raw,
@@ -14,7 +13,8 @@ from pic.core.json_values import (
     string_map,
     text,
 )
-from pic.core.names import GATEWAY_API
+from pic.model.gateway import Allowed, From, Gateway, Grant, Listener, ParentRef, Requirement
+from pic.model.names import GATEWAY_API
 from pic.settings.kinds import GATEWAY, HTTP_ROUTE, LISTENER_SET, SERVICE
 from pic.snapshot import parse
 

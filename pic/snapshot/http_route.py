@@ -8,13 +8,13 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 
-from pic.core import headers, names
-from pic.core.access import Rewrite
-from pic.core.gateway import Acceptance, HttpRoute, RouteRule
-from pic.core.ingress import Ingress, IngressPath, PathType, Rule, ServiceBackend
 from pic.core.json_values import Raw, integer, mapping, maps, sequence, text
-from pic.core.notices import Reason
 from pic.core.variables import not_filled_in
+from pic.model import headers, names
+from pic.model.access import Rewrite
+from pic.model.gateway import Acceptance, HttpRoute, RouteRule
+from pic.model.ingress import Ingress, IngressPath, PathType, Rule, ServiceBackend
+from pic.model.notices import Reason
 from pic.settings.kinds import SERVICE
 from pic.snapshot import parse
 from pic.snapshot.gateway import condition, kind_of, parent_ref

@@ -6,10 +6,10 @@ Whoever writes one there means the hosts that the object serves, so their source
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from pic.core.ingress import Ingress, ServiceBackend
 from pic.core.json_values import Raw, text
-from pic.planning import annotations
-from pic.planning.selection import class_of
+from pic.model.ingress import Ingress, ServiceBackend
+from pic.planning.sources import annotations
+from pic.planning.sources.selection import class_of
 from pic.settings.kinds import BY_NAME, GATEWAY, INGRESS_CLASS, LISTENER_SET, NAMESPACE, SERVICE
 
 _Key = tuple[str, str, str]

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import TypeVar
 
 from pic.core.json_values import MalformedError, Raw, integer, sequence, text
-from pic.core.published import BaseDomain, Known, Site
+from pic.model.published import BaseDomain, Known, Site
 
 T = TypeVar("T")
 

@@ -10,9 +10,12 @@ from itertools import chain
 from typing import assert_never
 
 from pic.core.errors import ClusterError
-from pic.core.ingress import Owner
 from pic.core.json_values import Raw, integer, mapping, sequence, string_map, text
-from pic.core.model import (
+from pic.model import hosts
+from pic.model.ingress import Owner
+from pic.model.names import SOURCE_KINDS
+from pic.model.operator_objects import Schema
+from pic.model.plan import (
     FIELD_MANAGER,
     KUBECTL,
     VERSION,
@@ -22,9 +25,6 @@ from pic.core.model import (
     Target,
     TunnelRef,
 )
-from pic.core.names import SOURCE_KINDS
-from pic.core.operator_objects import Schema
-from pic.planning import hosts
 from pic.settings.parse import ResourceSchema
 from pic.snapshot.parse import deletion, identity
 

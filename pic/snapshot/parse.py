@@ -8,8 +8,20 @@ from datetime import UTC, datetime
 from functools import partial
 from string import ascii_lowercase, digits
 
-from pic.core import names
-from pic.core.ingress import (
+from pic.core.json_values import (
+    MalformedError,
+    Raw,
+    RepeatedKeys,
+    Unquoted,
+    integer,
+    mapping,
+    sequence,
+    string_map,
+    text,
+)
+from pic.core.variables import not_filled_in
+from pic.model import names
+from pic.model.ingress import (
     Backend,
     Deletion,
     Ingress,
@@ -24,19 +36,7 @@ from pic.core.ingress import (
     ServicePort,
     Slips,
 )
-from pic.core.json_values import (
-    MalformedError,
-    Raw,
-    RepeatedKeys,
-    Unquoted,
-    integer,
-    mapping,
-    sequence,
-    string_map,
-    text,
-)
-from pic.core.operator_objects import Organization, Tunnel
-from pic.core.variables import not_filled_in
+from pic.model.operator_objects import Organization, Tunnel
 
 DEFAULT_CLASS = "ingressclass.kubernetes.io/is-default-class"
 GATEWAY_LABEL = f"{names.GATEWAY_API}/gateway-name"

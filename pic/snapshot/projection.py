@@ -9,9 +9,12 @@ I/O.
 
 from collections.abc import Callable, Iterable, Mapping
 
-from pic.core import headers, model, names
-from pic.planning import annotations, dns_look_alikes, dns_requests, selection
-from pic.planning.foreign import reading as foreign
+from pic.model import headers, names
+from pic.model import plan as model
+from pic.planning.dns import look_alikes as dns_look_alikes
+from pic.planning.dns import requests as dns_requests
+from pic.planning.sources import annotations, selection
+from pic.planning.sources.foreign import reading as foreign
 from pic.settings import kinds
 from pic.snapshot import misplaced, parse
 

@@ -1,18 +1,18 @@
 """Reads the register from its ConfigMaps, and writes the data of a ConfigMap. No I/O.
 
-Each of the sixteen buckets is a ConfigMap; `pic.core.bucket_data` describes its data.
+Each of the sixteen buckets is a ConfigMap; `pic.model.bucket_data` describes its data.
 """
 
 import json
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from pic.core import access, bucket_data, names
-from pic.core.bucket_data import HEAD, usual_name
 from pic.core.json_values import MalformedError, Raw, integer, mapping, text
-from pic.core.model import Family
-from pic.core.published import Known
-from pic.core.register import (
+from pic.model import access, bucket_data, names
+from pic.model.bucket_data import HEAD, usual_name
+from pic.model.plan import Family
+from pic.model.published import Known
+from pic.model.register import (
     BUCKETS,
     ORGANISATION,
     Bucket,

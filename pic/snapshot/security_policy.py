@@ -4,9 +4,9 @@ from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import replace
 
-from pic.core.gateway import PolicyTarget
-from pic.core.ingress import Ingress
 from pic.core.json_values import Raw, mapping, maps, text
+from pic.model.gateway import PolicyTarget
+from pic.model.ingress import Ingress
 from pic.settings.kinds import POLICY, POLICY_LOGINS
 from pic.snapshot import parse
 from pic.snapshot.gateway import selector

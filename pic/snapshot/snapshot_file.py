@@ -15,17 +15,17 @@ from typing import BinaryIO, NoReturn
 
 from pic.core.errors import ManifestError, PiholeError, SettingsError
 from pic.core.json_values import MalformedError, Raw, text
-from pic.core.model import LiveRecord, Maker
-from pic.core.operator_objects import Schema
-from pic.core.published import Published
-from pic.core.unread import Silent, Unanswered
-from pic.planning import dns_requests
+from pic.model.operator_objects import Schema
+from pic.model.plan import LiveRecord, Maker
+from pic.model.published import Published
+from pic.model.unread import Silent, Unanswered
+from pic.planning.dns import requests as dns_requests
 from pic.settings import permissions
 from pic.settings.kinds import BY_NAME, CONFIG_MAP, POLICY
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import assemble, pangolin, privacy, projection, published_file
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.bounded_reading import MIB, read_file, read_stream
+from pic.snapshot.files.bounded_reading import MIB, read_file, read_stream
 
 VERSION = 1
 KIND = "pic snapshot"

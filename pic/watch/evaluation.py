@@ -15,21 +15,21 @@ from pic.cluster.listing import Transport
 from pic.cluster.write_backs import WriteBack
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
-from pic.core.model import LiveRecord, Plan
-from pic.core.operator_objects import Schema
-from pic.core.published import Published
-from pic.core.register import moment
-from pic.core.unread import Silent, Unanswered
-from pic.planning import guard
+from pic.model.operator_objects import Schema
+from pic.model.plan import LiveRecord, Plan
+from pic.model.published import Published
+from pic.model.register import moment
+from pic.model.unread import Silent, Unanswered
 from pic.planning.changes import Changes, FieldChange
+from pic.planning.guard import refusals as guard
 from pic.planning.record_changes import RecordChanges
 from pic.run import fingerprint, reading
 from pic.run.planning import Closer
 from pic.run.situation import Situation, plan_raw
 from pic.run.stack_config import StackConfig
-from pic.run.targets.interface import ReadTimeouts
 from pic.settings.kinds import NAMESPACE
 from pic.snapshot.assemble import RawSnapshot
+from pic.targets.base.interface import ReadTimeouts
 from pic.watch.schedule import Verdict
 from pic.watch.store import Store, UnpackedObjects, pack
 

@@ -13,9 +13,9 @@ from contextlib import contextmanager
 from dataclasses import replace
 from http import HTTPStatus
 
-from pic.core.held import Verdict
-from pic.core.model import Plan
-from pic.core.notices import Notice, Reason
+from pic.model.held import Verdict
+from pic.model.notices import Notice, Reason
+from pic.model.plan import Plan
 from pic.settings.parse import TargetName
 from pic.watch import http_server, metrics, probes
 from pic.watch.http_server import HttpPage, Pages

@@ -11,11 +11,11 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 
 from pic.cluster.listing import StatusError, Timeouts, Transport
-from pic.core import names
 from pic.core.clock import boot_clock
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, integer, mapping, text
+from pic.model import names
 
 LEASES = "/apis/coordination.k8s.io/v1"
 # Short enough that a renewal ends before the next one is due, even without an answer.

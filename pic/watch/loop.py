@@ -13,7 +13,7 @@ from pic.core import logs
 from pic.core.errors import ClusterError
 from pic.core.json_values import text
 from pic.core.logs import Log
-from pic.core.model import Plan
+from pic.model.plan import Plan
 from pic.watch import memory, schedule
 from pic.watch.evaluation import Evaluator
 from pic.watch.run_report import RunReport

@@ -8,7 +8,8 @@ import ctypes
 import gc
 from collections.abc import Iterator
 
-from pic.planning import hosts, paths
+from pic.model import hosts
+from pic.planning.sources import paths
 
 
 def trim() -> None:

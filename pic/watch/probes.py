@@ -8,9 +8,9 @@ from datetime import timedelta
 from pic.core.errors import FailureClass
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, mapping, sequence
-from pic.core.model import Plan
-from pic.core.notices import Level, Notice
-from pic.run import targets as all_targets
+from pic.model.notices import Level, Notice
+from pic.model.plan import Plan
+from pic.targets import registry as all_targets
 
 # The longest wait after a failed run, in seconds, as in `schedule.Intervals`.
 LONGEST_BACKOFF = 300.0

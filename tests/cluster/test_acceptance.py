@@ -11,15 +11,15 @@ from dev.controlplane.api import APPLY
 from pic.cluster import listing
 from pic.cluster.listing import PANGOLIN, StatusError, Transport
 from pic.core.errors import ClusterError
-from pic.core.model import Resource
-from pic.core.operator_objects import Schema
-from pic.planning.ownership import Ownership
-from pic.run.targets import build_plan
-from pic.run.targets.pangolin import declaration
+from pic.model.operator_objects import Schema
+from pic.model.plan import Resource
+from pic.planning.ownership.labels import Ownership
 from pic.settings.parse import Settings
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.pangolin import SCHEMA_TARGET, SCHEMA_TARGETS
+from pic.targets.operator import declaration
+from pic.targets.registry import build_plan
 from tests.support.admin_api import api_of
 from tests.support.strategies import NAMESPACES, STACK, World, sound_worlds, worlds
 

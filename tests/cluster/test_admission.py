@@ -13,15 +13,16 @@ from hypothesis import strategies as st
 
 from dev.controlplane import ControlPlane
 from dev.controlplane.api import APPLY, Api, RefusedError
-from pic.core.notices import Reason
-from pic.planning import annotations, dns_requests
-from pic.planning.annotations import PREFIX
-from pic.planning.ownership import Ownership
+from pic.model.notices import Reason
+from pic.planning.dns import requests as dns_requests
+from pic.planning.ownership.labels import Ownership
+from pic.planning.sources import annotations
+from pic.planning.sources.annotations import PREFIX
 from pic.report.admission import Action, policies
-from pic.run.targets import build_plan
 from pic.settings.parse import Settings, TargetName, parse
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
+from pic.targets.registry import build_plan
 from tests.support.admin_api import api_of
 from tests.support.scenarios import SCENARIOS, load, raw_snapshot
 from tests.support.waiting import until

@@ -10,8 +10,8 @@ from dev.controlplane import ControlPlane
 from pic.cli.doctor import DoctorContext, Finding, cluster
 from pic.cli.doctor.project import Stack
 from pic.cluster.listing import connect, read_cluster_id
-from pic.run.targets import permissions_for_up
 from pic.settings.parse import Settings
+from pic.targets.registry import permissions_for_up
 
 
 def examine(kubeconfig: Path, root: Path, settings: Settings) -> list[Finding]:

@@ -10,10 +10,10 @@ import pytest
 
 from dev.controlplane import ControlPlane
 from pic.cli import main
-from pic.run.targets import permissions_for_up
 from pic.settings.parse import ResourceSchema, Settings
 from pic.settings.permissions import Permission
 from pic.settings.stack_file import StackFile
+from pic.targets.registry import permissions_for_up
 from tests.support.pulumi_machine import equipped
 
 SECONDS = 20.0

@@ -15,8 +15,8 @@ from pic.cluster import wait as waiting
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.cluster.wait import Clock
-from pic.core.names import STACK_LABEL
-from pic.planning.ownership import Ownership
+from pic.model.names import STACK_LABEL
+from pic.planning.ownership.labels import Ownership
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 

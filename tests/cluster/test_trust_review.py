@@ -13,12 +13,12 @@ import pytest
 from dev.controlplane import ControlPlane
 from dev.controlplane.errors import ControlPlaneError
 from pic.core.errors import ManifestError
-from pic.core.outside import OutsideChange
+from pic.model.outside import OutsideChange
 from pic.run import reading
 from pic.settings.parse import Settings
-from pic.snapshot import manifests
-from pic.snapshot.branch import Branch, propose
-from pic.snapshot.manifests import FileOptions
+from pic.snapshot.files import manifests
+from pic.snapshot.files.branch import Branch, propose
+from pic.snapshot.files.manifests import FileOptions
 
 REFUSED = "refused"
 

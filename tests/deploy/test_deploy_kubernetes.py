@@ -11,9 +11,9 @@ import yaml
 
 from dev.toolchain.versions import KUBERNETES_PLUGIN, PULUMI
 from pic.cli import main
-from pic.run.targets import write_permissions
 from pic.settings.parse import Settings, TargetName, parse
 from pic.settings.permissions import Permission, read_permissions, watch_permissions
+from pic.targets.registry import write_permissions
 from pic.watch.runs import RunLimits
 from tests.support.containerfile import CONTAINERFILE, copied_paths, instructions
 

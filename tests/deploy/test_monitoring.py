@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 import yaml
 
-from pic.core import pages
+from pic.report.advice import pages
 from pic.watch import metrics
 from pic.watch.metrics import OUTCOMES, MetricValues
 from pic.watch.probes import MaxAges

@@ -7,8 +7,8 @@ import pytest
 from dev import capabilities
 from dev.capabilities import COLUMNS, FEATURES, YES, Column, Feature
 from dev.workspace import ROOT
-from pic.core.operators import OPERATORS
-from pic.planning import annotations
+from pic.model.operators import OPERATORS
+from pic.planning.sources import annotations
 
 PAGE = (ROOT / "docs" / "capabilities.md").read_text(encoding="utf-8")
 GUIDE = (ROOT / "docs" / "access.md").read_text(encoding="utf-8")

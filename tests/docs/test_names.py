@@ -5,8 +5,8 @@ import re
 import pytest
 
 from dev.workspace import ROOT
-from pic.core.held import Verdict
-from pic.core.notices import Reason
+from pic.model.held import Verdict
+from pic.model.notices import Reason
 from pic.settings.fields import FIELDS
 
 

@@ -5,11 +5,12 @@ import tomllib
 import pytest
 
 from dev.workspace import ROOT
-from pic.core import origin, pages
+from pic.core import origin
 from pic.core.errors import EXIT_CODES
-from pic.core.held import Verdict
-from pic.core.notices import Notice, Reason, Ref
-from pic.core.sources import Ignored
+from pic.model.held import Verdict
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.sources import Ignored
+from pic.report.advice import pages
 from pic.report.text import notice_lines
 from tests.support.pages import anchors
 

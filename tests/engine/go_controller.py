@@ -3,7 +3,7 @@
 import json
 
 from dev.controlplane.api import JSON
-from pic.core.names import object_name
+from pic.model.names import object_name
 from tests.engine.stage import APIS, Object, Stage
 
 NOTE = "example.com/note"

@@ -9,10 +9,10 @@ from dataclasses import dataclass, field
 from dev.pangolin_api import Moment, Pangolin
 from dev.toolchain import Toolchain
 from dev.workspace import Workspace, workspace
-from pic.core.model import PUBLIC_TYPE
-from pic.pangolin_api import inputs
-from pic.pangolin_api.connection import KEY
-from pic.pangolin_api.model import Wanted
+from pic.model.plan import PUBLIC_TYPE
+from pic.targets.pangolin_api.client.connection import KEY
+from pic.targets.pangolin_api.client.model import Wanted
+from pic.targets.pangolin_api.provider import inputs
 from tests.engine.answers import Answer, answer
 from tests.engine.stage import SECONDS
 from tests.support.pangolin_server import serve

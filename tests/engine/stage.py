@@ -13,9 +13,9 @@ from dev.controlplane.api import APPLY, Api, RefusedError
 from dev.pangolin import verified_domain
 from dev.toolchain import Toolchain
 from dev.workspace import PASSPHRASE, Workspace, workspace
+from pic.backend import place, run_records
+from pic.backend.run_records import RunRecord
 from pic.core import private_folder
-from pic.engine.backend import place, run_records
-from pic.engine.backend.run_records import RunRecord
 from pic.settings.stack_file import StackFile
 from tests.engine.answers import Answer, answer
 from tests.support.admin_api import api_of

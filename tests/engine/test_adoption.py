@@ -1,8 +1,8 @@
 """Tests the adoption of objects of the Go controller and of an earlier stack."""
 
-from pic.cluster import managed_fields
-from pic.core.names import STACK_LABEL
+from pic.model.names import STACK_LABEL
 from pic.settings.stack_file import StackFile
+from pic.targets.operator import managed_fields
 from tests.engine.answers import Answer, failed, succeeded
 from tests.engine.go_controller import FINALIZER, NOTE, create_go_object
 from tests.engine.managed_fields import MANAGED_FIELDS

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from pic.engine.backend import checkpoint, stores
-from pic.engine.backend.history import backend_url, prune
+from pic.backend import checkpoint, stores
+from pic.backend.history import backend_url, prune
 from pic.settings.stack_file import PROJECT
 from tests.engine import servers
 from tests.engine.answers import succeeded

@@ -7,7 +7,7 @@ from dev.controlplane import ControlPlane
 from dev.pangolin_api import Pangolin
 from dev.pihole import Fault
 from dev.toolchain import Toolchain
-from pic.core.names import STACK_LABEL
+from pic.model.names import STACK_LABEL
 from tests.engine.answers import succeeded
 from tests.engine.destroying import destroy, in_state, register
 from tests.engine.published import public_stage

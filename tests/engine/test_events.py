@@ -1,6 +1,6 @@
 """Tests the Events of Ingresses, also with a plain `pulumi up`."""
 
-from pic.planning.annotations import NAMES, PREFIX
+from pic.planning.sources.annotations import NAMES, PREFIX
 from tests.engine.stage import PicRun, Stage
 
 ODD = f"{PREFIX}one-odd-word"

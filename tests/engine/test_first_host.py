@@ -9,7 +9,7 @@ from dev.controlplane import ControlPlane
 from dev.pangolin_api import Pangolin
 from dev.pangolin_api.server import ORG
 from dev.workspace import ROOT, workspace
-from pic.engine import passphrase
+from pic.backend import passphrase
 
 EXAMPLE = ROOT / "dev" / "examples" / "01-one-host"
 

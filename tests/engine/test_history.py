@@ -2,7 +2,7 @@
 
 import json
 
-from pic.planning.annotations import PREFIX
+from pic.planning.sources.annotations import PREFIX
 from tests.engine.stage import Stage
 
 

@@ -1,6 +1,6 @@
 """Tests what `pulumi up` does when Ingresses are created, changed and deleted."""
 
-from pic.core.names import object_name
+from pic.model.names import object_name
 from tests.engine.answers import succeeded
 from tests.engine.managed_fields import MANAGED_FIELDS
 from tests.engine.stage import Object, Stage

@@ -12,7 +12,7 @@ import pytest
 
 from dev.pangolin_api import Fault
 from dev.toolchain import Toolchain
-from pic.pangolin_api.model import Wanted
+from pic.targets.pangolin_api.client.model import Wanted
 from tests.engine.public_hosts import Publisher, set_publisher
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_client import OTHER, TARGET, wanted

@@ -6,7 +6,7 @@ from dev.controlplane import ControlPlane
 from dev.pihole import PiHole, dnsmasq
 from dev.probing import Probe
 from dev.toolchain import Toolchain
-from pic.pihole.lines import parse
+from pic.targets.pihole.client.lines import parse
 from tests.engine.records import IP, OTHER_IP, Registry, set_registry
 
 STACK_ID = "0123456789abcdef"

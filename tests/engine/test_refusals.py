@@ -4,8 +4,8 @@ import socket
 from pathlib import Path
 
 from dev.controlplane import ControlPlane
-from pic.core.names import register_name
-from pic.core.register import bucket_of
+from pic.model.names import register_name
+from pic.model.register import bucket_of
 from tests.engine.answers import Answer, succeeded
 from tests.engine.stage import Cluster, Stage
 from tests.support.admin_api import api_of

@@ -4,7 +4,7 @@ import json
 
 from dev.pangolin_api import Fault, Pangolin
 from dev.pihole.faults import Fault as PiHoleFault
-from pic.planning.annotations import PREFIX
+from pic.planning.sources.annotations import PREFIX
 from tests.engine.destroying import destroy, register
 from tests.engine.policies import denied
 from tests.engine.published import public_stage

@@ -1,7 +1,7 @@
 """Tests that no verb shows a block as set whose update was rejected."""
 
 from dev.pangolin_api import Fault, Pangolin
-from pic.planning.annotations import PREFIX
+from pic.planning.sources.annotations import PREFIX
 from tests.engine.policies import denied
 from tests.engine.published import public_stage
 

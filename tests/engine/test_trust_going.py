@@ -7,7 +7,7 @@ import pytest
 from dev.controlplane import crds
 from dev.controlplane.crds import DEFINITIONS
 from dev.controlplane.processes import Deadline
-from pic.core.names import STACK_LABEL
+from pic.model.names import STACK_LABEL
 from pic.report.text import STILL_SERVED
 from tests.engine.stage import Object, PicRun, Stage
 from tests.support.waiting import until

@@ -2,8 +2,8 @@
 
 import json
 
-from pic.core.names import register_name
-from pic.core.register import bucket_of
+from pic.model.names import register_name
+from pic.model.register import bucket_of
 from tests.engine.policies import without_config_maps
 from tests.engine.stage import Object, Stage
 

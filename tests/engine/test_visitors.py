@@ -21,7 +21,7 @@ from dev.gateway_api.objects import gateway, route
 from dev.pangolin_api.messages import Request
 from dev.pangolin_api.real import URL, Real, data_of, listing
 from dev.toolchain import Toolchain
-from pic.planning.annotations import PREFIX
+from pic.planning.sources.annotations import PREFIX
 from pic.run import probing
 from tests.engine.stage import PicRun, Stage, open_stage
 from tests.engine.visiting import LOGIN, NO_ROUTE, PROXY, REFUSED, Member, Proxy, backend

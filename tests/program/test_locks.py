@@ -3,8 +3,8 @@
 import os
 from pathlib import Path
 
+from pic.backend import processes
 from pic.core import private_folder
-from pic.engine.backend import processes
 from tests.support.api import Api, fill_cluster, ingress
 from tests.support.programs import RunProgram
 

@@ -6,8 +6,8 @@ from typing import Any
 import pytest
 
 from dev.pangolin_api import Pangolin
-from pic.core.model import PUBLIC_TYPE
-from pic.pangolin_api import naming
+from pic.model.plan import PUBLIC_TYPE
+from pic.targets.pangolin_api.client import naming
 from tests.support.api import STACK_ID, Api, fill_cluster, ingress
 from tests.support.engine import ProgramRun
 from tests.support.programs import RunProgram

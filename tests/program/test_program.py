@@ -9,11 +9,11 @@ from typing import Any
 import pytest
 
 from pic.cluster.listing import IDENTITY
-from pic.core.ingress import Owner
-from pic.core.model import Plan, Resource, Spec
-from pic.core.names import STACK_LABEL
 from pic.core.version import installed_version
 from pic.engine import program
+from pic.model.ingress import Owner
+from pic.model.names import STACK_LABEL
+from pic.model.plan import Plan, Resource, Spec
 from pic.run import fingerprint
 from pic.settings.parse import Settings
 from tests.support import engine

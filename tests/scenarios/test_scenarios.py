@@ -9,13 +9,13 @@ from pathlib import Path
 import pytest
 
 from dev.fuzz import GATEWAYS
-from pic.planning import serialise
-from pic.planning.ownership import Ownership
+from pic.model import serialise
+from pic.planning.ownership.labels import Ownership
 from pic.run.stack_config import OFFLINE_STACK, stack_label
-from pic.run.targets import build_plan
 from pic.settings.parse import parse
 from pic.snapshot import assemble
-from pic.snapshot.branch import offline_snapshot
+from pic.snapshot.files.branch import offline_snapshot
+from pic.targets.registry import build_plan
 from tests.support.scenarios import SCENARIOS, Scenario, load, raw_snapshot
 
 HERE = Path(__file__).parent

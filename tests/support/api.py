@@ -16,7 +16,7 @@ import yaml
 
 from pic.cluster import listing
 from pic.cluster.listing import CORE, CRD, IDENTITY, NETWORKING, PANGOLIN
-from pic.core.names import (
+from pic.model.names import (
     BUCKET_LABEL,
     NAME_LABEL,
     STACK_ID_LABEL,
@@ -24,8 +24,8 @@ from pic.core.names import (
     labels,
     register_name,
 )
-from pic.core.register import Register
-from pic.planning import registering
+from pic.model.register import Register
+from pic.planning.ownership import registering
 from pic.snapshot import pangolin, register
 from tests.support import memories
 from tests.support.planted import TOKEN

@@ -2,18 +2,18 @@
 
 from pathlib import Path
 
+from pic.backend.state import StackState, StateResource
 from pic.cluster.listing import Transport
-from pic.core.ingress import Owner
-from pic.core.model import HttpConfig, LiveResource, Plan, Resource, Snapshot, Spec, Target
-from pic.core.names import labels
-from pic.engine.backend.state import StackState, StateResource
+from pic.model.ingress import Owner
+from pic.model.names import labels
+from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Snapshot, Spec, Target
 from pic.planning import changes as comparing
-from pic.planning.memory import recall
-from pic.planning.ownership import Ownership
+from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import recall
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
-from pic.run.targets.pangolin import declaration
 from pic.settings.parse import Settings
+from pic.targets.operator import declaration
 
 STACK = "pic.prod"
 OURS = Ownership(STACK)

@@ -14,7 +14,7 @@ from google.protobuf.json_format import MessageToDict
 from pulumi.runtime import config, mocks, settings, stack
 from pulumi.runtime.proto import resource_pb2 as proto
 
-from pic.run import register
+from pic.model.names import BUCKET_TYPE
 
 # The hooks that every program registers. States store their names, so they never change.
 HOOKS = [
@@ -95,7 +95,7 @@ class _Monitor(mocks.MockMonitor):
             raise _RefusalError
         fields = MessageToDict(request).items()
         relevant = {"urn": urn, **{key: value for key, value in fields if key not in NOISE}}
-        is_register = request.type == register.TYPE
+        is_register = request.type == BUCKET_TYPE
         (self.result.register if is_register else self.result.resources).append(relevant)
         return proto.RegisterResourceResponse(
             urn=urn,

@@ -2,13 +2,13 @@
 
 from itertools import cycle, islice
 
-from pic.core.held import Held, Verdict
-from pic.core.model import LiveResource, Plan
-from pic.core.notices import Notice, Reason, Ref
-from pic.core.sources import Ending, HostFate, Source, Stop
+from pic.model.held import Held, Verdict
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import LiveResource, Plan
+from pic.model.sources import Ending, HostFate, Source, Stop
 from pic.planning.changes import Changes
-from pic.planning.guard import Refusal
-from pic.planning.past import Deployment, Happening, Past, What
+from pic.planning.explain.past import Deployment, Happening, Past, What
+from pic.planning.guard.refusals import Refusal
 from pic.report import exposure, page
 from pic.report.exposure import Exposure, HostRow, State
 from pic.report.review import Review, StackRef, build

@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 from semver import VersionInfo
 
-from pic.core.command_result import CommandResult
+from pic.backend.command import Command, OnOutput
+from pic.backend.command_result import CommandResult
 from pic.core.errors import PicError
 from pic.engine.engine import Engine
-from pic.engine.pulumi_command import Command, OnOutput
 
 INTERRUPTED = "interrupted: the engine has stopped and saved what was done. Run again to finish"
 

@@ -9,12 +9,12 @@ from typing import Any
 
 import pytest
 
+from pic.backend.obstacles import Obstacles
+from pic.backend.state import StackState
 from pic.cli import main
 from pic.core.errors import EngineError
 from pic.core.json_values import Raw
 from pic.engine import driver
-from pic.engine.backend.obstacles import Obstacles
-from pic.engine.backend.state import StackState
 from pic.engine.engine import Engine
 from pic.engine.outcome import Outcome, host_of
 from pic.run import fingerprint

@@ -5,7 +5,7 @@ import json
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
-from pic.core.model import RECORD_TYPE, Resource
+from pic.model.plan import RECORD_TYPE, Resource
 from tests.support.deployed import TYPE, state_resource, urn
 
 START = 1_767_225_600  # 2026-01-01T00:00:00Z

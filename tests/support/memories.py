@@ -2,19 +2,12 @@
 
 from collections.abc import Iterable
 
-from pic.core.model import Snapshot
-from pic.core.names import object_name
-from pic.core.register import (
-    Bucket,
-    HostEntry,
-    RecordEntry,
-    Register,
-    RegisterStatus,
-    bucket_of,
-)
-from pic.planning.limits import Limits
-from pic.planning.memory import Memory, recall
-from pic.planning.ownership import Ownership
+from pic.model.names import object_name
+from pic.model.plan import Snapshot
+from pic.model.register import Bucket, HostEntry, RecordEntry, Register, RegisterStatus, bucket_of
+from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.limits import Limits
+from pic.planning.ownership.memory import Memory, recall
 from pic.settings.parse import Settings
 
 NOW = "2026-01-02T00:00:00Z"

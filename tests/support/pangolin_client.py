@@ -9,11 +9,11 @@ import pytest
 
 from dev.pangolin_api import Pangolin, Version
 from pic.core.errors import FailureClass, PangolinError
-from pic.pangolin_api import naming
-from pic.pangolin_api.client import Client, Server, connect
-from pic.pangolin_api.connection import KEY, Timeouts
-from pic.pangolin_api.model import Target, Wanted
-from pic.pangolin_api.openapi import Dialect
+from pic.targets.pangolin_api.client import naming
+from pic.targets.pangolin_api.client.client import Client, Server, connect
+from pic.targets.pangolin_api.client.connection import KEY, Timeouts
+from pic.targets.pangolin_api.client.model import Target, Wanted
+from pic.targets.pangolin_api.client.openapi import Dialect
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_server import serve
 

@@ -4,13 +4,14 @@ from collections.abc import Awaitable, Callable
 from typing import Any
 
 from dev.pangolin_api import Pangolin
-from pic.core.model import PUBLIC_TYPE
-from pic.pangolin_api import client, inputs
-from pic.pangolin_api.client import Client, Server
-from pic.pangolin_api.connection import KEY
-from pic.pangolin_api.model import Wanted
-from pic.pangolin_api.provider import Pangolin as Provider
-from pic.pangolin_api.seen import Seen
+from pic.model.plan import PUBLIC_TYPE
+from pic.targets.pangolin_api.client import client
+from pic.targets.pangolin_api.client.client import Client, Server
+from pic.targets.pangolin_api.client.connection import KEY
+from pic.targets.pangolin_api.client.model import Wanted
+from pic.targets.pangolin_api.provider import inputs
+from pic.targets.pangolin_api.provider.provider import Pangolin as Provider
+from pic.targets.pangolin_api.provider.seen import Seen
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_client import QUICK, wanted
 from tests.support.provider import Calls, talk

@@ -6,8 +6,8 @@ from itertools import product
 
 from dev.pangolin_api import Pangolin, Visitor
 from pic.core.json_values import Raw
-from pic.pangolin_api import openapi, parse, steps
-from pic.pangolin_api.model import Live, Wanted
+from pic.targets.pangolin_api.client import openapi, parse, steps
+from pic.targets.pangolin_api.client.model import Live, Wanted
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_client import OTHER
 

@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from pic.core.errors import FailureClass, PiholeError
-from pic.core.model import LiveRecord
-from pic.pihole.protocol import RecordEdit
+from pic.model.plan import LiveRecord
+from pic.targets.pihole.client.protocol import RecordEdit
 
 
 @dataclass

@@ -5,8 +5,8 @@ from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
-from pic.core.names import BUCKET_LABEL, STACK_LABEL
-from pic.core.register import RecordEntry
+from pic.model.names import BUCKET_LABEL, STACK_LABEL
+from pic.model.register import RecordEntry
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import register
 from tests.support import memories

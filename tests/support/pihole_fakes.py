@@ -10,8 +10,8 @@ from threading import Thread
 import pytest
 
 from pic.core.errors import FailureClass, PiholeError
-from pic.core.model import Family
-from pic.pihole.protocol import RecordEdit
+from pic.model.plan import Family
+from pic.targets.pihole.client.protocol import RecordEdit
 
 CLUSTER = "2f0c1b9a-7a53-4a6e-9c0d-6d1a1f2e3b4c"
 TIMEOUT = 10.0  # seconds until a test that hangs fails

@@ -4,11 +4,11 @@ import contextlib
 from collections.abc import Iterator
 
 from dev.pihole import PiHole
-from pic.pihole import hosts_lines
-from pic.pihole.http import Client
-from pic.pihole.v6 import V6
-from pic.pihole.v6_session import Session
 from pic.settings.field import TakeOver
+from pic.targets.pihole.client import hosts_lines
+from pic.targets.pihole.client.http import Client
+from pic.targets.pihole.client.v6 import V6
+from pic.targets.pihole.client.v6_session import Session
 from tests.support.pihole_fakes import CLUSTER, no_sleep
 
 FOREIGN = ["192.0.2.1 nas www # mine", "2001:db8::1 nas", "10.0.0.1 printer.lan"]

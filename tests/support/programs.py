@@ -3,8 +3,8 @@
 from collections.abc import Callable
 from typing import TypeAlias
 
+from pic.backend.state import StackState, StateRecord, StateResource
 from pic.core.errors import EngineError
-from pic.engine.backend.state import StackState, StateRecord, StateResource
 from pic.engine.engine import Engine
 from tests.support.api import CLUSTER, REMEMBERING
 from tests.support.deployed import urn

@@ -14,7 +14,7 @@ from pulumi.provider.experimental.provider import Provider
 from pulumi.runtime.proto import provider_pb2 as proto
 from pulumi.runtime.proto import provider_pb2_grpc, status_pb2
 
-from pic.provider.serving import serve
+from pic.targets.base.serving import serve
 
 Properties = Mapping[str, object]
 

@@ -8,19 +8,20 @@ from typing import Any
 
 from dev.pangolin_api import Pangolin, Version
 from pic.cluster import listing
-from pic.core.names import STACK_LABEL
-from pic.core.register import Register
-from pic.pangolin_api import inputs, naming
-from pic.pangolin_api.client import Client
-from pic.pangolin_api.connection import KEY
-from pic.planning.ownership import Ownership
+from pic.model.names import STACK_LABEL
+from pic.model.register import Register
+from pic.planning.ownership.labels import Ownership
 from pic.run import situation as situations
-from pic.run import targets
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
-from pic.run.targets.interface import Declaration
-from pic.run.targets.pangolin_api import PangolinApi
 from pic.settings.parse import Settings, TargetName
+from pic.targets import registry as targets
+from pic.targets.base.interface import Declaration
+from pic.targets.pangolin_api.client import naming
+from pic.targets.pangolin_api.client.client import Client
+from pic.targets.pangolin_api.client.connection import KEY
+from pic.targets.pangolin_api.provider import inputs
+from pic.targets.pangolin_api.target import PangolinApi
 from tests.support.api import (
     CLUSTER,
     REGISTER,

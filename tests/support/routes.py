@@ -4,16 +4,17 @@ import io
 from typing import Any
 
 from dev.gateway_api.objects import HOST, Object, parent
-from pic.core.model import Plan, Snapshot
-from pic.planning.annotations import PREFIX
+from pic.model.plan import Plan, Snapshot
 from pic.planning.changes import Changes
+from pic.planning.sources.annotations import PREFIX
 from pic.planning.trail import FullTrail
 from pic.report import tables
-from pic.run import planning, register, stack_config
-from pic.run.targets.pangolin import declaration
+from pic.run import planning, stack_config
 from pic.settings.parse import parse
 from pic.snapshot import assemble, pangolin, snapshot_file
 from pic.snapshot.assemble import RawSnapshot
+from pic.targets.base import register
+from pic.targets.operator import declaration
 from tests.support import api
 from tests.support.memories import NOW
 

@@ -9,12 +9,13 @@ from typing import Any, TypedDict
 import yaml
 
 from pic.core.errors import PiholeError
-from pic.core.files import FilesRead, SkippedFile
-from pic.core.model import LiveRecord, Maker
-from pic.core.operator_objects import Schema
-from pic.core.unread import Unanswered
-from pic.snapshot import assemble, manifests, overlay, pangolin
+from pic.model.files import FilesRead, SkippedFile
+from pic.model.operator_objects import Schema
+from pic.model.plan import LiveRecord, Maker
+from pic.model.unread import Unanswered
+from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.files import manifests, overlay
 
 FOLDER = Path(__file__).parents[1] / "scenarios"
 SCENARIOS = sorted(FOLDER.glob("*.yaml"))

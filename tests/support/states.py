@@ -3,8 +3,8 @@
 import json
 from typing import Any
 
-from pic.core.model import PUBLIC_TYPE, RECORD_TYPE
-from pic.run import register
+from pic.model.names import BUCKET_TYPE
+from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE
 from tests.support.deployed import TYPE
 
 Entry = dict[str, Any]
@@ -33,8 +33,8 @@ DEFAULT = provider("kubernetes", "default_4_25_0")
 # All that pic declares, below the stack.
 OF_PIC = (
     *(CLUSTER, PIHOLE, PANGOLIN),
-    entry(register.TYPE, "register-a", CLUSTER),
-    entry(register.TYPE, "register-org", CLUSTER),
+    entry(BUCKET_TYPE, "register-a", CLUSTER),
+    entry(BUCKET_TYPE, "register-org", CLUSTER),
     entry(TYPE, "a.example.com", CLUSTER, id="prod/pic-a", resourceHooks=_HOOKS),
     entry(PUBLIC_TYPE, "b.example.com", PANGOLIN, id="7", resourceHooks=_HOOKS),
     entry(RECORD_TYPE, "a.example.com/A", PIHOLE, id="a.example.com/A", resourceHooks=_HOOKS),

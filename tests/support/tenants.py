@@ -2,9 +2,10 @@
 
 from collections.abc import Iterable
 
-from pic.core.held import Held, Verdict, digest_of
-from pic.core.ingress import Ingress, IngressPath, Owner, PathType, Rule, ServiceBackend
-from pic.core.model import (
+from pic.model.held import Held, Verdict, digest_of
+from pic.model.ingress import Ingress, IngressPath, Owner, PathType, Rule, ServiceBackend
+from pic.model.names import labels, object_name
+from pic.model.plan import (
     HttpConfig,
     LiveRecord,
     LiveResource,
@@ -14,13 +15,12 @@ from pic.core.model import (
     Target,
     TunnelRef,
 )
-from pic.core.names import labels, object_name
-from pic.core.register import HostEntry, RecordEntry, Register
-from pic.planning.annotations import PREFIX
-from pic.planning.ownership import Ownership
+from pic.model.register import HostEntry, RecordEntry, Register
+from pic.planning.ownership.labels import Ownership
+from pic.planning.sources.annotations import PREFIX
 from pic.planning.trail import Trail
-from pic.run.targets import build_plan
 from pic.settings.parse import Settings, TargetName
+from pic.targets.registry import build_plan
 from tests.support.memories import CLUSTER, NOW, OURS, STACK_ID, register
 
 STACK = "pic.prod"

@@ -12,9 +12,9 @@ import pytest
 import pic.program
 from dev.workspace import ROOT
 from pic.cli import main
-from pic.core.notices import Reason
 from pic.engine import program
-from pic.planning.annotations import NAMES
+from pic.model.notices import Reason
+from pic.planning.sources.annotations import NAMES
 from pic.settings.fields import FIELDS
 from tests.support.json_keys import keys
 

@@ -3,12 +3,12 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pic.backend import installation, passphrase
 from pic.cli.doctor import backend, cluster, project, toolchain
 from pic.cli.setup import remedies
-from pic.core.findings import USAGE, Finding, as_json, as_text, exit_code, failed
-from pic.engine import installation, passphrase
-from pic.run import targets
-from pic.run.doctor_context import DoctorContext
+from pic.report.findings import USAGE, Finding, as_json, as_text, exit_code, failed
+from pic.targets import registry as targets
+from pic.targets.base.doctor_context import DoctorContext
 
 __all__ = ["DoctorContext", "Finding", "as_json", "as_text", "examine", "exit_code"]
 

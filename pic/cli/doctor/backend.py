@@ -9,19 +9,18 @@ from dataclasses import replace
 from pathlib import Path
 from typing import assert_never
 
+from pic.backend import locks, obstacles, passphrase, place, run_records, state, stores
+from pic.backend.command_result import CommandResult
+from pic.backend.locks import Judge, Lock, Owner
+from pic.backend.stores import FolderStore
 from pic.cli.doctor.project import PROJECT_FILE, Stack
 from pic.core import private_folder
-from pic.core.command_result import CommandResult
-from pic.core.findings import USAGE, Finding, failed, passed, run_check, skipped
 from pic.core.json_values import mapping, sequence, text
-from pic.engine import passphrase
-from pic.engine.backend import locks, obstacles, place, run_records, state, stores
-from pic.engine.backend.locks import Judge, Lock, Owner
-from pic.engine.backend.stores import FolderStore
+from pic.report.findings import USAGE, Finding, failed, passed, run_check, skipped
 from pic.run import stack_config
-from pic.run.doctor_context import DoctorContext
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT, StackFile, short_name
+from pic.targets.base.doctor_context import DoctorContext
 
 CHECKS = ("passphrase", "locks", "state")
 NO_STACK = 6  # the exit code of the Pulumi CLI if the backend has no such stack

@@ -3,19 +3,20 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from pic.cli.doctor import contents, operator
+from pic.cli.doctor import contents
 from pic.cli.doctor.project import Stack
 from pic.cli.setup import register
 from pic.cluster import listing, review_access
 from pic.cluster.listing import StatusError, Timeouts, Transport
 from pic.core.errors import ClusterError
-from pic.core.findings import USAGE, CheckStatus, Finding, failed, passed, run_check, skipped
 from pic.core.json_values import mapping, text
+from pic.report.findings import USAGE, CheckStatus, Finding, failed, passed, run_check, skipped
 from pic.run import stack_config
-from pic.run.doctor_context import DoctorContext
-from pic.run.targets import permissions_for_up
 from pic.settings.kinds import PANGOLIN, register_namespace
 from pic.settings.parse import ResourceSchema, Settings
+from pic.targets.base.doctor_context import DoctorContext
+from pic.targets.operator import doctor as operator
+from pic.targets.registry import permissions_for_up
 
 # Shorter than for a run: a user waits for the answer.
 WRONG = "this is cluster"

@@ -8,15 +8,15 @@ from fnmatch import fnmatchcase
 
 from pic.cluster import listing
 from pic.cluster.listing import Transport
-from pic.core.advice import ADVICE
-from pic.core.findings import Finding, failed, passed, run_check, skipped
-from pic.core.model import Plan, Snapshot
-from pic.core.names import HTTP_ROUTE
-from pic.core.notices import Reason
-from pic.core.operator_objects import Organization, Tunnel
-from pic.core.sources import Ending
+from pic.model.names import HTTP_ROUTE
+from pic.model.notices import Reason
+from pic.model.operator_objects import Organization, Tunnel
+from pic.model.plan import Plan, Snapshot
+from pic.model.sources import Ending
 from pic.planning.trail import FullTrail
 from pic.report import groups
+from pic.report.advice import ADVICE
+from pic.report.findings import Finding, failed, passed, run_check, skipped
 from pic.run import planning
 from pic.run.stack_config import StackConfig
 from pic.settings.gateways import GatewayEntry

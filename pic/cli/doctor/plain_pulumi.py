@@ -9,9 +9,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from pic.cli.requirements import NAMES_PIC
-from pic.core.findings import USAGE, Finding, failed, passed
 from pic.core.json_values import Raw
-from pic.run.doctor_context import DoctorContext
+from pic.report.findings import USAGE, Finding, failed, passed
+from pic.targets.base.doctor_context import DoctorContext
 
 NAME, REQUIREMENTS = "plain pulumi", "requirements.txt"
 

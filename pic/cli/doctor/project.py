@@ -5,17 +5,17 @@ from collections.abc import Iterator, Sequence
 
 from pic.cli.doctor import plain_pulumi
 from pic.core import yaml_text
-from pic.core.findings import USAGE, Finding, failed, passed, run_check
 from pic.core.frozen import frozen
 from pic.core.json_values import mapping
-from pic.core.notices import Notice
 from pic.core.yaml_text import YamlError
 from pic.engine import loopback, selection
+from pic.model.notices import Notice
+from pic.report.findings import USAGE, Finding, failed, passed, run_check
 from pic.run import stack_config
-from pic.run.doctor_context import DoctorContext
 from pic.settings import project_file
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import StackFile
+from pic.targets.base.doctor_context import DoctorContext
 
 PROJECT_FILE = "Pulumi.yaml"
 NAME = "project"

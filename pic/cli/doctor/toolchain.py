@@ -6,9 +6,9 @@ from collections.abc import Iterator, Sequence
 from importlib import metadata
 from pathlib import Path
 
-from pic.core.findings import Finding, failed, passed, run_check, skipped
-from pic.engine.installation import PLUGIN_SDK, cached_plugins, home, parse_version
-from pic.run.doctor_context import DoctorContext
+from pic.backend.installation import PLUGIN_SDK, cached_plugins, home, parse_version
+from pic.report.findings import Finding, failed, passed, run_check, skipped
+from pic.targets.base.doctor_context import DoctorContext
 
 # The first with an exit code for a stack that does not exist. Pulumi.yaml demands the same.
 CLI_MINIMUM = (3, 227, 0)

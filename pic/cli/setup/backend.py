@@ -4,9 +4,9 @@ import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
+from pic.backend import history, stores
 from pic.cli.setup.questions import Ask, is_yes
 from pic.core.errors import SettingsError
-from pic.engine.backend import history, stores
 from pic.settings import project_file
 
 IN_FOLDER = "file://state"

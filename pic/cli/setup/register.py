@@ -3,8 +3,8 @@
 from pic.cli.setup.questions import Ask
 from pic.cluster.listing import CORE, StatusError, Transport
 from pic.core.errors import ClusterError
-from pic.core.findings import Finding, failed, passed, skipped
 from pic.core.json_values import mapping, sequence
+from pic.report.findings import Finding, failed, passed, skipped
 from pic.settings.parse import Settings
 
 NAME = "register"

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator, Mapping
 
+from pic.backend import installation
 from pic.cli.setup.questions import Ask, is_yes
-from pic.engine import installation
 
 
 def provide(environment: Mapping[str, str], ask: Ask, *, agreed: bool) -> Iterator[str]:

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from pic.cli import common, deploying
 from pic.core.errors import FailedError
-from pic.core.model import Plan
+from pic.model.plan import Plan
 from pic.settings.parse import TargetName
 
 

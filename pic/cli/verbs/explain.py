@@ -9,18 +9,18 @@ from difflib import get_close_matches
 
 from pic.cli import common, file_flags, file_summary, reporting
 from pic.cluster import status
-from pic.core import pages
 from pic.core.errors import SettingsError
-from pic.core.names import SOURCE_KINDS
-from pic.core.notices import Ref
-from pic.core.sources import Source
-from pic.core.unread import gaps_json, require_read
 from pic.core.visible import visible
-from pic.planning import hosts as host_names
-from pic.planning.explanation import Explainer, Explanation
+from pic.model import hosts as host_names
+from pic.model.names import SOURCE_KINDS
+from pic.model.notices import Ref
+from pic.model.sources import Source
+from pic.model.unread import gaps_json, require_read
+from pic.planning.explain.explanation import Explainer, Explanation
 from pic.report import accounts
 from pic.report import explanation as report
 from pic.report import text as text_report
+from pic.report.advice import pages
 from pic.run import explaining
 from pic.run.explaining import World
 

@@ -12,10 +12,10 @@ from pathlib import Path
 from pic.cli import common, screen
 from pic.core import windows
 from pic.core.errors import ClusterError, SettingsError
-from pic.core.register import Register
 from pic.core.visible import visible
-from pic.planning import past
-from pic.planning.past import Past
+from pic.model.register import Register
+from pic.planning.explain import past
+from pic.planning.explain.past import Past
 from pic.report import history as report
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP
@@ -122,8 +122,8 @@ def past_of(
     """
     windows.refuse("reading the history of a stack")
     # These imports take a tenth of a second, which the other verbs save.
-    from pic.engine.backend import history  # noqa: PLC0415
-    from pic.engine.backend import past as backend  # noqa: PLC0415
+    from pic.backend import history  # noqa: PLC0415
+    from pic.engine import history as backend  # noqa: PLC0415
 
     url = history.backend_url(Path.cwd(), environment)
     reading = backend.read(url, PROJECT, stack.rpartition("/")[2], last)

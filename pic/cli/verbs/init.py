@@ -154,9 +154,9 @@ def _refuse_foreign(file: StackFile, environment: Mapping[str, str]) -> None:
     Raises:
         RefusedError: It has such a part.
     """
-    from pic.engine.backend import history  # noqa: PLC0415 - as in run
+    from pic.backend import history  # noqa: PLC0415 - as in run
+    from pic.backend.command import Command  # noqa: PLC0415
     from pic.engine.engine import Engine  # noqa: PLC0415
-    from pic.engine.pulumi_command import Command  # noqa: PLC0415
 
     root = file.root
     project_file.refuse_foreign(root)

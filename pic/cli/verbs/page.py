@@ -8,11 +8,11 @@ from pic.cli import common, file_flags, file_summary, reporting
 from pic.cli.verbs import history
 from pic.cluster import status
 from pic.core.errors import SettingsError
-from pic.core.unread import require_read
 from pic.core.version import installed_version
-from pic.planning import past
-from pic.planning.explanation import Explanation
-from pic.planning.past import Past
+from pic.model.unread import require_read
+from pic.planning.explain import past
+from pic.planning.explain.explanation import Explanation
+from pic.planning.explain.past import Past
 from pic.report import accounts, exposure, page
 from pic.report.exposure import Exposure
 from pic.run import explaining

@@ -9,18 +9,19 @@ import sys
 from collections.abc import Callable, Mapping
 
 from pic.cli import common, file_flags, file_summary, reporting, screen
-from pic.core.model import Plan, Snapshot
-from pic.core.unread import gaps_json, require_read
-from pic.planning import gaps, serialise
-from pic.planning.foreign import moving
-from pic.planning.foreign.reading import CONTROLLERS
+from pic.model import serialise
+from pic.model.plan import Plan, Snapshot
+from pic.model.unread import gaps_json, require_read
+from pic.planning import gaps
+from pic.planning.sources.foreign import moving
+from pic.planning.sources.foreign.reading import CONTROLLERS
 from pic.planning.trail import FullTrail
 from pic.report import accounts, markdown, move_report
 from pic.report import text as text_report
 from pic.report.text import View
 from pic.run import planning, reading, stack_config
 from pic.run.stack_config import StackConfig
-from pic.snapshot import branch
+from pic.snapshot.files import branch
 
 FORMATS: Mapping[str, Callable[[Plan, View], str]] = {
     "text": lambda plan, view: f"{text_report.render_plan(plan, view)}\n",

@@ -40,7 +40,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         )
     # The other verbs save these imports, which take a tenth of a second.
     from pic.cluster import listing  # noqa: PLC0415
-    from pic.engine import driver, migrating  # noqa: PLC0415
+    from pic.engine import driver  # noqa: PLC0415
+    from pic.engine.operator import migrating  # noqa: PLC0415
     from pic.engine.withholding import withhold  # noqa: PLC0415
     from pic.run.situation import Situation  # noqa: PLC0415
 

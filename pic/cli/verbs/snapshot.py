@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from pic.cli import common
-from pic.core.unread import require_read
+from pic.model.unread import require_read
 from pic.planning import gaps
 from pic.run import reading
 from pic.snapshot import snapshot_file

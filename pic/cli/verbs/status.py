@@ -8,17 +8,17 @@ from functools import partial
 from pic.cli import common, reporting
 from pic.cluster import status
 from pic.cluster.status import StatusReport
-from pic.core import columns, commands
+from pic.core import columns
 from pic.core.errors import FailedError
 from pic.core.frozen import frozen
-from pic.core.held import Held
-from pic.core.notices import Reason
-from pic.core.sources import Ending, Source
-from pic.core.unread import Gap, gaps_json, hosts_unread, require_read
-from pic.planning import guard
-from pic.planning.serialise import Json
+from pic.model.held import Held
+from pic.model.notices import Reason
+from pic.model.serialise import Json
+from pic.model.sources import Ending, Source
+from pic.model.unread import Gap, gaps_json, hosts_unread, require_read
+from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail
-from pic.report import accounts, text
+from pic.report import accounts, commands, text
 from pic.report.review import WITHOUT_LOGIN, Access, held_json
 from pic.report.text import View
 

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
+from pic.backend.state import StackState
 from pic.cli.deploying import STILL_SERVED
-from pic.engine.backend.state import StackState
 from pic.engine.outcome import Outcome
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
 from tests.support.deployed import state_resource, urn, wanted

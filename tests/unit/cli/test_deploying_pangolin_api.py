@@ -10,9 +10,9 @@ from dev.pangolin_api import Fault
 from pic.cli import bind, deploying
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.core.errors import PangolinError
-from pic.core.register import Register
 from pic.engine.outcome import Outcome
 from pic.engine.result import DeployResult
+from pic.model.register import Register
 from pic.run import probing
 from pic.run.probing import Found, Kind
 from pic.settings.stack_file import StackFile

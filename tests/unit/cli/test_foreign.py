@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from pic.engine.backend import state
-from pic.engine.backend.obstacles import Obstacles
+from pic.backend import state
+from pic.backend.obstacles import Obstacles
 from tests.support import states
 from tests.support.api import Api
 from tests.support.deploying import Capture

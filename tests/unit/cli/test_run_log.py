@@ -8,10 +8,10 @@ import pytest
 
 from pic.cli import run_log
 from pic.cli.run_log import LogContext, LogLine
-from pic.core.ingress import Ingress, Owner
-from pic.core.model import RECORD_TYPE, LiveRecord, Plan, Record, Resource
-from pic.core.notices import Notice, Reason, Ref
 from pic.engine.outcome import Failure, Outcome
+from pic.model.ingress import Ingress, Owner
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Record, Resource
 from pic.planning.changes import Changes, Move, Update
 from pic.planning.record_changes import RecordChanges, RecordUpdate
 from tests.support.deployed import CLUSTER, STACK, URN, A, B, C, make_live, urn, wanted

@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
+from pic.backend.state import StackState, StateResource
 from pic.cluster.listing import PANGOLIN
-from pic.core.ingress import Deletion
-from pic.core.model import LiveResource
-from pic.core.register import GoneBy, timestamp
-from pic.engine.backend.state import StackState, StateResource
+from pic.model.ingress import Deletion
+from pic.model.plan import LiveResource
+from pic.model.register import GoneBy, timestamp
 from pic.run import fingerprint
 from pic.settings.parse import Settings
 from tests.support.api import (

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from pic.core.names import STACK_LABEL
+from pic.model.names import STACK_LABEL
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from pic.snapshot import snapshot_file

@@ -9,9 +9,9 @@ from pic.core.json_values import Unquoted
 from pic.settings.parse import Settings
 from pic.snapshot import snapshot_file
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.branch import Branch, propose
-from pic.snapshot.manifests import FileOptions
-from pic.snapshot.substitution import Substitution
+from pic.snapshot.files.branch import Branch, propose
+from pic.snapshot.files.manifests import FileOptions
+from pic.snapshot.files.substitution import Substitution
 from tests.support.fakes import run_pic
 
 Capture = pytest.CaptureFixture[str]

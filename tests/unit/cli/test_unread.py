@@ -8,8 +8,8 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 import pytest
 import urllib3
 
-from pic.pihole.v6_session import Session
 from pic.settings.stack_file import StackFile
+from pic.targets.pihole.client.v6_session import Session
 from tests.support.api import CLUSTER, REMEMBERING, ingress
 from tests.support.fakes import run_pic
 from tests.support.publishing import HOST, publishing

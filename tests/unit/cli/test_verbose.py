@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from pic.core import pages
+from pic.report.advice import pages
 from tests.support.api import Api, fill_cluster, ingress, live_object
 from tests.support.deploying import OLD, Capture, UseEngine
 from tests.support.fakes import FakeEngine, run_pic

@@ -8,8 +8,8 @@ import pytest
 from pic.cluster import events
 from pic.cluster.events import post
 from pic.cluster.listing import StatusError
-from pic.core.ingress import Owner
-from pic.core.notices import Level
+from pic.model.ingress import Owner
+from pic.model.notices import Level
 from pic.report.event_texts import EventText
 
 

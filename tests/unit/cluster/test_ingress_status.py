@@ -3,8 +3,8 @@
 from dataclasses import replace
 
 from pic.cluster.ingress_status import IngressAddress, stale_addresses
-from pic.core.ingress import Ingress, Owner
-from pic.core.model import Plan, Resource, Spec
+from pic.model.ingress import Ingress, Owner
+from pic.model.plan import Plan, Resource, Spec
 from pic.settings.parse import Settings
 
 NAME, IP = "pangolin.example.com", "192.0.2.1"

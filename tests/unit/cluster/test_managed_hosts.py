@@ -4,9 +4,9 @@ import pytest
 
 from pic.cluster import managed_hosts
 from pic.cluster.managed_hosts import HostsAnnotation
-from pic.core.ingress import Ingress, Owner
-from pic.core.model import Plan, Record
-from pic.planning.dns_requests import MANAGED_HOSTS
+from pic.model.ingress import Ingress, Owner
+from pic.model.plan import Plan, Record
+from pic.planning.dns.requests import MANAGED_HOSTS
 from pic.settings.parse import Settings, TargetName
 
 BOTH = Settings(targets=(TargetName.PANGOLIN, TargetName.PIHOLE))

@@ -4,7 +4,7 @@ import pytest
 
 from pic.cluster import readiness
 from pic.cluster.readiness import ReadyState
-from pic.core.model import LiveResource, Spec, Target
+from pic.model.plan import LiveResource, Spec, Target
 
 API = Target("api.prod.svc.cluster.local", 80, "http", "^/api(/|$)", "regex", 110)
 WEB = Target("web.prod.svc.cluster.local", 80, "http")

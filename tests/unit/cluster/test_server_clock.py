@@ -8,7 +8,7 @@ import pytest
 
 from pic.cluster import listing
 from pic.cluster.connection import ServerClock
-from pic.core.register import moment
+from pic.model.register import moment
 from pic.settings.parse import Settings
 from tests.support.api import serving
 

@@ -6,9 +6,9 @@ from pic.cluster import write_backs
 from pic.cluster.ingress_status import IngressAddress
 from pic.cluster.listing import NETWORKING, StatusError
 from pic.cluster.managed_hosts import HostsAnnotation
-from pic.core.ingress import Ingress, Owner
-from pic.core.model import Plan, Record, record_id
-from pic.planning.dns_requests import MANAGED_HOSTS
+from pic.model.ingress import Ingress, Owner
+from pic.model.plan import Plan, Record, record_id
+from pic.planning.dns.requests import MANAGED_HOSTS
 from pic.settings.parse import Settings, TargetName
 
 WEB, API, OLD = (

@@ -11,17 +11,17 @@ from pic.cluster import status
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core import logs
-from pic.core.ingress import Ingress
 from pic.core.logs import LogFormat
-from pic.core.model import Plan
-from pic.core.notices import Notice, Reason, Ref
 from pic.core.visible import blanked, is_visible, visible
-from pic.pihole import lines
+from pic.model.ingress import Ingress
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import Plan
 from pic.planning.changes import Changes
-from pic.planning.guard import Refusal
+from pic.planning.guard.refusals import Refusal
 from pic.report import event_texts, markdown, page, text
 from pic.report.review import StackRef, build
 from pic.settings import readers
+from pic.targets.pihole.client import lines
 
 HIDDEN = {
     "control": "\x1b",

@@ -6,13 +6,13 @@ from pathlib import Path
 
 import pytest
 
+from pic.backend.state import StackState, StateRecord
 from pic.core.errors import PiholeError, RefusedError, SettingsError, TargetError
-from pic.core.model import RECORD_TYPE
-from pic.core.register import RecordEntry, bucket_of
-from pic.core.unread import Unanswered
 from pic.engine import driver
-from pic.engine.backend.state import StackState, StateRecord
 from pic.engine.outcome import Outcome
+from pic.model.plan import RECORD_TYPE
+from pic.model.register import RecordEntry, bucket_of
+from pic.model.unread import Unanswered
 from pic.run.situation import Situation
 from pic.settings.parse import TargetName
 from tests.support import engine as mocks

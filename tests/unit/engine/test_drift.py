@@ -2,12 +2,12 @@
 
 from dataclasses import replace
 
-from pic.core.ingress import Deletion
-from pic.core.model import LiveRecord, LiveResource
-from pic.core.names import STACK_LABEL
+from pic.backend.state import StackState, StateRecord
 from pic.engine import drift
-from pic.engine.backend.state import StackState, StateRecord
 from pic.engine.drift import Drift, DriftedObject, DriftedRecord, Kind
+from pic.model.ingress import Deletion
+from pic.model.names import STACK_LABEL
+from pic.model.plan import LiveRecord, LiveResource
 from pic.planning.changes import FieldChange
 from pic.settings.parse import PiholeApi
 from tests.support.deployed import OURS, A, B, C, make_live, make_situation, make_state, wanted

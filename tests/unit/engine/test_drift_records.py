@@ -1,9 +1,9 @@
 """Tests which DNS records differ from the last deployment."""
 
-from pic.core.model import LiveRecord
+from pic.backend.state import StackState, StateRecord
 from pic.engine import drift
-from pic.engine.backend.state import StackState, StateRecord
 from pic.engine.drift import Drift, DriftedRecord, Kind
+from pic.model.plan import LiveRecord
 
 V4, V6, OTHER = "192.0.2.1", "2001:db8::1", "192.0.2.9"
 

@@ -9,10 +9,10 @@ import pytest
 
 from pic.cluster.events import EVENTS_A_RUN
 from pic.cluster.pinned import Pinned
-from pic.core.model import LiveResource
 from pic.engine import driver, repair
 from pic.engine.outcome import Failure, Outcome
 from pic.engine.result import DeployResult
+from pic.model.plan import LiveResource
 from pic.run import fingerprint
 from pic.settings.parse import Settings
 from tests.support import engine as mocks

@@ -3,8 +3,8 @@
 from dataclasses import replace
 from pathlib import Path
 
+from pic.backend.state import StackState
 from pic.engine import driver, passes
-from pic.engine.backend.state import StackState
 from pic.engine.result import DeployResult
 from tests.support.deployed import A, B, make_state, wanted
 from tests.support.driving import FAILED_OUTCOME, ignore, refusal, situation_to_destroy

@@ -6,23 +6,23 @@ from typing import Any
 
 import pytest
 
+from pic.backend.state import StackState, StateRecord
 from pic.core.errors import PiholeError, RefusedError
-from pic.core.held import Verdict
-from pic.core.ingress import Ingress, Owner
-from pic.core.model import RECORD_TYPE, LiveRecord, Plan, Record, Snapshot
-from pic.core.unread import Unanswered
 from pic.engine import driver, inline, repair
-from pic.engine.backend.state import StackState, StateRecord
 from pic.engine.outcome import Failure, Outcome
 from pic.engine.result import DeployResult
+from pic.model.held import Verdict
+from pic.model.ingress import Ingress, Owner
+from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Record, Snapshot
+from pic.model.unread import Unanswered
 from pic.planning import changes as comparing
-from pic.planning.dns_requests import MANAGED_HOSTS
-from pic.planning.memory import recall
+from pic.planning.dns.requests import MANAGED_HOSTS
+from pic.planning.ownership.memory import recall
 from pic.run import fingerprint
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
-from pic.run.targets import build_plan
 from pic.settings.parse import PiholeApi, Settings, TargetName
+from pic.targets.registry import build_plan
 from tests.support.deployed import CLUSTER, OURS, STACK, A, B
 from tests.support.driving import IdentityTransport, ignore
 from tests.support.fakes import DONE, FakeEngine, outputs_of

@@ -4,11 +4,11 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from pic.core.ingress import Ingress
-from pic.core.model import Plan
-from pic.core.notices import Notice, Reason, Ref
 from pic.engine import driver
 from pic.engine.hooks import Hooks
+from pic.model.ingress import Ingress
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import Plan
 from pic.report import event_texts
 from pic.run.situation import Situation
 from pic.settings.parse import Settings

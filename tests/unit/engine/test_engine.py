@@ -10,10 +10,10 @@ import pytest
 from pulumi.runtime.proto import events_pb2, events_pb2_grpc
 from semver import VersionInfo
 
+from pic.backend.command_result import CommandResult
+from pic.backend.state import StackState
 from pic.cluster.pinned import Pinned
-from pic.core.command_result import CommandResult
 from pic.core.errors import EngineError
-from pic.engine.backend.state import StackState
 from pic.engine.engine import Engine
 from pic.engine.outcome import Failure, Outcome
 from tests.support.deployed import TYPE, A, state_resource, urn, wanted

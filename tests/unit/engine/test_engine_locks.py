@@ -13,9 +13,9 @@ from pathlib import Path
 
 import pytest
 
+from pic.backend import place, processes
 from pic.core import logs, private_folder
 from pic.core.errors import EngineError, InterruptedRunError, LockedError
-from pic.engine.backend import place, processes
 from pic.engine.engine import Engine
 from pic.engine.outcome import Outcome
 from tests.support.deployed import A, urn

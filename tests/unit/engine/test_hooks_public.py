@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from pic.core.ingress import Owner
 from pic.engine.hooks import Hooks, RunContext
-from pic.planning.ownership import Ownership
+from pic.model.ingress import Owner
+from pic.planning.ownership.labels import Ownership
 from tests.support import engine
 from tests.support.hooks import STACK, OneObjectTransport, hook_args
 

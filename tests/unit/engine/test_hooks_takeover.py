@@ -6,8 +6,8 @@ from typing import Any
 import pytest
 
 from pic.cluster.listing import StatusError
-from pic.core.names import STACK_LABEL
 from pic.engine.hooks import Hooks
+from pic.model.names import STACK_LABEL
 from tests.support.hooks import (
     OBJECT_PATH,
     PREDECESSOR_FIELDS,

@@ -3,8 +3,8 @@
 import pytest
 
 from pic.core.errors import FailureClass, PicError, PiholeError, SettingsError, with_class
-from pic.core.model import RECORD_TYPE
 from pic.engine.outcome import Failure, Outcome, counts_as_text
+from pic.model.plan import RECORD_TYPE
 from tests.support.deployed import URN, urn
 from tests.support.events import event_line, failure_event, message_event, step_event
 

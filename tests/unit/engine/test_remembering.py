@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from pic.core.ingress import Owner
-from pic.core.model import HttpConfig, LiveResource, Plan, Record
-from pic.core.names import STACK_ID_LABEL
-from pic.core.register import Bucket, RecordEntry, Register, RegisterStatus, StateMemory, bucket_of
+from pic.backend.state import StateRecord
 from pic.engine import remembering
-from pic.engine.backend.state import StateRecord
-from pic.planning.registering import entry_of_live
+from pic.model.ingress import Owner
+from pic.model.names import STACK_ID_LABEL
+from pic.model.plan import HttpConfig, LiveResource, Plan, Record
+from pic.model.register import Bucket, RecordEntry, Register, RegisterStatus, StateMemory, bucket_of
+from pic.planning.ownership.registering import entry_of_live
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
 from tests.support.deployed import (

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from pic.core.ingress import Owner
-from pic.core.model import LiveResource, Plan, Resource, Snapshot, Spec
-from pic.core.names import STACK_LABEL
-from pic.core.register import Bucket, Register
+from pic.backend.state import StackState
 from pic.engine import repair
-from pic.engine.backend.state import StackState
+from pic.model.ingress import Owner
+from pic.model.names import STACK_LABEL
+from pic.model.plan import LiveResource, Plan, Resource, Snapshot, Spec
+from pic.model.register import Bucket, Register
 from pic.planning.changes import Changes, Move
 from tests.support.deployed import A, B, C, make_live, make_state, urn, wanted
 from tests.support.memories import entry, register

@@ -1,8 +1,8 @@
 """Tests which records need another pass of the engine."""
 
-from pic.core.model import LiveRecord, Plan, Record, Snapshot
+from pic.backend.state import StackState, StateRecord
 from pic.engine import repair
-from pic.engine.backend.state import StackState, StateRecord
+from pic.model.plan import LiveRecord, Plan, Record, Snapshot
 from pic.planning.changes import Changes
 from pic.planning.record_changes import RecordChanges
 from pic.settings.parse import Settings

@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
-from pic.core.model import Resource
+from pic.backend import state as states
 from pic.engine import driver, scope, stack_outputs
-from pic.engine.backend import state as states
 from pic.engine.outcome import Outcome, host_of
+from pic.model.plan import Resource
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
 from tests.support.deployed import CLUSTER, TYPE, URN, A, B, C, make_live, make_situation, wanted

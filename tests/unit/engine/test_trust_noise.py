@@ -4,13 +4,13 @@ from dataclasses import replace
 from pathlib import Path
 
 from pic.cluster.events import EVENTS_A_RUN
-from pic.core.ingress import Owner
-from pic.core.model import LiveRecord, Record
 from pic.engine import driver
 from pic.engine.event_shares import EventShares, event_shares
 from pic.engine.hooks import Hooks, RunContext
 from pic.engine.outcome import Outcome, counts_as_text
 from pic.engine.result import DeployResult
+from pic.model.ingress import Owner
+from pic.model.plan import LiveRecord, Record
 from pic.planning.changes import Changes, Move, Update
 from pic.planning.record_changes import RecordChanges, RecordUpdate
 from tests.support import engine

@@ -3,12 +3,12 @@
 from dataclasses import replace
 from pathlib import Path
 
-from pic.core.ingress import Deletion
-from pic.core.model import LiveResource, Resource
-from pic.core.notices import Notice, Reason, Ref
 from pic.engine import driver, withholding
 from pic.engine.outcome import Failure
-from pic.run.targets.interface import Declaration
+from pic.model.ingress import Deletion
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import LiveResource, Resource
+from pic.targets.base.interface import Declaration
 from tests.support.deployed import A, B, C, make_live, make_situation, make_state, wanted
 from tests.support.driving import ignore
 from tests.support.fakes import DONE, FakeEngine, outputs_of

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from pic.core.errors import ForgeError, SettingsError
-from pic.core.held import Held, Verdict
 from pic.forge import reviews
+from pic.model.held import Held, Verdict
 from tests.support.forge import (
     BOT,
     HUB,

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from pic.core.register import timestamp
 from pic.forge import inert, reviews
+from pic.model.register import timestamp
 from tests.support.forge import HUB, LAB, FakeForge, serving
 
 

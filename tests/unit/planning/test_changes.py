@@ -3,8 +3,9 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
-from pic.core.ingress import Owner
-from pic.core.model import (
+from pic.model.ingress import Owner
+from pic.model.names import NAME_LABEL, NAMESPACE_LABEL, STACK_LABEL, UID_LABEL
+from pic.model.plan import (
     HttpConfig,
     LiveResource,
     Plan,
@@ -14,9 +15,8 @@ from pic.core.model import (
     Target,
     TunnelRef,
 )
-from pic.core.names import NAME_LABEL, NAMESPACE_LABEL, STACK_LABEL, UID_LABEL
 from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening, between
-from pic.planning.ownership import Ownership
+from pic.planning.ownership.labels import Ownership
 from tests.support.memories import forgetful
 
 STACK = "pic.prod"

@@ -2,11 +2,11 @@
 
 from dataclasses import replace
 
-from pic.core.held import Held, Verdict, digest_of_all
-from pic.core.model import Plan, Resource, Snapshot, Spec
-from pic.core.register import Bucket, Register, bucket_of
+from pic.model.held import Held, Verdict, digest_of_all
+from pic.model.plan import Plan, Resource, Snapshot, Spec
+from pic.model.register import Bucket, Register, bucket_of
 from pic.planning.changes import Changes, between
-from pic.planning.memory import NO_REGISTER
+from pic.planning.ownership.memory import NO_REGISTER
 from tests.support.memories import CLUSTER, OURS, STACK_ID, entry, forgetful, register
 
 STACK = "pic.prod"

@@ -1,7 +1,8 @@
 """Tests what a plan adopts and which labels it sets."""
 
-from pic.core.ingress import Ingress, IngressPath, Owner, PathType, Rule, ServiceBackend
-from pic.core.model import (
+from pic.model.ingress import Ingress, IngressPath, Owner, PathType, Rule, ServiceBackend
+from pic.model.names import label_value, labels, object_name
+from pic.model.plan import (
     HttpConfig,
     LiveResource,
     Plan,
@@ -11,10 +12,9 @@ from pic.core.model import (
     Target,
     TunnelRef,
 )
-from pic.core.names import label_value, labels, object_name
-from pic.planning.ownership import Ownership
-from pic.run.targets import build_plan
+from pic.planning.ownership.labels import Ownership
 from pic.settings.parse import Settings, TargetName
+from pic.targets.registry import build_plan
 
 HOST = "app.example.com"
 WEB = Ingress(

@@ -10,17 +10,18 @@ import re2
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pic.core import names
-from pic.core.ingress import PathType
-from pic.core.model import Plan
-from pic.core.operator_objects import Schema
-from pic.planning import hosts, paths, serialise
-from pic.planning.ownership import Ownership
-from pic.run.targets import build_plan
+from pic.model import hosts, names, serialise
+from pic.model.ingress import PathType
+from pic.model.operator_objects import Schema
+from pic.model.plan import Plan
+from pic.planning.ownership.labels import Ownership
+from pic.planning.sources import paths
 from pic.settings.parse import Settings
-from pic.snapshot import assemble, overlay
+from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.files import overlay
 from pic.snapshot.pangolin import SCHEMA_TARGETS
+from pic.targets.registry import build_plan
 from tests.support.strategies import (
     BAD_HOSTS,
     FEW,

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from dev.gateway_api.objects import gateway, route
-from pic.core.notices import Reason
-from pic.planning.annotations import HOLDS, PREFIX
+from pic.model.notices import Reason
+from pic.planning.sources.annotations import HOLDS, PREFIX
 from pic.run import planning
 from pic.snapshot import assemble, projection
 from pic.snapshot.assemble import RawSnapshot

@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 
 from pic.core.errors import RefusedError
-from pic.core.model import LiveRecord, Plan, Record, Snapshot
-from pic.planning import guard
+from pic.model.plan import LiveRecord, Plan, Record, Snapshot
 from pic.planning.changes import Changes, between
-from pic.planning.ownership import Ownership
+from pic.planning.guard import refusals as guard
+from pic.planning.ownership.labels import Ownership
 from pic.planning.record_changes import RecordChanges, RecordUpdate
 from pic.settings.parse import Settings
 from tests.support.memories import forgetful

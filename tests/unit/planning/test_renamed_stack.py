@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from pic.core.names import STACK_LABEL
-from pic.core.notices import Reason
+from pic.model.names import STACK_LABEL
+from pic.model.notices import Reason
 from tests.support.memories import entry, register
 from tests.support.tenants import STACK, cluster, ingress, live, plan
 

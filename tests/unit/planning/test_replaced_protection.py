@@ -2,8 +2,8 @@
 
 import pytest
 
-from pic.planning import annotations
-from pic.planning.annotations import PREFIX
+from pic.planning.sources import annotations
+from pic.planning.sources.annotations import PREFIX
 from pic.settings.parse import ForeignProtection
 from tests.support.api import ingress
 from tests.support.publishing import HOST, publishing

@@ -4,15 +4,17 @@ from dataclasses import replace
 
 import pytest
 
-from pic.core.ingress import Deletion, Ingress, Owner, Rule
-from pic.core.model import HttpConfig, LiveResource, Plan, Record, Resource, Snapshot, Spec
-from pic.core.names import STACK_LABEL
-from pic.core.notices import Notice, Reason, Ref
-from pic.planning import deletions, dns_records, dns_requests
+from pic.model.ingress import Deletion, Ingress, Owner, Rule
+from pic.model.names import STACK_LABEL
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import HttpConfig, LiveResource, Plan, Record, Resource, Snapshot, Spec
 from pic.planning.changes import Changes, Waiting, Weakening, between
-from pic.planning.inventory import Inventory
+from pic.planning.dns import records as dns_records
+from pic.planning.dns import requests as dns_requests
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership import Ownership
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.labels import Ownership
+from pic.planning.sources import deletions
 from pic.settings.parse import Settings, TargetName
 from tests.support.memories import forgetful
 

@@ -8,12 +8,12 @@ from datetime import timedelta
 
 import pytest
 
-from pic.core.held import Verdict
-from pic.core.ingress import Deletion
-from pic.core.model import TunnelRef
-from pic.core.names import SEED_LABELS, STACK_LABEL
-from pic.core.notices import Notice, Reason, Ref
-from pic.core.register import GoneBy, HostEntry
+from pic.model.held import Verdict
+from pic.model.ingress import Deletion
+from pic.model.names import SEED_LABELS, STACK_LABEL
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import TunnelRef
+from pic.model.register import GoneBy, HostEntry
 from pic.settings.parse import Tenants
 from tests.support.memories import NOW, OURS, entry, register
 from tests.support.tenants import (

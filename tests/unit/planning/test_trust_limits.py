@@ -5,10 +5,10 @@ The numbers are those of the attacks that the guard has to withstand (docs/promi
 
 from dataclasses import replace
 
-from pic.core.held import Verdict
-from pic.core.model import LiveRecord
-from pic.core.notices import Reason
-from pic.core.register import GoneBy, RecordEntry, bucket_of
+from pic.model.held import Verdict
+from pic.model.notices import Reason
+from pic.model.plan import LiveRecord
+from pic.model.register import GoneBy, RecordEntry, bucket_of
 from pic.settings.parse import Settings, Tenants
 from tests.support.memories import entry, register
 from tests.support.tenants import (

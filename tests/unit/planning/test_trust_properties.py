@@ -8,13 +8,13 @@ from hypothesis import settings as running
 from hypothesis import strategies as st
 from hypothesis.strategies import DrawFn, SearchStrategy
 
-from pic.core.ingress import Ingress
-from pic.core.model import LiveResource, Plan, Resource, Snapshot
-from pic.core.names import STACK_ID_LABEL
-from pic.core.register import GoneBy, HostEntry
+from pic.model.ingress import Ingress
+from pic.model.names import STACK_ID_LABEL
+from pic.model.plan import LiveResource, Plan, Resource, Snapshot
+from pic.model.register import GoneBy, HostEntry
 from pic.planning.changes import between
-from pic.planning.memory import recall
-from pic.planning.ownership import USABLE
+from pic.planning.ownership.labels import USABLE
+from pic.planning.ownership.memory import recall
 from pic.settings.parse import Settings
 from tests.support.examples import SCALE
 from tests.support.memories import OURS, entry

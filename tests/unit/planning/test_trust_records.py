@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from pic.core.ingress import Ingress, Rule
-from pic.core.model import LiveRecord, Snapshot
-from pic.core.notices import Reason
-from pic.core.register import RecordEntry, Register, RegisterStatus, StateMemory
-from pic.planning.dns_requests import MANAGED_HOSTS, REGISTER, TARGET_IP
-from pic.planning.ownership import Ownership
+from pic.model.ingress import Ingress, Rule
+from pic.model.notices import Reason
+from pic.model.plan import LiveRecord, Snapshot
+from pic.model.register import RecordEntry, Register, RegisterStatus, StateMemory
+from pic.planning.dns.requests import MANAGED_HOSTS, REGISTER, TARGET_IP
+from pic.planning.ownership.labels import Ownership
 from pic.run import planning
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import PiholeApi, Settings, TargetName

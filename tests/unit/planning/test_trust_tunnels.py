@@ -2,10 +2,10 @@
 
 from dataclasses import replace
 
-from pic.core.model import Plan, TunnelRef
-from pic.core.notices import Reason
-from pic.core.operator_objects import Tunnel
-from pic.core.register import HostEntry
+from pic.model.notices import Reason
+from pic.model.operator_objects import Tunnel
+from pic.model.plan import Plan, TunnelRef
+from pic.model.register import HostEntry
 from tests.support.memories import entry
 from tests.support.tenants import cluster, ingress, plan
 

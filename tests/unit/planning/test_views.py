@@ -2,7 +2,7 @@
 
 from itertools import product
 
-from pic.core.model import HttpConfig, Spec, Target
+from pic.model.plan import HttpConfig, Spec, Target
 from pic.planning import views
 
 ROOT = Target("web", 80, "http")

@@ -2,9 +2,9 @@
 
 import pytest
 
-from pic.core.model import Plan, Record
-from pic.core.notices import Ref
-from pic.core.sources import Ending, HostFate, Source
+from pic.model.notices import Ref
+from pic.model.plan import Plan, Record
+from pic.model.sources import Ending, HostFate, Source
 from pic.planning.changes import Changes
 from pic.planning.record_changes import RecordChanges
 from pic.report import accounts

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from pic.planning import annotations
+from pic.planning.sources import annotations
 from pic.report.admission import Action, policies
 from pic.settings.parse import Settings, TargetName
 

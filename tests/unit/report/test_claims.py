@@ -4,11 +4,11 @@ import pytest
 
 from pic.cli.verbs.status import _Shown
 from pic.cluster.status import StatusReport
-from pic.core.access import Access, rule
-from pic.core.model import HttpConfig, Plan, Resource, Spec
-from pic.core.notices import Notice, Reason, Ref
+from pic.model.access import Access, rule
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import HttpConfig, Plan, Resource, Spec
 from pic.planning.changes import Changes
-from pic.planning.handover import Offer
+from pic.planning.hosts.handover import Offer
 from pic.report import markdown, review, text
 
 STACK = review.StackRef("pic", "prod")

@@ -2,8 +2,8 @@
 
 from collections.abc import Sequence
 
-from pic.core.ingress import Ingress, Owner
-from pic.core.notices import Notice, Reason, Ref
+from pic.model.ingress import Ingress, Owner
+from pic.model.notices import Notice, Reason, Ref
 from pic.report import event_texts
 from pic.report.event_texts import WARNINGS_A_RUN, EventText
 

@@ -5,13 +5,13 @@ from dataclasses import replace
 
 import pytest
 
-from pic.core.ingress import Ingress
-from pic.core.model import LiveRecord, LiveResource, Snapshot
-from pic.core.notices import Notice, Reason, Ref
-from pic.core.register import HostEntry
-from pic.core.unread import Unreadable
-from pic.planning.dns_requests import REGISTER
-from pic.planning.past import Deployment, Happening, Past, What
+from pic.model.ingress import Ingress
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import LiveRecord, LiveResource, Snapshot
+from pic.model.register import HostEntry
+from pic.model.unread import Unreadable
+from pic.planning.dns.requests import REGISTER
+from pic.planning.explain.past import Deployment, Happening, Past, What
 from pic.report import exposure
 from pic.report.exposure import Exposure, HostRow, State
 from pic.run import explaining

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from pic.core.held import Held, Verdict, digest_of_all
-from pic.core.model import LiveRecord, Plan, Record
+from pic.model.held import Held, Verdict, digest_of_all
+from pic.model.plan import LiveRecord, Plan, Record
 from pic.planning.changes import Changes
 from pic.planning.record_changes import RecordChanges
 from pic.report import markdown, page, text

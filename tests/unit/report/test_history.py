@@ -3,9 +3,9 @@
 import csv
 import io
 
-from pic.core.register import Register
+from pic.model.register import Register
 from pic.planning.changes import FieldChange
-from pic.planning.past import REGISTER, Deployment, Happening, Past, What, tell
+from pic.planning.explain.past import REGISTER, Deployment, Happening, Past, What, tell
 from pic.report import history
 
 TIME = "2026-01-01T00:00:00Z"

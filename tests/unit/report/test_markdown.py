@@ -10,11 +10,11 @@ from hypothesis import strategies as st
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
-from pic.core.model import LiveResource, Plan, Resource, Spec
-from pic.core.notices import Notice, Reason, Ref
 from pic.core.visible import visible
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import LiveResource, Plan, Resource, Spec
 from pic.planning.changes import Changes, FieldChange, Update
-from pic.planning.guard import Refusal
+from pic.planning.guard.refusals import Refusal
 from pic.report import markdown
 from pic.report.review import Review, StackRef, build
 

@@ -1,8 +1,8 @@
 """Tests what a move from another controller changes for each Ingress, and how it is printed."""
 
-from pic.core.ingress import Ingress, IngressPath, PathType, Rule
-from pic.planning.foreign import moving
-from pic.planning.foreign.moving import Moves
+from pic.model.ingress import Ingress, IngressPath, PathType, Rule
+from pic.planning.sources.foreign import moving
+from pic.planning.sources.foreign.moving import Moves
 from pic.report import move_report
 
 NGINX = "nginx.ingress.kubernetes.io/"

@@ -6,12 +6,12 @@ from dataclasses import replace
 
 import pytest
 
-from pic.core.held import Held, Verdict
-from pic.core.model import HttpConfig, LiveRecord, LiveResource, Plan, Record, Resource, Spec
-from pic.core.notices import Notice, Reason, Ref
-from pic.core.outside import OutsideChange, OutsideExposure
+from pic.model.held import Held, Verdict
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.outside import OutsideChange, OutsideExposure
+from pic.model.plan import HttpConfig, LiveRecord, LiveResource, Plan, Record, Resource, Spec
 from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening
-from pic.planning.guard import Refusal
+from pic.planning.guard.refusals import Refusal
 from pic.planning.record_changes import RecordChanges, RecordUpdate
 from pic.report import groups, markdown, page
 from pic.report import review as reviews

@@ -7,12 +7,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pic.core.model import LiveResource, Plan
-from pic.core.notices import Notice, Reason, Ref
 from pic.core.visible import visible
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import LiveResource, Plan
 from pic.planning.changes import Changes
-from pic.planning.guard import Refusal
-from pic.planning.past import Happening, Past, What
+from pic.planning.explain.past import Happening, Past, What
+from pic.planning.guard.refusals import Refusal
 from pic.report import page
 from pic.report.exposure import Exposure, HostRow, State
 from pic.report.review import StackRef, build

@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from pic.core.access import Access as Parts
-from pic.core.access import rule
-from pic.core.model import HttpConfig, LiveResource, Plan, Resource, Spec, Target
-from pic.core.notices import Notice, Reason, Ref
+from pic.model.access import Access as Parts
+from pic.model.access import rule
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Spec, Target
+from pic.model.serialise import Json
 from pic.planning.changes import Changes, Move, Update, Weakening
-from pic.planning.guard import Refusal
-from pic.planning.serialise import Json
+from pic.planning.guard.refusals import Refusal
 from pic.report import markdown as markdown_report
 from pic.report import review
 from pic.report import text as text_report

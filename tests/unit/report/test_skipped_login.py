@@ -2,8 +2,8 @@
 
 import pytest
 
-from pic.core.access import Access, rule
-from pic.core.model import HttpConfig, Spec
+from pic.model.access import Access, rule
+from pic.model.plan import HttpConfig, Spec
 from pic.report.review import access
 
 

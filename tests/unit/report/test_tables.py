@@ -2,10 +2,10 @@
 
 from dataclasses import replace
 
-from pic.core.access import Access
-from pic.core.ingress import Owner
-from pic.core.model import LiveResource, Plan, Record, Resource, Spec, Target, TunnelRef
-from pic.core.notices import Notice, Reason, Ref
+from pic.model.access import Access
+from pic.model.ingress import Owner
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import LiveResource, Plan, Record, Resource, Spec, Target, TunnelRef
 from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening
 from pic.report import review, summary, tables
 from pic.report.review import Loss, Review, StackRef, build, hide_notices

@@ -4,8 +4,8 @@ import json
 import re
 from dataclasses import replace
 
-from pic.core.ingress import Owner
-from pic.core.model import LiveRecord, Plan, Record
+from pic.model.ingress import Owner
+from pic.model.plan import LiveRecord, Plan, Record
 from pic.planning.changes import Changes
 from pic.planning.record_changes import RecordChanges, RecordUpdate
 from pic.report import markdown, page, review, summary, tables

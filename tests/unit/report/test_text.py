@@ -2,11 +2,11 @@
 
 from dataclasses import replace
 
-from pic.core.ingress import Owner
-from pic.core.model import HttpConfig, LiveResource, Plan, Record, Resource, Spec, Target, TunnelRef
-from pic.core.notices import Notice, Reason, Ref
+from pic.model.ingress import Owner
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import HttpConfig, LiveResource, Plan, Record, Resource, Spec, Target, TunnelRef
 from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening
-from pic.planning.guard import Refusal
+from pic.planning.guard.refusals import Refusal
 from pic.report import markdown, page
 from pic.report import text as text_report
 from pic.report.review import StackRef, build

@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from pic.core.ingress import Ingress, Owner
-from pic.core.model import Plan, Record
-from pic.core.notices import Notice, Reason, Ref
+from pic.model.ingress import Ingress, Owner
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import Plan, Record
 from pic.planning.changes import Changes, Weakening
 from pic.planning.record_changes import RecordChanges
 from pic.report import event_texts, markdown, review

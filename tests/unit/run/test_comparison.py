@@ -2,13 +2,13 @@
 
 from pathlib import Path
 
-from pic.core.notices import Reason
-from pic.planning.ownership import Ownership
+from pic.model.notices import Reason
+from pic.planning.ownership.labels import Ownership
 from pic.run import comparison
 from pic.run.comparison import Comparison
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
-from pic.snapshot.branch import Branch
+from pic.snapshot.files.branch import Branch
 from tests.support.api import (
     CLUSTER,
     REGISTER_NAMESPACE,

@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from pic.core.ingress import Owner
-from pic.core.model import LiveResource, Plan, Record
+from pic.model.ingress import Owner
+from pic.model.plan import LiveResource, Plan, Record
 from pic.run import fingerprint
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from tests.support.deployed import CLUSTER, A, make_situation, wanted

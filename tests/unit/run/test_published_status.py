@@ -8,7 +8,7 @@ import pytest
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import operator_line
 from pic.core.errors import TargetError
-from pic.core.model import Snapshot
+from pic.model.plan import Snapshot
 from pic.report import explanation
 from pic.run import explaining, published_status
 from tests.support.api import ingress

@@ -8,8 +8,8 @@ import pytest
 from dev.pihole.server import PiHole
 from pic.cluster.listing import NETWORKING
 from pic.core.errors import FailureClass
-from pic.core.model import LiveRecord
-from pic.core.names import derived_uid
+from pic.model.names import derived_uid
+from pic.model.plan import LiveRecord
 from pic.run import reading
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from pic.snapshot.assemble import RawSnapshot

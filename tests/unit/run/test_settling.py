@@ -9,8 +9,8 @@ from pic.cluster import wait
 from pic.cluster.listing import StatusError
 from pic.cluster.wait import Clock
 from pic.core.errors import ClusterError
-from pic.core.ingress import Deletion
-from pic.core.model import LiveResource
+from pic.model.ingress import Deletion
+from pic.model.plan import LiveResource
 from pic.run import settling
 from pic.run.situation import Situation
 from pic.settings.parse import ResourceSchema, Settings

@@ -8,9 +8,9 @@ import pytest
 from dev.pihole.server import PiHole
 from pic.cluster import listing
 from pic.core.errors import FailureClass
-from pic.core.model import LiveRecord
-from pic.core.notices import Notice, Reason, Ref
-from pic.planning.ownership import Ownership
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import LiveRecord
+from pic.planning.ownership.labels import Ownership
 from pic.planning.record_changes import RecordChanges
 from pic.run import situation as situations
 from pic.run.stack_config import StackConfig

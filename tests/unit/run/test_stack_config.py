@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from pic.core.errors import SettingsError
-from pic.core.notices import Reason
-from pic.planning.ownership import Ownership
+from pic.model.notices import Reason
+from pic.planning.ownership.labels import Ownership
 from pic.run import stack_config
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings

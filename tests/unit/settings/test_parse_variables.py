@@ -6,7 +6,7 @@ from datetime import timedelta
 import pytest
 
 from pic.core.errors import SettingsError
-from pic.core.notices import Notice, Reason, Ref
+from pic.model.notices import Notice, Reason, Ref
 from pic.settings.parse import (
     LogLevel,
     Settings,

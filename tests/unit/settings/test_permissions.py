@@ -3,9 +3,9 @@
 from collections.abc import Sequence
 
 from pic.cluster import listing
-from pic.run.targets import permissions_for_up
 from pic.settings.parse import ResourceSchema, Settings, TargetName
 from pic.settings.permissions import Permission, watch_permissions
+from pic.targets.registry import permissions_for_up
 
 
 def shown(settings: Settings) -> list[str]:

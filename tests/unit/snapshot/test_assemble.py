@@ -1,10 +1,10 @@
 """Tests how a snapshot is built from raw objects."""
 
-from pic.core.ingress import Deletion, Ingress, Namespace, Service
 from pic.core.json_values import Raw
-from pic.core.model import LiveResource, Snapshot
-from pic.core.names import STACK_LABEL, derived_uid
-from pic.core.unread import Unreadable
+from pic.model.ingress import Deletion, Ingress, Namespace, Service
+from pic.model.names import STACK_LABEL, derived_uid
+from pic.model.plan import LiveResource, Snapshot
+from pic.model.unread import Unreadable
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.pangolin import SCHEMA_TARGET, SCHEMA_TARGETS

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from pic.core.errors import ManifestError
-from pic.core.files import FilesRead
-from pic.snapshot import manifests
-from pic.snapshot.manifests import Document, FileOptions
+from pic.model.files import FilesRead
+from pic.snapshot.files import manifests
+from pic.snapshot.files.manifests import Document, FileOptions
 
 NOTHING = io.StringIO()
 WEB = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\n"

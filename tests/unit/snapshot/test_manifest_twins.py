@@ -5,7 +5,7 @@ import io
 import pytest
 
 from pic.core.errors import ManifestError
-from pic.snapshot import manifests
+from pic.snapshot.files import manifests
 
 WEB = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\n"
 

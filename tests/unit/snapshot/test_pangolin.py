@@ -6,10 +6,10 @@ import pytest
 import yaml
 
 from pic.core.errors import ClusterError
-from pic.core.ingress import Owner
 from pic.core.json_values import Raw
-from pic.core.model import HttpConfig, LiveResource, Spec, Target, TunnelRef
-from pic.core.operator_objects import Schema
+from pic.model.ingress import Owner
+from pic.model.operator_objects import Schema
+from pic.model.plan import HttpConfig, LiveResource, Spec, Target, TunnelRef
 from pic.snapshot import pangolin
 
 CRDS = Path(__file__).parents[3] / "dev" / "crds"

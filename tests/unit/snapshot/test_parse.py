@@ -4,7 +4,8 @@ from collections.abc import Callable
 
 import pytest
 
-from pic.core.ingress import (
+from pic.core.json_values import MalformedError, Raw, RepeatedKeys, Unquoted
+from pic.model.ingress import (
     Deletion,
     Ingress,
     IngressClass,
@@ -18,9 +19,8 @@ from pic.core.ingress import (
     ServicePort,
     Slips,
 )
-from pic.core.json_values import MalformedError, Raw, RepeatedKeys, Unquoted
-from pic.core.names import derived_uid
-from pic.core.operator_objects import Organization, Tunnel
+from pic.model.names import derived_uid
+from pic.model.operator_objects import Organization, Tunnel
 from pic.snapshot import parse
 
 NAMED = {"metadata": {"name": "web", "namespace": "prod"}}

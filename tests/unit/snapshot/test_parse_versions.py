@@ -2,8 +2,8 @@
 
 import pytest
 
-from pic.core.ingress import ServiceBackend
 from pic.core.json_values import MalformedError
+from pic.model.ingress import ServiceBackend
 from pic.snapshot import parse
 
 NAMED = {"metadata": {"name": "web", "namespace": "prod"}}

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from pic.core.errors import ManifestError, PangolinError
-from pic.core.published import (
+from pic.model.published import (
     BaseDomain,
     Members,
     PublicResource,
@@ -19,7 +19,7 @@ from pic.core.published import (
     Site,
     User,
 )
-from pic.core.unread import Silent
+from pic.model.unread import Silent
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import pangolin, snapshot_file
 from pic.snapshot.assemble import RawSnapshot

@@ -7,9 +7,9 @@ from dataclasses import replace
 import pytest
 
 from pic.core.json_values import Raw
-from pic.core.names import BUCKET_LABEL, STACK_LABEL, object_name
-from pic.core.published import BaseDomain, Known, Site
-from pic.core.register import (
+from pic.model.names import BUCKET_LABEL, STACK_LABEL, object_name
+from pic.model.published import BaseDomain, Known, Site
+from pic.model.register import (
     ORGANISATION,
     Bucket,
     GoneBy,

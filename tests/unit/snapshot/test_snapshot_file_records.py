@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from pic.core import names
 from pic.core.errors import ManifestError, PiholeError
-from pic.core.model import LiveRecord, Maker
-from pic.core.register import bucket_of
-from pic.core.unread import Unanswered
+from pic.model import names
+from pic.model.plan import LiveRecord, Maker
+from pic.model.register import bucket_of
+from pic.model.unread import Unanswered
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import assemble, snapshot_file

@@ -10,17 +10,17 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pic.core.model import Plan
-from pic.core.notices import Reason
-from pic.core.operator_objects import Schema
+from pic.model.notices import Reason
+from pic.model.operator_objects import Schema
+from pic.model.plan import Plan
 from pic.planning import changes
-from pic.planning.memory import recall
-from pic.planning.ownership import Ownership
+from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import recall
 from pic.report import text as text_report
-from pic.run.targets import build_plan
 from pic.settings.parse import Settings, parse
 from pic.snapshot import assemble, snapshot_file
 from pic.snapshot.assemble import RawSnapshot
+from pic.targets.registry import build_plan
 from tests.support.scenarios import SCENARIOS, load, raw_snapshot
 from tests.support.strategies import (
     FEW,

@@ -11,13 +11,14 @@ import pytest
 
 from pic.core.errors import ManifestError
 from pic.core.json_values import Raw
-from pic.core.names import STACK_LABEL
-from pic.core.operator_objects import Schema
+from pic.model.names import STACK_LABEL
+from pic.model.operator_objects import Schema
 from pic.settings.parse import Settings
-from pic.snapshot import assemble, manifests
+from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.branch import Branch, offline_snapshot, propose
-from pic.snapshot.manifests import FileOptions
+from pic.snapshot.files import manifests
+from pic.snapshot.files.branch import Branch, offline_snapshot, propose
+from pic.snapshot.files.manifests import FileOptions
 from tests.support.manifests import ingress_manifest, write_manifests
 
 WEB = """

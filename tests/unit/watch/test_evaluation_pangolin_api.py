@@ -11,7 +11,7 @@ from pic.cluster import listing
 from pic.cluster.listing import PANGOLIN
 from pic.core.errors import ClusterError
 from pic.run import fingerprint
-from pic.run.targets.interface import ReadTimeouts
+from pic.targets.base.interface import ReadTimeouts
 from pic.watch.evaluation import Evaluator
 from pic.watch.store import Store
 from tests.support.api import SHORT_TIMEOUTS, ingress

@@ -10,11 +10,11 @@ import pytest
 from dev.pihole import PiHole
 from pic.cluster import listing
 from pic.cluster.listing import NETWORKING
-from pic.core.held import Verdict
-from pic.pihole.lock import hold_lock
-from pic.planning.ownership import Ownership
+from pic.model.held import Verdict
+from pic.planning.ownership.labels import Ownership
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import PiholeApi, Settings, TargetName
+from pic.targets.pihole.client.lock import hold_lock
 from pic.watch.evaluation import Evaluator
 from pic.watch.store import Store
 from tests.support.api import CLUSTER, SHORT_TIMEOUTS, Api, fill_cluster, ingress, serving

@@ -5,9 +5,9 @@ from datetime import timedelta
 
 import pytest
 
-from pic.core.held import Held, Verdict
-from pic.core.model import Family, Plan, Record, Resource, Spec
-from pic.core.notices import Notice, Reason, Ref
+from pic.model.held import Held, Verdict
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import Family, Plan, Record, Resource, Spec
 from pic.watch.health import Health
 from pic.watch.metrics import Histogram, MetricValues
 from pic.watch.probes import MaxAges

@@ -6,9 +6,9 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from pic.cluster.listing import StatusError
-from pic.core import names
 from pic.core.clock import boot_clock
 from pic.core.errors import ClusterError
+from pic.model import names
 from pic.watch.leader import Leader, LeaseTimes, lease_name
 from tests.support.leases import (
     NO_ANSWER,

@@ -6,11 +6,11 @@ from dataclasses import dataclass, field
 import pytest
 
 from pic.cluster.listing import Listing, StatusError
-from pic.core import held as holding
 from pic.core.errors import ClusterError
-from pic.core.held import Held
-from pic.core.model import Plan
-from pic.core.notices import Notice
+from pic.model import held as holding
+from pic.model.held import Held
+from pic.model.notices import Notice
+from pic.model.plan import Plan
 from pic.settings import kinds
 from pic.watch.evaluation import Evaluation, Evaluator
 from pic.watch.health import Health

@@ -2,7 +2,7 @@
 
 import sys
 
-from pic.planning import hosts
+from pic.model import hosts
 from pic.watch import memory
 
 

@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
+from pic.backend import place, processes
 from pic.cli.doctor import backend
 from pic.cli.doctor.project import Stack
 from pic.core import private_folder
-from pic.core.findings import Finding, failed, passed, skipped
-from pic.engine.backend import place, processes
+from pic.report.findings import Finding, failed, passed, skipped
 from pic.settings.stack_file import StackFile
 from tests.support.doctor_contexts import HOST, FakeCheckout
 from tests.support.processes import ended_process_id

@@ -6,12 +6,13 @@ from typing import Any
 
 import pytest
 
-from pic.cli.doctor import cluster, contents, operator
+from pic.cli.doctor import cluster, contents
 from pic.cli.doctor.project import Stack
 from pic.cluster.listing import CRD, IDENTITY, PANGOLIN, Timeouts
 from pic.cluster.review_access import REVIEWS_PATH
-from pic.core.findings import Finding, failed, passed, skipped
+from pic.report.findings import Finding, failed, passed, skipped
 from pic.settings.parse import ResourceSchema, Settings, TargetName
+from pic.targets.operator import doctor as operator
 from tests.support.api import CLUSTER, Answer, Api, serving
 from tests.support.doctor_contexts import FakeCheckout
 

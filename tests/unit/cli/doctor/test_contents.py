@@ -10,9 +10,9 @@ from dev.gateway_api.objects import gateway
 from pic.cli.doctor import contents
 from pic.cluster import listing
 from pic.cluster.listing import NETWORKING, PANGOLIN, Timeouts, Transport
-from pic.core.advice import ADVICE
-from pic.core.findings import Finding, failed, passed, skipped
-from pic.core.notices import Reason
+from pic.model.notices import Reason
+from pic.report.advice import ADVICE
+from pic.report.findings import Finding, failed, passed, skipped
 from pic.run import stack_config
 from pic.settings.parse import Settings, TargetName, parse
 from tests.support.api import GATEWAY_API, Api, fill_cluster, ingress, serving, tunnel

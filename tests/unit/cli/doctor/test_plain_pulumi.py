@@ -7,7 +7,7 @@ import pytest
 
 from pic.cli.doctor import plain_pulumi
 from pic.core.origin import DISTRIBUTION
-from pic.run.doctor_context import DoctorContext
+from pic.targets.base.doctor_context import DoctorContext
 from tests.support.pulumi_machine import script
 
 PROJECT = {"runtime": {"name": "python", "options": {"virtualenv": ".venv"}}}

@@ -6,7 +6,7 @@ import pytest
 
 from pic.cli.doctor import project
 from pic.cli.doctor.project import Stack
-from pic.core.findings import Finding, failed, passed
+from pic.report.findings import Finding, failed, passed
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from tests.support.doctor_contexts import FakeCheckout

@@ -7,7 +7,7 @@ import pytest
 
 from pic.cli.doctor import backend
 from pic.cli.doctor.project import Stack
-from pic.core.findings import Finding, failed, passed, skipped
+from pic.report.findings import Finding, failed, passed, skipped
 from tests.support.doctor_contexts import FakeCheckout
 from tests.support.states import DEFAULT, NAMESPACE, OF_PIC, Entry, export, stack
 

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
+from pic.backend.command_result import CommandResult
 from pic.cli.doctor import toolchain
-from pic.core.command_result import CommandResult
 from pic.core.errors import EngineError
-from pic.core.findings import Finding, failed, passed, skipped
+from pic.report.findings import Finding, failed, passed, skipped
 from tests.support.doctor_contexts import FakeCheckout
 
 WANTED = metadata.version("pulumi-kubernetes")

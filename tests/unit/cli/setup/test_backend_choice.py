@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
+from pic.backend import history
 from pic.cli.setup import backend
 from pic.core.errors import SettingsError
-from pic.engine.backend import history
 from pic.settings import project_file
 
 

@@ -7,9 +7,9 @@ from urllib.error import URLError
 
 import pytest
 
+from pic.backend.command import Command
 from pic.cli.setup import tools
 from pic.core.errors import EngineError
-from pic.engine.pulumi_command import Command
 from tests.support.pulumi_machine import script
 
 INSTALLER = f"""#!/bin/sh

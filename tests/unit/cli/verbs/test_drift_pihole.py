@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from dev.pihole.server import PiHole
-from pic.engine.backend.state import StackState, StateRecord
+from pic.backend.state import StackState, StateRecord
 from pic.settings.stack_file import StackFile
 from tests.support.deploying import Capture, UseEngine
 from tests.support.fakes import FakeEngine, run_pic

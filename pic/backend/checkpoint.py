@@ -1,0 +1,67 @@
+"""Reads the state of a stack straight from its backend, without a start of the CLI.
+
+The meaning stays Pulumi's. Whatever is not the plain case gives None, and the CLI is asked: a
+service, a compressed or newer format, a missing file, or a backend that pic does not reach.
+"""
+
+import json
+import re
+from collections.abc import Mapping
+
+from pic.backend import stores
+from pic.backend.state import STACK_TYPE
+from pic.core.errors import EngineError
+from pic.core.json_values import Raw, mapping
+from pic.settings.stack_file import PROJECT
+
+_KNOWN = re.compile(rb'\{\s*"version":\s*[34],')
+_RESOURCES = re.compile(r'"resources":\s*\[\s*')
+# The stack is the first resource, so its outputs are within so many bytes: with few hosts, and
+# with tens of thousands.
+_HEADS = 2**16, 2**20, 2**22, 2**24
+# Without one of these, the CLI may have credentials that pic would look for in vain, for seconds.
+_S3_CREDENTIALS = ("AWS_ACCESS_KEY_ID", "AWS_WEB_IDENTITY_TOKEN_FILE")
+
+
+def read(url: str, stack: str, environment: Mapping[str, str]) -> bytes | None:
+    """Return the file with the state of a stack in a backend; None to ask the CLI."""
+    if url.startswith("s3:") and not any(map(environment.get, _S3_CREDENTIALS)):
+        return None
+    # A folder or a bucket has no other organization, which the CLI says best.
+    if "/" in stack and not stack.startswith("organization/"):
+        return None
+    folder, name = f"stacks/{PROJECT}", f"{stack.rpartition('/')[2]}.json"
+    try:
+        with stores.open_store(url, environment) as store:
+            is_plain = {f"{name}.gz", f"{name}.zst"}.isdisjoint(store.names(folder))
+            content = store.read(folder, name) if is_plain else None
+    except EngineError:
+        return None
+    return content if content and _KNOWN.match(content) else None
+
+
+def export(content: bytes) -> Raw | None:
+    """Return what `pulumi stack export` makes of such a file; None to ask the CLI."""
+    try:
+        return {"deployment": json.loads(content)["checkpoint"]["latest"]}
+    except (ValueError, LookupError, TypeError):
+        return None
+
+
+def outputs(content: bytes) -> Raw | None:
+    """Return the outputs in such a file, without decoding its hosts; None to ask the CLI."""
+    if not content[-8:].rstrip().endswith(b"}"):
+        return None
+    found = (_outputs_in(content[:size].decode(errors="replace")) for size in _HEADS)
+    return next((it for it in found if it is not None), None)
+
+
+def _outputs_in(head: str) -> Raw | None:
+    start = _RESOURCES.search(head)
+    if start is None:
+        return None
+    try:
+        first = mapping(json.JSONDecoder().raw_decode(head, start.end())[0], "resource")
+        return mapping(first.get("outputs"), "outputs") if first.get("type") == STACK_TYPE else None
+    except ValueError:
+        return None

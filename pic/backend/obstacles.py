@@ -1,0 +1,198 @@
+"""Finds what keeps pic from running the engine on a state: parts of others, and damage. No I/O.
+
+The verbs of pic give the engine pic's program in place of the project's `__main__.py`. So the
+engine would delete whatever else that file has declared, and drop its outputs.
+"""
+
+import re
+from collections.abc import Collection, Iterator, Sequence
+
+from pic.core.errors import EngineError, RefusedError
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw, mapping, text
+from pic.model import names
+from pic.model.names import BUCKET_TYPE, bucket_name
+from pic.model.plan import API_VERSION, KIND, OBJECT, PUBLIC_TYPE, RECORD_TYPE
+
+STACK_TYPE = "pulumi:pulumi:Stack"
+# What any release has exported. A name must stay here when pic no longer writes it.
+OUTPUTS = frozenset(
+    {
+        "deepRead",
+        "deployed",
+        "digest",
+        "hosts",
+        "means",
+        "register",
+        "resources",
+        "targetedSince",
+        "told",
+    }
+)
+MOST_NAMED = 20
+_OBJECT_TYPE = f"kubernetes:{API_VERSION}:{KIND}"
+_PROVIDER = "pulumi:providers:"
+# How the URN of each provider of pic ends, and an input that pic always gives it.
+_PROVIDERS = {
+    f"::{_PROVIDER}kubernetes::cluster": "clusterIdentifier",
+    f"::{_PROVIDER}pangolin::pangolin": "org",
+    f"::{_PROVIDER}pihole::pihole": "clusterId",
+}
+_BUCKET = f"::{BUCKET_TYPE}::{bucket_name('(?:[0-9a-f]|org)')}"
+_BOOKKEEPING = "|".join([f'::{STACK_TYPE}::[^"]*', _BUCKET, *_PROVIDERS])
+_HOSTS = "|".join(f'::{re.escape(it)}::[^"]*' for it in (_OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE))
+_OTHER_URN = f'"urn":\\s*"urn:pulumi:[^:]*::[^:]*(?=::)(?!(?:{_BOOKKEEPING}|{_HOSTS})")'.encode()
+# The CLI follows the first with a report for its makers, and a stack trace.
+_DAMAGED, _UNREADABLE = "snapshot integrity", "failed to load checkpoint"
+# What the decoders of a plain and of a compressed file say.
+_NOT_WHOLE = re.compile(r"json|\bEOF\b|invalid (character|header|input)|gzip:", re.IGNORECASE)
+KEY_VARIABLES = "PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE"
+
+
+@frozen
+class Obstacles:
+    """What a state has that pic must not run the engine on.
+
+    Attributes:
+        resources: The URNs of the resources that pic does not declare.
+        outputs: The names of the outputs that pic does not export.
+        damage: Why the engine refuses the state; empty if pic sees no reason.
+    """
+
+    resources: tuple[str, ...] = ()
+    outputs: tuple[str, ...] = ()
+    damage: str = ""
+
+    @property
+    def foreign(self) -> tuple[str, ...]:
+        """What pic does not declare, in words."""
+        resources = (" ".join(urn.split("::", 3)[2:]) for urn in self.resources)
+        return (*resources, *(f"output {name}" for name in self.outputs))
+
+    def refuse(self, stack: str) -> None:
+        """Refuse a stack with any obstacle.
+
+        Raises:
+            RefusedError: The state has what pic does not declare.
+            EngineError: It is damaged.
+        """
+        if foreign := self.foreign:
+            more = [f"and {len(foreign) - MOST_NAMED} more"] if foreign[MOST_NAMED:] else []
+            listed = "".join(f"\n  {it}" for it in (*foreign[:MOST_NAMED], *more))
+            raise RefusedError(
+                f"The state of stack {stack} has what pic does not declare:{listed}\npic runs its"
+                " own program in place of __main__.py, so the engine would delete that. Nothing"
+                f" was changed. Deploy such a stack with pulumi up --stack {stack}, or move what"
+                " is yours to another project (docs/operating.md)."
+            )
+        if self.damage:
+            raise EngineError(": ".join(damaged(stack, self.damage)))
+
+
+def of(entries: Sequence[Raw]) -> Obstacles:
+    """Return the obstacles among the resources of a state."""
+    stack = next((it for it in entries if it.get("type") == STACK_TYPE), {})
+    return Obstacles(
+        tuple(sorted(set(_foreign(entries)))),
+        tuple(sorted(mapping(stack.get("outputs"), "outputs").keys() - OUTPUTS)),
+        next(_damage(entries), ""),
+    )
+
+
+def is_plain(content: bytes, outputs: Raw) -> bool:
+    """Say whether the file of a state has only names of pic, without decoding its hosts."""
+    return outputs.keys() <= OUTPUTS and not re.search(_OTHER_URN, content)
+
+
+def is_bookkeeping(urn: str) -> bool:
+    """Say whether a URN is that of the stack, of a provider of pic, or of the register."""
+    return bool(re.search(f"(?:{_BOOKKEEPING})$", urn))
+
+
+def damaged(stack: str, cause: str) -> tuple[str, str]:
+    """Return what is wrong with a state that the engine can repair, and the remedy."""
+    return (
+        f"the state of stack {stack} is damaged ({cause})",
+        f"run pulumi state repair --stack {stack} --yes, which changes nothing that is live, and"
+        " then run pic again",
+    )
+
+
+def renamed(stack: str, label: str) -> tuple[str, str]:
+    """Return what is wrong with a stack whose state has an earlier stack label, and the remedy."""
+    earlier = label.partition(".")[2]
+    return (
+        f"stack {stack} was renamed from {earlier}, and its hosts still bear that name",
+        f"run pulumi config set --stack {stack} pic:adoptFrom {earlier}, and then deploy again"
+        " (docs/moving-a-stack.md)",
+    )
+
+
+def diagnosis(stack: str, complaint: str) -> tuple[str, str] | None:
+    """Return what is wrong and the remedy, if the CLI complains about a state or its key."""
+    stack = stack.rpartition("/")[2]
+    if "incorrect passphrase" in complaint:
+        return (
+            "the passphrase is wrong: it is not the one of this stack",
+            f"set {KEY_VARIABLES} to the passphrase that the stack was made with. If nobody has it"
+            " any more, remove the line encryptionsalt from the stack file, and deploy with a new"
+            " one (docs/backends.md)",
+        )
+    if _DAMAGED in complaint:
+        return damaged(stack, "it fails the integrity check of Pulumi")
+    if _UNREADABLE in complaint and _NOT_WHOLE.search(complaint):
+        return (
+            f"the state of stack {stack} is damaged (its file is not whole)",
+            f"move .pulumi/stacks/pic/{stack}.json out of the backend, and run pic up, which finds"
+            " what is live again (docs/lost-state.md)",
+        )
+    return None
+
+
+def _foreign(entries: Sequence[Raw]) -> Iterator[str]:
+    providers = set(filter(None, map(_own_provider, entries)))
+    for entry in entries:
+        urn, kind = text(entry.get("urn")), text(entry.get("type"))
+        if kind.startswith(_PROVIDER):
+            # The engine makes a default provider by itself. What uses one is foreign anyway.
+            if urn not in providers and not re.search(r"::default(_\d.*)?$", urn):
+                yield urn
+        elif kind != STACK_TYPE and not _is_declared(entry, providers):
+            yield urn
+
+
+def _own_provider(entry: Raw) -> str:
+    """Return the URN of a provider of pic; empty for anything else."""
+    urn, inputs = text(entry.get("urn")), mapping(entry.get("inputs"), "inputs")
+    return urn if any(urn.endswith(end) and it in inputs for end, it in _PROVIDERS.items()) else ""
+
+
+def _is_declared(entry: Raw, providers: Collection[str]) -> bool:
+    """Say whether pic declared a resource. The type proves nothing: any program may use it."""
+    urn, kind = text(entry.get("urn")), entry.get("type")
+    if kind not in (_OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE) and not is_bookkeeping(urn):
+        return False
+    provider = _provider_of(entry)
+    return not provider or (provider in providers and (is_bookkeeping(urn) or _is_marked(entry)))
+
+
+def _is_marked(entry: Raw) -> bool:
+    """Say whether a host or a record has the hooks of pic, or else the form that pic gives it."""
+    inputs = mapping(entry.get("inputs"), "inputs")
+    labels = mapping(mapping(inputs.get("metadata"), "metadata").get("labels"), "labels")
+    return (
+        "pic:" in str(entry.get("resourceHooks")) or names.STACK_LABEL in labels or OBJECT in inputs
+    )
+
+
+def _provider_of(entry: Raw) -> str:
+    # A reference ends with the id of the provider.
+    return text(entry.get("provider")).rpartition("::")[0]
+
+
+def _damage(entries: Sequence[Raw]) -> Iterator[str]:
+    """Yield what a failed destroy leaves: resources whose parent is gone."""
+    urns = {"", *(text(entry.get("urn")) for entry in entries)}
+    for entry in entries:
+        if text(entry.get("parent")) not in urns:
+            yield f"it lacks the parent of {text(entry.get('urn')).rpartition('::')[2]}"

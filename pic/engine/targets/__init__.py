@@ -1,1 +1,0 @@
-"""Registers the declarations of the targets with the engine."""

@@ -1,0 +1,1 @@
+"""Defines the values that all layers work with. No I/O."""

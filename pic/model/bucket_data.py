@@ -1,0 +1,134 @@
+"""Writes the data of the ConfigMap of one bucket of the register, and measures it. No I/O.
+
+Each host has a key, whose value is a map in JSON, so that `kubectl get configmap -o yaml` shows one
+readable line for each host. A key that is no host name, `_bucket`, holds what is about the bucket
+itself. In a large bucket it also holds the long lists of all hosts, compressed together, since
+hosts share many of their rules.
+"""
+
+import base64
+import json
+import zlib
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+
+from pic.core.json_values import MalformedError, Raw, mapping, text
+from pic.model import access, names
+from pic.model.register import Bucket, HostEntry, RecordEntry
+
+HEAD = "_bucket"
+MOST_BYTES = 2**20  # of the data of a ConfigMap
+_MOST_READABLE = MOST_BYTES // 2
+MOST_UNPACKED = 64 * 2**20
+_PACKED = "packed"
+
+
+def data(bucket: Bucket, entries: Iterable[HostEntry | RecordEntry]) -> dict[str, str]:
+    """Return the data of a bucket with these entries."""
+    entries = sorted(entries, key=lambda it: it.host)
+    readable = _data(_head(bucket), entries)
+    if size(readable) <= _MOST_READABLE:
+        return readable
+    # Roles and users stay readable: a run looks for them to decide what it asks Pangolin for.
+    lists = {
+        it.host: access.as_json(access.Access(emails=it.access.emails, rules=it.access.rules))
+        for it in entries
+        if isinstance(it, HostEntry) and (it.access.emails or it.access.rules)
+    }
+    whole = encoded(lists).encode()
+    if not lists or len(whole) > MOST_UNPACKED:
+        return readable
+    short = (
+        replace(it, access=replace(it.access, emails=None, rules=None))
+        if isinstance(it, HostEntry) and it.host in lists
+        else it
+        for it in entries
+    )
+    packed = base64.b64encode(zlib.compress(whole)).decode()
+    return _data({**_head(bucket), _PACKED: packed}, short)
+
+
+def unpacked(head: Raw) -> Raw:
+    """Return the parts of each host's access that the head of a bucket holds, by host.
+
+    Raises:
+        ValueError: They are damaged.
+    """
+    if _PACKED not in head:
+        return {}
+    stream = zlib.decompressobj()
+    try:
+        whole = stream.decompress(base64.b64decode(text(head[_PACKED])), MOST_UNPACKED + 1)
+    except zlib.error as error:
+        raise MalformedError("the packed lists are damaged") from error
+    if not stream.eof:
+        raise MalformedError("the packed lists are incomplete, or too long")
+    return mapping(json.loads(whole), _PACKED)
+
+
+def size(content: Mapping[str, str]) -> int:
+    """Return the bytes of data, which is ASCII; unlike the API server, it counts the keys too."""
+    return sum(len(key) + len(value) for key, value in content.items())
+
+
+def _data(head: Raw, entries: Iterable[HostEntry | RecordEntry]) -> dict[str, str]:
+    values: dict[str, dict[str, object]] = {}
+    for entry in entries:
+        value = values.setdefault(entry.host, {})
+        if isinstance(entry, HostEntry):
+            value.update(_host_value(entry))
+        else:
+            value[entry.record.rpartition("/")[2]] = _record_value(entry)
+    return {HEAD: encoded(head), **{host: encoded(value) for host, value in values.items()}}
+
+
+def usual_name(namespace: str, source: str, host: str) -> str:
+    """Return the name of an object that its entry need not spell out."""
+    return names.object_name(namespace, source.partition("/")[2], host)
+
+
+def _head(bucket: Bucket) -> dict[str, object]:
+    return _present(
+        stack=bucket.stack_id, cluster=bucket.cluster_id, serial=bucket.serial, pihole=bucket.pihole
+    )
+
+
+def _host_value(entry: HostEntry) -> dict[str, object]:
+    usual = usual_name(entry.namespace, entry.source, entry.host)
+    return _present(
+        namespace=entry.namespace,
+        name="" if entry.name == usual else entry.name,
+        source=entry.source,
+        tunnel=entry.tunnel,
+        login=entry.sso,
+        block=entry.block_access,
+        form=entry.form,
+        tenants=" ".join(entry.tenants),
+        movedFrom=entry.moved_from,
+        access=access.as_json(entry.access),
+        since=entry.since,
+        serial=entry.serial,
+        gone=entry.gone,
+        goneBy=entry.gone_by,
+    )
+
+
+def _record_value(entry: RecordEntry) -> dict[str, object]:
+    return _present(
+        ip=entry.ip,
+        namespace=entry.namespace,
+        source=entry.source,
+        since=entry.since,
+        serial=entry.serial,
+        gone=entry.gone,
+        goneBy=entry.gone_by,
+    )
+
+
+def _present(**fields: object) -> dict[str, object]:
+    return {name: value for name, value in fields.items() if value}
+
+
+def encoded(value: Mapping[str, object]) -> str:
+    """Return a value of the data."""
+    return json.dumps(value, separators=(",", ":"))

@@ -1,0 +1,306 @@
+"""Defines Ingresses, and the classes and Services that they name. No I/O.
+
+`pic.model.plan` has the other values. Everything here is as the cluster or a manifest file has it:
+hosts and paths are not normalised, and a backend may not exist.
+"""
+
+from collections.abc import Mapping
+from dataclasses import field
+from enum import StrEnum
+from typing import TYPE_CHECKING
+
+from pic.core.frozen import frozen
+from pic.model import names
+from pic.model.access import Rewrite
+from pic.model.notices import Ref
+
+if TYPE_CHECKING:
+    from pic.model.gateway import HttpRoute
+
+# Kubernetes first deletes every object that names an object with this finalizer as its owner.
+FOREGROUND = "foregroundDeletion"
+# The name of an object that stands for those that pic may not list, also in a snapshot file. No
+# object of Kubernetes has such a name, so it counts as unreadable.
+UNLISTED = "*"
+
+
+@frozen
+class Deletion:
+    """A deletion that Kubernetes has begun: the object goes once its finalizers are removed.
+
+    Attributes:
+        since: `metadata.deletionTimestamp` in RFC 3339 and UTC; empty if it cannot be read.
+        finalizers: What the deletion waits for; empty while Kubernetes deletes the namespace.
+    """
+
+    since: str = ""
+    finalizers: tuple[str, ...] = ()
+
+
+@frozen
+class Owner:
+    """An Ingress, an HTTPRoute or a Gateway that a resource or a record comes from.
+
+    A resource is in the namespace of its owners. A record may have owners in several namespaces.
+    """
+
+    namespace: str
+    name: str
+    uid: str
+    kind: str = names.INGRESS
+
+    @classmethod
+    def of_labels(cls, namespace: str, labels: Mapping[str, str]) -> tuple["Owner", ...]:
+        """Return the owner that the labels of an object name, if they name one."""
+        name, uid = labels.get(names.NAME_LABEL), labels.get(names.UID_LABEL, "")
+        kind = labels.get(names.KIND_LABEL, names.INGRESS)
+        return (cls(namespace, name, uid, kind),) if name else ()
+
+    def labels(self, stack: str, stack_id: str) -> dict[str, str]:
+        """Return the labels of an object of a stack that it controls."""
+        labels = names.labels(stack, self.namespace, self.name, self.uid, stack_id)
+        return labels if self.kind == names.INGRESS else {**labels, names.KIND_LABEL: self.kind}
+
+    @property
+    def about(self) -> Ref:
+        """Its name, as a notice has it."""
+        return Ref(self.kind, self.namespace, self.name)
+
+    @property
+    def entry(self) -> str:
+        """Its name, as the register has it."""
+        return f"{self.kind}/{self.name}"
+
+
+@frozen
+class ServiceBackend:
+    """A backend that is a Service, as an Ingress names it.
+
+    Attributes:
+        service: The name of the Service.
+        port: A port number or a port name; None if the Ingress has neither or both.
+        namespace: That of the Service; empty for that of the Ingress.
+    """
+
+    service: str
+    port: int | str | None
+    namespace: str = ""
+
+
+@frozen
+class ResourceBackend:
+    """A backend that is not a Service, which pic cannot expose; `description` is `kind/name`."""
+
+    description: str
+
+
+Backend = ServiceBackend | ResourceBackend
+
+
+class PathType(StrEnum):
+    """The path types of networking.k8s.io/v1.
+
+    See https://kubernetes.io/docs/concepts/services-networking/ingress/#path-types.
+    """
+
+    EXACT = "Exact"
+    PREFIX = "Prefix"
+    IMPLEMENTATION_SPECIFIC = "ImplementationSpecific"
+
+
+@frozen
+class IngressPath:
+    """One path of a rule, as the Ingress has it.
+
+    Attributes:
+        path: Not normalised yet; empty if absent.
+        backend: None if absent, which the API server refuses but a manifest file may have.
+        where: Its place in the Ingress, such as `spec.rules[0].http.paths[1]`.
+        others: More backends, which get equal shares of the requests. Only a route has them.
+        rewrite: What a filter of a route makes of the path.
+    """
+
+    path: str
+    kind: PathType
+    backend: Backend | None
+    where: str = field(default="", compare=False)
+    others: tuple[Backend, ...] = ()
+    rewrite: Rewrite | None = None
+
+
+@frozen
+class Rule:
+    """One rule of an Ingress.
+
+    Attributes:
+        host: Not normalised yet; empty for a rule about all hosts.
+        paths: Empty for a rule without `http`, which leads to the default backend.
+    """
+
+    host: str
+    paths: tuple[IngressPath, ...] = ()
+
+
+@frozen
+class Slips:
+    """What is wrong with the way in which a file writes the annotations of an Ingress.
+
+    Attributes:
+        not_text: The keys whose value YAML does not read as text, in the order of the file.
+        repeated: The keys that occur more than once; `annotations` if the whole map does.
+        stray: Protecting keys of ours outside of its annotations and labels, each with its place.
+    """
+
+    not_text: tuple[str, ...] = ()
+    repeated: tuple[str, ...] = ()
+    stray: tuple[str, ...] = ()
+
+
+@frozen
+class Ingress:
+    """A source of hosts: an Ingress of any class, or an HTTPRoute in the same form (ADR 31).
+
+    Attributes:
+        uid: Derived from namespace and name for an Ingress that only a manifest file has.
+        created: The creation time in RFC 3339 and UTC; empty if unknown.
+        class_name: `spec.ingressClassName`; empty if absent.
+        annotations: A value is None if a manifest file has a null.
+        addresses: The names and addresses in `status.loadBalancer`. They decide nothing.
+        going: The deletion of the Ingress or of its namespace; None if neither is being deleted.
+        slips: What is wrong with its annotations in a file; nothing for a live Ingress.
+        origin: The file and the line that it comes from; empty for a live Ingress. It decides
+            nothing, so it does not make two Ingresses differ.
+        route: What only an HTTPRoute has. Its rules have only its hostnames.
+        gateway: The Gateway that owns its hosts in its place, with `target: gateway`.
+        misplaced: Protecting annotations of ours on its Services, class, namespace or ListenerSets,
+            each as `KEY on OBJECT`.
+        policies: The policies that protect a route or a Gateway, each with the section that it
+            names.
+    """
+
+    namespace: str
+    name: str
+    uid: str
+    created: str = ""
+    class_name: str = ""
+    labels: Mapping[str, str] = field(default_factory=dict)
+    annotations: Mapping[str, str | None] = field(default_factory=dict)
+    rules: tuple[Rule, ...] = ()
+    default_backend: Backend | None = None
+    addresses: tuple[str, ...] = ()
+    going: Deletion | None = None
+    slips: Slips = Slips()
+    origin: str = field(default="", compare=False)
+    kind: str = names.INGRESS
+    route: "HttpRoute | None" = None
+    gateway: Owner | None = None
+    misplaced: tuple[str, ...] = ()
+    policies: tuple[tuple[str, str], ...] = ()
+
+    @property
+    def about(self) -> Ref:
+        """Its name, as a notice has it."""
+        return Ref(self.kind, self.namespace, self.name)
+
+    @property
+    def owner(self) -> Owner:
+        """The owner of what pic makes for it."""
+        return self.gateway or Owner(self.namespace, self.name, self.uid, self.kind)
+
+    @property
+    def home(self) -> str:
+        """The namespace of what pic makes for it."""
+        return self.gateway.namespace if self.gateway else self.namespace
+
+    @property
+    def hosts(self) -> tuple[str, ...]:
+        """The hosts of its rules as written, each of them once."""
+        return tuple(dict.fromkeys(rule.host for rule in self.rules if rule.host))
+
+    @property
+    def key(self) -> tuple[str, str]:
+        """Namespace and name; that of a route has its kind."""
+        return names.source_key(self.kind, self.namespace, self.name)
+
+    @property
+    def foreground(self) -> bool:
+        """Whether it is being deleted in the foreground.
+
+        Then the garbage collector has deleted its resources or will do so, and Kubernetes waits for
+        that.
+        """
+        return self.going is not None and FOREGROUND in self.going.finalizers
+
+    @property
+    def age(self) -> tuple[bool, str, str, bool, str]:
+        """Sort key: the oldest first, those without a creation time last; then by key."""
+        # Kubernetes stores whole seconds, and one `kubectl apply` creates several objects in one.
+        # So the key has to decide between equal times.
+        return not self.created, self.created, self.namespace, bool(self.route), self.name
+
+    @property
+    def precedence(self) -> str:
+        """Why it comes first among others, as messages say it: by age, or in files by its name."""
+        return f"the oldest {self.kind}" if self.created else f"the first {self.kind} by name"
+
+
+@frozen
+class IngressClass:
+    """An IngressClass; `default` is whether it is marked as the default class of the cluster."""
+
+    name: str
+    default: bool
+
+
+@frozen
+class ServicePort:
+    """A port of a Service.
+
+    Attributes:
+        target: `targetPort`, a number or a name; None if absent, which means the port itself.
+        app_protocol: `appProtocol`, such as `https`; empty if absent.
+        protocol: TCP, UDP or SCTP.
+    """
+
+    name: str
+    port: int
+    target: int | str | None = None
+    app_protocol: str = ""
+    protocol: str = "TCP"
+
+
+@frozen
+class Service:
+    """A Service, as far as a backend depends on it.
+
+    Attributes:
+        headless: It has no cluster IP, so its name resolves to its pods.
+        external: Its type is ExternalName.
+        external_name: The DNS name of such a Service; empty for the other types.
+        gateway: The Gateway that its label names; empty for none.
+        addresses: Its cluster IP and those of its load balancer, by which a Gateway names it.
+    """
+
+    namespace: str
+    name: str
+    ports: tuple[ServicePort, ...] = ()
+    headless: bool = False
+    external: bool = False
+    external_name: str = ""
+    gateway: str = ""
+    addresses: tuple[str, ...] = ()
+
+
+@frozen
+class Namespace:
+    """A namespace of the cluster.
+
+    Attributes:
+        exists: False for a namespace of `pic:namespaces` that the cluster does not have.
+        going: Its deletion; None if it is not being deleted.
+    """
+
+    name: str
+    exists: bool = True
+    going: Deletion | None = None
+    labels: Mapping[str, str] = field(default_factory=dict)

@@ -1,0 +1,225 @@
+"""Defines what a Pangolin organisation has, as planning needs it. No I/O.
+
+`pic.targets.pangolin_api.client` reads it over the Integration API, and
+`pic.targets.pangolin_api.live` makes live resources of it.
+"""
+
+from collections.abc import Mapping
+from dataclasses import field
+
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw
+from pic.model.access import NO_ACCESS, Access, Health
+
+
+@frozen
+class Site:
+    """A site: the tunnel of `pic:defaultTunnel`, the classes and the annotations.
+
+    Attributes:
+        online: Whether it is connected; always true for a kind that does not report it.
+        checks: Whether it can check the health of targets, as only the kind newt can.
+    """
+
+    id: int
+    nice_id: str
+    name: str
+    online: bool = True
+    checks: bool = True
+
+
+@frozen
+class Role:
+    """A role of the organisation.
+
+    Attributes:
+        admin: Whether it is the one of administrators, who have access to everything.
+    """
+
+    id: int
+    name: str
+    admin: bool = False
+
+
+@frozen
+class User:
+    """A user of the organisation."""
+
+    id: str
+    email: str
+    username: str = ""
+
+
+@frozen
+class Members:
+    """Who can be named to pass a login.
+
+    Attributes:
+        unread: Why Pangolin did not list its `roles` or its `users`, by that word.
+    """
+
+    roles: tuple[Role, ...] = ()
+    users: tuple[User, ...] = ()
+    unread: Mapping[str, str] = field(default_factory=dict)
+
+
+@frozen
+class BaseDomain:
+    """A base domain of the organisation.
+
+    Attributes:
+        exact: Whether it covers only itself, and no host below it.
+    """
+
+    id: str
+    base: str
+    verified: bool = True
+    exact: bool = False
+
+
+@frozen
+class PublicTarget:
+    """What the list says of a target.
+
+    Attributes:
+        site: The id of its site.
+        health: `healthy`, `unhealthy` or `unknown`.
+    """
+
+    ip: str
+    port: int
+    site: int
+    enabled: bool = True
+    health: str = "unknown"
+
+
+@frozen
+class PublicResource:
+    """What the list says of a resource; neither its block nor its paths are in it.
+
+    Attributes:
+        nice_id: Marks ours: `pic.targets.pangolin_api.client.naming` makes it.
+        host: Its public host in small letters.
+        sso: The login that the proxy uses; None if the list does not say it.
+        whitelist: The same for the list of emails.
+        domain_id: The id of its base domain; empty if that does not exist any more.
+        locks: Whether it has a password, a PIN or header authentication.
+        ssl: Whether it is served over HTTPS.
+        http: Whether it carries HTTP, and not SSH or the like.
+    """
+
+    id: int
+    nice_id: str
+    name: str
+    host: str
+    enabled: bool = True
+    sso: bool | None = True
+    targets: tuple[PublicTarget, ...] = ()
+    whitelist: bool | None = False
+    domain_id: str = ""
+    locks: bool = False
+    ssl: bool = True
+    http: bool = True
+
+
+@frozen
+class DetailedTarget:
+    """A target that was read on its own; everything from `path` on is as in a plan."""
+
+    ip: str
+    port: int
+    site: int
+    method: str = "http"
+    enabled: bool = True
+    path: str | None = None
+    match: str | None = None
+    priority: int | None = None
+    rewrite: str | None = None
+    rewrite_type: str | None = None
+    health: Health | None = None
+
+
+@frozen
+class Detail:
+    """What only a reading of the one resource shows.
+
+    Attributes:
+        domain_id: The id of its base domain.
+        block: Whether Pangolin blocks all access; None, like `sso`, if it does not say.
+        access: The parts of access as code that were read.
+        seen: What the provider needs of it, as `pic.targets.pangolin_api.provider.seen` writes it.
+        policy: The id of the shared policy that decides who passes; 0 for none.
+        hides_users: Whether more users may pass than `access` has.
+        role_ids: The roles of `access` by their ids, like `user_ids`: a name may not say which.
+    """
+
+    enabled: bool
+    sso: bool | None
+    block: bool | None
+    domain_id: str
+    targets: tuple[DetailedTarget, ...] = ()
+    access: Access = NO_ACCESS
+    seen: Raw = field(default_factory=dict, compare=False, repr=False)
+    policy: int = 0
+    hides_users: bool = False
+    role_ids: frozenset[int] = frozenset()
+    user_ids: frozenset[str] = frozenset()
+
+
+@frozen
+class Published:
+    """What one organisation has.
+
+    Attributes:
+        url: The Integration API that was asked, for messages.
+        resources: All that have a host, ours or not.
+        details: What was read of single resources, by their id.
+        members: Who can be named; None if no Ingress names anyone, so that it was not read.
+        word: What this Pangolin calls a resource in paths.
+        remembered: Whether sites and base domains are those that pic remembers.
+        due: Whether it is time to read all of ours on their own.
+        time: When the first of `details` was read, in whole seconds since the epoch.
+        unread: Why pic does not know who passes at a resource that it has asked about, by its id.
+    """
+
+    url: str = ""
+    org: str = ""
+    sites: tuple[Site, ...] = ()
+    domains: tuple[BaseDomain, ...] = ()
+    resources: tuple[PublicResource, ...] = ()
+    details: Mapping[int, Detail] = field(default_factory=dict)
+    members: Members | None = None
+    word: str = ""
+    remembered: bool = field(default=False, compare=False)
+    due: bool = False
+    time: int = field(default=0, compare=False)
+    unread: Mapping[int, str] = field(default_factory=dict)
+
+    def site_named(self, text: str) -> tuple[Site, ...]:
+        """Return the sites with a niceId, or else with a name: one, none, or an ambiguity."""
+        by_id = tuple(site for site in self.sites if site.nice_id == text)
+        return by_id or tuple(site for site in self.sites if site.name == text)
+
+    def domain_named(self, base: str) -> BaseDomain | None:
+        """Return the verified base domain with a name, or None."""
+        return next((it for it in self.domains if it.verified and it.base == base), None)
+
+
+@frozen
+class Known:
+    """What pic remembers of an organisation, so that it need not ask for everything in each run.
+
+    Attributes:
+        url: The Integration API, as in `Published`, like `org`, `word`, `sites` and `domains`.
+        stack_id: `pic:stackId` of the stack that remembers it.
+        read: When pic last read all of its resources on their own, in RFC 3339.
+        sites: All as online, because that changes at any time.
+    """
+
+    url: str
+    org: str
+    stack_id: str
+    word: str
+    read: str
+    sites: tuple[Site, ...] = ()
+    domains: tuple[BaseDomain, ...] = ()

@@ -1,0 +1,321 @@
+"""Explains what became of one host: the whole way from its Ingresses to the guard.
+
+It reads the trail of the plan and decides nothing itself.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import chain
+
+from pic.core.frozen import frozen
+from pic.model.held import Held
+from pic.model.notices import Notice, Ref
+from pic.model.plan import LiveResource, Plan, Resource, Snapshot, TunnelRef
+from pic.model.register import HostEntry
+from pic.model.sources import Ending, HostFate, Source, Stop
+from pic.planning.changes import Changes
+from pic.planning.explain.lookup import NO_CHANGE, UNREAD, Change, Key, Lookup, RecordFact
+from pic.planning.hosts.backends import BY_SETTING
+from pic.planning.hosts.base_domains import Basis
+from pic.planning.hosts.claims import Claim
+from pic.planning.hosts.rules import ResolvedTunnel
+from pic.planning.notice_log import Problem
+from pic.planning.sources import annotations, selection
+from pic.planning.sources.selection import Selected
+from pic.planning.trail import FullTrail
+from pic.settings.parse import Settings
+
+_DEFAULTS = Settings()
+DEFAULT, LIVE = "default", "live object"
+
+
+@frozen
+class Fact:
+    """One value that planning used, and where it came from."""
+
+    name: str
+    value: str
+    origin: str
+
+
+@frozen
+class PathFact:
+    """One path of a host.
+
+    Attributes:
+        backend: Where it leads; empty if it leads nowhere.
+        problem: Why it leads nowhere; empty if it does not.
+    """
+
+    written: str
+    ingress: Ref
+    backend: str = ""
+    scheme_origin: str = ""
+    problem: str = ""
+
+
+@frozen
+class Claimant:
+    """An Ingress that has a rule for a host, and what became of that."""
+
+    source: Source
+    rule: str
+    facts: tuple[Fact, ...]
+    fate: HostFate
+
+
+@frozen
+class Explanation:
+    """Everything that decided about a host.
+
+    Attributes:
+        ending: What became of the host; None if no Ingress asks for it.
+        stop: The first rule that stopped it; empty if it is exposed.
+        claimants: The Ingresses with a rule for it, the one that has it first.
+        resource: What the plan has for it; None for nothing.
+        live: Our live object; None without one.
+        change: What a deployment does to the object.
+        entry: What the register remembers of it; None for nothing.
+        judged: Whether a guard judged the plan; none judges a plan from files alone.
+        records: Its DNS records.
+        failure: Why its last change failed; empty if it did not.
+        observed: Whether pic has looked at a cluster, and not only at files.
+    """
+
+    host: str
+    ending: Ending | None
+    stop: Stop
+    claimants: tuple[Claimant, ...] = ()
+    facts: tuple[Fact, ...] = ()
+    paths: tuple[PathFact, ...] = ()
+    resource: Resource | None = None
+    held: tuple[Held, ...] = ()
+    live: LiveResource | None = None
+    change: Change = NO_CHANGE
+    entry: HostEntry | None = None
+    notices: tuple[Notice, ...] = ()
+    judged: bool = False
+    records: tuple[RecordFact, ...] = ()
+    failure: str = ""
+    observed: bool = True
+
+    @property
+    def is_unknown(self) -> bool:
+        """Whether it has only DNS records, and Pi-hole has not said whether they exist."""
+        is_unread = any(it.change == UNREAD for it in self.records)
+        return self.observed and is_unread and not (self.resource or self.live)
+
+
+@dataclass(frozen=True)
+class Explainer:
+    """Explains the hosts of one plan."""
+
+    snapshot: Snapshot
+    settings: Settings
+    plan: Plan
+    changes: Changes
+    trail: FullTrail
+    register: Mapping[str, HostEntry]
+    judged: bool = True
+
+    @cached_property
+    def _lookup(self) -> Lookup:
+        return Lookup(self.snapshot, self.plan, self.changes)
+
+    @cached_property
+    def hosts(self) -> frozenset[str]:
+        """Every host that the plan, an Ingress, a live object or the register names."""
+        lookup = self._lookup
+        named = (host for rules in lookup.rules.values() for host in rules)
+        parts = (lookup.fates, lookup.resources, lookup.removed, lookup.records, self.register)
+        return frozenset(chain(named, *parts)) - {""}
+
+    def source(self, key: Key) -> Source | None:
+        """Return what became of an Ingress; None if it was not read."""
+        return self._lookup.sources.get(key)
+
+    def hosts_of(self, source: Source) -> list[str]:
+        """Return the hosts that an Ingress asks for; those of its rules if it is ignored."""
+        fated = [fate.host for fate in source.hosts if fate.host]
+        return fated or list(self._lookup.rules.get(source.about.key, ()))
+
+    def explain(self, host: str) -> Explanation:
+        """Explain a host that `hosts` has."""
+        lookup = self._lookup
+        claimants = tuple(sorted(self._claimants(host), key=lambda it: _rank(it.fate)))
+        resource, removed = lookup.resources.get(host), lookup.removed.get(host)
+        held = tuple(lookup.held.get(host, ()))
+        contest = self.trail.contests.get(host)
+        first = claimants[0].fate if claimants else None
+        stop = first.stop if first else Stop()
+        if removed and not first:
+            stop = Stop("", self.plan.departures.get(removed.key, ""))
+        return Explanation(
+            host,
+            first.ending if first else (Ending.HELD if held else None),
+            stop,
+            claimants,
+            tuple(self._facts(host, resource)),
+            tuple(self._paths(host)),
+            resource,
+            held,
+            lookup.changing.get(host) or (contest.live if contest else None),
+            lookup.changes.get(host, NO_CHANGE),
+            self.register.get(host),
+            tuple(lookup.notices.get(host, ())),
+            self.judged,
+            tuple(lookup.records.get(host, ())),
+            lookup.failures.get(host, ""),
+            bool(self.snapshot.cluster_id),
+        )
+
+    def _claimants(self, host: str) -> Iterator[Claimant]:
+        for source, fate in self._lookup.fates.get(host, ()):
+            key = source.about.key
+            claim = self._claim(host, key)
+            rule = claim.rule_host if claim else self._lookup.rules.get(key, {}).get(host, host)
+            yield Claimant(source, rule, tuple(self._class_facts(key)), fate)
+
+    def _claim(self, host: str, key: Key) -> Claim | None:
+        return next((it for it in self.trail.claims.get(key, ()) if it.host == host), None)
+
+    def _class_facts(self, key: Key) -> Iterator[Fact]:
+        ingress = self._lookup.ingresses.get(key)
+        if ingress is None:
+            return
+        selected = self.trail.selected.get(key)
+        name = selected.class_name if selected else selection.class_of(ingress)
+        if ingress.route:
+            yield Fact("gateway", name or "none of pic:gateways", "spec.parentRefs")
+        else:
+            yield Fact("class", name or "none", selection.class_origin(ingress))
+        enabled = f"{annotations.PREFIX}enabled"
+        if enabled in ingress.annotations:
+            yield Fact("enabled", str(ingress.annotations[enabled]), f"annotation {enabled}")
+
+    def _facts(self, host: str, resource: Resource | None) -> Iterator[Fact]:
+        contest = self.trail.contests.get(host)
+        if contest is None:
+            return
+        head = contest.claims[0]
+        selected = self.trail.selected.get(head.ingress.key)
+        if selected is None or head.basis is None:
+            return
+        yield self._tunnel(head, selected)
+        yield Fact("domain", head.domain, _basis(head.basis))
+        moved = f"annotation {annotations.PREFIX}subdomain"
+        yield Fact(
+            "subdomain",
+            head.subdomain or "none",
+            moved if head.options.subdomain else f"host {head.rule_host}",
+        )
+        yield from self._access(contest.claims, resource)
+        yield from _access_as_code(contest.claims)
+        if head.ingress.route:
+            return
+        regex = f"{annotations.PREFIX}path-regex"
+        given = regex in head.ingress.annotations
+        origin = f"annotation {regex}" if given else DEFAULT
+        yield Fact("path-regex", _word(head.options.path_regex), origin)
+
+    def _tunnel(self, head: Claim, selected: Selected) -> Fact:
+        is_default = (
+            selected.tunnel_origin == "pic:defaultTunnel"
+            and self.settings.default_tunnel == _DEFAULTS.default_tunnel
+        )
+        origin = DEFAULT if is_default else selected.tunnel_origin
+        if not isinstance(head.tunnel, ResolvedTunnel):
+            return Fact("tunnel", f"{selected.tunnel} (cannot be used)", origin)
+        state = f" (status: {head.tunnel.waiting})" if head.tunnel.waiting else ""
+        ref = head.tunnel.ref
+        # A site of Pangolin is in no namespace.
+        name = ref.name if self.settings.publishes else _ref(ref, head.ingress.home)
+        return Fact("tunnel", f"{name}{state}", origin)
+
+    def _access(self, claims: Sequence[Claim], resource: Resource | None) -> Iterator[Fact]:
+        http = resource.spec.http if resource else None
+        logins = [claim for claim in claims if claim.options.sso]
+        blocks = [claim for claim in claims if claim.options.block_access]
+        for name, asked, is_on in (
+            ("sso", logins, http and http.sso),
+            ("block-access", blocks, http and http.block_access),
+        ):
+            key = f"{annotations.PREFIX}{name}"
+            given = [it.ingress for it in asked or claims if key in it.ingress.annotations]
+            origin, members = DEFAULT, _naming_members(asked)
+            if name == "sso" and members:
+                origin = members
+            elif default := self._of_gateway(asked, key):
+                origin = default
+            elif given:
+                origin = f"annotation {key} of {given[0].about.short}"
+            elif asked:
+                origin = f"another spelling of {key} at {asked[0].ingress.about.short}"
+            elif is_on:
+                origin = LIVE
+            yield Fact(name, _word(bool(is_on or asked)), origin)
+
+    def _of_gateway(self, claims: Sequence[Claim], key: str) -> str:
+        """Return the annotation of a Gateway that one of these routes inherits; empty for none."""
+        selections = (self.trail.selected[it.ingress.key] for it in claims)
+        names = (it.class_name for it in selections if key in it.inherited)
+        return next((f"annotation {key} of Gateway {name}" for name in names), "")
+
+    def _paths(self, host: str) -> Iterator[PathFact]:
+        routing = self.trail.routes.get(host)
+        if routing is None:
+            return
+        for route in routing.routes:
+            target, origin = route.target, route.scheme_origin
+            if origin == BY_SETTING and self.settings.backend_scheme == _DEFAULTS.backend_scheme:
+                origin = DEFAULT
+            backend = f"{target.method}://{target.ip}:{target.port}"
+            yield PathFact(route.written, route.ingress.about, backend, origin)
+        for ingress, problem in routing.broken:
+            yield _broken(ingress.about, problem)
+
+
+def _naming_members(claims: Sequence[Claim]) -> str:
+    """Return what requires a login because it names someone; empty if nothing does."""
+    keys = [f"{annotations.PREFIX}{name}" for name in annotations.MEMBERS]
+    found = (
+        f"annotation {key} of {claim.ingress.about.short}"
+        for claim in claims
+        for key in keys
+        if key in claim.ingress.annotations
+    )
+    return next(found, "")
+
+
+def _access_as_code(claims: Sequence[Claim]) -> Iterator[Fact]:
+    """Yield what Ingresses say about who may pass, and how requests go on, as they write it."""
+    for name in annotations.ACCESS_AS_CODE:
+        key = f"{annotations.PREFIX}{name}"
+        for ingress in (claim.ingress for claim in claims):
+            if key in ingress.annotations:
+                lines = (ingress.annotations[key] or "").splitlines()
+                value = ", ".join(filter(None, map(str.strip, lines)))[: annotations.MOST_SHOWN]
+                yield Fact(name, value, f"annotation {key} of {ingress.about.short}")
+
+
+def _broken(ingress: Ref, problem: Problem) -> PathFact:
+    return PathFact("", ingress, problem=problem.message)
+
+
+def _rank(fate: HostFate) -> int:
+    order = (Ending.EXPOSED, Ending.HELD, Ending.REFUSED, Ending.IGNORED)
+    return order.index(fate.ending)
+
+
+def _basis(basis: Basis) -> str:
+    is_annotation = basis is Basis.ANNOTATION
+    return f"annotation {annotations.PREFIX}domain-name" if is_annotation else basis.value
+
+
+def _ref(ref: TunnelRef, namespace: str) -> str:
+    return f"{ref.namespace or namespace}/{ref.name}"
+
+
+def _word(flag: bool | None) -> str:  # noqa: FBT001 - it turns a flag into a word
+    return "true" if flag else "false"

@@ -1,0 +1,1 @@
+"""Judges a plan: holds single changes for an acknowledgement, or refuses the run."""

@@ -1,0 +1,195 @@
+"""Holds what the register has no room for, so that no write of a bucket fails for its size.
+
+A host that pic cannot remember would have no guard, so it waits. What the register has stays in it.
+"""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from pic.model import bucket_data
+from pic.model.access import NO_ACCESS, as_json
+from pic.model.notices import Reason
+from pic.model.plan import Plan, Record, Resource, record_id
+from pic.model.register import Bucket, HostEntry, RecordEntry, bucket_of
+from pic.planning.notice_log import NoticeLog, Problem
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.live_form import live_form
+from pic.planning.ownership.registering import Registrar
+from pic.planning.ownership.request import PlanRequest
+from pic.planning.trail import FullTrail
+
+Entry = HostEntry | RecordEntry
+# An entry as it would be, and as it stays if there is no room.
+Change = tuple[Entry, Entry | None]
+# In bytes. Only namespaces with a small share of a bucket may fill it beyond _SHARED.
+_FULL, _SHARED, _SMALL_SHARE = 1_000_000, 900_000, 32_000
+# What an entry may gain without waiting: a login, a block, and when and why it went.
+_RESERVE = 100
+_LONGEST_PLAIN = 1_500  # an entry with the longest names, and without access
+
+
+def fitted(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
+    """Return a plan whose hosts and records fit into the register."""
+    if not _may_be_full(request, plan):
+        return plan
+    memory = request.memory
+    inventory = Inventory(request.snapshot.live, memory)
+    resources = {it.host: it for it in plan.resources}
+    records = {record_id(it): it for it in plan.records}
+    registrar = Registrar(memory, inventory, request.settings, request.snapshot.cluster_id, {})
+    register = registrar.register(resources, records, {})
+    ingresses = {it.key: it for it in request.snapshot.ingresses}
+    for entries in register.by_bucket().values() if register else ():
+        for entry, old in _left_out(*_divided(request, inventory, entries, resources)):
+            problem = Problem(Reason.REGISTER_FULL, _message(entry), entry.host, urgent=True)
+            if isinstance(entry, HostEntry):
+                owners = _hold_host(resources, entry.host, old, inventory).owners
+                _explain(notices, entry.host, problem)
+            else:
+                owners = _hold_record(records, entry.record, old).owners
+            for ingress in filter(None, (ingresses.get(it.about.key) for it in owners)):
+                notices.add(ingress, problem)
+                if isinstance(entry, RecordEntry):
+                    notices.trail.refuse_record(ingress, entry.host, problem)
+    return replace(plan, resources=tuple(resources.values()), records=tuple(records.values()))
+
+
+def _hold_host(
+    resources: dict[str, Resource], host: str, old: Entry | None, inventory: Inventory
+) -> Resource:
+    """Let a host stay as it is, or absent, and return what was asked for."""
+    wanted = resources.pop(host)
+    if lives := inventory.ours_for(host):
+        held = live_form(lives[0])
+        # A resource in Pangolin does not say whose it is.
+        was = (old.namespace, old.source) if old else None
+        owners = held.owners or tuple(it for it in wanted.owners if (it.namespace, it.entry) == was)
+        resources[host] = _as_protected(replace(held, owners=owners), wanted)
+    return wanted
+
+
+def _hold_record(records: dict[str, Record], name: str, old: Entry | None) -> Record:
+    """Let a record stay as it is, or absent, and return what was asked for."""
+    wanted = records.pop(name)
+    if isinstance(old, RecordEntry) and not old.gone:
+        records[name] = Record(old.host, old.ip, (), held=True)
+    return wanted
+
+
+def _explain(notices: NoticeLog, host: str, problem: Problem) -> None:
+    if isinstance(notices.trail, FullTrail) and host in notices.trail.contests:
+        notices.trail.stop(notices.trail.contests[host], problem.reason, problem.message)
+
+
+def _may_be_full(request: PlanRequest, plan: Plan) -> bool:
+    """Say whether a bucket is worth measuring; most runs need not plan the register twice."""
+    old = request.memory.register
+    longest: Counter[tuple[str, str]] = Counter()
+    for host, access, tenants in (
+        *((it.host, it.access, it.tenants) for it in old.hosts.values()),
+        *((it.host, it.spec.access, it.tenants) for it in plan.resources),
+    ):
+        more = 0 if access is NO_ACCESS else len(bucket_data.encoded(as_json(access)))
+        more += 64 * len(tenants)
+        longest[host, ""] = max(longest[host, ""], _LONGEST_PLAIN + more)
+    for name in (*old.records, *map(record_id, plan.records)):
+        longest[name.rpartition("/")[0], name] = _LONGEST_PLAIN // 2
+    buckets: Counter[str] = Counter()
+    for (host, _), size in longest.items():
+        buckets[bucket_of(host)] += size
+    return any(size > _SHARED for size in buckets.values())
+
+
+def _divided(
+    request: PlanRequest,
+    inventory: Inventory,
+    entries: Sequence[Entry],
+    resources: Mapping[str, Resource],
+) -> tuple[list[Entry], list[Change]]:
+    """Return the entries that the bucket gets in any case, and the changes that can wait."""
+    known = request.memory.register
+    fixed: list[Entry] = []
+    changes: list[Change] = []
+    for entry in entries:
+        old: Entry | None
+        if entry.gone:
+            old, can_wait = None, False
+        elif isinstance(entry, HostEntry):
+            old = known.hosts.get(entry.host)
+            # What is live needs an entry, whether it is held or not.
+            is_unregistered = old is None and bool(inventory.ours_for(entry.host))
+            can_wait = not (resources[entry.host].held or is_unregistered)
+        else:
+            old, can_wait = known.records.get(entry.record), True
+        if can_wait and (old is None or _long_parts(old) != _long_parts(entry)):
+            changes.append((entry, old))
+        else:
+            fixed.append(entry)
+    return fixed, changes
+
+
+def _long_parts(entry: Entry) -> tuple[object, ...]:
+    if isinstance(entry, RecordEntry):
+        return entry.namespace, entry.source
+    return entry.key, entry.source, entry.tunnel, entry.access, entry.tenants
+
+
+def _left_out(fixed: list[Entry], changes: list[Change]) -> Iterator[Change]:
+    """Yield the changes that do not fit; namespaces that need the least room come first."""
+    if not changes or _size(fixed, changes, len(changes)) <= _SHARED:
+        return
+    shares: Counter[str] = Counter()
+    for entry in (*fixed, *(new for new, _ in changes)):
+        shares[entry.namespace] += _weight(entry)
+
+    def order(change: Change) -> tuple[int, str, int, str]:
+        new, old = change
+        return shares[new.namespace], new.namespace, _weight(new) - _weight(old), new.host
+
+    ordered = sorted(changes, key=order)
+    small = sum(shares[new.namespace] <= _SMALL_SHARE for new, _ in ordered)
+    count = _fitting(fixed, ordered, range(small + 1), _FULL)
+    if count == small:
+        count = _fitting(fixed, ordered, range(small, len(ordered) + 1), _SHARED)
+    yield from ordered[count:]
+
+
+def _fitting(fixed: list[Entry], changes: list[Change], counts: range, limit: int) -> int:
+    """Return how many of the changes fit, by bisection; what takes no more room always does."""
+    low, high = counts[0], counts[-1]
+    limit = max(limit, _size(fixed, changes, low))
+    middle = high
+    while low < high:
+        if _size(fixed, changes, middle) <= limit:
+            low = middle
+        else:
+            high = middle - 1
+        middle = (low + high + 1) // 2
+    return low
+
+
+def _size(fixed: list[Entry], changes: list[Change], count: int) -> int:
+    """Return the room that a bucket needs with the first so many changes."""
+    made, waiting = changes[:count], changes[count:]
+    entries = [*fixed, *(new for new, _ in made), *(old for _, old in waiting if old)]
+    reserved = _RESERVE * sum(not it.gone for it in entries)
+    return bucket_data.size(bucket_data.data(Bucket(), entries)) + reserved
+
+
+def _weight(entry: Entry | None) -> int:
+    return bucket_data.size(bucket_data.data(Bucket(), [entry])) if entry else 0
+
+
+def _as_protected(held: Resource, wanted: Resource) -> Resource:
+    """Return a held host with the login and the block that it asks for, which always have room."""
+    has, asks = held.spec.http, wanted.spec.http
+    http = replace(has, sso=asks.sso or has.sso, block_access=asks.block_access or has.block_access)
+    return replace(held, spec=replace(held.spec, http=http))
+
+
+def _message(entry: Entry) -> str:
+    return (
+        f"the register has no room for {entry.host} as it is asked for, so it is not exposed, or"
+        f" stays as it is: shorten the access rules in namespace {entry.namespace}, or remove hosts"
+    )

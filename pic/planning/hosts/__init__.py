@@ -1,0 +1,1 @@
+"""Makes one planned resource of all claims on a host."""

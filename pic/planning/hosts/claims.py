@@ -1,0 +1,313 @@
+"""Finds the public hosts that each Ingress claims.
+
+A public host is the host of a rule after the annotations `domain-name` and `subdomain` have moved
+it. `pic.planning.hosts.contests` decides who gets a host that several Ingresses claim.
+"""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Sequence
+
+from pic.core.frozen import frozen
+from pic.model import hosts, names
+from pic.model.ingress import Ingress, IngressPath, Rule
+from pic.model.notices import Reason
+from pic.model.plan import LiveResource, TunnelRef
+from pic.model.unread import Unreadable
+from pic.planning.hosts import base_domains
+from pic.planning.hosts.base_domains import Basis, Split
+from pic.planning.hosts.rules import ResolvedTunnel
+from pic.planning.notice_log import NoticeLog, Problem
+from pic.planning.ownership.inventory import Inventory, declared_tunnel
+from pic.planning.sources import annotations, host_policy
+from pic.planning.sources.annotations import IngressOptions
+from pic.planning.sources.paths import shown as shown_path
+from pic.planning.sources.selection import Selected, is_solver_path
+from pic.settings.parse import Settings
+from pic.targets.operator.tunnels import Tunnels
+from pic.targets.pangolin_api.sites import Sites
+
+
+@frozen
+class Claim:
+    """One Ingress that asks for one public host.
+
+    Attributes:
+        domain: The base domain of the public host.
+        subdomain: What precedes the base domain; None at the apex.
+        unverified: The tunnel's organisation has no verified domain that covers the host.
+        blocked: Why pic cannot tell what this Ingress wants for the host; None if it can.
+        rule_host: The host of the rule, before annotations move it.
+        basis: What decided the base domain; None for a blocked claim.
+    """
+
+    host: str
+    ingress: Ingress
+    options: IngressOptions = annotations.NO_OPTIONS
+    domain: str = ""
+    subdomain: str | None = None
+    unverified: bool = False
+    tunnel: ResolvedTunnel | Problem | None = None
+    paths: tuple[IngressPath, ...] = ()
+    blocked: Problem | None = None
+    rule_host: str = ""
+    basis: Basis | None = None
+
+    @property
+    def object_name(self) -> str:
+        """The name that a new object gets."""
+        owner = self.ingress.gateway or self.ingress
+        return names.object_name(owner.namespace, owner.name, self.host)
+
+
+@frozen
+class Contest:
+    """A public host with the claims of the namespace that gets it, the oldest first.
+
+    Attributes:
+        live: Our object for this host in that namespace; None if the host is new there.
+    """
+
+    host: str
+    claims: tuple[Claim, ...]
+    live: LiveResource | None
+
+    @property
+    def tenants(self) -> tuple[str, ...]:
+        """The namespaces that claim it through a Gateway."""
+        return tuple(sorted({it.ingress.namespace for it in self.claims if it.ingress.gateway}))
+
+
+class Claims:
+    """Finds the claims of Ingresses."""
+
+    def __init__(
+        self,
+        tunnels: Tunnels | Sites,
+        inventory: Inventory,
+        settings: Settings,
+        notices: NoticeLog,
+    ) -> None:
+        self._tunnels = tunnels
+        self._inventory = inventory
+        self._settings = settings
+        self._notices, self._trail = notices, notices.trail
+
+    def of(self, selected: Selected) -> Iterator[Claim]:
+        """Yield the claims of an Ingress that `pic:hostPolicy` allows."""
+        return filter(self._keeps, self._of(selected))
+
+    def of_unreadable(self, unreadable: Unreadable) -> Iterator[Claim]:
+        """Yield claims on the live hosts of an Ingress that cannot be read."""
+        if unreadable.kind not in names.SOURCE_KINDS:
+            return iter(())
+        ingress = Ingress(
+            unreadable.namespace,
+            unreadable.name,
+            unreadable.uid,
+            unreadable.created,
+            kind=unreadable.kind,
+        )
+        problem = Problem(Reason.INVALID_OBJECT, unreadable.problem)
+        return filter(self._keeps, self._held(ingress, IngressOptions(), problem))
+
+    def holding(self, selected: Selected, host: str, problem: Problem) -> Iterator[Claim]:
+        """Yield a claim that keeps a live host as it is, if `pic:hostPolicy` allows it."""
+        claim = Claim(host, selected.ingress, selected.options, blocked=problem, rule_host=host)
+        return filter(self._keeps, [claim])
+
+    def _keeps(self, claim: Claim) -> bool:
+        """Record a claim, and say whether it is allowed."""
+        self._trail.claim(claim)
+        return self._allowed(claim)
+
+    def _of(self, selected: Selected) -> Iterator[Claim]:
+        by_host = self._paths_by_host(selected.ingress)
+        problem = self._hosts_problem(selected, len(by_host))
+        if problem is None:
+            for host, paths in by_host.items():
+                yield from self._claim(selected, host, tuple(paths))
+            return
+        # Without live hosts there is nothing that could stay as it is.
+        if not self._owned(selected.ingress):
+            for host in by_host:
+                self._trail.refuse(selected.ingress, host, problem)
+        yield from self._held(selected.ingress, selected.options, problem)
+
+    def _hosts_problem(self, selected: Selected, count: int) -> Problem | None:
+        """Return why the public hosts of an Ingress are unknown; None if they are known."""
+        options = selected.options
+        # One subdomain for several hosts would give all of them the same public host.
+        if options.subdomain and count > 1:
+            problem = _needs_one_host(count)
+            self._notices.add(selected.ingress, problem)
+            return problem
+        return options.unusable if options.hosts_unknown else None
+
+    def _held(self, ingress: Ingress, options: IngressOptions, blocked: Problem) -> Iterator[Claim]:
+        """Yield a blocked claim on each live host of an Ingress, so that it stays as it is."""
+        for live in self._owned(ingress):
+            yield Claim(live.host, ingress, options, blocked=blocked)
+
+    def _owned(self, ingress: Ingress) -> Sequence[LiveResource]:
+        return self._inventory.owned_by(
+            ingress.gateway.about.key if ingress.gateway else ingress.key
+        )
+
+    def _paths_by_host(self, ingress: Ingress) -> dict[str, list[IngressPath]]:
+        by_host: dict[str, list[IngressPath]] = defaultdict(list)
+        for rule in ingress.rules:
+            host = self._host(ingress, rule)
+            if host is None:
+                continue
+            paths = self._without_solvers(ingress, host, rule)
+            # A rule that has only the path of a challenge does not claim its host.
+            if paths or not rule.paths:
+                by_host[host] += paths
+        if not ingress.rules:
+            self._notices.refuse(ingress, "", _no_rules(ingress))
+        return by_host
+
+    def _host(self, ingress: Ingress, rule: Rule) -> str | None:
+        """Return the normalised host of a rule; None if it cannot be exposed."""
+        # `_` is how nginx configurations write "any host".
+        if rule.host in ("", "_"):
+            message = "a rule without a host is skipped: set its host"
+            self._notices.refuse(ingress, "", Problem(Reason.EMPTY_HOST, message))
+            return None
+        try:
+            return hosts.public(rule.host)
+        except hosts.UnusableHostError as error:
+            # 253 characters are the most that a host name may have.
+            host = rule.host[:253]
+            self._notices.refuse(ingress, host, _not_exposed(host, error))
+            return None
+
+    def _without_solvers(self, ingress: Ingress, host: str, rule: Rule) -> list[IngressPath]:
+        for path in filter(is_solver_path, rule.paths):
+            written = shown_path(path)
+            message = f"{written} serves a challenge of cert-manager, so pic leaves it out"
+            self._notices.add(ingress, Problem(Reason.SOLVER_IGNORED, message, host))
+        return [path for path in rule.paths if not is_solver_path(path)]
+
+    def _claim(
+        self, selected: Selected, host: str, paths: tuple[IngressPath, ...]
+    ) -> Iterator[Claim]:
+        ingress, options = selected.ingress, selected.options
+        tunnel = self._tunnel(selected, host)
+        split = self._split(host, options, tunnel)
+        domain, subdomain, unverified = split.domain, split.subdomain, split.unverified
+        try:
+            public = base_domains.public(domain, subdomain)
+        except hosts.UnusableHostError as error:
+            self._notices.refuse(ingress, host, _not_exposed(host, error))
+            return
+        # If annotations move a host, the result depends on the base domain. While that domain is
+        # uncertain, the result may be wrong, so the live hosts stay.
+        problem = _uncertain(host, tunnel, unverified=unverified) if public != host else None
+        owned = {live.host for live in self._owned(ingress)} if problem else ()
+        if problem and owned and public not in owned:
+            self._notices.add(ingress, problem)
+            yield from self._held(ingress, options, problem)
+            return
+        yield Claim(
+            public,
+            ingress,
+            options,
+            domain,
+            subdomain,
+            unverified,
+            tunnel,
+            paths,
+            options.unusable or selected.blocked.get(host),
+            rule_host=host,
+            basis=split.basis,
+        )
+
+    def _tunnel(self, selected: Selected, host: str) -> ResolvedTunnel | Problem:
+        """Return the tunnel that the live object of a host keeps, else the one of the settings."""
+        ingress = selected.ingress
+        if self._tunnels.live_keep:
+            for ref, live_hosts in self._live_tunnels(selected, host).items():
+                tunnel = self._tunnels.keep(selected.tunnel, ingress.home, ref)
+                if tunnel and self._leads_to(live_hosts, selected, host, tunnel):
+                    return tunnel
+        return self._tunnels.find(selected.tunnel, ingress.home)
+
+    def _live_tunnels(self, selected: Selected, host: str) -> dict[TunnelRef, set[str]]:
+        """Return the tunnels of the live objects that a host may have, with their hosts.
+
+        Without a live object, the tunnel is the one in the register.
+        """
+        ingress, options = selected.ingress, selected.options
+        candidates = self._inventory.candidates(host, [ingress])
+        # An annotation may move the host. Then its object is one of those of the Ingress.
+        if options.domain or options.subdomain:
+            candidates += self._owned(ingress)
+        by_tunnel: dict[TunnelRef, set[str]] = defaultdict(set)
+        for live in candidates:
+            tunnel = declared_tunnel(live)
+            if tunnel and live.namespace == ingress.home:
+                by_tunnel[tunnel].add(live.host)
+        # Its owner may just have deleted the Ingress and created it again.
+        remembered = self._inventory.remembered_tunnel(host, ingress.home)
+        if remembered and not by_tunnel:
+            by_tunnel[remembered].add(host)
+        return by_tunnel
+
+    def _leads_to(
+        self,
+        live_hosts: Collection[str],
+        selected: Selected,
+        host: str,
+        tunnel: ResolvedTunnel | Problem,
+    ) -> bool:
+        """Say whether a host with a tunnel becomes one of some live hosts."""
+        split = self._split(host, selected.options, tunnel)
+        # Without a verified domain, nothing says where an annotation moves the host.
+        if split.unverified or isinstance(tunnel, Problem):
+            return True
+        try:
+            return base_domains.public(split.domain, split.subdomain) in live_hosts
+        except hosts.UnusableHostError:
+            return False
+
+    def _split(self, host: str, options: IngressOptions, tunnel: ResolvedTunnel | Problem) -> Split:
+        organization = tunnel.organization if isinstance(tunnel, ResolvedTunnel) else None
+        return base_domains.split(host, options, organization, self._settings)
+
+    def _allowed(self, claim: Claim) -> bool:
+        problem = host_policy.refusal(claim.host, claim.ingress.namespace, self._settings)
+        if problem:
+            self._notices.refuse(claim.ingress, claim.host, problem)
+        return problem is None
+
+
+def _not_exposed(host: str, error: hosts.UnusableHostError) -> Problem:
+    return Problem(Reason.INVALID_HOST, f"{host} is not exposed: {error}", host)
+
+
+def _no_rules(ingress: Ingress) -> Problem:
+    if ingress.default_backend is None:
+        return Problem(Reason.NO_RULES, "the Ingress has no rules: add a rule with a host")
+    message = "the Ingress has a default backend but no host: add a rule with a host"
+    return Problem(Reason.EMPTY_HOST, message)
+
+
+def _needs_one_host(count: int) -> Problem:
+    key = f"{annotations.PREFIX}subdomain"
+    message = f"{key} needs an Ingress with one host, but this one has {count}: {annotations.HOLDS}"
+    return Problem(Reason.INVALID_ANNOTATION, message, annotation=key)
+
+
+def _uncertain(host: str, tunnel: ResolvedTunnel | Problem, *, unverified: bool) -> Problem | None:
+    """Return what may give the host a wrong base domain now; None if the domain is certain."""
+    if isinstance(tunnel, Problem):
+        return tunnel
+    if unverified:
+        return Problem(
+            Reason.DOMAIN_NOT_VERIFIED,
+            f"no verified domain of the tunnel's organisation covers {host}: the live hosts of the"
+            " Ingress stay unchanged",
+            host,
+        )
+    return None

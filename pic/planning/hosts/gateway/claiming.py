@@ -1,0 +1,309 @@
+"""Finds the hosts that HTTPRoutes claim.
+
+A route that is attached claims its hosts as an Ingress does. One that is not attached claims no new
+host, but keeps those that are live: only its own spec, or its deletion, removes a host.
+"""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import cache, cached_property
+from typing import NamedTuple
+
+from pic.model import hosts, names
+from pic.model.gateway import HttpRoute
+from pic.model.ingress import Ingress, Owner, Rule
+from pic.model.notices import Notice, Reason
+from pic.model.plan import LiveResource
+from pic.model.sources import Ignored, Stop
+from pic.planning.hosts.claims import Claim, Claims
+from pic.planning.hosts.gateway import defaults, direct, through
+from pic.planning.hosts.gateway.attachment import Attachment, Door, Exclusion, Parents
+from pic.planning.hosts.gateway.hostnames import covers, is_pattern
+from pic.planning.notice_log import NoticeLog, Problem
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.request import PlanRequest
+from pic.planning.sources import annotations, selection
+from pic.planning.sources.annotations import Switch
+from pic.planning.sources.selection import Selected
+from pic.planning.trail import Key
+from pic.settings.gateways import Lead
+from pic.settings.kinds import GATEWAY, LISTENER_SET
+
+_REDIRECTS = Stop(Ignored.REDIRECTS, "it only redirects to HTTPS, which Pangolin does anyway")
+_ASSUMED = (
+    "it is not in the files, so pic plans as if it admits its routes and has no annotations: add"
+    " it, or pass --complete if the files hold everything"
+)
+_MOVING = frozenset(f"{annotations.PREFIX}{name}" for name in ("domain-name", "subdomain"))
+ByHost = Mapping[str, Sequence[Attachment]]
+
+
+class _Route(NamedTuple):
+    """A route that names one of our Gateways, with where it is attached and where not."""
+
+    source: Ingress
+    spec: HttpRoute
+    hostnames: Sequence[str]
+    attached: Sequence[Attachment]
+    excluded: Sequence[Exclusion]
+
+
+class RouteClaims:
+    """Finds the claims of all routes of a snapshot."""
+
+    def __init__(
+        self, request: PlanRequest, claims: Claims, inventory: Inventory, notices: NoticeLog
+    ) -> None:
+        self._snapshot = snapshot = request.snapshot
+        self._settings, self._claims, self._inventory = request.settings, claims, inventory
+        self._notices, self._trail = notices, notices.trail
+        self._parents = Parents(
+            snapshot.gateways,
+            snapshot.namespaces or (),
+            request.settings.gateways,
+            partial=bool(snapshot.files and snapshot.files.partial),
+        )
+        self._through = through.Through(snapshot)
+        heads = (gateway.head for gateway in snapshot.gateways)
+        self._defaults = {
+            it.key: (defaults.of(it), annotations.read(it.annotations, it.labels)) for it in heads
+        }
+        self._by_host: dict[str, list[tuple[Ingress, Attachment]]] = defaultdict(list)
+        # Any number of routes may share a host.
+        self._split, self._waiting_at = cache(self._find_split), cache(self._find_waiting_at)
+
+    def all(self) -> list[Claim]:
+        """Return the claims, and report each rule that keeps a route out."""
+        routes = list(self._routes())
+        for gateway in self._parents.assumed:
+            self._notices.put(Notice(Reason.NOT_IN_FILES, gateway, _ASSUMED))
+        for route in routes:
+            for attachment in route.attached:
+                self._by_host[attachment.host].append((route.source, attachment))
+        claims = [list(self._of_attached(route)) for route in routes]
+        shared = {it.host: it.ingress.gateway for own in claims for it in own if it.ingress.gateway}
+        for route, own in zip(routes, claims, strict=True):
+            own.extend(self._covering(route, shared))
+        return [
+            claim
+            for route, own in zip(routes, claims, strict=True)
+            for claim in (*own, *self._of_excluded(route, own, shared))
+        ]
+
+    def _routes(self) -> Iterator[_Route]:
+        for source in self._snapshot.ingresses:
+            if spec := source.route:
+                hostnames = [hosts.normalised(rule.host) for rule in source.rules] or [""]
+                parents = self._parents.attach(spec, source.namespace, hostnames)
+                route = _Route(source, spec, hostnames, *parents)
+                if stop := _ignored(route):
+                    self._trail.ignored[source.key] = stop
+                    if not route.excluded and (slip := self._parents.slip(spec)):
+                        self._notices.add(source, Problem(Reason.ROUTE_NOT_ATTACHED, slip))
+                else:
+                    yield route
+
+    def _of_attached(self, route: _Route) -> Iterator[Claim]:
+        by_gateway: dict[Key, dict[str, list[Attachment]]] = {}
+        for it in route.attached:
+            by_gateway.setdefault(it.door.gateway.head.key, {}).setdefault(it.host, []).append(it)
+        for _, by_host in sorted(by_gateway.items()):
+            door = next(iter(by_host.values()))[0].door
+            selected = self._selected(route, door, by_host)
+            if selected.options.enabled is Switch.OFF:
+                self._trail.ignored[route.source.key] = selection.DISABLED
+            elif door.entry.target is Lead.GATEWAY:
+                for host, attached in by_host.items():
+                    yield from self._claim(self._led(selected, host, [it.door for it in attached]))
+            else:
+                yield from self._claim(selected)
+
+    def _covering(self, route: _Route, shared: Mapping[str, Owner]) -> Iterator[Claim]:
+        """Protect the hosts of other routes, at which a Gateway serves a wildcard route too."""
+        for pattern, door, _ in route.attached:
+            if is_pattern(pattern) and _protects(route.source):
+                selected = self._selected(route, door, {})
+                for host, gateway in shared.items():
+                    if gateway == door.gateway.head.owner and covers(pattern, host):
+                        yield from self._claim(self._led(selected, host, [door]))
+
+    def _claim(self, selected: Selected) -> Iterator[Claim]:
+        source = selected.ingress
+        self._trail.select(selected)
+        problems = (*selected.options.problems, *annotations.slips(source))
+        for problem in (*problems, *selected.blocked.values()):
+            self._notices.add(source, problem)
+        return self._claims.of(selected)
+
+    def _selected(self, route: _Route, door: Door, by_host: ByHost) -> Selected:
+        """Return a route as an Ingress of one Gateway would say it."""
+        head, entry = door.gateway.head, door.entry
+        inherited, of_gateway = self._defaults.get(head.key, ({}, annotations.NO_OPTIONS))
+        paths = tuple(path for rule in route.spec.rules for path in rule.paths)
+        source = replace(
+            route.source,
+            annotations={**inherited, **self._annotations(route.source, door)},
+            rules=tuple(Rule(host, paths) for host in by_host),
+        )
+        options, blocked = defaults.options(source, of_gateway, self._settings), {}
+        if entry.target is Lead.ROUTES:
+            blocked = dict(self._blocked(route, by_host))
+            options = direct.options(options, route.spec, entry, self._snapshot.schema)
+            doors = (it.door for attached in by_host.values() for it in attached)
+            options = defaults.passing_by(options, source, doors, self._settings)
+        tunnel = entry.tunnel or self._settings.default_tunnel
+        origin = "pic:gateways" if entry.tunnel else "pic:defaultTunnel"
+        name = f"{head.namespace}/{head.name}"
+        return Selected(source, options, tunnel, name, origin, blocked, inherited)
+
+    def _annotations(self, source: Ingress, door: Door) -> Mapping[str, str | None]:
+        if door.entry.target is Lead.ROUTES:
+            return source.annotations
+        for key in through.RESERVED & source.annotations.keys():
+            message = f"{key} has no effect with target: gateway: use a filter or spec.hostnames"
+            self._notices.add(source, Problem(Reason.TARGET_CANNOT, message))
+        return {key: it for key, it in source.annotations.items() if key not in through.RESERVED}
+
+    def _blocked(self, route: _Route, by_host: ByHost) -> Iterator[tuple[str, Problem]]:
+        namespace = route.source.namespace
+        of_rules = direct.problem(route.spec, namespace, self._snapshot)
+        for host, attached in by_host.items():
+            if problem := of_rules or _waiting(attached) or self._split(host, namespace):
+                yield host, replace(problem, host=host)
+
+    def _find_split(self, host: str, namespace: str) -> Problem | None:
+        """Return a problem unless one port of one Gateway has all routes of a host."""
+        if len(self._by_host[host]) == 1:
+            return None
+        ports: dict[str, set[str]] = defaultdict(set)
+        for source, (_, door, _) in self._by_host[host]:
+            if source.namespace == namespace:
+                ports[f"{door.gateway.head.about}:{door.listener.port}"].add(source.name)
+        if set[str]().union(*ports.values()) in ports.values():
+            return None
+        what = f"spec.parentRefs: {host} has different routes at {' and '.join(sorted(ports))}"
+        return direct.unsupported(what, "attach all of them to one listener")
+
+    def _led(self, selected: Selected, host: str, doors: Sequence[Door]) -> Selected:
+        """Lead a host through a Gateway. Its routes share the way, so one accepted is enough."""
+        led = self._through.lead(selected, host, doors)
+        problem = self._waiting_at(host, doors[0].gateway.head.key) or led.blocked.get(host)
+        return replace(led, blocked={host: replace(problem, host=host)} if problem else {})
+
+    def _find_waiting_at(self, host: str, gateway: Key) -> Problem | None:
+        attached = (it for _, it in self._by_host[host])
+        return _waiting([it for it in attached if it.door.gateway.head.key == gateway])
+
+    def _of_excluded(
+        self, route: _Route, own: Sequence[Claim], shared: Collection[str]
+    ) -> Iterator[Claim]:
+        """Report the hostnames that no listener takes, and hold those that are live.
+
+        Args:
+            route: The route.
+            own: What it claims where it is attached.
+            shared: The hosts that any route claims through a Gateway.
+        """
+        attached = [it.host for it in route.attached]
+        lost = [name for name in route.hostnames if not any(covers(name, it) for it in attached)]
+        refusals = [it for it in route.excluded if lost or not it.by_hostname]
+        if not refusals or route.source.key in self._trail.ignored:
+            return
+        problem = Problem(Reason.ROUTE_NOT_ATTACHED, "; ".join(sorted({it.why for it in refusals})))
+        taken = {claim.host for claim in own}
+        held = {
+            host: source
+            for host, source in self._live(route, lost, refusals)
+            if host not in taken and (not source.gateway or self._may_hold(source, host, shared))
+        }
+        yield from self._hold(route, lost, held, problem)
+
+    def _may_hold(self, source: Ingress, host: str, shared: Collection[str]) -> bool:
+        """Say whether a host of a Gateway needs a detached route, and has been its own."""
+        tenants = self._inventory.remembered_tenants(host)
+        if host in shared:
+            return source.namespace in tenants and _protects(source)
+        return source.namespace in tenants or not tenants
+
+    def _hold(
+        self, route: _Route, lost: Sequence[str], held: Mapping[str, Ingress], problem: Problem
+    ) -> Iterator[Claim]:
+        source = route.source
+        gateways = sorted(f"{it.namespace}/{it.name}" for _, it, _ in route.excluded if it)
+        if not gateways and not held:
+            self._trail.ignored[source.key] = Stop(Ignored.OTHER_GATEWAY, problem.message)
+            return
+        selected = Selected(
+            source, selection.options_of(source, self._settings), "", ", ".join(gateways)
+        )
+        if not route.attached:
+            self._trail.select(selected)
+        self._notices.put(
+            Notice(problem.reason, source.about, problem.message, hosts=tuple(filter(None, lost)))
+        )
+        for name in lost:
+            if not any(covers(name, host) for host in held):
+                self._trail.refuse(source, name, problem)
+        for host, holder in held.items():
+            yield from self._claims.holding(replace(selected, ingress=holder), host, problem)
+
+    def _live(
+        self, route: _Route, lost: Sequence[str], refusals: Sequence[Exclusion]
+    ) -> Iterator[tuple[str, Ingress]]:
+        """Yield the live hosts that a route may still mean, each with what holds it."""
+        source, inventory = route.source, self._inventory
+        # A host that came from the hostname of a listener follows that listener.
+        is_cut_off = not all(it.by_hostname for it in refusals)
+        patterns = list(filter(is_pattern, route.hostnames)) if is_cut_off else []
+        owned = inventory.owned_by(source.key)
+        candidates = [*owned, *self._of_gateways] if patterns else []
+        meant = [live for name in lost for live in inventory.ours_for(name)]
+        meant += [it for it in candidates if any(covers(name, it.host) for name in patterns)]
+        # An annotation may have moved its hosts, perhaps one of a Gateway that is gone.
+        is_moved = not any(covers(name, it.host) for name in route.hostnames for it in owned)
+        may_move = is_cut_off or not _MOVING.isdisjoint(source.annotations)
+        meant += owned if may_move and is_moved and not route.attached else ()
+        for live in meant:
+            gateway = next((it for it in live.sources if it.kind == names.GATEWAY), None)
+            if gateway and any(_may_be(it, gateway) for it in refusals):
+                yield live.host, replace(source, gateway=gateway)
+            elif live.namespace == source.namespace:
+                yield live.host, source
+
+    @cached_property
+    def _of_gateways(self) -> list[LiveResource]:
+        return [
+            it for it in self._inventory.ours if it.labels.get(names.KIND_LABEL) == names.GATEWAY
+        ]
+
+
+def _protects(source: Ingress) -> bool:
+    options = annotations.read(source.annotations, source.labels)
+    return bool(options.sso or options.block_access or options.access.protects)
+
+
+def _may_be(exclusion: Exclusion, owner: Owner) -> bool:
+    named = exclusion.gateway
+    place = owner.namespace, owner.name
+    return named is None or (named.namespace, names.label_value(named.name)) == place
+
+
+def _ignored(route: _Route) -> Stop | None:
+    if not route.excluded:
+        parents = ", ".join(dict.fromkeys(map(str, route.spec.parents)))
+        message = f"pic:gateways does not list {parents}" if parents else "it has no parentRefs"
+        if parents and all(it.kind not in (GATEWAY, LISTENER_SET) for it in route.spec.parents):
+            message = f"pic reads Gateways and ListenerSets, but not {parents}"
+        return Stop(Ignored.OTHER_GATEWAY, message)
+    if annotations.switch(route.source.annotations, f"{annotations.PREFIX}enabled") is Switch.OFF:
+        return selection.DISABLED
+    if route.source.labels.get(selection.SOLVER_LABEL) == "true":
+        return Stop(Reason.SOLVER_IGNORED, selection.WHY_IGNORED[Reason.SOLVER_IGNORED])
+    return None if route.spec.rules else _REDIRECTS
+
+
+def _waiting(attached: Sequence[Attachment]) -> Problem | None:
+    """Return why a host waits at all of its listeners; None if one of them serves it."""
+    why = min((it.waiting for it in attached), default="")
+    return Problem(Reason.ROUTE_NOT_ATTACHED, why) if why else None

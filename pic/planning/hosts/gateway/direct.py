@@ -1,0 +1,94 @@
+"""Checks whether Pangolin can follow the rules of a route itself, for `target: routes`."""
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from pic.model.access import Access
+from pic.model.gateway import Grant, HttpRoute
+from pic.model.ingress import PathType, ServiceBackend
+from pic.model.notices import Reason
+from pic.model.operator_objects import Schema
+from pic.model.plan import Snapshot
+from pic.planning.notice_log import Problem
+from pic.planning.sources.annotations import IngressOptions
+from pic.settings.gateways import GatewayEntry
+
+_WAY_OUT = "set target: gateway in pic:gateways"
+_MOST_FIELDS = 3
+
+
+def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
+    """Return the first reason why a rule of a route in a namespace would be lost; None for none."""
+    if mistakes := [it for rule in route.rules for it in rule.mistakes]:
+        return Problem(*mistakes[0])
+    if fields := [field for rule in route.rules for field in rule.unsupported]:
+        return unsupported(f"Pangolin cannot express {_listed(fields)}")
+    if beyond := _beyond_operator(route, snapshot.schema):
+        what = f"an operator of Pangolin cannot express {_listed(beyond)}"
+        return unsupported(what, "use the target pangolin-api")
+    for where, backend in backends(route):
+        if not is_granted(backend, namespace, snapshot.grants):
+            message = (
+                f"{where}.backendRefs: no ReferenceGrant in namespace {backend.namespace} lets"
+                f" HTTPRoutes of namespace {namespace} use Service {backend.service}"
+            )
+            return Problem(Reason.REF_NOT_PERMITTED, message)
+    return None
+
+
+def unsupported(what: str, remedy: str = "change the route") -> Problem:
+    """Return the problem of a route that cannot be expressed, with both ways out."""
+    return Problem(Reason.ROUTE_UNSUPPORTED, f"{what}: {remedy}, or {_WAY_OUT}")
+
+
+def options(
+    annotated: IngressOptions, route: HttpRoute, entry: GatewayEntry, schema: Schema
+) -> IngressOptions:
+    """Add to the annotations of a route what its rules and the entry of its Gateway say."""
+    result, first = annotated, route.rules[0]
+    if entry.scheme and not result.scheme:
+        result = replace(result, scheme=entry.scheme.value)
+    # `whole_hosts` checks that all rules have the same.
+    if schema.access and (first.host_header or first.headers):
+        filtered = Access(host_header=first.host_header, headers=first.headers)
+        result = replace(result, access=filtered.over(result.access))
+    if fields := [field for rule in route.rules for field in rule.ignored]:
+        message = f"Pangolin cannot do {_listed(fields)}: the host goes without it"
+        result = replace(
+            result, problems=(*result.problems, Problem(Reason.TARGET_CANNOT, message))
+        )
+    return result
+
+
+def backends(route: HttpRoute) -> Iterator[tuple[str, ServiceBackend]]:
+    """Yield the Services of a route, each with the place of its rule."""
+    for rule in route.rules:
+        for backend in (rule.paths[0].backend, *rule.paths[0].others):
+            if isinstance(backend, ServiceBackend):
+                yield rule.where, backend
+
+
+def is_granted(backend: ServiceBackend, namespace: str, grants: Iterable[Grant]) -> bool:
+    """Say whether the routes of a namespace may use a Service."""
+    return backend.namespace == namespace or any(
+        not grant.services.isdisjoint((None, backend.service))
+        for grant in grants
+        if grant.namespace == backend.namespace and namespace in grant.origins
+    )
+
+
+def _beyond_operator(route: HttpRoute, schema: Schema) -> list[str]:
+    fields = [] if schema.access else [field for rule in route.rules for field in rule.filters]
+    if schema.single_target:
+        fields += (
+            f"{path.where} (its CRD has one target for a whole host)"
+            for rule in route.rules
+            for path in rule.paths
+            if (path.path, path.kind, path.others) != ("/", PathType.PREFIX, ())
+        )
+    return fields
+
+
+def _listed(fields: Sequence[str]) -> str:
+    rest = f" and {len(fields) - _MOST_FIELDS} more" if len(fields) > _MOST_FIELDS else ""
+    return f"{', '.join(fields[:_MOST_FIELDS])}{rest}"

@@ -1,0 +1,129 @@
+"""Leads a host to the Service of its Gateway, for `target: gateway`.
+
+The Gateway then follows the rules itself, so none of them is refused.
+"""
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+from pic.model.gateway import Gateway
+from pic.model.ingress import IngressPath, PathType, Rule, Service, ServiceBackend
+from pic.model.notices import Reason
+from pic.model.plan import Snapshot
+from pic.planning.hosts.gateway.attachment import Door
+from pic.planning.notice_log import Problem
+from pic.planning.sources.annotations import PREFIX
+from pic.planning.sources.selection import Selected
+
+# With these, a route could reach the host of another route at the Gateway, past its login.
+RESERVED = frozenset(
+    f"{PREFIX}{name}"
+    for name in (
+        *("host-header", "tls-server-name", "domain-name", "subdomain"),
+        *("backend-scheme", "rewrite-path", "rewrite-type"),
+    )
+)
+
+
+class Through:
+    """Finds the way to each Gateway."""
+
+    def __init__(self, snapshot: Snapshot) -> None:
+        self._can_name = snapshot.schema.access
+        self._services = {
+            it.head.key: _services(it, snapshot.services or ()) for it in snapshot.gateways
+        }
+
+    def lead(self, selected: Selected, host: str, doors: Sequence[Door]) -> Selected:
+        """Return a route with one rule, which leads a host to one of the listeners that take it."""
+        door = min(doors, key=self._rank)
+        backend, scheme = self._backend(door), self._scheme(door, doors)
+        options = replace(selected.options, scheme=scheme)
+        if self._can_name:
+            name = host if scheme == "https" else None
+            access = replace(options.access, host_header=host, tls_server_name=name)
+            options = replace(options, access=access)
+        if why := _other_listener(door, doors):
+            astray = Problem(Reason.TARGET_CANNOT, why, host)
+            options = replace(options, problems=(*options.problems, astray))
+        head = door.gateway.head
+        rule = Rule(host, (IngressPath("/", PathType.PREFIX, backend, head.about.title),))
+        problem = self._problem(door, backend, scheme)
+        return replace(
+            selected,
+            ingress=replace(selected.ingress, rules=(rule,), gateway=head.owner),
+            options=options,
+            blocked={host: problem} if problem else {},
+        )
+
+    def _rank(self, door: Door) -> tuple[bool, bool, int]:
+        # A listener for HTTP often only redirects, so HTTPS comes first where it is possible.
+        wanted = door.entry.scheme or ("https" if self._can_name else "http")
+        return door.listener.protocol.lower() != wanted, bool(door.trouble), door.listener.port or 0
+
+    def _scheme(self, best: Door, doors: Sequence[Door]) -> str:
+        if best.entry.scheme:
+            return best.entry.scheme.value
+        port = best.entry.service.partition(":")[2]
+        listeners = (*(door.listener for door in doors), *best.gateway.listeners)
+        named = (it for it in listeners if port in (it.name, str(it.port)))
+        protocol = next((it.protocol for it in named), "HTTP") if port else best.listener.protocol
+        return "https" if protocol == "HTTPS" else "http"
+
+    def _backend(self, door: Door) -> ServiceBackend | None:
+        head, number = door.gateway.head, door.listener.port
+        if door.entry.service:
+            place, _, port = door.entry.service.partition(":")
+            namespace, _, name = place.rpartition("/")
+            return ServiceBackend(
+                name, int(port) if port.isdigit() else port, namespace or head.namespace
+            )
+        serving = [
+            ServiceBackend(service.name, number, service.namespace)
+            for service in self._services.get(head.key, ())
+            if any(it.port == number for it in service.ports)
+        ]
+        return serving[0] if len(serving) == 1 else None
+
+    def _problem(self, door: Door, backend: ServiceBackend | None, scheme: str) -> Problem | None:
+        name = door.gateway.head.about.title
+        if backend is None:
+            message = (
+                f"pic cannot tell which Service has port {door.listener.port} of {name}: set"
+                " service in pic:gateways"
+            )
+            return Problem(Reason.BACKEND_NOT_FOUND, message)
+        if scheme == "https" and not self._can_name:
+            message = (
+                f"an operator of Pangolin cannot send the TLS server name that {name} needs: use"
+                " the target pangolin-api, or attach the route to a listener for HTTP"
+            )
+            return Problem(Reason.TARGET_CANNOT, message)
+        return None
+
+
+def _other_listener(best: Door, doors: Sequence[Door]) -> str:
+    """Say so if the port in the settings is that of a listener which lacks the route."""
+    port = best.entry.service.partition(":")[2]
+    named = [it for it in best.gateway.listeners if port and port in (it.name, str(it.port))]
+    if not named or any(door.listener.port == it.port for door in doors for it in named):
+        return ""
+    return (
+        f"service {best.entry.service} in pic:gateways leads to listener {named[0].name} of"
+        f" {best.gateway.head.about.title}, to which the route is not attached, so visitors may get"
+        f" 404 or endless redirects: attach it there, or name the port of {best.listener.name}"
+    )
+
+
+def _services(gateway: Gateway, services: Iterable[Service]) -> list[Service]:
+    """Return the Services that have the label of a Gateway, else those with its addresses."""
+    head, addresses = gateway.head, frozenset(gateway.addresses)
+    labelled, addressed = list[Service](), list[Service]()
+    for service in services:
+        # Anyone can write the label in a namespace of their own.
+        if (service.namespace, service.gateway) == (head.namespace, head.name):
+            labelled.append(service)
+        local = f"{service.name}.{service.namespace}.svc."
+        if any(it in service.addresses or it.startswith(local) for it in addresses):
+            addressed.append(service)
+    return labelled or addressed

@@ -1,0 +1,158 @@
+"""Says by which of its values a change of access as code lets more visitors pass. No I/O.
+
+Rules count in their order, before the login. So it matters which rules come and go, and which of
+two kept ones comes first. Where pic cannot tell whether anyone profits, it says so all the same: an
+acknowledgement is cheaper than an open host.
+"""
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+from itertools import combinations
+from typing import Any
+
+from pic.core.frozen import frozen
+from pic.model.access import ALLOW, DENY, OPENNESS, PASS, Access, AccessRule
+from pic.model.plan import LiveResource, Resource, Spec
+from pic.model.register import HostEntry
+from pic.planning.sources.access_values import is_possible
+
+# How a phrase names one value of each part that lists who may pass.
+_NOUNS = {"roles": "role", "users": "user", "emails": "email"}
+
+
+@frozen
+class Posture:
+    """What decides who passes at a host.
+
+    Attributes:
+        sso: Whether members of the organisation can log in.
+        access: Its parts; one that is None is unknown, and changes nothing.
+    """
+
+    sso: bool
+    access: Access
+
+    @classmethod
+    def of(cls, spec: Spec) -> "Posture":
+        """Return that of a spec."""
+        return cls(bool(spec.http.sso), spec.access)
+
+    @classmethod
+    def known(cls, entry: HostEntry, live: LiveResource | None) -> "Posture":
+        """Return that of a host: what pic has set counts, and else what is live."""
+        spec = live.spec if live else Spec()
+        access = entry.access.over(spec.access)
+        rules = access.rules and tuple(filter(is_possible, access.rules))
+        return cls(entry.sso or bool(spec.http.sso), replace(access, rules=rules))
+
+    @property
+    def has_login(self) -> bool:
+        """Whether a visitor whom no rule concerns has to log in."""
+        return bool(self.sso or self.access.emails)
+
+    def passing(self, part: str) -> frozenset[str]:
+        """Return the values of a part by which visitors pass the login."""
+        is_in_force = self.sso or part == "emails"
+        return frozenset(getattr(self.access, part) or ()) if is_in_force else frozenset()
+
+
+def phrases(before: Posture, after: Posture) -> tuple[str, ...]:
+    """Return what weakens a host, such as `role Devs added`; empty if nothing does."""
+    return tuple(phrase for it in weakened(before, after) for phrase in it[1])
+
+
+def weakened(before: Posture, after: Posture) -> Iterator[tuple[str, list[str]]]:
+    """Yield each part that weakens a host, with the phrases that say how."""
+    for part, noun in _NOUNS.items():
+        # Whoever passes a login passed before, if there was none.
+        if before.has_login and getattr(after.access, part) is not None:
+            known = before.passing(part)
+            added = [it for it in sorted(after.passing(part)) if not _passed(it, known)]
+            if added:
+                yield part, [f"{noun} {value} added" for value in added]
+    if after.access.rules is not None and (found := list(_rules(before, after))):
+        yield "rules", found
+
+
+def _passed(value: str, before: Collection[str]) -> bool:
+    """Say whether a role, a user or an address passed before; `*@` stands for a whole domain."""
+    at = value.rfind("@")
+    return value in before or (at >= 0 and f"*{value[at:]}" in before)
+
+
+def _rules(before: Posture, after: Posture) -> Iterator[str]:
+    old, new = before.access.rules or (), after.access.rules or ()
+    if old == new:
+        return
+    is_closed = before.has_login or any(rule.action != ALLOW for rule in old)
+    old = tuple(_successor(rule, old, new) for rule in old)
+    for at, rule in enumerate(new):
+        if (
+            rule not in old
+            and is_closed
+            and _opens(rule, [it for it in new[at + 1 :] if it in old])
+        ):
+            yield f"{rule} added"
+    for at, rule in enumerate(old):
+        if rule not in new and _closes(rule, [it for it in old[at + 1 :] if it in new]):
+            yield f"{rule} removed"
+    yield from _reordered(old, new)
+
+
+def _successor(
+    rule: AccessRule, old: Sequence[AccessRule], new: Sequence[AccessRule]
+) -> AccessRule:
+    """Return the `pass` that replaces an `allow`, which opens nothing in its place, or the rule."""
+    stricter = rule.behind_login
+    return stricter if rule not in new and stricter in new and stricter not in old else rule
+
+
+def _opens(rule: AccessRule, below: Sequence[AccessRule]) -> bool:
+    # To pass on to the login is only then more than before, if another rule would refuse.
+    return rule.action == ALLOW or (rule.action == PASS and _has(DENY, below))
+
+
+def _closes(rule: AccessRule, below: Sequence[AccessRule]) -> bool:
+    return rule.action == DENY or (rule.action == PASS and _has(ALLOW, below))
+
+
+def _has(action: str, rules: Sequence[AccessRule]) -> bool:
+    return any(rule.action == action for rule in rules)
+
+
+def _reordered(old: Sequence[AccessRule], new: Sequence[AccessRule]) -> Iterator[str]:
+    kept = [(rule, old.index(rule)) for rule in new if rule in old]
+    for (first, was_first), (second, was_second) in combinations(kept, 2):
+        is_turned = was_first > was_second
+        if is_turned and OPENNESS.index(first.action) > OPENNESS.index(second.action):
+            yield f"{first} before {second}"
+
+
+def with_login(resource: Resource, entry: HostEntry) -> Resource:
+    """Return a resource that keeps the login it had: the same visitors pass it."""
+    had = entry.access
+    is_by_mail = bool(had.emails) and not entry.sso
+    http = replace(resource.spec.http, sso=bool(resource.spec.http.sso) or not is_by_mail)
+    access = Access(had.roles, had.users, had.emails).over(resource.spec.access)
+    return replace(resource, spec=replace(resource.spec, http=http, access=access))
+
+
+def as_strict(resource: Resource, before: Posture) -> Resource:
+    """Return a resource that lets only those pass who passed before.
+
+    Rules stay as they were, since a part of them may mean something else without the rest.
+    """
+    after = Posture.of(resource.spec)
+    access = after.access
+    parts = [part for part, _ in weakened(before, after)]
+    for part in parts:
+        old = getattr(before.access, part) or ()
+        new = getattr(access, part) or ()
+        # An empty whitelist would be none.
+        kept = old if part == "rules" else tuple(it for it in new if _passed(it, old))
+        values: dict[str, Any] = {part: kept or (old if part == "emails" else ())}
+        access = replace(access, **values)
+    # Where the whitelist has to wait that comes in place of the login, the login stays.
+    is_open = "emails" in parts and not after.sso and not access.emails
+    http = replace(resource.spec.http, sso=after.sso or is_open)
+    return replace(resource, spec=replace(resource.spec, http=http, access=access))

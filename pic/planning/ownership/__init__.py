@@ -1,0 +1,1 @@
+"""Decides what is ours, and what pic remembers of it."""

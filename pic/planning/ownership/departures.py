@@ -1,0 +1,186 @@
+"""Says why a live host of ours is not planned any more, or loses its protection.
+
+The Ingress that a live object names as its owner tells: it is gone, it does not count any more, it
+does not get the host, or it has no rule for it.
+"""
+
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from functools import partial
+
+from pic.model import forms, names
+from pic.model.ingress import Ingress
+from pic.model.notices import Ref
+from pic.model.plan import HttpConfig, LiveRecord, LiveResource, Plan, Record, Resource, record_id
+from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
+from pic.model.sources import Ignored
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.request import PlanRequest
+from pic.planning.sources import annotations
+from pic.planning.trail import Key, Trail, Why, join
+
+# The annotations that protect a host.
+SSO, BLOCK = "sso", "block-access"
+# Neither the register nor an object names a class.
+OLD_CLASS = " (pic does not know which class it had)"
+_BY_CLASS = frozenset({Ignored.OTHER_CLASS, Ignored.MISSPELT_CLASS, Ignored.NO_CLASS})
+
+
+def record(
+    request: PlanRequest, inventory: Inventory, planned: Sequence[Resource], trail: Trail
+) -> None:
+    """Record why live hosts are not planned, and why planned ones lose their protection."""
+    hosts, ours = {resource.host: resource for resource in planned}, inventory.ours
+    if gone := [live for live in ours if live.host not in hosts]:
+        departures = _Departures(request, trail)
+        trail.departures.update((live.key, departures.reason(live)) for live in gone)
+    lost: dict[str, set[str]] = defaultdict(set)
+    for live in (*ours, *inventory.going):
+        if resource := hosts.get(live.host):
+            for name in _lost(live.spec.http, resource.spec.http):
+                lost[live.host].add(name)
+    by_key = {ingress.key: ingress for ingress in request.snapshot.ingresses} if lost else {}
+    for host, names_ in lost.items():
+        trail.weakenings[host] = unasked(hosts[host], by_key, names_)
+
+
+def record_of_records(request: PlanRequest, planned: Sequence[Record], trail: Trail) -> None:
+    """Record why live DNS records of ours are not planned."""
+    snapshot, ids = request.snapshot, {record_id(record) for record in planned}
+    live = counted(snapshot.records or (), ids)
+    if gone := [record for record in live if record_id(record) not in ids]:
+        departures = _Departures(request, trail)
+        for record in gone:
+            entry = request.memory.record(record_id(record))
+            trail.departures[record.key] = departures.record_reason(record.host, entry)
+
+
+def collected(plan: Plan, before: Register, live: Sequence[LiveResource]) -> tuple[HostEntry, ...]:
+    """Return the hosts that Kubernetes has deleted since the register was written, by host."""
+    after = plan.register.hosts if plan.register else {}
+    gone = sorted(host for host, it in after.items() if it.gone_by is GoneBy.KUBERNETES)
+    # An object that a finalizer keeps, or that someone has taken over, still exists.
+    existing = {it.host for it in live} if gone else set()
+    entries = (before.hosts.get(host) for host in gone if host not in existing)
+    return tuple(entry for entry in entries if entry and not entry.gone)
+
+
+def _lost(live: HttpConfig, planned: HttpConfig) -> Iterator[str]:
+    """Yield the annotations whose protection a host loses."""
+    if live.sso and not planned.sso:
+        yield SSO
+    if live.block_access and not planned.block_access:
+        yield BLOCK
+
+
+class _Departures:
+    """Looks up the owners of live objects and records."""
+
+    def __init__(self, request: PlanRequest, trail: Trail) -> None:
+        self._namespaces: Collection[str] = request.settings.namespaces
+        self._trail, self._reads = trail, request.settings.reads
+        self._ingresses = {ingress.key: ingress for ingress in request.snapshot.ingresses}
+
+    def reason(self, live: LiveResource) -> Why:
+        """Return why a live object is not planned."""
+        if outside := self._outside(live.namespace):
+            return outside
+        owners = [owner.about for owner in live.sources]
+        reasons = [self._reason(it, partial(self._change, it.key, live.host)) for it in owners]
+        return join(reasons) if reasons else Why("no Ingress asks for it")
+
+    def record_reason(self, host: str, entry: RecordEntry | None) -> Why:
+        """Return why a DNS record is not planned, of which the register may know the Ingress."""
+        kind, _, name = entry.source.partition("/") if entry else ("", "", "")
+        if entry is None or kind not in names.SOURCE_KINDS:
+            return Why("no Ingress requests it")
+        about = Ref(kind, entry.namespace, name)
+        return self._outside(entry.namespace) or self._reason(
+            about, partial(self._record_change, about.key, host)
+        )
+
+    def _outside(self, namespace: str) -> Why | None:
+        if not self._namespaces or namespace in self._namespaces:
+            return None
+        return Why(f"pic:namespaces does not list {namespace}")
+
+    def _reason(self, about: Ref, change: Callable[[], str]) -> Why:
+        name, ingress = about.title, self._ingresses.get(about.key)
+        if about.kind == names.GATEWAY:
+            return Why(f"no route asks for it through {name} any more")
+        if not self._reads(about.kind):
+            return Why(f"pic:sources does not list the kind of {name}")
+        return Why(f"{name} {change()}", ingress.origin) if ingress else Why(f"{name} is gone")
+
+    def _change(self, key: Key, host: str) -> str:
+        """Say what an Ingress has to do with a host that is not planned."""
+        if stop := self._trail.ignored.get(key):
+            before = OLD_CLASS if stop.reason in _BY_CLASS else ""
+            return f"does not count: {stop.message}{before}"
+        stop = self._trail.against(key, host)
+        return f"does not get it: {stop.message}" if stop else "has no rule for it any more"
+
+    def _record_change(self, key: Key, host: str) -> str:
+        stop = self._trail.refused_records.get(key, {}).get(host)
+        return f"does not get it: {stop.message}" if stop else "does not request it any more"
+
+
+def unasked(resource: Resource, ingresses: Mapping[Key, Ingress], names_: Collection[str]) -> Why:
+    """Return what the Ingresses of a host say about the protection that it loses.
+
+    Without a text if none of them can be read.
+
+    Args:
+        resource: The host as it is planned.
+        ingresses: All Ingresses, by namespace and name.
+        names_: The annotations that ask for that protection: `SSO`, `BLOCK` or both.
+    """
+    keys = [owner.about.key for owner in resource.owners]
+    asking = [ingresses[key] for key in keys if key in ingresses]
+    said = join(_says(ingress, name) for name in sorted(names_, reverse=True) for ingress in asking)
+    # pic does not remember whether a route or its Gateway had asked, so it names both.
+    parents = {
+        str(parent): None
+        for source in asking
+        if source.route
+        and any(f"{annotations.PREFIX}{name}" not in source.annotations for name in names_)
+        for parent in source.route.parents
+    }
+    inherited = f", and inherits none from {', '.join(parents)}" if parents else ""
+    return Why(f"{said.text}{inherited}", said.origin)
+
+
+def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
+    """Return why a host would lose its login, where that may be none that pic has set."""
+    if live is None or not live.published or not forms.is_unconfirmed(entry.form):
+        return reason
+    return (
+        f"{reason}. If none ever did, this is the login that Pangolin gives each new host, which an"
+        " earlier pic left on by mistake"
+    )
+
+
+def _says(ingress: Ingress, name: str) -> Why:
+    key = f"{annotations.PREFIX}{name}"
+    says = f"has no annotation {name}"
+    if key in ingress.annotations:
+        says = f"sets {name} to {str(ingress.annotations[key])[:20]}"
+    return Why(f"{ingress.about.title} {says}", ingress.origin)
+
+
+def is_unclear(record: LiveRecord) -> bool:
+    """Say whether register and state still have to decide whose a record is."""
+    return record.legacy and record.ours
+
+
+def counted(records: Iterable[LiveRecord], planned: Collection[str]) -> Iterator[LiveRecord]:
+    """Yield our records, of those that are unclear or in doubt only the planned ones.
+
+    Args:
+        records: All records in Pi-hole.
+        planned: The ids of the planned records.
+    """
+    for record in records:
+        is_sure = not is_unclear(record) and not record.doubt
+        if record.ours and (is_sure or record_id(record) in planned):
+            yield record

@@ -1,0 +1,111 @@
+"""Keeps a stack away from what a twin made: another stack with the same id, as by a copied file.
+
+Twins write the same marker into Pi-hole, so it proves only that one of them made a record. The
+registers and the state say which one (docs/pihole.md#stacks-with-the-same-id).
+"""
+
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
+
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import LiveRecord, Maker, Record, Snapshot, record_id
+from pic.model.register import Register, RegisterStatus, bucket_of
+from pic.planning.ownership import known
+from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Memory
+from pic.settings.parse import Settings
+from pic.settings.stack_file import PROJECT
+
+# A register is written before the records, so this is a record of a twin with its register
+# elsewhere, or one that outlived register and state.
+UNPROVEN = "the register of this stack does not have"
+_IN_MARKER, _IN_NICE_ID = 8, 60  # characters of the id, and of the name
+_MOST_NAMED = 3
+
+
+def decided(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple[LiveRecord, ...]:
+    """Return the records of a snapshot, with a doubt on each that a twin may have made."""
+    records = snapshot.records or ()
+    has_register = memory.stored.status in (RegisterStatus.READ, RegisterStatus.ABSENT)
+    if not has_register or not memory.ownership.stack:
+        return tuple(records)
+    registers, entries, state = snapshot.registers or {}, memory.register.records, snapshot.state
+    theirs = records_of_twins(registers, memory.ownership, settings)
+    offered = registers.get(memory.ownership.earlier, Register()).records
+    own = {it.record for it in (*entries.values(), *offered.values()) if not it.gone}
+    # An entry is gone before its record is. Only the state knows whether that deletion failed.
+    own |= {it.record for it in state.records} if state else entries.keys() - theirs.keys()
+
+    def decide(record: LiveRecord) -> LiveRecord:
+        name = record_id(record)
+        twin = theirs.get(name)
+        if twin is None:
+            # Nearly all records are proven, and a copy of each would take time.
+            doubt = "" if name in own else UNPROVEN
+            return record if doubt == record.doubt else replace(record, doubt=doubt)
+        maker = Maker.UNKNOWN if name in own else Maker.OTHER_STACK
+        doubt = f"stack {twin} has too, with the same pic:stackId"
+        return replace(record, ours=name in own, maker=maker, doubt=doubt)
+
+    return tuple(decide(it) if it.doubt or (it.ours and not it.legacy) else it for it in records)
+
+
+def records_of_twins(
+    registers: Mapping[str, Register], ownership: Ownership, settings: Settings
+) -> dict[str, str]:
+    """Return the name of the twin that has a record in this Pi-hole, by the id of the record.
+
+    The stack in `pic:adoptFrom` counts too: it keeps what this one does not ask for.
+    """
+    return {
+        name: stack
+        for stack, register in _others(registers, ownership.stack)
+        for name, entry in register.records.items()
+        if not entry.gone
+        and (bucket := register.buckets.get(bucket_of(entry.host)))
+        and bucket.stack_id[:_IN_MARKER] == settings.stack_id[:_IN_MARKER]
+        # Earlier releases did not say which Pi-hole.
+        and bucket.pihole in ("", settings.pihole_url)
+    }
+
+
+def notices(live: Iterable[LiveRecord], planned: Iterable[Record], url: str) -> Iterator[Notice]:
+    """Yield a notice for the records with our marker that no Ingress asks for, and that stay."""
+    wanted, by_doubt = set(map(record_id, planned)), dict[str, set[str]]()
+    for record in live:
+        if record.ours and record.doubt and record_id(record) not in wanted:
+            by_doubt.setdefault(record.doubt, set()).add(record_id(record))
+    for doubt, names in sorted(by_doubt.items()):
+        unless = ", unless the state has them" if doubt == UNPROVEN else ""
+        message = f"pic leaves the records with its marker that {doubt}{unless}: {listed(names)}"
+        yield Notice(Reason.RECORD_LEFT, Ref("Pi-hole", "", url), message)
+
+
+def listed(names: Iterable[str]) -> str:
+    """Return the first of some names, and how many more there are."""
+    ordered = sorted(names)
+    more = f" and {len(ordered) - _MOST_NAMED} more" if ordered[_MOST_NAMED:] else ""
+    return f"{', '.join(ordered[:_MOST_NAMED])}{more}"
+
+
+def namesake(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> str:
+    """Return a twin whose resources in Pangolin have the same marker as ours; empty without one.
+
+    That marker has the name of the stack too, but only its letters and digits.
+    """
+    own = _flat(ownership.stack.removeprefix(f"{PROJECT}."))
+    registers = snapshot.registers if settings.publishes else None
+    others = _others(registers or {}, ownership.stack, ownership.earlier)
+    return next(
+        (name for name, it in others if _flat(name) == own and known.fits(it.known, settings)), ""
+    )
+
+
+def _flat(name: str) -> str:
+    return re.sub(r"[^A-Za-z0-9]+", "-", name)[:_IN_NICE_ID].strip("-")
+
+
+def _others(registers: Mapping[str, Register], *labels: str) -> Iterator[tuple[str, Register]]:
+    for label in sorted(registers.keys() - {*labels}):
+        yield label.removeprefix(f"{PROJECT}."), registers[label]

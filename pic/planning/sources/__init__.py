@@ -1,0 +1,1 @@
+"""Reads what Ingresses and HTTPRoutes ask for: classes, annotations and paths."""

@@ -1,0 +1,235 @@
+"""Parses the values of the annotations for access as code, or says what is wrong with one. No I/O.
+
+A value that Pangolin would refuse, or would take for something else, never leaves pic. So each
+parser is as strict as Pangolin, and stricter where two spellings would count as two values.
+"""
+
+import re
+from collections.abc import Callable, Mapping
+from ipaddress import ip_address, ip_network
+
+import yaml
+
+from pic.model.access import ALLOW, DENY, PASS, AccessRule
+from pic.planning.sources.countries import COUNTRIES
+
+MOST_RULES = 100
+MOST_EMAILS = 50  # Pangolin takes no longer whitelist
+LONGEST_INTERVAL = 86400  # seconds
+REWRITES = ("prefix", "exact", "regex", "stripPrefix")
+STRIP = "stripPrefix"
+_MOST_SHOWN = 60
+_LONGEST_EMAIL = 254
+_LONGEST_NUMBER = 20
+_DEEPEST = 4
+_LIST = "a list in YAML, such as '- allow cidr 10.0.0.0/8'"
+# Every value is text, so that the country NO is not a boolean.
+_LOADER = yaml.CBaseLoader if yaml.__with_libyaml__ else yaml.BaseLoader
+_ACTIONS = (ALLOW, DENY, PASS)
+_EMAIL = re.compile(
+    r"\*@[\w.-]+\.[a-z]{2,}|([\w'+-]+\.)*[\w'+-]*[\w+-]@([a-z0-9][a-z0-9-]*\.)+[a-z]{2,}", re.ASCII
+)
+_LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?"
+HOST_NAME = rf"(?:{_LABEL}\.)*{_LABEL}"
+_NAME = re.compile(HOST_NAME)
+_GLOB = re.compile(r"(?!.*//)/([-\w.~/*&=+!$'(),;:@]|%[0-9A-Fa-f]{2})*", re.ASCII)
+_ASN = re.compile(r"(?:AS)?(\d{1,10})")
+# ASCII without the space and the backtick, which would end the rule of the proxy.
+_PATH = re.compile(r"/[!-_a-~]*")
+_REPLACEMENT = re.compile(r"[!-_a-~]+")
+
+
+class UnusableError(ValueError):
+    """A value that cannot be used; the text says what it must be."""
+
+
+def names(text: str) -> tuple[str, ...]:
+    """Return the names of roles or users, separated by commas or lines."""
+    found = sorted(set(map(str.strip, text.replace("\n", ",").split(","))) - {""})
+    if not found or not all(map(str.isprintable, found)):
+        raise UnusableError("names, separated by commas")
+    return tuple(found)
+
+
+def emails(text: str) -> tuple[str, ...]:
+    """Return the email addresses of a whitelist; `*@example.com` stands for a whole domain."""
+    found = tuple(sorted({name.lower() for name in names(text)}))
+    for email in found:
+        if len(email) > _LONGEST_EMAIL or not _EMAIL.fullmatch(email):
+            raise UnusableError(f"email addresses, but {email[:_MOST_SHOWN]!r} is none")
+    if len(found) > MOST_EMAILS:
+        raise UnusableError(f"at most {MOST_EMAILS} email addresses, and not {len(found)}")
+    return found
+
+
+def rules(text: str) -> tuple[AccessRule, ...]:
+    """Return the rules of a YAML list, in their order; each of them once."""
+    try:
+        _check_size(text)
+        listed = yaml.load(text, Loader=_LOADER)  # noqa: S506 - it makes only text
+    except (yaml.YAMLError, UnicodeError):
+        raise UnusableError(_LIST) from None
+    if not isinstance(listed, list):
+        raise UnusableError(_LIST)
+    if len(listed) > MOST_RULES:
+        raise UnusableError(f"at most {MOST_RULES} rules, and not {len(listed)}")
+    return tuple(dict.fromkeys(_rule(at, item) for at, item in enumerate(listed, 1)))
+
+
+def _check_size(text: str) -> None:
+    """Stop at the first sign that a text is far larger or deeper than any list of rules."""
+    # The scanner looks ahead over open brackets, in a time that grows with their square.
+    if text.count("[") + text.count("{") > _DEEPEST * MOST_RULES:
+        raise UnusableError(_LIST)
+    depth = 0
+    for count, event in enumerate(yaml.parse(text, Loader=_LOADER)):
+        depth += isinstance(event, yaml.CollectionStartEvent)
+        depth -= isinstance(event, yaml.CollectionEndEvent)
+        if depth > _DEEPEST:
+            raise UnusableError(_LIST)
+        if count > 10 * MOST_RULES:
+            raise UnusableError(f"at most {MOST_RULES} rules")
+
+
+def _rule(at: int, item: object) -> AccessRule:
+    if isinstance(item, dict):
+        raise UnusableError(
+            f"a list of rules, but rule {at} is a map: write its action, match and value as"
+            " three words, such as '- allow cidr 10.0.0.0/8'"
+        )
+    words = item.split() if isinstance(item, str) else item
+    if not isinstance(words, list) or not all(isinstance(word, str) for word in words):
+        raise UnusableError(f"a list of rules, but rule {at} is no text")
+    try:
+        action, match, value = words
+    except ValueError:
+        shown = " ".join(words)[:_MOST_SHOWN]
+        raise UnusableError(
+            f"a list of rules, but rule {at}, {shown!r}, is not three words: an action, what it"
+            " looks at, and a value"
+        ) from None
+    return _checked(at, action.lower(), match.lower(), value)
+
+
+def _checked(at: int, action: str, match: str, value: str) -> AccessRule:
+    where = f"a list of rules, but in rule {at}"
+    if action not in _ACTIONS:
+        raise UnusableError(f"{where}, {action[:_MOST_SHOWN]!r} is not {_either(_ACTIONS)}")
+    if match not in _VALUES:
+        raise UnusableError(f"{where}, {match[:_MOST_SHOWN]!r} is not {_either(tuple(_VALUES))}")
+    if match in ("ip", "cidr") and "%" in value:
+        raise UnusableError(f"{where}, {value[:_MOST_SHOWN]!r} has a zone: leave it out")
+    try:
+        return AccessRule(action, match, _VALUES[match](value))
+    except ValueError as error:
+        raise UnusableError(f"{where}, {value[:_MOST_SHOWN]!r} is {error}") from None
+
+
+def _either(words: tuple[str, ...]) -> str:
+    return f"{', '.join(words[:-1])} or {words[-1]}"
+
+
+def _cidr(value: str) -> str:
+    if "/" not in value:
+        raise ValueError("no range of addresses: use ip, or write its length, such as /32")
+    try:
+        return str(ip_network(value))
+    except ValueError:
+        pass
+    try:
+        right = ip_network(value, strict=False)
+    except ValueError:
+        raise ValueError("no range of addresses") from None
+    raise ValueError(f"an address inside of a range: write {right}")
+
+
+def _ip(value: str) -> str:
+    try:
+        return str(ip_address(value))
+    except ValueError:
+        raise ValueError("no IP address") from None
+
+
+def _glob(value: str) -> str:
+    if not _GLOB.fullmatch(value):
+        raise ValueError(
+            "no path: it begins with /, may have * as a wildcard, and has no ? and no //"
+        )
+    return value
+
+
+def _country(value: str) -> str:
+    if value.upper() not in COUNTRIES:
+        raise ValueError("no country: write its code of ISO 3166, such as DE or GB, or ALL")
+    return value.upper()
+
+
+def _asn(value: str) -> str:
+    if value.upper() == "ALL":
+        return "ALL"
+    found = _ASN.fullmatch(value.upper())
+    if not found or not 0 < int(found[1]) < 2**32:
+        raise ValueError("no number of an autonomous system: write one such as AS64500, or ALL")
+    return f"AS{int(found[1])}"
+
+
+_VALUES: Mapping[str, Callable[[str], str]] = {
+    "cidr": _cidr,
+    "ip": _ip,
+    "path": _glob,
+    "country": _country,
+    "asn": _asn,
+}
+
+
+def is_possible(rule: AccessRule) -> bool:
+    """Say whether a rule can concern a visitor; an earlier pic let through some that cannot."""
+    if rule.match == "path":
+        return not re.search(r"\?|//|%(?![0-9A-Fa-f]{2})", rule.value)
+    return rule.value in COUNTRIES if rule.match == "country" else "%" not in rule.value
+
+
+def host_name(text: str) -> str:
+    """Return a name for a host header or a certificate."""
+    if len(text) > 253 or not _NAME.fullmatch(text):
+        raise UnusableError("a host name")
+    return text.lower()
+
+
+def path(text: str) -> str:
+    """Return the path of a health check."""
+    if not _PATH.fullmatch(text):
+        raise UnusableError("a path that begins with /, without spaces and backticks")
+    return text
+
+
+def replacement(text: str) -> str:
+    """Return what replaces a path, which may name groups of a regular expression."""
+    if not _REPLACEMENT.fullmatch(text):
+        raise UnusableError("a path without spaces and backticks")
+    return text
+
+
+def rewrite_type(text: str) -> str:
+    """Return the type of a rewrite."""
+    for kind in REWRITES:
+        if text.lower().replace("-", "") == kind.lower():
+            return kind
+    raise UnusableError(f"one of {', '.join(REWRITES)}")
+
+
+def interval(text: str) -> int:
+    """Return the seconds between two health checks; a final `s` is allowed."""
+    return _number(text.removesuffix("s"), LONGEST_INTERVAL, "a number of seconds")
+
+
+def port(text: str) -> int:
+    """Return a port."""
+    return _number(text, 65535, "a port")
+
+
+def _number(text: str, most: int, what: str) -> int:
+    is_number = len(text) <= _LONGEST_NUMBER and text.isascii() and text.isdecimal()
+    if not (is_number and 0 < int(text) <= most):
+        raise UnusableError(f"{what} from 1 to {most}")
+    return int(text)

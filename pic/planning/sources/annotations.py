@@ -1,0 +1,438 @@
+"""Reads the annotations by which an Ingress controls how pic exposes it.
+
+An unreadable value never makes a host more open. An unreadable sso or block-access protects the
+host. Any other unreadable value leaves the hosts of the Ingress as they are. docs/annotations.md is
+generated from the table `KEYS`.
+"""
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import field, replace
+from difflib import get_close_matches
+from enum import StrEnum
+from typing import TypeVar
+
+from pic.core.frozen import frozen
+from pic.core.variables import not_filled_in
+from pic.model import hosts
+from pic.model.access import NO_ACCESS, Access, Health, Rewrite
+from pic.model.ingress import Ingress
+from pic.model.notices import Reason
+from pic.planning.notice_log import Problem
+from pic.planning.sources import access_values
+from pic.planning.sources.foreign import peers
+from pic.planning.sources.look_alikes import LookAlike, LookAlikes, is_one_edit, simplified
+
+T = TypeVar("T")
+PREFIX = "pangolin.ingress.k8s.io/"
+LEGACY_CLASS = "kubernetes.io/ingress.class"
+CANARY = "nginx.ingress.kubernetes.io/canary"
+
+# What an unreadable value does to the hosts of its Ingress, as messages and documentation say it.
+HOLDS = "live hosts stay unchanged, new hosts are not exposed"
+
+# How much of a key, and how many keys, a message shows.
+MOST_SHOWN = 120
+MOST_KEYS = 10
+# A longer value is not parsed. Kubernetes allows 256 KiB of annotations on an object.
+LONGEST_VALUE = 4096
+LONGEST_LIST = 64 * 1024
+
+# The API server stores annotations as text and does not check them, so each spelling that YAML
+# authors use for a boolean counts.
+TRUE = frozenset({"true", "yes", "on", "1"})
+FALSE = frozenset({"false", "no", "off", "0"})
+
+
+class Switch(StrEnum):
+    """The value of a yes-or-no annotation."""
+
+    ABSENT = "absent"
+    ON = "on"
+    OFF = "off"
+    UNREADABLE = "unreadable"
+
+
+@frozen
+class Key:
+    """A known annotation, as the documentation shows it.
+
+    Attributes:
+        name: Without the prefix.
+        values: What is allowed.
+        meaning: What it does.
+        unreadable: What happens while the value cannot be read.
+    """
+
+    name: str
+    values: str
+    meaning: str
+    unreadable: str
+
+
+_ACCESS_KEYS = (
+    Key("sso-roles", "names of roles", "requires a login, which these roles pass", HOLDS),
+    Key("sso-users", "names of users", "requires a login, which these users pass", HOLDS),
+    Key(
+        "whitelist-emails",
+        "email addresses",
+        "lets these addresses pass with a code that Pangolin sends",
+        HOLDS,
+    ),
+    Key("rules", "a list in YAML", "opens, refuses or passes on before the login", HOLDS),
+    Key("host-header", "a host name", "sets the host that backends see", HOLDS),
+    Key("tls-server-name", "a host name", "sets the name in the backends' certificate", HOLDS),
+    Key("sticky-session", "true, false", "true keeps a visitor at one backend", HOLDS),
+    Key("health-check-path", "a path", "checks the backends there", HOLDS),
+    Key("health-check-interval", "seconds", "sets the time between two checks", HOLDS),
+    Key("health-check-port", "a port", "checks another port", HOLDS),
+    Key("rewrite-path", "a path", "replaces the path of an Ingress path", HOLDS),
+    Key("rewrite-type", ", ".join(access_values.REWRITES), "says what it replaces", HOLDS),
+)
+KEYS = (
+    Key("enabled", "true, false", "false makes pic ignore the Ingress", HOLDS),
+    Key("tunnel-name", "a PangolinTunnel", "sets the tunnel that exposes the hosts", HOLDS),
+    Key(
+        "domain-name",
+        "a domain",
+        "sets the base domain; a host outside of it moves below it",
+        HOLDS,
+    ),
+    Key("subdomain", "DNS labels", "replaces the subdomain of the only host", HOLDS),
+    Key("sso", "true, false", "true requires a login", "a login is required"),
+    Key("block-access", "true, false", "true blocks all access", "all access is blocked"),
+    Key(
+        "path-regex",
+        "true, false",
+        "true treats ImplementationSpecific paths as regular expressions",
+        HOLDS,
+    ),
+    Key("backend-scheme", "http, https", "sets the scheme of the backends", HOLDS),
+    *_ACCESS_KEYS,
+)
+NAMES = tuple(key.name for key in KEYS)
+
+# Those that name whom a login lets pass.
+MEMBERS = ("sso-roles", "sso-users")
+ACCESS_AS_CODE = tuple(key.name for key in _ACCESS_KEYS)
+# Those that say who may pass.
+WHO_PASSES = (*MEMBERS, "whitelist-emails", "rules")
+# Keys that may take protection away from a host if a file has them twice.
+_SENSITIVE = frozenset({"enabled", "sso", "block-access", *WHO_PASSES})
+_PROTECTING = frozenset({"sso", "block-access"})
+# Keys that decide the public hosts.
+_MOVING = frozenset({"domain-name", "subdomain"})
+_GUARDS = {simplified(name): name for name in ("enabled", "sso", "block-access", *WHO_PASSES)}
+# Pangolin's own words, which are no slips of the key that is one letter away.
+_WORDS = {"ssoenabled": "sso", "roles": "sso-roles", "users": "sso-users", "ssl": None}
+
+
+def _slip(word: str) -> str | None:
+    """Return the protecting annotation that a simplified name is one letter away from."""
+    if word in _WORDS:
+        return _WORDS[word]
+    return next((name for right, name in _GUARDS.items() if is_one_edit(word, right)), None)
+
+
+# Other prefixes that people write for ours. The last one is that of the labels of our objects.
+_NEIGHBOURS = ("pangolin.kubernetes.io", "pangolin.io", "pic.ingress.k8s.io")
+LOOK_ALIKES = LookAlikes(PREFIX, NAMES, _NEIGHBOURS, _slip, peers.KEYS)
+
+
+@frozen
+class IngressOptions:
+    """What the annotations of one Ingress ask for.
+
+    Attributes:
+        tunnel: As written, with or without a namespace; None if no annotation names one.
+        holds: A value is unreadable, so the hosts of the Ingress stay as they are.
+        hosts_unknown: The unreadable value is one that decides the public hosts.
+        unguarded: Annotations of another controller that limit who may open the hosts, if none of
+            ours says it.
+        unusable: The first value for which the hosts stay as they are; None if `holds` is false.
+        access: Access as code.
+    """
+
+    enabled: Switch = Switch.ABSENT
+    tunnel: str | None = None
+    domain: str | None = None
+    subdomain: str | None = None
+    sso: bool = False
+    block_access: bool = False
+    path_regex: bool = False
+    scheme: str | None = None
+    holds: bool = False
+    hosts_unknown: bool = False
+    unguarded: tuple[str, ...] = ()
+    access: Access = NO_ACCESS
+    health: Health | None = None
+    rewrite: Rewrite | None = None
+    problems: tuple[Problem, ...] = field(default=(), compare=False)
+    unusable: Problem | None = field(default=None, compare=False)
+
+    @property
+    def restricts(self) -> bool:
+        """Whether only those pass whom the annotations name."""
+        has_login = self.sso and not self.access.opens_to_everyone
+        return has_login or self.block_access or self.access.restricts
+
+
+NO_OPTIONS = IngressOptions()
+
+
+def switch(values: Mapping[str, str | None], key: str, *, null: Switch = Switch.ABSENT) -> Switch:
+    """Read a yes-or-no annotation: true/false/yes/no/on/off/1/0, any case, trimmed.
+
+    Args:
+        values: The annotations of an Ingress.
+        key: The annotation to read.
+        null: What a null counts as.
+    """
+    if key not in values:
+        return Switch.ABSENT
+    value = values[key]
+    if value is None:
+        return null
+    word = value.strip().lower()
+    if word in TRUE:
+        return Switch.ON
+    return Switch.OFF if word in FALSE else Switch.UNREADABLE
+
+
+def read(
+    values: Mapping[str, str | None], labels: Mapping[str, str] | None = None
+) -> IngressOptions:
+    """Read all annotations with our prefix, and report the ones that cannot be used.
+
+    Args:
+        values: The annotations of an Ingress.
+        labels: Its labels. An annotation of ours among them has no effect, but may protect.
+    """
+    ours = {
+        key.removeprefix(PREFIX): value for key, value in values.items() if key.startswith(PREFIX)
+    }
+    alikes = tuple(LOOK_ALIKES.of(values, labels or {}))
+    return _Reader(ours, alikes).options() if ours or alikes else NO_OPTIONS
+
+
+def is_guard(key: str, value: str | None) -> bool:
+    """Say whether a key is, or looks like, one of ours that asks for protection."""
+    name = LOOK_ALIKES.labelled(key)
+    if name is None:
+        return False
+    alike = LookAlike(key, name, value)
+    return _holds(alike) or (name in _PROTECTING and _asks(alike))
+
+
+def with_misplaced(options: IngressOptions, keys: Sequence[str], place: str) -> IngressOptions:
+    """Hold the hosts of a source whose protection is not written in its right place."""
+    message = (
+        f"pic does not read {', '.join(keys[:MOST_KEYS])}: write it {place}. Until then {HOLDS}"
+    )
+    problem = Problem(Reason.UNKNOWN_ANNOTATION, message)
+    problems = (*options.problems, problem)
+    return replace(options, holds=True, unusable=options.unusable or problem, problems=problems)
+
+
+def slips(ingress: Ingress) -> Iterator[Problem]:
+    """Yield what is wrong with the way in which a file writes the annotations of an Ingress."""
+    if not_text := ingress.slips.not_text:
+        keys = ", ".join(key[:MOST_SHOWN] for key in not_text[:MOST_KEYS])
+        message = f"the API server takes only text: put the value of {keys} in quotes"
+        yield Problem(Reason.ANNOTATION_NOT_TEXT, message)
+    for key in ingress.slips.repeated:
+        if key == "annotations":
+            message = "annotations occurs twice: all annotations of the first one are lost"
+            yield Problem(Reason.DUPLICATE_KEY, message)
+        elif LOOK_ALIKES.labelled(key) in _SENSITIVE:
+            message = f"{key} occurs twice: the last value counts"
+            yield Problem(Reason.DUPLICATE_KEY, message)
+
+
+class _Reader:
+    """Collects problems while it reads the values."""
+
+    def __init__(self, values: Mapping[str, str | None], alikes: Sequence[LookAlike]) -> None:
+        self.values = values
+        self.alikes = alikes
+        self.problems: list[Problem] = []
+        self.unreadable: dict[str, Problem] = {}
+
+    def options(self) -> IngressOptions:
+        self.report_unknown()
+        enabled = switch(self.values, "enabled")
+        if enabled is Switch.UNREADABLE:
+            self.report("enabled", "true or false")
+        options = IngressOptions(
+            enabled=enabled,
+            tunnel=self.value("tunnel-name", str.strip, "the name of a tunnel"),
+            domain=self.value("domain-name", hosts.public, "a domain"),
+            subdomain=self.value("subdomain", _labels, "one or more DNS labels"),
+            sso=self.login(),
+            block_access=self.protection("block-access", "pic blocks all access"),
+            path_regex=self.flag("path-regex"),
+            scheme=self.value("backend-scheme", _scheme, "http or https"),
+            access=self.access(),
+            health=self.health(),
+            rewrite=self.rewrite(),
+        )
+        moving = [it for name, it in self.unreadable.items() if name in _MOVING]
+        return replace(
+            options,
+            holds=bool(self.unreadable),
+            hosts_unknown=bool(moving),
+            unusable=next(iter([*moving, *self.unreadable.values()]), None),
+            problems=tuple(self.problems),
+        )
+
+    def report_unknown(self) -> None:
+        for alike in self.alikes:
+            problem = Problem(Reason.UNKNOWN_ANNOTATION, _alike_message(alike))
+            self.problems.append(problem)
+            if _holds(alike):
+                self.unreadable[alike.name] = problem
+        alike_keys = {alike.key.removeprefix(PREFIX) for alike in self.alikes}
+        others = self.values.keys() - set(NAMES) - alike_keys
+        unknown = sorted(name for name in others if f"{PREFIX}{name}" not in peers.KEYS)
+        if len(unknown) > MOST_KEYS:
+            message = f"{len(unknown) - MOST_KEYS} more annotations below {PREFIX} are not known"
+            self.problems.append(Problem(Reason.UNKNOWN_ANNOTATION, message))
+        for name in (it[:MOST_SHOWN] for it in unknown[:MOST_KEYS]):
+            near = get_close_matches(name, NAMES, n=1)
+            hint = f"did you mean {PREFIX}{near[0]}?" if near else f"known are {', '.join(NAMES)}"
+            message = f"{PREFIX}{name} is not a known annotation; {hint}"
+            self.problems.append(Problem(Reason.UNKNOWN_ANNOTATION, message))
+
+    def report(self, name: str, allowed: str, effect: str = "") -> None:
+        """Report an unreadable value; without an effect of its own it holds the hosts."""
+        holds = not effect
+        effect = effect or HOLDS
+        value = self.values[name]
+        shown = "null" if value is None else repr(value[:80])[:80]
+        if variable := not_filled_in((value or "")[:1024]):
+            shown = f"{shown} ({variable})"
+        message = f"{PREFIX}{name} is {shown}, but must be {allowed}: {effect}"
+        problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=f"{PREFIX}{name}")
+        self.problems.append(problem)
+        if holds:
+            self.unreadable[name] = problem
+
+    def protection(self, name: str, effect: str) -> bool:
+        # Only a manifest file can have a null: `sso:` without a value. Its author seems to want
+        # protection, so the null counts as unreadable, and an unreadable value protects.
+        state = switch(self.values, name, null=Switch.UNREADABLE)
+        if state is Switch.UNREADABLE:
+            self.report(name, "true or false", effect)
+        return state in (Switch.ON, Switch.UNREADABLE) or any(
+            alike.name == name and _asks(alike) for alike in self.alikes
+        )
+
+    def login(self) -> bool:
+        asked = self.protection("sso", "pic requires a login")
+        members = [name for name in MEMBERS if name in self.values]
+        if members and switch(self.values, "sso") is Switch.OFF:
+            allowed = f"true or absent beside {members[0]}"
+            self.report("sso", allowed, "pic requires a login")
+        return asked or bool(members) or any(alike.name in MEMBERS for alike in self.alikes)
+
+    def access(self) -> Access:
+        return Access(
+            self.parsed("sso-roles", access_values.names),
+            self.parsed("sso-users", access_values.names),
+            self.parsed("whitelist-emails", access_values.emails),
+            self.parsed("rules", access_values.rules),
+            self.parsed("host-header", access_values.host_name),
+            self.parsed("tls-server-name", access_values.host_name),
+            self.flag("sticky-session") if "sticky-session" in self.values else None,
+        )
+
+    def health(self) -> Health | None:
+        path = self.parsed("health-check-path", access_values.path)
+        interval = self.parsed("health-check-interval", access_values.interval)
+        port = self.parsed("health-check-port", access_values.port)
+        if path is None and interval is None and port is None:
+            return None
+        return Health(path or "/", interval, port)
+
+    def rewrite(self) -> Rewrite | None:
+        path = self.parsed("rewrite-path", access_values.replacement)
+        kind = self.parsed("rewrite-type", access_values.rewrite_type)
+        if path is None and kind not in (None, access_values.STRIP):
+            self.report("rewrite-type", f"{access_values.STRIP}, or used with rewrite-path")
+            return None
+        if path and kind != "regex" and not path.startswith("/"):
+            self.report("rewrite-path", "a path that begins with /")
+            return None
+        return Rewrite(path or "/", kind or "prefix") if path or kind else None
+
+    def parsed(self, name: str, parse: Callable[[str], T]) -> T | None:
+        """Return the value of an annotation; None if it is absent or cannot be used."""
+        if name not in self.values or self.is_too_long(name):
+            return None
+        try:
+            # Its author wants something, so a null of a file is an empty value.
+            return parse((self.values[name] or "").strip())
+        except access_values.UnusableError as error:
+            self.report(name, str(error))
+            return None
+
+    def is_too_long(self, name: str) -> bool:
+        longest = LONGEST_LIST if name in WHO_PASSES else LONGEST_VALUE
+        too_long = len(self.values[name] or "") > longest
+        if too_long:
+            self.report(name, f"at most {longest} characters long")
+        return too_long
+
+    def flag(self, name: str) -> bool:
+        state = switch(self.values, name)
+        if state is Switch.UNREADABLE:
+            self.report(name, "true or false")
+        return state is Switch.ON
+
+    def value(self, name: str, parse: Callable[[str], str], allowed: str) -> str | None:
+        text = self.values.get(name)
+        if text is None or self.is_too_long(name):
+            return None
+        try:
+            value = parse(text.strip())
+        except ValueError:
+            value = ""
+        if not value:
+            self.report(name, allowed)
+        return value or None
+
+
+def _asks(alike: LookAlike) -> bool:
+    """Say whether a look-alike does not plainly say false."""
+    return switch({alike.key: alike.value}, alike.key, null=Switch.UNREADABLE) is not Switch.OFF
+
+
+def _holds(alike: LookAlike) -> bool:
+    """Say whether a look-alike keeps visitors out in a way that pic must not guess."""
+    # To take it for `enabled: "false"` would delete a live host.
+    if alike.name == "enabled":
+        return switch({alike.key: alike.value}, alike.key) is not Switch.ON
+    return alike.name in WHO_PASSES
+
+
+def _alike_message(alike: LookAlike) -> str:
+    key, right = alike.key[:MOST_SHOWN], f"{PREFIX}{alike.name}"
+    message = f"{key} is not a known annotation; did you mean {right}?"
+    if alike.is_label:
+        message = f"label {key} is not read: write the annotation {right}."
+    if _holds(alike):
+        return f"{message} Until then {HOLDS}"
+    if alike.name not in _PROTECTING or not _asks(alike):
+        return message
+    effect = "a login is required" if alike.name == "sso" else "all access is blocked"
+    return f"{message} Until then it counts, and {effect}"
+
+
+def _labels(value: str) -> str:
+    # A subdomain need not be a host name of its own: "v1.2" would count as an address.
+    return hosts.normalise(f"{value}.example").removesuffix(".example")
+
+
+def _scheme(value: str) -> str:
+    # The CRD also allows tcp and udp, but pic declares HTTP resources only. It does not allow h2c.
+    word = value.lower()
+    return word if word in ("http", "https") else ""

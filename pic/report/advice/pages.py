@@ -1,0 +1,51 @@
+"""Knows where the documentation explains a reason, a refusal and an exit code."""
+
+from collections.abc import Iterable, Mapping
+
+from pic.core import origin
+from pic.core.errors import HELD, LockedError, RefusedError
+from pic.model.held import Verdict
+from pic.model.notices import Reason
+
+# Where a code has more to explain than its row in the table of exit codes.
+_MORE: Mapping[int, str] = {
+    RefusedError.exit_code: "operating#refusals",
+    LockedError.exit_code: "troubleshooting#locked",
+    HELD: "operating#held-changes",
+}
+
+
+def address(topic: str) -> str:
+    """Return where to read `page#anchor`: in the repository, or without one in `pic help`."""
+    if not origin.REPOSITORY:
+        return f"pic help {topic}"
+    return f"{origin.REPOSITORY}/blob/main/docs/{topic.replace('#', '.md#')}"
+
+
+def of_reason(reason: Reason) -> str:
+    """Return the page that explains a reason, with its cause and its remedy."""
+    return address(f"notices#{reason.value.lower()}")
+
+
+def of_stop(reason: str) -> str:
+    """Return the page that explains what stopped a host.
+
+    Args:
+        reason: A `Reason`, a `Verdict` of the guard, or why pic ignores an Ingress.
+    """
+    if reason in {it.value for it in Reason}:
+        return of_reason(Reason(reason))
+    if reason in {it.value for it in Verdict}:
+        return address("operating#held-changes")
+    return address("troubleshooting#nothing-is-exposed-at-all")
+
+
+def lines(reasons: Iterable[str]) -> list[str]:
+    """Return a line for each reason with the page that explains it, each of them once."""
+    return [f"{reason}: {of_stop(reason)}" for reason in dict.fromkeys(reasons)]
+
+
+def of_exit_code(code: int) -> tuple[str, ...]:
+    """Return the pages that explain an exit code, such as 130."""
+    more = [address(_MORE[code])] if code in _MORE else []
+    return (*more, address(f"operating#exit-code-{code}"))

@@ -1,0 +1,1 @@
+"""Reads manifest files, and lays them over the objects of a cluster."""

@@ -1,0 +1,96 @@
+"""Fills in `${NAME}` in objects, as Flux does after it has built a kustomization. No I/O.
+
+Flux makes an empty text of a variable without a value. pic leaves it as it is, and reports it: the
+value may be in a Secret that pic was not given.
+"""
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from pic.core.errors import ManifestError
+from pic.core.json_values import Unquoted
+from pic.snapshot.files.bounded_reading import MIB
+from pic.snapshot.files.expansions import expanded
+from pic.snapshot.files.yaml_scalars import parse_scalar
+
+NAME = re.compile(r"[A-Za-z_]\w*", re.ASCII)
+MOST_FILLED = 32 * MIB  # characters
+_NUMBERS = ("number", "port", "targetPort", "weight")
+_SWITCH = "kustomize.toolkit.fluxcd.io/substitute"
+_ARGUMENTS = r"(?:[^${}]|\$(?!\{)|\$\{[^${}]*\})*+"
+_VARIABLE = re.compile(rf"\$\$|\$\{{(#?)((?>{NAME.pattern}))({_ARGUMENTS})\}}", re.ASCII)
+_NESTED = re.compile(rf"\$\{{(#?)((?>{NAME.pattern}))([^${{}}]*)\}}", re.ASCII)
+_QUOTED = re.compile(r"""(?:"([^"\\]*)"|'([^']*)')""")
+
+
+class Substitution:
+    """Fills in the objects of one flag, within one limit for all of them."""
+
+    def __init__(self, values: Mapping[str, str]) -> None:
+        self._values = values
+        self._filled = 0
+        self._where = ""
+
+    def fill(self, body: Mapping[str, object], where: str) -> None:
+        """Fill in the texts of an object, in place.
+
+        Raises:
+            ManifestError: The values make the objects too large.
+        """
+        if _is_disabled(body):
+            return
+        self._where = where
+        metadata = body.get("metadata")
+        annotations = metadata.get("annotations") if isinstance(metadata, dict) else None
+        for holder, key, text, section in list(texts(body)):
+            filled = _VARIABLE.sub(self._replace, text)
+            if filled == text:
+                continue
+            # Flux fills in YAML that has lost its quotes. So `${PORT}` becomes a number, and people
+            # write `${quote}${SSO}${quote}` to get a text.
+            value, is_annotation = parse_scalar(filled), holder is annotations
+            if text.startswith("${") and (quoted := _QUOTED.fullmatch(filled)):
+                holder[key] = quoted[1] or quoted[2] or ""
+            elif is_annotation and isinstance(value, int | float):
+                holder[key] = Unquoted(filled)
+            else:
+                is_number = section == "spec" and key in _NUMBERS and isinstance(value, int)
+                holder[key] = value if is_number else filled
+        if isinstance(annotations, dict):
+            for key in [key for key in annotations if "$" in key]:
+                annotations[_VARIABLE.sub(self._replace, key)] = annotations.pop(key)
+
+    def _replace(self, match: re.Match[str]) -> str:
+        if not match[2]:
+            return "$"
+        value, operation = self._values.get(match[2]), _NESTED.sub(self._replace, match[3])
+        if match[1]:
+            value = None if value is None or operation else str(len(value.encode()))
+        else:
+            value = expanded(value, operation)
+        self._filled += len(value or "")
+        if self._filled > MOST_FILLED:
+            raise ManifestError(self._where, f"the variables fill in over {MOST_FILLED // MIB} MiB")
+        return match[0] if value is None else value
+
+
+def _is_disabled(body: Mapping[str, object]) -> bool:
+    metadata = body.get("metadata")
+    maps = map(metadata.get, ("labels", "annotations")) if isinstance(metadata, dict) else ()
+    return any(isinstance(it, dict) and it.get(_SWITCH) == "disabled" for it in maps)
+
+
+def texts(body: Mapping[str, object]) -> Iterator[tuple[Any, object, str, object]]:
+    """Yield each text with a `$`: its map or list, its key there, itself, and its top-level key."""
+    # A stack instead of recursion: the depth comes from the file.
+    waiting: list[tuple[Any, object]] = [(body, None)]
+    seen: set[int] = set()
+    while waiting:
+        holder, section = waiting.pop()
+        for key, value in enumerate(holder) if isinstance(holder, list) else holder.items():
+            if isinstance(value, str) and "$" in value:
+                yield holder, key, value, section or key
+            elif isinstance(value, dict | list) and id(value) not in seen:
+                seen.add(id(value))
+                waiting.append((value, section or key))

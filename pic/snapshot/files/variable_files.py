@@ -1,0 +1,88 @@
+"""Reads the values of `--substitute` and `--substitute-from`. No message repeats a value."""
+
+import base64
+import re
+from collections.abc import Iterator, Mapping, Sequence
+
+from pic.core.errors import ManifestError, SettingsError
+from pic.snapshot.files import encodings, manifests
+from pic.snapshot.files.bounded_reading import MIB, read_file
+from pic.snapshot.files.substitution import NAME
+
+LARGEST = MIB
+_ASSIGNMENT = re.compile(rf"(?:export\s+)?({NAME.pattern})\s*=\s*(.*)", re.ASCII)
+_QUOTED = re.compile(r"""(["'])(.*)\1(\s+#.*)?""")
+# What SOPS leaves of a value.
+_ENCRYPTED = "ENC["
+
+
+def values(pairs: Sequence[str], paths: Sequence[str]) -> dict[str, str]:
+    """Return the variables by name. A later file counts over an earlier one, and a pair over all.
+
+    Raises:
+        SettingsError: A pair is not NAME=VALUE.
+        ManifestError: A file cannot be read.
+    """
+    found = {name: value for path in paths for name, value in _of_file(path)}
+    for pair in pairs:
+        name, equals, value = pair.partition("=")
+        if not equals or not NAME.fullmatch(name):
+            raise SettingsError(["--substitute takes NAME=VALUE, such as DOMAIN=example.com"])
+        found[name] = value
+    # Flux drops them too.
+    return {name: value.replace("\n", "") for name, value in found.items()}
+
+
+def _of_file(path: str) -> list[tuple[str, str]]:
+    try:
+        text = encodings.decoded(read_file(path, LARGEST), path)
+    except OSError as error:
+        raise ManifestError(path, f"cannot be read: {error.strerror or error}") from error
+    numbered = ((number, line.strip()) for number, line in enumerate(text.split("\n"), 1))
+    lines = [(number, line) for number, line in numbered if line and not line.startswith("#")]
+    if lines and _ASSIGNMENT.fullmatch(lines[0][1]):
+        found = [_assignment(line, f"{path}:{number}") for number, line in lines]
+    else:
+        found = [pair for document in manifests.parse(text, path) for pair in _of_object(document)]
+    if plain := [(name, value) for name, value in found if not value.startswith(_ENCRYPTED)]:
+        return plain
+    if found:
+        raise ManifestError(path, "its values are encrypted: pass what sops --decrypt makes of it")
+    raise ManifestError(
+        path, "has no variables: write NAME=VALUE lines, a ConfigMap, a Secret or a Kustomization"
+    )
+
+
+def _assignment(line: str, where: str) -> tuple[str, str]:
+    match = _ASSIGNMENT.fullmatch(line)
+    if not match:
+        raise ManifestError(where, "this line is not NAME=VALUE")
+    quoted = _QUOTED.fullmatch(match[2])
+    return match[1], quoted[2] if quoted else match[2].partition(" #")[0].rstrip()
+
+
+def _of_object(document: manifests.Document) -> Iterator[tuple[str, str]]:
+    body = document.body
+    if body["kind"] == "ConfigMap":
+        yield from _pairs(body, "data")
+    elif body["kind"] == "Kustomization":
+        yield from _pairs(body, "spec", "postBuild", "substitute")
+    elif body["kind"] == "Secret":
+        for name, value in _pairs(body, "data"):
+            yield name, value if value.startswith(_ENCRYPTED) else _decoded(value, document.where)
+        yield from _pairs(body, "stringData")
+
+
+def _decoded(value: str, where: str) -> str:
+    try:
+        return base64.b64decode(value.strip(), validate=True).decode()
+    except ValueError:
+        raise ManifestError(where, "a value in data is not the base64 of a text") from None
+
+
+def _pairs(value: object, *path: str) -> Iterator[tuple[str, str]]:
+    for key in path:
+        value = value.get(key) if isinstance(value, Mapping) else None
+    for name, item in value.items() if isinstance(value, Mapping) else ():
+        if isinstance(item, str | int):
+            yield name, str(item).lower() if isinstance(item, bool) else str(item)

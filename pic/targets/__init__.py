@@ -1,0 +1,1 @@
+"""Has one package for each system that pic deploys to. `registry` lists them."""

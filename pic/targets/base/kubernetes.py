@@ -1,0 +1,25 @@
+"""Configures the Kubernetes provider, which the register and the operator's objects share."""
+
+from pic.settings.parse import Settings
+from pic.targets.base.interface import Provider
+
+# The provider allows 50 requests a second by default, which is slower than the engine.
+QPS, BURST = 1000, 2000
+
+
+def provider(cluster_id: str, settings: Settings) -> Provider:
+    """Return the only provider, which is bound to this cluster.
+
+    It finds its credentials as kubectl does, through KUBECONFIG or in the pod, so no path and no
+    credential enters the state. KUBECONFIG of an engine that pic starts leads to one cluster only.
+    """
+    inputs = {
+        # Without this empty value the SDK would fill in the path of KUBECONFIG.
+        "kubeconfig": "",
+        "context": settings.context or None,
+        "cluster_identifier": cluster_id,
+        # Otherwise the plugin would replace a ConfigMap of the register in order to change it.
+        "enable_config_map_mutable": True,
+        "kube_client_settings": {"qps": QPS, "burst": BURST},
+    }
+    return Provider("kubernetes", "cluster", inputs)

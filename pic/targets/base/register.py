@@ -1,0 +1,72 @@
+"""Declares the register: one ConfigMap for each of its buckets that is not empty."""
+
+from importlib.metadata import version
+
+from pic.core.errors import RefusedError
+from pic.model import bucket_data, names
+from pic.model.plan import FIELD_MANAGER, Plan, Snapshot
+from pic.model.register import Register
+from pic.settings.kinds import register_namespace
+from pic.settings.parse import Settings
+from pic.settings.stack_file import PROJECT
+from pic.snapshot import register
+from pic.targets.base import kubernetes
+from pic.targets.base.interface import Declaration, Declarations, HookSet
+
+DELETE_TIMEOUT = "1m"
+ANNOTATIONS = {
+    "pulumi.com/patchFieldManager": FIELD_MANAGER,
+    "pulumi.com/patchForce": "true",
+}
+
+
+def declarations(plan: Plan, snapshot: Snapshot, settings: Settings, stack: str) -> Declarations:
+    """Return the ConfigMaps of the register of a plan.
+
+    Args:
+        plan: What should exist.
+        snapshot: Says which ConfigMaps exist, so that the engine imports those that it lost.
+        settings: Name the namespace of the register.
+        stack: The value of the stack label.
+
+    Raises:
+        RefusedError: The API server would reject one for its size.
+    """
+    stored = (snapshot.registers or {}).get(stack, Register())
+    live = {*stored.parts, *stored.unreadable}
+    namespace, planned = register_namespace(settings), plan.register or Register()
+    return Declarations(
+        names.BUCKET_TYPE,
+        version("pulumi-kubernetes"),
+        kubernetes.provider(snapshot.cluster_id, settings),
+        HookSet.NONE,
+        DELETE_TIMEOUT,
+        [
+            _declaration(digit, data, namespace, stack, is_live=digit in live)
+            for digit, data in register.data(planned).items()
+        ],
+    )
+
+
+def _declaration(
+    digit: str, data: dict[str, str], namespace: str, stack: str, *, is_live: bool
+) -> Declaration:
+    name = names.register_name(stack.removeprefix(f"{PROJECT}."), digit)
+    # Planning holds what would not fit. It cannot hold what is live and not yet registered.
+    if sum(map(len, data.values())) > bucket_data.MOST_BYTES:
+        raise RefusedError(
+            f"the register would pass the 1 MiB of ConfigMap {namespace}/{name}: shorten the access"
+            " rules of hosts, or divide the namespaces among stacks with pic:namespaces"
+        )
+    inputs = {
+        "apiVersion": "v1",
+        "kind": "ConfigMap",
+        "metadata": {
+            "name": name,
+            "namespace": namespace,
+            "labels": {names.STACK_LABEL: stack, names.BUCKET_LABEL: digit},
+            "annotations": ANNOTATIONS,
+        },
+        "data": data,
+    }
+    return Declaration(names.bucket_name(digit), inputs, f"{namespace}/{name}" if is_live else "")

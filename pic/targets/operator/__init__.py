@@ -1,0 +1,1 @@
+"""Implements the target `pangolin`: objects for Pangolin's operator."""

@@ -1,0 +1,51 @@
+"""Declares planned PangolinResources as resources of the Kubernetes provider."""
+
+from importlib.metadata import version
+
+from pic.model import serialise
+from pic.model.plan import API_VERSION, FIELD_MANAGER, KIND, Plan, Resource
+from pic.settings.parse import Settings
+from pic.targets.base import kubernetes
+from pic.targets.base.interface import Declaration, Declarations, HookSet
+
+DELETE_TIMEOUT = "2m"
+TOKEN = f"kubernetes:{API_VERSION}:{KIND}"
+
+ANNOTATIONS = {
+    "pulumi.com/deletionPropagationPolicy": "background",
+    "pulumi.com/patchFieldManager": FIELD_MANAGER,
+    "pulumi.com/patchForce": "true",
+}
+
+
+def declarations(plan: Plan, cluster_id: str, settings: Settings) -> Declarations:
+    """Return the declarations of all PangolinResources of a plan."""
+    return Declarations(
+        TOKEN,
+        version("pulumi-kubernetes"),
+        kubernetes.provider(cluster_id, settings),
+        HookSet.RESOURCE,
+        DELETE_TIMEOUT,
+        [declaration(resource, settings) for resource in plan.resources],
+    )
+
+
+def declaration(resource: Resource, settings: Settings) -> Declaration:
+    """Return the declaration of a resource: the whole object, and the live object to import."""
+    owners = serialise.owner_references(resource.owners) if settings.owner_references else []
+    metadata = {
+        "name": resource.name,
+        "namespace": resource.namespace,
+        "labels": dict(resource.labels),
+        "annotations": ANNOTATIONS,
+        "ownerReferences": owners,
+    }
+    inputs = {
+        "apiVersion": API_VERSION,
+        "kind": KIND,
+        "metadata": serialise.present(metadata),
+        "spec": serialise.spec(resource.spec),
+    }
+    # If the state was lost, the engine imports our live object instead of creating a second one.
+    import_id = "/".join(resource.key) if resource.adopts else ""
+    return Declaration(resource.host, inputs, import_id, adopting=resource.inherits)

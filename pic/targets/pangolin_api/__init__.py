@@ -1,0 +1,1 @@
+"""Implements the target `pangolin-api`: resources in Pangolin's Integration API."""

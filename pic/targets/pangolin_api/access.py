@@ -1,0 +1,165 @@
+"""Translates access as code between what planning says and what Pangolin has."""
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Any, TypedDict, TypeVar
+
+from pic.core.json_values import Raw, integer, text
+from pic.model import headers
+from pic.model.access import Access, AccessRule, Health
+from pic.model.plan import Target
+from pic.model.published import Detail, Members
+from pic.targets.pangolin_api import members as naming
+from pic.targets.pangolin_api.client import model, targets
+
+Id = TypeVar("Id", int, str)
+# What Pangolin calls the actions; it writes what a rule looks at in capitals.
+_ACTIONS = {"allow": "ACCEPT", "deny": "DROP", "pass": "PASS"}
+_WORDS = {word: action for action, word in _ACTIONS.items()}
+
+
+def of(live: model.Live, asked: Access, known: Members | None) -> Access:
+    """Return the parts of access as code that a resource has, as far as they were read.
+
+    Args:
+        live: The resource, with the parts that were asked for.
+        asked: Those parts.
+        known: The roles and users, for their names.
+    """
+    fields = live.fields
+    unread: dict[str, Any] = dict.fromkeys(_unread(live))
+    asked = replace(asked, **unread)
+    return Access(
+        None if asked.roles is None else _sorted(naming.role_name(known, it) for it in live.roles),
+        None if asked.users is None else _sorted(naming.user_name(known, it) for it in live.users),
+        None if asked.emails is None else _emails(live),
+        None if asked.rules is None else rules(live),
+        None if asked.host_header is None else text(fields.get("setHostHeader")),
+        None if asked.tls_server_name is None else text(fields.get("tlsServerName")),
+        None if asked.sticky is None else fields.get("stickySession") is True,
+        headers=None if asked.headers is None else headers.lines(fields.get("headers")),
+    )
+
+
+def _unread(live: model.Live) -> Iterator[str]:
+    """Yield the parts of which Pangolin has not said what is in force."""
+    yield from live.unread
+    if live.policy is not None:
+        yield from ("roles", "users", "emails", "rules")
+    if live.flag(model.WHITELIST) is None:
+        yield "emails"
+
+
+def _sorted(names: Iterable[str]) -> tuple[str, ...]:
+    return tuple(sorted(names))
+
+
+def _emails(live: model.Live) -> tuple[str, ...]:
+    # Pangolin keeps the addresses while the whitelist is off.
+    return tuple(sorted(live.emails)) if live.flag(model.WHITELIST) else ()
+
+
+def rules(live: model.Live) -> tuple[AccessRule, ...]:
+    """Return the rules of a resource that are in force, in the order in which they count."""
+    return tuple(map(_rule, live.rules_in_force))
+
+
+def _rule(rule: model.Rule) -> AccessRule:
+    return AccessRule(_WORDS.get(rule.action, rule.action), rule.match.lower(), rule.value)
+
+
+def of_wanted(wanted: model.Wanted, known: Members | None) -> Access:
+    """Return what a deployment has declared, of which the state keeps the ids of members."""
+    roles, users, emails = wanted.roles, wanted.users, wanted.emails
+    rows = None if wanted.rules is None else map(_rule, sorted(wanted.rules))
+    return Access(
+        None if roles is None else _sorted(naming.role_name(known, it) for it in roles),
+        None if users is None else _sorted(naming.user_name(known, it) for it in users),
+        None if emails is None else _sorted(emails),
+        None if rows is None else tuple(rows),
+        wanted.host_header,
+        wanted.tls_server_name,
+        wanted.sticky,
+        any(target.health and target.health.enabled for target in wanted.targets) or None,
+        wanted.headers,
+    )
+
+
+def health(row: Raw) -> Health | None:
+    """Return the health check of a target; None if it has none."""
+    if row.get("hcEnabled") is not True:
+        return None
+    if not targets.is_checked(row):
+        # It never succeeds, so it must equal no check that is asked for.
+        return Health(path="")
+    port = integer(row.get("hcPort"))
+    is_own = port == integer(row.get("port"))
+    path = text(row.get("hcPath")) or "/"
+    return Health(path, integer(row.get("hcInterval")), None if is_own else port)
+
+
+class Fields(TypedDict):
+    """The fields of a wanted resource that say who passes, and how requests go on."""
+
+    roles: frozenset[int] | None
+    users: frozenset[str] | None
+    emails: frozenset[str] | None
+    rules: tuple[model.Rule, ...] | None
+    host_header: str | None
+    tls_server_name: str | None
+    sticky: bool | None
+    headers: tuple[str, ...] | None
+
+
+def wanted(access: Access, known: Members | None, live: Detail | None = None) -> Fields:
+    """Return the fields of a wanted resource that say the same.
+
+    Args:
+        access: What is planned.
+        known: The roles and users of the organisation.
+        live: The resource. Its members stay where their names no longer say who they are.
+    """
+    who, emails = known or Members(), access.emails
+    roles = {it: naming.role_name(who, it) for it in (live.role_ids if live else ())}
+    users = {it: naming.user_name(who, it) for it in (live.user_ids if live else ())}
+    return {
+        "roles": _ids(access.roles, partial(naming.role_id, who), roles, "roles" in who.unread),
+        "users": _ids(access.users, partial(naming.user_id, who), users, "users" in who.unread),
+        "emails": None if emails is None else frozenset(emails),
+        "rules": None if access.rules is None else tuple(numbered(access.rules)),
+        "host_header": access.host_header,
+        "tls_server_name": access.tls_server_name,
+        "sticky": access.sticky,
+        "headers": access.headers,
+    }
+
+
+def _ids(
+    names: Sequence[str] | None,
+    find: Callable[[str], Id | None],
+    live: Mapping[Id, str],
+    is_unlisted: bool,  # noqa: FBT001 - one caller
+) -> frozenset[Id] | None:
+    """Return the ids. A held host may remember one who is deleted, and so lets no one pass."""
+    if not names:
+        return None if names is None else frozenset()
+    ids: set[Id] = {it for it, name in live.items() if is_unlisted or name in names}
+    for name in names:
+        if (found := find(name)) is not None:
+            ids.add(found)
+    return frozenset(ids)
+
+
+def numbered(rules: Sequence[AccessRule]) -> Iterator[model.Rule]:
+    """Yield rules as Pangolin has them; their priorities only say their order."""
+    for at, rule in enumerate(rules, 1):
+        yield model.Rule(at, _ACTIONS[rule.action], rule.match.upper(), rule.value)
+
+
+def health_check(target: Target) -> model.Health | None:
+    """Return the health check of a target as the client takes it."""
+    check = target.health
+    if check is None:
+        return None
+    return model.Health(check.enabled, check.path, check.port, check.interval)

@@ -1,0 +1,169 @@
+"""Parses the rows of Pangolin's answers into values. No I/O.
+
+Raises `MalformedError` for a row without its id, because everything else has a default.
+"""
+
+import json
+
+from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
+from pic.targets.pangolin_api.client.model import (
+    BLOCK,
+    ENABLED,
+    RULED,
+    SSO,
+    WHITELIST,
+    Domain,
+    ListedResource,
+    ListedSite,
+    ListedTarget,
+    Live,
+    LiveTarget,
+    Role,
+    Rule,
+    Site,
+    User,
+)
+
+# Pangolin 1.24 renamed the request headers. Past this module they have the older name.
+HEADERS, REQUEST_HEADERS = "headers", "requestHeaders"
+
+
+def flag(value: object) -> bool | None:
+    """Return a switch; None for anything else, which must never count as off.
+
+    On SQLite, the switches that Pangolin computes in a query arrive as 0 and 1.
+    """
+    return bool(value) if isinstance(value, int) and value in (0, 1) else None
+
+
+def number(row: Raw, name: str) -> int:
+    """Return a field that must be a whole number."""
+    value = integer(row.get(name))
+    if value is None:
+        raise MalformedError(f"{name} is not a number")
+    return value
+
+
+def identifier(row: Raw, name: str) -> str:
+    """Return a field that must be a text."""
+    value = row.get(name)
+    if not isinstance(value, str) or not value:
+        raise MalformedError(f"{name} is not a text")
+    return value
+
+
+def site(row: Raw) -> Site:
+    """Parse a row of the list of sites."""
+    return Site(
+        number(row, "siteId"),
+        text(row.get("niceId")),
+        text(row.get("name")),
+        text(row.get("type")),
+        flag(row.get("online")) is True,
+    )
+
+
+def domain(row: Raw) -> Domain:
+    """Parse a row of the list of domains."""
+    return Domain(
+        identifier(row, "domainId"),
+        text(row.get("baseDomain")).lower(),
+        text(row.get("type")),
+        flag(row.get("verified")) is True,
+    )
+
+
+def role(row: Raw) -> Role:
+    """Parse a row of the list of roles, of the organisation or of a resource."""
+    return Role(number(row, "roleId"), text(row.get("name")), flag(row.get("isAdmin")) is True)
+
+
+def user(row: Raw) -> User:
+    """Parse a row of the list of users; the organisation and a resource name the id differently."""
+    name = "userId" if "userId" in row else "id"
+    return User(identifier(row, name), text(row.get("email")), text(row.get("username")))
+
+
+def listed(row: Raw) -> ListedResource:
+    """Parse a row of the list of resources."""
+    locks = ("passwordId", "pincodeId", "headerAuthId")
+    return ListedResource(
+        id=number(row, "resourceId"),
+        nice_id=text(row.get("niceId")),
+        name=text(row.get("name")),
+        host=text(row.get("fullDomain")).lower(),
+        enabled=flag(row.get("enabled")) is not False,
+        sso=flag(row.get("sso")),
+        whitelist=flag(row.get("whitelist")),
+        locks=any(row.get(name) is not None for name in locks),
+        targets=tuple(
+            _listed_target(mapping(target, "targets[]"))
+            for target in sequence(row.get("targets"), "targets")
+        ),
+        domain_id=text(row.get("domainId")),
+        sites=tuple(
+            _listed_site(mapping(site, "sites[]")) for site in sequence(row.get("sites"), "sites")
+        ),
+        ssl=flag(row.get("ssl")) is not False,
+        mode=text(row.get("mode")) or "http",
+    )
+
+
+def _listed_site(row: Raw) -> ListedSite:
+    # The list of resources has had both names.
+    nice_id = text(row.get("niceId")) or text(row.get("siteNiceId"))
+    return ListedSite(number(row, "siteId"), nice_id, flag(row.get("online")))
+
+
+def _listed_target(row: Raw) -> ListedTarget:
+    return ListedTarget(
+        number(row, "targetId"),
+        integer(row.get("siteId")) or 0,
+        text(row.get("ip")),
+        integer(row.get("port")) or 0,
+        flag(row.get("enabled")) is not False,
+        text(row.get("healthStatus")) or "unknown",
+    )
+
+
+def live(row: Raw) -> Live:
+    """Parse a resource, without its targets and rules."""
+    switches = {name: flag(row.get(name)) for name in (SSO, WHITELIST, RULED, BLOCK, ENABLED)}
+    headers = _headers(row.get(REQUEST_HEADERS) or row.get(HEADERS))
+    fields = {**row, **switches, HEADERS: headers}
+    return Live(number(row, "resourceId"), text(row.get("fullDomain")).lower(), fields)
+
+
+def target(row: Raw) -> LiveTarget:
+    """Parse a target."""
+    switches = {
+        "enabled": flag(row.get("enabled")) is not False,
+        "hcEnabled": flag(row.get("hcEnabled")) is True,
+    }
+    fields = {**row, **switches, "hcHeaders": _headers(row.get("hcHeaders"))}
+    return LiveTarget(number(row, "targetId"), fields)
+
+
+def _headers(value: object) -> object:
+    """Return a list of headers, or None; some answers have it as a text of JSON."""
+    try:
+        return (json.loads(value) if isinstance(value, str) and value else value) or None
+    except ValueError:
+        # The error would quote the text, which may hold a credential.
+        raise MalformedError("its headers are no JSON") from None
+
+
+def rule(row: Raw) -> tuple[int, Rule]:
+    """Parse a rule and its id."""
+    return number(row, "ruleId"), Rule(
+        number(row, "priority"),
+        text(row.get("action")),
+        text(row.get("match")),
+        text(row.get("value")),
+        flag(row.get("enabled")) is not False,
+    )
+
+
+def email(row: Raw) -> str:
+    """Parse a row of the whitelist."""
+    return identifier(row, "email").lower()

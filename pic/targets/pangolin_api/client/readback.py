@@ -1,0 +1,145 @@
+"""Says how the access that Pangolin's proxy will use differs from what was asked for. No I/O.
+
+That Pangolin has accepted a request says little: several versions store a switch in a place that
+the proxy does not read.
+"""
+
+from collections.abc import Iterator
+
+from pic.core.frozen import frozen
+from pic.model.access import Asked
+from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, SSO, WHITELIST, Live, Rule, Wanted
+
+_NOUNS = {
+    SSO: "the login",
+    WHITELIST: "the whitelist",
+    BLOCK: "the block",
+    ENABLED: "the host",
+}
+_MOST_SHOWN = 3
+_OLD_GRANTS = "Pangolin cannot revoke what was granted before 1.19: delete the resource there"
+
+
+@frozen
+class Gap:
+    """One difference.
+
+    Attributes:
+        opens: Whether visitors may pass by it who were not asked for.
+    """
+
+    text: str
+    opens: bool
+
+
+def unknown(live: Live, wanted: Asked) -> str:
+    """Return why pic does not know who passes at a host; empty if it does."""
+    for part, error in live.unread.items():
+        return f"pic cannot read its {part}: {error}"
+    # The switch of the rules is null on 1.19 while it is off. To send it once more does no harm.
+    needed = [SSO, BLOCK, *[WHITELIST] * (wanted.emails is not None)]
+    silent = [name for name in needed if live.flag(name) is None]
+    if not silent:
+        return ""
+    return (
+        f"Pangolin does not say whether {_NOUNS[silent[0]]} is on ({silent[0]}): run pic doctor"
+        " --self-test, and update pic if Pangolin is newer than it"
+    )
+
+
+def beyond_policy(live: Live, wanted: Wanted) -> str:
+    """Return why a host under a shared policy is not as asked; empty if it is, or has none."""
+    parts = {
+        "login": wanted.sso and not live.flag(SSO),
+        "roles": wanted.roles,
+        "users": wanted.users,
+        "whitelist": wanted.emails,
+        "rules": wanted.rules,
+    }
+    asked = [name for name, value in parts.items() if value]
+    if live.policy is None or not asked:
+        return ""
+    return (
+        f"shared policy {live.policy} decides who passes, so pic cannot set the"
+        f" {' and '.join(asked)} of this host: detach the policy in the dashboard of Pangolin, or"
+        " set the access there and remove the annotations"
+    )
+
+
+def gaps(live: Live, wanted: Wanted, *, is_final: bool = True) -> list[Gap]:
+    """Return the differences. A switch that `live` does not have was not read.
+
+    Args:
+        live: What was read back, with the parts that `wanted` names.
+        wanted: What was asked for.
+        is_final: Whether all was sent. Before that, only what opens is a difference.
+    """
+    found = [*_switch(live, BLOCK, wanted.block, opens=wanted.block)]
+    found += _switch(live, ENABLED, wanted.enabled, opens=not wanted.enabled)
+    access = [*_login(live, wanted, is_final=is_final), *_members(live, wanted)]
+    access += _rules(live, wanted, is_final=is_final)
+    if wanted.block and live.flag(BLOCK):
+        access = [Gap(gap.text, opens=False) for gap in access]
+    return [gap for gap in (*found, *access) if gap.opens or is_final]
+
+
+def _switch(live: Live, name: str, wanted: bool, *, opens: bool) -> Iterator[Gap]:  # noqa: FBT001
+    value = live.flag(name)
+    if name in live.fields and value is not wanted:
+        state = {True: "on", False: "off", None: "unknown"}[value]
+        yield Gap(f"{_NOUNS[name]} is {state}", opens)
+
+
+def _login(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Gap]:
+    # Each kind of login is one more way in, so one too many opens, as none at all does.
+    lacks = wanted.has_login and not (live.flag(SSO) or live.flag(WHITELIST))
+    yield from _switch(live, SSO, wanted.sso, opens=lacks if wanted.sso else wanted.has_login)
+    if wanted.emails is None:
+        return
+    yield from _switch(live, WHITELIST, bool(wanted.emails), opens=lacks and bool(wanted.emails))
+    # While its emails are replaced, a whitelist that begins is behind a block.
+    if live.flag(WHITELIST) is not False and (is_final or not live.flag(BLOCK)):
+        yield from _listed("email", live.emails, wanted.emails, opens=wanted.has_login)
+
+
+def _members(live: Live, wanted: Wanted) -> Iterator[Gap]:
+    if wanted.roles is not None:
+        yield from _listed("role", live.roles, wanted.roles, opens=wanted.sso)
+    if wanted.users is not None:
+        users = live.users | wanted.users if live.hides_users else live.users
+        for gap in _listed("user", users, wanted.users, opens=wanted.sso):
+            is_old = gap.opens and live.fields.get("defaultResourcePolicyId") is not None
+            yield Gap(f"{gap.text} ({_OLD_GRANTS})", opens=True) if is_old else gap
+
+
+def _listed(
+    noun: str, live: frozenset[object], wanted: frozenset[object], *, opens: bool
+) -> Iterator[Gap]:
+    if more := live - wanted:
+        yield Gap(f"{noun} {_some(more)} is still there", opens)
+    if missing := wanted - live:
+        yield Gap(f"{noun} {_some(missing)} is missing", opens=False)
+
+
+def _rules(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Gap]:
+    if wanted.rules is None:
+        return
+    used, asked = [*map(_line, live.rules_in_force)], [*map(_line, sorted(set(wanted.rules)))]
+    # Of a PASS, only its place says whether it opens, and that is settled at the end.
+    passes = ("PASS",) if is_final else ()
+    for line in (line for line in asked if line not in used):
+        yield Gap(f"rule {line} is not in force", line.startswith(("DROP", *passes)))
+    for line in (line for line in used if line not in asked):
+        yield Gap(f"rule {line} is still in force", line.startswith(("ACCEPT", *passes)))
+    if set(used) == set(asked) and [*dict.fromkeys(used)] != [*dict.fromkeys(asked)]:
+        yield Gap("the rules are in another order", opens=is_final)
+
+
+def _line(rule: Rule) -> str:
+    return f"{rule.action} {rule.match} {rule.value}"
+
+
+def _some(values: frozenset[object]) -> str:
+    shown = sorted(map(str, values))
+    rest = f" and {len(shown) - _MOST_SHOWN} more" if len(shown) > _MOST_SHOWN else ""
+    return f"{', '.join(shown[:_MOST_SHOWN])}{rest}"

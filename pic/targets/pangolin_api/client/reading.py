@@ -1,0 +1,301 @@
+"""Reads what the organisation has, and one resource with all that belongs to it.
+
+A list has two forms of paging. Both fall back to defaults without an error, so a list counts only
+when it is as long as its own total, with each id once.
+"""
+
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import replace
+from typing import TypeVar
+from urllib.parse import quote
+
+from pic.core.errors import FailureClass, PangolinError
+from pic.core.frozen import frozen
+from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence
+from pic.model.access import Asked
+from pic.targets.pangolin_api.client import answers, openapi, parse
+from pic.targets.pangolin_api.client.connection import Connection
+from pic.targets.pangolin_api.client.errors import GoneError, NoRouteError, RejectedError
+from pic.targets.pangolin_api.client.model import (
+    RULED,
+    SSO,
+    WHITELIST,
+    Domain,
+    ListedResource,
+    Live,
+    Role,
+    Site,
+    User,
+)
+from pic.targets.pangolin_api.client.openapi import Dialect
+
+PAGE = 1000
+POLICY_ACTION = "getResourcePolicy"
+_ATTEMPTS = 3  # a list whose rows move between pages is read again
+Row = TypeVar("Row")
+
+
+def dialect(connection: Connection) -> Dialect:
+    """Ask the server what it can do; it costs no check of the key.
+
+    Raises:
+        PangolinError: It is no Pangolin, or too old.
+    """
+    answer = connection.send("GET", "/openapi.json")
+    if answer.status >= 400 or answer.body is None:
+        answers.data(answer, "GET /openapi.json", "")
+    return openapi.read(answer.body, connection.url)
+
+
+def as_listed(live: Live, rows: Iterable[ListedResource]) -> Live:
+    """Return a resource with the login that the list shows, which is the one of the proxy."""
+    row = next((row for row in rows if row.id == live.id), None)
+    listed = {SSO: row.sso, WHITELIST: row.whitelist} if row else {}
+    known = {name: value for name, value in listed.items() if value is not None}
+    return replace(live, fields={**live.fields, **known})
+
+
+@frozen
+class Reader:
+    """Reads one organisation.
+
+    Every method raises `PangolinError` if it cannot return everything.
+    """
+
+    connection: Connection
+    dialect: Dialect
+    org: str
+
+    def request(self, method: str, path: str, action: str, body: Raw | None = None) -> Raw:
+        """Send a request and return its data.
+
+        Args:
+            method: The HTTP method.
+            path: The path below `/v1`.
+            action: The action of the key that it wants.
+            body: Sent as JSON.
+        """
+        answer = self.connection.send(method, path, body)
+        return answers.data(answer, f"{method} {path}", action)
+
+    def sites(self) -> tuple[Site, ...]:
+        """Return every site."""
+        return self._pages(f"{self.org_path}/sites", "sites", "listSites", parse.site)
+
+    def domains(self) -> tuple[Domain, ...]:
+        """Return every base domain, verified or not."""
+        path = f"{self.org_path}/domains"
+        return self._offsets(path, "domains", "listOrgDomains", parse.domain)
+
+    def roles(self) -> tuple[Role, ...]:
+        """Return every role."""
+        return self._members("roles", "listRoles", parse.role)
+
+    def users(self) -> tuple[User, ...]:
+        """Return every user."""
+        return self._members("users", "listUsers", parse.user)
+
+    def resources(self, search: str = "") -> tuple[ListedResource, ...]:
+        """Return every resource, ours or not, by a request for each 1,000.
+
+        Args:
+            search: A part of name, niceId or host that they must have; empty returns all.
+        """
+        path = f"{self.org_path}/{self.dialect.word}s"
+        query = {"query": search} if search else {}
+        return self._pages(path, "resources", "listResources", parse.listed, query)
+
+    def at(self, host: str) -> tuple[ListedResource, ...]:
+        """Return the resources of the organisation that have a host."""
+        return tuple(row for row in self.resources(host) if row.host == host)
+
+    def live(self, resource: int, wanted: Asked | None = None) -> Live | None:
+        """Read a resource with its targets, and with what `wanted` says of rules and access.
+
+        A part that Pangolin rejects is in `Live.unread`, so that the rest can still be done.
+
+        Returns:
+            None if Pangolin does not have it.
+        """
+        try:
+            live = self.resource(resource)
+            if live.policy is not None or None in (live.flag(SSO), live.flag(WHITELIST)):
+                live = as_listed(live, self.at(live.host))
+            path = f"{self.path(resource)}/targets"
+            live = replace(
+                live, targets=self._offsets(path, "targets", "listTargets", parse.target)
+            )
+            return live if wanted is None else self.with_access(live, wanted)
+        except GoneError:
+            return None
+
+    def resource(self, resource: int) -> Live:
+        """Read the fields of a resource, by one request.
+
+        Raises:
+            GoneError: Pangolin does not have it.
+        """
+        path = self.path(resource)
+        live = self._made(self.request("GET", path, "getResource"), parse.live, f"GET {path}")
+        if live.policy is None:
+            return live
+        # Under a shared policy the answer has switches that the proxy ignores.
+        return replace(live, fields={**live.fields, SSO: None, WHITELIST: None, RULED: None})
+
+    def exists(self, resource: int) -> bool:
+        """Say whether Pangolin has a resource, by one request."""
+        try:
+            self.request("GET", self.path(resource), "getResource")
+        except GoneError:
+            return False
+        return True
+
+    @property
+    def org_path(self) -> str:
+        """The path of the organisation."""
+        return f"/org/{quote(self.org, safe='')}"
+
+    def path(self, resource: int) -> str:
+        """Return the path of a resource."""
+        return f"/{self.dialect.word}/{resource}"
+
+    def with_access(self, live: Live, wanted: Asked) -> Live:
+        """Return a resource with the parts that are asked for; none under a shared policy."""
+        parts = {
+            "rules": (wanted.rules, self._with_rules),
+            "roles": (wanted.roles, self._with_roles),
+            "users": (wanted.users, self._with_users),
+            "emails": (wanted.emails, self._with_emails),
+        }
+        for name, (asked, read) in parts.items():
+            if asked is not None and live.policy is None:
+                try:
+                    live = read(live, self.path(live.id))
+                except RejectedError as error:
+                    live = replace(live, unread={**live.unread, name: error})
+        return live
+
+    def _with_rules(self, live: Live, path: str) -> Live:
+        rows = self._offsets(f"{path}/rules", "rules", "listResourceRules", parse.rule)
+        return replace(live, rules=rows)
+
+    def _with_roles(self, live: Live, path: str) -> Live:
+        roles = self._all(f"{path}/roles", "roles", "listResourceRoles", parse.role)
+        return replace(live, roles=frozenset(role.id for role in roles if not role.is_admin))
+
+    def _with_users(self, live: Live, path: str) -> Live:
+        """Read the users of the resource and those of its own policy: the proxy lets in both.
+
+        From 1.19 to 1.22, Pangolin writes the second kind and lists the first.
+        """
+        users = self._all(f"{path}/users", "users", "listResourceUsers", parse.user)
+        hidden = False
+        if live.fields.get("defaultResourcePolicyId") is not None:
+            try:
+                users += self._users_of_policy(f"{path}/policies")
+            except (RejectedError, NoRouteError):
+                # Keys that were made for an earlier pic lack the action.
+                hidden = True
+        return replace(live, users=frozenset(user.id for user in users), hides_users=hidden)
+
+    def _users_of_policy(self, path: str) -> list[User]:
+        policy = self.request("GET", path, POLICY_ACTION).get("defaultPolicy")
+        return self._rows(policy if isinstance(policy, dict) else {}, "users", path, parse.user)[0]
+
+    def _with_emails(self, live: Live, path: str) -> Live:
+        emails = self._all(f"{path}/whitelist", "whitelist", "getResourceWhitelist", parse.email)
+        return replace(live, emails=frozenset(emails))
+
+    def _members(self, name: str, action: str, make: Callable[[Raw], Row]) -> tuple[Row, ...]:
+        """List roles or users. Before 1.18 they page by offset, and refuse the other form.
+
+        To try costs only those versions a request; to ask openapi.json would cost all of them one.
+        """
+        path = f"{self.org_path}/{name}"
+        try:
+            return self._pages(path, name, action, make)
+        except RejectedError as error:
+            if error.kind is not FailureClass.INVALID or "pageSize" not in str(error):
+                raise
+        return self._offsets(path, name, action, make)
+
+    def _pages(
+        self,
+        path: str,
+        name: str,
+        action: str,
+        make: Callable[[Raw], Row],
+        query: Mapping[str, str] | None = None,
+    ) -> tuple[Row, ...]:
+        def numbered(page: int, _: int) -> dict[str, str]:
+            return {"page": str(page + 1), "pageSize": str(PAGE), **(query or {})}
+
+        return self._whole(path, name, action, make, numbered)
+
+    def _offsets(
+        self, path: str, name: str, action: str, make: Callable[[Raw], Row]
+    ) -> tuple[Row, ...]:
+        def offset(_: int, have: int) -> dict[str, str]:
+            return {"limit": str(PAGE), "offset": str(have)}
+
+        return self._whole(path, name, action, make, offset)
+
+    def _whole(
+        self,
+        path: str,
+        name: str,
+        action: str,
+        make: Callable[[Raw], Row],
+        query: Callable[[int, int], dict[str, str]],
+    ) -> tuple[Row, ...]:
+        for _ in range(_ATTEMPTS):
+            rows, total = self._listing(path, name, action, make, query)
+            # Rows are sorted by a name that need not be unique, so a row can be on two pages.
+            distinct = tuple(dict.fromkeys(map(repr, rows)))
+            if len(rows) == len(distinct) == total:
+                return rows
+        raise PangolinError(
+            f"GET {path} returned {len(distinct)} of {total} rows: the list changes while pic reads"
+            " it. Run pic again"
+        )
+
+    def _listing(
+        self,
+        path: str,
+        name: str,
+        action: str,
+        make: Callable[[Raw], Row],
+        query: Callable[[int, int], dict[str, str]],
+    ) -> tuple[tuple[Row, ...], int]:
+        rows: list[Row] = []
+        page, total = 0, 1
+        while len(rows) < total:
+            answer = self.connection.send("GET", path, query=query(page, len(rows)))
+            data = answers.data(answer, f"GET {path}", action)
+            more, total = self._rows(data, name, path, make)
+            if not more:
+                break
+            rows += more
+            page += 1
+        return tuple(rows), total
+
+    def _rows(
+        self, data: Raw, name: str, path: str, make: Callable[[Raw], Row]
+    ) -> tuple[list[Row], int]:
+        if not isinstance(data.get(name), list):
+            raise answers.broken(f"GET {path}", f"it has no list {name}")
+        try:
+            rows = [make(mapping(row, name)) for row in sequence(data.get(name), name)]
+            total = integer(mapping(data.get("pagination"), "pagination").get("total"))
+        except (MalformedError, ValueError) as error:
+            raise answers.broken(f"GET {path}", str(error)) from error
+        return rows, len(rows) if total is None else total
+
+    def _all(self, path: str, name: str, action: str, make: Callable[[Raw], Row]) -> list[Row]:
+        return self._rows(self.request("GET", path, action), name, path, make)[0]
+
+    def _made(self, row: Raw, make: Callable[[Raw], Row], request: str) -> Row:
+        try:
+            return make(row)
+        except MalformedError as error:
+            raise answers.broken(request, str(error)) from error

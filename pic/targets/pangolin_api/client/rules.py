@@ -1,0 +1,210 @@
+"""Decides which rules come and go, and when, so that no visitor passes meanwhile who should not.
+
+The priorities of rules say their order and nothing else. So a rule that Pangolin has keeps its
+priority, and new ones get numbers in between.
+
+ACCEPT opens and DROP closes, wherever they are. So before the targets change, ACCEPTs go and DROPs
+come; afterwards, ACCEPTs come and DROPs go. PASS asks for the login: it closes against an ACCEPT
+below it, and opens against a DROP below it. Where both are below one that comes or goes, the
+ACCEPTs go for as long as the change takes, since then PASS only opens. No I/O.
+"""
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from pic.core.errors import FailureClass, PangolinError
+from pic.core.frozen import frozen
+from pic.targets.pangolin_api.client.model import Rule
+
+_STEP = 100  # leaves room for rules in between
+_ACCEPT, _DROP, _PASS = "ACCEPT", "DROP", "PASS"
+
+LiveRule = tuple[int, Rule]  # the id of a rule, and the rule
+Pairs = tuple[tuple[int, LiveRule], ...]  # positions among the wanted rules, with the live ones
+
+
+@frozen
+class Part:
+    """What happens to rules at one time: some come first, and then some go."""
+
+    new: tuple[Rule, ...] = ()
+    old: tuple[int, ...] = ()
+
+
+@frozen
+class Logins:
+    """Whether a visitor has to log in whom no rule concerns.
+
+    Attributes:
+        before: Before the targets change.
+        between: Once they have changed, until everything is as wanted.
+    """
+
+    before: bool
+    between: bool
+
+
+def check(rules: Sequence[Rule], matches: frozenset[str]) -> None:
+    """Refuse rules that this Pangolin does not have.
+
+    Args:
+        rules: The wanted rules.
+        matches: What its rules can look at; empty if that is unknown.
+
+    Raises:
+        PangolinError: It does not have one of them.
+    """
+    unknown = sorted({rule.match for rule in rules} - matches) if matches else []
+    if unknown:
+        raise PangolinError(
+            f"this Pangolin does not have rules by {', '.join(unknown).lower()}: update Pangolin,"
+            " or remove these rules",
+            kind=FailureClass.INVALID,
+        )
+
+
+class RuleChange:
+    """What has to be done with the rules of a resource.
+
+    Attributes:
+        closing: What comes and goes before the targets change.
+        opening: What comes afterwards.
+        last: The ids of the rules that go at the very end.
+    """
+
+    def __init__(
+        self, live: Sequence[LiveRule], wanted: Sequence[Rule], logins: Logins, *, is_ruled: bool
+    ) -> None:
+        """Decide it.
+
+        Args:
+            live: The rules that Pangolin has.
+            wanted: Those that it should have; their priorities say their order.
+            logins: What happens to visitors whom no rule concerns.
+            is_ruled: Whether the live rules are in force.
+        """
+        self._is_ruled, self._logins = is_ruled, logins
+        # Rules that are left over have no effect yet, and must not get one.
+        usable = live if is_ruled else [it for it in live if it[1].action != _ACCEPT]
+        self._kept, rules = _aligned(usable, wanted)
+        self._set(live, rules)
+        if is_ruled and self._is_mixed:
+            self._kept = {at: it for at, it in self._kept.items() if it.action != _ACCEPT}
+            self._set(live, rules)
+
+    def _set(self, live: Sequence[LiveRule], rules: Sequence[Rule]) -> None:
+        kept = set(self._kept.values())
+        self._gone = [it for it in live if it[0] not in self._kept]
+        self._new = [rule for rule in rules if rule not in kept]
+
+    @property
+    def closing(self) -> tuple[Part, ...]:
+        """What happens before the targets change, in this order."""
+        if not self._is_ruled:
+            gone = tuple(number for number, _ in self._gone)
+            return (Part(old=gone), Part(self._of(_DROP, _PASS)))
+        passing = Part(self._early, tuple(number for number, _ in self._leaving))
+        return (Part(old=self._ids(_ACCEPT)), passing, Part(self._of(_DROP)))
+
+    @property
+    def opening(self) -> tuple[Rule, ...]:
+        """Which rules come after the targets have changed, in this order."""
+        if not self._is_ruled:
+            return self._of(_ACCEPT)
+        late = (rule for rule in self._of(_PASS) if rule not in self._early)
+        return (*late, *self._of(_ACCEPT))
+
+    @property
+    def last(self) -> tuple[int, ...]:
+        """The ids of the rules that go at the end."""
+        if not self._is_ruled:
+            return ()
+        left = [it for it in self._gone if it[1].action == _PASS and it not in self._leaving]
+        return (*self._ids(_DROP), *(number for number, _ in left))
+
+    @property
+    def _early(self) -> tuple[Rule, ...]:
+        """Each PASS that comes before the targets change, since it only closes."""
+        present = [*self._kept.values(), *(rule for _, rule in self._gone)]
+        return tuple(rule for rule in self._of(_PASS) if not _has(_DROP, rule, present))
+
+    @property
+    def _leaving(self) -> list[LiveRule]:
+        """Each PASS that goes before the targets change, since it does not only close."""
+        staying = [*self._kept.values(), *self._new]
+        going = [it for it in self._gone if it[1].action == _PASS]
+        return [it for it in going if _has(_DROP, it[1], staying)]
+
+    @property
+    def _is_mixed(self) -> bool:
+        """Whether a PASS opens and closes at once, because of an ACCEPT that stays below it."""
+        late = [rule for rule in self._of(_PASS) if rule not in self._early]
+        opens = late if self._logins.between else []
+        closes = [rule for _, rule in self._leaving] if self._logins.before else []
+        return any(_has(_ACCEPT, rule, self._kept.values()) for rule in (*opens, *closes))
+
+    def _of(self, *actions: str) -> tuple[Rule, ...]:
+        return tuple(rule for action in actions for rule in self._new if rule.action == action)
+
+    def _ids(self, action: str) -> tuple[int, ...]:
+        return tuple(number for number, rule in self._gone if rule.action == action)
+
+
+def _has(action: str, above: Rule, rules: Iterable[Rule]) -> bool:
+    """Say whether rules below another one have an action."""
+    return any(it.action == action and it.priority >= above.priority for it in rules)
+
+
+def _aligned(
+    live: Sequence[LiveRule], wanted: Sequence[Rule]
+) -> tuple[dict[int, Rule], tuple[Rule, ...]]:
+    """Return the live rules that stay, by their ids, and all rules as Pangolin should have them."""
+    ordered = sorted(set(wanted))
+    kept = _longest(_distinct(live), ordered)
+    numbers = list(_numbers(kept, len(ordered)))
+    staying = {number: rule for _, (number, rule) in kept}
+    if None in numbers:
+        # There is no room, so all of them come after the live ones, which then go.
+        last = max(rule.priority for _, rule in live)
+        numbers, staying = [last + _STEP * at for at in range(1, len(ordered) + 1)], {}
+    rules = (
+        replace(rule, priority=number or 0) for rule, number in zip(ordered, numbers, strict=True)
+    )
+    return staying, tuple(rules)
+
+
+def _distinct(live: Sequence[LiveRule]) -> list[LiveRule]:
+    """Return the live rules in their order, one for each priority."""
+    first: dict[int, LiveRule] = {}
+    for number, rule in sorted(live, key=lambda it: (it[1].priority, it[0])):
+        first.setdefault(rule.priority, (number, rule))
+    return [*first.values()]
+
+
+def _longest(live: Sequence[LiveRule], wanted: Sequence[Rule]) -> Pairs:
+    """Return the longest part of the live rules that the wanted ones have in the same order."""
+    rows: list[list[Pairs]] = [[()] * (len(wanted) + 1)]
+    for number, rule in live:
+        row: list[Pairs] = [()]
+        for at, other in enumerate(wanted):
+            choices = [rows[-1][at + 1], row[at]]
+            if replace(other, priority=rule.priority) == rule:
+                choices.append((*rows[-1][at], (at, (number, rule))))
+            row.append(max(choices, key=len))
+        rows.append(row)
+    return rows[-1][-1]
+
+
+def _numbers(kept: Pairs, count: int) -> Iterator[int | None]:
+    """Yield a priority for each wanted rule; None where there is no room for one."""
+    before, low = 0, 0
+    for at, (_, rule) in kept:
+        yield from _between(low, rule.priority, at - before)
+        yield rule.priority
+        before, low = at + 1, rule.priority
+    yield from (low + _STEP * at for at in range(1, count - before + 1))
+
+
+def _between(low: int, high: int, count: int) -> Iterator[int | None]:
+    space = (high - low) // (count + 1)
+    yield from (low + space * at if space > 0 else None for at in range(1, count + 1))

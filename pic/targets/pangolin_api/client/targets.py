@@ -1,0 +1,131 @@
+"""Compares targets, and makes their bodies. No I/O.
+
+Every update of a target restarts its connection, and a field that is not sent may be reset. So pic
+sends a target only if something differs, and then the whole of it, with what others have set.
+"""
+
+from collections.abc import Sequence
+
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw
+from pic.targets.pangolin_api.client.model import Health, LiveTarget, Target
+
+DEFAULT_PRIORITY = 100  # with it, Pangolin decides by the kind of the path
+DEFAULT_INTERVAL = 30  # seconds; Pangolin has no default, and runs no check without one
+_KEY = ("siteId", "ip", "port", "method", "path", "pathMatchType")
+
+
+@frozen
+class TargetChanges:
+    """What has to be done, in this order.
+
+    Attributes:
+        creates: The bodies of new targets.
+        updates: The ids of targets, with their whole bodies.
+        deletes: The ids of targets.
+        wait_for_health: Whether a target that stays is in the pool only when it is healthy, and
+            another one goes.
+    """
+
+    creates: tuple[Raw, ...] = ()
+    updates: tuple[tuple[int, Raw], ...] = ()
+    deletes: tuple[int, ...] = ()
+    wait_for_health: bool = False
+
+
+def compare(
+    live: Sequence[LiveTarget], wanted: Sequence[Target], fields: frozenset[str]
+) -> TargetChanges:
+    """Return the changes from live targets to wanted ones.
+
+    A target whose address or path differs is another target: the new one comes before the old one
+    goes.
+
+    Args:
+        live: The targets of Pangolin.
+        wanted: The targets as they should be.
+        fields: The fields of a target that this Pangolin has.
+    """
+    rest = list(live)
+    has_checks = False
+    creates: list[Raw] = []
+    updates: list[tuple[int, Raw]] = []
+    for target in dict.fromkeys(wanted):
+        body = _body(target)
+        match = next((row for row in rest if _is_same(row.fields, body)), None)
+        has_checks |= bool(body.get("hcEnabled", match and match.fields.get("hcEnabled")))
+        if body.get("hcEnabled") and not (match and match.fields.get("hcInterval")):
+            body = {"hcInterval": DEFAULT_INTERVAL, **body}
+        if match is None:
+            creates.append(body)
+            continue
+        rest.remove(match)
+        if any(_value(match.fields, name) != (value or None) for name, value in body.items()):
+            kept = {name: match.fields[name] for name in fields & match.fields.keys()}
+            updates.append((match.id, {**kept, **body}))
+    deletes = tuple(row.id for row in rest)
+    return TargetChanges(tuple(creates), tuple(updates), deletes, has_checks and bool(deletes))
+
+
+def _is_same(fields: Raw, body: Raw) -> bool:
+    """Say whether a live target can become the wanted one while it serves.
+
+    Whoever begins to check a target takes it out of the pool until the first answer, so a checked
+    target is another one.
+    """
+    begins = body.get("hcEnabled") is True and fields.get("hcEnabled") is not True
+    return _key(fields) == _key(body) and not begins
+
+
+def _key(fields: Raw) -> tuple[object, ...]:
+    return tuple(_value(fields, name) for name in _KEY)
+
+
+def _value(fields: Raw, name: str) -> object:
+    # For Pangolin, an empty text or false is the same as null.
+    return fields.get(name) or None
+
+
+def _body(target: Target) -> Raw:
+    return {
+        "siteId": target.site_id,
+        "ip": target.ip,
+        "port": target.port,
+        "method": target.method,
+        "enabled": target.enabled,
+        "path": target.path,
+        "pathMatchType": target.match,
+        "rewritePath": target.rewrite,
+        "rewritePathType": target.rewrite_type,
+        "priority": DEFAULT_PRIORITY if target.priority is None else target.priority,
+        **(_health(target, target.health) if target.health else {}),
+    }
+
+
+def _health(target: Target, health: Health) -> Raw:
+    if not health.enabled:
+        return {"hcEnabled": False}
+    interval = {} if health.interval is None else {"hcInterval": health.interval}
+    port = health.port or target.port
+    return {
+        "hcEnabled": True,
+        "hcPath": health.path,
+        "hcPort": port,
+        "hcHostname": target.ip,
+        "hcScheme": "https" if target.method == "https" else "http",
+        "hcMode": _mode(target.method, is_own=port == target.port),
+        "hcMethod": "GET",
+        **interval,
+    }
+
+
+def _mode(method: object, *, is_own: bool) -> str:
+    # newt asks by HTTP/1.1, which a backend of h2c need not speak.
+    return "tcp" if method == "h2c" and is_own else "http"
+
+
+def is_checked(fields: Raw) -> bool:
+    """Say whether a live target has a health check that can succeed."""
+    needs_tcp = _mode(fields.get("method"), is_own=fields.get("hcPort") == fields.get("port"))
+    is_possible = needs_tcp == "http" or fields.get("hcMode") == "tcp"
+    return fields.get("hcEnabled") is True and bool(fields.get("hcInterval")) and is_possible

@@ -1,0 +1,294 @@
+"""Sends the requests that make one live resource the wanted one, and reads back what is in force.
+
+    tighten → read back → pause → targets → pause → loosen → read back
+
+The proxy learns of access and of routes independently, each within some seconds. So where both
+change, each waits until the one before it has arrived. Hosts wait at the same time.
+"""
+
+import contextlib
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+
+from pic.core.errors import FailureClass, PangolinError
+from pic.core.json_values import Raw
+from pic.targets.pangolin_api.client import lag, readback, reading, steps
+from pic.targets.pangolin_api.client.connection import Timeouts
+from pic.targets.pangolin_api.client.errors import (
+    ConflictError,
+    GivenUpError,
+    GoneError,
+    NotInForceError,
+    RejectedError,
+    is_passing,
+)
+from pic.targets.pangolin_api.client.lag import NO_LAG, Lag
+from pic.targets.pangolin_api.client.model import (
+    BLOCK,
+    ENABLED,
+    POLICY,
+    SSO,
+    WHITELIST,
+    Live,
+    Wanted,
+)
+from pic.targets.pangolin_api.client.readback import Gap
+from pic.targets.pangolin_api.client.reading import Reader
+from pic.targets.pangolin_api.client.steps import Step, Steps
+
+ATTEMPTS = 3
+_POLL = 1.0  # seconds between two looks at the health of a target
+_MEMBERS = ("/roles", "/users", "/whitelist")
+# A field of 1.25. Before, an update without the id of a shared policy erases the resource's own
+# rules, users and passwords.
+_KEEPS_POLICY = "loadBalancingStrategy"
+
+
+def backoff(timeouts: Timeouts, error: PangolinError, attempt: int) -> float:
+    """Return the seconds to wait after an attempt has failed."""
+    if error.retry_after is not None:
+        return min(float(error.retry_after), timeouts.retry_after)
+    return timeouts.backoff * 2.0 ** (attempt - 1)
+
+
+class Update:
+    """One change of one resource.
+
+    Args:
+        reader: Sends the requests.
+        sleep: Waits.
+        live: The resource with the parts that `wanted` names.
+        wanted: What it should be.
+        is_new: Whether it has just been created, so that another one may have been first.
+    """
+
+    def __init__(
+        self,
+        reader: Reader,
+        sleep: Callable[[float], None],
+        live: Live,
+        wanted: Wanted,
+        *,
+        is_new: bool = False,
+    ) -> None:
+        self._reader, self._sleep = reader, sleep
+        self._live, self._wanted, self._is_new = live, wanted, is_new
+        # These outlast an attempt, since the next one no longer sees what was sent.
+        self._is_closed = self._is_unconfirmed = self._block_changes = False
+        self._access_pause = self._route_pause = 0.0
+
+    def run(self, earlier: Lag = NO_LAG) -> Lag:
+        """Send what differs, and return how far the proxy lags behind then.
+
+        Args:
+            earlier: How far it may lag behind already.
+
+        Raises:
+            GoneError: Pangolin does not have the resource.
+            ConflictError: Another resource has its host or its niceId.
+            PangolinError: It is not as wanted. The message says what protects it now.
+        """
+        if self._live.targets:
+            self._access_pause, self._route_pause = earlier.access, earlier.routes
+        try:
+            self._attempts()
+        except (GoneError, GivenUpError, NotInForceError):
+            raise
+        except PangolinError as error:
+            protected = "" if self._is_closed or not self._live.targets else self._protect()
+            if not protected:
+                raise
+            message = f"{error}. {protected}".removesuffix(f": {error}")
+            raise PangolinError(message, kind=error.kind, retry_after=error.retry_after) from error
+        return Lag(self._access_pause, self._route_pause)
+
+    def _attempts(self) -> None:
+        attempt = 0
+        while True:
+            try:
+                return self._send(self._plan())
+            except PangolinError as error:
+                attempt += 1
+                if attempt == ATTEMPTS or not is_passing(error):
+                    raise
+                self._sleep(backoff(self._reader.connection.timeouts, error, attempt))
+            live = self._reader.live(self._live.id, self._wanted)
+            if live is None:
+                raise self._gone()
+            self._live = live
+
+    def _plan(self) -> Steps:
+        live, wanted = self._live, self._wanted
+        # Without a target nothing is public, so every unknown switch can just be sent.
+        unknown = readback.unknown(live, wanted) if live.targets or live.unread else ""
+        if problem := unknown or readback.beyond_policy(live, wanted):
+            raise PangolinError(problem, kind=FailureClass.INVALID)
+        return steps.plan(live, self._own(), self._reader.dialect)
+
+    def _own(self) -> Wanted:
+        """Return what is wanted, without what a shared policy decides."""
+        if self._live.policy is None:
+            return self._wanted
+        sso = bool(self._live.flag(SSO))
+        return replace(self._wanted, sso=sso, rules=None, roles=None, users=None, emails=None)
+
+    def _send(self, change: Steps) -> None:
+        is_public, moves = bool(self._live.targets), bool(change.new or change.old)
+        if change.closes:
+            self._is_unconfirmed = True
+            pause = _cached(change.tighten) if is_public else 0.0
+            self._access_pause = max(self._access_pause, pause)
+        self._steps(change.tighten)
+        if self._is_unconfirmed or self._is_new:
+            self._confirm(is_final=not change.loosen)
+        self._is_closed = True
+        if moves:
+            self._access_pause = self._pause(self._access_pause)
+            self._route_pause = lag.ROUTES if is_public else 0.0
+            self._move(change)
+        if change.loosen:
+            self._route_pause = self._pause(self._route_pause)
+            self._is_unconfirmed = True
+            self._steps(change.loosen)
+            self._confirm(is_final=True)
+
+    def _pause(self, seconds: float) -> float:
+        """Wait, and return what is left to wait."""
+        if seconds:
+            self._sleep(seconds)
+        return 0.0
+
+    def _move(self, change: Steps) -> None:
+        self._steps(change.new)
+        if change.wait_for_health:
+            self._wait_for_health({step.path for step in change.old})
+        self._steps(change.old)
+
+    def _steps(self, part: Sequence[Step]) -> None:
+        for step in part:
+            if step.action == "updateResource":
+                self._update(step.body or {})
+                continue
+            is_target = step.path.startswith("/target/")
+            path = step.path if is_target else f"{self._reader.path(self._live.id)}{step.path}"
+            try:
+                self._reader.request(step.method, path, step.action, step.body)
+            except GoneError:
+                # A retry of a delete whose answer was lost, or someone else was faster.
+                if step.method != "DELETE":
+                    raise
+
+    def _update(self, fields: Raw) -> None:
+        self._block_changes |= BLOCK in fields
+        path, policy = self._reader.path(self._live.id), self._live.policy
+        if policy is not None and _KEEPS_POLICY not in self._reader.dialect.update:
+            try:
+                self._reader.request("POST", path, "updateResource", {**fields, POLICY: policy})
+            except RejectedError:
+                # Without a licence, Pangolin refuses the id. Only a block is worth the loss.
+                if fields.get(BLOCK) is not True:
+                    raise
+            else:
+                return
+        self._reader.request("POST", path, "updateResource", fields)
+
+    def _confirm(self, *, is_final: bool) -> None:
+        """Read back what the proxy will use.
+
+        Raises:
+            NotInForceError: It differs. Where it is more open, the host is switched off.
+        """
+        wanted = self._own()
+        live = self._in_force(wanted)
+        for error in live.unread.values():
+            raise error
+        gaps = readback.gaps(live, wanted, is_final=is_final)
+        if gaps:
+            raise self._not_in_force(gaps)
+        self._is_unconfirmed = self._is_new = False
+
+    def _in_force(self, wanted: Wanted) -> Live:
+        """Read the list, which has the login of the proxy, and what else has been asked for."""
+        number, rows = self._live.id, self._reader.at(wanted.host)
+        if self._is_new and any(row.id < number for row in rows):
+            raise ConflictError(f"another resource has {wanted.host}", kind=FailureClass.INVALID)
+        row = next((row for row in rows if row.id == number), None)
+        parts = (wanted.rules, wanted.roles, wanted.users, wanted.emails)
+        needs_more = wanted.block or self._block_changes or any(it is not None for it in parts)
+        if row and not needs_more and row.sso is not None:
+            fields = {SSO: row.sso, WHITELIST: row.whitelist, ENABLED: row.enabled}
+            return Live(number, row.host, fields)
+        live = reading.as_listed(self._reader.resource(number), rows)
+        return self._reader.with_access(live, wanted)
+
+    def _not_in_force(self, gaps: Sequence[Gap]) -> NotInForceError:
+        fate = "It is not published"
+        if self._live.targets:
+            is_open = any(gap.opens for gap in gaps)
+            fate = self._switch_off() if is_open else "It is no more open than asked"
+        texts = ", ".join(gap.text for gap in gaps)
+        return NotInForceError(
+            f"Pangolin has accepted the access of {self._wanted.host}, but {texts}. {fate}. Run pic"
+            " doctor --self-test",
+            texts,
+        )
+
+    def _switch_off(self) -> str:
+        """Take a host off the internet, and say how that went.
+
+        To disable comes first: the list shows it, and the run that succeeds takes it back.
+        """
+        for name, value, done in ((ENABLED, False, "disabled"), (BLOCK, True, "blocked")):
+            with contextlib.suppress(PangolinError):
+                self._update({name: value})
+                if self._reader.resource(self._live.id).flag(name) is value:
+                    return f"pic has {done} the host, since it would be more open than asked"
+        return "The host is MORE OPEN than asked, and pic cannot close it: do that in the dashboard"
+
+    def _protect(self) -> str:
+        """Send the block and the login by themselves, and say how that went; empty for none."""
+        fields = steps.protection(self._live, self._wanted)
+        if not fields:
+            return ""
+        what = "block" if BLOCK in fields or ENABLED in fields else "login"
+        try:
+            self._update(fields)
+            rows = self._reader.at(self._wanted.host)
+            live = reading.as_listed(self._reader.resource(self._live.id), rows)
+        except PangolinError as error:
+            return f"Its {what} may not be in force: {error}"
+        found = {name: live.flag(name) for name in fields}
+        if found == fields:
+            return f"Its {what} is in force"
+        if None in found.values():
+            return f"Its {what} was sent"
+        return f"Its {what} is not in force. {self._switch_off()}"
+
+    def _wait_for_health(self, old: set[str]) -> None:
+        """Wait until the new targets are in the pool, because the old ones are about to go."""
+        waited = 0.0
+        while True:
+            live = self._reader.live(self._live.id)
+            targets = live.targets if live else ()
+            rows = [row.fields for row in targets if f"/target/{row.id}" not in old]
+            if all(row.get("hcHealth") != "unhealthy" for row in rows if row.get("hcEnabled")):
+                return
+            if waited >= self._reader.connection.timeouts.health:
+                raise PangolinError(
+                    f"a new target is not healthy after {waited:g} s, so the old one stays; check"
+                    " the path of its health check",
+                    kind=FailureClass.INVALID,
+                )
+            self._sleep(_POLL)
+            waited += _POLL
+
+    def _gone(self) -> GoneError:
+        return GoneError(
+            f"host {self._wanted.host}: its resource {self._live.id} was deleted meanwhile",
+            kind=FailureClass.TEMPORARY,
+        )
+
+
+def _cached(tighten: Sequence[Step]) -> float:
+    """Return for how long the proxy may go on letting pass whom these requests keep out."""
+    return lag.MEMBERS if any(step.path in _MEMBERS for step in tighten) else lag.ACCESS

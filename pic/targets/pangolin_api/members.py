@@ -1,0 +1,88 @@
+"""Checks the roles and users that Ingresses name against those of the organisation. No I/O."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from pic.model.access import Access
+from pic.model.notices import Reason
+from pic.model.published import Members, Published
+from pic.planning.notice_log import Problem
+
+_UNKNOWN = "#"
+_MOST_NAMES = 10
+
+
+def problem(access: Access, published: Published | None, host: str) -> Problem | None:
+    """Return which role or user does not exist; None if all do, or if nothing says it."""
+    if published is None or published.members is None:
+        return None
+    for part, why in published.members.unread.items():
+        if getattr(access, part):
+            message = f"sso-{part} cannot be set, since pic cannot list the {part}: {why}"
+            return Problem(Reason.ACCESS_NOT_MANAGED, message, host)
+    text = next(_problems(access, published.members, published.org), None)
+    return Problem(Reason.INVALID_ANNOTATION, text, host) if text else None
+
+
+def _problems(access: Access, members: Members, org: str) -> Iterator[str]:
+    admins = {role.name for role in members.roles if role.admin}
+    roles = sorted(role.name for role in members.roles if not role.admin)
+    for name in access.roles or ():
+        if name in admins:
+            yield f"sso-roles names {name}, who have access to every host and cannot be named"
+        elif role_id(members, name) is None:
+            yield _missing("sso-roles", name, f"organisation {org} has no such role", roles)
+    for name in access.users or ():
+        if user_id(members, name) is None:
+            yield f"sso-users names {name}, but organisation {org} has no such user, or several"
+
+
+def _missing(annotation: str, name: str, why: str, known: Sequence[str]) -> str:
+    listed = ", ".join(known[:_MOST_NAMES]) or "none"
+    return f"{annotation} names {name}, but {why}: create it, or use one of {listed}"
+
+
+def known(access: Access, published: Published | None) -> Access:
+    """Return the same without its roles and users, if one of them does not exist."""
+    is_unknown = problem(access, published, "") is not None
+    return replace(access, roles=None, users=None) if is_unknown else access
+
+
+def canonical(access: Access, published: Published | None) -> Access:
+    """Return the same with the names that Pangolin's answers have too, however it is written."""
+    if published is None or published.members is None or not access.users:
+        return access
+    members = published.members
+    ids = ((name, user_id(members, name)) for name in access.users)
+    names = {user_name(members, it) if it else name for name, it in ids}
+    return replace(access, users=tuple(sorted(names)))
+
+
+def role_id(members: Members, name: str) -> int | None:
+    """Return the id of a role that can be named; None if there is none or several."""
+    if name.startswith(_UNKNOWN) and name[1:].isdecimal():
+        return int(name[1:])
+    ids = [role.id for role in members.roles if role.name == name and not role.admin]
+    return ids[0] if len(ids) == 1 else None
+
+
+def user_id(members: Members, name: str) -> str | None:
+    """Return the id of the user with an email, else with a name; None if none or several."""
+    if name.startswith(_UNKNOWN):
+        return name[1:]
+    by_email = [user.id for user in members.users if user.email.lower() == name.lower()]
+    ids = by_email or [user.id for user in members.users if user.username == name]
+    return ids[0] if len(ids) == 1 else None
+
+
+def role_name(members: Members | None, number: int) -> str:
+    """Return the name of a role; its number if it is not known."""
+    roles = members.roles if members else ()
+    return next((role.name for role in roles if role.id == number), f"{_UNKNOWN}{number}")
+
+
+def user_name(members: Members | None, identifier: str) -> str:
+    """Return the email of a user, else the name; the id if it is not known."""
+    users = members.users if members else ()
+    names = (it.email.lower() or it.username for it in users if it.id == identifier)
+    return next(names, f"{_UNKNOWN}{identifier}")

@@ -1,0 +1,1 @@
+"""Offers the resources of Pangolin to the engine, as a Pulumi provider."""

@@ -1,0 +1,226 @@
+"""Writes access as code as properties of a resource of the engine, and reads them. No I/O.
+
+A property that is absent leaves what Pangolin has. One that the last deployment set, and that is
+absent now, ends it.
+"""
+
+from collections.abc import Iterator, Mapping
+from typing import Any, TypedDict
+
+from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
+from pic.model import headers
+from pic.targets.pangolin_api.client import targets
+from pic.targets.pangolin_api.client.model import WHITELIST, Health, Live, Rule, Wanted
+
+RULES, ROLES, USERS, EMAILS = "rules", "roleIds", "userIds", "emails"
+HOST_HEADER, TLS_NAME, STICKY = "setHostHeader", "tlsServerName", "stickySession"
+HEADERS = "headers"
+LISTS = (RULES, ROLES, USERS, EMAILS, HEADERS)
+NAMES = (*LISTS, HOST_HEADER, TLS_NAME, STICKY)
+HEALTH = "healthCheck"
+RULE_TYPE, HEALTH_TYPE = "pangolin:index:Rule", "pangolin:index:HealthCheck"
+ACTIONS = ("ACCEPT", "DROP", "PASS")
+MATCHES = ("CIDR", "IP", "PATH", "COUNTRY", "ASN")
+_TEXT, _FLAG, _NUMBER = {"type": "string"}, {"type": "boolean"}, {"type": "integer"}
+_RULE = ("action", "match", "value")
+TYPES: Mapping[str, object] = {
+    RULE_TYPE: {
+        "type": "object",
+        "properties": dict.fromkeys(_RULE, _TEXT),
+        "required": [*_RULE],
+    },
+    HEALTH_TYPE: {
+        "type": "object",
+        "properties": {"enabled": _FLAG, "path": _TEXT, "port": _NUMBER, "interval": _NUMBER},
+    },
+}
+FIELDS: Mapping[str, Mapping[str, object]] = {
+    RULES: {
+        "type": "array",
+        "items": {"$ref": f"#/types/{RULE_TYPE}"},
+        "description": "What opens, refuses or passes on before the login; the first one counts.",
+    },
+    ROLES: {"type": "array", "items": _NUMBER, "description": "The roles that pass the login."},
+    USERS: {"type": "array", "items": _TEXT, "description": "The users that pass the login."},
+    EMAILS: {"type": "array", "items": _TEXT, "description": "Who passes with a code by email."},
+    HEADERS: {"type": "array", "items": _TEXT, "description": "Request headers, as Name: value."},
+    HOST_HEADER: {**_TEXT, "description": "The host that backends see."},
+    TLS_NAME: {**_TEXT, "description": "The name in the certificate of the backends."},
+    STICKY: {**_FLAG, "description": "Whether a visitor stays at one backend."},
+}
+
+
+class Parts(TypedDict):
+    """The fields of a wanted resource that this module knows."""
+
+    rules: tuple[Rule, ...] | None
+    roles: frozenset[int] | None
+    users: frozenset[str] | None
+    emails: frozenset[str] | None
+    headers: tuple[str, ...] | None
+    host_header: str | None
+    tls_server_name: str | None
+    sticky: bool | None
+
+
+def encode(wanted: Wanted) -> dict[str, Any]:
+    """Return the properties; one that is None is absent."""
+    return {
+        RULES: None if wanted.rules is None else [*map(_rule, sorted(wanted.rules))],
+        ROLES: None if wanted.roles is None else sorted(wanted.roles),
+        USERS: None if wanted.users is None else sorted(wanted.users),
+        EMAILS: None if wanted.emails is None else sorted(wanted.emails),
+        HEADERS: None if wanted.headers is None else sorted(wanted.headers),
+        HOST_HEADER: wanted.host_header,
+        TLS_NAME: wanted.tls_server_name,
+        STICKY: wanted.sticky,
+    }
+
+
+def _rule(rule: Rule) -> Raw:
+    return {"action": rule.action, "match": rule.match, "value": rule.value}
+
+
+def decode(properties: Raw) -> Parts:
+    """Return what properties ask for.
+
+    Raises:
+        MalformedError: A property has the wrong type.
+    """
+    rules, roles = _list(properties, RULES), _list(properties, ROLES)
+    users, emails = _list(properties, USERS), _list(properties, EMAILS)
+    lines = _list(properties, HEADERS)
+    return {
+        "rules": None if rules is None else tuple(_decoded(*it) for it in enumerate(rules, 1)),
+        "roles": None if roles is None else frozenset(map(_number, roles)),
+        "users": None if users is None else frozenset(map(text, users)),
+        "emails": None if emails is None else frozenset(map(text, emails)),
+        "headers": None if lines is None else tuple(map(text, lines)),
+        "host_header": _text(properties, HOST_HEADER),
+        "tls_server_name": _text(properties, TLS_NAME),
+        "sticky": None if properties.get(STICKY) is None else properties[STICKY] is True,
+    }
+
+
+def _list(properties: Raw, name: str) -> tuple[object, ...] | None:
+    value = properties.get(name)
+    return None if value is None else tuple(sequence(value, name))
+
+
+def _decoded(at: int, value: object) -> Rule:
+    row = mapping(value, "a rule")
+    action, match, it = (text(row.get(name)) for name in _RULE)
+    return Rule(at, action, match, it)
+
+
+def _number(value: object) -> int:
+    number = integer(value)
+    if number is None:
+        raise MalformedError("the id of a role is no number")
+    return number
+
+
+def _text(properties: Raw, name: str) -> str | None:
+    return None if properties.get(name) is None else text(properties[name])
+
+
+def problems(name: str, value: object) -> Iterator[str]:
+    """Yield what is wrong with a property that is a list."""
+    try:
+        parts = decode({name: value})
+    except MalformedError as error:
+        yield str(error)
+        return
+    for rule in parts["rules"] or ():
+        if rule.action not in ACTIONS or rule.match not in MATCHES or not rule.value:
+            yield f"{rule.action} {rule.match} {rule.value} is no rule"
+
+
+def normal(properties: Raw) -> dict[str, object]:
+    """Return the properties in a form in which equal ones are equal; empty is absent."""
+    parts = decode(properties)
+    values: dict[str, object] = {
+        RULES: [dict(_rule(rule)) for rule in parts["rules"] or ()],
+        ROLES: sorted(parts["roles"] or ()),
+        USERS: sorted(parts["users"] or ()),
+        EMAILS: sorted(parts["emails"] or ()),
+        HEADERS: sorted(parts["headers"] or ()),
+        HOST_HEADER: parts["host_header"],
+        TLS_NAME: parts["tls_server_name"],
+        STICKY: parts["sticky"],
+    }
+    return {name: value for name, value in values.items() if value}
+
+
+def ending(before: Raw, properties: Raw) -> dict[str, object]:
+    """Return properties in which what only the last deployment set is empty.
+
+    Args:
+        before: What the engine stores of the last deployment.
+        properties: What is asked for now.
+    """
+    set_before = normal(before)
+    empty = {HOST_HEADER: "", TLS_NAME: "", STICKY: False}
+    gone = [name for name in set_before if properties.get(name) is None]
+    return {**properties, **{name: empty.get(name, []) for name in gone}}
+
+
+def of_live(live: Live, asked: Raw) -> dict[str, object]:
+    """Return the properties that a live resource has, of those that are asked for."""
+    parts, fields = decode(asked), live.fields
+    emails = live.emails if live.flag(WHITELIST) else ()
+    # What Pangolin does not show is as pic has written it.
+    users = live.users | (parts["users"] or set()) if live.hides_users else live.users
+    found: dict[str, object] = {
+        RULES: [*map(_rule, live.rules_in_force)],
+        ROLES: sorted(live.roles),
+        USERS: sorted(users),
+        EMAILS: sorted(emails),
+        HEADERS: list(headers.lines(fields.get(HEADERS))),
+        HOST_HEADER: text(fields.get(HOST_HEADER)),
+        TLS_NAME: text(fields.get(TLS_NAME)),
+        STICKY: fields.get(STICKY) is True,
+    }
+    wanted = dict(zip(NAMES, parts.values(), strict=True))
+    return {name: value for name, value in found.items() if wanted[name] is not None}
+
+
+def encode_health(health: Health | None) -> Raw | None:
+    """Return the property of a health check; None for none."""
+    if health is None:
+        return None
+    fields = {"path": health.path, "port": health.port, "interval": health.interval}
+    present = {name: value for name, value in fields.items() if value is not None}
+    return {"enabled": True, **present} if health.enabled else {"enabled": False}
+
+
+def decode_health(value: object) -> Health | None:
+    """Return the health check of a property; None for none.
+
+    Raises:
+        MalformedError: It is no map.
+    """
+    if value is None:
+        return None
+    row = mapping(value, "a health check")
+    path = text(row.get("path")) or "/"
+    is_on = row.get("enabled") in (None, True)
+    if not is_on:
+        return Health(enabled=False)
+    return Health(True, path, integer(row.get("port")), integer(row.get("interval")))  # noqa: FBT003
+
+
+def live_health(row: Raw, asked: Health) -> Raw:
+    """Return the property that the health check of a live target has.
+
+    Args:
+        row: The target.
+        asked: What is asked for; what it leaves to Pangolin is not shown.
+    """
+    if not targets.is_checked(row):
+        return {"enabled": False}
+    port, interval = integer(row.get("hcPort")), integer(row.get("hcInterval"))
+    is_own = port == integer(row.get("port"))
+    interval = None if asked.interval is None else interval
+    check = Health(True, text(row.get("hcPath")) or "/", None if is_own else port, interval)  # noqa: FBT003
+    return encode_health(check) or {}

@@ -1,0 +1,239 @@
+"""Implements the target `pangolin-api`: resources in Pangolin itself, over its Integration API."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import timedelta
+from typing import TYPE_CHECKING
+
+from pic.core.errors import PangolinError, TargetError
+from pic.model.access import NO_ACCESS
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import PUBLIC_TYPE, Plan, Snapshot
+from pic.model.published import Known
+from pic.model.unread import Silent
+from pic.planning.hosts import resources
+from pic.planning.notice_log import NoticeLog
+from pic.planning.ownership import known
+from pic.planning.ownership.request import PlanRequest
+from pic.planning.sources import annotations
+from pic.report.findings import Finding
+from pic.settings.kinds import (
+    BY_NAME,
+    CONFIG_MAP,
+    GATEWAY,
+    HTTP_ROUTE,
+    INGRESS,
+    RESOURCE,
+    register_namespace,
+)
+from pic.settings.parse import Settings, TargetName
+from pic.settings.permissions import Permission
+from pic.snapshot import failures, register
+from pic.snapshot.assemble import RawSnapshot
+from pic.targets.base.interface import Declarations, Look, ReadTimeouts, Target
+from pic.targets.pangolin_api import in_pangolin
+from pic.targets.pangolin_api import live as publishing
+
+if TYPE_CHECKING:
+    from pic.targets.base.doctor_context import DoctorContext
+
+
+class PangolinApi(Target):
+    """Publishes hosts in Pangolin itself."""
+
+    name = TargetName.PANGOLIN_API
+    token = PUBLIC_TYPE
+
+    def read(
+        self,
+        raw: RawSnapshot,
+        settings: Settings,
+        environment: Mapping[str, str],
+        timeouts: ReadTimeouts | None = None,
+    ) -> RawSnapshot:
+        """Add what the organisation has, or the reason why it could not be read."""
+        if not settings.pangolin_url:
+            return raw
+        # Only runs with this target need its client.
+        from pic.targets.pangolin_api import reading  # noqa: PLC0415
+
+        remembered = _remembered(raw, settings)
+        is_due = remembered is not None and known.is_due(remembered, raw.now, _age(settings))
+        memory = None if is_due else remembered
+        try:
+            members = _names_members(raw)
+            published = reading.read(settings, environment, timeouts, memory, members=members)
+        except PangolinError as error:
+            return replace(raw, silent=Silent(settings.pangolin_url, error))
+        return replace(raw, published=replace(published, due=is_due))
+
+    def look_closer(
+        self, snapshot: Snapshot, plan: Plan, settings: Settings, look: Look
+    ) -> Snapshot:
+        """Read single resources where the list leaves open whether they are as planned."""
+        published = snapshot.published
+        if published is None:
+            return snapshot
+        # The watcher must not wait for that: it starts a run, since the register gets a new time.
+        everything = look.everything or (published.due and look.timeouts is None)
+        # The lists may change the plan, so they come first.
+        lists = known.needs_lists(published, plan, everything=everything)
+        ids = publishing.unclear(snapshot, plan, look.memory, everything=everything)
+        # The register is written first, so it also vouches for a block that Pangolin then rejected.
+        noted = snapshot.failures.get(look.memory.ownership.stack, {})
+        doubted = {name.removesuffix(failures.UNCONFIRMED) for name in noted}
+        also = {
+            *look.also,
+            *(it.published for it in snapshot.live if it.labels and it.host in doubted),
+        }
+        ids += tuple(
+            it.published
+            for it in snapshot.live
+            if it.shallow and it.published in also and it.published not in published.unread
+        )
+        if not lists and not ids:
+            return snapshot
+        from pic.targets.pangolin_api import reading  # noqa: PLC0415 - as in read
+
+        try:
+            asked = publishing.asked(snapshot, plan.resources, look.memory)
+            wanted = {number: asked.get(number, NO_ACCESS) for number in ids}
+            more = (
+                reading.with_lists(published, settings, look)
+                if lists
+                else reading.detailed(published, wanted, settings, look)
+            )
+        except PangolinError as error:
+            silent = Silent(settings.pangolin_url, error)
+            return replace(snapshot, published=None, silent=silent)
+        return replace(snapshot, published=more)
+
+    def read_error(self, snapshot: Snapshot) -> TargetError | None:
+        """Return why Pangolin did not answer."""
+        return snapshot.silent.error if snapshot.silent else None
+
+    def probe(
+        self, settings: Settings, environment: Mapping[str, str], cluster_id: str
+    ) -> TargetError | None:
+        """Read what Pangolin has, and return why that failed."""
+        raw = self.read(RawSnapshot(cluster_id=cluster_id), settings, environment)
+        return raw.silent.error if raw.silent else None
+
+    def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
+        """Return one resource for each public host."""
+        planned = resources.plan(request, notices)
+        moving = publishing.taken_over(request.snapshot, planned)
+        unmanaged = {it.key: it for it in request.snapshot.live if it.policy or it.unread}
+        for resource in planned:
+            if live := unmanaged.get(resource.key):
+                notices.put(in_pangolin.unmanaged(resource, live))
+            if row := moving.get(resource.host):
+                message = in_pangolin.taking_over(resource.host, row)
+                about = Ref("PangolinResource", *resource.key)
+                reason = Reason.RESOURCE_TAKEN_OVER
+                notices.put(Notice(reason, about, message, resource.host))
+        return Plan(resources=planned)
+
+    def hosts(self, plan: Plan) -> Mapping[str, bool]:
+        """Return the public hosts of a plan, each with whether it is held."""
+        return {resource.host: resource.held for resource in plan.resources}
+
+    def problems(self, settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
+        """Return which of URL, organisation, key and register are missing."""
+        needed = (
+            (
+                settings.pangolin_url,
+                "pic:pangolinUrl is not set: set it to the URL of the Integration API, such as"
+                " https://api.example.com",
+            ),
+            (
+                settings.pangolin_org,
+                "pic:pangolinOrg is not set: set it to the id of the organisation, which the"
+                " dashboard shows in its URL",
+            ),
+            (settings.stack_id, "pic:stackId is not set: run pic init"),
+            (
+                register_namespace(settings),
+                "pic:registerNamespace is not set, so pic could not remember whose a host is: set"
+                " it to a namespace in which only the platform team may write",
+            ),
+        )
+        missing = [problem for value, problem in needed if not value]
+        missing += filter(None, [_key_problem(environment)])
+        return [f"pic:targets has pangolin-api, and {problem}" for problem in missing]
+
+    def conditions(self, settings: Settings) -> Mapping[str, str]:
+        """Return the URL of the API and the organisation."""
+        return {"pangolinUrl": settings.pangolin_url, "pangolinOrg": settings.pangolin_org}
+
+    def permissions(self, settings: Settings) -> Iterator[Permission]:
+        """Yield what shows the hosts of an operator, where the cluster has one."""
+        kind = BY_NAME[RESOURCE]
+        reason = "optional, to see which hosts an operator exposes"
+        yield Permission(kind.group, kind.plural, "list", reason, optional=True)
+        if settings.migrates:
+            reason = "to see that the operator is scaled to 0"
+            yield Permission("apps", "deployments", "list", reason)
+
+    def declare(self, plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
+        """Return the resources of a plan as declarations."""
+        from pic.targets.pangolin_api import declaration  # noqa: PLC0415 - as in read
+
+        return declaration.declarations(plan, snapshot, settings)
+
+    def variables(self, snapshot: Snapshot) -> Mapping[str, str]:
+        """Return what the run has just read, so that the provider need not read it again."""
+        published = snapshot.published
+        if published is None or not published.details:
+            return {}
+        from pic.targets.pangolin_api.provider import seen  # noqa: PLC0415 - as in read
+
+        rows = {number: detail.seen for number, detail in published.details.items()}
+        return seen.variables(published.url, rows, published.time)
+
+    def examine(self, context: "DoctorContext", settings: Settings) -> Iterator[Finding]:
+        """Check the plugin, the URL, the key and its actions, sites and base domains."""
+        from pic.targets.pangolin_api import doctor  # noqa: PLC0415 - as in read
+
+        yield from doctor.examine(context, settings)
+
+
+def _names_members(raw: RawSnapshot) -> bool:
+    """Say whether an Ingress or the register names roles or users, so that pic has to know all."""
+    keys = {f"{annotations.PREFIX}{name}" for name in annotations.MEMBERS}
+    kinds = (INGRESS, HTTP_ROUTE, GATEWAY)
+    written = (it for kind in kinds for it in _texts(raw, kind, "metadata", "annotations"))
+    remembered = (text for data in _texts(raw, CONFIG_MAP, "data") for text in data.values())
+    return any(not keys.isdisjoint(it) for it in written) or any(
+        f'"{name}":' in str(text) for text in remembered for name in ("roles", "users")
+    )
+
+
+def _texts(raw: RawSnapshot, kind: str, *path: str) -> Iterator[Mapping[str, object]]:
+    """Yield a map of texts of each object of a kind, where it has one."""
+    for body in raw.objects.get(kind, ()):
+        value: object = body
+        for name in path:
+            value = value.get(name) if isinstance(value, Mapping) else None
+        if isinstance(value, Mapping):
+            yield value
+
+
+def _remembered(raw: RawSnapshot, settings: Settings) -> Known | None:
+    """Return what the register of this stack says of this organisation."""
+    found = register.organisations(raw.objects.get(CONFIG_MAP, ()))
+    return next((it for it in found if known.fits(it, settings)), None)
+
+
+def _age(settings: Settings) -> timedelta:
+    return timedelta(hours=settings.deep_read_hours)
+
+
+def _key_problem(environment: Mapping[str, str]) -> str:
+    from pic.targets.pangolin_api.client.connection import api_key  # noqa: PLC0415 - as in read
+
+    try:
+        api_key(environment)
+    except PangolinError as error:
+        return str(error)
+    return ""

@@ -1,0 +1,1 @@
+"""Implements the target `pihole`: local DNS records."""

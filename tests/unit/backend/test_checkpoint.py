@@ -1,0 +1,68 @@
+"""Tests when pic reads a state itself, and when it asks the CLI."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from pic.backend import checkpoint
+from pic.backend.state import STACK_TYPE
+from pic.engine.engine import Engine
+from tests.support.fake_cli import CliAnswer, FakeCli, make_engine
+
+STACK = {"urn": "stack", "type": STACK_TYPE, "outputs": {"digest": "file"}}
+PLAIN = json.dumps({"version": 3, "checkpoint": {"latest": {"resources": [STACK]}}})
+
+
+def engine_with(root: Path, files: dict[str, str], *answers: CliAnswer) -> Engine:
+    folder = root / ".pulumi" / "stacks" / "pic"
+    folder.mkdir(parents=True)
+    for name, content in files.items():
+        (folder / name).write_text(content)
+    return make_engine(FakeCli(*answers), {"PULUMI_BACKEND_URL": f"file://{root}"})
+
+
+def test_a_plain_state_takes_no_cli(tmp_path: Path) -> None:
+    engine = engine_with(tmp_path, {"prod.json": PLAIN})
+
+    assert engine.outputs() == engine.state().outputs == {"digest": "file"}
+
+
+def test_outputs_beyond_the_head_of_the_file_are_read_too(tmp_path: Path) -> None:
+    engine = engine_with(tmp_path, {"prod.json": PLAIN.replace("file", "long" * 20_000)})
+
+    assert engine.outputs() == {"digest": "long" * 20_000}
+
+
+def test_the_outputs_of_many_hosts_are_read_without_the_resources() -> None:
+    content = PLAIN.replace("file", "x" * 3_000_000).replace("}]", "}, not decoded]")
+
+    assert checkpoint.outputs(content.encode()) == {"digest": "x" * 3_000_000}
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {},
+        {"prod.json": PLAIN, "prod.json.gz": ""},
+        {"prod.json": PLAIN.replace("3", "5")},
+        {"prod.json": PLAIN[:-3]},
+        {"prod.json": '{"version": 3, "checkpoint": {}}'},
+    ],
+)
+def test_the_cli_reads_any_other(tmp_path: Path, files: dict[str, str]) -> None:
+    exported = {"deployment": {"resources": [{**STACK, "outputs": {"digest": "cli"}}]}}
+    engine = engine_with(tmp_path, files, CliAnswer(json.dumps(exported)))
+
+    assert engine.outputs() == {"digest": "cli"}
+
+
+@pytest.mark.parametrize("url", ["s3://bucket", "https://pulumi.example"])
+def test_the_cli_reads_a_backend_for_which_pic_has_no_credentials(url: str) -> None:
+    assert checkpoint.read(url, "prod", {}) is None
+
+
+def test_the_cli_reports_a_state_that_cannot_be_read(tmp_path: Path) -> None:
+    (tmp_path / ".pulumi" / "stacks" / "pic" / "prod.json").mkdir(parents=True)
+
+    assert checkpoint.read(f"file://{tmp_path}", "prod", {}) is None

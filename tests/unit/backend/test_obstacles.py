@@ -1,0 +1,161 @@
+"""Tests what in a state is not pic's, and when a state is damaged."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from pic.backend import obstacles, state
+from pic.backend.obstacles import Obstacles
+from pic.core.errors import EngineError, RefusedError
+from pic.engine import stack_outputs
+from pic.engine.outcome import Outcome
+from pic.model.names import BUCKET_TYPE as CONFIG_MAP
+from pic.model.plan import PUBLIC_TYPE
+from tests.support.deployed import TYPE
+from tests.support.fake_cli import CliAnswer, FakeCli, empty_program, error_of, make_engine
+from tests.support.states import (
+    CLUSTER,
+    DEFAULT,
+    NAMESPACE,
+    OF_PIC,
+    PANGOLIN,
+    Entry,
+    entry,
+    export,
+    file,
+    provider,
+    stack,
+)
+
+MINE = provider("kubernetes", "mine")
+REPAIR = (
+    "run pulumi state repair --stack prod --yes, which changes nothing that is live, and then run"
+    " pic again"
+)
+OF_USERS = [
+    [NAMESPACE],
+    [{**NAMESPACE, "delete": True}],
+    [entry("aws:s3/bucket:Bucket", "backups")],
+    [entry("my:index:Component", "a.example.com")],
+    [entry(CONFIG_MAP, "settings", CLUSTER)],
+    [entry(CONFIG_MAP, "register-b", DEFAULT)],
+    [entry(CONFIG_MAP, "register-of-mine", CLUSTER)],
+    [entry(TYPE, "mine.example.com", DEFAULT, id="prod/mine")],
+    [MINE, entry(TYPE, "mine.example.com", MINE, id="prod/mine")],
+    [provider("pihole", "mine", clusterId="c")],
+    [provider("aws", "default-region")],
+]
+
+
+@pytest.mark.parametrize("entries", OF_USERS)
+def test_what_pic_does_not_declare_is_an_obstacle_and_nothing_else(entries: list[Entry]) -> None:
+    found = state.read(export(stack(), *OF_PIC, DEFAULT, *entries))
+
+    assert found.obstacles == Obstacles(tuple(sorted(it["urn"] for it in entries)))
+    assert found == state.read(export(stack(), *OF_PIC))
+
+
+@pytest.mark.parametrize("entries", OF_USERS)
+@pytest.mark.parametrize("has_file", [True, False])
+def test_a_run_with_nothing_to_do_sees_it_too_in_any_backend(
+    tmp_path: Path, entries: list[Entry], *, has_file: bool
+) -> None:
+    used = [DEFAULT] if DEFAULT["urn"] in str(entries) else []
+    every = (stack(), *OF_PIC, *used, *entries)
+    folder = tmp_path / ".pulumi" / "stacks" / "pic"
+    folder.mkdir(parents=True)
+    (folder / "prod.json").write_text(file(*every))
+    url = f"file://{tmp_path}" if has_file else "https://pulumi.example"
+    cli = FakeCli(CliAnswer(json.dumps(export(*every))))
+    engine = make_engine(cli, {"PULUMI_BACKEND_URL": url})
+
+    engine.prefetch_outputs()
+
+    assert engine.obstacles() == Obstacles(tuple(sorted(it["urn"] for it in entries)))
+    assert (engine.outputs(), len(cli.command_lines)) == ({"digest": "d"}, 0 if has_file else 1)
+
+
+def test_a_state_of_pic_alone_is_not_decoded() -> None:
+    content = file(stack(), *OF_PIC).encode()
+
+    assert obstacles.is_plain(content, {"digest": "d"})
+    assert not obstacles.is_plain(content, {"digest": "d", "url": ""})
+
+
+def test_the_name_or_the_provider_of_pic_makes_nothing_pics() -> None:
+    cluster = provider("kubernetes", "cluster")
+    bucket = entry(CONFIG_MAP, "register-a", cluster)
+    imported = entry(PUBLIC_TYPE, "mine", PANGOLIN, inputs={"host": "mine.example.com"})
+
+    found = obstacles.of([stack(), cluster, bucket, PANGOLIN, imported])
+
+    assert found.resources == (bucket["urn"], imported["urn"], cluster["urn"])
+
+
+def test_every_output_of_pic_is_known() -> None:
+    assert {*stack_outputs.BOOKKEEPING, "resources"} <= obstacles.OUTPUTS
+
+
+def test_the_refusal_names_resources_and_outputs_and_the_way() -> None:
+    found = obstacles.of([stack(url="x"), *OF_PIC, DEFAULT, NAMESPACE])
+
+    assert error_of(lambda: found.refuse("prod")) == (
+        RefusedError,
+        "The state of stack prod has what pic does not declare:\n"
+        "  kubernetes:core/v1:Namespace database\n"
+        "  output url\n"
+        "pic runs its own program in place of __main__.py, so the engine would delete that."
+        " Nothing was changed. Deploy such a stack with pulumi up --stack prod, or move what is"
+        " yours to another project (docs/operating.md).",
+    )
+
+
+def test_a_long_refusal_counts_the_rest() -> None:
+    found = Obstacles(outputs=tuple(map(str, range(23))))
+
+    assert "\n  output 19\n  and 3 more\n" in error_of(lambda: found.refuse("prod"))[1]
+
+
+def test_a_state_without_its_stack_gets_the_remedy() -> None:
+    assert error_of(lambda: obstacles.of(OF_PIC).refuse("prod")) == (
+        EngineError,
+        f"the state of stack prod is damaged (it lacks the parent of cluster): {REPAIR}",
+    )
+
+
+@pytest.mark.parametrize(
+    ("complaint", "message"),
+    [
+        (
+            "error: The Pulumi CLI encountered a snapshot integrity error.\ngoroutine 1 [running]",
+            f"(it fails the integrity check of Pulumi): {REPAIR}",
+        ),
+        (
+            "error: failed to load checkpoint: unexpected EOF",
+            "(its file is not whole): move .pulumi/stacks/pic/prod.json out of the backend, and run"
+            " pic up, which finds what is live again (docs/lost-state.md)",
+        ),
+        (
+            "error: failed to load checkpoint: place 1: unexpected end of JSON input",
+            "(its file is not whole): move .pulumi/stacks/pic/prod.json out of the backend, and run"
+            " pic up, which finds what is live again (docs/lost-state.md)",
+        ),
+    ],
+)
+def test_a_complaint_of_the_cli_about_the_state_becomes_a_remedy(
+    complaint: str, message: str
+) -> None:
+    answer = CliAnswer(err=complaint, code=255)
+    engine = make_engine(FakeCli(answer, answer))
+
+    errors = {error_of(engine.state), error_of(lambda: engine.up(empty_program))}
+
+    assert errors == {(EngineError, f"the state of stack prod is damaged {message}")}
+
+
+def test_every_step_of_the_engine_is_counted() -> None:
+    same_name = entry(CONFIG_MAP, "database")
+    outcome = Outcome({"delete": [it["urn"] for it in (stack(), *OF_PIC, NAMESPACE, same_name)]})
+
+    assert (outcome.changed, outcome.bookkeeping) == ({"delete": 5}, {"delete": 6})

@@ -1,0 +1,48 @@
+"""Tests the notice about records that are no longer on a line of pic."""
+
+from dataclasses import replace
+from types import SimpleNamespace
+
+import pytest
+
+from pic.model.plan import Record
+from pic.model.register import RecordEntry
+from pic.planning.dns import lost_records
+from pic.planning.notice_log import NoticeLog
+from pic.planning.ownership.labels import Ownership
+from pic.targets.pihole.client import hosts_lines
+from tests.support.memories import register
+from tests.support.tenants import PIHOLE, cluster, plan, settled
+
+RULES = hosts_lines.rules_for("c1", "s1")
+
+
+@pytest.mark.parametrize(
+    ("line", "is_edited"),
+    [
+        (f"a.lan mine.lan # {RULES.marker}", True),
+        (f"a.lan b.lan mine.lan # {RULES.marker}*2", True),
+        (f"a.lan b.lan # {RULES.marker}*3", False),
+        ("a.lan b.lan # k8s:c1.s2*2", False),
+    ],
+)
+def test_a_line_with_an_added_name_is_reported(line, is_edited):
+    records = hosts_lines.records([f"192.0.2.1 {line}"], RULES)
+    stored = register(records=[RecordEntry("a.lan/A", "192.0.2.1", "prod")])
+
+    planned = plan(cluster((), (), stored, records=records), settled(targets=PIHOLE))
+
+    assert ("RecordLineEdited" in {it.reason for it in planned.notices}) == is_edited
+
+
+@pytest.mark.parametrize(("failed", "is_lost"), [({}, True), ({"a.lan/A": "403"}, False)])
+def test_a_record_that_was_rejected_is_not_lost(failed, is_lost):
+    stored = register(records=[RecordEntry("a.lan/A", "192.0.2.1", "prod")])
+    snapshot = replace(cluster((), (), stored, records=()), failures={"pic.prod": failed})
+    memory = SimpleNamespace(stored=stored, ownership=Ownership("pic.prod"))
+    request = SimpleNamespace(memory=memory, snapshot=snapshot, settings=settled(targets=PIHOLE))
+    notices = NoticeLog()
+
+    lost_records.report(request, [Record("a.lan", "192.0.2.1", ())], notices)
+
+    assert [it.reason for it in notices.sorted()] == ["RecordsLost"] * is_lost

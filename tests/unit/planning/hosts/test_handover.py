@@ -1,0 +1,83 @@
+"""Tests the move of a host that both namespaces ask for."""
+
+from dataclasses import replace
+
+import pytest
+
+from pic.model.held import DIGEST_LENGTH
+from pic.model.ingress import Rule
+from pic.model.notices import Reason
+from pic.settings.parse import Tenants
+from tests.support.memories import entry
+from tests.support.tenants import cluster, ingress, live, places, plan, settled
+
+A = "a.example.com"
+OLD, NEW = ingress(A, sso="true"), ingress(A, namespace="store", sso="true")
+
+
+def world(*claims):
+    return cluster([OLD, *claims], [live(A, sso=True)], [entry(A, sso=True)])
+
+
+def offered(snapshot, namespace="store"):
+    [notice] = [it for it in plan(snapshot).notices if it.about.namespace == namespace]
+    return notice.message[-DIGEST_LENGTH:]
+
+
+def test_a_claim_gets_a_digest_and_changes_nothing():
+    planned = plan(world(NEW))
+
+    assert replace(planned, notices=()) == plan(world())
+    assert [it.message for it in planned.notices] == [
+        f"{A} goes to Ingress prod/web, because its namespace already has it. To move it from prod"
+        " (login) to store (login), the platform team runs pic up --acknowledge"
+        f" {offered(world(NEW))}"
+    ]
+
+
+@pytest.mark.parametrize("tenants", Tenants)
+@pytest.mark.parametrize("new", [NEW, ingress(A, namespace="store")])
+def test_the_digest_moves_the_host_in_one_run_and_only_to_its_namespace(new, tenants):
+    snapshot = world(ingress(A, namespace="evil", created="2020-01-01T00:00:00Z"), new)
+
+    planned = plan(snapshot, settled(acknowledge=offered(snapshot), tenants=tenants))
+
+    assert (places(planned), planned.held) == ({A: "store"}, ())
+    assert planned.register.hosts[A].namespace == "store"
+    assert {it.reason for it in planned.notices} == {Reason.HOST_CONFLICT}
+
+
+def test_the_host_stays_where_it_went_and_the_digest_counts_once():
+    settings = settled(acknowledge=offered(world(NEW)))
+    moved = plan(world(NEW), settings).register
+    lives = [live(A, "store", sso=True)]
+    after = cluster([OLD, NEW], lives, plan(cluster([NEW], lives, moved)).register)
+    back = plan(after, settled(acknowledge=offered(after, "prod"))).register
+
+    assert (places(plan(after)), plan(after).held) == ({A: "store"}, ())
+    assert places(plan(cluster([OLD, NEW], [live(A, sso=True)], back), settings)) == {A: "prod"}
+
+
+@pytest.mark.parametrize(
+    "changed",
+    [ingress(A, namespace="store"), replace(NEW, rules=(Rule(A),))],
+    ids=["public", "broken"],
+)
+def test_a_claim_that_has_changed_since_leaves_the_host_as_it_is(changed):
+    planned = plan(world(changed), settled(acknowledge=offered(world(NEW))))
+
+    [resource] = planned.resources
+    assert (resource.namespace, resource.spec.has_login, planned.held) == ("prod", True, ())
+    assert Reason.ACKNOWLEDGEMENT_UNUSED in {it.reason for it in planned.notices}
+
+
+def test_the_old_ingress_is_told_to_give_the_host_up_and_gets_no_digest():
+    moved = plan(world(NEW), settled(acknowledge=offered(world(NEW)))).register
+
+    after = plan(cluster([OLD, NEW], [live(A, "store", sso=True)], moved))
+
+    assert (places(after), after.held, after.register) == ({A: "store"}, (), moved)
+    assert [it.message for it in after.notices] == [
+        f"{A} goes to Ingress store/web, because its namespace already has it. It has moved there"
+        " from this namespace: remove the host here to finish the move"
+    ]

@@ -1,0 +1,127 @@
+"""Tests that a stack removes nothing that another stack with its id has made."""
+
+from dataclasses import replace
+
+import pytest
+
+from pic.model.plan import LiveRecord, Plan, Record, Snapshot
+from pic.model.published import Known
+from pic.model.register import GoneBy, RecordEntry, Register, RegisterStatus, StateMemory
+from pic.planning.guard import refusals as guard
+from pic.planning.ownership import registering
+from pic.run import planning, stack_config
+from pic.settings.parse import Settings, TargetName
+from pic.targets.pangolin_api.client import naming
+from tests.support import memories
+from tests.support.memories import CLUSTER, NOW, STACK_ID
+
+URL, IP = "http://pi.hole", "10.0.0.1"
+SETTINGS = Settings(
+    targets=(TargetName.PIHOLE,), pihole_url=URL, stack_id=STACK_ID, register_namespace="pic"
+)
+LIVE = RecordEntry("a.lan/A", IP, "prod")
+GONE = replace(LIVE, gone=NOW, gone_by=GoneBy.PIC)
+HAS, LACKS = StateMemory(records=(LIVE,)), StateMemory()
+
+
+def register(entry: RecordEntry, pihole: str = URL, stack_id: str = STACK_ID) -> Register:
+    made = memories.register(records=[entry], stack_id=stack_id)
+    return replace(made, buckets={k: replace(it, pihole=pihole) for k, it in made.buckets.items()})
+
+
+def is_removed(
+    own: RecordEntry | None, other: Register | None, state: StateMemory | None, adopt_from: str = ""
+) -> bool:
+    """Say whether a run removes a record with our marker that no Ingress asks for."""
+    registers = {"pic.prod": own and register(own), "pic.copy": other}
+    snapshot = Snapshot(
+        CLUSTER,
+        records=(LiveRecord("a.lan", IP, ours=True),),
+        registers={name: it for name, it in registers.items() if it},
+        now=NOW,
+    )
+    config = stack_config.of("prod", replace(SETTINGS, adopt_from=adopt_from))
+    # A run decides once without the state, and again if it has read it.
+    snapshot = planning.decided(config, replace(planning.decided(config, snapshot), state=state))
+    return bool(planning.changes_for(config, snapshot, Plan()).records.removed)
+
+
+@pytest.mark.parametrize(
+    ("own", "other", "state"),
+    [
+        (None, None, None),
+        (None, register(LIVE), None),
+        (None, register(LIVE), HAS),
+        (LIVE, register(LIVE), HAS),
+        (LIVE, register(LIVE, pihole=""), HAS),
+        (LIVE, register(LIVE, stack_id=f"{STACK_ID}ffff"), HAS),
+        (GONE, register(LIVE), None),
+        (GONE, None, LACKS),
+    ],
+)
+def test_a_record_that_a_twin_has_or_may_have_made_stays(
+    own: RecordEntry | None, other: Register | None, state: StateMemory | None
+) -> None:
+    assert not is_removed(own, other, state)
+
+
+@pytest.mark.parametrize(
+    ("own", "other", "state"),
+    [
+        (LIVE, None, None),
+        (LIVE, None, LACKS),
+        (None, None, HAS),
+        (GONE, None, HAS),
+        (LIVE, register(GONE), None),
+        (LIVE, register(LIVE, pihole="http://second.hole"), None),
+        (LIVE, register(LIVE, stack_id="b" * 8), None),
+    ],
+)
+def test_a_record_that_this_stack_alone_has_goes(
+    own: RecordEntry | None, other: Register | None, state: StateMemory | None
+) -> None:
+    assert is_removed(own, other, state)
+
+
+def test_the_stack_that_is_taken_over_keeps_what_this_one_does_not_ask_for() -> None:
+    assert not is_removed(None, register(LIVE), None, adopt_from="copy")
+
+
+def test_a_record_that_a_run_without_state_has_left_goes_with_the_next() -> None:
+    stored, records = register(LIVE), (LiveRecord("a.lan", IP, ours=True),)
+    snapshot = Snapshot(CLUSTER, records=records, registers={"pic.prod": stored}, now=NOW)
+    plan = planning.plan_for(stack_config.of("prod", SETTINGS), snapshot)
+
+    left = registering.with_records_left(plan, stored, [Record("a.lan", IP, ())])
+
+    assert plan.register.records[LIVE.record] == GONE
+    assert is_removed(left.register.records[LIVE.record], None, LACKS)
+
+
+def test_what_stays_has_one_notice() -> None:
+    records = tuple(LiveRecord(f"{word}.lan", IP, ours=True) for word in "abcde")
+    config = stack_config.of("prod", SETTINGS)
+    snapshot = planning.decided(config, Snapshot(CLUSTER, records=records, registers={}))
+
+    [notice] = planning.plan_for(config, snapshot).notices
+
+    assert (notice.reason, notice.message) == (
+        "RecordLeft",
+        "pic leaves the records with its marker that the register of this stack does not have,"
+        " unless the state has them: a.lan/A, b.lan/A, c.lan/A and 2 more",
+    )
+
+
+@pytest.mark.parametrize("other", ["prod-eu", "prod_eu", "prod.eu.", "prod-us", "prodeu"])
+def test_a_stack_is_refused_if_a_twin_has_its_marker_in_pangolin(other: str) -> None:
+    settings = replace(
+        SETTINGS, targets=(TargetName.PANGOLIN_API,), pangolin_url="https://api", pangolin_org="o"
+    )
+    theirs = Register(RegisterStatus.READ, known=Known("https://api", "o", STACK_ID, "", ""))
+    snapshot = Snapshot(CLUSTER, registers={f"pic.{other}": theirs})
+
+    changes = planning.changes_for(stack_config.of("prod.eu", settings), snapshot, Plan())
+
+    is_same = naming.prefix(other, STACK_ID) == naming.prefix("prod.eu", STACK_ID)
+    refusals = guard.refusals_of(changes, settings)
+    assert [it.acknowledgeable for it in refusals] == [False] * is_same

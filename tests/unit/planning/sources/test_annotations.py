@@ -1,0 +1,161 @@
+"""Tests what annotations mean, and what happens while one cannot be read."""
+
+import pytest
+
+from pic.model.access import Access, Health, Rewrite
+from pic.model.notices import Reason
+from pic.planning.notice_log import Problem
+from pic.planning.sources.annotations import (
+    KEYS,
+    NAMES,
+    NO_OPTIONS,
+    PREFIX,
+    WHO_PASSES,
+    IngressOptions,
+    Switch,
+    read,
+    switch,
+)
+
+
+@pytest.mark.parametrize(
+    ("value", "expected"),
+    [
+        *((word, Switch.ON) for word in ("true", "True", "YES", "on", "1", " true ", "\ttrue\n")),
+        *((word, Switch.OFF) for word in ("false", "FALSE", "no", "Off", "0", " 0 ")),
+        *((word, Switch.UNREADABLE) for word in ("", " ", "t", "2", "enabled", "wahr", "t rue")),
+        (None, Switch.ABSENT),
+    ],
+)
+def test_a_switch_is_read_in_any_usual_spelling(value: str | None, expected: Switch) -> None:
+    assert switch({"key": value}, "key") is expected
+
+
+def test_a_missing_switch_is_absent() -> None:
+    assert switch({}, "key", null=Switch.UNREADABLE) is Switch.ABSENT
+
+
+def test_the_caller_decides_what_a_null_counts_as() -> None:
+    assert switch({"key": None}, "key", null=Switch.UNREADABLE) is Switch.UNREADABLE
+
+
+def test_annotations_with_other_prefixes_have_no_effect() -> None:
+    assert read({"nginx.ingress.kubernetes.io/rewrite-target": "/"}) is NO_OPTIONS
+
+
+def test_every_annotation_is_read() -> None:
+    values = ("yes", " main ", "Example.COM.", "A.b", "1", "on", "true", "HTTPS")
+    access = ("Ops, Devs", "ann", "A@Example.com", "[]", "In.example.com", "b", "on")
+    others = ("/up", "30s", "8080", "/app", "strip-prefix")
+    written = (*values, *access, *others)
+
+    options = read({f"{PREFIX}{name}": value for name, value in zip(NAMES, written, strict=True)})
+
+    assert options == IngressOptions(
+        enabled=Switch.ON,
+        tunnel="main",
+        domain="example.com",
+        subdomain="a.b",
+        sso=True,
+        block_access=True,
+        path_regex=True,
+        scheme="https",
+        access=Access(
+            ("Devs", "Ops"), ("ann",), ("a@example.com",), (), "in.example.com", "b", sticky=True
+        ),
+        health=Health("/up", 30, 8080),
+        rewrite=Rewrite("/app", "stripPrefix"),
+    )
+    assert options.problems == ()
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "expected"),
+    [
+        ("enabled", "maybe", IngressOptions(enabled=Switch.UNREADABLE, holds=True)),
+        ("tunnel-name", "", IngressOptions(holds=True)),
+        ("domain-name", "com", IngressOptions(holds=True, hosts_unknown=True)),
+        ("subdomain", "*", IngressOptions(holds=True, hosts_unknown=True)),
+        ("sso", "maybe", IngressOptions(sso=True)),
+        ("block-access", "maybe", IngressOptions(block_access=True)),
+        ("path-regex", "maybe", IngressOptions(holds=True)),
+        ("backend-scheme", "h2c", IngressOptions(holds=True)),
+        ("sso-roles", " , ", IngressOptions(sso=True, holds=True)),
+        ("sso-users", "a\x00b", IngressOptions(sso=True, holds=True)),
+        ("whitelist-emails", "a@example.com, b", IngressOptions(holds=True)),
+        ("rules", "- open ip 10.0.0.1", IngressOptions(holds=True)),
+        ("host-header", "a b", IngressOptions(holds=True)),
+        ("tls-server-name", "", IngressOptions(holds=True)),
+        ("sticky-session", "maybe", IngressOptions(access=Access(sticky=False), holds=True)),
+        ("health-check-path", "up", IngressOptions(holds=True)),
+        ("health-check-interval", "0", IngressOptions(holds=True)),
+        ("health-check-port", "65536", IngressOptions(holds=True)),
+        ("rewrite-path", "app", IngressOptions(holds=True)),
+        ("rewrite-path", "/a`b", IngressOptions(holds=True)),
+        ("rewrite-type", "prefix", IngressOptions(holds=True)),
+        ("rewrite-type", "suffix", IngressOptions(holds=True)),
+    ],
+)
+def test_an_unreadable_value_protects_or_holds_and_is_reported(
+    name: str, value: str, expected: IngressOptions
+) -> None:
+    options = read({f"{PREFIX}{name}": value})
+
+    assert options == expected
+    assert [problem.reason for problem in options.problems] == [Reason.INVALID_ANNOTATION]
+
+
+@pytest.mark.parametrize("name", WHO_PASSES)
+def test_a_null_and_a_look_alike_of_what_says_who_may_pass_hold(name: str) -> None:
+    null = read({f"{PREFIX}{name}": None})
+    alike = read({f"pangolin.io/{name}": "anything"})
+
+    assert (null.holds, alike.holds) == (True, True)
+    assert [it.reason for it in alike.problems] == [Reason.UNKNOWN_ANNOTATION]
+    assert alike.problems[0].message.endswith(
+        "Until then live hosts stay unchanged, new hosts are not exposed"
+    )
+
+
+def test_named_members_require_a_login_whatever_sso_says() -> None:
+    options = read({f"{PREFIX}sso": "false", f"{PREFIX}sso-roles": "Devs"})
+
+    assert (options.sso, options.holds) == (True, False)
+    assert [it.message for it in options.problems] == [
+        f"{PREFIX}sso is 'false', but must be true or absent beside sso-roles: pic requires a login"
+    ]
+
+
+def test_a_long_value_is_cut_in_the_message() -> None:
+    (problem,) = read({f"{PREFIX}path-regex": "x" * 200}).problems
+
+    shown = "'" + "x" * 79
+    assert problem.message == (
+        f"{PREFIX}path-regex is {shown}, but must be true or false: live hosts stay unchanged, new"
+        " hosts are not exposed"
+    )
+
+
+def test_an_unknown_annotation_is_reported_with_the_nearest_name() -> None:
+    assert read({f"{PREFIX}subdomains": "x", f"{PREFIX}Enabled": "on"}).problems == (
+        Problem(
+            Reason.UNKNOWN_ANNOTATION,
+            f"{PREFIX}Enabled is not a known annotation; did you mean {PREFIX}enabled?",
+        ),
+        Problem(
+            Reason.UNKNOWN_ANNOTATION,
+            f"{PREFIX}subdomains is not a known annotation; did you mean {PREFIX}subdomain?",
+        ),
+    )
+
+
+def test_each_annotation_is_fully_documented() -> None:
+    assert [key.name for key in KEYS if not (key.values and key.meaning and key.unreadable)] == []
+
+
+def test_the_report_of_an_annotation_with_a_variable_names_the_variable() -> None:
+    (problem,) = read({f"{PREFIX}subdomain": "${SUB}"}).problems
+
+    assert problem.message.startswith(
+        f"{PREFIX}subdomain is '${{SUB}}' (variable not filled in: ${{SUB}}), but must be "
+    )

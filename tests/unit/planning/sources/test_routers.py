@@ -1,0 +1,73 @@
+"""Tests that each path of a host gets a router of its own, which matches the same requests."""
+
+import pytest
+import re2
+
+from pic.model.ingress import PathType
+from pic.model.plan import Target
+from pic.planning.sources import paths, routers
+from pic.planning.sources.served_path import served_path
+
+LONG = "/" + "k" * 44
+
+
+def target(path: str, kind: PathType = PathType.PREFIX, rewrite: str | None = None) -> Target:
+    match = paths.translate(path, kind, regex=True)
+    return Target("web", 80, "http", match.path, match.match, match.priority, rewrite)
+
+
+def matches(it: Target, *requests: str) -> list[bool]:
+    assert it.match == "regex"
+    return [re2.search(it.path, request) is not None for request in requests]
+
+
+def test_ordinary_paths_stay_as_they_are() -> None:
+    targets = [target("/"), target("/docs"), target("/up", PathType.EXACT), target(LONG)]
+
+    assert routers.served(targets) == targets
+
+
+@pytest.mark.parametrize("kind", [PathType.PREFIX, PathType.EXACT])
+def test_long_paths_that_begin_alike_get_routers_of_their_own(kind: PathType) -> None:
+    asked = [target(f"{LONG}1", kind), target(f"{LONG}2", kind)]
+
+    one, two = routers.served(asked)
+
+    assert routers.key(asked[0]) == routers.key(asked[1])
+    assert routers.key(one) != routers.key(two)
+    assert matches(one, f"{LONG}1", f"{LONG}2", f"{LONG}11") == [True, False, False]
+    assert matches(two, f"{LONG}2/x") == [kind is PathType.PREFIX]
+    assert (one.priority, two.priority) == (asked[0].priority, asked[1].priority)
+
+
+def test_an_encoded_path_matches_as_a_router_and_as_a_rewrite_sees_it() -> None:
+    space, accent, reserved = routers.served(
+        [target("/my%20files"), target("/caf%c3%a9", PathType.EXACT), target("/a%3bb")]
+    )
+
+    assert matches(space, "/my files/x", "/my%20files/x", "/myfiles") == [True, True, False]
+    assert matches(accent, "/café", "/caf%C3%A9", "/café/x") == [True, True, False]
+    assert matches(reserved, "/a%3Bb", "/a;b") == [True, False]
+
+
+def test_an_escape_that_is_no_text_stays() -> None:
+    assert routers.served([target("/%ff")]) == [target("/%ff")]
+
+
+def test_a_named_group_is_rewritten_in_the_spelling_that_javascript_knows() -> None:
+    asked = target(r"/u/(?P<n>[a-z]+)\(?P<", PathType.IMPLEMENTATION_SPECIFIC, "/user/$1")
+
+    assert [it.path for it in routers.served([asked])] == [r"^/u/(?<n>[a-z]+)\(?P<"]
+
+
+@pytest.mark.parametrize(("path", "is_dropped"), [("/(?i)a", True), (r"/\(?i\)(?:a)", False)])
+def test_an_expression_with_flags_cannot_be_rewritten(path: str, *, is_dropped: bool) -> None:
+    match = paths.translate(path, PathType.IMPLEMENTATION_SPECIFIC, regex=True)
+
+    assert bool(routers.unrewritable(match)) is is_dropped
+
+
+@pytest.mark.parametrize("kind", [PathType.PREFIX, PathType.EXACT])
+@pytest.mark.parametrize("asked", [("/caf%C3%A9",), (f"{LONG}1", f"{LONG}2")])
+def test_a_probe_finds_the_path_again(asked: tuple[str, ...], kind: PathType) -> None:
+    assert served_path(routers.served([target(it, kind) for it in asked])) == asked[0]

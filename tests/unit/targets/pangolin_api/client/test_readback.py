@@ -1,0 +1,246 @@
+"""Accepted is not in force, and unknown is not off: the client against a Pangolin that misleads."""
+
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import pytest
+
+from dev.pangolin_api import V1_22, Fault, Pangolin, Visitor, each_row
+from pic.core.errors import FailureClass
+from pic.model import headers
+from pic.targets.pangolin_api.client.client import Client
+from pic.targets.pangolin_api.client.model import Health, Rule, Target, Wanted
+from pic.targets.pangolin_api.provider import seen
+from tests.support.pangolin_api import HOST
+from tests.support.pangolin_client import OTHER, client_of, fails, wanted
+
+INVALID = FailureClass.INVALID
+DROP = (Rule(1, "DROP", "PATH", "/*"),)
+PUBLIC = wanted(sso=False)
+UNKNOWN: dict[str, Callable[[dict[str, Any]], object]] = {
+    "null": lambda row: row.update(sso=None),
+    "absent": lambda row: row.pop("sso"),
+    "text": lambda row: row.update(sso="true"),
+}
+
+
+@pytest.fixture
+def server() -> Iterator[Pangolin]:
+    with Pangolin(version=V1_22) as server:
+        yield server
+
+
+@pytest.fixture
+def client(server: Pangolin) -> Client:
+    return client_of(server)
+
+
+def change(client: Client, after: Wanted) -> None:
+    live = client.reader.live(1, after)
+    assert live is not None
+    client.update(live, after)
+
+
+def backends(server: Pangolin) -> list[str]:
+    return [row["ip"] for row in server.store.targets_of(1)]
+
+
+@pytest.mark.parametrize(
+    ("ignored", "after", "cause"),
+    [
+        ("sso", {"sso": True}, "the login is off"),
+        ("blockAccess", {"block": True}, "the block is off"),
+        ("emailWhitelistEnabled", {"emails": frozenset({"a@example.com"})}, "whitelist"),
+        ("applyRules", {"rules": DROP}, "rule DROP PATH /* is not in force"),
+        ("createResourceRule", {"rules": DROP}, "rule DROP PATH /* is not in force"),
+    ],
+)
+def test_a_host_whose_protection_is_not_in_force_is_disabled_until_it_is(
+    server: Pangolin, client: Client, ignored: str, after: dict[str, Any], cause: str
+) -> None:
+    client.create(PUBLIC)
+    asked = wanted(**{"sso": False, "targets": (OTHER,), **after})
+    server.ignore(ignored)
+
+    with fails(INVALID, cause, "pic has disabled the host"):
+        change(client, asked)
+    assert (server.reach(HOST), backends(server)) == ("nothing", ["10.0.0.1"])
+
+    server.ignore()
+    change(client, asked)
+    assert server.reach(HOST) in {"login", "blocked", "denied"}
+    assert backends(server) == ["10.0.0.2"]
+
+
+def test_a_host_that_cannot_be_disabled_is_blocked(server: Pangolin, client: Client) -> None:
+    client.create(PUBLIC)
+    server.ignore("sso", "enabled")
+
+    with fails(INVALID, "pic has blocked the host"):
+        change(client, wanted())
+
+    assert server.reach(HOST) == "blocked"
+
+
+def test_a_host_that_cannot_be_closed_is_called_open(server: Pangolin, client: Client) -> None:
+    client.create(PUBLIC)
+    server.ignore("updateResource")
+
+    with fails(INVALID, "MORE OPEN than asked"):
+        change(client, wanted())
+
+
+def test_a_login_that_does_not_go_fails_and_stays(server: Pangolin, client: Client) -> None:
+    client.create(wanted())
+    server.ignore("sso")
+
+    with fails(INVALID, "the login is on", "no more open than asked"):
+        change(client, PUBLIC)
+
+    assert server.reach(HOST) == "login"
+
+
+def test_a_new_host_gets_no_target_before_its_access_is_in_force(
+    server: Pangolin, client: Client
+) -> None:
+    server.ignore("blockAccess")
+
+    with fails(INVALID, "the block is off", "It is not published"):
+        client.create(wanted(block=True))
+
+    assert backends(server) == []
+
+
+@pytest.mark.parametrize("unknown", UNKNOWN)
+def test_a_login_of_which_pangolin_says_nothing_is_not_removed(
+    server: Pangolin, client: Client, unknown: str
+) -> None:
+    client.create(wanted())
+    server.alter = each_row("sso", UNKNOWN[unknown])
+    server.log.clear()
+
+    with fails(INVALID, "does not say whether the login is on"):
+        change(client, wanted(sso=False, targets=(OTHER,)))
+
+    assert (server.reach(HOST), server.writes) == ("login", [])
+
+
+@pytest.mark.parametrize("where", [r"GET .*resources\?", r"GET .*resource/1$"])
+def test_the_list_and_the_resource_stand_in_for_each_other(
+    server: Pangolin, client: Client, where: str
+) -> None:
+    client.create(PUBLIC)
+    server.alter = each_row("sso", UNKNOWN["null"], where)
+
+    change(client, wanted())
+
+    assert server.reach(HOST) == "login"
+
+
+@pytest.mark.parametrize("forbidden", [(), ("getResourcePolicy",)])
+def test_a_removed_user_is_out_although_pangolin_lists_none(
+    server: Pangolin, client: Client, forbidden: tuple[str, ...]
+) -> None:
+    bob = server.store.user("home", "bob@example.com")
+    server.forbid(*forbidden)
+    client.create(wanted(users=frozenset({bob})))
+    assert server.reach(HOST, visitor=Visitor(user=bob)) == "open"
+
+    change(client, wanted(users=frozenset()))
+
+    assert server.reach(HOST, visitor=Visitor(user=bob)) == "login"
+
+
+def test_a_grant_that_cannot_be_revoked_ends_the_host(server: Pangolin, client: Client) -> None:
+    bob = server.store.user("home", "bob@example.com")
+    client.create(wanted(users=frozenset({bob})))
+    server.store.migrate(1)
+
+    with fails(INVALID, f"user {bob} is still there", "before 1.19: delete the resource"):
+        change(client, wanted(users=frozenset()))
+
+    assert server.reach(HOST, visitor=Visitor(user=bob)) == "nothing"
+
+
+@pytest.mark.parametrize(
+    ("asked", "reach"),
+    [({"sso": True}, "login"), ({"block": True}, "blocked")],
+    ids=["login", "block"],
+)
+@pytest.mark.parametrize("trouble", ["refused", "unread", "unknown field"])
+def test_a_login_and_a_block_arrive_whatever_else_fails(
+    server: Pangolin, client: Client, asked: dict[str, Any], reach: str, trouble: str
+) -> None:
+    client.create(PUBLIC)
+    rules = {"refused": "COUNTRY", "unread": "IP", "unknown field": "PLANET"}
+    server.forbid(*(["listResourceRules"] if trouble == "unread" else []))
+    rule = Rule(1, "DROP", rules[trouble], "XX")
+
+    with fails(INVALID, "is in force"):
+        change(client, wanted(**{"sso": False, **asked}, rules=(rule,), targets=(OTHER,)))
+
+    assert (server.reach(HOST), backends(server)) == (reach, ["10.0.0.1"])
+
+
+def test_a_login_that_cannot_be_sent_either_is_named(server: Pangolin, client: Client) -> None:
+    client.create(PUBLIC)
+    server.inject(Fault("answer", method="POST", times=2, status=400, body={"message": "no"}))
+
+    with fails(INVALID, "Its login may not be in force"):
+        change(client, wanted())
+
+
+def test_of_two_creates_of_one_host_the_first_wins(server: Pangolin, client: Client) -> None:
+    assert not client.catalogue.may_have(HOST)
+    other = client_of(server).create(wanted(nice_id="pic-other-12345678-abc"))
+
+    with fails(INVALID, "another resource of Pangolin has it, pic-other"):
+        client.create(PUBLIC)
+
+    assert ([*server.store.resources], server.reach(HOST)) == ([other], "login")
+
+
+def test_an_update_under_a_shared_policy_erases_nothing() -> None:
+    with Pangolin(version=V1_22, licensed=True) as server:
+        client, store = client_of(server), server.store
+        client.create(PUBLIC)
+        store.attach(1, store.policy(applyRules=True))
+        store.rule(store.own[1], "DROP", "PATH", "/*")
+
+        change(client, wanted(sso=False, sticky=True, targets=(OTHER,)))
+
+        assert (server.reach(HOST), backends(server)) == ("denied", ["10.0.0.2"])
+
+
+@pytest.mark.parametrize(("port", "mode"), [(None, "tcp"), (8080, "http")])
+def test_a_backend_of_h2c_is_checked_by_tcp(
+    server: Pangolin, client: Client, port: int | None, mode: str
+) -> None:
+    client.create(wanted(targets=(Target(1, "10.0.0.1", 80, "h2c", health=Health(port=port)),)))
+
+    assert [row["hcMode"] for row in server.store.targets_of(1)] == [mode]
+
+
+def test_headers_go_under_their_new_name_too() -> None:
+    with Pangolin() as server:
+        client = client_of(server)
+        client.create(wanted(headers=("X-Stage: blue",)))
+        live = client.reader.live(1)
+        assert live is not None
+        assert headers.lines(live.fields["headers"]) == ("X-Stage: blue",)
+        assert "blue" not in repr(seen.encode(live))
+
+        change(client, wanted(headers=()))
+
+        assert "blue" not in repr(server.store.resources[1])
+
+
+def test_a_read_back_that_fails_for_a_moment_disables_nothing(
+    server: Pangolin, client: Client
+) -> None:
+    client.create(PUBLIC)
+    server.inject(Fault("answer", method="GET", path="/rules", skip=1, times=3, status=500))
+
+    change(client, wanted(sso=False, rules=DROP))
+
+    assert (server.reach(HOST), server.faults_left) == ("denied", [])

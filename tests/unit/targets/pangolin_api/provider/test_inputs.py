@@ -1,0 +1,140 @@
+"""Tests that a resource means the same on both sides of the engine."""
+
+import json
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from pic.core.json_values import Raw
+from pic.targets.pangolin_api.client.model import Health, Rule, Target, Wanted
+from pic.targets.pangolin_api.provider import inputs, resource
+
+paths = st.sampled_from([(None, None), ("/shop", "prefix"), ("^/a$", "regex")])
+checks = st.builds(
+    Health,
+    path=st.sampled_from(["/", "/up"]),
+    port=st.none() | st.integers(1, 65535),
+    interval=st.none() | st.integers(1, 60),
+) | st.just(Health(enabled=False))
+targets = st.builds(
+    lambda site, port, method, enabled, path, priority, rewrite, health: Target(
+        *(site, "app.prod.svc", port, method, enabled, *path, *rewrite, priority, health)
+    ),
+    st.integers(1, 9),
+    st.integers(1, 65535),
+    st.sampled_from(["http", "https", "h2c"]),
+    st.booleans(),
+    paths,
+    st.none() | st.integers(1, 1000),
+    st.sampled_from([(None, None), ("/", "stripPrefix")]),
+    st.none() | checks,
+)
+kinds = st.tuples(
+    st.sampled_from(["ACCEPT", "DROP", "PASS"]), st.just("IP"), st.sampled_from(["10.0.0.1", "::1"])
+)
+names = st.sampled_from(["", "inner.example.com"])
+resources = st.builds(
+    Wanted,
+    host=st.just("app.example.com"),
+    nice_id=st.just("pic-dev-0-1"),
+    domain_id=st.just("d1"),
+    subdomain=st.sampled_from([None, "app"]),
+    targets=st.lists(targets, max_size=3).map(tuple),
+    sso=st.booleans(),
+    block=st.booleans(),
+    enabled=st.booleans(),
+    rules=st.none()
+    | st.lists(kinds, max_size=3).map(
+        lambda found: tuple(Rule(at, *kind) for at, kind in enumerate(found, 1))
+    ),
+    roles=st.none() | st.frozensets(st.integers(2, 9), max_size=2),
+    users=st.none() | st.frozensets(st.sampled_from("ab"), max_size=2),
+    emails=st.none() | st.frozensets(st.sampled_from(["a@example.com", "*@b.org"]), max_size=2),
+    host_header=st.none() | names,
+    tls_server_name=st.none() | names,
+    sticky=st.none() | st.booleans(),
+)
+
+
+@given(resources)
+def test_what_is_asked_for_passes_the_engine_unchanged(wanted: Wanted) -> None:
+    # The engine stores every number as a float.
+    carried = json.loads(json.dumps(inputs.encode(wanted)), parse_int=float)
+
+    assert inputs.decode(carried) == wanted
+
+
+@pytest.mark.parametrize(
+    "more",
+    [
+        {"rules": (Rule(1, "DROP", "COUNTRY", "XX", enabled=False),)},
+        {"rules": (Rule(7, "DROP", "COUNTRY", "XX"),)},
+        {"ssl": True},
+    ],
+)
+def test_nothing_that_is_asked_for_is_lost_in_silence(more: Raw) -> None:
+    values: dict[str, object] = {
+        "host": "app.example.com",
+        "nice_id": "n",
+        "domain_id": "d1",
+        "subdomain": "app",
+        "targets": (),
+        **more,
+    }
+    with pytest.raises(ValueError, match="the engine cannot carry all"):
+        inputs.encode(Wanted(**values))  # type: ignore[arg-type]
+
+
+def test_a_flag_that_is_no_boolean_closes_the_host() -> None:
+    row = {"siteId": 1, "ip": "app", "port": 80, "enabled": "yes"}
+    odd = {"sso": "no", "blockAccess": "false", "enabled": "true", "targets": [row]}
+
+    wanted = inputs.decode(odd)
+
+    assert (wanted.sso, wanted.block, wanted.enabled) == (True, True, False)
+    assert [target.enabled for target in wanted.targets] == [False]
+
+
+def test_every_property_of_a_target_has_its_type() -> None:
+    row = {"siteId": 1, "ip": 5, "port": 80, "enabled": "no", "priority": "3", "path": 5}
+    given = {"host": "app.example.com", "niceId": "n", "domainId": "d1", "targets": [row]}
+
+    assert list(resource.problems(given)) == [
+        ("targets", "target 5:80: enabled is no boolean"),
+        ("targets", "target 5:80: ip is no string"),
+        ("targets", "target 5:80: path is no string"),
+        ("targets", "target 5:80: priority is no integer"),
+        ("targets", "target 5:80: a path and its match type belong together"),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "problem"),
+    [
+        ("rules", "deny", "rules is text, not a list"),
+        ("rules", ["deny"], "a rule is text, not a map"),
+        (
+            "rules",
+            [
+                {"action": "DROP", "match": "IP", "value": "x"},
+                {"action": "OPEN", "match": "IP", "value": "x"},
+            ],
+            "OPEN IP x is no rule",
+        ),
+        ("roleIds", ["3"], "the id of a role is no number"),
+        ("setHostHeader", 5, "must be text"),
+        ("stickySession", "yes", "must be true or false"),
+    ],
+)
+def test_every_part_of_access_as_code_has_its_form(name: str, value: object, problem: str) -> None:
+    given = {"host": "app.example.com", "niceId": "n", "domainId": "d1", "targets": [], name: value}
+
+    assert list(resource.problems(given)) == [(name, problem)]
+
+
+def test_a_health_check_is_a_map() -> None:
+    row = {"siteId": 1, "ip": "app", "port": 80, "healthCheck": "/up"}
+    given = {"host": "app.example.com", "niceId": "n", "domainId": "d1", "targets": [row]}
+
+    assert list(resource.problems(given)) == [("targets", "target app:80: healthCheck is no map")]

@@ -1,0 +1,64 @@
+"""Tests which roles and users an Ingress can name."""
+
+import pytest
+
+from pic.model.access import Access
+from pic.model.published import Members, Published, Role, User
+from pic.targets.pangolin_api import members
+
+KNOWN = Members(
+    (Role(1, "Admin", admin=True), Role(2, "Devs"), Role(3, "Twice"), Role(4, "Twice")),
+    (User("u1", "Ann@Example.com", "ann"), User("u2", "", "bob"), User("u3", "", "bob")),
+)
+ORG = Published(org="home", members=KNOWN)
+
+
+@pytest.mark.parametrize(
+    ("access", "problem"),
+    [
+        (Access(roles=("Devs",), users=("ann@example.com",)), ""),
+        (
+            Access(roles=("Admin",)),
+            "sso-roles names Admin, who have access to every host and cannot be named",
+        ),
+        (
+            Access(roles=("Ops",)),
+            "sso-roles names Ops, but organisation home has no such role: create it, or use one of"
+            " Devs, Twice, Twice",
+        ),
+        (
+            Access(users=("carl",)),
+            "sso-users names carl, but organisation home has no such user, or several",
+        ),
+        (
+            Access(users=("bob",)),
+            "sso-users names bob, but organisation home has no such user, or several",
+        ),
+    ],
+)
+def test_who_does_not_exist_is_named(access: Access, problem: str) -> None:
+    found = members.problem(access, ORG, "a.example.com")
+
+    assert (found.message if found else "") == problem
+    assert members.known(access, ORG) == (Access() if problem else access)
+
+
+def test_nothing_is_wrong_where_the_members_were_not_read() -> None:
+    access = Access(roles=("Ops",), users=("ann",))
+
+    for published in (None, Published()):
+        assert members.problem(access, published, "a.example.com") is None
+        assert members.canonical(access, published) == access
+
+
+def test_a_user_has_the_name_that_pangolin_shows() -> None:
+    access = Access(users=("ANN@example.com", "ann", "carl"))
+
+    assert members.canonical(access, ORG).users == ("ann@example.com", "carl")
+
+
+def test_what_nobody_knows_is_shown_by_its_id() -> None:
+    shown = members.role_name(None, 9), members.user_name(KNOWN, "u9")
+
+    assert shown == ("#9", "#u9")
+    assert (members.role_id(KNOWN, "#9"), members.user_id(KNOWN, "#u9")) == (9, "u9")

@@ -1,0 +1,99 @@
+"""Tests which requests a run needs: the list alone, where the register remembers the rest."""
+
+import json
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from pic.model.notices import Reason
+from pic.model.plan import Snapshot
+from pic.model.register import moment, timestamp
+from pic.run.situation import Situation
+from pic.targets.pangolin_api.target import PangolinApi
+from tests.support.api import ingress
+from tests.support.publishing import HOST, Publisher, publishing
+
+TARGET = PangolinApi()
+
+
+@pytest.fixture
+def publisher(tmp_path: Path) -> Iterator[Publisher]:
+    with publishing(tmp_path) as publisher:
+        publisher.ingresses(ingress("web", HOST))
+        yield publisher
+
+
+def messages(situation: Situation, reason: Reason) -> list[str]:
+    return [notice.message for notice in situation.plan.notices if notice.reason is reason]
+
+
+def test_the_provider_gets_what_the_run_has_read(publisher: Publisher) -> None:
+    publisher.deploy()
+    shallow = publisher.situation().snapshot
+    publisher.ingresses(ingress("web", HOST, sso="true"))
+    deep = publisher.situation().snapshot
+
+    assert (TARGET.variables(Snapshot()), TARGET.variables(shallow)) == ({}, {})
+    [content] = TARGET.variables(deep).values()
+    assert list(json.loads(content)["resources"]) == [str(publisher.id_of())]
+
+
+def test_what_the_list_does_not_prove_is_read_again(publisher: Publisher) -> None:
+    publisher.deploy()
+    publisher.server.store.site("home", "Cellar")
+    publisher.ingresses(ingress("web", HOST, tunnel_name="cellar"))
+
+    [update] = publisher.situation().changes.updated
+    assert update.fields[0].path == "spec.tunnelRef.name"
+
+
+def test_a_site_that_changes_its_name_is_read_again(publisher: Publisher) -> None:
+    publisher.deploy()
+    publisher.server.store.sites[publisher.server.site_id]["niceId"] = "house"
+
+    assert messages(publisher.situation(), Reason.TUNNEL_NOT_FOUND)[0].endswith("are house")
+
+
+def test_after_an_update_of_pangolin_everything_is_read_again(tmp_path: Path) -> None:
+    with publishing(tmp_path) as publisher:
+        publisher.ingresses(ingress("web", HOST))
+        publisher.remember(publisher.situation().plan.register)
+        register = publisher.situation().plan.register
+        assert register is not None
+        assert register.known is not None
+        publisher.remember(replace(register, known=replace(register.known, word="thing")))
+
+        assert publisher.deploy().changes.created[0].host == HOST
+        assert publisher.server.reach(HOST) == "open"
+
+
+def test_an_offline_site_is_told_from_the_list(publisher: Publisher) -> None:
+    publisher.deploy()
+    publisher.server.store.sites[publisher.server.site_id]["online"] = False
+
+    assert "site home is offline" in messages(publisher.situation(), Reason.TUNNEL_NOT_READY)[0]
+
+
+def test_an_organisation_that_is_gone_is_an_error(publisher: Publisher) -> None:
+    publisher.deploy()
+    for table in ("sites", "domains", "resources"):
+        getattr(publisher.server.store, table).clear()
+
+    silent = publisher.situation().snapshot.silent
+    assert silent is not None
+    assert "has no site, no base domain and no resource" in str(silent.error)
+
+
+def test_after_some_hours_everything_is_read_one_by_one(publisher: Publisher) -> None:
+    publisher.deploy()
+    publisher.server.ask("POST", f"/resource/{publisher.id_of()}", {"blockAccess": True})
+    assert not publisher.situation().changes.needs_run
+
+    due = publisher.situation(deep_read_hours=0)
+
+    assert [it.old for it in due.plan.held] == ["access block"]
+    assert due.plan.register is not None
+    assert due.plan.register.known is not None
+    assert due.plan.register.known.read == timestamp(moment(due.snapshot.now))
