@@ -5,6 +5,7 @@ official client takes more memory than everything else in a watcher.
 """
 
 import json
+import math
 import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
@@ -13,22 +14,26 @@ from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 from email.utils import parsedate_to_datetime
 from pathlib import Path
-from typing import Protocol
-
-import urllib3
+from typing import Protocol, TypeAlias, TypeVar
 
 from pic.cluster import endpoint
 from pic.cluster.access import SERVICE_ACCOUNT, ClusterAccess, resolve
 from pic.cluster.credentials import MALFORMED_URL
 from pic.cluster.endpoint import Access
 from pic.cluster.pinned import no_access_error
+from pic.core import http
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, text
 from pic.model.register import timestamp
 from pic.settings.parse import Settings
 
-CHUNK = 64 * 1024  # bytes of a watch to read at once, at most
+T = TypeVar("T", http.Response, http.OpenAnswer)
+Timeouts: TypeAlias = http.Timeouts
+TIMEOUTS = Timeouts()
+# Bytes of an answer. A page has 500 objects, etcd takes 1.5 MiB for each, and JSON may write a byte
+# as six.
+LARGEST = 500 * 9 * 2**20
 
 
 class StatusError(Exception):
@@ -74,28 +79,6 @@ class Transport(Protocol):
         """
 
 
-@frozen
-class Timeouts:
-    """How long to wait for an API server, in seconds, and how often to retry.
-
-    Attributes:
-        connect: Until a connection is open.
-        read: Until the next byte of an answer arrives.
-        retry_after: The longest `Retry-After` to honour.
-        backoff: The wait before the second retry; each further retry doubles it.
-        retries: The number of retries of one request.
-    """
-
-    connect: float = 5.0
-    read: float = 60.0
-    retry_after: int = 10
-    backoff: float = 0.4
-    retries: int = 3
-
-
-TIMEOUTS = Timeouts()
-
-
 @dataclass(slots=True)
 class Credentials:
     """The credentials that each request carries.
@@ -110,7 +93,7 @@ class Credentials:
     # Threads that need new ones at once must not each start a login.
     _lock: threading.Lock = field(default_factory=threading.Lock)
 
-    def current(self, pool: urllib3.PoolManager) -> Access:
+    def current(self, pool: http.Pool) -> Access:
         """Return the credentials for a request, renewed if it is time."""
         with self._lock:
             now = time.time()
@@ -123,14 +106,14 @@ class Credentials:
                     self._renew(pool)
             return self.access
 
-    def refresh(self, pool: urllib3.PoolManager, rejected: Access) -> bool:
+    def refresh(self, pool: http.Pool, rejected: Access) -> bool:
         """Renew credentials that the API server has rejected, and say whether there are others."""
         with self._lock:
             if self.access is rejected:
                 self._renew(pool)
             return self.access != rejected
 
-    def _renew(self, pool: urllib3.PoolManager) -> None:
+    def _renew(self, pool: http.Pool) -> None:
         old, new = self.access, self.renew()
         if (new.certificate, new.key, new.authority) != (old.certificate, old.key, old.authority):
             try:
@@ -166,7 +149,7 @@ class ServerClock:
 class ApiTransport:
     """Sends requests through a pool of connections."""
 
-    pool: urllib3.PoolManager
+    pool: http.Pool
     server: str
     timeouts: Timeouts
     credentials: Credentials
@@ -182,31 +165,38 @@ class ApiTransport:
 
     def request(self, method: str, path: str, body: object) -> object:
         """Send a body to a path and return the decoded JSON of the answer."""
+        policy = http.Policy(self.timeouts, LARGEST, repeated=("GET",))
+        content = None if body is None else json.dumps(body).encode()
 
-        def send(headers: urllib3.HTTPHeaderDict) -> urllib3.BaseHTTPResponse:
-            headers.update(_content(method))
-            return self.pool.request(
-                "PATCH" if method == "APPLY" else method,
-                f"{self.server}{path}",
-                body=None if body is None else json.dumps(body).encode(),
-                headers=headers,
-                timeout=urllib3.Timeout(connect=self.timeouts.connect, read=self.timeouts.read),
-            )
+        def ask(url: str) -> http.Response:
+            return self._authenticated(http.send, policy, method, url, content)
 
-        answer = self._authenticated(send)
+        url = f"{self.server}{path}"
+        answer = http.follow(ask, url, to_any_host=False) if method == "GET" else ask(url)
         self.clock.set(answer.headers.get("Date"))
-        return _decode(answer.status, answer.data, f"{self.server}{path}")
+        return _result(answer, url)
 
     def _authenticated(
-        self, send: Callable[[urllib3.HTTPHeaderDict], urllib3.BaseHTTPResponse]
-    ) -> urllib3.BaseHTTPResponse:
+        self,
+        send: Callable[[http.Pool, http.Policy, http.Request], T],
+        policy: http.Policy,
+        method: str,
+        url: str,
+        body: bytes | None = None,
+    ) -> T:
         """Send a request, and once more if its credentials are rejected and there are new ones."""
+
+        def attempt(access: Access) -> T:
+            verb = "PATCH" if method == "APPLY" else method
+            return send(self.pool, policy, http.Request(verb, url, _headers(access, method), body))
+
         access = self.credentials.current(self.pool)
         with _network_errors(self.server):
-            answer = send(_headers(access))
+            answer = attempt(access)
             if answer.status == 401 and self.credentials.refresh(self.pool, access):
-                answer.drain_conn()
-                return send(_headers(self.credentials.access))
+                if not isinstance(answer, http.Response):
+                    answer.close()
+                return attempt(self.credentials.access)
             return answer
 
     def stream(self, path: str, silence: float) -> "Stream":
@@ -220,36 +210,32 @@ class ApiTransport:
             StatusError: The API server answered with an error status.
             ClusterError: No answer arrived.
         """
-
-        def send(headers: urllib3.HTTPHeaderDict) -> urllib3.BaseHTTPResponse:
-            # A watch has no end to wait for, and its caller decides when to try again.
-            return self.pool.request(
-                "GET",
-                f"{self.server}{path}",
-                headers=headers,
-                timeout=urllib3.Timeout(connect=self.timeouts.connect, read=silence),
-                preload_content=False,
-                retries=False,
-            )
-
-        answer = self._authenticated(send)
-        if answer.status >= 400:
+        # A watch has no end to wait for, and its caller decides when to try again.
+        policy = http.Policy(replace(self.timeouts, read=silence, total=math.inf), LARGEST)
+        url = f"{self.server}{path}"
+        answer = self._authenticated(http.begin, policy, "GET", url)
+        if answer.status >= 300:
             with _network_errors(self.server):
-                _decode(answer.status, answer.read(), f"{self.server}{path}")
+                _result(http.finish(answer, LARGEST), url)
         return Stream(answer, self.server)
 
 
-def _headers(access: Access) -> urllib3.HTTPHeaderDict:
-    headers = urllib3.HTTPHeaderDict([("Accept", "application/json"), *access.impersonation])
+def _headers(access: Access, method: str) -> http.Headers:
+    headers = http.Headers([("Accept", "application/json"), *access.impersonation])
     if access.authorization:
         headers["Authorization"] = access.authorization
+    if method != "GET":
+        # Every kind accepts a merge patch, but custom resources reject a strategic one. The media
+        # type of an apply is YAML, and JSON is YAML too.
+        media_type = {"PATCH": "merge-patch+json", "APPLY": "apply-patch+yaml"}.get(method, "json")
+        headers["Content-Type"] = f"application/{media_type}"
     return headers
 
 
 class Stream:
     """An answer that stays open; each line is one JSON object."""
 
-    def __init__(self, answer: urllib3.BaseHTTPResponse, server: str) -> None:
+    def __init__(self, answer: http.OpenAnswer, server: str) -> None:
         self._answer = answer
         self._server = server
 
@@ -260,14 +246,10 @@ class Stream:
             ClusterError: The connection broke, or a line is not JSON.
         """
         rest = b""
-        while chunk := self._chunk():
-            *lines, rest = (rest + chunk).split(b"\n")
-            yield from (_decode(200, line, self._server) for line in lines)
-
-    def _chunk(self) -> bytes:
-        # Unlike `read`, `read1` returns as soon as any bytes are available.
         with _network_errors(self._server):
-            return self._answer.read1(CHUNK)
+            while chunk := http.next_bytes(self._answer):
+                *lines, rest = (rest + chunk).split(b"\n")
+                yield from (_decode(200, line, self._server) for line in lines)
 
     def stop(self) -> None:
         """End the stream; another thread may be waiting for its next line."""
@@ -288,19 +270,18 @@ def _network_errors(server: str) -> Iterator[None]:
     """Turn each network error into a ClusterError that names the server."""
     try:
         yield
-    except (urllib3.exceptions.HTTPError, OSError) as error:
-        # When all retries have failed, urllib3 wraps the last error.
-        cause = getattr(error, "reason", None) or error
+    except http.NoAnswerError as error:
         raise ClusterError(
-            f"no answer from {server}: {cause}. Check the network, KUBECONFIG and pic:context"
+            f"no answer from {server}: {error}. Check the network, KUBECONFIG and pic:context"
         ) from error
 
 
-def _content(method: str) -> dict[str, str]:
-    # Every kind accepts a merge patch, but custom resources reject a strategic one. The media type
-    # of an apply is YAML, and JSON is YAML too.
-    media_type = {"PATCH": "merge-patch+json", "APPLY": "apply-patch+yaml"}.get(method, "json")
-    return {} if method == "GET" else {"Content-Type": f"application/{media_type}"}
+def _result(answer: http.Response, url: str) -> object:
+    if answer.redirect:
+        raise ClusterError(
+            f"{url} redirects to {answer.redirect}: let the kubeconfig name the API server itself"
+        )
+    return _decode(answer.status, answer.content, url)
 
 
 def _decode(status: int, data: bytes, url: str) -> object:
@@ -311,7 +292,7 @@ def _decode(status: int, data: bytes, url: str) -> object:
         ClusterError: The answer is a success without JSON, as a captive portal sends it.
     """
     try:
-        answer = json.loads(data)
+        answer = http.decode(data)
     except ValueError as error:
         if status < 400:
             raise ClusterError(f"{url} answered with something that is not JSON") from error
@@ -361,23 +342,11 @@ def connect_to(cluster: ClusterAccess, timeouts: Timeouts = TIMEOUTS) -> ApiTran
         ClusterError: The configuration is unusable.
     """
     access = cluster.first()
-    retries = urllib3.Retry(
-        total=timeouts.retries,
-        # urllib3 does not wait before the first retry, and waits twice the factor before the next.
-        backoff_factor=timeouts.backoff / 2,
-        retry_after_max=timeouts.retry_after,
-        # The API server answers 429 with Retry-After when it limits the rate of requests.
-        status_forcelist=(429, 500, 502, 503, 504),
-        # The API server may have done a write although its answer was lost.
-        allowed_methods={"GET"},
-        # After the last retry, the caller gets the answer with the message of the API server.
-        raise_on_status=False,
-    )
     try:
-        pool = endpoint.connection_pool(access, retries)
+        pool = endpoint.connection_pool(access)
     except OSError as error:
         raise no_access_error(str(error)) from error
-    except (ValueError, urllib3.exceptions.HTTPError) as error:
+    except ValueError as error:
         # The text of the error has the whole URL, and so a password in it.
         raise no_access_error(MALFORMED_URL) from error
     return ApiTransport(pool, access.server, timeouts, Credentials(access, cluster.renewed))

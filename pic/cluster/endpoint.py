@@ -4,44 +4,35 @@ This module does not use the Kubernetes client, because the import of the client
 than everything else in a watcher.
 """
 
-import base64
 import math
 import socket
 import ssl
-import sys
 import tempfile
 import time
 from collections.abc import Mapping
 from dataclasses import field
+from functools import partial
 from pathlib import Path
 from typing import Any
 from urllib.parse import SplitResult, urlsplit
 
-import urllib3
-from urllib3.connection import HTTPConnection, HTTPSConnection
-from urllib3.util.connection import create_connection
-from urllib3.util.ssl_ import create_urllib3_context
-
 from pic.cluster import proxies
+from pic.core import http
 from pic.core.frozen import frozen
 
 REREAD = 60.0  # seconds after which credentials in files are read again, as by client-go
 # As many as the threads that send requests at once: readers of a snapshot, or hooks of a run.
 CONNECTIONS = 16
 _HOST, _PORT = "KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"
-if sys.platform == "darwin":
-    _IDLE = socket.TCP_KEEPALIVE
-else:
-    _IDLE = socket.TCP_KEEPIDLE
+# macOS calls the first one TCP_KEEPALIVE.
+_PROBES = {"TCP_KEEPIDLE": 30, "TCP_KEEPALIVE": 30, "TCP_KEEPINTVL": 10, "TCP_KEEPCNT": 3}
 # Detects within a minute that the peer has disappeared, even while no request is in progress. A
 # watch may be silent for long, and a load balancer drops idle connections without a reset.
 # TCP_NODELAY is the default of urllib3, which these options replace.
 KEEP_ALIVE = [
     (socket.IPPROTO_TCP, socket.TCP_NODELAY, 1),
     (socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1),
-    (socket.IPPROTO_TCP, _IDLE, 30),
-    (socket.IPPROTO_TCP, socket.TCP_KEEPINTVL, 10),
-    (socket.IPPROTO_TCP, socket.TCP_KEEPCNT, 3),
+    *((socket.IPPROTO_TCP, vars(socket)[it], _PROBES[it]) for it in _PROBES if it in vars(socket)),
 ]
 
 
@@ -129,7 +120,7 @@ def _content(file: Path) -> str:
     return content
 
 
-def connection_pool(access: Access, retries: urllib3.Retry) -> urllib3.PoolManager:
+def connection_pool(access: Access) -> http.Pool:
     """Return a pool of connections to an API server.
 
     Raises:
@@ -137,33 +128,25 @@ def connection_pool(access: Access, retries: urllib3.Retry) -> urllib3.PoolManag
         ValueError: The URL of the proxy is malformed.
     """
     options: dict[str, Any] = {
-        "retries": retries,
         "maxsize": CONNECTIONS,
-        "ssl_context": _context(access) if access.server.startswith("https:") else None,
         "server_hostname": access.server_name or None,
-        # None verifies the name, and False does not.
-        "assert_hostname": None if access.verify else False,
         "socket_options": KEEP_ALIVE,
     }
-    if not access.proxy:
-        return urllib3.PoolManager(**options)
     proxy = urlsplit(access.proxy)
-    if not proxy.hostname or proxy.port == 0:
+    if access.proxy and (not proxy.hostname or proxy.port == 0):
         raise ValueError("the proxy has no address")
     if proxy.scheme in ("socks5", "socks5h"):
-        return _through_socks(urllib3.PoolManager(**options), proxy)
-    if proxy.username:
-        login = base64.b64encode(b":".join(proxies.login(proxy))).decode()
-        options["proxy_headers"] = {"Proxy-Authorization": f"Basic {login}"}
+        options["dial"] = partial(_through_socks, proxy)
+    else:
+        options["proxy"] = access.proxy
     if proxy.scheme == "https":
         # Go verifies a proxy with the settings of the server.
         options["proxy_ssl_context"] = _context(access)
         options["proxy_assert_hostname"] = (access.server_name or None) if access.verify else False
-    # Errors quote this URL, so it has no password.
-    return urllib3.ProxyManager(f"{proxy.scheme}://{proxy.netloc.rpartition('@')[2]}", **options)
+    return http.pool(_context(access) if access.server.startswith("https:") else None, **options)
 
 
-def renew_certificates(pool: urllib3.PoolManager, access: Access) -> None:
+def renew_certificates(pool: http.Pool, access: Access) -> None:
     """Let further requests of a pool use the certificates of an access.
 
     Raises:
@@ -175,43 +158,20 @@ def renew_certificates(pool: urllib3.PoolManager, access: Access) -> None:
         pool.clear()
 
 
-def _through_socks(pool: urllib3.PoolManager, proxy: SplitResult) -> urllib3.PoolManager:
-    class Plain(HTTPConnection):
-        def _new_conn(self) -> socket.socket:
-            address = (proxy.hostname or "", proxy.port or 1080)
-            link = create_connection(address, self.timeout, socket_options=[*KEEP_ALIVE])
-            try:
-                proxies.socks_tunnel(link, proxy, self.host.strip("[]"), self.port)
-            except OSError:
-                link.close()
-                raise
-            return link
-
-    class Secure(Plain, HTTPSConnection):
-        pass
-
-    class PlainPool(urllib3.HTTPConnectionPool):
-        ConnectionCls = Plain
-
-    class SecurePool(urllib3.HTTPSConnectionPool):
-        ConnectionCls = Secure
-
-    classes: Any = {"http": PlainPool, "https": SecurePool}
-    pool.pool_classes_by_scheme = classes
-    return pool
+def _through_socks(proxy: SplitResult, host: str, port: int, timeout: float) -> socket.socket:
+    link = socket.create_connection((proxy.hostname, proxy.port or 1080), timeout)
+    try:
+        for option in KEEP_ALIVE:
+            link.setsockopt(*option)
+        proxies.socks_tunnel(link, proxy, host, port)
+    except OSError:
+        link.close()
+        raise
+    return link
 
 
 def _context(access: Access) -> ssl.SSLContext:
-    requirement = ssl.CERT_REQUIRED if access.verify else ssl.CERT_NONE
-    context = create_urllib3_context(cert_reqs=requirement)
-    # As in Go, an intermediate can be the authority, and an old one need not have the extensions
-    # that Python asks for since 3.13.
-    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
-    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    if access.authority:
-        context.load_verify_locations(cadata=access.authority)
-    else:
-        context.load_default_certs()
+    context = http.tls(ca_text=access.authority, verify=access.verify)
     if access.certificate:
         # The ssl module takes a client certificate only from a file, which it reads once. Only this
         # user can read the file, and it is gone after the block.

@@ -61,18 +61,13 @@ def _covers(pattern: str, host: str, port: int) -> bool:
     return bool(name) and f".{host}".endswith(f".{name}")
 
 
-def login(proxy: SplitResult) -> tuple[bytes, bytes]:
-    """Return the user and the password in the URL of a proxy."""
-    return unquote_to_bytes(proxy.username or ""), unquote_to_bytes(proxy.password or "")
-
-
 def socks_tunnel(link: socket.socket, proxy: SplitResult, host: str, port: int) -> None:
     """Let the SOCKS proxy at the other end of a socket connect it to a host, which it resolves.
 
     Raises:
         OSError: The proxy refuses, or is none.
     """
-    user, password = login(proxy)
+    user, password = unquote_to_bytes(proxy.username or ""), unquote_to_bytes(proxy.password or "")
     address, name = _address(host), host.encode()
     if max(map(len, (user, password, name))) > 255:
         raise OSError("a name or the password is too long for a SOCKS proxy")

@@ -2,19 +2,18 @@
 
 import json
 import time
-import urllib.request
 from collections.abc import Iterator
 from dataclasses import field
-from http.client import HTTPException
 from typing import Any
-from urllib.error import HTTPError
-from urllib.parse import urlencode
+from urllib.parse import urlencode, urlsplit
+from urllib.request import getproxies, proxy_bypass
 
+from pic.core import http
 from pic.core.errors import ForgeError
 from pic.core.frozen import frozen
 
 PAGE = 100
-SECONDS = 30.0
+TIMEOUTS = http.Timeouts(connect=30.0, read=30.0, total=600.0)
 LARGEST = 256 * 2**20
 # How often, and for how many seconds at most, a request waits for a rate limit to end.
 RETRIES, LONGEST_WAIT = 2, 60
@@ -75,27 +74,32 @@ class Client:
     def _once(self, method: str, path: str, body: object, limit: int) -> bytes:
         data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
         kind = "application/octet-stream" if isinstance(body, bytes) else "application/json"
-        request = urllib.request.Request(  # noqa: S310 - the address is the job's own server
-            f"{self.server}/{path}", data, {"Content-Type": kind}, method=method
-        )
-        # A download redirects to an object store, which must not see the token.
-        request.add_unredirected_header(*self.token)
+        # A rate limit lasts longer than the pause before a retry, so `send` waits for it.
+        policy = http.Policy(TIMEOUTS, limit, ("GET",), http.SERVER_FAULTS, reuse=False)
+        first = f"{self.server}/{path}"
+
+        def ask(url: str) -> http.Response:
+            # A download redirects to an object store, which must not see the token.
+            headers = dict([("Content-Type", kind), *([self.token] if url == first else [])])
+            return http.send(_pool(url), policy, http.Request(method, url, headers, data))
+
         try:
-            with urllib.request.urlopen(request, timeout=SECONDS) as answer:  # noqa: S310
-                content: bytes = answer.read(limit + 1)
-        except HTTPError as error:
-            with error:
-                raise _refusal(f"{method} {path}", error) from error
-        except (OSError, HTTPException) as error:
-            raise ForgeError(f"{method} {path}: {error}. Run the job again") from error
-        if len(content) > limit:
-            raise TooLargeError(f"{path} has more than {limit:,} bytes")
-        return content
+            answer = http.follow(ask, first, to_any_host=True) if method == "GET" else ask(first)
+        except http.TooLargeError as error:
+            raise TooLargeError(f"{path} has more than {limit:,} bytes") from error
+        except http.NoAnswerError as error:
+            raise ForgeError(f"{method} {path}: {error.root}. Run the job again") from error
+        except ValueError:
+            # Its text would quote the token, or the password of the proxy.
+            raise ForgeError(f"{method} {path}: the token or the proxy is malformed") from None
+        if answer.status >= 300:
+            raise _refusal(f"{method} {path}", answer)
+        return answer.content
 
     def get(self, path: str, **query: object) -> Any:
         """Return an answer in JSON."""
         try:
-            return json.loads(self.send("GET", f"{path}?{urlencode(query)}" if query else path))
+            return http.decode(self.send("GET", f"{path}?{urlencode(query)}" if query else path))
         except ValueError as error:
             raise ForgeError(f"GET {path}: the answer is not JSON") from error
 
@@ -108,22 +112,24 @@ class Client:
             page, size = page + 1, len(items)
 
 
-def _refusal(request: str, error: HTTPError) -> ForgeError:
+def _pool(url: str) -> http.Pool:
+    place = urlsplit(url)
+    proxy = getproxies().get(place.scheme, "")
+    if proxy and proxy_bypass(place.netloc):
+        proxy = ""
+    context = http.tls(common_name=True) if place.scheme == "https" else None
+    return http.pool(context, proxy=f"http://{proxy}" if proxy and "://" not in proxy else proxy)
+
+
+def _refusal(request: str, answer: http.Response) -> ForgeError:
     # GitHub answers 403 for a rate limit as well. Only headers or the message tell it apart.
-    if error.code in {403, 429}:
-        after, reset = (error.headers.get(it, "") for it in ("Retry-After", "X-RateLimit-Reset"))
+    if answer.status in {403, 429}:
+        after, reset = (answer.headers.get(it, "") for it in ("Retry-After", "X-RateLimit-Reset"))
         if after.isdecimal():
             return RateLimitError(request, int(after))
-        if error.headers.get("X-RateLimit-Remaining") == "0" and reset.isdecimal():
+        if answer.headers.get("X-RateLimit-Remaining") == "0" and reset.isdecimal():
             return RateLimitError(request, max(int(reset) - int(time.time()), 0))
-        if error.code == 429 or b"rate limit" in _message(error):
+        if answer.status == 429 or b"rate limit" in answer.content[:1_000].lower():
             return RateLimitError(request, None)
-    remedy = "Run the job again" if error.code >= 500 else "Check the token of the job"
-    return _KINDS.get(error.code, ForgeError)(f"{request}: HTTP {error.code}. {remedy}")
-
-
-def _message(error: HTTPError) -> bytes:
-    try:
-        return error.read(1_000).lower()
-    except (OSError, HTTPException):
-        return b""
+    remedy = "Run the job again" if answer.status >= 500 else "Check the token of the job"
+    return _KINDS.get(answer.status, ForgeError)(f"{request}: HTTP {answer.status}. {remedy}")

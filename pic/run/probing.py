@@ -4,27 +4,24 @@ Each host gets one request. No redirect is followed, certificates are verified, 
 of hosts and the time have a limit.
 """
 
-import contextlib
-import http.client
-import socket
 import ssl
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 from dataclasses import replace
 from enum import StrEnum
 from functools import partial
-from threading import Timer
 from urllib.parse import urlsplit
 
 from pic.cluster import status
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
+from pic.core import http
 from pic.core.frozen import frozen
 from pic.report.review import Access
 
 MOST_HOSTS, AT_ONCE = 100, 8
-# Seconds for each step, and for a request as a whole.
-STEP_SECONDS, REQUEST_SECONDS = 5.0, 10.0
+TIMEOUTS = http.Timeouts(connect=5.0, read=5.0, total=10.0)
 NOT_ASKED = "not asked"
 SENT = {"User-Agent": "pic-probe", "Accept": "*/*", "Connection": "close"}
 
@@ -35,7 +32,6 @@ _REFUSED = b"Unauthorized"
 _NO_ROUTE = b"404 page not found"
 _GATEWAY = (502, 503, 504)
 
-Connect = Callable[[str], http.client.HTTPConnection]
 Read = Callable[[], StatusReport]
 Ask = Callable[[str, str], "Found"]
 
@@ -78,7 +74,7 @@ def probed(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
 
     Args:
         read: Reads the report.
-        ask: Asks one host for a path, as `ask` does.
+        ask: Asks one host for a path, as the result of `asking` does.
         namespace: Only the hosts of this namespace; all if it is empty.
     """
     report = read()
@@ -91,44 +87,21 @@ def probed(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
     return status.sort_rows(rows.get(row.key, row) for row in report.rows)
 
 
-def asking(connect: Connect | None = None) -> Ask:
-    """Return a function that asks a host; all of its requests verify certificates alike."""
-    return partial(ask, connect or opener())
+def asking(pool: http.Pool | None = None, timeouts: http.Timeouts = TIMEOUTS) -> Ask:
+    """Return a function that asks a host for a path; all its requests verify certificates alike."""
+    policy = http.Policy(timeouts, len(_NO_ROUTE), reuse=False)
+    return partial(_ask, pool or http.pool(http.tls(common_name=True)), policy)
 
 
-def opener() -> Connect:
-    """Return a function that opens connections, which verifies certificates."""
-    return partial(_open, ssl.create_default_context())
-
-
-def ask(connect: Connect, host: str, path: str, seconds: float = REQUEST_SECONDS) -> Found:
-    """Ask a host for a path, without following a redirect.
-
-    Args:
-        connect: Opens a connection to a host.
-        host: The host.
-        path: The path.
-        seconds: The limit of the request as a whole, once the connection is open.
-    """
+def _ask(pool: http.Pool, policy: http.Policy, host: str, path: str) -> Found:
     try:
-        return _asked(connect(host), path, seconds)
-    except (OSError, ValueError, http.client.HTTPException) as error:
-        return Found(Kind.NOTHING, _reason(error))
-
-
-def _asked(connection: http.client.HTTPConnection, path: str, seconds: float) -> Found:
-    connection.connect()
-    # A server that answers byte by byte keeps every step short and would never end.
-    timer = Timer(seconds, _cut, [connection])
-    timer.start()
-    try:
-        connection.request("GET", path, headers=SENT)
-        with connection.getresponse() as response:
-            location = response.getheader("Location") or ""
-            return judge(response.status, location, response.read1(len(_NO_ROUTE)))
-    finally:
-        timer.cancel()
-        connection.close()
+        # Without a slash in front, a path could name another host.
+        request = http.Request("GET", f"https://{host}/{path.removeprefix('/')}", SENT)
+        with closing(http.begin(pool, policy, request)) as answer:
+            start = http.next_bytes(answer, policy.largest)
+            return judge(answer.status, answer.headers.get("Location", ""), start)
+    except (http.NoAnswerError, ValueError) as error:
+        return Found(Kind.NOTHING, _reason(error, policy.timeouts))
 
 
 def judge(code: int, location: str, start: bytes) -> Found:
@@ -142,31 +115,22 @@ def judge(code: int, location: str, start: bytes) -> Found:
     is_redirect = 300 <= code < 400
     if is_redirect and urlsplit(location).path.startswith(_LOGIN_PATH):
         return Found(Kind.LOGIN, str(code))
-    is_badger = code == http.HTTPStatus.UNAUTHORIZED and start.strip() == _REFUSED
-    if is_badger or code == http.HTTPStatus.FORBIDDEN:
+    is_badger = code == 401 and start.strip() == _REFUSED
+    if is_badger or code == 403:
         return Found(Kind.REFUSED, str(code))
-    if code == http.HTTPStatus.NOT_FOUND and start == _NO_ROUTE:
+    if code == 404 and start == _NO_ROUTE:
         return Found(Kind.NOTHING, f"{code}, no route")
     if code in _GATEWAY:
         return Found(Kind.NOTHING, f"{code}, no backend answers")
     return Found(Kind.BACKEND, str(code))
 
 
-def _open(context: ssl.SSLContext, host: str) -> http.client.HTTPConnection:
-    return http.client.HTTPSConnection(host, timeout=STEP_SECONDS, context=context)
-
-
-def _cut(connection: http.client.HTTPConnection) -> None:
-    # Closing alone would not wake a thread that reads.
-    with contextlib.suppress(OSError, ValueError, AttributeError):
-        connection.sock.shutdown(socket.SHUT_RDWR)
-
-
-def _reason(error: Exception) -> str:
+def _reason(failure: Exception, timeouts: http.Timeouts) -> str:
+    error = failure.root if isinstance(failure, http.NoAnswerError) else failure
     if isinstance(error, ssl.SSLCertVerificationError):
         return f"its certificate is not valid: {error.verify_message}"
-    if isinstance(error, TimeoutError):
-        return f"no answer within {STEP_SECONDS:g} s"
+    if isinstance(error, TimeoutError) and not isinstance(failure, http.TooLateError):
+        return f"no answer within {timeouts.read:g} s"
     return str(error) or type(error).__name__
 
 

@@ -245,7 +245,7 @@ def test_each_visitor_finds_what_ingresses_and_routes_ask_for(site: Site) -> Non
     assert "Nothing to do" in site.up().out
     assert site.stage.pic("drift", "--expect-no-changes").code == 0
     assert site.stage.pic("status", "--wait", "60").code == 0
-    ask = probing.asking(site.proxy.connect)
+    ask = probing.asking(site.proxy.pool())
     kinds = [ask(site.host(word), "/").kind for word in ("public", "login", "blocked")]
     assert kinds == [probing.Kind.BACKEND, probing.Kind.LOGIN, probing.Kind.REFUSED]
 

@@ -16,6 +16,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from dev.pangolin_api import tls
+from pic.core.http import Pool, pool
 
 PROXY, PROXY_CA = "PANGOLIN_TEST_PROXY", "PANGOLIN_TEST_PROXY_CA"
 LOGIN, REFUSED, NO_ROUTE = "login", "refused", "no route"
@@ -87,6 +88,9 @@ class Proxy:
     def of(cls, environment: Mapping[str, str] = os.environ) -> "Proxy":
         host, _, port = environment[PROXY].rpartition(":")
         return cls((host, int(port)), ssl.create_default_context(cafile=environment.get(PROXY_CA)))
+
+    def pool(self) -> Pool:
+        return pool(self.context, dial=lambda *_: socket.create_connection(self.address, 10))
 
     def connect(self, host: str) -> http.client.HTTPConnection:
         def through_proxy(*_: object) -> socket.socket:

@@ -9,11 +9,10 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any, cast
 from urllib.parse import parse_qs, urlsplit
 
-import urllib3
-
 from pic.cluster.connection import Credentials
 from pic.cluster.endpoint import Access
 from pic.cluster.listing import ApiTransport, Timeouts
+from pic.core import http
 
 Object = dict[str, Any]
 
@@ -99,9 +98,11 @@ class FakeCollection:
     def transport(self, read: float = 10.0) -> ApiTransport:
         """Connect to the server, without retries."""
         server = f"http://127.0.0.1:{self.port}"
-        pool = urllib3.PoolManager(retries=urllib3.Retry(0, raise_on_status=False))
         return ApiTransport(
-            pool, server, Timeouts(read=read), Credentials(Access(""), lambda: Access(""))
+            http.pool(None),
+            server,
+            Timeouts(read=read, retries=0),
+            Credentials(Access(""), lambda: Access("")),
         )
 
 

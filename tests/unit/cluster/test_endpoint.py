@@ -10,7 +10,6 @@ import urllib3
 from pic.cluster import endpoint
 from pic.cluster.endpoint import Access
 
-RETRIES = urllib3.Retry(0)
 POD = {"KUBERNETES_SERVICE_HOST": "10.0.0.1", "KUBERNETES_SERVICE_PORT": "443"}
 
 
@@ -68,7 +67,7 @@ def test_the_representation_of_an_access_shows_no_secret() -> None:
 
 
 def ssl_context(access: Access) -> ssl.SSLContext:
-    context = endpoint.connection_pool(access, RETRIES).connection_pool_kw["ssl_context"]
+    context = endpoint.connection_pool(access).connection_pool_kw["ssl_context"]
     assert isinstance(context, ssl.SSLContext)
     return context
 
@@ -92,9 +91,7 @@ def test_a_client_certificate_without_its_key_is_an_error() -> None:
 
 
 def test_a_pool_uses_the_proxy_and_verifies_the_given_name() -> None:
-    pool = endpoint.connection_pool(
-        Access("http://a", proxy="http://proxy:1", server_name="b"), RETRIES
-    )
+    pool = endpoint.connection_pool(Access("http://a", proxy="http://proxy:1", server_name="b"))
 
     assert isinstance(pool, urllib3.ProxyManager)
     assert pool.connection_pool_kw["server_hostname"] == "b"

@@ -1,6 +1,5 @@
 """Tests what pic finds at a host over HTTPS, with a real server on 127.0.0.1."""
 
-import http.client
 import socket
 import ssl
 import threading
@@ -16,6 +15,7 @@ from dev.pangolin_api.listener import Listener
 from dev.pangolin_api.messages import Answer, Request
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow, as_json, as_text
+from pic.core import http
 from pic.run import probing
 from pic.run.probing import Found, Kind
 
@@ -35,26 +35,18 @@ def trusting(folder: Path) -> ssl.SSLContext:
     return ssl.create_default_context(cafile=str(folder / "server.crt"))
 
 
-class Here(http.client.HTTPSConnection):
-    """Connects to a port of this machine, whatever the host is."""
-
-    def __init__(self, host: str, port: int, trusted: ssl.SSLContext, seconds: float) -> None:
-        super().__init__(host, timeout=seconds, context=trusted)
-        self.here, self.trusted = ("127.0.0.1", port), trusted
-
-    def connect(self) -> None:
-        self.sock = socket.create_connection(self.here, self.timeout)
-        self.sock = self.trusted.wrap_socket(self.sock, server_hostname=self.host)
-
-
 @contextmanager
 def serving(
     folder: Path, handle: Callable[[Request], Answer | None]
-) -> Iterator[Callable[..., probing.Connect]]:
+) -> Iterator[Callable[..., probing.Ask]]:
     listener = Listener(0, handle, tls.context(folder))
 
-    def to(trusted: ssl.SSLContext, seconds: float = 5.0) -> probing.Connect:
-        return lambda host: Here(host, listener.server_address[1], trusted, seconds)
+    def dial(_host: str, port: int, timeout: float) -> socket.socket:
+        assert port == 443
+        return socket.create_connection(listener.server_address, timeout)
+
+    def to(trusted: ssl.SSLContext, read: float = 5.0, total: float = 10.0) -> probing.Ask:
+        return probing.asking(http.pool(trusted, dial=dial), http.Timeouts(5.0, read, total))
 
     try:
         yield to
@@ -85,14 +77,14 @@ def test_what_answers_is_told_apart_by_one_request(
         return answer
 
     with serving(folder, handle) as to:
-        assert probing.asking(to(trusting))(HOST, "/docs") == found
+        assert to(trusting)(HOST, "/docs") == found
     assert requests == ["GET /docs"], "a redirect is not followed"
 
 
 def test_a_certificate_is_verified(folder: Path, trusting: ssl.SSLContext) -> None:
     with serving(folder, lambda _: Answer(200, "hello")) as to:
-        unknown = probing.ask(to(ssl.create_default_context()), HOST, "/")
-        other = probing.ask(to(trusting), "other.example.com", "/")
+        unknown = to(ssl.create_default_context())(HOST, "/")
+        other = to(trusting)("other.example.com", "/")
 
     assert (unknown.kind, other.kind) == (Kind.NOTHING, Kind.NOTHING)
     assert unknown.detail.startswith("its certificate is not valid: self")
@@ -109,12 +101,12 @@ def test_a_server_that_is_silent_or_cuts_the_connection_is_nothing(
             over.wait(20)
 
     with serving(folder, handle) as to:
-        cut = probing.ask(to(trusting), HOST, "/")
-        silent = probing.ask(to(trusting, 0.05), HOST, "/hang")
+        cut = to(trusting)(HOST, "/")
+        silent = to(trusting, 0.05)(HOST, "/hang")
         over.set()
 
     assert cut == Found(Kind.NOTHING, "Remote end closed connection without response")
-    assert silent == Found(Kind.NOTHING, "no answer within 5 s")
+    assert silent == Found(Kind.NOTHING, "no answer within 0.05 s")
 
 
 def test_a_request_as_a_whole_has_a_limit(folder: Path, trusting: ssl.SSLContext) -> None:
@@ -124,27 +116,33 @@ def test_a_request_as_a_whole_has_a_limit(folder: Path, trusting: ssl.SSLContext
         over.wait(20)
 
     with serving(folder, handle) as to:
-        found = probing.ask(to(trusting, 15), HOST, "/", 0.05)
+        found = to(trusting, 15, 0.05)(HOST, "/")
         over.set()
 
-    assert found.kind is Kind.NOTHING
+    assert found == Found(Kind.NOTHING, "no complete answer within 0.05 s")
 
 
 def test_a_host_that_does_not_exist_is_nothing() -> None:
-    def connect(host: str) -> http.client.HTTPConnection:
+    def dial(host: str, *_: object) -> socket.socket:
         raise socket.gaierror(-2, f"no address of {host}")
 
-    assert probing.ask(connect, HOST, "/") == Found(
+    assert probing.asking(http.pool(None, dial=dial))(HOST, "/") == Found(
         Kind.NOTHING, "[Errno -2] no address of web.example.com"
     )
 
 
-def test_only_certificates_that_the_machine_trusts_count() -> None:
-    opened = probing.opener()(HOST)
+def test_only_certificates_that_the_machine_trusts_count(folder: Path, monkeypatch) -> None:
+    listener = Listener(0, lambda _: Answer(200, "hello"), tls.context(folder))
+    place = f"127.0.0.1:{listener.server_address[1]}"
+    try:
+        unknown = probing.asking()(place, "/")
+        monkeypatch.setenv("SSL_CERT_FILE", str(folder / "server.crt"))
+        trusted = probing.asking()(place, "/")
+    finally:
+        listener.close()
 
-    assert isinstance(opened, http.client.HTTPSConnection)
-    assert (opened.host, opened.port, opened.timeout) == (HOST, 443, probing.STEP_SECONDS)
-    assert opened._context.verify_mode is ssl.CERT_REQUIRED  # type: ignore[attr-defined]  # noqa: SLF001
+    assert unknown.detail.startswith("its certificate is not valid: self")
+    assert trusted.detail.startswith("its certificate is not valid: IP address mismatch")
 
 
 def row(access: str, host: str = HOST, **fields: Any) -> StatusRow:

@@ -12,9 +12,7 @@ from collections.abc import Mapping
 from dataclasses import field
 from urllib.parse import urlencode, urlsplit
 
-import urllib3
-from urllib3.util.ssl_ import create_urllib3_context
-
+from pic.core import http
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
@@ -23,29 +21,19 @@ from pic.targets.pangolin_api.client.patience import Patience
 KEY = "PANGOLIN_API_KEY"
 IN_FLIGHT = 4
 _PREFIX = "/v1"
-_RETRIED = (429, 500, 502, 503, 504)
 _DOWN = (502, 503, 504)  # what a proxy answers in place of a dead Pangolin
-_LONGEST_QUOTE = 200  # characters of an answer in a message
+LARGEST = 256 * 2**20  # bytes of an answer; far more than any page of a list
 
 
 @frozen
-class Timeouts:
-    """How long to wait, in seconds, and how often to try again.
+class Timeouts(http.Timeouts):
+    """How long to wait for Pangolin.
 
     Attributes:
-        connect: For a connection.
-        read: Until the next byte of an answer arrives.
-        retry_after: The longest `Retry-After` to honour.
-        backoff: The wait before the second retry; each further retry doubles it.
-        retries: The number of retries of one request.
         health: For a new target to become healthy, before the one that it replaces goes.
     """
 
-    connect: float = 5.0
     read: float = 20.0
-    retry_after: int = 10
-    backoff: float = 0.4
-    retries: int = 3
     health: float = 30.0
 
 
@@ -104,7 +92,7 @@ class Connection:
     url: str
     timeouts: Timeouts
     _key: str = field(repr=False)
-    _pool: urllib3.PoolManager = field(repr=False)
+    _pool: http.Pool = field(repr=False)
     _patience: Patience = field(repr=False)
 
     def send(
@@ -141,38 +129,33 @@ class Connection:
             self._patience.failed(problem)
 
     def _send(self, method: str, target: str, body: Raw | None) -> Answer:
+        headers = {
+            "Accept": "application/json",
+            "Authorization": f"Bearer {self._key}",
+            "Content-Type": "application/json",
+            "User-Agent": "pic",
+        }
+        content = None if body is None else json.dumps(body).encode()
+        request = http.Request(method, f"{self.url}{_PREFIX}{target}", headers, content)
+        policy = http.Policy(self.timeouts, LARGEST, repeated=("GET", "POST", "DELETE"))
         try:
-            response = self._pool.request(
-                method,
-                f"{self.url}{_PREFIX}{target}",
-                body=None if body is None else json.dumps(body).encode(),
-                headers={
-                    "Accept": "application/json",
-                    "Authorization": f"Bearer {self._key}",
-                    "Content-Type": "application/json",
-                    "User-Agent": "pic",
-                },
-                timeout=urllib3.Timeout(connect=self.timeouts.connect, read=self.timeouts.read),
-                retries=_retries(self.timeouts, creates=method == "PUT"),
-                redirect=False,
-            )
-        except (urllib3.exceptions.HTTPError, OSError) as error:
+            response = http.send(self._pool, policy, request)
+        except http.NoAnswerError as error:
             unanswered = self._unanswered(error)
             self._failed(method, str(unanswered))
             raise unanswered from error
-        if 300 <= response.status < 400:
-            location = response.headers.get("Location", "nowhere")[:_LONGEST_QUOTE]
+        if location := response.redirect:
             raise PangolinError(
                 f"{self.url} redirects to {location}: set pic:pangolinUrl to the URL of the"
                 " Integration API itself",
                 kind=FailureClass.INVALID,
             )
-        return _answer(response)
+        after = response.headers.get("Retry-After", "")
+        retry_after = int(after) if after.isdecimal() else None
+        return Answer(response.status, *response.object_or_quote(), retry_after)
 
-    def _unanswered(self, error: Exception) -> PangolinError:
-        # When all retries have failed, urllib3 wraps the last error.
-        cause = getattr(error, "reason", None) or error
-        cause = cause.args[0] if isinstance(cause, urllib3.exceptions.SSLError) else cause
+    def _unanswered(self, error: http.NoAnswerError) -> PangolinError:
+        cause = error.root
         if isinstance(cause, ssl.SSLCertVerificationError):
             return PangolinError(
                 f"pic does not accept the certificate of {self.url}: {cause.verify_message}. Let"
@@ -181,7 +164,7 @@ class Connection:
                 kind=FailureClass.AUTH,
             )
         return PangolinError(
-            f"no answer from {self.url}: {_described(cause)}. Check that Pangolin runs with"
+            f"no answer from {self.url}: {_described(error)}. Check that Pangolin runs with"
             " flags.enable_integration_api, and check pic:pangolinUrl"
         )
 
@@ -200,71 +183,21 @@ def open_connection(url: str, key: str, timeouts: Timeouts, ca: str = "") -> Con
         PangolinError: The certificate file is not readable.
     """
     base = normalise(url)
-    pool = urllib3.PoolManager(
-        num_pools=1,
-        maxsize=IN_FLIGHT,
-        block=True,
-        ssl_context=_context(ca) if urlsplit(base).scheme == "https" else None,
-    )
-    return Connection(base, timeouts, key, pool, Patience(IN_FLIGHT))
-
-
-def _context(ca: str) -> ssl.SSLContext:
-    context = create_urllib3_context()
-    # What is trusted may be an intermediate, or the certificate of the server itself. A private
-    # authority often lacks the extensions that Python asks for since 3.13.
-    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
-    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    if not ca:
-        context.load_default_certs()
-        return context
     try:
-        context.load_verify_locations(ca)
+        context = http.tls(ca_file=ca) if urlsplit(base).scheme == "https" else None
     except OSError as error:
         raise PangolinError(
             f"pic:pangolinCa is {ca!r}: {error.strerror or error}; set it to a PEM file of"
             " certificates",
             kind=FailureClass.INVALID,
         ) from error
-    return context
+    pool = http.pool(context, maxsize=IN_FLIGHT, block=True)
+    return Connection(base, timeouts, key, pool, Patience(IN_FLIGHT))
 
 
-def _retries(timeouts: Timeouts, *, creates: bool) -> urllib3.Retry:
-    return urllib3.Retry(
-        total=timeouts.retries,
-        read=0 if creates else None,
-        # The server may have created something although the connection broke.
-        other=0 if creates else None,
-        status=0 if creates else None,
-        # urllib3 does not wait before the first retry, and waits twice the factor before the next.
-        backoff_factor=timeouts.backoff / 2,
-        retry_after_max=timeouts.retry_after,
-        status_forcelist=_RETRIED,
-        # None allows every method.
-        allowed_methods=None,
-        # After the last retry, the caller gets the answer with the message of Pangolin.
-        raise_on_status=False,
-    )
-
-
-def _described(cause: object) -> str:
-    match cause:
-        case urllib3.exceptions.ReadTimeoutError():
-            return "it is silent for too long"
-        case urllib3.exceptions.NewConnectionError() | urllib3.exceptions.ConnectTimeoutError():
-            return "the connection was refused or timed out"
-        case _:
-            return type(cause).__name__
-
-
-def _answer(response: urllib3.BaseHTTPResponse) -> Answer:
-    try:
-        body = json.loads(response.data)
-    except (ValueError, RecursionError):
-        body = None
-    after = response.headers.get("Retry-After", "")
-    retry_after = int(after) if after.isdecimal() else None
-    if isinstance(body, dict):
-        return Answer(response.status, body, retry_after=retry_after)
-    quote = response.data[:_LONGEST_QUOTE].decode(errors="replace").strip()
-    return Answer(response.status, None, quote, retry_after)
+def _described(error: http.NoAnswerError) -> str:
+    if isinstance(error, http.LimitError):
+        return str(error)
+    if error.unconnected:
+        return "the connection was refused or timed out"
+    return "it is silent for too long" if error.name == "ReadTimeoutError" else error.name

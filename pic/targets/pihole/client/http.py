@@ -5,16 +5,14 @@ ms longer. The client uses no proxy and follows no redirect, because both would 
 another host. No error message contains a header or a body of a request.
 """
 
-import contextlib
-import http.client
 import json
-import socket
 import ssl
 import threading
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import field
 from urllib.parse import urlsplit
 
+from pic.core import http
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
@@ -22,7 +20,6 @@ from pic.core.json_values import Raw
 # Bytes of an answer. It is far more than a list of records needs, and keeps a server that is not a
 # Pi-hole from filling the memory.
 LARGEST_ANSWER = 16 * 1024 * 1024
-_LONGEST_QUOTE = 200  # characters of an answer in a message
 
 # One lock for all clients of this process, because two requests at once can crash Pi-hole.
 _one_at_a_time = threading.Lock()
@@ -113,10 +110,12 @@ class Client:
         """
         self.url = normalise(url)
         self.settled = True
-        self._parts = urlsplit(self.url)
-        self._trust = trust or Trust()
-        self._timeouts = timeouts or HttpTimeouts()
-        self._tls = _context(self._trust) if self._parts.scheme == "https" else None
+        self._trust = trust = trust or Trust()
+        self._timeouts = waits = timeouts or HttpTimeouts()
+        once = http.Timeouts(waits.connect, waits.read, waits.total, retries=0)
+        self._policy = http.Policy(once, LARGEST_ANSWER, reuse=False)
+        self._tls = _context(trust) if self.url.startswith("https:") else None
+        self._pool = http.pool(self._tls, quiet=True, server_hostname=trust.server_name or None)
 
     def send(
         self,
@@ -139,60 +138,27 @@ class Client:
         Raises:
             PiholeError: There is no answer, or it is a redirect.
         """
+        content = None if body is None else encode(body)
+        request = http.Request(method, self.url + path, {**_HEADERS, **(headers or {})}, content)
         with _one_at_a_time:
             self.settled = False
             try:
-                answer = self._exchange(method, path, body, headers or {})
-            except (OSError, http.client.HTTPException) as error:
+                answer = http.send(self._pool, self._policy, request)
+            except http.NoAnswerError as error:
                 raise self._unanswered(error) from error
-            self.settled = True
-            return answer
-
-    def _exchange(
-        self, method: str, path: str, body: Raw | None, headers: Mapping[str, str]
-    ) -> Response:
-        connection = self._connection()
-        try:
-            # http.client has one timeout for the connection and the answer, so this sets it twice.
-            connection.connect()
-            connection.sock.settimeout(self._timeouts.read)
-            with _time_limit(self._timeouts.total, connection.sock):
-                connection.request(
-                    method,
-                    f"{self._parts.path}{path}",
-                    None if body is None else encode(body),
-                    {**_HEADERS, **headers},
+            if answer.redirect:
+                raise PiholeError(
+                    f"{self.url} redirects to {answer.redirect}: set pic:piholeUrl to the URL of"
+                    " Pi-hole itself",
+                    kind=FailureClass.INVALID,
                 )
-                # An answer that ends the connection owns the socket, also if it is read in part.
-                with connection.getresponse() as response:
-                    return self._receive(response)
-        finally:
-            connection.close()
+            self.settled = True
+        data, text = answer.object_or_quote()
+        return Response(answer.status, data or {}, text)
 
-    def _connection(self) -> http.client.HTTPConnection:
-        host, port = self._parts.hostname or "", self._parts.port
-        if self._tls is None:
-            return http.client.HTTPConnection(host, port, timeout=self._timeouts.connect)
-        name = self._trust.server_name or host
-        return _TlsConnection(host, port, self._timeouts.connect, (self._tls, name))
-
-    def _receive(self, response: http.client.HTTPResponse) -> Response:
-        content = response.read(LARGEST_ANSWER)
-        # A limited read does not raise an error when the connection ends too early.
-        if response.length:
-            raise http.client.IncompleteRead(content[:0], response.length)
-        if 300 <= response.status < 400:
-            location = (response.getheader("Location") or "nowhere")[:_LONGEST_QUOTE]
-            raise PiholeError(
-                f"{self.url} redirects to {location}: set pic:piholeUrl to the URL of Pi-hole"
-                " itself",
-                kind=FailureClass.INVALID,
-            )
-        return _answer(response.status, content)
-
-    def _unanswered(self, error: Exception) -> PiholeError:
+    def _unanswered(self, failure: http.NoAnswerError) -> PiholeError:
         # The most specific class comes first: most of these are subclasses of OSError.
-        match error:
+        match error := failure.root:
             case ssl.SSLCertVerificationError():
                 return self._untrusted(error)
             # Which error a closed handshake is depends on the versions of Python and OpenSSL.
@@ -203,13 +169,15 @@ class Client:
                 problem = f"the TLS handshake failed ({error.reason or error})"
                 advice = "check whether pic:piholeUrl must begin with http:// instead"
             case TimeoutError():
-                problem = str(error) if isinstance(error, _LateError) else self._silence
+                problem = str(error) if isinstance(failure, http.TooLateError) else self._silence
                 advice = "Pi-hole may be busy or stuck: check its web interface"
             case OSError():
                 problem = error.strerror or str(error) or type(error).__name__
                 advice = "check that Pi-hole runs, and check pic:piholeUrl"
             case _:
-                problem = f"the answer is broken ({type(error).__name__})"
+                is_cut = isinstance(failure, http.TooLargeError)
+                kind = "IncompleteRead" if is_cut else type(error).__name__
+                problem = f"the answer is broken ({kind})"
                 advice = "check that pic:piholeUrl is the URL of a Pi-hole"
         return PiholeError(f"no answer from {self.url}: {problem}; {advice}")
 
@@ -225,68 +193,13 @@ class Client:
         return f"no data within {self._timeouts.read:g} s"
 
     def _untrusted(self, error: ssl.SSLCertVerificationError) -> PiholeError:
-        name = self._trust.server_name or self._parts.hostname
+        name = self._trust.server_name or urlsplit(self.url).hostname
         reason = error.verify_message.rstrip(".")
         return PiholeError(
             f"pic does not accept the certificate of {self.url}: {reason}."
             f" {certificate_remedy(error.verify_code, name)}",
             kind=FailureClass.AUTH,
         )
-
-
-class _LateError(TimeoutError):
-    """An answer that was not complete in time."""
-
-
-@contextlib.contextmanager
-def _time_limit(seconds: float, connected: socket.socket) -> Iterator[None]:
-    """Cut off a connection that is still busy after some seconds.
-
-    The timeout of a socket restarts with each part of an answer, so an answer that drips in slowly
-    would never time out.
-
-    Raises:
-        TimeoutError: The connection was cut off.
-    """
-    late = threading.Event()
-
-    def cut_off() -> None:
-        late.set()
-        with contextlib.suppress(OSError):
-            # Not the method of the TLS socket, because the other thread may be using its TLS state.
-            socket.socket.shutdown(connected, socket.SHUT_RDWR)
-
-    timer = threading.Timer(seconds, cut_off)
-    timer.daemon = True
-    timer.start()
-    message = f"no complete answer within {seconds:g} s"
-    try:
-        yield
-    except (OSError, http.client.HTTPException) as error:
-        if late.is_set():
-            raise _LateError(message) from error
-        raise
-    finally:
-        timer.cancel()
-    # Without a Content-Length, a cut connection looks like the end of the answer.
-    if late.is_set():
-        raise _LateError(message)
-
-
-class _TlsConnection(http.client.HTTPConnection):
-    """A TLS connection; the name in the certificate may differ from the host of the URL."""
-
-    default_port = http.client.HTTPS_PORT
-
-    def __init__(
-        self, host: str, port: int | None, timeout: float, tls: tuple[ssl.SSLContext, str]
-    ) -> None:
-        super().__init__(host, port, timeout=timeout)
-        self._tls, self._name = tls
-
-    def connect(self) -> None:
-        super().connect()
-        self.sock = self._tls.wrap_socket(self.sock, server_hostname=self._name)
 
 
 _HEADERS = {
@@ -302,21 +215,13 @@ _EXPIRED = 10
 
 def _context(trust: Trust) -> ssl.SSLContext:
     try:
-        context = ssl.create_default_context(cafile=trust.ca or None)
+        return http.tls(ca_file=trust.ca, verify=not trust.insecure, common_name=True)
     except OSError as error:
         raise PiholeError(
             f"pic:piholeCa is {trust.ca!r}: {error.strerror or error}; set it to a PEM file of"
             " certificates",
             kind=FailureClass.INVALID,
         ) from error
-    # The file may hold the certificate of Pi-hole itself instead of an authority's. That
-    # certificate lacks extensions that Python requires by default since version 3.13.
-    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
-    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    if trust.insecure:
-        context.check_hostname = False
-        context.verify_mode = ssl.CERT_NONE
-    return context
 
 
 def certificate_remedy(code: int, name: str | None) -> str:
@@ -339,13 +244,3 @@ def certificate_remedy(code: int, name: str | None) -> str:
         " every 45 days. A certificate of your own lasts longer. pic:piholeInsecure accepts any"
         " certificate"
     )
-
-
-def _answer(status: int, content: bytes) -> Response:
-    try:
-        data = json.loads(content)
-    except (ValueError, RecursionError):
-        data = None
-    if isinstance(data, dict):
-        return Response(status, data)
-    return Response(status, text=content[:_LONGEST_QUOTE].decode(errors="replace").strip())

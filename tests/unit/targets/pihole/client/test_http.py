@@ -127,8 +127,7 @@ def test_many_threads_send_one_request_at_a_time() -> None:
             " Pi-hole",
         ),
         (
-            b"HTTP/1.1 200 X\r\nContent-Length: %d\r\n\r\n" % (LARGEST_ANSWER + 1)
-            + b" " * LARGEST_ANSWER,
+            b"HTTP/1.1 200 X\r\nContent-Length: %d\r\n\r\n" % (LARGEST_ANSWER + 1),
             "the answer is broken (IncompleteRead); check that pic:piholeUrl is the URL of a"
             " Pi-hole",
         ),

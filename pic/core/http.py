@@ -1,0 +1,413 @@
+"""Sends HTTP requests, with TLS, retries, and limits on the time and the size of an answer.
+
+Each client brings a `Policy` and words its own errors. No proxy is used and no redirect is followed
+unless the client asks for it, because both show a secret to another host.
+"""
+
+import base64
+import http.client
+import io
+import json
+import math
+import socket
+import ssl
+import time
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager, suppress
+from contextvars import ContextVar
+from typing import Any, TypeAlias
+from urllib.parse import unquote_to_bytes, urljoin, urlsplit
+
+import urllib3
+from urllib3 import connection, exceptions
+from urllib3.util.ssl_ import create_urllib3_context
+
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw
+
+Pool: TypeAlias = urllib3.PoolManager
+Headers: TypeAlias = urllib3.HTTPHeaderDict  # a name may repeat
+OpenAnswer: TypeAlias = urllib3.BaseHTTPResponse
+Dial: TypeAlias = Callable[[str, int, Any], socket.socket]  # takes host, port and timeout
+
+CHUNK = 64 * 1024  # bytes to read at once, at most
+LONGEST_QUOTE = 200  # characters of an answer in a message
+SERVER_FAULTS = (500, 502, 503, 504)
+_MOST_REDIRECTS = 10
+
+
+@frozen
+class Timeouts:
+    """How long to wait, in seconds, and how often to try again.
+
+    Attributes:
+        connect: Until a connection is open.
+        read: Until the next byte of an answer arrives.
+        total: Until an answer is complete; None is five times `read`.
+        retry_after: The longest `Retry-After` to honour.
+        backoff: The wait before the second retry; each further retry doubles it.
+        retries: The number of retries of one request.
+    """
+
+    connect: float = 5.0
+    read: float = 60.0
+    total: float | None = None
+    retry_after: int = 10
+    backoff: float = 0.4
+    retries: int = 3
+
+
+@frozen
+class Policy:
+    """What a client allows.
+
+    Attributes:
+        largest: The bytes of a body.
+        repeated: The methods that may arrive twice. The server may have done any other although its
+            answer was lost, so that is tried again only while no connection exists.
+        busy: The statuses that are worth a retry.
+        reuse: Whether a connection may serve another request.
+    """
+
+    timeouts: Timeouts
+    largest: int
+    repeated: tuple[str, ...] = ()
+    busy: tuple[int, ...] = (429, *SERVER_FAULTS)
+    reuse: bool = True
+
+
+@frozen
+class Request:
+    """A request. It holds secrets, so its representation shows the method only."""
+
+    method: str
+    url: str
+    headers: Mapping[str, str]
+    body: bytes | None = None
+
+    def __repr__(self) -> str:
+        return f"Request({self.method!r})"
+
+
+@frozen
+class Response:
+    """A complete answer of any status."""
+
+    status: int
+    headers: Mapping[str, str]
+    content: bytes
+
+    @property
+    def redirect(self) -> str:
+        """Where a redirect leads, for a message; empty if the answer is none."""
+        location = self.headers.get("Location") or "nowhere"
+        return location[:LONGEST_QUOTE] if 300 <= self.status < 400 else ""
+
+    def object_or_quote(self) -> tuple[Raw | None, str]:
+        """Return the body if it is a JSON object, or else its beginning."""
+        try:
+            body = decode(self.content)
+        except ValueError:
+            body = None
+        if isinstance(body, dict):
+            return body, ""
+        return None, self.content[:LONGEST_QUOTE].decode(errors="replace").strip()
+
+
+class NoAnswerError(Exception):
+    """No complete answer arrived.
+
+    Attributes:
+        root: The error of the socket, of TLS or of the parser that it began with.
+        name: The kind of the error, in a word of urllib3.
+        unconnected: Whether no connection came about.
+    """
+
+    def __init__(self, error: BaseException) -> None:
+        super().__init__(str(error))
+        self.name = type(error).__name__
+        self.unconnected = isinstance(error, exceptions.ConnectTimeoutError)
+        while isinstance(error, exceptions.HTTPError):
+            inner = (it for it in (*error.args, error.__cause__) if isinstance(it, BaseException))
+            if (cause := next(inner, None)) is None:
+                break
+            error = cause
+        self.root = error
+
+
+class LimitError(NoAnswerError):
+    """An answer exceeds a limit of the policy. Another try would only cost as much again."""
+
+
+class TooLateError(LimitError):
+    """An answer was not complete in time."""
+
+
+class TooLargeError(LimitError):
+    """An answer has too many bytes."""
+
+
+def decode(content: bytes) -> Any:
+    """Return the value of JSON.
+
+    Raises:
+        ValueError: It is no JSON, or is nested too deeply.
+    """
+    try:
+        return json.loads(content)
+    except RecursionError:
+        raise ValueError("the JSON is nested too deeply") from None
+
+
+def tls(
+    *, ca_file: str = "", ca_text: str = "", verify: bool = True, common_name: bool = False
+) -> ssl.SSLContext:
+    """Return the settings of TLS; without certificates they trust the authorities of this machine.
+
+    Args:
+        ca_file: A PEM file of trusted certificates.
+        ca_text: The content of such a file.
+        verify: Whether to verify the certificate of the server.
+        common_name: Whether that names the host of a certificate without alternative names.
+
+    Raises:
+        OSError: The certificates cannot be read.
+    """
+    context = create_urllib3_context(cert_reqs=ssl.CERT_REQUIRED if verify else ssl.CERT_NONE)
+    context.hostname_checks_common_name = common_name
+    # As in Go, what is trusted may be an intermediate or the certificate of the server itself, and
+    # need not have the extensions that Python asks for since 3.13.
+    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    if ca_file or ca_text:
+        context.load_verify_locations(ca_file or None, cadata=ca_text or None)
+    else:
+        context.load_default_certs()
+    return context
+
+
+def pool(
+    context: ssl.SSLContext | None,
+    *,
+    proxy: str = "",
+    dial: Dial | None = None,
+    quiet: bool = False,
+    **options: Any,
+) -> Pool:
+    """Return a pool of connections that keep to the policy of each request.
+
+    Args:
+        context: The settings of TLS; None if no request uses it.
+        proxy: The URL of an HTTP or HTTPS proxy, which may have a login.
+        dial: Opens the socket of a connection.
+        quiet: Whether to leave out the warning that a certificate is not verified.
+        options: Those of `urllib3.PoolManager`.
+
+    Raises:
+        ValueError: The URL of the proxy is malformed. The text may have its password.
+    """
+
+    # Errors quote the names of these classes.
+    class HTTPConnection(connection.HTTPConnection):
+        response_class = _Response
+
+        def _new_conn(self) -> socket.socket:
+            if dial:
+                return dial(self.host.strip("[]"), self.port, self.timeout)
+            return super()._new_conn()
+
+    class HTTPSConnection(HTTPConnection, connection.HTTPSConnection):
+        def connect(self) -> None:
+            super().connect()
+            self.is_verified |= quiet
+
+    class HTTPConnectionPool(urllib3.HTTPConnectionPool):
+        ConnectionCls = HTTPConnection
+
+    class HTTPSConnectionPool(urllib3.HTTPSConnectionPool):
+        ConnectionCls = HTTPSConnection
+
+    if context and context.verify_mode == ssl.CERT_NONE:
+        options["assert_hostname"] = False
+    options["ssl_context"] = context
+    made = _through(proxy, options) if proxy else urllib3.PoolManager(**options)
+    classes: Any = {"http": HTTPConnectionPool, "https": HTTPSConnectionPool}
+    made.pool_classes_by_scheme = classes
+    return made
+
+
+def _through(url: str, options: dict[str, Any]) -> Pool:
+    proxy = urlsplit(url)
+    if proxy.username:
+        login = base64.b64encode(unquote_to_bytes(f"{proxy.username}:{proxy.password or ''}"))
+        options["proxy_headers"] = {"Proxy-Authorization": f"Basic {login.decode()}"}
+    # Errors quote this URL, so it has no password.
+    return urllib3.ProxyManager(f"{proxy.scheme}://{proxy.netloc.rpartition('@')[2]}", **options)
+
+
+def send(connections: Pool, policy: Policy, request: Request) -> Response:
+    """Send a request, as often as the policy allows, and return the last answer.
+
+    Raises:
+        NoAnswerError: There is no complete answer.
+    """
+    more = None if request.method in policy.repeated else 0
+    retries = urllib3.Retry(
+        total=policy.timeouts.retries,
+        read=more,
+        other=more,
+        status=more,
+        # urllib3 does not wait before the first retry, and waits twice the factor before the next.
+        backoff_factor=policy.timeouts.backoff / 2,
+        retry_after_max=policy.timeouts.retry_after,
+        status_forcelist=policy.busy,
+        # Otherwise this header alone causes a retry of a 429.
+        respect_retry_after_header=429 in policy.busy,
+        allowed_methods=None,
+        raise_on_status=False,
+    )
+    with _failures():
+        while True:
+            answer = _open(connections, policy, request, retries=retries)
+            try:
+                return _complete(answer, policy.largest)
+            except exceptions.HTTPError as error:
+                retries = (answer.retries or retries).increment(request.method, error=error)
+                retries.sleep()
+
+
+def follow(ask: Callable[[str], Response], url: str, *, to_any_host: bool) -> Response:
+    """Ask for a URL and for each that it redirects to; return a redirect that is not followed."""
+    answer = ask(url)
+    for _ in range(_MOST_REDIRECTS):
+        if not (answer.redirect and "Location" in answer.headers):
+            break
+        try:
+            target = urljoin(url, answer.headers["Location"])
+        except ValueError:
+            break
+        if not to_any_host and urlsplit(target)[:2] != urlsplit(url)[:2]:
+            break
+        answer = ask(url := target)
+    return answer
+
+
+def begin(connections: Pool, policy: Policy, request: Request) -> OpenAnswer:
+    """Send a request once, and return its answer before the body. The caller closes it.
+
+    Raises:
+        NoAnswerError: There is no answer.
+    """
+    with _failures():
+        return _open(connections, policy, request, retries=False)
+
+
+def next_bytes(answer: OpenAnswer, most: int = CHUNK) -> bytes:
+    """Return more of a body as soon as any has arrived, and nothing at its end.
+
+    Raises:
+        NoAnswerError: The connection broke.
+    """
+    with _failures():
+        return answer.read1(most)
+
+
+def finish(answer: OpenAnswer, largest: int) -> Response:
+    """Read the rest of an answer.
+
+    Raises:
+        NoAnswerError: It is incomplete or too large.
+    """
+    with _failures():
+        return _complete(answer, largest)
+
+
+@contextmanager
+def _failures() -> Iterator[None]:
+    try:
+        yield
+    except exceptions.MaxRetryError as error:
+        raise NoAnswerError(error.reason or error) from error
+    except (exceptions.HTTPError, OSError) as error:
+        raise NoAnswerError(error) from error
+
+
+def _open(
+    connections: Pool, policy: Policy, request: Request, *, retries: urllib3.Retry | bool
+) -> OpenAnswer:
+    token = _policy.set(policy)
+    try:
+        return connections.urlopen(
+            request.method,
+            request.url,
+            body=request.body,
+            headers=request.headers,
+            timeout=urllib3.Timeout(connect=policy.timeouts.connect, read=policy.timeouts.read),
+            retries=retries,
+            redirect=False,
+            preload_content=False,
+            # No request offers to take a compressed answer.
+            decode_content=False,
+        )
+    finally:
+        _policy.reset(token)
+
+
+def _complete(answer: OpenAnswer, largest: int) -> Response:
+    content = io.BytesIO()
+    while content.tell() + (answer.length_remaining or 0) <= largest:
+        if not content.write(answer.read(CHUNK)):
+            return Response(answer.status, answer.headers, content.getvalue())
+    answer.close()
+    answer.release_conn()
+    raise TooLargeError(ValueError(f"the answer has more than {largest:,} bytes"))
+
+
+# urllib3 passes nothing of a request on to the class that reads its answer.
+_policy: ContextVar[Policy] = ContextVar("policy")
+
+
+class _Response(http.client.HTTPResponse):
+    """Reads an answer, head and body, by the policy of its request."""
+
+    def __init__(self, sock: socket.socket, *args: Any, **options: Any) -> None:
+        super().__init__(sock, *args, **options)
+        policy = _policy.get()
+        self._reuse = policy.reuse
+        seconds = policy.timeouts.total or 5 * policy.timeouts.read
+        if seconds < math.inf:
+            self.fp = io.BufferedReader(_Deadline(self.fp.detach(), sock, seconds))
+
+    def begin(self) -> None:
+        super().begin()
+        if not self._reuse:
+            self.will_close = True
+
+
+class _Deadline(io.RawIOBase):
+    """Reads from a socket for a limited time.
+
+    The timeout of a socket restarts with each byte, so it alone never ends an answer that trickles.
+    """
+
+    def __init__(self, raw: Any, sock: socket.socket, seconds: float) -> None:
+        self._raw, self._socket, self._seconds = raw, sock, seconds
+        self._step = sock.gettimeout() or math.inf
+        self._end = time.monotonic() + seconds
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, buffer: Any) -> Any:
+        left = self._end - time.monotonic()
+        if left > self._step:
+            return self._raw.readinto(buffer)
+        if left > 0:
+            self._socket.settimeout(left)
+            with suppress(TimeoutError):
+                return self._raw.readinto(buffer)
+        raise TooLateError(TimeoutError(f"no complete answer within {self._seconds:g} s"))
+
+    def close(self) -> None:
+        self._raw.close()
+        super().close()

@@ -1,0 +1,242 @@
+"""Each client of the transport against servers on 127.0.0.1 that answer badly."""
+
+import socket
+import ssl
+import subprocess
+import sys
+import threading
+from contextlib import contextmanager, suppress
+from dataclasses import replace
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from urllib.parse import urlsplit
+
+import pytest
+
+from dev.pangolin_api import tls
+from pic.cluster import connection as cluster
+from pic.cluster import endpoint
+from pic.core import http
+from pic.core.errors import ClusterError, ForgeError, PangolinError, PiholeError
+from pic.forge import http as forge
+from pic.run import probing
+from pic.targets.pangolin_api.client import connection as pangolin
+from pic.targets.pihole.client import http as pihole
+from tests.support.pihole_fakes import answer
+
+OK, BUSY = answer(200, {"a": 1}), answer(503, {})
+HUGE = b"HTTP/1.1 200 X\r\nContent-Length: %d\r\n\r\n" % 2**40 + b"x" * 100
+SLOW_HEAD, SLOW_BODY = b"HTTP/1.1 200 X\r\nX-Slow: ...", b"HTTP/1.1 200 X\r\n\r\n..."
+PATIENT = http.Timeouts(read=20.0, total=20.0, backoff=0.0)
+LATE = "no complete answer within 0.2 s"
+
+
+class Handler(BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        self.server.seen.append((self.path, self.headers))
+        raw = self.server.answers.pop(0)
+        with suppress(OSError):
+            self.wfile.write(raw)
+            while raw.endswith(b"...") and not self.server.over.wait(0.01):
+                self.wfile.write(b".")
+
+    do_POST = do_GET  # noqa: N815 - the name that the server calls
+
+
+@contextmanager
+def serving(*answers, context=None):
+    """Give one answer on each connection. One that ends with dots goes on, dot by dot."""
+    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
+        server.answers, server.seen, server.over = list(answers), [], threading.Event()
+        server.url = f"http{'s' if context else ''}://127.0.0.1:{server.server_port}"
+        if context:
+            server.socket = context.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, args=[0.01]).start()
+        try:
+            yield server
+        finally:
+            server.over.set()
+            server.shutdown()
+
+
+def transport(url, timeouts=PATIENT):
+    access = endpoint.Access(url, authorization="Bearer secret")
+    credentials = cluster.Credentials(access, lambda: access)
+    return cluster.ApiTransport(endpoint.connection_pool(access), url, timeouts, credentials)
+
+
+def ask_cluster(url, timeouts):
+    return transport(url, timeouts).get("/x")
+
+
+def ask_pangolin(url, timeouts):
+    waits = pangolin.Timeouts(total=timeouts.total, backoff=0.0)
+    return pangolin.open_connection(url, "a.b", waits).send("GET", "/x")
+
+
+def ask_pihole(url, timeouts):
+    return pihole.Client(url, timeouts=pihole.HttpTimeouts(total=timeouts.total)).send("GET", "/x")
+
+
+def ask_forge(url, timeouts):
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(forge, "TIMEOUTS", timeouts)
+        return forge.Client(url, ("Token", "secret")).get("x")
+
+
+def ask_probe(url, timeouts):
+    return probing.asking(http.pool(http.tls(verify=False), quiet=True), timeouts)(
+        urlsplit(url).netloc, "/x"
+    )
+
+
+CLIENTS = (ask_cluster, ask_pangolin, ask_pihole, ask_forge, ask_probe)
+# The answers, and what each client makes of them. A probe reads only the beginning of a body.
+CASES = {
+    "trickling head": ([SLOW_HEAD], [LATE] * 5),
+    "trickling body": ([SLOW_BODY], [*[LATE] * 4, "backend (200)"]),
+    "oversized": (
+        [HUGE],
+        [
+            "the answer has more than 4,718,592,000 bytes",
+            "the answer has more than 268,435,456 bytes",
+            "the answer is broken",
+            "x has more than 268,435,456 bytes",
+            "backend (200)",
+        ],
+    ),
+    "deeply nested": (
+        [answer(200, b"[" * 100_000)],
+        ["not JSON", "body=None, text='[[[", "data={}, text='[[[", "not JSON", "backend (200)"],
+    ),
+    "one 503": (
+        [BUSY, OK],
+        ["{'a': 1}", "body={'a': 1}", "status=503", "{'a': 1}", "503, no backend answers"],
+    ),
+}
+
+
+@pytest.fixture(scope="module")
+def secured(tmp_path_factory) -> ssl.SSLContext:
+    folder = tmp_path_factory.mktemp("tls")
+    tls.make(folder, "DNS:web.example.com")
+    return tls.context(folder)
+
+
+@pytest.fixture(autouse=True)
+def no_proxy(monkeypatch):
+    monkeypatch.setenv("no_proxy", "*")
+
+
+@pytest.mark.parametrize("ask", CLIENTS)
+@pytest.mark.parametrize("case", CASES)
+def test_each_client_on_a_bad_answer(case, ask, secured) -> None:
+    answers, results = CASES[case]
+    timeouts = replace(PATIENT, total=0.2) if "trickling" in case else PATIENT
+    with serving(*answers, context=secured if ask is ask_probe else None) as server:
+        try:
+            result = ask(server.url, timeouts)
+        except (ClusterError, PangolinError, PiholeError, ForgeError) as error:
+            result = error
+
+    assert results[CLIENTS.index(ask)] in str(result)
+    assert len(server.seen) == (1 if ask in (ask_pihole, ask_probe) else len(answers))
+
+
+@pytest.mark.parametrize(
+    "raw",
+    [
+        b"HTTP/1.1 200 X\r\n\r\n%s",
+        b"HTTP/1.1 200 X\r\nTransfer-Encoding: chunked\r\n\r\n5\r\n%s\r\n0\r\n\r\n",
+    ],
+)
+def test_the_size_limit_is_exact_without_a_length(raw) -> None:
+    with serving(raw % b"12345", raw % b"12345") as server:
+        client = forge.Client(server.url, ("Token", "secret"))
+        assert client.send("GET", "x", limit=5) == b"12345"
+        with pytest.raises(forge.TooLargeError):
+            client.send("GET", "x", limit=4)
+
+
+@pytest.mark.parametrize("raw", [SLOW_HEAD, SLOW_BODY, b"HTTP/1.1 503 X\r\n\r\n...", HUGE])
+def test_an_answer_beyond_a_limit_gives_its_connection_back(raw) -> None:
+    pool = http.pool(None, maxsize=1, block=True)
+    policy = http.Policy(replace(PATIENT, total=0.2), 1000, ("GET",))
+    with serving(raw) as server, pytest.raises(http.LimitError):
+        http.send(pool, policy, http.Request("GET", server.url, {}))
+
+    assert pool.connection_from_url(server.url).pool.qsize() == 1
+
+
+@pytest.mark.parametrize("first", [BUSY, OK[:-1], b""], ids=["503", "cut", "closed"])
+def test_a_forge_repeats_a_read_and_no_write(first) -> None:
+    with serving(first, OK, first) as server:
+        assert ask_forge(server.url, PATIENT) == {"a": 1}
+        with pytest.raises(ForgeError, match="Run the job again"):
+            forge.Client(server.url, ("Token", "secret")).send("POST", "x", {})
+
+    assert len(server.seen) == 3
+
+
+def test_only_a_forge_follows_a_redirect_to_another_host_and_leaves_its_token() -> None:
+    with serving(OK) as other, serving(*[answer(302, None, f"Location: {other.url}")] * 5) as first:
+        for ask in (
+            ask_cluster,
+            ask_pangolin,
+            ask_pihole,
+            lambda *it: transport(*it).stream("", 9),
+        ):
+            with pytest.raises((ClusterError, PangolinError, PiholeError), match="redirects to"):
+                ask(first.url, PATIENT)
+        assert ask_forge(first.url, PATIENT) == {"a": 1}
+
+    assert [headers["Token"] for _, headers in (first.seen[-1], *other.seen)] == ["secret", None]
+
+
+def test_the_cluster_follows_a_redirect_on_its_own_server() -> None:
+    with serving(answer(301, None, "Location: /y"), OK) as server:
+        assert ask_cluster(server.url, PATIENT) == {"a": 1}
+
+    assert [path for path, _ in server.seen] == ["/x", "/y"]
+
+
+def test_a_forge_uses_the_proxy_of_the_environment_and_pihole_does_not(monkeypatch) -> None:
+    with serving(OK) as proxy, serving(OK) as server:
+        monkeypatch.setenv("http_proxy", proxy.url.replace("http://", "me:p%40@"))
+        monkeypatch.setenv("no_proxy", "")
+        ask_forge(server.url, PATIENT)
+        ask_pihole(server.url, PATIENT)
+
+    [(path, headers)] = proxy.seen
+    assert (path, headers["Proxy-Authorization"]) == (f"{server.url}/x", "Basic bWU6cEA=")
+    assert len(server.seen) == 1
+
+
+def test_a_malformed_token_of_a_forge_is_not_quoted() -> None:
+    with serving() as server, pytest.raises(ForgeError, match=r"^GET x: the token or the proxy is"):
+        forge.Client(server.url, ("Token", "secret\n")).get("x")
+
+
+def test_a_watch_has_no_deadline() -> None:
+    with serving(b"HTTP/1.1 200 X\r\n\r\n1\n") as server:
+        assert list(transport(server.url, replace(PATIENT, total=1e-9)).stream("/x", 20)) == [1]
+
+
+def test_pihole_gets_a_new_connection_although_it_would_keep_one() -> None:
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        client = pihole.Client(f"http://127.0.0.1:{listener.getsockname()[1]}")
+        threading.Thread(target=client.send, args=("GET", "/x")).start()
+        with listener.accept()[0] as link, link.makefile("rb") as request:
+            link.settimeout(20)
+            link.sendall(OK)
+            # This returns only when the client has closed the connection.
+            assert request.read().startswith(b"GET /x ")
+
+
+def test_verbs_that_read_files_load_no_transport() -> None:
+    code = (
+        "import sys; from pic.cli.verbs import diff, explain, page, plan;"
+        " print('urllib3' in sys.modules)"
+    )
+
+    assert subprocess.check_output([sys.executable, "-c", code], text=True) == "False\n"
