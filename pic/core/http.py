@@ -1,7 +1,8 @@
 """Sends HTTP requests, with TLS, retries, and limits on the time and the size of an answer.
 
 Each client brings a `Policy` and words its own errors. No proxy is used and no redirect is followed
-unless the client asks for it, because both show a secret to another host.
+unless the client asks for it, because both show a secret to another host. Whatever keeps an answer
+from arriving whole is raised as `NoAnswerError`.
 """
 
 import base64
@@ -15,6 +16,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
+from dataclasses import field
 from typing import Any, TypeAlias
 from urllib.parse import unquote_to_bytes, urljoin, urlsplit
 
@@ -78,15 +80,12 @@ class Policy:
 
 @frozen
 class Request:
-    """A request. It holds secrets, so its representation shows the method only."""
+    """A request; its representation shows no secret."""
 
     method: str
-    url: str
-    headers: Mapping[str, str]
-    body: bytes | None = None
-
-    def __repr__(self) -> str:
-        return f"Request({self.method!r})"
+    url: str = field(repr=False)
+    headers: Mapping[str, str] = field(repr=False)
+    body: bytes | None = field(default=None, repr=False)
 
 
 @frozen
@@ -246,11 +245,7 @@ def _through(url: str, options: dict[str, Any]) -> Pool:
 
 
 def send(connections: Pool, policy: Policy, request: Request) -> Response:
-    """Send a request, as often as the policy allows, and return the last answer.
-
-    Raises:
-        NoAnswerError: There is no complete answer.
-    """
+    """Send a request, as often as the policy allows, and return the last answer."""
     more = None if request.method in policy.repeated else 0
     retries = urllib3.Retry(
         total=policy.timeouts.retries,
@@ -293,31 +288,19 @@ def follow(ask: Callable[[str], Response], url: str, *, to_any_host: bool) -> Re
 
 
 def begin(connections: Pool, policy: Policy, request: Request) -> OpenAnswer:
-    """Send a request once, and return its answer before the body. The caller closes it.
-
-    Raises:
-        NoAnswerError: There is no answer.
-    """
+    """Send a request once, and return its answer before the body. The caller closes it."""
     with _failures():
         return _open(connections, policy, request, retries=False)
 
 
 def next_bytes(answer: OpenAnswer, most: int = CHUNK) -> bytes:
-    """Return more of a body as soon as any has arrived, and nothing at its end.
-
-    Raises:
-        NoAnswerError: The connection broke.
-    """
+    """Return more of a body as soon as any has arrived, and nothing at its end."""
     with _failures():
         return answer.read1(most)
 
 
 def finish(answer: OpenAnswer, largest: int) -> Response:
-    """Read the rest of an answer.
-
-    Raises:
-        NoAnswerError: It is incomplete or too large.
-    """
+    """Read the rest of an answer."""
     with _failures():
         return _complete(answer, largest)
 

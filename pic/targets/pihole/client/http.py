@@ -42,18 +42,12 @@ class Trust:
 
 
 @frozen
-class HttpTimeouts:
-    """How long to wait, in seconds.
+class HttpTimeouts(http.Timeouts):
+    """How long to wait for Pi-hole, which gets each request once."""
 
-    Attributes:
-        connect: For a connection.
-        read: For each part of an answer.
-        total: For a whole answer.
-    """
-
-    connect: float = 5.0
     read: float = 30.0
-    total: float = 60.0
+    total: float | None = 60.0
+    retries: int = 0
 
 
 @frozen
@@ -111,9 +105,7 @@ class Client:
         self.url = normalise(url)
         self.settled = True
         self._trust = trust = trust or Trust()
-        self._timeouts = waits = timeouts or HttpTimeouts()
-        once = http.Timeouts(waits.connect, waits.read, waits.total, retries=0)
-        self._policy = http.Policy(once, LARGEST_ANSWER, reuse=False)
+        self._policy = http.Policy(timeouts or HttpTimeouts(), LARGEST_ANSWER, reuse=False)
         self._tls = _context(trust) if self.url.startswith("https:") else None
         self._pool = http.pool(self._tls, quiet=True, server_hostname=trust.server_name or None)
 
@@ -169,7 +161,8 @@ class Client:
                 problem = f"the TLS handshake failed ({error.reason or error})"
                 advice = "check whether pic:piholeUrl must begin with http:// instead"
             case TimeoutError():
-                problem = str(error) if isinstance(failure, http.TooLateError) else self._silence
+                silence = f"no data within {self._policy.timeouts.read:g} s"
+                problem = str(error) if isinstance(failure, http.TooLateError) else silence
                 advice = "Pi-hole may be busy or stuck: check its web interface"
             case OSError():
                 problem = error.strerror or str(error) or type(error).__name__
@@ -187,10 +180,6 @@ class Client:
         if self._tls is None:
             advice += "; if its port is one for https, pic:piholeUrl must begin with https://"
         return advice
-
-    @property
-    def _silence(self) -> str:
-        return f"no data within {self._timeouts.read:g} s"
 
     def _untrusted(self, error: ssl.SSLCertVerificationError) -> PiholeError:
         name = self._trust.server_name or urlsplit(self.url).hostname
