@@ -25,7 +25,7 @@ from pic.model.plan import (
     record_id,
 )
 from pic.planning.changes import Changes, differences
-from pic.planning.ownership.live_form import held_spec
+from pic.planning.ownership.inventory import held_spec
 from pic.run.situation import Situation
 from pic.settings.parse import PiholeApi, Settings
 from pic.snapshot.pangolin import live_resource

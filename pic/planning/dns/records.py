@@ -1,6 +1,6 @@
 """Plans the DNS records that Pi-hole should have, from the Ingresses that request them.
 
-`dns_requests` reads what each Ingress requests. The namespace that has a record keeps it, and a new
+`requests` reads what each Ingress requests. The namespace that has a record keeps it, and a new
 record goes to the oldest Ingress. A record that another client made stays untouched, unless
 `pic:piholeTakeOver` is set: docs/pihole.md#which-records-belong-to-pic has the cases.
 """
@@ -12,8 +12,7 @@ from pic.model.ingress import Ingress
 from pic.model.names import SOURCE_KINDS
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Family, LiveRecord, Record, Snapshot, record_id
-from pic.planning.dns import foreign_records
-from pic.planning.dns import look_alikes as dns_look_alikes
+from pic.planning.dns import foreign_records, look_alikes
 from pic.planning.dns.requests import DnsRequest, hides_hosts, requests_of_all
 from pic.planning.notice_log import NoticeLog, Problem
 from pic.planning.ownership.memory import Memory
@@ -48,7 +47,7 @@ def plan(
     if snapshot.unanswered:
         notices.put(_unanswered(snapshot.unanswered.url, str(snapshot.unanswered.error)))
     for gateway in snapshot.gateways:
-        dns_look_alikes.report_misplaced(gateway.head, notices)
+        look_alikes.report_misplaced(gateway.head, notices)
     live = _Live(snapshot.records or ())
     by_host: dict[str, list[DnsRequest]] = {}
     for request in requests_of_all(snapshot.ingresses, settings, notices):
@@ -62,13 +61,13 @@ def plan(
     ]
     records += [
         Record(record.host, record.ip, (), held=True)
-        for record in _perhaps_wanted(live.all_of_ours(), snapshot, memory)
+        for record in perhaps_wanted(live.all_of_ours(), snapshot, memory)
         if record.host not in by_host and not record.doubt
     ]
     return tuple(sorted(records, key=lambda record: (*record.key, record.ip)))
 
 
-def _perhaps_wanted(
+def perhaps_wanted(
     records: Iterable[LiveRecord], snapshot: Snapshot, memory: Memory | None
 ) -> Iterator[LiveRecord]:
     """Yield the records that may belong to an Ingress of which pic cannot read the hosts."""

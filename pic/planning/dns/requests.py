@@ -1,32 +1,33 @@
 """Reads which DNS records each Ingress requests, and with which addresses.
 
 An Ingress opts in with an annotation, whatever its class. `pic:hostPolicy` limits the hosts of each
-namespace.
+namespace. Some hosts and addresses no record may have: `localhost` and a loopback address lead
+every client to itself, and a record of the name of the Pi-hole takes its web interface away.
 """
 
 import ipaddress
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
+from urllib.parse import urlsplit
 
 from pic.core.frozen import frozen
 from pic.model import hosts
 from pic.model.ingress import Ingress, Owner
 from pic.model.notices import Reason
 from pic.model.plan import LiveRecord
-from pic.planning.dns import look_alikes as dns_look_alikes
-from pic.planning.dns import reserved
+from pic.planning.dns import look_alikes
 from pic.planning.notice_log import NoticeLog, Problem
 from pic.planning.sources import annotations, host_policy, selection
 from pic.planning.sources.annotations import Key, Switch
 from pic.settings.parse import PiholeApi, Settings
 
-PREFIX = dns_look_alikes.PREFIX
+PREFIX = look_alikes.PREFIX
 REGISTER = f"{PREFIX}register"
 HOSTS = f"{PREFIX}hosts"
 TARGET_IP = f"{PREFIX}target-ip"
 MANAGED_HOSTS = f"{PREFIX}managed-hosts"
 
-_HELD = dns_look_alikes.HELD
+_HELD = look_alikes.HELD
 # The notice about the annotation that reads like one of ours says which.
 _HIDDEN = Problem(Reason.UNKNOWN_ANNOTATION, "an unknown annotation hides what it requests")
 
@@ -139,7 +140,7 @@ def _requests_of(ingress: Ingress, settings: Settings, notices: NoticeLog) -> It
         notices.add(ingress, unreadable)
     if selection.ignored(ingress):
         return
-    hidden = dns_look_alikes.report(ingress, notices, registered=register is Switch.ON)
+    hidden = look_alikes.report(ingress, notices, registered=register is Switch.ON)
     if register not in (Switch.ON, Switch.UNREADABLE):
         return
     for problem in annotations.slips(ingress):
@@ -190,7 +191,7 @@ def _hosts(ingress: Ingress, settings: Settings, notices: NoticeLog) -> Iterator
         try:
             # Not `hosts.public`: in a local network, a single label such as `nas` is a usable name.
             host = hosts.normalise(name)
-            problem = reserved.host_problem(host, settings)
+            problem = host_problem(host, settings)
         except hosts.UnusableHostError as error:
             host, problem = "", str(error)
         if "*" in name:
@@ -225,7 +226,7 @@ def _addresses(
         notices.add(ingress, problem)
         return problem
     for address in addresses:
-        if reason := reserved.address_problem(address, settings):
+        if reason := address_problem(address, settings):
             message = (
                 f"{source} is {text[:80]!r}, but {address} {reason}: if you mean it, add it to"
                 " pic:piholeAllowAddresses"
@@ -247,4 +248,34 @@ def _addresses(
 def hides_hosts(ingress: Ingress) -> bool:
     """Say whether an Ingress requests records for hosts that pic cannot read."""
     requests = annotations.switch(ingress.annotations, REGISTER) is Switch.ON
-    return requests and "hosts" in dns_look_alikes.report(ingress, NoticeLog(), registered=True)
+    return requests and "hosts" in look_alikes.report(ingress, NoticeLog(), registered=True)
+
+
+def host_problem(host: str, settings: Settings) -> str:
+    """Return why a host gets no record; empty if it may have one."""
+    if hosts.is_under(host, "localhost") or host == "localhost.localdomain":
+        return "every machine uses this name for itself"
+    if host in ("pi.hole", settings.pihole_server_name, urlsplit(settings.pihole_url).hostname):
+        return "it is the name of the Pi-hole itself"
+    return ""
+
+
+def address_problem(
+    address: ipaddress.IPv4Address | ipaddress.IPv6Address, settings: Settings
+) -> str:
+    """Return what is wrong with an address; empty if a record may have it."""
+    allowed = (ipaddress.ip_network(text) for text in settings.pihole_allow_addresses)
+    if any(address in network for network in allowed):
+        return ""
+    # ::ffff:127.0.0.1 is 127.0.0.1 to a client.
+    plain = getattr(address, "ipv4_mapped", None) or address
+    for applies, kind in (
+        (plain.is_unspecified, "stands for no machine"),
+        (plain.is_loopback, "leads each machine to itself"),
+        (plain.is_multicast, "is a multicast address"),
+        (plain.is_link_local, "is a link-local address, which leads nowhere from another network"),
+        (plain == ipaddress.IPv4Address("255.255.255.255"), "is the broadcast address"),
+    ):
+        if applies:
+            return kind
+    return ""

@@ -1,24 +1,29 @@
-"""Judges a plan: what needs an acknowledgement is held, and all the rest goes through."""
+"""Judges a plan: what needs an acknowledgement is held, and all the rest goes through.
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+A verdict is about one subject: a host or a DNS record. What it does not let through is planned as
+it is: the live form is declared again, or the host keeps its login. What is gone stays gone. What
+its own namespace gives up goes as if no other one claimed it: a claim that waits changes nothing.
+So one held subject stops no other, and a run that holds something still does the rest.
+"""
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from pic.model.held import Held, Verdict, digest_of_all
+from pic.model.held import Held, Verdict, digest_of, digest_of_all
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import KIND, Plan, Record, Resource, record_id
+from pic.model.plan import Plan, Record, Resource, record_id
 from pic.model.register import GoneBy, moment, timestamp
 from pic.planning import changes as comparing
-from pic.planning.guard import crd_fields as guarding_crd
-from pic.planning.guard import holds, record_holds, removals
-from pic.planning.guard.holds import Candidate, HostGuard
-from pic.planning.guard.record_holds import RecordCandidate, RecordGuard
+from pic.planning.guard import protection, removals
+from pic.planning.guard.removals import Removal
+from pic.planning.guard.subjects import Change, DnsRecord, Host, Hosts, Records, Subject, is_outside
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import known
-from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.live_form import live_form
+from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.registering import Registrar
 from pic.planning.ownership.request import PlanRequest
+from pic.planning.trail import Trail
 
 _REMOVALS = (Verdict.REMOVED, Verdict.OUTSIDE)
 _SETTING = Ref("Setting", "", "acknowledge")
@@ -26,45 +31,203 @@ _SETTING = Ref("Setting", "", "acknowledge")
 
 def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
     """Return the plan with what needs an acknowledgement as it is, and with the next register."""
-    inventory = Inventory(request.snapshot.live, request.memory)
+    inventory, trail = Inventory(request.snapshot.live, request.memory), notices.trail
     resources = {resource.host: resource for resource in plan.resources}
+    resources |= _unmoved(trail.handovers, resources, inventory, notices)
     records = {record_id(record): record for record in plan.records}
-    taken = notices.trail.handovers
-    resources |= _unmoved(taken, resources, inventory, notices)
-    hosts = HostGuard(request, inventory, resources, trail=notices.trail)
-    entries = RecordGuard(request, records, notices.trail)
-    candidates: list[Candidate | RecordCandidate] = [*hosts.candidates(), *entries.candidates()]
-    held = [it.held for it in candidates]
-    acknowledged = {
-        *_acknowledged(request, plan, held, taken.values(), notices),
-        *(it.digest for it in held if it.host in taken and it.verdict is Verdict.MOVED),
+    hosts = Hosts(request, inventory, dict(resources))
+    kinds: list[Hosts | Records] = [hosts, Records(request, dict(records))]
+
+    of_hosts, of_records = (_Verdicts(request, inventory, it, trail) for it in kinds)
+    found = [*of_hosts.changes(), *of_records.changes()]
+    passing = _passing(request, plan, found, notices)
+    if moved := {it.subject.id for it in passing if it.vacates}:
+        # What may move is not removed, so it does not count against the other removals.
+        of_hosts, of_records = (_Verdicts(request, inventory, it, trail, moved) for it in kinds)
+        found = [*of_hosts.changes(), *of_records.changes()]
+    acknowledged = {_held(request, it).digest for it in passing}
+    waiting = [it for it in found if _held(request, it).digest not in acknowledged]
+
+    for change in sorted(waiting, key=_order):
+        _hold(change, resources, records)
+    resources = protection.expressed(request, resources, notices)
+    for change in waiting:
+        notices.put(_notice(change))
+    reasons = {
+        **dict.fromkeys(hosts.collected(), GoneBy.KUBERNETES),
+        **{it.id: GoneBy.OWNER for it in of_hosts.gone if of_hosts.is_free(it)},
+        **{it.subject.id: GoneBy.ACKNOWLEDGED for it in passing if it.verdict in _REMOVALS},
     }
-    judged = candidates
-    if moved := _acknowledged_moves(candidates, acknowledged):
-        hosts = HostGuard(request, inventory, resources, moved, notices.trail)
-        judged = [*hosts.candidates(), *entries.candidates()]
-    waiting = [it for it in judged if it.held.digest not in acknowledged]
-    of_hosts = [it for it in waiting if isinstance(it, Candidate)]
-    resources = guarding_crd.expressed(request, holds.apply(resources, of_hosts), notices)
-    records = record_holds.apply(records, [it for it in waiting if isinstance(it, RecordCandidate)])
-    for candidate in waiting:
-        notices.put(_notice(candidate))
-    used = {it.held.host for it in candidates if it.held.digest in acknowledged}
-    registrar = _registrar(request, inventory, {it.held.host for it in waiting}, used)
+    registrar = _registrar(request, inventory, _ids(waiting), _ids(passing))
     register = replace(registrar, moved_from=notices.trail.moved_from).register(
-        resources,
-        _registered(request, records),
-        {**hosts.removal_reasons, **_released(candidates, acknowledged)},
+        resources, _registered(request, records), reasons
     )
+    held = (_held(request, it) for it in waiting)
     return Plan(
-        resources=tuple(resource for _, resource in sorted(resources.items())),
-        records=tuple(record for _, record in sorted(records.items(), key=_record_order)),
-        held=tuple(sorted((it.held for it in waiting), key=lambda it: (it.host, it.verdict))),
+        resources=tuple(resources[host] for host in sorted(resources)),
+        records=tuple(records[name] for name in sorted(records)),
+        held=tuple(sorted(held, key=lambda it: (it.host, it.verdict))),
         register=register,
-        no_host_survives=hosts.nothing_survives,
-        no_record_survives=entries.nothing_survives,
+        no_host_survives=of_hosts.nothing_survives,
+        no_record_survives=of_records.nothing_survives,
         next_change=_next_change(request, waiting),
     )
+
+
+class _Verdicts:
+    """Decides about the subjects of one kind: each limit counts hosts and records separately.
+
+    Attributes:
+        gone: What pic would remove. That includes what waits to move, unless it is `permitted`.
+        nothing_survives: Whether that is all that is live, and no Ingress of it keeps anything.
+    """
+
+    def __init__(
+        self,
+        request: PlanRequest,
+        inventory: Inventory,
+        subjects: Hosts | Records,
+        trail: Trail,
+        permitted: Collection[str] = (),
+    ) -> None:
+        self._request, self._inventory, self._trail = request, inventory, trail
+        self._subjects, self._limits = subjects, request.memory.limits
+        self._moves = _beyond(self._moved(), self._limits.moves)
+        self._vacating = _ids(it for it in self._moves if it.vacates)
+        staying = subjects.planned.keys() - self._vacating.difference(permitted)
+        self.gone: list[Subject] = list(subjects.gone(staying))
+        self.nothing_survives = (
+            not all(map(self.is_free, self.gone))
+            and subjects.live_ids.isdisjoint(staying)
+            and not subjects.keep_a_source(staying)
+        )
+
+    def changes(self) -> list[Change]:
+        """Return every change that a limit does not let through."""
+        return [
+            *self._moves,
+            *self._weakened(),
+            *_beyond(self._retargeted(), self._limits.retargeted(self._subjects.count)),
+            # `pic.planning.guard.refusals` stops such a run as a whole.
+            *(() if self.nothing_survives else self._removed()),
+        ]
+
+    def is_free(self, subject: Subject) -> bool:
+        """Say whether the owner of a subject wants its removal, so that no limit counts it."""
+        is_ephemeral = self._limits.is_ephemeral(subject.namespace or "")
+        return is_ephemeral or self._subjects.is_disabled(subject)
+
+    def _moved(self) -> Iterator[Change]:
+        for subject in self._subjects.known.values():
+            if claim := subject.claim():
+                if self._request.settings.host_policy is None:
+                    places, reason = claim
+                    reason = reason if subject.live else f"it is gone, and {reason}"
+                    vacates = self._subjects.may_vacate(subject.id)
+                    yield Change(Verdict.MOVED, subject, places, reason, vacates)
+            elif tunnels := subject.other_tunnel():
+                reason = "its new tunnel is in another namespace"
+                yield Change(Verdict.MOVED, subject, tunnels, reason)
+
+    def _weakened(self) -> list[Change]:
+        hosts = self._subjects
+        if not isinstance(hosts, Hosts):
+            return []
+        entries = (it for it in hosts.entries if not it.gone)
+        protected = sum(it.sso or it.block_access or it.access.protects for it in entries)
+        changes = protection.weakened(self._request, self._inventory, hosts, self._vacating)
+        return _beyond(changes, self._limits.weakened(protected))
+
+    def _retargeted(self) -> Iterator[Change]:
+        moving = _ids(self._moves)
+        for subject in self._subjects.known.values():
+            if subject.id not in moving and (addresses := subject.other_address()):
+                yield Change(Verdict.RETARGETED, subject, addresses, self._subjects.RETARGETED)
+
+    def _removed(self) -> Iterator[Change]:
+        subjects, counted = self._subjects, {}
+        for subject in self.gone:
+            if is_outside(subject.namespace, self._request.settings):
+                reason = f"pic:namespaces does not list {subject.namespace}"
+                yield Change(Verdict.OUTSIDE, subject, (subject.place, ""), reason)
+            elif not self.is_free(subject):
+                counted[subject.id] = subject
+        going = [Removal(it.id, it.namespace or "") for it in counted.values()]
+        memory = self._request.memory
+        for removal in removals.beyond_limits(
+            going, subjects.entries, memory, subjects.live_counts
+        ):
+            subject = counted[removal.name]
+            why = self._trail.departures.get(subject.live.key) if subject.live else None
+            reason = f"{why.text}, but {subjects.REMOVED}" if why else subjects.REMOVED
+            yield Change(Verdict.REMOVED, subject, (subject.place, ""), reason)
+
+
+def _beyond(changes: Iterable[Change], limit: float) -> list[Change]:
+    """Return all changes if they are more than the limit, or else none."""
+    listed = list(changes)
+    return listed if len(listed) > limit else []
+
+
+def _ids(changes: Iterable[Change]) -> set[str]:
+    return {change.subject.id for change in changes}
+
+
+def _held(request: PlanRequest, change: Change) -> Held:
+    name, entry, verdict = change.subject.id, change.subject.entry, change.verdict
+    stack = (request.snapshot.cluster_id, request.memory.ownership.stack)
+    digest = digest_of(*stack, name, verdict, *change.difference, entry.serial, entry.since)
+    return Held(name, verdict, entry.namespace, *change.difference, change.reason, digest)
+
+
+def _passing(
+    request: PlanRequest, plan: Plan, changes: Sequence[Change], notices: NoticeLog
+) -> list[Change]:
+    """Return the changes that the settings acknowledge."""
+    taken = notices.trail.handovers
+    digests = [_held(request, it).digest for it in changes]
+    given = set(filter(None, request.settings.acknowledge.split(","))).difference(taken.values())
+    of_all: set[str] = set()
+    if given:
+        # A digest of a whole run is from a refusal, or from an earlier release of pic.
+        run = comparing.between(request.snapshot, plan, request.stack, request.memory)
+        of_all = given & {digest_of_all(set(digests)), run.digest}
+    for digest in sorted(given.difference(digests, of_all)):
+        message = f"{digest} fits nothing that waits: it was used, or something has changed"
+        notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, _SETTING, message))
+    return [
+        it
+        for it, digest in zip(changes, digests, strict=True)
+        if of_all or digest in given or (it.verdict is Verdict.MOVED and it.subject.id in taken)
+    ]
+
+
+def _order(change: Change) -> int:
+    """Return when to hold a change, since a subject may have several.
+
+    What moves away may have to stay, as a removal. A login is a part of what is declared.
+    """
+    if change.verdict is Verdict.WEAKENED:
+        return 2
+    return 0 if change.vacates else 1
+
+
+def _hold(change: Change, resources: dict[str, Resource], records: dict[str, Record]) -> None:
+    """Plan a subject as it is. One that is gone is not made again."""
+    subject, name = change.subject, change.subject.id
+    if isinstance(subject, Host):
+        if change.verdict is Verdict.WEAKENED:
+            if name in resources:
+                resources[name] = protection.unweakened(resources[name], change, subject.entry)
+        elif subject.live and not change.vacates:
+            resources[name] = protection.as_it_is(subject.live, subject.entry)
+        else:
+            resources.pop(name, None)
+    elif subject.live and not change.vacates:
+        owners = records[name].owners if change.verdict is Verdict.RETARGETED else ()
+        records[name] = Record(subject.live.host, subject.live.ip, owners, held=True)
+    else:
+        records.pop(name, None)
 
 
 def _unmoved(
@@ -86,16 +249,6 @@ def _unmoved(
     return staying
 
 
-def _acknowledged_moves(
-    candidates: Sequence[Candidate | RecordCandidate], acknowledged: Collection[str]
-) -> Collection[str]:
-    return {
-        it.held.host
-        for it in candidates
-        if isinstance(it, Candidate) and it.leaves_namespace and it.held.digest in acknowledged
-    }
-
-
 def _registered(request: PlanRequest, records: Mapping[str, Record]) -> Mapping[str, Record]:
     """Return the records that the register gets: without an answer of Pi-hole no new ones.
 
@@ -105,45 +258,6 @@ def _registered(request: PlanRequest, records: Mapping[str, Record]) -> Mapping[
     if request.snapshot.records is not None:
         return records
     return {name: it for name, it in records.items() if request.memory.record(name)}
-
-
-def _record_order(item: tuple[str, object]) -> str:
-    return item[0]
-
-
-def _acknowledged(
-    request: PlanRequest,
-    plan: Plan,
-    held: Sequence[Held],
-    taken: Collection[str],
-    notices: NoticeLog,
-) -> Collection[str]:
-    """Return the digests of the changes that the settings acknowledge."""
-    given = set(filter(None, request.settings.acknowledge.split(","))).difference(taken)
-    if not given:
-        return ()
-    digests = {it.digest for it in held}
-    # A digest of a whole run is from a refusal, or from an earlier release of pic.
-    of_all = given & {digest_of_all(digests), _digest_of_run(request, plan)}
-    for digest in sorted(given - digests - of_all):
-        message = f"{digest} fits nothing that waits: it was used, or something has changed"
-        notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, _SETTING, message))
-    return digests if of_all else digests & given
-
-
-def _digest_of_run(request: PlanRequest, plan: Plan) -> str:
-    changes = comparing.between(request.snapshot, plan, request.stack, request.memory)
-    return changes.digest
-
-
-def _released(
-    candidates: Sequence[Candidate | RecordCandidate], acknowledged: Collection[str]
-) -> dict[str, GoneBy]:
-    return {
-        it.held.host: GoneBy.ACKNOWLEDGED
-        for it in candidates
-        if it.held.verdict in _REMOVALS and it.held.digest in acknowledged
-    }
 
 
 def _registrar(
@@ -167,55 +281,38 @@ def _registrar(
     )
 
 
-def _notice(candidate: Candidate | RecordCandidate) -> Notice:
-    held = candidate.held
-    kept = _kept(candidate)
-    message = f"{held.host} {kept} {held.old}: {held.reason}. This waits for an acknowledgement"
-    reason = Reason.LEFT_OUTSIDE if held.verdict is Verdict.OUTSIDE else Reason.HELD
-    return Notice(reason, _about(candidate), message, held.host)
+def _notice(change: Change) -> Notice:
+    name, old = change.subject.id, change.difference[0]
+    message = f"{name} {_kept(change)} {old}: {change.reason}. This waits for an acknowledgement"
+    reason = Reason.LEFT_OUTSIDE if change.verdict is Verdict.OUTSIDE else Reason.HELD
+    return Notice(reason, change.subject.about, message, name)
 
 
-def _kept(candidate: Candidate | RecordCandidate) -> str:
-    verdict = candidate.held.verdict
-    if verdict is Verdict.WEAKENED:
+def _kept(change: Change) -> str:
+    if change.verdict is Verdict.WEAKENED:
         return "keeps its"
-    if candidate.live is None:
+    if change.vacates or change.subject.live is None:
         return "is kept for"
-    is_address = isinstance(candidate, RecordCandidate) and verdict is not Verdict.MOVED
-    return "stays at" if is_address or verdict is Verdict.RETARGETED else "stays in"
+    is_address = isinstance(change.subject, DnsRecord) and change.verdict is not Verdict.MOVED
+    return "stays at" if is_address or change.verdict is Verdict.RETARGETED else "stays in"
 
 
-def _about(candidate: Candidate | RecordCandidate) -> Ref:
-    if isinstance(candidate, RecordCandidate):
-        return Ref("DNS record", "", candidate.held.host)
-    resource, live = candidate.about, candidate.live
-    # The Ingress that would change the host waits, so its owner has to know.
-    for owners in (resource.owners if resource else (), live.owners if live else ()):
-        for owner in owners:
-            return owner.about
-    name = live.name if live else candidate.held.host
-    return Ref(KIND, candidate.held.namespace, name)
-
-
-def _next_change(request: PlanRequest, waiting: Sequence[Candidate | RecordCandidate]) -> str:
+def _next_change(request: PlanRequest, waiting: Sequence[Change]) -> str:
     """Return when time alone lets something through that waits now; empty for never."""
     moments = list(_moments(request, waiting))
     return timestamp(min(moments)) if moments else ""
 
 
-def _moments(
-    request: PlanRequest, waiting: Sequence[Candidate | RecordCandidate]
-) -> Iterator[datetime]:
-    memory, settings = request.memory, request.settings
+def _moments(request: PlanRequest, waiting: Sequence[Change]) -> Iterator[datetime]:
+    memory = request.memory
     hosts, records = memory.register.hosts, memory.register.records
-    verdicts = {it.held.verdict for it in waiting}
-    for candidate in waiting:
-        entry = hosts.get(candidate.held.host) or records.get(candidate.held.host)
-        if candidate.held.verdict is Verdict.MOVED and entry and entry.gone:
+    for name in _ids(it for it in waiting if it.verdict is Verdict.MOVED):
+        entry = hosts.get(name) or records.get(name)
+        if entry and entry.gone:
             yield moment(entry.gone) + memory.limits.move_after
-    if Verdict.REMOVED in verdicts:
+    if any(it.verdict is Verdict.REMOVED for it in waiting):
         for entry in (
             *removals.counted(hosts.values(), memory),
             *removals.counted(records.values(), memory),
         ):
-            yield moment(entry.gone) + settings.removal_window
+            yield moment(entry.gone) + request.settings.removal_window

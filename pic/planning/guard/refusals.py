@@ -1,7 +1,7 @@
 """Refuses a whole run where nothing can be judged host by host.
 
 That is so on another cluster, with the register of another stack, and where no host would survive.
-What is dangerous for one host alone is held instead (`pic.planning.guard.holds`). An
+What is dangerous for one host alone is held instead (`pic.planning.guard.judge`). An
 acknowledgement, the digest of the changes, lets exactly these changes through. It never allows
 another cluster.
 """

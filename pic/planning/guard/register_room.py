@@ -13,8 +13,7 @@ from pic.model.notices import Reason
 from pic.model.plan import Plan, Record, Resource, record_id
 from pic.model.register import Bucket, HostEntry, RecordEntry, bucket_of
 from pic.planning.notice_log import NoticeLog, Problem
-from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.live_form import live_form
+from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.registering import Registrar
 from pic.planning.ownership.request import PlanRequest
 from pic.planning.trail import FullTrail

@@ -23,9 +23,8 @@ from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.routes import Route, Routes
 from pic.planning.hosts.rules import ResolvedTunnel, crd_name
 from pic.planning.notice_log import NoticeLog, Problem
-from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.inventory import Inventory, held_spec
 from pic.planning.ownership.labels import OwnerKind
-from pic.planning.ownership.live_form import held_spec
 from pic.planning.sources import deletions
 from pic.planning.sources.foreign import notices as foreign_notices
 from pic.settings.parse import ForeignProtection, PathRouting, Settings

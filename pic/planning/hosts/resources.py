@@ -15,8 +15,8 @@ from pic.planning.hosts.backends import Resolver
 from pic.planning.hosts.claims import Claim, Claims, Contest
 from pic.planning.hosts.contests import settle
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership import departures, live_notices
-from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership import departures
+from pic.planning.ownership.inventory import Inventory, left_behind_notices, repaired_label_notices
 from pic.planning.ownership.request import PlanRequest
 from pic.planning.sources import deletions
 from pic.planning.sources.absences import Absences
@@ -60,8 +60,8 @@ def plan(request: PlanRequest, notices: NoticeLog) -> tuple[Resource, ...]:
     resources = tuple(filter(None, map(merger.resource, contests)))
     for notice in (
         *(() if settings.publishes else _too_many(snapshot, resources, settings.operator_limit)),
-        *live_notices.repaired_label_notices(inventory, resources),
-        *live_notices.left_behind_notices(inventory, resources),
+        *repaired_label_notices(inventory, resources),
+        *left_behind_notices(inventory, resources),
         *deletions.object_notices(inventory.going, resources, snapshot.now),
         *absences.notices(),
     ):

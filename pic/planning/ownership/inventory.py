@@ -1,13 +1,15 @@
-"""Looks live PangolinResources up by host, by owner and by name."""
+"""Looks live objects up, declares one as it is, and reports those that a plan repairs or leaves."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 from functools import cached_property
 
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.ingress import Ingress
-from pic.model.plan import LiveResource, TunnelRef
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import LiveResource, Resource, Spec, Target, TunnelRef
 from pic.planning.ownership.labels import USABLE, OwnerKind
 from pic.planning.ownership.memory import Memory
 
@@ -199,3 +201,81 @@ def declared_tunnel(live: LiveResource) -> TunnelRef | None:
     if not owned or "tunnelRef.namespace" in owned:
         return tunnel
     return TunnelRef(tunnel.name) if tunnel and "tunnelRef" in owned else None
+
+
+def live_form(live: LiveResource) -> Resource:
+    """Return the resource that declares a live object exactly as it is."""
+    return Resource(
+        host=live.host,
+        namespace=live.namespace,
+        name=live.name,
+        owners=live.owners,
+        labels=live.labels,
+        spec=held_spec(live),
+        held=True,
+        adopts=True,
+    )
+
+
+def held_spec(live: LiveResource) -> Spec:
+    """Return what a held object declares: the live fields that pic owns.
+
+    Defaults of the CRD are left out, and so is what other field managers wrote. To declare those
+    would make pic their owner.
+    """
+    spec, owned = live.spec, live.owned
+    spec = replace(spec, targets=tuple(map(_without_default, spec.targets)))
+    # None if the API server recorded no owners, empty for an object that pic takes over. In both
+    # cases pic declares all fields.
+    if not owned:
+        return spec
+    http = spec.http
+    return Spec(
+        enabled=spec.enabled if "enabled" in owned else None,
+        name=spec.name if "name" in owned else None,
+        protocol=spec.protocol if "protocol" in owned else None,
+        tunnel=declared_tunnel(live),
+        http=replace(
+            http,
+            domain_name=http.domain_name if "httpConfig.domainName" in owned else None,
+            subdomain=http.subdomain if "httpConfig.subdomain" in owned else None,
+            domain_id=http.domain_id if "httpConfig.domainId" in owned else None,
+        ),
+        targets=spec.targets if owned & {"targets", "target"} else (),
+        single=spec.single,
+    )
+
+
+def _without_default(target: Target) -> Target:
+    # The CRD sets a default priority on every target, also on the one of the whole host.
+    return target if target.path is not None else replace(target, priority=None, match=None)
+
+
+def repaired_label_notices(inventory: Inventory, plan: Sequence[Resource]) -> list[Notice]:
+    """Report the objects of ours that lost their labels, which the plan sets again."""
+    return [
+        Notice(
+            Reason.LABELS_REPAIRED,
+            Ref("PangolinResource", resource.namespace, resource.name),
+            "another client removed its labels: pic sets them again",
+            resource.host,
+        )
+        for resource in plan
+        if inventory.owner_kinds.get(resource.key) is OwnerKind.STRIPPED
+    ]
+
+
+def left_behind_notices(inventory: Inventory, plan: Sequence[Resource]) -> list[Notice]:
+    """Report the objects of the earlier stack that the plan does not take over."""
+    planned = {resource.key for resource in plan}
+    return [
+        Notice(
+            Reason.LEFT_BEHIND,
+            Ref("PangolinResource", live.namespace, live.name),
+            "it belongs to the stack in pic:adoptFrom, and no Ingress of this stack asks for it:"
+            " pic leaves it unchanged",
+            live.host or None,
+        )
+        for live in inventory.earlier
+        if live.key not in planned
+    ]

@@ -89,7 +89,7 @@ def test_16_a_record_is_not_led_elsewhere_by_an_older_ingress_of_another_namespa
 
     assert [(it.host, it.ip) for it in both.records] == [(A, "192.0.2.1")]
     assert both.held == ()
-    assert [(it.host, it.ip, it.held) for it in alone.records] == [(A, "192.0.2.1", True)]
+    assert alone.records == ()
     assert alone.held == (
         held(
             Verdict.MOVED,

@@ -13,12 +13,12 @@ from pic.planning.dns import records as dns_records
 from pic.planning.dns.requests import REGISTER
 from pic.planning.notice_log import NoticeLog
 from pic.settings.parse import Settings, Tenants
-from tests.support.memories import register
+from tests.support.memories import NOW, register
 from tests.support.tenants import PIHOLE, RECENTLY, SINCE, cluster, held, plan, settled
 
 IP, OTHER = "192.0.2.1", "192.0.2.9"
 HOSTS = [f"h{at:02}.lan" for at in range(12)]
-A = HOSTS[0]
+A, B = HOSTS[:2]
 TOO_MANY = (
     "Ingress lab/nas does not request it any more, but pic has removed as many records as it may"
     " (pic:maxRemovals)"
@@ -103,6 +103,16 @@ def test_a_preview_environment_removes_its_records_freely() -> None:
     assert plan(removing(6, "pr-1"), settings(ephemeral=("pr-*",))).held == ()
 
 
+def test_the_last_records_go_with_their_preview_environment() -> None:
+    preview = settings(ephemeral=("pr-*",))
+    entries = [remembered(A, "pr-1"), remembered(B)]
+
+    planned = plan(world([], live(A), entries[:1]), preview)
+
+    assert (planned.no_record_survives, planned.held, planned.records) == (False, (), ())
+    assert plan(world([], live(A, B), entries), preview).no_record_survives
+
+
 def test_before_the_first_register_all_records_count_together() -> None:
     snapshot = replace(removing(6), registers={})
 
@@ -160,9 +170,9 @@ def test_16_a_record_that_moves_without_a_policy_is_held() -> None:
         (f"lab ({OTHER})", f"evil ({IP})"),
         "Ingress evil/nas requests it",
     )
-    assert (planned.held, shown(planned)) == ((move,), [(A, OTHER, True)])
+    assert (planned.held, shown(planned)) == ((move,), [])
     assert [notice.message for notice in planned.notices] == [
-        f"{A}/A stays in lab ({OTHER}): Ingress evil/nas requests it. This waits for an"
+        f"{A}/A is kept for lab ({OTHER}): Ingress evil/nas requests it. This waits for an"
         " acknowledgement"
     ]
     for free in (
@@ -172,6 +182,60 @@ def test_16_a_record_that_moves_without_a_policy_is_held() -> None:
         settings(tenants=Tenants.ONE),
     ):
         assert shown(plan(snapshot, free)) == [(A, IP, False)]
+
+
+def given_up(*others: Ingress) -> Snapshot:
+    """Return a cluster in which lab keeps one of its two records."""
+    return world([requesting(B), *others], live(A, B), [remembered(A), remembered(B)])
+
+
+def test_a_record_that_its_namespace_gives_up_goes_as_if_no_other_claimed_it() -> None:
+    claim = requesting(A, namespace="evil")
+
+    planned, unclaimed = plan(given_up(claim), settings()), plan(given_up(), settings())
+
+    assert (shown(planned), planned.register) == ([(B, IP, False)], unclaimed.register)
+    assert planned.register is not None
+    reserved = planned.register.records[f"{A}/A"]
+    assert (reserved.namespace, reserved.gone) == ("lab", NOW)
+    later = plan(cluster([requesting(B), claim], (), planned.register, records=live(B)), settings())
+    assert shown(later) == [(B, IP, False)]
+    assert [it.digest for it in later.held] == [it.digest for it in planned.held] != []
+
+
+def test_a_claimed_record_counts_as_a_removal_until_it_may_move() -> None:
+    snapshot = given_up(requesting(A, namespace="evil"))
+    strict = settings(max_removals=0, max_removal_ratio=0.0)
+
+    planned = plan(snapshot, strict)
+
+    assert [it.verdict for it in planned.held] == [Verdict.MOVED, Verdict.REMOVED]
+    assert shown(planned) == [(A, IP, True), (B, IP, False)]
+    moved = plan(snapshot, replace(strict, acknowledge=planned.held[0].digest))
+    assert (moved.held, shown(moved)) == ((), [(A, IP, False), (B, IP, False)])
+
+
+def test_a_claim_is_no_new_address_of_a_record_and_does_not_get_its_entry() -> None:
+    entries = [remembered(host, ip=OTHER) for host in (A, B)]
+    ingresses = [requesting(B), requesting(A, namespace="evil")]
+
+    planned = plan(world(ingresses, live(A, B, ip=OTHER), entries), settings(max_retargeted=0))
+
+    assert [it.verdict for it in planned.held] == [Verdict.MOVED, Verdict.RETARGETED]
+    assert planned.register is not None
+    assert planned.register.records[f"{A}/A"].namespace == "lab"
+
+
+def test_a_claim_removes_no_record_that_would_stay_without_it() -> None:
+    claim = requesting(A, namespace="evil")
+    typo = replace(requesting(name="typo"), annotations={REGISTER: "true", "pihole.io/host": A})
+    doubted = (LiveRecord(A, IP, ours=True, doubt="a twin may have made it"), *live(B))
+
+    for snapshot in (given_up(claim, typo), replace(given_up(claim), records=doubted)):
+        planned = plan(snapshot, settings())
+
+        assert shown(planned) == [(A, IP, True), (B, IP, False)]
+        assert [it.verdict for it in planned.held] == [Verdict.MOVED]
 
 
 @pytest.mark.parametrize("gone", ["", RECENTLY])

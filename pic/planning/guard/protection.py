@@ -1,0 +1,138 @@
+"""Finds the hosts that would lose their login, their block or a part of their access as code.
+
+Only hosts have these. While such a change is held, the host is declared with what it had.
+"""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from pic.model.held import Verdict
+from pic.model.ingress import Ingress
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import KIND, LiveResource, Resource
+from pic.model.register import HostEntry
+from pic.planning.guard.subjects import Change, Host, Hosts, protection_of
+from pic.planning.hosts import handover, weakening
+from pic.planning.hosts.handover import BLOCK, LOGIN
+from pic.planning.hosts.weakening import Posture
+from pic.planning.notice_log import NoticeLog
+from pic.planning.ownership import departures
+from pic.planning.ownership.inventory import Inventory, live_form
+from pic.planning.ownership.registering import entry_of_live
+from pic.planning.ownership.request import PlanRequest
+from pic.planning.trail import Key
+
+_PARTS = {"roles": "roles", "users": "users", "emails": "whitelist", "rules": "rules"}
+_ANNOTATIONS = {LOGIN: departures.SSO, BLOCK: departures.BLOCK}
+
+
+def weakened(
+    request: PlanRequest, inventory: Inventory, hosts: Hosts, moving: Collection[str]
+) -> Iterator[Change]:
+    """Yield each change that lets more visitors reach a host.
+
+    Args:
+        request: What the plan is made for.
+        inventory: The live objects.
+        hosts: The hosts of the plan.
+        moving: The hosts whose move to another namespace needs an acknowledgement. It names the
+            login and the block of both places, so it includes their loss, but not that of access.
+    """
+    ingresses = {ingress.key: ingress for ingress in request.snapshot.ingresses}
+    for name, resource in hosts.planned.items():
+        objects = [
+            *inventory.ours_for(name),
+            # A host that loses its object for a moment must not lose its login with it.
+            *inventory.going_for(name),
+            *inventory.taken_over(name, resource.key),
+        ]
+        host = hosts.known.get(name)
+        if host is None and objects:
+            host = Host(name, entry_of_live(objects[0]), None, resource)
+        # No acknowledgement decides about what the CRD cannot keep (`expressed`).
+        if host and name not in moving and request.snapshot.schema.protection:
+            yield from _unprotected(host, resource, _lost(host.entry, objects, resource), ingresses)
+        if host and resource.spec.access.protects:
+            yield from _loosened(host, resource)
+
+
+def _unprotected(
+    host: Host, resource: Resource, lost: str, ingresses: Mapping[Key, Ingress]
+) -> Iterator[Change]:
+    if lost:
+        names = [_ANNOTATIONS[it] for it in (LOGIN, BLOCK) if it in lost]
+        why = departures.unasked(resource, ingresses, names).text
+        reason = f"no Ingress asks for its {lost} any more{why and ': '}{why}"
+        reason = departures.of_login(reason, host.entry, host.live) if LOGIN in lost else reason
+        yield Change(Verdict.WEAKENED, host, (lost, protection_of(resource)), reason)
+
+
+def _loosened(host: Host, resource: Resource) -> Iterator[Change]:
+    before = Posture.known(host.entry, host.live)
+    if found := dict(weakening.weakened(before, Posture.of(resource.spec))):
+        stays = " and ".join(_PARTS[part] for part in found)
+        phrases = ", ".join(it for part in found.values() for it in part)
+        reason = f"more visitors would pass: {phrases}"
+        yield Change(Verdict.WEAKENED, host, (stays, phrases), reason, before=before)
+
+
+def unweakened(resource: Resource, change: Change, entry: HostEntry) -> Resource:
+    """Return a host with the protection that a change would take from it."""
+    if change.before:
+        return weakening.as_strict(resource, change.before)
+    return _protected(resource, change.difference[0], entry)
+
+
+def as_it_is(live: LiveResource, entry: HostEntry) -> Resource:
+    """Return the live form of a host. Someone may have edited it, so what pic remembers counts."""
+    resource = live_form(live)
+    return _protected(resource, _lost(entry, (), resource), entry)
+
+
+def _protected(resource: Resource, protection: str, entry: HostEntry) -> Resource:
+    if LOGIN in protection:
+        resource = weakening.with_login(resource, entry)
+    if BLOCK in protection:
+        http = replace(resource.spec.http, block_access=True)
+        resource = replace(resource, spec=replace(resource.spec, http=http))
+    return resource
+
+
+def _lost(entry: HostEntry, objects: Sequence[LiveResource], resource: Resource) -> str:
+    """Return what the host loses, as a report shows it; an empty text for nothing."""
+    http = resource.spec.http
+    login = entry.has_login or any(live.spec.has_login for live in objects)
+    block = entry.block_access or any(live.spec.http.block_access for live in objects)
+    lost = [
+        *([LOGIN] if login and not resource.spec.has_login else []),
+        *([BLOCK] if block and not http.block_access else []),
+    ]
+    return " and ".join(lost)
+
+
+def expressed(
+    request: PlanRequest, resources: Mapping[str, Resource], notices: NoticeLog
+) -> dict[str, Resource]:
+    """Return the resources without the protection that the CRD lacks, and report each loss.
+
+    pic cannot hold what the API server drops. The register remembers it, so it comes back with the
+    CRD.
+    """
+    if request.snapshot.schema.protection:
+        return dict(resources)
+    for host, resource in resources.items():
+        entry = request.memory.entry(host)
+        if entry and entry.namespace == resource.namespace and (entry.sso or entry.block_access):
+            lost = handover.protection(login=entry.sso, block=entry.block_access)
+            message = (
+                f"{host} has lost its {lost}, because the CRD has no sso and no blockAccess any"
+                " more: restore the CRD and run pic up, or remove the host"
+            )
+            about = resource.owners[0].about if resource.owners else Ref(KIND, *resource.key)
+            notices.put(Notice(Reason.PROTECTION_UNSUPPORTED, about, message, host))
+    return {host: _without_fields(resource) for host, resource in resources.items()}
+
+
+def _without_fields(resource: Resource) -> Resource:
+    http = replace(resource.spec.http, sso=None, block_access=None)
+    return replace(resource, spec=replace(resource.spec, http=http))

@@ -1,0 +1,314 @@
+"""Makes hosts and DNS records into the subjects that `pic.planning.guard.judge` decides about.
+
+A subject has an id, a register entry, a live form and a planned form. This module says how the
+forms of each kind differ, and in which words. Digests are made of these words, so they must stay.
+"""
+
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping
+from functools import cached_property
+
+from pic.core.frozen import frozen
+from pic.model import names
+from pic.model.held import Verdict
+from pic.model.notices import Ref
+from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, Target, record_id
+from pic.model.register import HostEntry, RecordEntry
+from pic.planning.dns.records import perhaps_wanted
+from pic.planning.hosts import handover
+from pic.planning.hosts.weakening import Posture
+from pic.planning.ownership import departures
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.registering import entry_of_live, tunnel_of
+from pic.planning.ownership.request import PlanRequest
+from pic.planning.sources import annotations
+from pic.planning.sources.annotations import Switch
+from pic.settings.parse import Settings
+
+# What stays and what would come in its place, as a report shows them.
+Difference = tuple[str, str]
+
+
+@frozen
+class Host:
+    """A host that pic remembers or has live."""
+
+    id: str
+    entry: HostEntry
+    live: LiveResource | None
+    planned: Resource | None
+
+    @property
+    def namespace(self) -> str:
+        """The namespace that has it now."""
+        return self.live.namespace if self.live else self.entry.namespace
+
+    @property
+    def place(self) -> str:
+        """What stays while its removal is held."""
+        return _place(self.namespace, self.entry)
+
+    @property
+    def about(self) -> Ref:
+        """What a notice is about: the Ingress that would change the host, whose owner must know."""
+        planned, live = self.planned, self.live
+        if owners := (planned.owners if planned else ()) or (live.owners if live else ()):
+            return owners[0].about
+        return Ref(KIND, self.entry.namespace, live.name if live else self.id)
+
+    def claim(self) -> tuple[Difference, str] | None:
+        """Return how it would go to another namespace, and who asks for that."""
+        entry, planned = self.entry, self.planned
+        if planned is None or entry.namespace == planned.namespace:
+            return None
+        places = (_place(entry.namespace, entry), _place(planned.namespace, planned))
+        return places, f"{planned.owners[0].about.title} of another namespace claims it"
+
+    def other_tunnel(self) -> Difference | None:
+        """Return both tunnels if the new one is in another namespace. An unknown one is not."""
+        if self.planned is None or self.planned.held:
+            return None
+        old, new = self.entry.tunnel, tunnel_of(self.planned)
+        return (
+            (old, new) if old and new and old.partition("/")[0] != new.partition("/")[0] else None
+        )
+
+    def other_address(self) -> Difference | None:
+        """Return the addresses if a live one is gone, or the tunnel has another name."""
+        if self.live is None or self.planned is None or self.planned.held:
+            return None
+        old, new = self.live.spec, self.planned.spec
+        renamed = old.tunnel and new.tunnel and old.tunnel.name != new.tunnel.name
+        before, after = _addresses(old.targets), _addresses(new.targets)
+        if renamed or not before <= after:
+            return ", ".join(sorted(before)), ", ".join(sorted(after))
+        return None
+
+
+@frozen
+class DnsRecord:
+    """A DNS record that pic remembers or has live. Its members are those of `Host`."""
+
+    id: str
+    entry: RecordEntry
+    live: LiveRecord | None
+    planned: Record | None
+
+    @property
+    def namespace(self) -> str | None:
+        """The namespace that has it now; None if unknown, since only the register tells."""
+        return self.entry.namespace or None
+
+    @property
+    def place(self) -> str:
+        """What stays while its removal is held."""
+        return self.live.ip if self.live else ""
+
+    @property
+    def about(self) -> Ref:
+        """What a notice is about."""
+        return Ref("DNS record", "", self.id)
+
+    def claim(self) -> tuple[Difference, str] | None:
+        """Return how it would go to another namespace, and who asks for that."""
+        entry, planned = self.entry, self.planned
+        if planned is None or not planned.owners or not entry.namespace:
+            return None
+        owner = planned.owners[0]
+        if owner.namespace in ("", entry.namespace):
+            return None
+        places = (f"{entry.namespace} ({entry.ip})", f"{owner.namespace} ({planned.ip})")
+        return places, f"{owner.about.title} requests it"
+
+    def other_tunnel(self) -> Difference | None:
+        """Return None: a record has no tunnel."""
+        return None
+
+    def other_address(self) -> Difference | None:
+        """Return both addresses if they differ."""
+        live, planned = self.live, self.planned
+        return (live.ip, planned.ip) if live and planned and live.ip != planned.ip else None
+
+
+Subject = Host | DnsRecord
+
+
+@frozen
+class Change:
+    """What a plan would do to a subject, and why that needs an acknowledgement.
+
+    Attributes:
+        vacates: Whether the subject goes while the change is held, as its namespace gave it up.
+        before: Who passes so far, where the change lets more visitors pass; else None.
+    """
+
+    verdict: Verdict
+    subject: Subject
+    difference: Difference
+    reason: str
+    vacates: bool = False
+    before: Posture | None = None
+
+
+class Hosts:
+    """The hosts of a plan.
+
+    Attributes:
+        planned: The planned resources by host.
+        known: The planned hosts that pic remembers or has live, by host.
+        entries: All that the register has of this kind.
+        live_ids: The hosts of our live objects.
+        live_counts: How many of those objects each namespace has.
+        count: Of how many hosts a limit allows a share.
+    """
+
+    RETARGETED = "too many hosts would lead elsewhere in one run (pic:maxRetargeted)"
+    REMOVED = "pic has removed as many hosts as it may (pic:maxRemovals, pic:removalWindow)"
+
+    def __init__(
+        self, request: PlanRequest, inventory: Inventory, planned: Mapping[str, Resource]
+    ) -> None:
+        self._settings, self._snapshot = request.settings, request.snapshot
+        self._memory, self._inventory = request.memory, inventory
+        self._ingresses = {names.label_value(it.uid): it for it in request.snapshot.ingresses}
+        unreadable = (names.label_value(it.uid) for it in request.snapshot.unreadable)
+        self._existing = frozenset((*self._ingresses, *unreadable))
+        self._ours = inventory.ours
+        self.planned = planned
+        self.known = {it.id: it for it in filter(None, map(self._subject, planned.values()))}
+        self.entries = self._memory.register.hosts.values()
+        self.live_ids = {live.host for live in self._ours}
+        self.live_counts = Counter(live.namespace for live in self._ours)
+        self.count = max(sum(not it.gone for it in self.entries), len(self._ours))
+
+    def gone(self, staying: Collection[str]) -> Iterator[Host]:
+        """Yield each live object that pic would delete: Kubernetes deletes the others itself."""
+        for live in self._ours:
+            if live.host and live.host not in staying and not self._is_collected(live):
+                entry = self._memory.entry(live.host) or entry_of_live(live)
+                yield Host(live.host, entry, live, None)
+
+    def keep_a_source(self, staying: Collection[str]) -> bool:
+        """Say whether the Ingress of a live host has one of those that stay."""
+        owners = (owner for host in staying for owner in self.planned[host].owners)
+        exposed = {names.label_value(owner.uid) for owner in owners}
+        return any(exposed & _owner_uids(live) for live in self._ours)
+
+    def may_vacate(self, _host: str) -> bool:
+        """Say whether a host may go that the plan gives to another namespace."""
+        return True
+
+    def is_disabled(self, subject: Subject) -> bool:
+        """Say whether every Ingress of a live host has switched pic off."""
+        uids = _owner_uids(subject.live) if isinstance(subject.live, LiveResource) else set()
+        owners = [self._ingresses[uid] for uid in uids & self._ingresses.keys()]
+        return {annotations.read(it.annotations).enabled for it in owners} == {Switch.OFF}
+
+    def collected(self) -> Iterator[str]:
+        """Yield the remembered hosts of which Kubernetes leaves no object."""
+        for host in self._memory.register.hosts:
+            if all(map(self._is_collected, self._inventory.ours_for(host))):
+                yield host
+
+    def _subject(self, resource: Resource) -> Host | None:
+        entry = self._memory.entry(resource.host)
+        preferred = (entry.key if entry else None, resource.key)
+        # Of several objects, the remembered one counts, else the one that stays.
+        live = min(
+            self._inventory.ours_for(resource.host),
+            key=lambda live: preferred.index(live.key) if live.key in preferred else 2,
+            default=None,
+        )
+        if live and (entry is None or entry.namespace != live.namespace):
+            entry = entry_of_live(live)
+        return Host(resource.host, entry, live, resource) if entry else None
+
+    def _is_collected(self, live: LiveResource) -> bool:
+        """Say whether Kubernetes deletes an object, since every Ingress that owns it is gone."""
+        if not live.owners or is_outside(live.namespace, self._settings):
+            return False
+        is_gone = _owner_uids(live).isdisjoint(self._existing)
+        return is_gone and all(self._sees(owner.kind) for owner in live.owners)
+
+    def _sees(self, kind: str) -> bool:
+        """Say whether an owner of a kind would be in the snapshot if it existed."""
+        # Without any Gateway, the API server may just not serve the Gateway API at the moment.
+        has_kind = kind == names.INGRESS or bool(self._snapshot.gateways)
+        return has_kind and self._settings.reads(kind)
+
+
+class Records:
+    """The DNS records of a plan, by their id. Its members are those of `Hosts`."""
+
+    RETARGETED = "too many records would change in one run (pic:maxRetargeted)"
+    REMOVED = "pic has removed as many records as it may (pic:maxRemovals)"
+
+    def __init__(self, request: PlanRequest, planned: Mapping[str, Record]) -> None:
+        self._snapshot, self._memory = request.snapshot, request.memory
+        records = request.snapshot.records
+        self._live = {record_id(it): it for it in departures.counted(records or (), planned)}
+        self.planned = planned
+        # Without an answer of Pi-hole, nothing there is known, and pic removes nothing.
+        self.known = {} if records is None else {it: self._subject(it) for it in planned}
+        self.entries = self._memory.register.records.values()
+        self.live_ids = set(self._live)
+        # Before the first register, the namespaces are unknown, and all records count together.
+        self.live_counts = {"": len(self._live)}
+        self.count = len(self._live)
+
+    def gone(self, staying: Collection[str]) -> Iterator[DnsRecord]:
+        """Yield each live record that pic would delete."""
+        return map(self._subject, sorted(self.live_ids.difference(staying)))
+
+    def keep_a_source(self, staying: Collection[str]) -> bool:
+        """Say whether the Ingress of a live record has one of those that stay."""
+        owners = {(it.namespace, it.entry) for name in staying for it in self.planned[name].owners}
+        entries = filter(None, map(self._memory.record, self._live))
+        return any((entry.namespace, entry.source) in owners for entry in entries)
+
+    def may_vacate(self, name: str) -> bool:
+        """Say whether a record would go if no other namespace claimed it."""
+        return name not in self._never_removed
+
+    def is_disabled(self, _subject: Subject) -> bool:
+        """Return False: a record that its Ingress switches off counts like any other removal."""
+        return False
+
+    @cached_property
+    def _never_removed(self) -> Collection[str]:
+        """The records that may not be ours, or that an Ingress may want which pic cannot read."""
+        live = self._live.values()
+        sure = set(map(record_id, departures.counted(live, ())))
+        wanted = set(map(record_id, perhaps_wanted(live, self._snapshot, self._memory)))
+        return (self.live_ids - sure) | wanted
+
+    def _subject(self, name: str) -> DnsRecord:
+        entry = self._memory.record(name) or RecordEntry(name, "", "")
+        return DnsRecord(name, entry, self._live.get(name), self.planned.get(name))
+
+
+def is_outside(namespace: str | None, settings: Settings) -> bool:
+    """Say whether `pic:namespaces` leaves a namespace out. An unknown one may be listed."""
+    listed = settings.namespaces
+    return bool(listed) and namespace is not None and namespace not in listed
+
+
+def protection_of(protected: HostEntry | Resource) -> str:
+    """Return the login and the block of a host, as a report shows them."""
+    if isinstance(protected, Resource):
+        spec = protected.spec
+        return handover.protection(login=spec.has_login, block=bool(spec.http.block_access))
+    return handover.protection(login=protected.has_login, block=protected.block_access)
+
+
+def _place(namespace: str, protected: HostEntry | Resource) -> str:
+    return f"{namespace} ({protection_of(protected)})"
+
+
+def _owner_uids(live: LiveResource) -> set[str]:
+    """Return the uids of the owners, as labels have them."""
+    return {names.label_value(owner.uid) for owner in live.sources} - {""}
+
+
+def _addresses(targets: Collection[Target]) -> set[str]:
+    return {f"{target.ip}:{target.port}" for target in targets}
