@@ -40,7 +40,7 @@ class Organization:
 
 @frozen
 class Schema:
-    """The features of the installed CRD of PangolinResource.
+    """What the target of the hosts can do: the installed CRD of PangolinResource, or Pangolin.
 
     The API server drops fields that the CRD does not have, so planning must know them.
 
@@ -51,6 +51,10 @@ class Schema:
         protection: It has `sso` and `blockAccess` in `spec.httpConfig`.
         domain_id: It has `domainId` there.
         access: It can say what access as code asks for, as only Pangolin itself can.
+        h2c: It forwards HTTP/2 without TLS.
+        routes_by_path: It is known to route by path, which an operator may ignore.
+        namespaced: Its hosts and tunnels are objects in namespaces, and can have owner references.
+        shallow: Its list leaves out paths, so the register keeps the form of a host's targets.
     """
 
     # The defaults are those of the current CRD.
@@ -60,6 +64,10 @@ class Schema:
     protection: bool = True
     domain_id: bool = True
     access: bool = False
+    h2c: bool = False
+    routes_by_path: bool = False
+    namespaced: bool = True
+    shallow: bool = False
 
 
 CURRENT_CRD = Schema()

@@ -19,7 +19,7 @@ from pic.model.plan import LiveResource, Plan, Resource, Snapshot, Spec, record_
 from pic.model.register import HostEntry
 from pic.model.unread import Gap
 from pic.planning import views
-from pic.planning.hosts.lost_protection import lost
+from pic.planning.hosts.weakening import lost
 from pic.planning.ownership import departures
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.labels import OwnerKind

@@ -4,25 +4,23 @@ Planning is a pure function of its request: it reads no clock and does no I/O. S
 gives the same plan, byte for byte, and one plan serves the preview, the guard and the run (ADR 1).
 """
 
-from collections.abc import Iterable
+from collections.abc import Sequence
 from dataclasses import replace
 
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan
 from pic.model.sources import Source
-from pic.planning import gaps, unreadable
+from pic.planning import gaps
 from pic.planning.explain import accounting
-from pic.planning.guard import judge as guarding
-from pic.planning.guard import register_room
+from pic.planning.guard import judge, register_room
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import register_notices
 from pic.planning.ownership.request import Planner, PlanRequest
-from pic.planning.sources import file_notices
+from pic.planning.sources import files, unreadable
 from pic.planning.trail import FullTrail, Trail
-from pic.targets.operator import edits
 
 
-def build(request: PlanRequest, planners: Iterable[Planner], trail: Trail | None = None) -> Plan:
+def build(request: PlanRequest, planners: Sequence[Planner], trail: Trail | None = None) -> Plan:
     """Return one plan with the parts of all planners and their notices, sorted.
 
     Without a stack, the plan is only a translation of files, so no guard judges it.
@@ -39,20 +37,20 @@ def build(request: PlanRequest, planners: Iterable[Planner], trail: Trail | None
             about = Ref("Namespace", "", namespace.name)
             message = "pic:namespaces lists it, but the cluster does not have it"
             notices.put(Notice(Reason.NAMESPACE_NOT_FOUND, about, message))
-    for notice in file_notices.notices(request.snapshot.files):
+    for notice in files.notices(request.snapshot.files):
         notices.put(notice)
     parts = [planner.plan(request, notices) for planner in planners]
     plan = Plan(
         resources=tuple(resource for part in parts for resource in part.resources),
         records=tuple(record for part in parts for record in part.records),
     )
-    for notice in unreadable.notices(request, plan):
+    for notice in unreadable.notices(request.snapshot, request.settings, plan):
         notices.put(notice)
     if request.memory.ownership.stack:
-        plan = guarding.judge(request, register_room.fitted(request, plan, notices), notices)
+        plan = judge.judge(request, register_room.fitted(request, plan, notices), notices)
         register_notices.add(request, notices)
-    for notice in edits.notices(request.snapshot.live, plan.resources):
-        notices.put(notice)
+    for planner in planners:
+        plan = planner.finish(request, plan, notices)
     kept, told = notices.trail, notices.sorted()
     return replace(
         plan,

@@ -148,6 +148,11 @@ class Settings:
         return TargetName.PANGOLIN in self.targets and self.publishes
 
     @property
+    def pihole_has_ipv6(self) -> bool:
+        """Whether the API of Pi-hole that pic uses takes IPv6 addresses."""
+        return self.pihole_api is not PiholeApi.DNS_LOCAL
+
+    @property
     def exposes(self) -> bool:
         """Whether pic exposes hosts, with an operator or without."""
         return self.publishes or TargetName.PANGOLIN in self.targets

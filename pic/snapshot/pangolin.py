@@ -30,7 +30,14 @@ from pic.snapshot.parse import deletion, identity
 
 SCHEMA_TARGETS = Schema()
 # Pangolin itself has no CRD that could lack something.
-SCHEMA_API = Schema(subdomain_optional=True, access=True)
+SCHEMA_API = Schema(
+    subdomain_optional=True,
+    access=True,
+    h2c=True,
+    routes_by_path=True,
+    namespaced=False,
+    shallow=True,
+)
 SCHEMA_TARGET = Schema(single_target=True, tunnel_namespace=False, protection=False)
 
 

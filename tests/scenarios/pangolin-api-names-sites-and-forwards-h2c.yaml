@@ -2,7 +2,7 @@ what: >-
   Where pic changes Pangolin itself, a tunnel is a site, which files do not know. A base domain can be
   a host, HTTP/2 without TLS is forwarded, and a tunnel in a namespace is refused.
 area: tunnels
-schema: apex
+schema: api
 settings: {targets: [pangolin-api], defaultTunnel: home, domains: [example.net]}
 manifests: |
   apiVersion: networking.k8s.io/v1

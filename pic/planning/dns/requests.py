@@ -19,7 +19,7 @@ from pic.planning.dns import look_alikes
 from pic.planning.notice_log import NoticeLog, Problem
 from pic.planning.sources import annotations, host_policy, selection
 from pic.planning.sources.annotations import Key, Switch
-from pic.settings.parse import PiholeApi, Settings
+from pic.settings.parse import Settings
 
 PREFIX = look_alikes.PREFIX
 REGISTER = f"{PREFIX}register"
@@ -234,7 +234,7 @@ def _addresses(
             problem = Problem(Reason.INVALID_TARGET_IP, message, annotation=TARGET_IP)
             notices.add(ingress, problem)
             return problem
-    if len(addresses) > 1 and settings.pihole_api is PiholeApi.DNS_LOCAL:
+    if len(addresses) > 1 and not settings.pihole_has_ipv6:
         message = (
             f"{addresses[1]} gets no record: pic:piholeApi dns-local supports IPv4 addresses only"
         )

@@ -230,7 +230,7 @@ class Explainer:
         state = f" (status: {head.tunnel.waiting})" if head.tunnel.waiting else ""
         ref = head.tunnel.ref
         # A site of Pangolin is in no namespace.
-        name = ref.name if self.settings.publishes else _ref(ref, head.ingress.home)
+        name = _ref(ref, head.ingress.home) if self.snapshot.schema.namespaced else ref.name
         return Fact("tunnel", f"{name}{state}", origin)
 
     def _access(self, claims: Sequence[Claim], resource: Resource | None) -> Iterator[Fact]:

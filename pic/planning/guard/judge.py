@@ -19,7 +19,6 @@ from pic.planning.guard import protection, removals
 from pic.planning.guard.removals import Removal
 from pic.planning.guard.subjects import Change, DnsRecord, Host, Hosts, Records, Subject, is_outside
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership import known
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.registering import Registrar
 from pic.planning.ownership.request import PlanRequest
@@ -274,9 +273,6 @@ def _registrar(
         used,
         keeps_hosts=request.snapshot.silent is not None,
         keeps_protection=not request.snapshot.schema.protection,
-        known=known.after(
-            request.memory.stored, request.snapshot.published, request.settings, request.memory.now
-        ),
         pihole="" if request.snapshot.records is None else request.settings.pihole_url,
     )
 

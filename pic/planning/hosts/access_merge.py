@@ -14,9 +14,8 @@ from pic.model.access import DENY, NO_ACCESS, Access, AccessRule, Health
 from pic.model.notices import Reason
 from pic.model.operator_objects import Schema
 from pic.model.plan import Target
-from pic.model.published import Published
 from pic.planning.hosts.claims import Claim, Contest
-from pic.planning.hosts.rules import ResolvedTunnel
+from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog, Problem
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import IngressOptions
@@ -158,14 +157,10 @@ def _names(claim: Claim, name: str) -> bool:
 
 @frozen
 class Can:
-    """Leaves out what a target cannot do, where that is no protection, and reports it.
-
-    Attributes:
-        published: What Pangolin itself has; None for another target, and for files.
-    """
+    """Leaves out what a target cannot do, where that is no protection, and reports it."""
 
     schema: Schema
-    published: Published | None
+    rules: HostRules
     notices: NoticeLog
 
     def say(self, contest: Contest) -> Contest:
@@ -192,9 +187,8 @@ class Can:
         return replace(claim, options=_without(claim.options, cannot))
 
     def _checks(self, claim: Claim) -> bool:
-        tunnel = claim.tunnel.ref.name if isinstance(claim.tunnel, ResolvedTunnel) else ""
-        sites = self.published.site_named(tunnel) if self.published else ()
-        return all(site.checks for site in sites)
+        tunnel = claim.tunnel
+        return not isinstance(tunnel, ResolvedTunnel) or self.rules.checks_health(tunnel.ref)
 
 
 def _spares_private(rules: Sequence[AccessRule]) -> AccessRule | None:

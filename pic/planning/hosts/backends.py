@@ -16,7 +16,7 @@ from pic.model.ingress import Backend, ResourceBackend, Service, ServiceBackend,
 from pic.model.notices import Reason
 from pic.model.plan import Target
 from pic.planning.notice_log import Problem, ProblemError
-from pic.planning.sources.absences import Absences
+from pic.planning.sources.files import Absences
 from pic.settings.kinds import SERVICE
 from pic.settings.parse import Settings
 
@@ -65,11 +65,13 @@ class Resolver:
     Attributes:
         services: The Services by namespace and name; None if Services were not read.
         absences: Decides what it means that a Service was not read.
+        h2c: As in `Schema`.
     """
 
     services: Services | None
     settings: Settings
     absences: Absences = field(default_factory=Absences)
+    h2c: bool = False
 
     def resolve(self, backend: Backend | None, namespace: str, scheme: str | None) -> Resolved:
         """Return the target of a backend, without a path.
@@ -164,8 +166,7 @@ class Resolver:
         return Resolved(Target(address, number, method), remark, origin)
 
     def _scheme_of(self, service: str, port: ServicePort) -> tuple[str | None, Problem | None]:
-        # Pangolin itself can forward HTTP/2 without TLS, which the CRD of operators cannot say.
-        if self.settings.publishes and port.app_protocol.strip().lower() in _H2C:
+        if self.h2c and port.app_protocol.strip().lower() in _H2C:
             return "h2c", None
         return _scheme_of(service, port)
 

@@ -11,11 +11,12 @@ from pic.core.frozen import frozen
 from pic.model import hosts, names
 from pic.model.ingress import Ingress, IngressPath, Rule
 from pic.model.notices import Reason
+from pic.model.operator_objects import Organization
 from pic.model.plan import LiveResource, TunnelRef
 from pic.model.unread import Unreadable
 from pic.planning.hosts import base_domains
 from pic.planning.hosts.base_domains import Basis, Split
-from pic.planning.hosts.rules import ResolvedTunnel
+from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog, Problem
 from pic.planning.ownership.inventory import Inventory, declared_tunnel
 from pic.planning.sources import annotations, host_policy
@@ -23,8 +24,6 @@ from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.paths import shown as shown_path
 from pic.planning.sources.selection import Selected, is_solver_path
 from pic.settings.parse import Settings
-from pic.targets.operator.tunnels import Tunnels
-from pic.targets.pangolin_api.sites import Sites
 
 
 @frozen
@@ -51,6 +50,11 @@ class Claim:
     blocked: Problem | None = None
     rule_host: str = ""
     basis: Basis | None = None
+
+    @property
+    def organization(self) -> Organization | None:
+        """The organisation of its tunnel, if that is known."""
+        return self.tunnel.organization if isinstance(self.tunnel, ResolvedTunnel) else None
 
     @property
     def object_name(self) -> str:
@@ -82,12 +86,12 @@ class Claims:
 
     def __init__(
         self,
-        tunnels: Tunnels | Sites,
+        rules: HostRules,
         inventory: Inventory,
         settings: Settings,
         notices: NoticeLog,
     ) -> None:
-        self._tunnels = tunnels
+        self._rules = rules
         self._inventory = inventory
         self._settings = settings
         self._notices, self._trail = notices, notices.trail
@@ -226,12 +230,12 @@ class Claims:
     def _tunnel(self, selected: Selected, host: str) -> ResolvedTunnel | Problem:
         """Return the tunnel that the live object of a host keeps, else the one of the settings."""
         ingress = selected.ingress
-        if self._tunnels.live_keep:
+        if self._rules.live_keep:
             for ref, live_hosts in self._live_tunnels(selected, host).items():
-                tunnel = self._tunnels.keep(selected.tunnel, ingress.home, ref)
+                tunnel = self._rules.keep(selected.tunnel, ingress.home, ref)
                 if tunnel and self._leads_to(live_hosts, selected, host, tunnel):
                     return tunnel
-        return self._tunnels.find(selected.tunnel, ingress.home)
+        return self._rules.find(selected.tunnel, ingress.home)
 
     def _live_tunnels(self, selected: Selected, host: str) -> dict[TunnelRef, set[str]]:
         """Return the tunnels of the live objects that a host may have, with their hosts.

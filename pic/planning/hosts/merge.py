@@ -7,8 +7,8 @@ it again as it is. Or the plan has no resource for the host, and its live object
 Holding needs a declaration, because the engine deletes what a program leaves out (ADR 1).
 """
 
-from collections.abc import Mapping, Sequence
-from dataclasses import field, replace
+from collections.abc import Sequence
+from dataclasses import replace
 
 from pic.core.frozen import frozen
 from pic.model import serialise
@@ -16,19 +16,17 @@ from pic.model.access import Access
 from pic.model.notices import Reason
 from pic.model.operator_objects import Schema
 from pic.model.plan import HttpConfig, LiveResource, Resource, Spec, Target, TunnelRef
-from pic.model.published import Published
 from pic.planning.hosts import access_merge, routes
 from pic.planning.hosts.backends import Resolver
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.routes import Route, Routes
-from pic.planning.hosts.rules import ResolvedTunnel, crd_name
+from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel, crd_name
 from pic.planning.notice_log import NoticeLog, Problem
 from pic.planning.ownership.inventory import Inventory, held_spec
 from pic.planning.ownership.labels import OwnerKind
 from pic.planning.sources import deletions
 from pic.planning.sources.foreign import notices as foreign_notices
 from pic.settings.parse import ForeignProtection, PathRouting, Settings
-from pic.targets.pangolin_api import in_pangolin, members
 
 # A host that loses its last path for one of these is deleted; for any other reason it is held.
 DELETING = frozenset({Reason.EXTERNAL_NAME_REFUSED})
@@ -59,10 +57,9 @@ class Merger:
         stack: The value of the stack label.
         now: The time in RFC 3339 and UTC; empty if it is unknown.
         on_cluster: Whether the schema is that of a CRD in a cluster.
-        published: What Pangolin itself has, where pic changes that.
-        unmoved: Objects of ours with which an operator publishes their hosts.
     """
 
+    rules: HostRules
     resolver: Resolver
     inventory: Inventory
     schema: Schema
@@ -71,13 +68,11 @@ class Merger:
     notices: NoticeLog
     now: str = ""
     on_cluster: bool = True
-    published: Published | None = None
-    unmoved: Mapping[str, LiveResource] = field(default_factory=dict)
 
     def resource(self, contest: Contest) -> Resource | None:
         """Return what should exist for a host; None for nothing."""
         self.notices.trail.settle(contest)
-        can = access_merge.Can(self.schema, self.published, self.notices)
+        can = access_merge.Can(self.schema, self.rules, self.notices)
         resource = self._wanted(can.say(contest))
         return None if resource and self._is_withheld(contest, resource) else resource
 
@@ -155,7 +150,7 @@ class Merger:
             return None
         spec = held_spec(live)
         if self.schema.access and not any(claim.blocked for claim in contest.claims):
-            access = members.known(self._access(contest), self.published)
+            access = self.rules.known(self._access(contest))
             spec = replace(spec, access=access.over(spec.access))
         elif self.schema.access and not spec.has_login:
             # A whitelist is a login too, and closes a public host whatever else is wrong.
@@ -188,7 +183,7 @@ class Merger:
         problems = (
             self._claimed_elsewhere(contest, claims[0], name),
             self._unverified(contest, claims[0]),
-            members.problem(self._access(contest), self.published, contest.host),
+            self.rules.unknown_member(self._access(contest), contest.host),
             self._apex(claims[0]),
         )
         for problem in filter(None, problems):
@@ -198,19 +193,17 @@ class Merger:
 
     def _claimed_elsewhere(self, contest: Contest, head: Claim, name: str) -> Problem | None:
         # Pangolin knows each public host once, so two objects for it would overwrite each other.
-        unmoved = self.unmoved.get(contest.host)
-        if unmoved is not None and contest.live is None:
-            return in_pangolin.unmoved(contest.host, unmoved)
-        other = self.inventory.blocking(contest.host, contest.live)
-        if other is not None and other.published:
+        host = contest.host
+        if contest.live is None and (reserved := self.rules.reserved(host)):
+            return reserved
+        if other := self.inventory.blocking(host, contest.live):
             kind = self.inventory.owner_kinds[other.key]
-            return in_pangolin.taken(contest.host, other, kind, self._renamed(other.key))
-        if other is not None:
-            return self._taken(f"already exposes {contest.host}", other.key, contest.host)
+            in_target = self.rules.taken(host, other, kind, self._renamed(other.key))
+            return in_target or self._taken(f"already exposes {host}", other.key, host)
         key = (head.ingress.home, name)
         named = self.inventory.owner_kinds.get(key, OwnerKind.OURS)
         if named in _BLOCKING and not (contest.live and contest.live.key == key):
-            return self._taken(f"has the name that {contest.host} needs", key, contest.host)
+            return self._taken(f"has the name that {host} needs", key, host)
         return None
 
     def _taken(self, what: str, key: tuple[str, str], host: str) -> Problem:
@@ -232,19 +225,15 @@ class Merger:
         )
 
     def _unverified(self, contest: Contest, head: Claim) -> Problem | None:
-        if self.settings.publishes:
-            return in_pangolin.uncovered(contest, head)
-        if not head.unverified:
+        if head.organization is None:
             return None
-        message = f"no verified domain of the tunnel's organisation covers {contest.host}"
-        # The status of a domain can change back. Until then a live host keeps its base domain.
-        if contest.live:
-            message = f"{message}: it stays unchanged until a domain is verified"
-            return Problem(Reason.DOMAIN_NOT_VERIFIED, message, contest.host)
-        # A new host is declared all the same, since Pangolin may accept its domain.
-        message = f"{message}: pic uses base domain {head.domain}"
-        self.notices.add(head.ingress, Problem(Reason.DOMAIN_NOT_VERIFIED, message, contest.host))
-        return None
+        is_live = contest.live is not None
+        placed = Placement(contest.host, head.domain, head.organization, head.unverified, is_live)
+        problem = self.rules.uncovered(placed)
+        if problem and not is_live and self.rules.tries_uncovered:
+            self.notices.add(head.ingress, problem)
+            return None
+        return problem
 
     def _apex(self, head: Claim) -> Problem | None:
         if head.subdomain is not None or self.schema.subdomain_optional:
@@ -307,12 +296,7 @@ class Merger:
         elif tunnel and tunnel.doubt:
             self.notices.add(head.ingress, tunnel.doubt)
         elif tunnel and tunnel.waiting:
-            message = (
-                f"tunnel {tunnel.ref.name} is not ready (status: {tunnel.waiting}); its hosts are"
-                " declared all the same"
-            )
-            if self.settings.publishes:
-                message = in_pangolin.offline(tunnel.ref.name)
+            message = self.rules.not_ready(tunnel)
             self.notices.add(head.ingress, Problem(Reason.TUNNEL_NOT_READY, message))
         return tunnel.ref if isinstance(tunnel, ResolvedTunnel) else None
 
@@ -348,11 +332,10 @@ class Merger:
         )
 
     def _access(self, contest: Contest) -> Access:
-        return members.canonical(access_merge.merged(contest.claims), self.published)
+        return self.rules.canonical(access_merge.merged(contest.claims))
 
     def _http(self, head: Claim) -> HttpConfig:
-        tunnel = head.tunnel
-        organization = tunnel.organization if isinstance(tunnel, ResolvedTunnel) else None
+        organization = head.organization
         # The API server drops a field that the CRD does not have.
         known = organization.domain_ids if organization and self.schema.domain_id else {}
         return HttpConfig(head.domain, head.subdomain, domain_id=known.get(head.domain))
@@ -360,9 +343,9 @@ class Merger:
     def _targets(self, head: Claim, routing: Routes) -> tuple[Target, ...]:
         if self.schema.single_target:
             return (self._single(routing),)
-        targets = routes.targets(routing, in_pangolin=self.settings.publishes)
+        targets = routes.targets(routing, by_path=self.schema.routes_by_path)
         backends = {(target.ip, target.port, target.method) for target in targets}
-        mixes = self.settings.path_routing is PathRouting.WARN and not self.settings.publishes
+        mixes = self.settings.path_routing is PathRouting.WARN and not self.schema.routes_by_path
         if len(backends) > 1 and mixes:
             message = (
                 f"{head.host} has {len(backends)} backends on different paths, which operators that"

@@ -16,7 +16,7 @@ from pic.model.serialise import order
 from pic.planning.hosts.backends import BackendError, Resolver
 from pic.planning.hosts.claims import Claim
 from pic.planning.notice_log import NoticeLog, Problem
-from pic.planning.sources import paths, rewriting, routers
+from pic.planning.sources import paths, routers
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.paths import Dialect, PathMatch
 
@@ -155,7 +155,7 @@ class Routes:
             if check and check.port == bare.port:
                 check = replace(check, port=None)  # as a live check is read
             target = Target(bare.ip, bare.port, bare.method, *matching, health=check)
-            target = rewriting.applied(target, match, path.rewrite or options.rewrite)
+            target = paths.rewritten(target, match, path.rewrite or options.rewrite)
             self.routes.append(Route(target, match, claim.ingress, where, origin))
 
     def _located(self, problem: Problem, where: str) -> Problem:
@@ -192,16 +192,16 @@ def _dialect_problem(match: PathMatch, written: str, host: str) -> Problem | Non
             assert_never(match.dialect)
 
 
-def targets(routes: Routes, *, in_pangolin: bool) -> tuple[Target, ...]:
+def targets(routes: Routes, *, by_path: bool) -> tuple[Target, ...]:
     """Return the targets in their order, and report those that the proxy may not serve as asked.
 
     Args:
         routes: The routes of a host.
-        in_pangolin: Whether pic writes them to Pangolin itself, and so knows what becomes of them.
+        by_path: Whether the target is known to route by path, so that pic knows what it serves.
     """
     _report_ties(routes)
     found = [route.target for route in routes.routes]
-    if in_pangolin:
+    if by_path:
         _report_tcp_checks(routes)
         found = routers.served(found)
     else:

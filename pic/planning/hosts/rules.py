@@ -1,9 +1,16 @@
 """Defines what planning asks the target of the hosts."""
 
+from abc import ABC, abstractmethod
+from dataclasses import replace
+from typing import ClassVar
+
 from pic.core.frozen import frozen
+from pic.model.access import Access
 from pic.model.operator_objects import Organization
-from pic.model.plan import TunnelRef
+from pic.model.plan import LiveResource, Snapshot, TunnelRef
 from pic.planning.notice_log import Problem
+from pic.planning.ownership.labels import OwnerKind
+from pic.planning.sources.files import Absences
 
 
 @frozen
@@ -21,6 +28,112 @@ class ResolvedTunnel:
     organization: Organization | None = None
     waiting: str = ""
     doubt: Problem | None = None
+
+
+@frozen
+class Placement:
+    """Where a host would be in an organisation.
+
+    Attributes:
+        domain: The base domain that pic would use.
+        unverified: No verified domain covers the host, and no annotation names its base domain.
+        is_live: Whether the host exists already.
+    """
+
+    host: str
+    domain: str
+    organization: Organization
+    unverified: bool
+    is_live: bool
+
+
+class HostRules(ABC):
+    """Answers, for one plan, what depends on the contents of the target or needs its words.
+
+    What a target can do whatever it contains is in `Schema`.
+
+    Attributes:
+        tries_uncovered: Whether a new host is declared in spite of `uncovered`.
+        absences: Collects what manifest files lack, for the target and for planning alike.
+    """
+
+    tries_uncovered: ClassVar[bool] = False
+
+    def __init__(self, snapshot: Snapshot) -> None:
+        self.absences = Absences(snapshot.files)
+
+    # Tunnels
+
+    @abstractmethod
+    def find(self, reference: str, namespace: str) -> ResolvedTunnel | Problem:
+        """Find a tunnel, or say why it cannot be used.
+
+        Args:
+            reference: What the Ingress calls it: `name` or `namespace/name`.
+            namespace: The namespace of the Ingress.
+        """
+
+    @property
+    def live_keep(self) -> bool:
+        """Whether live hosts keep their tunnels, so that planning asks `keep` before `find`."""
+        return False
+
+    def keep(
+        self, reference: str, namespace: str, live: TunnelRef
+    ) -> ResolvedTunnel | Problem | None:
+        """Return the tunnel of a live host, or why it cannot be used; None to use `find`."""
+        del reference, namespace, live
+        return None
+
+    @abstractmethod
+    def not_ready(self, tunnel: ResolvedTunnel) -> str:
+        """Return what it means for its hosts that a tunnel is waiting."""
+
+    def checks_health(self, tunnel: TunnelRef) -> bool:
+        """Say whether a tunnel can check backends, where the schema has health checks."""
+        del tunnel
+        return True
+
+    # What obstructs a host
+
+    @abstractmethod
+    def uncovered(self, placement: Placement) -> Problem | None:
+        """Return that the organisation has no verified domain for a host."""
+
+    def reserved(self, host: str) -> Problem | None:
+        """Return why a host cannot be made, although no live resource has it."""
+        del host
+        return None
+
+    def taken(
+        self, host: str, other: LiveResource, kind: OwnerKind, way_out: str
+    ) -> Problem | None:
+        """Return that another's resource has a host; None for an object, which planning words.
+
+        Args:
+            host: The host that an Ingress asks for.
+            other: The resource that has it.
+            kind: Whose that is.
+            way_out: What to do about it; empty to say what is usual for the kind.
+        """
+        del host, other, kind, way_out
+        return None
+
+    # Roles and users
+
+    def unknown_member(self, access: Access, host: str) -> Problem | None:
+        """Return which role or user does not exist; None if all do, or if nothing says it."""
+        del access, host
+        return None
+
+    def known(self, access: Access) -> Access:
+        """Return the same without its roles and users, if one of them does not exist."""
+        is_unknown = self.unknown_member(access, "") is not None
+        return replace(access, roles=None, users=None) if is_unknown else access
+
+    def canonical(self, access: Access) -> Access:
+        """Return the same with the names of users as the target has them."""
+        return access
 
 
 def crd_name(*, on_cluster: bool) -> str:

@@ -56,6 +56,18 @@ class Posture:
         return frozenset(getattr(self.access, part) or ()) if is_in_force else frozenset()
 
 
+def lost(resource: Resource, objects: Sequence[LiveResource]) -> Iterator[str]:
+    """Yield what a resource loses or loosens, compared with the live objects of its host."""
+    spec = resource.spec
+    if any(live.spec.has_login for live in objects) and not spec.has_login:
+        yield "sso"
+    if any(live.spec.http.block_access for live in objects) and not spec.http.block_access:
+        yield "blockAccess"
+    if spec.access.protects:
+        before, after = (Posture.of(live.spec) for live in objects), Posture.of(spec)
+        yield from dict.fromkeys(it for old in before for it in phrases(old, after))
+
+
 def phrases(before: Posture, after: Posture) -> tuple[str, ...]:
     """Return what weakens a host, such as `role Devs added`; empty if nothing does."""
     return tuple(phrase for it in weakened(before, after) for phrase in it[1])

@@ -11,6 +11,7 @@ from dataclasses import field, replace
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.plan import LiveResource, Snapshot
+from pic.model.published import Known
 from pic.model.register import (
     HostEntry,
     RecordEntry,
@@ -41,6 +42,7 @@ class Memory:
         now: The time of the API server; empty if it is unknown.
         unseen: The stack of each host that another one exposes outside of `pic:namespaces`.
         same_id: The stack of each host in the register of another stack that has our id.
+        keeps_forms: Whether an entry has the form of its targets, as `Schema.shallow` asks.
     """
 
     ownership: Ownership
@@ -53,6 +55,7 @@ class Memory:
     now: str = ""
     unseen: Mapping[str, str] = field(default_factory=dict)
     same_id: Mapping[str, str] = field(default_factory=dict)
+    keeps_forms: bool = False
 
     @property
     def other_stack_id(self) -> str:
@@ -128,9 +131,16 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
         hosts=dict(_hosts(complete, snapshot)),
         earlier_keys=frozenset(entry.key for entry in earlier.hosts.values()) if earlier else None,
         now=timestamp(moment(snapshot.now)) if snapshot.now else "",
-        unseen=_unseen(registers or {}, ownership, settings),
+        unseen=_unseen(snapshot, ownership, settings),
         same_id=_same_id(registers or {}, ownership),
+        keeps_forms=snapshot.schema.shallow,
     )
+
+
+def fits(known: Known | None, settings: Settings) -> bool:
+    """Say whether what pic remembers is of the organisation and the stack in the settings."""
+    place = settings.pangolin_url, settings.pangolin_org, settings.stack_id
+    return known is not None and (known.url, known.org, known.stack_id) == place
 
 
 def _same_id(registers: Mapping[str, Register], ownership: Ownership) -> dict[str, str]:
@@ -144,14 +154,13 @@ def _same_id(registers: Mapping[str, Register], ownership: Ownership) -> dict[st
     }
 
 
-def _unseen(
-    registers: Mapping[str, Register], ownership: Ownership, settings: Settings
-) -> dict[str, str]:
+def _unseen(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> dict[str, str]:
     """Return the hosts whose objects this stack does not list, so that only a register tells."""
+    registers = snapshot.registers or {}
     return {
         host: stack
         for stack in sorted(registers.keys() - {ownership.stack, ownership.earlier})
-        if settings.namespaces and settings.uses_operator
+        if settings.namespaces and settings.exposes and snapshot.schema.namespaced
         for host, entry in registers[stack].hosts.items()
         if not entry.gone and entry.namespace not in settings.namespaces
     }

@@ -12,7 +12,6 @@ from typing import TypeVar
 from pic.core.frozen import frozen
 from pic.model import forms
 from pic.model.plan import LiveResource, Plan, Record, Resource, TunnelRef, record_id
-from pic.model.published import Known
 from pic.model.register import (
     BUCKETS,
     ORGANISATION,
@@ -43,7 +42,6 @@ class Registrar:
         used: Those with a change that this run lets through, since it is acknowledged.
         keeps_hosts: Whether the hosts stay as they are, since Pangolin did not answer.
         keeps_protection: Whether to remember logins and blocks, since the CRD cannot keep them.
-        known: What to remember of the organisation in Pangolin.
         pihole: The URL of the Pi-hole that this run has read; empty if it has read none.
         moved_from: As in `Trail`.
     """
@@ -57,7 +55,6 @@ class Registrar:
     used: Collection[str] = ()
     keeps_hosts: bool = False
     keeps_protection: bool = False
-    known: Known | None = None
     pihole: str = ""
     moved_from: Mapping[str, str] = field(default_factory=dict)
 
@@ -115,7 +112,7 @@ class Registrar:
                     sso=any(it.sso for it in http) or bool(had and had.sso),
                     block_access=any(it.block_access for it in http)
                     or bool(had and had.block_access),
-                    form=self._form(resource) if self.settings.publishes else "",
+                    form=self._form(resource) if self.memory.keeps_forms else "",
                     access=resource.spec.access.kept,
                     tenants=resource.tenants or (old.tenants if old else ()),
                     # A move may fail, and then the host stays.
@@ -210,7 +207,7 @@ class Registrar:
                 kept_hosts.update(in_hosts)
                 kept_records.update(in_records)
                 buckets[digit] = bucket
-        return Register(RegisterStatus.READ, kept_hosts, kept_records, buckets, known=self.known)
+        return Register(RegisterStatus.READ, kept_hosts, kept_records, buckets)
 
     def _is_current(self, digit: str, bucket: Bucket) -> bool:
         ids = (self.settings.stack_id or bucket.stack_id, self.cluster_id)

@@ -30,3 +30,6 @@ class Planner(Protocol):
 
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
         """Return the resources and records of this part, and add its notices to the log."""
+
+    def finish(self, request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
+        """Return the judged plan with the register data of this part, and add its last notices."""

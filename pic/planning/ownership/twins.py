@@ -11,9 +11,8 @@ from dataclasses import replace
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveRecord, Maker, Record, Snapshot, record_id
 from pic.model.register import Register, RegisterStatus, bucket_of
-from pic.planning.ownership import known
 from pic.planning.ownership.labels import Ownership
-from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.memory import Memory, fits
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 
@@ -95,10 +94,10 @@ def namesake(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> st
     That marker has the name of the stack too, but only its letters and digits.
     """
     own = _flat(ownership.stack.removeprefix(f"{PROJECT}."))
-    registers = snapshot.registers if settings.publishes else None
+    registers = None if snapshot.schema.namespaced else snapshot.registers
     others = _others(registers or {}, ownership.stack, ownership.earlier)
     return next(
-        (name for name, it in others if _flat(name) == own and known.fits(it.known, settings)), ""
+        (name for name, it in others if _flat(name) == own and fits(it.known, settings)), ""
     )
 
 

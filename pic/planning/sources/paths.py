@@ -1,4 +1,4 @@
-"""Translates a path of an Ingress into the way the proxy matches requests.
+"""Translates a path of an Ingress into the way the proxy matches requests, and rewrites them.
 
 Kubernetes matches a Prefix element by element: /foo matches /foo/bar, but not /foobar. The prefix
 match of the proxy compares characters, so only a regular expression can express this. A path that
@@ -17,7 +17,9 @@ from functools import lru_cache
 import re2
 
 from pic.core.frozen import frozen
+from pic.model.access import Rewrite
 from pic.model.ingress import IngressPath, PathType
+from pic.model.plan import Target
 
 LONGEST = 1024
 # How many characters of a path a message shows.
@@ -40,6 +42,9 @@ _UNCLEAR = re.compile(r"//|[?#]|%2f|/\.\.?(/|$)", re.IGNORECASE)
 # These characters are rare in paths, and each means something in a pattern.
 _PATTERN = re.compile(r"[()\[\]*+|^${}]")
 _BELOW = "/*"
+
+_EXACT, _PREFIX, _REGEX = "exact", "prefix", "regex"
+_SLASH_OR_END, _ALL = "(/|$)", "(/.*)?$"
 
 
 class Dialect(Enum):
@@ -218,3 +223,48 @@ def _check_clear(path: str) -> None:
         raise UnusablePathError("it must begin with /")
     if unclear := _UNCLEAR.search(path):
         raise UnusablePathError(f"it contains {unclear[0]}")
+
+
+def rewritten(target: Target, match: PathMatch, rewrite: Rewrite | None) -> Target:
+    """Return a target whose requests get another path.
+
+    pic sends a Prefix as a regular expression, whose only group is the slash after it. For one,
+    Pangolin replaces what it matches, whatever the type of the rewrite is. So what a user means by
+    the type is written into the replacement.
+
+    Args:
+        target: The target with its path.
+        match: How its path matches.
+        rewrite: What the Ingress asks for; None leaves paths as they are.
+    """
+    if rewrite is None:
+        return target
+    if match.is_root:
+        return _rewritten_root(target, rewrite)
+    if match.below:
+        return _rewritten_prefix(target, rewrite)
+    # Of one path, and of an expression, there is no rest that a prefix could keep.
+    kind = _EXACT if target.match == _EXACT and rewrite.kind != _REGEX else _REGEX
+    return replace(target, rewrite=rewrite.path, rewrite_type=kind)
+
+
+def _rewritten_root(target: Target, rewrite: Rewrite) -> Target:
+    """Rewrite every request of a host. The proxy does it only for a target with a path."""
+    target = replace(target, path="/", match=_PREFIX)
+    if rewrite.kind in (_EXACT, _REGEX):
+        return replace(target, rewrite=rewrite.path, rewrite_type=_REGEX)
+    stem = rewrite.path.rstrip("/")
+    return replace(target, rewrite=f"{stem}/", rewrite_type=_PREFIX)
+
+
+def _rewritten_prefix(target: Target, rewrite: Rewrite) -> Target:
+    """Rewrite a Prefix, whose expression ends with the slash or with the end of the path."""
+    path, kind = target.path or "", rewrite.kind
+    if kind == _REGEX:
+        return replace(target, rewrite=rewrite.path, rewrite_type=_REGEX)
+    if kind == _EXACT:
+        # This expression matches the same paths, and all of each.
+        path = f"{path.removesuffix(_SLASH_OR_END)}{_ALL}"
+        return replace(target, path=path, rewrite=rewrite.path, rewrite_type=_REGEX)
+    stem = rewrite.path.rstrip("/")
+    return replace(target, rewrite=f"{stem}$1" if stem else "/", rewrite_type=_REGEX)

@@ -15,8 +15,8 @@ from pic.model.notices import Reason
 from pic.model.sources import Ignored, Stop
 from pic.planning.notice_log import NoticeLog, Problem
 from pic.planning.sources import annotations
-from pic.planning.sources.absences import DEFAULT_CLASS, Absences
 from pic.planning.sources.annotations import IngressOptions, Switch
+from pic.planning.sources.files import DEFAULT_CLASS, Absences
 from pic.planning.sources.foreign import notices as foreign_notices
 from pic.planning.sources.foreign import reading
 from pic.planning.sources.foreign_classes import OWN_CLASS, ForeignClasses, is_ours

@@ -208,6 +208,14 @@ class Target(ABC):
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
         """Return the part of the plan that belongs to this target, and put notices into the log."""
 
+    def finish(self, request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
+        """Return the whole plan, which the guard has judged, with this target's register data.
+
+        Notices about what is finally declared belong here. Hosts and records must stay as they are.
+        """
+        del request, notices
+        return plan
+
     @abstractmethod
     def hosts(self, plan: Plan) -> Mapping[str, bool]:
         """Return the hosts of this target in a plan. The value says whether the host is held."""

@@ -10,7 +10,7 @@ from pic.settings.kinds import BY_NAME, RESOURCE, watched_namespaces
 from pic.settings.parse import Settings, TargetName, Unpublish
 from pic.settings.permissions import Permission
 from pic.targets.base.interface import Declarations, Target
-from pic.targets.operator import declaration
+from pic.targets.operator import declaration, edits, rules
 
 # Why pic needs each verb on PangolinResources, as docs/permissions.md lists it.
 VERBS = {
@@ -30,7 +30,17 @@ class Pangolin(Target):
 
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
         """Return one resource for each public host."""
-        return Plan(resources=resources.plan(request, notices))
+        snapshot, settings = request.snapshot, request.settings
+        planned = resources.plan(request, rules.OperatorRules(snapshot, settings), notices)
+        for notice in rules.too_many(snapshot, planned, settings.operator_limit):
+            notices.put(notice)
+        return Plan(resources=planned)
+
+    def finish(self, request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
+        """Report the edits by hand that the plan changes back."""
+        for notice in edits.notices(request.snapshot.live, plan.resources):
+            notices.put(notice)
+        return plan
 
     def hosts(self, plan: Plan) -> Mapping[str, bool]:
         """Return the public hosts of a plan, each with whether it is held."""

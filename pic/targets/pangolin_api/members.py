@@ -42,12 +42,6 @@ def _missing(annotation: str, name: str, why: str, known: Sequence[str]) -> str:
     return f"{annotation} names {name}, but {why}: create it, or use one of {listed}"
 
 
-def known(access: Access, published: Published | None) -> Access:
-    """Return the same without its roles and users, if one of them does not exist."""
-    is_unknown = problem(access, published, "") is not None
-    return replace(access, roles=None, users=None) if is_unknown else access
-
-
 def canonical(access: Access, published: Published | None) -> Access:
     """Return the same with the names that Pangolin's answers have too, however it is written."""
     if published is None or published.members is None or not access.users:

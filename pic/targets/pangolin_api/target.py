@@ -13,7 +13,7 @@ from pic.model.published import Known
 from pic.model.unread import Silent
 from pic.planning.hosts import resources
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership import known
+from pic.planning.ownership.memory import fits
 from pic.planning.ownership.request import PlanRequest
 from pic.planning.sources import annotations
 from pic.report.findings import Finding
@@ -31,7 +31,7 @@ from pic.settings.permissions import Permission
 from pic.snapshot import failures, register
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.interface import Declarations, Look, ReadTimeouts, Target
-from pic.targets.pangolin_api import in_pangolin
+from pic.targets.pangolin_api import known, rules
 from pic.targets.pangolin_api import live as publishing
 
 if TYPE_CHECKING:
@@ -121,18 +121,28 @@ class PangolinApi(Target):
 
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
         """Return one resource for each public host."""
-        planned = resources.plan(request, notices)
+        unmoved = publishing.unmoved(request.snapshot, request.memory, request.settings)
+        planned = resources.plan(request, rules.ApiRules(request.snapshot, unmoved), notices)
         moving = publishing.taken_over(request.snapshot, planned)
         unmanaged = {it.key: it for it in request.snapshot.live if it.policy or it.unread}
         for resource in planned:
             if live := unmanaged.get(resource.key):
-                notices.put(in_pangolin.unmanaged(resource, live))
+                notices.put(rules.unmanaged(resource, live))
             if row := moving.get(resource.host):
-                message = in_pangolin.taking_over(resource.host, row)
+                message = rules.taking_over(resource.host, row)
                 about = Ref("PangolinResource", *resource.key)
                 reason = Reason.RESOURCE_TAKEN_OVER
                 notices.put(Notice(reason, about, message, resource.host))
         return Plan(resources=planned)
+
+    def finish(self, request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
+        """Add the sites and base domains of the organisation to the register."""
+        del notices
+        if plan.register is None:
+            return plan
+        memory = request.memory
+        after = known.after(memory.stored, request.snapshot.published, request.settings, memory.now)
+        return replace(plan, register=replace(plan.register, known=after))
 
     def hosts(self, plan: Plan) -> Mapping[str, bool]:
         """Return the public hosts of a plan, each with whether it is held."""
@@ -222,7 +232,7 @@ def _texts(raw: RawSnapshot, kind: str, *path: str) -> Iterator[Mapping[str, obj
 def _remembered(raw: RawSnapshot, settings: Settings) -> Known | None:
     """Return what the register of this stack says of this organisation."""
     found = register.organisations(raw.objects.get(CONFIG_MAP, ()))
-    return next((it for it in found if known.fits(it, settings)), None)
+    return next((it for it in found if fits(it, settings)), None)
 
 
 def _age(settings: Settings) -> timedelta:

@@ -61,6 +61,9 @@ class Asking:
     def plan(self, *_):
         return self._plan
 
+    def finish(self, _request, plan, _notices):
+        return plan
+
 
 def planned(resources, before=None, records=()):
     live = tuple(

@@ -14,7 +14,7 @@ from pic.planning.ownership.labels import Ownership
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.selection import Selected
 from pic.settings.parse import Settings
-from pic.targets.operator.tunnels import Tunnels
+from pic.targets.operator.rules import OperatorRules
 from tests.support.memories import forgetful
 
 MEMORY = forgetful(Ownership("pic.prod"))
@@ -70,7 +70,7 @@ def test_an_incumbent_counts_only_while_its_namespace_claims_the_host() -> None:
 
 def test_only_an_ingress_has_claims() -> None:
     notices = NoticeLog()
-    claims = Claims(Tunnels(Snapshot(), Settings()), EMPTY, Settings(), notices)
+    claims = Claims(OperatorRules(Snapshot(), Settings()), EMPTY, Settings(), notices)
 
     assert list(claims.of_unreadable(Unreadable("Service", "prod", "web", "wrong"))) == []
 
@@ -81,7 +81,7 @@ def test_a_host_that_annotations_make_too_long_keeps_no_tunnel() -> None:
     live = LiveResource("prod", "x", "u", "a.example.com", labels, spec=Spec(tunnel=ref))
     snapshot = Snapshot("cluster-1", tunnels=(Tunnel("net", "edge", status="Ready"),))
     inventory, notices = Inventory([live], MEMORY), NoticeLog()
-    claims = Claims(Tunnels(snapshot, Settings()), inventory, Settings(), notices)
+    claims = Claims(OperatorRules(snapshot, Settings()), inventory, Settings(), notices)
     ingress = Ingress("prod", "web", "uid-web", rules=(Rule("a.example.com"),))
     options = IngressOptions(subdomain=".".join(["l" * 60] * 4))
 

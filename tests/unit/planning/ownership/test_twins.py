@@ -11,6 +11,7 @@ from pic.planning.guard import refusals as guard
 from pic.planning.ownership import registering
 from pic.run import planning, stack_config
 from pic.settings.parse import Settings, TargetName
+from pic.snapshot.pangolin import SCHEMA_API
 from pic.targets.pangolin_api.client import naming
 from tests.support import memories
 from tests.support.memories import CLUSTER, NOW, STACK_ID
@@ -118,7 +119,7 @@ def test_a_stack_is_refused_if_a_twin_has_its_marker_in_pangolin(other: str) -> 
         SETTINGS, targets=(TargetName.PANGOLIN_API,), pangolin_url="https://api", pangolin_org="o"
     )
     theirs = Register(RegisterStatus.READ, known=Known("https://api", "o", STACK_ID, "", ""))
-    snapshot = Snapshot(CLUSTER, registers={f"pic.{other}": theirs})
+    snapshot = Snapshot(CLUSTER, registers={f"pic.{other}": theirs}, schema=SCHEMA_API)
 
     changes = planning.changes_for(stack_config.of("prod.eu", settings), snapshot, Plan())
 

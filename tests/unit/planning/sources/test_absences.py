@@ -1,7 +1,7 @@
 """Tests what a plan from files says about objects that the files lack."""
 
 from pic.model.files import FilesRead
-from pic.planning.sources.absences import Absences
+from pic.planning.sources.files import Absences
 
 PARTIAL = FilesRead(partial=True)
 

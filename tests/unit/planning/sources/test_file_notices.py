@@ -1,7 +1,7 @@
 """Tests the notices about the files of a plan; a scenario shows all of them."""
 
 from pic.model.files import FilesRead
-from pic.planning.sources.file_notices import notices
+from pic.planning.sources.files import notices
 
 
 def messages(files: FilesRead | None) -> list[str]:

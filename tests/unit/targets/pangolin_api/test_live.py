@@ -8,7 +8,7 @@ from pic.model.plan import Snapshot, Spec, Target, TunnelRef
 from pic.model.published import PublicResource, Published
 from pic.targets.pangolin_api import live as publishing
 from pic.targets.pangolin_api.live import Markers
-from pic.targets.pangolin_api.sites import Sites
+from pic.targets.pangolin_api.rules import ApiRules
 from tests.support.memories import OURS, forgetful
 
 HOST = "a.example.com"
@@ -51,7 +51,7 @@ def test_the_form_of_targets_does_not_depend_on_their_order() -> None:
 
 
 def test_no_host_keeps_a_site() -> None:
-    sites = Sites(Snapshot())
+    sites = ApiRules(Snapshot(), {})
 
     assert sites.live_keep is False
     sites.keep("home", "prod", TunnelRef("home"))

@@ -3,8 +3,10 @@
 import pytest
 
 from pic.model.access import Access
+from pic.model.plan import Snapshot
 from pic.model.published import Members, Published, Role, User
 from pic.targets.pangolin_api import members
+from pic.targets.pangolin_api.rules import ApiRules
 
 KNOWN = Members(
     (Role(1, "Admin", admin=True), Role(2, "Devs"), Role(3, "Twice"), Role(4, "Twice")),
@@ -40,7 +42,8 @@ def test_who_does_not_exist_is_named(access: Access, problem: str) -> None:
     found = members.problem(access, ORG, "a.example.com")
 
     assert (found.message if found else "") == problem
-    assert members.known(access, ORG) == (Access() if problem else access)
+    rules = ApiRules(Snapshot(published=ORG), {})
+    assert rules.known(access) == (Access() if problem else access)
 
 
 def test_nothing_is_wrong_where_the_members_were_not_read() -> None:

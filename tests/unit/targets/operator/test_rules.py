@@ -9,7 +9,7 @@ from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.notice_log import Problem
 from pic.planning.ownership.inventory import declared_tunnel
 from pic.settings.parse import Settings
-from pic.targets.operator.tunnels import Tunnels
+from pic.targets.operator.rules import OperatorRules
 
 ACME = Organization("net", "acme", ("example.com",))
 HERE = Tunnel("prod", "edge", ("net", "acme"), "Ready")
@@ -18,30 +18,32 @@ SNAPSHOT = Snapshot(tunnels=(HERE, FAR), organizations=(ACME,))
 
 
 def test_a_tunnel_is_found_with_its_organisation_and_its_status() -> None:
-    tunnels = Tunnels(SNAPSHOT, Settings())
+    tunnels = OperatorRules(SNAPSHOT, Settings())
 
     assert tunnels.find("edge", "prod") == ResolvedTunnel(TunnelRef("edge"), ACME)
     assert tunnels.find("far", "prod") == ResolvedTunnel(TunnelRef("far", "net"), None, "none")
 
 
 def test_answers_are_remembered() -> None:
-    tunnels = Tunnels(SNAPSHOT, Settings())
+    tunnels = OperatorRules(SNAPSHOT, Settings())
 
     assert tunnels.find("edge", "prod") is tunnels.find("edge", "prod")
     assert tunnels.find("gone", "prod") is tunnels.find("gone", "prod")
 
 
 def test_organisations_that_were_not_read_are_not_required() -> None:
-    tunnels = Tunnels(Snapshot(tunnels=(HERE,)), Settings())
+    tunnels = OperatorRules(Snapshot(tunnels=(HERE,)), Settings())
 
     assert tunnels.find("edge", "prod") == ResolvedTunnel(TunnelRef("edge"))
 
 
 def test_tunnels_that_were_not_read_count_as_existing_where_the_search_begins() -> None:
-    tunnels = Tunnels(Snapshot(), Settings(tunnel_namespace="net"))
-    listed = Tunnels(Snapshot(), Settings(tunnel_namespaces=("net", ".")))
+    tunnels = OperatorRules(Snapshot(), Settings(tunnel_namespace="net"))
+    listed = OperatorRules(Snapshot(), Settings(tunnel_namespaces=("net", ".")))
 
-    assert Tunnels(Snapshot(), Settings()).find("edge", "prod") == ResolvedTunnel(TunnelRef("edge"))
+    assert OperatorRules(Snapshot(), Settings()).find("edge", "prod") == ResolvedTunnel(
+        TunnelRef("edge")
+    )
     assert listed.find("edge", "prod") == ResolvedTunnel(TunnelRef("edge", "net"))
 
     assert tunnels.find("edge", "prod") == ResolvedTunnel(TunnelRef("edge", "net"))
@@ -52,7 +54,7 @@ LIVE = Snapshot("cluster-1", tunnels=(HERE, FAR), organizations=(ACME,))
 
 
 def test_on_a_cluster_no_tunnel_is_the_only_one_anywhere() -> None:
-    missing = Tunnels(LIVE, Settings()).find("far", "prod")
+    missing = OperatorRules(LIVE, Settings()).find("far", "prod")
 
     assert missing == Problem(
         Reason.TUNNEL_NOT_FOUND,
@@ -63,7 +65,7 @@ def test_on_a_cluster_no_tunnel_is_the_only_one_anywhere() -> None:
 
 
 def test_a_name_is_looked_for_in_the_listed_namespaces_only() -> None:
-    tunnels = Tunnels(LIVE, Settings(tunnel_namespace="a", tunnel_namespaces=("net", ".")))
+    tunnels = OperatorRules(LIVE, Settings(tunnel_namespace="a", tunnel_namespaces=("net", ".")))
 
     assert tunnels.find("far", "prod") == ResolvedTunnel(TunnelRef("far", "net"), None, "none")
     assert tunnels.find("edge", "prod") == ResolvedTunnel(TunnelRef("edge", "prod"), ACME)
@@ -75,7 +77,7 @@ def test_a_name_is_looked_for_in_the_listed_namespaces_only() -> None:
 
 
 def test_an_ingress_may_name_its_own_namespace_where_the_settings_have_a_dot() -> None:
-    tunnels = Tunnels(LIVE, Settings(tunnel_namespaces=(".",)))
+    tunnels = OperatorRules(LIVE, Settings(tunnel_namespaces=(".",)))
 
     assert tunnels.find("prod/edge", "prod") == ResolvedTunnel(TunnelRef("edge"), ACME)
     assert tunnels.find("prod/edge", "test") == Problem(
@@ -99,11 +101,11 @@ def test_live_hosts_keep_their_tunnels_while_a_cluster_has_no_namespace_of_tunne
     settings: Settings,
     keeps: bool,  # noqa: FBT001
 ) -> None:
-    assert Tunnels(snapshot, settings).live_keep is keeps
+    assert OperatorRules(snapshot, settings).live_keep is keeps
 
 
 def test_a_live_host_keeps_the_reference_that_it_has() -> None:
-    tunnels = Tunnels(LIVE, Settings())
+    tunnels = OperatorRules(LIVE, Settings())
     own, gone = TunnelRef("edge", "prod"), TunnelRef("edge", "net")
 
     assert tunnels.keep("edge", "prod", own) == ResolvedTunnel(own, ACME)
@@ -147,7 +149,9 @@ def test_a_live_object_may_have_no_tunnel() -> None:
     "reference", ["", "/", "/edge", "a/b/edge", "Edge", "net/", "a b", "x" * 300]
 )
 def test_an_invalid_name_is_refused(reference: str) -> None:
-    tunnel = Tunnels(Snapshot(), Settings(tunnel_namespaces=("a", "net"))).find(reference, "prod")
+    tunnel = OperatorRules(Snapshot(), Settings(tunnel_namespaces=("a", "net"))).find(
+        reference, "prod"
+    )
 
     assert tunnel == Problem(
         Reason.TUNNEL_NOT_FOUND, f"{reference[:80]!r} is not the name of a tunnel"
@@ -155,7 +159,7 @@ def test_an_invalid_name_is_refused(reference: str) -> None:
 
 
 def test_a_reference_may_name_the_one_namespace_of_all_tunnels() -> None:
-    tunnels = Tunnels(SNAPSHOT, Settings(tunnel_namespace="net"))
+    tunnels = OperatorRules(SNAPSHOT, Settings(tunnel_namespace="net"))
 
     assert tunnels.find("net/far", "prod") == tunnels.find("far", "prod")
     assert tunnels.find("prod/edge", "prod") == Problem(
@@ -167,6 +171,6 @@ def test_a_reference_may_name_the_one_namespace_of_all_tunnels() -> None:
 def test_the_namespace_is_left_out_where_the_crd_has_no_field_for_it() -> None:
     legacy = Snapshot(tunnels=(HERE,), schema=Schema(tunnel_namespace=False))
 
-    tunnel = Tunnels(legacy, Settings(tunnel_namespace="prod")).find("edge", "prod")
+    tunnel = OperatorRules(legacy, Settings(tunnel_namespace="prod")).find("edge", "prod")
 
     assert tunnel == ResolvedTunnel(TunnelRef("edge"))

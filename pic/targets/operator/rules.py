@@ -1,4 +1,4 @@
-"""Finds the tunnel of a host, and the verified domains of the tunnel's organisation.
+"""Answers planning for an operator: the tunnel of a host, its verified domains, and the limit.
 
 Anybody who can create a tunnel can give it any name. So a name without a namespace means only a
 tunnel in the namespaces that the platform team has listed: `pic:tunnelNamespace`, then
@@ -13,12 +13,11 @@ from functools import partial
 
 from pic.core.variables import not_filled_in
 from pic.model import names
-from pic.model.notices import Reason
+from pic.model.notices import Notice, Reason, Ref
 from pic.model.operator_objects import Organization, Tunnel
-from pic.model.plan import Snapshot, TunnelRef
-from pic.planning.hosts.rules import ResolvedTunnel, crd_name
+from pic.model.plan import Resource, Snapshot, TunnelRef
+from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel, crd_name
 from pic.planning.notice_log import Problem, ProblemError
-from pic.planning.sources.absences import Absences
 from pic.settings.kinds import ORGANIZATION, TUNNEL, tunnel_search
 from pic.settings.parse import Settings
 
@@ -29,14 +28,15 @@ class TunnelError(ProblemError):
     """Reports a tunnel that cannot be used now."""
 
 
-class Tunnels:
+class OperatorRules(HostRules):
     """Finds tunnels by name, and remembers the answers."""
 
-    def __init__(
-        self, snapshot: Snapshot, settings: Settings, absences: Absences | None = None
-    ) -> None:
+    # Pangolin may accept the domain all the same.
+    tries_uncovered = True
+
+    def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
+        super().__init__(snapshot)
         self._settings = settings
-        self._absences = absences or Absences()
         self._checked = snapshot.tunnels is not None
         # A plan from files alone knows no cluster.
         self._on_cluster = bool(snapshot.cluster_id)
@@ -58,12 +58,7 @@ class Tunnels:
         self._answers: dict[tuple[str, str], ResolvedTunnel | Problem] = {}
 
     def find(self, reference: str, namespace: str) -> ResolvedTunnel | Problem:
-        """Find a tunnel, or say why it cannot be used.
-
-        Args:
-            reference: What the Ingress calls it: `name` or `namespace/name`.
-            namespace: The namespace of the Ingress.
-        """
+        """Find a PangolinTunnel, or say why it cannot be used."""
         key = (namespace, reference)
         if key not in self._answers:
             self._answers[key] = _answer(partial(self._find, reference, namespace))
@@ -77,17 +72,26 @@ class Tunnels:
     def keep(
         self, reference: str, namespace: str, live: TunnelRef
     ) -> ResolvedTunnel | Problem | None:
-        """Return the tunnel of a live host, which the Ingress calls by its name alone.
-
-        Args:
-            reference: What the Ingress calls its tunnel.
-            namespace: The namespace of the Ingress.
-            live: The tunnel of the live host.
-
-        Returns:
-            The tunnel, or why it cannot be used; None if the Ingress names another one.
-        """
+        """Return the tunnel of a live host, if the Ingress calls it by its name alone."""
         return _answer(partial(self._keep, live, namespace)) if live.name == reference else None
+
+    def not_ready(self, tunnel: ResolvedTunnel) -> str:
+        """Return the status of a tunnel that is not ready."""
+        return (
+            f"tunnel {tunnel.ref.name} is not ready (status: {tunnel.waiting}); its hosts are"
+            " declared all the same"
+        )
+
+    def uncovered(self, placement: Placement) -> Problem | None:
+        """Return that the status of the organisation has no verified domain for a host."""
+        if not placement.unverified:
+            return None
+        fate = f"pic uses base domain {placement.domain}"
+        # The status of a domain can change back. Until then a live host keeps its base domain.
+        if placement.is_live:
+            fate = "it stays unchanged until a domain is verified"
+        message = f"no verified domain of the tunnel's organisation covers {placement.host}: {fate}"
+        return Problem(Reason.DOMAIN_NOT_VERIFIED, message, placement.host)
 
     def _keep(self, ref: TunnelRef, namespace: str) -> ResolvedTunnel:
         tunnel = self._existing(ref.name, [ref.namespace or namespace])
@@ -106,7 +110,7 @@ class Tunnels:
             _permit(tunnel_namespace, reference, search)
             search = (tunnel_namespace,)
         tunnel = self._locate(name, search, namespace)
-        doubt = self._absences.doubt(Reason.TUNNEL_NOT_FOUND, TUNNEL, tunnel.namespace, name)
+        doubt = self.absences.doubt(Reason.TUNNEL_NOT_FOUND, TUNNEL, tunnel.namespace, name)
         return ResolvedTunnel(
             self._ref(tunnel, namespace), self._organization(tunnel), _waiting(tunnel), doubt
         )
@@ -129,7 +133,7 @@ class Tunnels:
     def _may_exist(self, name: str, search: Sequence[str], place: str) -> bool:
         """Say whether a tunnel that was not read may exist all the same."""
         read = self._in(name, search) if search else self._by_name[name]
-        return not read and self._absences.tolerates(TUNNEL, place, name)
+        return not read and self.absences.tolerates(TUNNEL, place, name)
 
     def _existing(self, name: str, search: Sequence[str]) -> Tunnel:
         """Return the first tunnel of a name in some namespaces, in their order."""
@@ -181,7 +185,7 @@ class Tunnels:
         if tunnel.organization is None or self._organizations is None:
             return None
         organization = self._organizations.get(tunnel.organization)
-        if organization is None and self._absences.tolerates(ORGANIZATION, *tunnel.organization):
+        if organization is None and self.absences.tolerates(ORGANIZATION, *tunnel.organization):
             return None
         if organization is None:
             raise TunnelError(
@@ -191,6 +195,20 @@ class Tunnels:
                 " organizationRef",
             )
         return organization
+
+
+def too_many(snapshot: Snapshot, planned: Sequence[Resource], limit: int) -> Sequence[Notice]:
+    """Report that the cluster has more objects than the operator can find in Pangolin."""
+    # What pic gives up stays in Pangolin, so live objects count that the plan does not have.
+    count = len({it.key for it in snapshot.live} | {it.key for it in planned})
+    if not limit or count <= limit:
+        return ()
+    message = (
+        f"there are {count} PangolinResources, but the operators that pic knows find only {limit}"
+        " in Pangolin: the others may never be ready, and may not get a login or a block that is"
+        " added later"
+    )
+    return (Notice(Reason.TOO_MANY_HOSTS, Ref("Setting", "", "operatorLimit"), message),)
 
 
 def _answer(find: Callable[[], ResolvedTunnel]) -> ResolvedTunnel | Problem:

@@ -13,19 +13,11 @@ from pic.model.notices import Reason
 from pic.model.plan import Plan, Resource
 from pic.model.published import Known, PublicResource, Published
 from pic.model.register import Register, moment
+from pic.planning.ownership.memory import fits
 from pic.settings.parse import Settings
 
 # A site or a base domain that pic does not know may exist by now.
 _MISSING = (Reason.TUNNEL_NOT_FOUND, Reason.DOMAIN_NOT_VERIFIED)
-
-
-def fits(known: Known | None, settings: Settings) -> bool:
-    """Say whether what pic remembers is of the organisation and the stack in the settings."""
-    return known is not None and (known.url, known.org, known.stack_id) == _place(settings)
-
-
-def _place(settings: Settings) -> tuple[str, str, str]:
-    return settings.pangolin_url, settings.pangolin_org, settings.stack_id
 
 
 def is_due(known: Known, now: str, age: timedelta) -> bool:
@@ -60,7 +52,7 @@ def _in_use(rows: tuple[PublicResource, ...]) -> tuple[set[int], set[str]]:
 def after(
     stored: Register, published: Published | None, settings: Settings, now: str
 ) -> Known | None:
-    """Return what to remember after a run; None where pic does not change Pangolin.
+    """Return what to remember after a run.
 
     Args:
         stored: The register before the run.
@@ -68,12 +60,11 @@ def after(
         settings: The settings of the run.
         now: The time of the API server.
     """
-    if not settings.publishes:
-        return None
     if published is None or published.remembered:
         return stored.known
     old = stored.known
     is_new = old is None or not fits(old, settings)
     read = now if is_new or published.due or old is None else old.read
     sites = tuple(replace(site, online=True) for site in published.sites)
-    return Known(*_place(settings), published.word, read, sites, published.domains)
+    place = settings.pangolin_url, settings.pangolin_org, settings.stack_id
+    return Known(*place, published.word, read, sites, published.domains)

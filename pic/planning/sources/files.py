@@ -1,0 +1,146 @@
+"""Reports what pic assumes about manifest files, what it leaves out of them, and what they lack.
+
+A plan from files alone knows no cluster. Files that have some Services need not have all of them,
+so a Service that is not in the files may exist all the same. It counts as unknown, like an object
+of a kind that was not read at all, unless the user says that the files hold everything.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from pic.model import rendering_commands
+from pic.model.files import FilesRead, Release
+from pic.model.notices import Notice, Reason, Ref
+from pic.planning.notice_log import Problem
+from pic.settings.kinds import INGRESS_CLASS, ORGANIZATION, SERVICE, TUNNEL
+
+# What pic does where it cannot look at an object.
+_ASSUMED: Mapping[str, str] = {
+    INGRESS_CLASS: "so Ingresses without a class count as those of pic",
+    SERVICE: "so pic takes their port numbers as they are",
+    TUNNEL: "so pic takes their names as they are",
+    ORGANIZATION: "so pic does not know which domains are verified",
+}
+# The name in a notice about a class that no Ingress names.
+DEFAULT_CLASS = "(default)"
+_NAMED = 3
+_MOST_NAMED = 10
+_RECIPE = "see Flux repositories in docs/argo-cd-and-flux.md"
+
+
+class Absences:
+    """Collects the objects that the files lack.
+
+    Attributes:
+        tolerated: Whether an object may exist although it was not read.
+    """
+
+    def __init__(self, files: FilesRead | None = None) -> None:
+        self.tolerated = files is not None and files.partial
+        self._created = files.namespaces if files else frozenset()
+        self._absent: dict[str, set[Ref]] = {}
+
+    def tolerates(self, kind: str, namespace: str, name: str) -> bool:
+        """Say whether planning goes on without an object, and remember that it was absent."""
+        if self.tolerated:
+            self._absent.setdefault(kind, set()).add(Ref(kind, namespace, name))
+        return self.tolerated
+
+    def doubt(self, reason: Reason, kind: str, namespace: str, name: str) -> Problem | None:
+        """Return a warning about an absent object, if the files create its namespace.
+
+        Such files most likely have all of it, so the name is a mistake. The host is planned all
+        the same: a review must not hide what may become public.
+        """
+        is_absent = Ref(kind, namespace, name) in self._absent.get(kind, ())
+        if not (is_absent and namespace in self._created):
+            return None
+        return Problem(
+            reason,
+            f"the files create namespace {namespace}, but no {kind} {name} in it: pic plans as if"
+            " it exists, unless you pass --complete",
+        )
+
+    def notices(self) -> Iterator[Notice]:
+        """Yield one notice for each kind, about the first absent object of that kind."""
+        for kind, absent in sorted(self._absent.items()):
+            names = sorted(absent)
+            message = (
+                f"{_many(kind, names)} not in the files, which have others of this kind,"
+                f" {_ASSUMED[kind]}: pass --complete if the files hold everything"
+            )
+            yield Notice(Reason.NOT_IN_FILES, names[0], message)
+
+
+def _many(kind: str, names: Sequence[Ref]) -> str:
+    if kind == INGRESS_CLASS:
+        return "the default class is"
+    if len(names) == 1:
+        return f"1 {kind} that an Ingress needs is"
+    listed = ", ".join(map(str, names[:_NAMED]))
+    rest = f" and {len(names) - _NAMED} more" if len(names) > _NAMED else ""
+    return f"{len(names)} {kind}s that Ingresses need ({listed}{rest}) are"
+
+
+def notices(files: FilesRead | None) -> Iterator[Notice]:
+    """Yield the notices about the files of a plan."""
+    if files is None:
+        return
+    if files.assumed:
+        yield _assumed(files.assumed)
+    if files.excluded:
+        yield _excluded(files.excluded)
+    for skipped in files.skipped:
+        about = Ref("Flag", "", "--skip-broken")
+        yield Notice(Reason.FILE_SKIPPED, about, f"{skipped.where}: {skipped.problem}")
+    if files.kustomizations:
+        yield _not_rendered(*files.kustomizations)
+    for it in files.misspelt:
+        yield Notice(Reason.MISSPELT_OBJECT, Ref(it.kind, it.namespace, it.name), it.problem)
+    yield from _releases(files.releases)
+    for variable in files.unfilled:
+        message = (
+            f"variable not filled in: {variable}, so this report does not show what the files make"
+            " of the objects that use it: pass --substitute NAME=VALUE or --substitute-from FILE"
+        )
+        yield Notice(Reason.NOT_RENDERED, Ref("Variable", "", variable), message)
+
+
+def _releases(releases: Sequence[Release]) -> Iterator[Notice]:
+    for release in releases:
+        if not release.unchanged:
+            message = f"it is not rendered, so this report does not show its hosts: {_RECIPE}"
+            about = Ref("HelmRelease", release.namespace, release.name)
+            yield Notice(Reason.NOT_RENDERED, about, message)
+    # One notice for these, or those that a branch changes would be lost among them.
+    if names := sorted(release.name for release in releases if release.unchanged):
+        more = f" and {len(names) - _MOST_NAMED} more" if len(names) > _MOST_NAMED else ""
+        message = (
+            "HelmReleases that the branch leaves as they are, and that are not rendered:"
+            f" {', '.join(names[:_MOST_NAMED])}{more}; {_RECIPE}"
+        )
+        yield Notice(Reason.NOT_RENDERED, Ref("Flag", "", "--base"), message)
+
+
+def _assumed(count: int) -> Notice:
+    objects = "1 object in the files names" if count == 1 else f"{count} objects in the files name"
+    message = (
+        f"{objects} no namespace, so pic takes this one: pass --namespace NAME, as to kubectl, or"
+        " write metadata.namespace"
+    )
+    return Notice(Reason.NAMESPACE_ASSUMED, Ref("Namespace", "", "default"), message)
+
+
+def _excluded(count: int) -> Notice:
+    what = "1 file is left out" if count == 1 else f"{count} files are left out"
+    message = f"{what}: this report does not show what kubectl would apply from there"
+    return Notice(Reason.FILES_EXCLUDED, Ref("Flag", "", "--exclude"), message)
+
+
+def _not_rendered(first: str, *others: str) -> Notice:
+    also = f" (and {len(others)} more)" if others else ""
+    message = (
+        "the files of a kustomization are read as they are, so its namespace, its prefixes and its"
+        f" patches are missing{also}: pass --render kustomize with its folder, or run"
+        f" {rendering_commands.kustomize(first)}"
+    )
+    return Notice(Reason.NOT_RENDERED, Ref("Kustomization", "", first), message)
