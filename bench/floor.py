@@ -15,7 +15,7 @@ import pulumi
 
 from bench import commands
 from bench.stage import Object
-from pic.engine import providers, registration
+from pic.engine import registration
 from pic.engine.engine import Engine
 from pic.engine.hooks import Bindings
 from pic.engine.registration import Batch
@@ -32,7 +32,7 @@ def declare(objects: list[Object]) -> None:
     resources = [Declaration(body["spec"]["name"], body) for body in objects]
     batch = Batch(
         replace(empty, resources=resources),
-        providers.provider_resource(empty.provider),
+        registration.provider_resource(empty.provider),
         dict.fromkeys((True, False), Bindings(no_hooks, no_hooks)),
     )
 

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 from pic.cli import common, run_log
 from pic.cli.progress import Progress
 from pic.cli.run_log import LogContext, LogLine
+from pic.cluster import listing
 from pic.core import logs
 from pic.core.errors import (
     FailedError,
@@ -21,8 +22,7 @@ from pic.core.errors import (
     SettingsError,
     TargetError,
 )
-from pic.core.frozen import frozen
-from pic.engine.outcome import UNREGISTERED, Failure, Outcome, counts_as_text
+from pic.engine.outcome import UNREGISTERED, DeployResult, Failure, Outcome, counts_as_text
 from pic.model.notices import Level, Reason
 from pic.model.plan import Plan, record_id
 from pic.model.serialise import present
@@ -32,26 +32,18 @@ from pic.planning.trail import FullTrail
 from pic.report import accounts, groups
 from pic.report import text as text_report
 from pic.report.review import held_json
-from pic.run import planning, provenance
+from pic.run import failing, fingerprint, planning, provenance, published_status
+from pic.run import situation as situations
+from pic.run.situation import Situation
 from pic.settings.parse import TargetName, Unpublish
 
 if TYPE_CHECKING:
     from pic.engine.engine import Engine
-    from pic.engine.result import DeployResult
-    from pic.run.situation import Situation
 
 STILL_SERVED = text_report.STILL_SERVED
 
 _REPORT_IT = "set pic:fullHours to 0, and report this as a defect of pic"
 _MOST_NAMES = 5  # of what failed for one cause
-
-
-@frozen
-class Deployment:
-    """A stack, its engine, and everything that is known before the engine runs."""
-
-    engine: "Engine"
-    situation: "Situation"
 
 
 def add_acknowledge(verb: argparse.ArgumentParser) -> None:
@@ -64,10 +56,10 @@ def add_acknowledge(verb: argparse.ArgumentParser) -> None:
     )
 
 
-def prepare(
+def read_and_plan(
     options: argparse.Namespace, environment: Mapping[str, str], *, everything: bool = False
-) -> Deployment:
-    """Read the settings and the cluster, and make the engine ready.
+) -> tuple["Engine", Situation]:
+    """Read the settings, the cluster and the targets, and plan; also return the engine.
 
     Args:
         options: The flags.
@@ -80,10 +72,8 @@ def prepare(
         RefusedError: It is not the cluster of the stack.
         EngineError: There is no Pulumi CLI.
     """
-    # These imports take a tenth of a second, which the other verbs save.
-    from pic.cluster import listing  # noqa: PLC0415
+    # It needs Unix, and on Windows the verb has to load in order to say so.
     from pic.engine import driver  # noqa: PLC0415
-    from pic.run import situation as situations  # noqa: PLC0415
 
     stack, run_config = common.deployable(options, environment)
     progress = Progress(options)
@@ -103,25 +93,7 @@ def prepare(
     guard.check_cluster(situation.snapshot.cluster_id, settings, access.pinned.place)
     progress.expect(situation.changes)
     engine.hosts = situation.size
-    return Deployment(engine, situation)
-
-
-def settled(
-    deployment: Deployment, options: argparse.Namespace, environment: Mapping[str, str]
-) -> Deployment:
-    """Wait a few seconds for objects that planned hosts need to be gone, and plan again.
-
-    Raises:
-        ClusterError: pic cannot read the whole cluster.
-    """
-    if not deployment.situation.changes.waiting:
-        return deployment
-    # Only such a run needs this import.
-    from pic.cluster.wait import Clock  # noqa: PLC0415
-    from pic.run import settling  # noqa: PLC0415
-
-    clock = Clock(progress_reporter(options))
-    return replace(deployment, situation=settling.settle(deployment.situation, environment, clock))
+    return engine, situation
 
 
 def progress_reporter(options: argparse.Namespace) -> Callable[[str], None]:
@@ -151,13 +123,13 @@ def stoppable() -> Iterator[None]:
             signal.signal(signal.SIGTERM, before)
 
 
-def log_start(situation: "Situation") -> None:
+def log_start(situation: Situation) -> None:
     """Log the Ingresses that the run changes something for."""
     context = LogContext(situation.plan, situation.changes, situation.snapshot.ingresses)
     _log(run_log.start_lines(context))
 
 
-def conclude(options: argparse.Namespace, situation: "Situation", result: "DeployResult") -> None:
+def conclude(options: argparse.Namespace, situation: Situation, result: DeployResult) -> None:
     """Log and print what the run did.
 
     Raises:
@@ -193,16 +165,14 @@ def conclude(options: argparse.Namespace, situation: "Situation", result: "Deplo
     _raise_unread(result)
 
 
-def _note_failures(situation: "Situation", result: "DeployResult") -> None:
-    from pic.run import failing  # noqa: PLC0415 - as in prepare
-
+def _note_failures(situation: Situation, result: DeployResult) -> None:
     outcome = result.outcome or Outcome()
     failed = {failure.host: failure.plain_message for failure in outcome.failures}
     is_whole = not (result.all_failures or result.error)
     failing.note(situation, failed, outcome.done, is_whole=is_whole)
 
 
-def say_if_none_exposed(situation: "Situation") -> None:
+def say_if_none_exposed(situation: Situation) -> None:
     """Warn that Ingresses ask for hosts and get none, also in a run that has nothing to do."""
     if situation.plan.resources or not situation.plan.notices:
         return
@@ -212,7 +182,7 @@ def say_if_none_exposed(situation: "Situation") -> None:
         logs.log(logs.WARN, f"{line}: pic status says why")
 
 
-def _print_changes(situation: "Situation", result: "DeployResult") -> None:
+def _print_changes(situation: Situation, result: DeployResult) -> None:
     changes = _without(result.changes, {failure.host for failure in result.failures})
     if changes or changes.collected:
         print(text_report.render_changes(changes))
@@ -249,10 +219,8 @@ def _without(changes: Changes, failed: Collection[str]) -> Changes:
     )
 
 
-def _unpublished(situation: "Situation", hosts: Sequence[str]) -> str:
+def _unpublished(situation: Situation, hosts: Sequence[str]) -> str:
     """Look whether Pangolin has given hosts up, and say it."""
-    from pic.run import published_status  # noqa: PLC0415 - as in prepare
-
     try:
         left = published_status.still_published(situation, hosts)
     except TargetError as error:
@@ -262,20 +230,20 @@ def _unpublished(situation: "Situation", hosts: Sequence[str]) -> str:
     return "Pangolin has no resource for the removed hosts any more."
 
 
-def _print_held(options: argparse.Namespace, result: "DeployResult") -> None:
+def _print_held(options: argparse.Namespace, result: DeployResult) -> None:
     if result.changes.held:
         text = text_report.render_held(result.changes.held, "pic up --acknowledge {}")
         print(common.with_stack(text, options))
 
 
-def _print_going(situation: "Situation") -> None:
+def _print_going(situation: Situation) -> None:
     """Print what finalizers keep from being deleted, since there may be nothing else to tell."""
     notices = situation.plan.notices
     for notice in [it for it in notices if it.reason is Reason.HELD_BY_FINALIZER]:
         print(text_report.notice_text(notice))
 
 
-def _raise_unread(result: "DeployResult") -> None:
+def _raise_unread(result: DeployResult) -> None:
     for error in result.unread_targets.values():
         raise error
 
@@ -347,9 +315,9 @@ def check_report(path: str | None) -> None:
 
 def write_report(
     path: str | None,
-    result: "DeployResult | None",
+    result: DeployResult | None,
     error: PicError | None,
-    situation: "Situation | None" = None,
+    situation: Situation | None = None,
     exit_code: int = 0,
 ) -> None:
     """Write what happened as JSON, for a program that decides whether and when to retry.
@@ -389,14 +357,8 @@ def write_report(
         body |= present({"fullAt": result.full_at or None, "unexpected": [*result.unexpected]})
         body |= present({"bookkeeping": result.outcome.bookkeeping if result.outcome else {}})
     if situation and not error:
-        body["deployed"] = _deployment(situation)
+        body["deployed"] = fingerprint.deployment(situation)
     Path(path).write_text(json.dumps(body, indent=2, ensure_ascii=False) + "\n")
-
-
-def _deployment(situation: "Situation") -> dict[str, object]:
-    from pic.run import fingerprint  # noqa: PLC0415 - as in prepare
-
-    return fingerprint.deployment(situation)
 
 
 def _exit_code(failures: tuple[Failure, ...], error: PicError | None) -> int:

@@ -8,10 +8,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace
 
 from pic.backend.state import StackState
-from pic.cluster import listing
-from pic.cluster.listing import Transport
-from pic.core.errors import RefusedError
-from pic.engine import repair, unread, withholding
+from pic.engine import prepare, repair, unread, withholding
 from pic.engine.engine import Engine
 from pic.engine.operator import bulk_deletion
 from pic.engine.outcome import Outcome
@@ -23,10 +20,7 @@ from pic.planning.changes import Changes
 from pic.planning.ownership import departures, twins
 from pic.planning.ownership.memory import recall
 from pic.run.situation import Situation, with_details
-from pic.run.stack_config import StackConfig
-from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import TargetName
-from pic.snapshot.register import read as read_registers
 from pic.targets.base import register
 
 
@@ -57,24 +51,6 @@ def full_removal(situation: Situation) -> Changes:
         no_record_survives=bool(records.removed),
         namesake=situation.changes.namesake,
     )
-
-
-def refuse_shared(config: StackConfig, transport: Transport) -> None:
-    """Refuse a plain `pulumi destroy` that would delete records of another stack with our id.
-
-    Raises:
-        RefusedError: The registers of both have a record.
-    """
-    settings = config.settings
-    if TargetName.PIHOLE not in settings.targets:
-        return
-    registers = read_registers(listing.read_register(transport, settings).get(CONFIG_MAP, ()))
-    theirs = twins.records_of_twins(registers, config.ownership, settings)
-    if shared := theirs.keys() & registers.get(config.label, Register()).records.keys():
-        raise RefusedError(
-            f"Stack {theirs[min(shared)]} has the same pic:stackId, and these records too:"
-            f" {twins.listed(shared)}. Nothing was changed. Run pic destroy, which leaves them."
-        )
 
 
 @dataclass
@@ -151,7 +127,8 @@ class Destruction:
             return Outcome()
         self.tell(f"importing {counted(len(strays) + len(records))} that the state does not have")
         # Nothing is made here, so no host waits.
-        situation = replace(withholding.withhold(self.situation, state), withheld={})
+        # The digest has fixed whose hosts go, so the state must not make more of them ours.
+        situation = replace(prepare.complete(self.situation, state, remembers=False), withheld={})
         situation = with_details(situation, removal.removed)
         unread.refuse(situation.unread_targets, self.given_up)
         # What is deleted already must not come back.

@@ -7,9 +7,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from enum import StrEnum
 
-from pic.backend.state import StackState, StateResource
+from pic.backend.state import StackState
 from pic.core.frozen import frozen
-from pic.engine.repair import resource_as_live
+from pic.engine.outcome import owner_of, target_of
 from pic.model.plan import Family, LiveRecord, LiveResource
 from pic.model.published import Published
 from pic.planning.changes import FieldChange, differences
@@ -17,10 +17,7 @@ from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory, recall
 from pic.report.text import shown_value
 from pic.run.situation import Situation
-from pic.settings.parse import PiholeApi
-from pic.snapshot.pangolin import live_resource as read_resource
-from pic.targets.pangolin_api import state as public_state
-from pic.targets.pihole import live as record_ownership
+from pic.targets.registry import TARGETS
 
 NOTHING_PUBLISHED = Published()
 UNTRACKED = "belongs to this stack, but the last deployment did not declare it"
@@ -88,9 +85,12 @@ class Drift:
 def find(state: StackState, situation: Situation) -> Drift:
     """Compare the objects and the records of the last deployment with what is live."""
     snapshot = situation.snapshot
-    marked = situation.settings.pihole_api is not PiholeApi.DNS_LOCAL
-    silent = {name for name, it in state.resources.items() if it.published and snapshot.silent}
-    compared = {name: it for name, it in state.resources.items() if name not in silent}
+    unread = situation.unread_targets
+    compared = {name: it for name, it in state.resources.items() if target_of(it.urn) not in unread}
+    records = None
+    if snapshot.records is not None:
+        own = (it.own_records(state, snapshot.records, situation.settings) for it in TARGETS)
+        records = [record for each in own for record in each]
     return Drift(
         find_objects(
             replace(state, resources=compared),
@@ -98,8 +98,8 @@ def find(state: StackState, situation: Situation) -> Drift:
             recall(snapshot, situation.config.ownership, situation.settings),
             snapshot.published or NOTHING_PUBLISHED,
         ),
-        find_records(state, snapshot.records, marked=marked),
-        tuple(sorted(situation.unread_targets)),
+        find_records(state, records),
+        tuple(sorted(unread)),
     )
 
 
@@ -116,23 +116,20 @@ def find_objects(
 
 
 def find_records(
-    state: StackState, records: Sequence[LiveRecord] | None, *, marked: bool = True
+    state: StackState, records: Sequence[LiveRecord] | None
 ) -> tuple[DriftedRecord, ...]:
     """Compare the records of the last deployment with those in Pi-hole, by host and family.
 
     Args:
         state: The state of the stack.
-        records: The records in Pi-hole; None if Pi-hole was not read, and then nothing is compared.
-        marked: Whether our records bear a marker. If not, only the state says which ones are ours.
+        records: Our records in Pi-hole; None if Pi-hole was not read, and then nothing is compared.
     """
     if records is None:
         return ()
     declared = {(record.host, Family.of(record.ip)): record.ip for record in state.records.values()}
     addresses: dict[tuple[str, Family], list[str]] = {}
-    for live in record_ownership.judged(records, state.unmarked_hosts):
-        is_proven = live.ours and not live.doubt
-        if is_proven or ((live.doubt or not marked) and live.key in declared):
-            addresses.setdefault(live.key, []).append(live.ip)
+    for live in records:
+        addresses.setdefault(live.key, []).append(live.ip)
     # An interrupted update leaves two addresses of ours for one key, so each key has a list.
     drifted = (
         _record(key[0], declared.get(key), tuple(sorted(addresses.get(key, ()))))
@@ -160,17 +157,10 @@ def _declared(
             yield DriftedObject(host, resource.key, Kind.MISSING)
         elif live.going:
             yield DriftedObject(host, resource.key, Kind.GOING)
-        elif fields := tuple(_fields(host, resource, live, published)):
-            yield DriftedObject(host, resource.key, Kind.CHANGED, fields)
-
-
-def _fields(
-    host: str, resource: StateResource, live: LiveResource, published: Published
-) -> Iterator[FieldChange]:
-    if resource.published:
-        return differences(public_state.declared(host, resource, published), live)
-    declared = read_resource(resource.inputs)
-    return differences(resource_as_live(declared, declared.host), live)
+        else:
+            declared = owner_of(resource.urn).decode(host, resource, published)
+            if fields := tuple(differences(declared, live)):
+                yield DriftedObject(host, resource.key, Kind.CHANGED, fields)
 
 
 def _untracked(

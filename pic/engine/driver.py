@@ -16,27 +16,26 @@ from pic.cluster.pinned import Pinned
 from pic.core.errors import EngineError
 from pic.core.json_values import Raw, sequence, text
 from pic.engine import (
+    prepare,
     private_kubeconfig,
     remembering,
     repair,
     scope,
     selection,
     unread,
-    withholding,
 )
 from pic.engine.destruction import Destruction, full_removal
 from pic.engine.engine import Engine
-from pic.engine.importing import import_ahead
 from pic.engine.operator import migrating
-from pic.engine.outcome import Outcome
+from pic.engine.outcome import DeployResult, Outcome
 from pic.engine.passes import (
     UP_AGAIN,
     Passes,
     Tell,
+    import_ahead,
     preview,
     result_of,
 )
-from pic.engine.result import DeployResult
 from pic.model.plan import Plan
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint
@@ -44,7 +43,7 @@ from pic.run.situation import Situation, with_details
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT, short_name
 
-__all__ = ["destroy", "engine_for", "full_removal", "preview", "unchanged", "up"]
+__all__ = ["UP_AGAIN", "destroy", "engine_for", "full_removal", "preview", "unchanged", "up"]
 
 DESTROY_AGAIN = "pic destroy --acknowledge {}"
 
@@ -77,11 +76,12 @@ def up(engine: Engine, situation: Situation, tell: Tell, *, full: bool = False) 
         state = migrating.released(engine, situation, state, tell)
         situation = with_details(situation, repair.strays(situation.changes, state))
         try:
-            known = None if outputs is None else state
-            complete = replace(
-                withholding.withhold(_with_records_of_state(situation, known), state),
-                reported_warnings=_reported_warnings(outputs or {}),
+            # It has remembered above, to know whether there is anything to do.
+            complete = prepare.complete(
+                situation, None if outputs is None else state, remembers=False
             )
+            guard.check(complete.changes, complete.settings, UP_AGAIN)
+            complete = replace(complete, reported_warnings=_reported_warnings(outputs or {}))
             result = Passes(engine, complete, tell, full or not situation.settings.full_hours).run(
                 state, outputs or {}
             )
@@ -117,21 +117,6 @@ def _remembering(
     return state, complete
 
 
-def _with_records_of_state(situation: Situation, state: StackState | None) -> Situation:
-    """Plan again with the records of the state as ours, if their markers do not say so.
-
-    Args:
-        situation: The situation so far.
-        state: None if the stack has no state.
-
-    Raises:
-        RefusedError: The guard refuses the changes with these records.
-    """
-    complete = remembering.with_own_records(situation, state)
-    guard.check(complete.changes, complete.settings, UP_AGAIN)
-    return complete
-
-
 def unchanged(situation: Situation, outputs: Raw) -> bool:
     """Say whether everything is as the last deployment declared it, under the same conditions."""
     if situation.changes.needs_run:
@@ -143,7 +128,7 @@ def unchanged(situation: Situation, outputs: Raw) -> bool:
         "told": sorted(_reported_warnings(outputs)),
     }
     wanted = fingerprint.deployment(situation)
-    if situation.snapshot.silent:
+    if unread.lacks_hosts(situation):
         # Without an answer of Pangolin, its hosts are in no plan, and stay as they are.
         return deployment["deployed"] == wanted["deployed"]
     is_repaired = outputs.get(fingerprint.DEEP_READ) == fingerprint.deep_read(situation.plan)

@@ -16,15 +16,14 @@ from pic.backend.state import StackState, StateResource
 from pic.backend.stores import Store
 from pic.core.errors import EngineError
 from pic.core.json_values import Raw, mapping, text
-from pic.model.plan import HttpConfig, Spec, Target
+from pic.engine.outcome import host_of, owner_of
+from pic.model.plan import Spec
 from pic.model.register import HostEntry
 from pic.planning import changes
 from pic.planning.explain.past import ADOPTED, AFTER_GAP, REASONS, Deployment, Happening, What
 from pic.report.review import access
 from pic.run import provenance
-from pic.snapshot import pangolin, register
-from pic.targets.pangolin_api import access as access_code
-from pic.targets.pangolin_api.provider import inputs as public
+from pic.snapshot import register
 
 # Names as in `pic.backend.history`.
 _NAME = r"{}-(\d+)\.(history|checkpoint)\.json(\.gz|\.zst)?"
@@ -259,10 +258,4 @@ def _spec(resource: StateResource) -> Spec:
     Raises:
         MalformedError: It is neither a PangolinResource nor a resource in Pangolin itself.
     """
-    if "spec" in resource.inputs:
-        return pangolin.live_resource(resource.inputs).spec
-    wanted = public.decode(resource.inputs)
-    targets = (Target(it.ip, it.port, it.method, it.path, it.match) for it in wanted.targets)
-    http = HttpConfig(sso=wanted.sso, block_access=wanted.block)
-    parts = access_code.of_wanted(wanted, None)
-    return Spec(enabled=wanted.enabled, http=http, targets=tuple(targets), access=parts)
+    return owner_of(resource.urn).decode(host_of(resource.urn), resource, None).spec

@@ -6,15 +6,14 @@ from dataclasses import dataclass, field
 import pulumi
 
 from pic.core.errors import EngineError, PicError
-from pic.engine import program
 from pic.engine.automation import PARALLEL
+from pic.engine.declaring import bind, declare, keep, release
 from pic.engine.hooks import Hooks
 from pic.engine.outcome import Outcome
 from pic.engine.scope import Scope
 from pic.run.situation import Situation
 from pic.targets import registry as targets
 from pic.targets.base.interface import Declarations
-from pic.targets.pihole.declaration import RECORDS_AT_ONCE
 
 
 @dataclass
@@ -62,22 +61,22 @@ class Program:
 def declaring(situation: Situation, only: Scope | None = None) -> Program:
     """Return the program that declares a plan, or only a part of it."""
 
-    def declare(hooks: Hooks) -> None:
-        program.bind(situation, hooks)
-        program.declare(situation, hooks, only=only)
+    def body(hooks: Hooks) -> None:
+        bind(situation, hooks)
+        declare(situation, hooks, only=only)
 
-    return Program(declare, _parallel(situation), _variables(situation))
+    return Program(body, _parallel(situation), _variables(situation))
 
 
 def releasing(situation: Situation, kept: Declarations | None = None) -> Program:
     """Return the program that registers the hooks, which the engine needs to delete, and `kept`."""
 
-    def release(hooks: Hooks) -> None:
-        program.release(situation.config, situation.transport, hooks, situation.unread_targets)
+    def body(hooks: Hooks) -> None:
+        release(situation.config, situation.transport, hooks, situation.unread_targets)
         if kept and kept.resources:
-            program.keep(kept, hooks)
+            keep(kept, hooks)
 
-    return Program(release, _parallel(situation))
+    return Program(body, _parallel(situation))
 
 
 def _variables(situation: Situation) -> Mapping[str, str]:
@@ -88,8 +87,7 @@ def _variables(situation: Situation) -> Mapping[str, str]:
 
 
 def _parallel(situation: Situation) -> int:
-    """Return how many steps at once suit a run: the provider of records batches its steps."""
-    has_records = bool(situation.plan.records or situation.changes.records)
-    # A host that pauses for the caches of Pangolin must not keep another one from beginning.
-    pausing = len(situation.changes.updated) if situation.settings.publishes else 0
-    return (RECORDS_AT_ONCE if has_records else PARALLEL) + pausing
+    """Return how many steps at once suit a run: the usual ones, and what each target adds."""
+    active = targets.active(situation.settings)
+    wanted = (target.at_once(situation.plan, situation.changes, PARALLEL) for target in active)
+    return PARALLEL + sum(count - PARALLEL for count in wanted)

@@ -13,12 +13,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from pic.backend.obstacles import is_bookkeeping
-from pic.core.errors import FailureClass
+from pic.core.errors import FailureClass, PicError, TargetError, with_class
 from pic.core.frozen import frozen
 from pic.core.json_values import mapping, text
 from pic.model.names import BUCKET_TYPE
 from pic.model.plan import KIND, RECORD_TYPE, is_host
+from pic.planning.changes import Changes
 from pic.targets import registry as targets
+from pic.targets.base.interface import Target
 
 _KIND = re.compile(r'\{"sequence":\d+,"timestamp":\d+,"(\w+)":')
 _STEP = re.compile(r'\{"metadata":\{"op":"([\w-]+)","urn":"([^"]+)"')
@@ -258,6 +260,12 @@ def target_of(urn: str) -> str:
     return targets.target_of(urn.split("::")[-2] if "::" in urn else "")
 
 
+def owner_of(urn: str) -> Target:
+    """Return that target itself."""
+    name = target_of(urn)
+    return next(it for it in targets.TARGETS if it.name == name)
+
+
 def without_colours(message: str) -> str:
     """Return a message of the engine without its colour marks."""
     return re.sub(r"<\{%[^%]*%\}>", "", message).strip()
@@ -270,3 +278,41 @@ def counts_as_text(counts: Mapping[str, int]) -> str:
         if op not in REPLACEMENT_PARTS:
             by_word[WORDS.get(op, op)] += count
     return ", ".join(f"{count} {word}" for word, count in sorted(by_word.items()))
+
+
+@frozen
+class DeployResult:
+    """What a run did.
+
+    Attributes:
+        changes: The changes that it set out to make.
+        outcome: What the engine did in all passes; None if nothing had to be done, so none ran.
+        unread_targets: The targets that did not answer, with the reason. pic leaves what they hold
+            as it is.
+        error: Why a later pass could not do its work, although an earlier one changed something.
+        withheld: The hosts that the run could not make, because Kubernetes is still deleting the
+            object that has them.
+        full_at: When a full pass has to check the targeted ones, in RFC 3339; empty for never.
+        unexpected: What a full pass has changed that a targeted one would have missed.
+    """
+
+    changes: Changes
+    outcome: Outcome | None = None
+    unread_targets: Mapping[str, TargetError] = field(default_factory=dict)
+    error: PicError | None = None
+    withheld: tuple[Failure, ...] = ()
+    full_at: str = ""
+    unexpected: tuple[str, ...] = ()
+
+    @property
+    def failures(self) -> tuple[Failure, ...]:
+        """The resources that failed, and those that wait for an object to go."""
+        return (*(self.outcome.failures if self.outcome else ()), *self.withheld)
+
+    @property
+    def all_failures(self) -> tuple[Failure, ...]:
+        """The resources that failed, and the targets that did not answer."""
+        unread = (
+            Failure("", with_class(error), name) for name, error in self.unread_targets.items()
+        )
+        return (*self.failures, *unread)

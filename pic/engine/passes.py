@@ -5,6 +5,8 @@ differently, an adopting pass for what the state lacks, and the deployment itsel
 targeted if only a few resources of a large stack differ.
 """
 
+import importlib
+import threading
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 from functools import partial
@@ -15,8 +17,7 @@ from pic.core.errors import PicError, RefusedError
 from pic.core.json_values import Raw, mapping
 from pic.engine import repair, scope, withholding
 from pic.engine.engine import Engine
-from pic.engine.outcome import Outcome
-from pic.engine.result import DeployResult
+from pic.engine.outcome import DeployResult, Outcome
 from pic.model import plan as model
 from pic.model.plan import Plan
 from pic.planning.changes import Changes
@@ -209,3 +210,14 @@ def releasing(situation: Situation, kept: Declarations | None = None) -> "Progra
 
 def _deployed(outputs: Raw) -> Raw:
     return mapping(outputs.get("deployed") or {}, "deployed")
+
+
+def import_ahead() -> None:
+    """Start to import what a pass of the engine needs, while pic reads the backend."""
+    # One thread imports both: two threads could deadlock in modules that import each other.
+    threading.Thread(target=_import, args=("pic.engine.inline", "pic.engine.automation")).start()
+
+
+def _import(*names: str) -> None:
+    for name in names:
+        importlib.import_module(name)

@@ -1,4 +1,4 @@
-"""Registers many resources with the engine, each with one call of the engine's protocol.
+"""Registers providers, and many resources with one call of the engine's protocol each.
 
 The SDK's resource classes are too slow for thousands of resources. They take four milliseconds of
 processor time each, most of it for outputs that pic does not read. They also wait for all resources
@@ -19,10 +19,12 @@ from pulumi.runtime import get_root_resource
 from pulumi.runtime.proto import resource_pb2
 from pulumi.runtime.resource import _create_provider_ref, _prepare_resource_hooks
 from pulumi.runtime.settings import get_monitor, handle_grpc_error
+from pulumi_kubernetes import Provider as KubernetesProvider
+from pulumi_kubernetes.provider import KubeClientSettingsArgs
 
 from pic.core.frozen import frozen
 from pic.engine.hooks import Bindings
-from pic.targets.base.interface import Declaration, Declarations
+from pic.targets.base.interface import Declaration, Declarations, Provider
 
 Request = resource_pb2.RegisterResourceRequest
 
@@ -186,3 +188,23 @@ def _call(monitor: Any, shared: Request, declaration: Declaration) -> bool:
     except grpc.RpcError as error:
         handle_grpc_error(error)
     return bool(answer.result == resource_pb2.SUCCESS)
+
+
+def provider_resource(provider: Provider) -> pulumi.ProviderResource:
+    """Declare a provider.
+
+    The class of the Kubernetes SDK encodes nested settings as JSON and adds the version of the
+    plugin. Providers of other packages get their inputs unchanged.
+    """
+    if provider.package == "kubernetes":
+        return _kubernetes(provider)
+    return pulumi.ProviderResource(provider.package, provider.name, provider.inputs)
+
+
+def _kubernetes(provider: Provider) -> pulumi.ProviderResource:
+    inputs = dict(provider.inputs)
+    client = KubeClientSettingsArgs(**inputs.pop("kube_client_settings"))
+    resource: pulumi.ProviderResource = KubernetesProvider(
+        provider.name, kube_client_settings=client, **inputs
+    )
+    return resource

@@ -5,22 +5,20 @@ time, so pic reads it only where the register leaves a question open.
 """
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 
 from pic.backend import obstacles
 from pic.backend.state import StackState
 from pic.core.errors import RefusedError
 from pic.core.json_values import Raw, integer, mapping
+from pic.engine import repair
+from pic.engine.outcome import owner_of
 from pic.model.plan import record_id
 from pic.model.published import Published
 from pic.model.register import HostEntry, RecordEntry, RegisterStatus, StateMemory
 from pic.planning.ownership.labels import OwnerKind
 from pic.planning.ownership.memory import recall
-from pic.planning.ownership.registering import entry_of_live
 from pic.run import situation as situations
 from pic.run.situation import Situation
-from pic.settings.parse import PiholeApi
-from pic.snapshot.pangolin import live_resource
 
 OUTPUT = "register"
 _DOUBTFUL = frozenset({OwnerKind.STRANGER, OwnerKind.FOREIGN})
@@ -75,7 +73,7 @@ def with_own_records(situation: Situation, state: StackState | None) -> Situatio
         situation: The situation so far.
         state: None if the stack has no state.
     """
-    if situation.settings.pihole_api is not PiholeApi.DNS_LOCAL:
+    if repair.is_marked(situation.settings):
         hosts = state.unmarked_hosts if state else ()
         return situations.with_judged_records(situation, hosts)
     if state is None:
@@ -94,12 +92,7 @@ def _hosts(state: StackState, published: Published) -> Iterator[HostEntry]:
         # A refresh may have read an object whose host someone edited, or removed: the register has
         # a key for each host, and the API server refuses an empty one. The name stays.
         host = name.partition("/")[0]
-        if resource.published:
-            from pic.targets.pangolin_api import state as public_state  # noqa: PLC0415 - only this target needs it
-
-            yield public_state.entry(host, resource, published)
-        else:
-            yield replace(entry_of_live(live_resource(resource.inputs)), host=host)
+        yield owner_of(resource.urn).remember(host, resource, published)
 
 
 def _records(situation: Situation, state: StackState) -> Iterator[RecordEntry]:

@@ -25,9 +25,9 @@ from pic.model.plan import (
     record_id,
 )
 from pic.planning.changes import Changes, differences
-from pic.planning.ownership.inventory import held_spec
+from pic.planning.ownership.inventory import live_form
 from pic.run.situation import Situation
-from pic.settings.parse import PiholeApi, Settings
+from pic.settings.parse import Settings
 from pic.snapshot.pangolin import live_resource
 from pic.targets import registry as targets
 
@@ -141,13 +141,18 @@ def strays(changes: Changes, state: StackState) -> tuple[LiveResource, ...]:
     return tuple(live for live in removals if live.identity not in known)
 
 
+def is_marked(settings: Settings) -> bool:
+    """Say whether all that pic makes bears a marker, so that it is known without the state."""
+    return all(target.marks(settings) for target in targets.TARGETS)
+
+
 def stray_records(changes: Changes, state: StackState, settings: Settings) -> tuple[Record, ...]:
     """Return our live records that must be deleted but are not in the state.
 
     With `pic:piholeApi: dns-local` a record has no marker. Only the state says which records are
     ours, so this returns none.
     """
-    if settings.pihole_api is PiholeApi.DNS_LOCAL:
+    if not is_marked(settings):
         return ()
     return _unknown_records(changes, state)
 
@@ -190,7 +195,7 @@ def adopting(plan: Plan, strays: Sequence[LiveResource], state: StackState) -> P
         if not name or name in taken:
             name = "/".join([live.host, *live.key])
         taken.add(name)
-        declared[name] = resource_as_live(live, name)
+        declared[name] = replace(live_form(live), host=name)
     return replace(plan, resources=tuple(resource for _, resource in sorted(declared.items())))
 
 
@@ -198,22 +203,8 @@ def as_live(removal: Changes, state: StackState) -> Plan:
     """Return a plan that keeps all that is to be removed, and imports what the state lacks."""
     names = {resource.identity: name for name, resource in state.resources.items()}
     known = (it for it in removal.removed if it.identity in names)
-    plan = Plan(tuple(resource_as_live(live, names[live.identity]) for live in known))
+    plan = Plan(tuple(replace(live_form(it), host=names[it.identity]) for it in known))
     return adopting(plan, strays(removal, state), state)
-
-
-def resource_as_live(live: LiveResource, name: str) -> Resource:
-    """Return the resource that declares a live object as it is, under a Pulumi name."""
-    return Resource(
-        host=name,
-        namespace=live.namespace,
-        name=live.name,
-        owners=live.owners,
-        labels=live.labels,
-        spec=held_spec(live),
-        held=True,
-        adopts=True,
-    )
 
 
 def changed_conditions(before: Raw, after: Mapping[str, object]) -> Iterator[str]:

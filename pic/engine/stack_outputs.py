@@ -1,16 +1,19 @@
 """Makes the outputs of a stack, in which a run tells the next one what it has deployed."""
 
-from collections.abc import Awaitable, Collection, Mapping
+from collections.abc import Awaitable, Callable, Collection, Mapping
 
 import pulumi
 
 from pic.core.errors import EngineError
-from pic.engine import remembering, scope
+from pic.engine import remembering, scope, unread
 from pic.engine.engine import Engine
 from pic.planning.changes import Changes
 from pic.report import event_texts, hosts_output
 from pic.run import fingerprint
 from pic.run.situation import Situation
+from pic.targets import registry as targets
+
+Export = Callable[[Mapping[str, object]], None]
 
 DIGEST = "digest"
 # They change with every plan, and tell a reader of a preview nothing new. For one changed host,
@@ -55,14 +58,14 @@ def hosts(situation: Situation, failed: Collection[str] | None) -> Mapping[str, 
         situation: What the run declares.
         failed: The hosts whose change failed; None if it is open which changes are made.
     """
-    if situation.snapshot.silent:
+    if unread.lacks_hosts(situation):
         last = situation.last_hosts
         return {} if last is None else {hosts_output.NAME: last}
     changes, entries = situation.changes, hosts_output.of(situation.plan.resources)
     lives = [*(it.live for it in changes.updated), *(it.live for it in changes.moved)]
     before = hosts_output.of(it for it in lives if not it.is_bare)
-    # The API server takes an object whole or not at all. Pangolin takes a host in several steps.
-    is_as_before = failed is not None and not situation.settings.publishes
+    is_atomic = all(target.is_atomic() for target in targets.active(situation.settings))
+    is_as_before = failed is not None and is_atomic
     for host in written(changes) if failed is None else written(changes).intersection(failed):
         planned, live = entries.pop(host, None), before.get(host)
         if planned and live:
@@ -90,7 +93,9 @@ def written(changes: Changes) -> frozenset[str]:
     return frozenset(resource.host for resource in resources)
 
 
-async def vouching(registering: Awaitable[frozenset[str]]) -> frozenset[str]:
+async def vouching(
+    registering: Awaitable[frozenset[str]], export: Export = export
+) -> frozenset[str]:
     """Return the names that fail to register, and withdraw the digest unless all succeed.
 
     Only the digest tells the next run of a failure that leaves everything looking as planned: an
@@ -101,7 +106,7 @@ async def vouching(registering: Awaitable[frozenset[str]]) -> frozenset[str]:
         failed = await registering
     finally:
         if failed != frozenset():
-            pulumi.export(DIGEST, "")
+            export({DIGEST: ""})
     return failed
 
 

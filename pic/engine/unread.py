@@ -5,6 +5,8 @@ from collections.abc import Collection, Mapping
 from pic.backend.state import StackState
 from pic.core.errors import FailureClass, SettingsError, TargetError, with_class
 from pic.engine.outcome import target_of
+from pic.model.plan import RECORD_TYPE
+from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.targets import registry as targets
@@ -32,6 +34,12 @@ def reasons(settings: Settings, errors: Mapping[str, TargetError]) -> dict[str, 
         for name in _inactive(settings)
     }
     return {**inactive, **{name: with_class(error) for name, error in errors.items()}}
+
+
+def lacks_hosts(situation: Situation) -> bool:
+    """Say whether the target of the hosts did not answer. They are then in no plan, and stay."""
+    unread = situation.unread_targets
+    return any(it.name in unread for it in targets.TARGETS if it.token != RECORD_TYPE)
 
 
 def unlisted(settings: Settings, state: StackState) -> dict[str, TargetError]:

@@ -11,6 +11,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pic.backend.state import StackState
+from pic.engine import unread
 from pic.engine.outcome import Failure, target_of
 from pic.model.ingress import Deletion
 from pic.model.notices import Notice, Reason, Ref
@@ -64,7 +65,7 @@ def _with_hosts(situation: Situation, state: StackState) -> Situation:
 
 def _without_silent(situation: Situation, state: StackState) -> Situation:
     """Keep all that is in Pangolin itself as the state has it, if Pangolin does not answer."""
-    if not situation.snapshot.silent:
+    if not unread.lacks_hosts(situation):
         return situation
     last_hosts = state.outputs.get(hosts_output.NAME)
     return replace(situation, kept=_kept(state, _published(state)), last_hosts=last_hosts)

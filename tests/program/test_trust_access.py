@@ -9,7 +9,7 @@ import yaml
 
 from pic.cluster import listing
 from pic.core.errors import ClusterError
-from pic.engine import program
+from pic.engine import declaring, program
 from pic.engine.hooks import Hooks
 from pic.run import situation as situations
 from pic.run import stack_config
@@ -101,8 +101,8 @@ def test_12_a_run_whose_kubeconfig_is_switched_fails_so_that_nothing_is_deleted(
         transport = listing.connect(config.settings, environment)
         situation = situations.read_and_plan(config, transport, environment)
         hooks = Hooks()
-        program.bind(situation, hooks)
-        program.declare(situation, hooks, program.Checks(check))
+        declaring.bind(situation, hooks)
+        declaring.declare(situation, hooks, declaring.Checks(check))
 
     registered = engine.run(body)
 

@@ -9,7 +9,7 @@ import pytest
 
 from pic.cluster import listing
 from pic.cluster.events import EVENTS_A_RUN
-from pic.engine import program
+from pic.engine import declaring
 from pic.engine.hooks import Hooks
 from pic.run import situation as situations
 from pic.run import stack_config
@@ -69,8 +69,8 @@ def test_a_warning_of_the_last_run_is_not_posted_again(api: Api, tmp_path: Path)
 
         def declare() -> None:
             hooks = Hooks()
-            program.bind(situation, hooks)
-            program.declare(replace(situation, reported_warnings=reported), hooks)
+            declaring.bind(situation, hooks)
+            declaring.declare(replace(situation, reported_warnings=reported), hooks)
 
         return engine.run(declare)
 

@@ -19,18 +19,18 @@ from pic.model.names import BUCKET_TYPE
 # The hooks that every program registers. States store their names, so they never change.
 HOOKS = [
     "pic:after-create",
-    "pic:before-update",
+    "pic:after-delete",
     "pic:after-update",
     "pic:before-delete",
-    "pic:after-delete",
+    "pic:before-update",
     "pic:pihole-after-create",
+    "pic:pihole-after-delete",
     "pic:pihole-after-update",
     "pic:pihole-before-delete",
-    "pic:pihole-after-delete",
     "pic:public-after-create",
+    "pic:public-after-delete",
     "pic:public-after-update",
     "pic:public-before-delete",
-    "pic:public-after-delete",
 ]
 STACK = "pulumi:pulumi:Stack"
 SECONDS = 30
@@ -109,7 +109,7 @@ class _Monitor(mocks.MockMonitor):
         return empty_pb2.Empty()
 
     def RegisterResourceHook(self, request: Any) -> Any:  # noqa: N802 - the name in the protocol
-        self.result.hooks.append(request.name)
+        self.result.hooks = sorted([*self.result.hooks, request.name])
         return empty_pb2.Empty()
 
 

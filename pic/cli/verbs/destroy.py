@@ -39,15 +39,14 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Delete everything that the stack owns."""
-    from pic.engine import driver  # noqa: PLC0415 - a tenth of a second to import
+    from pic.engine import driver  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
 
     with deploying.stoppable():
-        deployment = deploying.prepare(options, environment)
-        situation = deployment.situation
+        engine, situation = deploying.read_and_plan(options, environment)
         removal = replace(situation, plan=Plan(), changes=driver.full_removal(situation))
         deploying.log_start(removal)
         tell = deploying.progress_reporter(options)
-        result = driver.destroy(deployment.engine, situation, tell, given_up=options.give_up)
+        result = driver.destroy(engine, situation, tell, given_up=options.give_up)
         try:
             deploying.conclude(options, removal, result)
         except FailedError as error:

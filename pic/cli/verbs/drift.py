@@ -5,6 +5,7 @@ import json
 from collections.abc import Mapping
 
 from pic.cli import common, deploying
+from pic.engine import drift
 
 DIFFERENT = 7
 
@@ -31,11 +32,8 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Print the drift."""
-    from pic.engine import drift  # noqa: PLC0415 - a tenth of a second to import
-
-    deployment = deploying.prepare(options, environment, everything=True)
-    situation = deployment.situation
-    drifted = drift.find(deployment.engine.state(), situation)
+    engine, situation = deploying.read_and_plan(options, environment, everything=True)
+    drifted = drift.find(engine.state(), situation)
     if options.output == "json":
         print(json.dumps(drift.as_json(drifted), indent=2, ensure_ascii=False))
     elif drifted or drifted.unread_targets or not situation.partly_unread:

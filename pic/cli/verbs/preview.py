@@ -2,16 +2,15 @@
 
 import argparse
 from collections.abc import Mapping
-from typing import TYPE_CHECKING
 
 from pic.cli import common, reporting
 from pic.cli.progress import Progress
+from pic.cluster import listing
 from pic.core import logs
 from pic.core.errors import SettingsError
+from pic.engine import prepare, repair
 from pic.engine.outcome import Outcome, counts_as_text
-
-if TYPE_CHECKING:
-    from pic.run.situation import Situation
+from pic.run.situation import Situation
 
 
 def add(verbs: common.Verbs) -> None:
@@ -38,12 +37,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
                 " itself: use pic diff"
             ]
         )
-    # The other verbs save these imports, which take a tenth of a second.
-    from pic.cluster import listing  # noqa: PLC0415
+    # These need Unix, and Windows loads this verb too.
     from pic.engine import driver  # noqa: PLC0415
     from pic.engine.operator import migrating  # noqa: PLC0415
-    from pic.engine.withholding import withhold  # noqa: PLC0415
-    from pic.run.situation import Situation  # noqa: PLC0415
 
     stack, config = common.deployable(options, environment)
     migrating.refuse(config.settings)
@@ -70,18 +66,14 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         )
         return code
     state.obstacles.refuse(stack)
-    if situation.changes.going:
-        # The state decides what a run would leave as it is.
-        situation = withhold(situation, state)
+    situation = prepare.complete(situation, state)
     outcome = driver.preview(engine, situation)
     code = reporting.deliver(comparison.review, options, environment)
     _say_if_agreed(options, situation, outcome)
     return code
 
 
-def _say_if_agreed(options: argparse.Namespace, situation: "Situation", outcome: Outcome) -> None:
-    from pic.engine import repair  # noqa: PLC0415 - as in run
-
+def _say_if_agreed(options: argparse.Namespace, situation: Situation, outcome: Outcome) -> None:
     if removals := repair.unplanned_removals(situation.snapshot, situation.plan, outcome):
         hosts = ", ".join(live.host for live in removals)
         logs.log(

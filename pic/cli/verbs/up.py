@@ -2,15 +2,24 @@
 
 import argparse
 from collections.abc import Mapping
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pic.cli import asking, common, deploying
+from pic.cluster import status, wait
 from pic.core.errors import HELD, FailedError, PicError, SettingsError
+from pic.engine.outcome import DeployResult
+from pic.planning.guard import refusals as guard
+from pic.run import probing, published_status, settling
+from pic.run.situation import Situation
 
-if TYPE_CHECKING:
-    from pic.engine.result import DeployResult
+
+@dataclass
+class _Record:
+    """What `--report` says of a run, also of one that ends with an error."""
+
+    situation: Situation | None = None
+    result: DeployResult | None = None
 
 
 def add(verbs: common.Verbs) -> None:
@@ -59,59 +68,60 @@ def add(verbs: common.Verbs) -> None:
 
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
-    """Deploy."""
-    deployment: deploying.Deployment | None = None
-    result: DeployResult | None = None
-    error: PicError | None = None
-    code = 0
+    """Deploy, and write the file of `--report` however that ends."""
     deploying.check_report(options.report)
     if options.probe and not options.wait:
         raise SettingsError(
             ["--probe needs --wait SECONDS: a proxy knows a new host after seconds"]
         )
+    record, code = _Record(), 0
+    error: PicError | None = None
     try:
         with deploying.stoppable():
-            deployment = deploying.prepare(options, environment, everything=options.full)
-            # Before the question: no answer lets such a stack through.
-            deployment.engine.obstacles().refuse(deployment.engine.stack)
-            deployment = deploying.settled(deployment, options, environment)
-            asking.ask(deployment.situation, options, environment)
-            result = _up(deployment, options)
-            # The other hosts are done by now, but the run must not end as a success.
-            unread = {**deployment.situation.partly_unread, **result.unread_targets}
-            result = replace(result, unread_targets=unread)
-            deploying.say_if_none_exposed(deployment.situation)
-            deploying.conclude(options, deployment.situation, result)
-            if options.wait:
-                _wait(deployment, options)
-            code = HELD if result.changes.held and not options.allow_held else 0
+            code = up(options, environment, record)
     except PicError as raised:
         error = raised
         raise
     finally:
-        situation = deployment.situation if deployment is not None else None
-        deploying.write_report(options.report, result, error, situation, code)
+        deploying.write_report(options.report, record.result, error, record.situation, code)
     return code
 
 
-def _up(deployment: deploying.Deployment, options: argparse.Namespace) -> "DeployResult":
-    from pic.engine import driver  # noqa: PLC0415 - a tenth of a second to import
+def up(options: argparse.Namespace, environment: Mapping[str, str], record: _Record) -> int:
+    """Read, plan, guard, deploy and report; return the exit code."""
+    from pic.engine import driver  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
 
-    deploying.log_start(deployment.situation)
     tell = deploying.progress_reporter(options)
-    return driver.up(deployment.engine, deployment.situation, tell, full=options.full)
+
+    # Read and plan. If a host needs an object to be gone, wait a moment and do both again.
+    engine, situation = deploying.read_and_plan(options, environment, everything=options.full)
+    engine.obstacles().refuse(engine.stack)
+    situation = settling.settle(situation, environment, wait.Clock(tell))
+
+    # Guard. The plan has left out what waits for an acknowledgement; this refuses a whole run.
+    asking.ask(situation, options, environment)
+    deploying.log_start(situation)
+    guard.check(situation.changes, situation.settings, driver.UP_AGAIN)
+
+    # Deploy. The driver completes the plan from the state, and then asks the guard again.
+    result = driver.up(engine, situation, tell, full=options.full)
+
+    # Report. With a target partly unread the other hosts are done, but the run is no success.
+    result = replace(result, unread_targets={**situation.partly_unread, **result.unread_targets})
+    record.situation, record.result = situation, result
+    deploying.say_if_none_exposed(situation)
+    deploying.conclude(options, situation, result)
+    if options.wait:
+        _wait(situation, options)
+    return HELD if result.changes.held and not options.allow_held else 0
 
 
-def _wait(deployment: deploying.Deployment, options: argparse.Namespace) -> None:
+def _wait(situation: Situation, options: argparse.Namespace) -> None:
     """Wait until the operator, or Pangolin itself, reports every planned host as ready.
 
     Raises:
         FailedError: Some hosts are not ready in time.
     """
-    from pic.cluster import status, wait  # noqa: PLC0415 - a tenth of a second to import
-    from pic.run import probing, published_status  # noqa: PLC0415 - as above
-
-    situation = deployment.situation
     keys = [resource.key for resource in situation.plan.resources]
     read = partial(wait.read_report, situation.transport, situation.config.ownership)
     if situation.settings.publishes:

@@ -13,7 +13,7 @@ from pic.cluster.listing import Transport
 from pic.core.errors import RefusedError
 from pic.engine.engine import Engine
 from pic.run.situation import Situation
-from pic.settings.parse import Settings
+from pic.settings.parse import Settings, TargetName
 
 _FORBIDDEN = (
     "pic may not list Deployments, so it cannot see that the operator is scaled to 0: allow it"
@@ -47,8 +47,8 @@ def released(
     """
     if not situation.settings.migrates:
         return state
-    if situation.snapshot.silent:
-        raise situation.snapshot.silent.error
+    if error := situation.unread_targets.get(TargetName.PANGOLIN_API):
+        raise error
     _check_operator(situation.transport)
     urns = [it.urn for it in state.resources.values() if not it.published]
     if not urns:

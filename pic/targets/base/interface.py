@@ -9,12 +9,16 @@ resources as values, because only `pic/engine` may import Pulumi.
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field
-from enum import Enum
 from typing import TYPE_CHECKING, Any, ClassVar
 
+from pic.backend.state import StackState, StateResource
 from pic.core.errors import TargetError
 from pic.core.frozen import frozen
-from pic.model.plan import Plan, Snapshot
+from pic.core.json_values import MalformedError
+from pic.model.plan import LiveRecord, Plan, Resource, Snapshot
+from pic.model.published import Published
+from pic.model.register import HostEntry
+from pic.planning.changes import Changes
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.request import PlanRequest
@@ -22,6 +26,7 @@ from pic.report.findings import Finding
 from pic.settings.parse import Settings, TargetName
 from pic.settings.permissions import Permission
 from pic.snapshot.assemble import RawSnapshot
+from pic.targets.base.hooks import TargetHooks
 
 if TYPE_CHECKING:
     from pic.targets.base.doctor_context import DoctorContext
@@ -65,22 +70,6 @@ class Look:
     also: frozenset[int] = frozenset()
 
 
-class HookSet(Enum):
-    """The hooks that the engine calls before and after it changes a resource of a target.
-
-    Attributes:
-        RESOURCE: For PangolinResources. They check the owner before a deletion.
-        PUBLIC: For resources in Pangolin. They check before a deletion that this run has read it.
-        RECORD: For DNS records. They check before a deletion that this run has read Pi-hole.
-        NONE: No hooks, for the register.
-    """
-
-    RESOURCE = "resource"
-    PUBLIC = "public"
-    RECORD = "record"
-    NONE = "none"
-
-
 @frozen
 class Provider:
     """The Pulumi provider that manages the resources of a target.
@@ -121,7 +110,6 @@ class Declarations:
         token: The type token of all resources, equal to `Target.token`.
         version: The version of the provider plugin. Empty if Pulumi.yaml names the plugin.
         provider: The provider of all resources.
-        hooks: The hooks of all resources.
         delete_timeout: How long a deletion may take, as Pulumi writes durations, such as `2m`.
         at_once: How many resources the engine gets at the same time. A target that makes one
             request of many resources wants more of them than one with a request for each.
@@ -130,7 +118,6 @@ class Declarations:
     token: str
     version: str
     provider: Provider
-    hooks: HookSet
     delete_timeout: str
     resources: Sequence[Declaration] = field(default=())
     at_once: int = AT_ONCE
@@ -248,6 +235,42 @@ class Target(ABC):
     @abstractmethod
     def declare(self, plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
         """Return the declarations of all resources of this target in a plan."""
+
+    def hooks(self) -> TargetHooks | None:
+        """Return the hooks of the resources. A program registers them, active or not."""
+        return None
+
+    def at_once(self, plan: Plan, changes: Changes, usual: int) -> int:
+        """Return how many steps the engine should take at the same time."""
+        del plan, changes
+        return usual
+
+    def is_atomic(self) -> bool:
+        """Say whether a change that fails leaves a resource as it was."""
+        return True
+
+    def marks(self, settings: Settings) -> bool:
+        """Say whether what pic makes there bears a marker. If not, only the state proves it."""
+        del settings
+        return True
+
+    def decode(self, host: str, entry: StateResource, published: Published | None) -> Resource:
+        """Return what a deployment declared for a host; a target of hosts overrides this."""
+        del entry, published
+        raise MalformedError(f"{self.name} has no host {host}")
+
+    def remember(self, host: str, entry: StateResource, published: Published) -> HostEntry:
+        """Return the same as an entry of the register."""
+        spec = self.decode(host, entry, published).spec
+        sso, blocked = bool(spec.http.sso), bool(spec.http.block_access)
+        return HostEntry(host, *entry.key, sso=sso, block_access=blocked, access=spec.access)
+
+    def own_records(
+        self, state: StackState, records: Sequence[LiveRecord], settings: Settings
+    ) -> Sequence[LiveRecord]:
+        """Return the live records to compare with the last deployment."""
+        del state, records, settings
+        return ()
 
     def variables(self, snapshot: Snapshot) -> Mapping[str, str]:
         """Return environment variables for the provider of this target."""

@@ -11,7 +11,7 @@ from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 from pic.snapshot import register
 from pic.targets.base import kubernetes
-from pic.targets.base.interface import Declaration, Declarations, HookSet
+from pic.targets.base.interface import Declaration, Declarations
 
 DELETE_TIMEOUT = "1m"
 ANNOTATIONS = {
@@ -39,7 +39,6 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings, stack: str)
         names.BUCKET_TYPE,
         version("pulumi-kubernetes"),
         kubernetes.provider(snapshot.cluster_id, settings),
-        HookSet.NONE,
         DELETE_TIMEOUT,
         [
             _declaration(digit, data, namespace, stack, is_live=digit in live)

@@ -6,7 +6,7 @@ from pic.model import serialise
 from pic.model.plan import API_VERSION, FIELD_MANAGER, KIND, Plan, Resource
 from pic.settings.parse import Settings
 from pic.targets.base import kubernetes
-from pic.targets.base.interface import Declaration, Declarations, HookSet
+from pic.targets.base.interface import Declaration, Declarations
 
 DELETE_TIMEOUT = "2m"
 TOKEN = f"kubernetes:{API_VERSION}:{KIND}"
@@ -24,7 +24,6 @@ def declarations(plan: Plan, cluster_id: str, settings: Settings) -> Declaration
         TOKEN,
         version("pulumi-kubernetes"),
         kubernetes.provider(cluster_id, settings),
-        HookSet.RESOURCE,
         DELETE_TIMEOUT,
         [declaration(resource, settings) for resource in plan.resources],
     )

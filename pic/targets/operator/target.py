@@ -1,14 +1,22 @@
 """Implements the target `pangolin`: PangolinResources, which Pangolin's operator deploys."""
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 
-from pic.model.plan import Plan, Snapshot
+from pic.backend.state import StateResource
+from pic.model.plan import Plan, Resource, Snapshot
+from pic.model.published import Published
+from pic.model.register import HostEntry
 from pic.planning.hosts import resources
 from pic.planning.notice_log import NoticeLog
+from pic.planning.ownership.inventory import live_form
+from pic.planning.ownership.registering import entry_of_live
 from pic.planning.ownership.request import PlanRequest
 from pic.settings.kinds import BY_NAME, RESOURCE, watched_namespaces
 from pic.settings.parse import Settings, TargetName, Unpublish
 from pic.settings.permissions import Permission
+from pic.snapshot.pangolin import live_resource
+from pic.targets.base.hooks import TargetHooks
 from pic.targets.base.interface import Declarations, Target
 from pic.targets.operator import declaration, edits, rules
 
@@ -67,3 +75,19 @@ class Pangolin(Target):
     def declare(self, plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
         """Return the PangolinResources of a plan as declarations."""
         return declaration.declarations(plan, snapshot.cluster_id, settings)
+
+    def hooks(self) -> TargetHooks:
+        """Return the checks of the owner, and the Events."""
+        from pic.targets.operator import hooks  # noqa: PLC0415 - the watcher saves asyncio
+
+        return hooks.HOOKS
+
+    def decode(self, host: str, entry: StateResource, published: Published | None) -> Resource:
+        """Return the object as it was declared."""
+        del host, published
+        return live_form(live_resource(entry.inputs))
+
+    def remember(self, host: str, entry: StateResource, published: Published) -> HostEntry:
+        """Return the object as the register would have it, with its Ingresses."""
+        del published
+        return replace(entry_of_live(live_resource(entry.inputs)), host=host)

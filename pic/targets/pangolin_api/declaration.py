@@ -10,7 +10,7 @@ from pic.model.published import Published
 from pic.planning.changes import differences
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
-from pic.targets.base.interface import Declaration, Declarations, HookSet, Provider
+from pic.targets.base.interface import Declaration, Declarations, Provider
 from pic.targets.pangolin_api import access
 from pic.targets.pangolin_api import live as publishing
 from pic.targets.pangolin_api.client import naming
@@ -35,7 +35,6 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarat
         PUBLIC_TYPE,
         "",  # Pulumi.yaml names the plugin, so no version is needed.
         provider(settings),
-        HookSet.PUBLIC,
         DELETE_TIMEOUT,
         [_declaration(it, rows, live.get(it.key)) for it in plan.resources],
         AT_ONCE + min(pausing, MOST_PAUSING),

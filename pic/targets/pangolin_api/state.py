@@ -5,7 +5,6 @@ from pic.model import serialise
 from pic.model.access import Health
 from pic.model.plan import HttpConfig, Resource, Spec, Target, TunnelRef
 from pic.model.published import Published
-from pic.model.register import HostEntry
 from pic.targets.pangolin_api import access
 from pic.targets.pangolin_api import live as publishing
 from pic.targets.pangolin_api.client import model
@@ -13,17 +12,21 @@ from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.provider import inputs
 
 
-def entry(host: str, resource: StateResource, published: Published) -> HostEntry:
-    """Return what the state remembers of a host."""
-    wanted = inputs.decode(resource.inputs)
-    known = access.of_wanted(wanted, published.members).kept
-    return HostEntry(host, *resource.key, sso=wanted.sso, block_access=wanted.block, access=known)
+def decode(host: str, entry: StateResource, published: Published | None) -> Resource:
+    """Return the resource that a deployment declared.
+
+    Without the organisation, as for the history, it has only who passes and where requests go.
+    """
+    wanted = inputs.decode(entry.inputs)
+    spec = _outline(wanted) if published is None else _spec(wanted, published)
+    return Resource(host, *entry.key, (), {}, spec, held=True)
 
 
-def declared(host: str, resource: StateResource, published: Published) -> Resource:
-    """Return the resource that the last deployment declared."""
-    wanted = inputs.decode(resource.inputs)
-    return Resource(host, *resource.key, (), {}, _spec(wanted, published), held=True)
+def _outline(wanted: Wanted) -> Spec:
+    targets = (Target(it.ip, it.port, it.method, it.path, it.match) for it in wanted.targets)
+    http = HttpConfig(sso=wanted.sso, block_access=wanted.block)
+    parts = access.of_wanted(wanted, None)
+    return Spec(enabled=wanted.enabled, http=http, targets=tuple(targets), access=parts)
 
 
 def _spec(wanted: Wanted, published: Published) -> Spec:

@@ -5,12 +5,14 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import TYPE_CHECKING
 
+from pic.backend.state import StateResource
 from pic.core.errors import PangolinError, TargetError
 from pic.model.access import NO_ACCESS
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import PUBLIC_TYPE, Plan, Snapshot
-from pic.model.published import Known
+from pic.model.plan import PUBLIC_TYPE, Plan, Resource, Snapshot
+from pic.model.published import Known, Published
 from pic.model.unread import Silent
+from pic.planning.changes import Changes
 from pic.planning.hosts import resources
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import fits
@@ -30,9 +32,11 @@ from pic.settings.parse import Settings, TargetName
 from pic.settings.permissions import Permission
 from pic.snapshot import failures, register
 from pic.snapshot.assemble import RawSnapshot
+from pic.targets.base.hooks import TargetHooks
 from pic.targets.base.interface import Declarations, Look, ReadTimeouts, Target
 from pic.targets.pangolin_api import known, rules
 from pic.targets.pangolin_api import live as publishing
+from pic.targets.pangolin_api.hooks import HOOKS
 
 if TYPE_CHECKING:
     from pic.targets.base.doctor_context import DoctorContext
@@ -190,6 +194,25 @@ class PangolinApi(Target):
         from pic.targets.pangolin_api import declaration  # noqa: PLC0415 - as in read
 
         return declaration.declarations(plan, snapshot, settings)
+
+    def hooks(self) -> TargetHooks:
+        """Return the Events of hosts."""
+        return HOOKS
+
+    def at_once(self, plan: Plan, changes: Changes, usual: int) -> int:
+        """Add the hosts that may pause for the caches, so that they keep no other waiting."""
+        del plan
+        return usual + len(changes.updated)
+
+    def is_atomic(self) -> bool:
+        """Say no: Pangolin takes a host in several steps."""
+        return False
+
+    def decode(self, host: str, entry: StateResource, published: Published | None) -> Resource:
+        """Return the host as it was declared."""
+        from pic.targets.pangolin_api import state  # noqa: PLC0415 - as in read
+
+        return state.decode(host, entry, published)
 
     def variables(self, snapshot: Snapshot) -> Mapping[str, str]:
         """Return what the run has just read, so that the provider need not read it again."""

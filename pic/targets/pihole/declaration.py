@@ -3,7 +3,7 @@
 from pic.model import plan as model
 from pic.model.plan import Plan, Record, Snapshot
 from pic.settings.parse import Settings
-from pic.targets.base.interface import Declaration, Declarations, HookSet, Provider
+from pic.targets.base.interface import Declaration, Declarations, Provider
 from pic.targets.pihole.client import provider_config
 
 DELETE_TIMEOUT = "5m"
@@ -22,7 +22,6 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarat
         model.RECORD_TYPE,
         "",  # Pulumi.yaml names the plugin, so no version is needed.
         provider(snapshot.cluster_id, settings),
-        HookSet.RECORD,
         DELETE_TIMEOUT,
         [_declaration(record, addresses) for record in plan.records],
         RECORDS_AT_ONCE,

@@ -4,9 +4,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from pic.backend.state import StackState
 from pic.core.errors import PiholeError, TargetError
-from pic.model.plan import RECORD_TYPE, Plan, Snapshot
+from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Snapshot
 from pic.model.unread import Unanswered
+from pic.planning.changes import Changes
 from pic.planning.dns import lost_records
 from pic.planning.dns import records as dns_records
 from pic.planning.notice_log import NoticeLog
@@ -14,11 +16,14 @@ from pic.planning.ownership import departures, twins
 from pic.planning.ownership.request import PlanRequest
 from pic.report.findings import Finding
 from pic.settings.kinds import BY_NAME, INGRESS, watched_namespaces
-from pic.settings.parse import Settings, TargetName
+from pic.settings.parse import PiholeApi, Settings, TargetName
 from pic.settings.permissions import Permission
 from pic.snapshot.assemble import RawSnapshot
+from pic.targets.base.hooks import TargetHooks
 from pic.targets.base.interface import Declarations, ReadTimeouts, Target
 from pic.targets.pihole import declaration
+from pic.targets.pihole.hooks import HOOKS
+from pic.targets.pihole.state import own_records
 
 if TYPE_CHECKING:
     from pic.targets.base.doctor_context import DoctorContext
@@ -111,6 +116,24 @@ class Pihole(Target):
     def declare(self, plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
         """Return the records of a plan as declarations."""
         return declaration.declarations(plan, snapshot, settings)
+
+    def hooks(self) -> TargetHooks:
+        """Return the Events of records."""
+        return HOOKS
+
+    def at_once(self, plan: Plan, changes: Changes, usual: int) -> int:
+        """Ask for many steps in a run with records: the provider batches them."""
+        return declaration.RECORDS_AT_ONCE if plan.records or changes.records else usual
+
+    def marks(self, settings: Settings) -> bool:
+        """Say whether the interface has comments."""
+        return settings.pihole_api is not PiholeApi.DNS_LOCAL
+
+    def own_records(
+        self, state: StackState, records: Sequence[LiveRecord], settings: Settings
+    ) -> Sequence[LiveRecord]:
+        """Return those that a marker or the state proves."""
+        return own_records(state, records, marked=self.marks(settings))
 
     def examine(self, context: "DoctorContext", settings: Settings) -> Iterator[Finding]:
         """Check that the plugin starts, and that pic can log in to Pi-hole and write there."""

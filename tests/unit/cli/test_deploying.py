@@ -15,8 +15,7 @@ from pic.cli.deploying import STILL_SERVED, conclude
 from pic.cli.progress import Progress
 from pic.core import logs
 from pic.core.errors import EngineError
-from pic.engine.outcome import Outcome
-from pic.engine.result import DeployResult
+from pic.engine.outcome import DeployResult, Outcome
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
 from tests.support.deployed import urn

@@ -31,6 +31,22 @@ def test_a_preview_prints_the_report_and_that_the_engine_agrees(
     assert engine.log == ["state", ("preview", {HOST: ""})]
 
 
+def test_a_preview_keeps_an_object_that_is_no_longer_ours_as_up_does(
+    root: Path, capsys: Capture, engines: UseEngine, api: Api
+) -> None:
+    made = wanted(OLD)
+    taken = {"metadata": {"namespace": made.namespace, "name": made.name, "uid": "u"}, "spec": {}}
+    fill_cluster(api, [ingress("web", HOST)], [taken])
+    declared = {}
+    for verb in ("preview", "up"):
+        engine = FakeEngine(root, {}, StackState({OLD: state_resource(made)}), CREATING)
+        engines(engine)
+        assert run_pic(capsys, verb)[0] == 0
+        declared |= dict(it for it in engine.log if isinstance(it, tuple))
+
+    assert declared["preview"].keys() == declared["up"].keys() == {HOST, OLD}
+
+
 def test_a_preview_warns_of_objects_that_the_engine_would_replace(
     root: Path, capsys: Capture, engines: UseEngine, api: Api
 ) -> None:

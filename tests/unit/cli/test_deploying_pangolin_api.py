@@ -10,8 +10,7 @@ from dev.pangolin_api import Fault
 from pic.cli import bind, deploying
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.core.errors import PangolinError
-from pic.engine.outcome import Outcome
-from pic.engine.result import DeployResult
+from pic.engine.outcome import DeployResult, Outcome
 from pic.model.register import Register
 from pic.run import probing
 from pic.run.probing import Found, Kind

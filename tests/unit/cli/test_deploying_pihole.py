@@ -6,8 +6,7 @@ import pytest
 
 from pic.cli import deploying
 from pic.core.errors import PiholeError
-from pic.engine.outcome import Outcome
-from pic.engine.result import DeployResult
+from pic.engine.outcome import DeployResult, Outcome
 from tests.support.deploying import Capture
 from tests.support.fakes import unchanged_situation
 

@@ -10,8 +10,7 @@ import pytest
 from pic.cluster.events import EVENTS_A_RUN
 from pic.cluster.pinned import Pinned
 from pic.engine import driver, repair
-from pic.engine.outcome import Failure, Outcome
-from pic.engine.result import DeployResult
+from pic.engine.outcome import DeployResult, Failure, Outcome
 from pic.model.plan import LiveResource
 from pic.run import fingerprint
 from pic.settings.parse import Settings

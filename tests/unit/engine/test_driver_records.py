@@ -9,8 +9,7 @@ import pytest
 from pic.backend.state import StackState, StateRecord
 from pic.core.errors import PiholeError, RefusedError
 from pic.engine import driver, inline, repair
-from pic.engine.outcome import Failure, Outcome
-from pic.engine.result import DeployResult
+from pic.engine.outcome import DeployResult, Failure, Outcome
 from pic.model.held import Verdict
 from pic.model.ingress import Ingress, Owner
 from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Record, Snapshot

@@ -11,9 +11,11 @@ from pulumi import ResourceHook
 from pic.cluster.events import EVENTS_A_RUN
 from pic.cluster.listing import StatusError
 from pic.core.errors import ClusterError
-from pic.engine.hooks import Hooks, RunContext
+from pic.engine.hooks import Hooks
 from pic.model.names import NAME_LABEL, NAMESPACE_LABEL, STACK_LABEL, UID_LABEL
 from pic.planning.ownership.labels import Ownership
+from pic.targets.base.hooks import RunContext
+from pic.targets.operator.declaration import TOKEN
 from tests.support import engine
 from tests.support.hooks import (
     STACK,
@@ -68,20 +70,26 @@ def expected_event(
 
 
 def create(hooks: Hooks) -> Coroutine[Any, Any, None]:
-    return hooks.post_created(hook_args(new_inputs=inputs(), new_outputs=outputs(1)))
+    return hooks.callbacks["pic:after-create"](
+        hook_args(new_inputs=inputs(), new_outputs=outputs(1))
+    )
 
 
 def update(hooks: Hooks, old: int = 1, new: int = 2) -> Coroutine[Any, Any, None]:
     both = {"old_inputs": inputs(), "new_inputs": inputs()}
-    return hooks.post_updated(hook_args(**both, old_outputs=outputs(old), new_outputs=outputs(new)))
+    return hooks.callbacks["pic:after-update"](
+        hook_args(**both, old_outputs=outputs(old), new_outputs=outputs(new))
+    )
 
 
 def delete(hooks: Hooks) -> Coroutine[Any, Any, None]:
-    return hooks.post_deleted(hook_args(old_inputs=inputs(), old_outputs=outputs(1)))
+    return hooks.callbacks["pic:after-delete"](
+        hook_args(old_inputs=inputs(), old_outputs=outputs(1))
+    )
 
 
 def before_delete(hooks: Hooks) -> Coroutine[Any, Any, None]:
-    return hooks.check_owner(hook_args(old_inputs=inputs()))
+    return hooks.callbacks["pic:before-delete"](hook_args(old_inputs=inputs()))
 
 
 def test_the_names_of_the_hooks_never_change() -> None:
@@ -96,7 +104,7 @@ def bound_hooks(*, adopting: bool, events: bool) -> dict[str, bool]:
     live: dict[str, bool] = {}
 
     def program() -> None:
-        bindings = Hooks().binding(events=events)
+        bindings = Hooks().binding(TOKEN, events=events)
         binding = bindings.adopting if adopting else bindings.usual
         for callbacks in (
             *(binding.after_create, binding.before_update, binding.after_update),
@@ -154,7 +162,7 @@ def test_without_owner_references_the_labels_name_the_ingress(owners: object) ->
     bare = inputs(ownerReferences=owners)
 
     assert posted_event(
-        lambda hooks: hooks.post_created(hook_args(new_inputs=bare))
+        lambda hooks: hooks.callbacks["pic:after-create"](hook_args(new_inputs=bare))
     ) == expected_event(
         "Created",
         "app.example.com is exposed by PangolinResource prod/pic-web",
@@ -166,9 +174,9 @@ def test_without_owner_references_the_labels_name_the_ingress(owners: object) ->
 def test_an_apex_host_has_no_subdomain() -> None:
     apex = {**inputs(), "spec": {"httpConfig": {"domainName": "example.com"}}}
 
-    assert posted_event(lambda hooks: hooks.post_created(hook_args(new_inputs=apex)))[
-        "message"
-    ] == ("example.com is exposed by PangolinResource prod/pic-web")
+    assert posted_event(
+        lambda hooks: hooks.callbacks["pic:after-create"](hook_args(new_inputs=apex))
+    )["message"] == ("example.com is exposed by PangolinResource prod/pic-web")
 
 
 def test_an_adoption_that_changes_nothing_posts_no_event() -> None:

@@ -4,9 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from pic.engine.hooks import Hooks, RunContext
+from pic.engine.hooks import Hooks
 from pic.model.ingress import Owner
 from pic.planning.ownership.labels import Ownership
+from pic.targets.base.hooks import RunContext
 from tests.support import engine
 from tests.support.hooks import STACK, OneObjectTransport, hook_args
 
@@ -24,7 +25,7 @@ def call(hook: str, context: RunContext | None) -> str:
         if context:
             hooks.bind(context)
         try:
-            await getattr(hooks, hook)(hook_args(old_inputs=values, new_inputs=values))
+            await hooks.callbacks[hook](hook_args(old_inputs=values, new_inputs=values))
         except RuntimeError as caught:
             errors.append(str(caught))
 
@@ -35,10 +36,10 @@ def call(hook: str, context: RunContext | None) -> str:
 @pytest.mark.parametrize(
     ("hook", "reason", "text"),
     [
-        ("post_published", "Created", "is published by Pangolin"),
-        ("post_republished", "Updated", "is changed in Pangolin"),
+        ("pic:public-after-create", "Created", "is published by Pangolin"),
+        ("pic:public-after-update", "Updated", "is changed in Pangolin"),
         (
-            "post_unpublished",
+            "pic:public-after-delete",
             "Deleted",
             "is no longer published: its resource in Pangolin is deleted",
         ),
@@ -46,10 +47,10 @@ def call(hook: str, context: RunContext | None) -> str:
 )
 def test_a_changed_host_is_reported_at_its_ingress(hook: str, reason: str, text: str) -> None:
     transport = OneObjectTransport()
-    context = RunContext(transport, Ownership(STACK), events=True, publishers=OWNERS)
+    context = RunContext(transport, Ownership(STACK), events=True, owners={"pangolin-api": OWNERS})
 
     assert call(hook, context) == ""
-    assert call(hook, replace(context, publishers={})) == ""
+    assert call(hook, replace(context, owners={})) == ""
     assert call(hook, None) == ""
 
     events = [
@@ -62,10 +63,10 @@ def test_no_host_is_deleted_if_pangolin_was_not_read() -> None:
     context = RunContext(OneObjectTransport(), Ownership(STACK), events=True)
     unread = replace(context, unread_reasons={"pangolin-api": "no answer [temporary]"})
 
-    assert call("check_published", context) == ""
-    assert call("check_published", unread) == (
+    assert call("pic:public-before-delete", context) == ""
+    assert call("pic:public-before-delete", unread) == (
         "not deleted: this run could not read pangolin-api: no answer [temporary]"
     )
-    assert call("check_published", None) == (
+    assert call("pic:public-before-delete", None) == (
         "pic does not know its Pangolin yet, so nothing is deleted"
     )

@@ -4,9 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from pic.engine.hooks import Hooks, RunContext
+from pic.engine.hooks import Hooks
 from pic.model.ingress import Owner
 from pic.planning.ownership.labels import Ownership
+from pic.targets.base.hooks import RunContext
 from tests.support import engine
 from tests.support.hooks import STACK, OneObjectTransport, hook_args
 
@@ -21,7 +22,7 @@ def call_record_hook(hook: str, context: RunContext | None) -> Exception | None:
         if context:
             hooks.bind(context)
         try:
-            await getattr(hooks, hook)(hook_args(old_inputs=values, new_inputs=values))
+            await hooks.callbacks[hook](hook_args(old_inputs=values, new_inputs=values))
         except RuntimeError as caught:
             error.append(caught)
 
@@ -35,9 +36,13 @@ OWNERS = {"app.lan": (Owner("prod", "web", "uid-1"), Owner("team", "api", "uid-2
 @pytest.mark.parametrize(
     ("hook", "reason", "text"),
     [
-        ("post_record_created", "Created", "Pi-hole answers app.lan with 10.0.0.1"),
-        ("post_record_updated", "Updated", "Pi-hole answers app.lan with a new address, 10.0.0.1"),
-        ("post_record_deleted", "Deleted", "Pi-hole no longer answers app.lan with 10.0.0.1"),
+        ("pic:pihole-after-create", "Created", "Pi-hole answers app.lan with 10.0.0.1"),
+        (
+            "pic:pihole-after-update",
+            "Updated",
+            "Pi-hole answers app.lan with a new address, 10.0.0.1",
+        ),
+        ("pic:pihole-after-delete", "Deleted", "Pi-hole no longer answers app.lan with 10.0.0.1"),
     ],
 )
 def test_a_changed_record_is_reported_at_each_of_its_ingresses(
@@ -46,11 +51,15 @@ def test_a_changed_record_is_reported_at_each_of_its_ingresses(
     transport = OneObjectTransport()
 
     assert (
-        call_record_hook(hook, RunContext(transport, Ownership(STACK), events=True, owners=OWNERS))
+        call_record_hook(
+            hook, RunContext(transport, Ownership(STACK), events=True, owners={"pihole": OWNERS})
+        )
         is None
     )
     assert (
-        call_record_hook(hook, RunContext(transport, Ownership(STACK), events=False, owners=OWNERS))
+        call_record_hook(
+            hook, RunContext(transport, Ownership(STACK), events=False, owners={"pihole": OWNERS})
+        )
         is None
     )
     assert call_record_hook(hook, RunContext(transport, Ownership(STACK), events=True)) is None
@@ -66,10 +75,10 @@ def test_no_record_is_deleted_if_pihole_was_not_read() -> None:
     unread = {"pihole": "no answer [temporary]"}
     read = RunContext(OneObjectTransport(), Ownership(STACK), events=True)
 
-    assert call_record_hook("check_read", read) is None
-    assert str(call_record_hook("check_read", replace(read, unread_reasons=unread))) == (
-        "not deleted: this run could not read pihole: no answer [temporary]"
-    )
-    assert str(call_record_hook("check_read", None)) == (
+    assert call_record_hook("pic:pihole-before-delete", read) is None
+    assert str(
+        call_record_hook("pic:pihole-before-delete", replace(read, unread_reasons=unread))
+    ) == ("not deleted: this run could not read pihole: no answer [temporary]")
+    assert str(call_record_hook("pic:pihole-before-delete", None)) == (
         "pic does not know its Pi-hole yet, so nothing is deleted"
     )

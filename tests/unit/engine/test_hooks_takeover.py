@@ -31,7 +31,7 @@ CONFLICT = StatusError(409, "the object has been modified")
 
 
 def before_update(hooks: Hooks) -> Coroutine[Any, Any, None]:
-    return hooks.take_over(hook_args(old_inputs=inputs(), new_inputs=inputs()))
+    return hooks.callbacks["pic:before-update"](hook_args(old_inputs=inputs(), new_inputs=inputs()))
 
 
 def take_over(live: object, *refusals: Exception) -> tuple[str | None, list[Any]]:

@@ -1,6 +1,6 @@
 """Tests how the providers of targets are registered with the engine."""
 
-from pic.engine import providers
+from pic.engine import registration
 from pic.targets.base.interface import Provider
 from tests.support import engine
 
@@ -14,7 +14,7 @@ def registered(provider: Provider) -> dict[str, object]:
 
 
 def _declare(provider: Provider) -> None:
-    providers.provider_resource(provider)
+    registration.provider_resource(provider)
 
 
 def test_a_kubernetes_provider_gets_its_nested_settings_as_json() -> None:

@@ -6,13 +6,13 @@ from pathlib import Path
 from pic.cluster.events import EVENTS_A_RUN
 from pic.engine import driver
 from pic.engine.event_shares import EventShares, event_shares
-from pic.engine.hooks import Hooks, RunContext
-from pic.engine.outcome import Outcome, counts_as_text
-from pic.engine.result import DeployResult
+from pic.engine.hooks import Hooks
+from pic.engine.outcome import DeployResult, Outcome, counts_as_text
 from pic.model.ingress import Owner
 from pic.model.plan import LiveRecord, Record
 from pic.planning.changes import Changes, Move, Update
 from pic.planning.record_changes import RecordChanges, RecordUpdate
+from pic.targets.base.hooks import RunContext
 from tests.support import engine
 from tests.support.deployed import OURS, A, B, C, make_live, make_situation, make_state, urn, wanted
 from tests.support.driving import FAILED_OUTCOME, ignore, situation_to_destroy
@@ -181,8 +181,8 @@ def test_21_a_quiet_namespace_posts_no_events() -> None:
     async def program() -> None:
         hooks = Hooks()
         hooks.bind(context)
-        await hooks.post_deleted(hook_args(old_inputs=inputs(namespace="noisy")))
-        await hooks.post_deleted(hook_args(old_inputs=inputs()))
+        await hooks.callbacks["pic:after-delete"](hook_args(old_inputs=inputs(namespace="noisy")))
+        await hooks.callbacks["pic:after-delete"](hook_args(old_inputs=inputs()))
 
     assert engine.run(program).error is None
     assert [path for _, path, _ in transport.requests] == ["/api/v1/namespaces/prod/events"]

@@ -8,7 +8,7 @@ from pic.model.register import Bucket, bucket_of
 from pic.settings.parse import Settings
 from pic.snapshot import register as stored_form
 from pic.targets.base import kubernetes, register
-from pic.targets.base.interface import Declaration, Declarations, HookSet
+from pic.targets.base.interface import Declaration, Declarations
 from tests.support import memories
 from tests.support.memories import entry
 
@@ -50,7 +50,6 @@ def test_each_bucket_with_hosts_is_a_config_map_without_hooks() -> None:
         "kubernetes:core/v1:ConfigMap",
         version("pulumi-kubernetes"),
         kubernetes.provider("cluster-1", SETTINGS),
-        HookSet.NONE,
         "1m",
         [config_map(digit) for digit in DIGITS],
     )

@@ -8,9 +8,10 @@ import pytest
 
 from pic.cluster.listing import StatusError
 from pic.core.json_values import Raw
-from pic.engine.hooks import Hooks, RunContext
+from pic.engine.hooks import Hooks
 from pic.model.names import STACK_LABEL
 from pic.planning.ownership.labels import Ownership
+from pic.targets.base.hooks import RunContext
 from pic.targets.operator import unpublishing
 from tests.support import engine
 from tests.support.hooks import OBJECT_PATH, STACK, OneObjectTransport, hook_args, inputs
@@ -66,16 +67,17 @@ class Cluster(OneObjectTransport):
 @pytest.fixture(autouse=True)
 def _short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(unpublishing, "PAUSE_SECONDS", 0.001)
+    monkeypatch.setattr(unpublishing, "LONGEST_SECONDS", 0.05)
 
 
 def before_delete(cluster: OneObjectTransport, *, unpublish: bool = True) -> str | None:
     """Call the hook before a deletion, and return its error."""
 
     async def program() -> None:
-        hooks = Hooks(deadline=1, unpublish_seconds=0.05)
+        hooks = Hooks(deadline=1)
         context = RunContext(cluster, Ownership(STACK), events=False, unpublish=unpublish)
         hooks.bind(context)
-        await hooks.check_owner(hook_args(old_inputs=inputs()))
+        await hooks.callbacks["pic:before-delete"](hook_args(old_inputs=inputs()))
 
     error = engine.run(program).error
     return None if error is None else str(error)
@@ -180,7 +182,7 @@ def test_the_event_says_that_the_host_was_blocked() -> None:
     async def program() -> None:
         hooks = Hooks(deadline=1)
         hooks.bind(RunContext(transport, Ownership(STACK), events=True, unpublish=True))
-        await hooks.post_deleted(hook_args(old_inputs=inputs()))
+        await hooks.callbacks["pic:after-delete"](hook_args(old_inputs=inputs()))
 
     assert engine.run(program).error is None
     [(_, _, event)] = transport.requests

@@ -10,7 +10,16 @@ import pytest
 from pic.backend import state as states
 from pic.backend.state import StackState
 from pic.core.errors import PangolinError
-from pic.engine import drift, driver, inline, remembering, repair, stack_outputs, withholding
+from pic.engine import (
+    drift,
+    driver,
+    inline,
+    prepare,
+    remembering,
+    repair,
+    stack_outputs,
+    withholding,
+)
 from pic.engine.outcome import Outcome
 from pic.model.notices import Reason
 from pic.model.plan import PUBLIC_TYPE, LiveResource
@@ -19,6 +28,7 @@ from pic.model.register import HostEntry, Register
 from pic.run import fingerprint
 from pic.run.situation import Situation, with_details
 from pic.targets.pangolin_api import state as public_state
+from pic.targets.pangolin_api.target import PangolinApi
 from tests.support import engine as mocks
 from tests.support.api import ingress
 from tests.support.fakes import FakeEngine
@@ -60,7 +70,7 @@ def test_the_state_knows_a_resource_by_its_id_and_whose_it_is(publisher: Publish
     resource = state.resources[HOST]
     assert (resource.key, resource.published) == (planned.key, publisher.id_of())
     assert state.identities == {publisher.id_of()}
-    assert public_state.entry(HOST, resource, Published()) == HostEntry(HOST, *planned.key)
+    assert PangolinApi().remember(HOST, resource, Published()) == HostEntry(HOST, *planned.key)
 
 
 def test_a_creation_that_failed_has_no_id_in_the_state() -> None:
@@ -191,7 +201,7 @@ def test_a_resource_without_targets_is_declared_without_a_site(publisher: Publis
     published = publisher.situation().snapshot.published
     assert published
 
-    assert public_state.declared(HOST, bare, published).spec.tunnel is None
+    assert public_state.decode(HOST, bare, published).spec.tunnel is None
 
 
 def test_hosts_are_kept_as_the_state_has_them_while_pangolin_does_not_answer(
@@ -203,7 +213,8 @@ def test_hosts_are_kept_as_the_state_has_them_while_pangolin_does_not_answer(
     publisher.server.die("a test")
     silent = publisher.situation()
 
-    kept = withholding.withhold(silent, state).kept
+    assert prepare.needs_state(silent)
+    kept = prepare.complete(silent, state).kept
 
     assert {name: [it.name for it in declared] for name, declared in kept.items()} == {
         "pangolin-api": [HOST]

@@ -1,0 +1,289 @@
+"""Declares a situation to the engine: asks the guard, registers, and exports the outputs.
+
+`pulumi up` and `pic up` declare with the same functions, on the same stack and state. Nothing here
+reads the configuration or the command line, and all outputs leave through `Checks.export`.
+"""
+
+import asyncio
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import field, replace
+from functools import partial
+from types import MappingProxyType
+
+import pulumi
+
+from pic.cluster import listing, write_backs
+from pic.cluster.listing import Transport
+from pic.core.errors import (
+    RefusedError,
+    TargetError,
+)
+from pic.core.frozen import frozen
+from pic.engine import (
+    registration,
+    scope,
+    stack_outputs,
+    unread,
+)
+from pic.engine.event_shares import event_shares
+from pic.engine.hooks import Hooks
+from pic.engine.outcome import UNREGISTERED
+from pic.engine.registration import Batch, Order
+from pic.model.names import BUCKET_TYPE
+from pic.model.notices import Level, Notice
+from pic.model.plan import RECORD_TYPE
+from pic.planning.changes import Changes
+from pic.planning.guard import refusals as guard
+from pic.report import event_texts, shares
+from pic.report import text as text_report
+from pic.run import failing
+from pic.run.situation import Situation
+from pic.run.stack_config import StackConfig
+from pic.settings.parse import Settings, TargetName, Unpublish
+from pic.targets import registry as targets
+from pic.targets.base.hooks import Owners, RunContext
+from pic.targets.base.interface import Declarations
+
+ALL_READ: Mapping[str, TargetError] = {}
+PREVIEW_STOPS = (
+    "If one change is rejected, pulumi up stops in its preview and makes none of the others. To"
+    " make them, run pic up, or pulumi up --run-program --skip-preview --continue-on-error"
+)
+
+
+@frozen
+class Checks:
+    """What a plain `pulumi up` does around the declarations.
+
+    Attributes:
+        check_cluster: Raises an error if the engine may have reached another cluster.
+        report: Gets the changes at the end, and warns about those that are held.
+        notes_failures: Whether the program keeps the note of failed changes up to date.
+        may_skip: Whether the engine may answer a step that it skips like one that it has done.
+        is_refresh: Whether it skips all steps.
+        export: Takes the outputs; a later value replaces an earlier one.
+    """
+
+    check_cluster: Callable[[], None] = lambda: None
+    report: Callable[[Changes], None] = lambda _: None
+    notes_failures: bool = False
+    may_skip: bool = False
+    is_refresh: bool = False
+    export: stack_outputs.Export = field(default=stack_outputs.export)
+
+
+NO_CHECKS = Checks()
+
+
+def bind(situation: Situation, hooks: Hooks) -> None:
+    """Give the hooks the context of the run."""
+    settings = situation.settings
+    owners = _owners(situation)
+    context = RunContext(
+        situation.transport,
+        situation.config.ownership,
+        settings.events,
+        unread.reasons(settings, situation.unread_targets),
+        owners,
+        event_shares(situation.changes, owners[TargetName.PIHOLE], situation.unrecorded).quiet
+        | situation.going_namespaces,
+        unpublish=settings.unpublish is Unpublish.BLOCK,
+    )
+    hooks.bind(context)
+
+
+def _owners(situation: Situation) -> dict[str, Owners]:
+    """Return the Ingresses by target and host, also of what is removed."""
+    return {
+        str(target.name): hooks.owners(situation.snapshot, situation.plan)
+        for target in targets.TARGETS
+        if (hooks := target.hooks()) and hooks.owners
+    }
+
+
+def release(
+    config: StackConfig,
+    transport: Transport,
+    hooks: Hooks,
+    unread_targets: Mapping[str, TargetError] = ALL_READ,
+) -> None:
+    """Declare nothing, so that the engine may delete everything; only the hooks are registered.
+
+    Args:
+        config: The settings of the run.
+        transport: Connects to the cluster.
+        hooks: The hooks of the run.
+        unread_targets: The targets that do not answer, with the reason. Their contents stay.
+
+    Raises:
+        RefusedError: This is another cluster.
+    """
+    settings = config.settings
+    reasons = unread.reasons(settings, unread_targets)
+    unpublish = settings.unpublish is Unpublish.BLOCK
+    context = RunContext(transport, config.ownership, settings.events, reasons, unpublish=unpublish)
+    hooks.bind(context)
+    guard.check_cluster(listing.read_cluster_id(transport, settings), settings)
+
+
+def keep(declarations: Declarations, hooks: Hooks) -> None:
+    """Declare what has to stay while the engine deletes everything else."""
+    batch = _batch(declarations, hooks, {}, frozenset(), events=False)
+    pulumi.run(partial(_register_alone, batch))
+
+
+async def _register_alone(batch: Batch) -> None:
+    await registration.register(batch)
+
+
+def declare(
+    situation: Situation,
+    hooks: Hooks,
+    checks: Checks = NO_CHECKS,
+    shown: Mapping[str, object] = MappingProxyType({}),
+    only: scope.Scope | None = None,
+) -> None:
+    """Declare a plan if the guard agrees.
+
+    Args:
+        situation: What to declare.
+        hooks: The hooks of the run.
+        checks: What else a plain `pulumi up` does, which `pic up` does itself.
+        shown: Outputs that take the place of those that a whole deployment would store.
+        only: The scope of a targeted pass; None declares everything.
+
+    Raises:
+        RefusedError: The guard refuses, and this is not a preview.
+    """
+    settings, plan = situation.settings, situation.plan
+    _log_notices([*situation.config.remarks, *plan.notices])
+    _ask_guard(situation.changes, settings)
+    batches = _batches(situation, hooks, only.declared if only else scope.declarations(situation))
+    # The SDK awaits this coroutine before it waits for the remaining outputs.
+    pulumi.run(partial(_register, situation, batches, hooks, checks))
+    hosts = stack_outputs.hosts(situation, () if pulumi.runtime.is_dry_run() else None)
+    checks.export({**stack_outputs.of(situation), **hosts, **shown})
+    if only:
+        checks.export({scope.SINCE: only.since})
+
+
+def _batches(situation: Situation, hooks: Hooks, declared: Sequence[Declarations]) -> list[Batch]:
+    settings, changes = situation.settings, situation.changes
+    shares = event_shares(changes, _owners(situation)[TargetName.PIHOLE], situation.unrecorded)
+    if settings.events and shares.message:
+        pulumi.log.info(shares.message)
+    shared: dict[str, pulumi.ProviderResource] = {}
+    return [
+        _batch(declarations, hooks, shared, shares.silent, events=settings.events)
+        for declarations in declared
+    ]
+
+
+def _batch(
+    declarations: Declarations,
+    hooks: Hooks,
+    providers_by_package: dict[str, pulumi.ProviderResource],
+    silent: frozenset[str],
+    *,
+    events: bool,
+) -> Batch:
+    bind_hooks = partial(hooks.binding, declarations.token)
+    name = declarations.provider.package
+    if name not in providers_by_package:
+        providers_by_package[name] = registration.provider_resource(declarations.provider)
+    bindings = {True: bind_hooks(events=events), False: bind_hooks(events=False)}
+    # The state says which hooks a deletion calls, and no pass may declare the resource until then.
+    bindings[False].usual.after_delete = bindings[True].usual.after_delete
+    return Batch(declarations, providers_by_package[name], bindings, silent)
+
+
+async def _register(
+    situation: Situation, batches: Sequence[Batch], hooks: Hooks, checks: Checks
+) -> None:
+    order = _order(batches, situation.changes)
+    if checks.is_refresh:
+        await registration.register_in_order(order)
+        return
+    if pulumi.runtime.is_dry_run():
+        await _preview(order, checks)
+        checks.report(situation.changes)
+        return
+    checks.check_cluster()
+    if checks.notes_failures:
+        await asyncio.to_thread(failing.begin, situation, pulumi.log.warn)
+    warning = asyncio.ensure_future(_warn(situation, hooks))
+    try:
+        failed = await stack_outputs.vouching(registration.register_in_order(order), checks.export)
+    finally:
+        await warning
+    if not checks.may_skip:
+        checks.export(stack_outputs.hosts(situation, failed))
+    # By now the plugin has read its kubeconfig. The engine deletes only after the program's end.
+    checks.check_cluster()
+    if checks.notes_failures:
+        await asyncio.to_thread(failing.end, situation, failed, pulumi.log.warn)
+    checks.report(situation.changes)
+    stale = write_backs.stale(
+        situation.snapshot.ingresses, situation.plan, situation.settings, failed
+    )
+    if stale:
+        await asyncio.to_thread(write_backs.write, situation.transport, stale, pulumi.log.warn)
+
+
+async def _preview(order: Order, checks: Checks) -> None:
+    failed = None
+    try:
+        # A preview writes nothing, so it can show the register after what the reader looks for.
+        reordered = replace(order, first=order.then, then=order.first, stop="")
+        failed = await registration.register_in_order(reordered)
+    finally:
+        if failed != frozenset() and checks.notes_failures:
+            pulumi.log.warn(PREVIEW_STOPS)
+
+
+def _order(batches: Sequence[Batch], changes: Changes) -> Order:
+    """Return what the engine gets first, after that, and meanwhile.
+
+    The register comes before what changes: a run that is killed must not have forgotten what it
+    exposed. A host that stays as it is is exposed already, so it waits for nothing.
+    """
+    changing = stack_outputs.written(changes)
+    first, then, meanwhile = list[Batch](), list[Batch](), list[Batch]()
+    for batch in batches:
+        if batch.declarations.token == BUCKET_TYPE:
+            first.append(batch)
+        elif batch.declarations.token == RECORD_TYPE:
+            then.append(batch)
+        else:
+            then.append(batch.only(lambda name: name in changing))
+            meanwhile.append(batch.only(lambda name: name not in changing))
+    return Order(first, then, meanwhile, stop=UNREGISTERED)
+
+
+async def _warn(situation: Situation, hooks: Hooks) -> None:
+    """Post new warnings as Events. A failure does not fail the run."""
+    if unposted := await hooks.warn(
+        event_texts.unreported(situation.warnings, situation.reported_warnings)
+    ):
+        pulumi.log.info(f"{unposted} warnings could not be posted as Events at their Ingresses")
+
+
+def _log_notices(notices: Sequence[Notice]) -> None:
+    """Show notices in the engine's log, warnings first. If there are many, namespaces share it."""
+    ordered = sorted(notices, key=lambda notice: (notice.level is not Level.WARNING, notice.order))
+    most = text_report.SHOWN_NOTICES
+    for notice in shares.shared_out(ordered, most, lambda notice: notice.about.namespace):
+        log = pulumi.log.warn if notice.level is Level.WARNING else pulumi.log.info
+        log(text_report.notice_text(notice))
+    if len(ordered) > most:
+        pulumi.log.warn(text_report.more_notices(len(ordered) - most))
+
+
+def _ask_guard(changes: Changes, settings: Settings) -> None:
+    """Ask the guard. A preview only warns about what a real run would refuse."""
+    try:
+        guard.check(changes, settings)
+    except RefusedError as error:
+        if not pulumi.runtime.is_dry_run():
+            raise
+        pulumi.log.warn(f"`pulumi up` would refuse this:\n{error}")

@@ -1,0 +1,48 @@
+"""Completes a situation from the engine's state, for every way to run the engine.
+
+`pic up`, `pic preview`, `pic destroy` and a plain `pulumi up` all call `complete` before they
+declare, so that they agree on what is ours and on what has to stay.
+"""
+
+from pic.backend.state import StackState
+from pic.engine import remembering, repair, unread, withholding
+from pic.planning.ownership import departures
+from pic.run.situation import Situation
+
+
+def needs_state(situation: Situation) -> bool:
+    """Say whether the state may change what a run declares. Reading it takes time."""
+    changes, is_marked = situation.changes, repair.is_marked(situation.settings)
+    # Only the state proves a record without a marker whose address the register does not have.
+    is_unclear = any(
+        departures.is_unclear(record) or record.doubt or not (is_marked or record.ours)
+        for record in situation.snapshot.records or ()
+    )
+    return (
+        is_unclear
+        or bool(changes.going)
+        or any(it.removals for it in changes.parts)
+        or unread.lacks_hosts(situation)
+        or remembering.needs_state(situation, {})
+    )
+
+
+def complete(
+    situation: Situation, state: StackState | None, *, remembers: bool = True
+) -> Situation:
+    """Plan again with what only the state says is ours, and keep what must not be touched.
+
+    The changes may differ afterwards, so the guard has to see them again.
+
+    Args:
+        situation: What the run has read and planned.
+        state: None if the stack has no state.
+        remembers: Whether the state stands in for a register that leaves a question open.
+
+    Raises:
+        RefusedError: The stack was renamed.
+    """
+    if remembers and state and remembering.needs_state(situation, state.outputs):
+        situation = remembering.with_state(situation, state, state.outputs)
+    situation = remembering.with_own_records(situation, state)
+    return withholding.withhold(situation, state or StackState())

@@ -1,0 +1,109 @@
+"""Defines the hooks of a target as values: their names, their checks and their Event texts."""
+
+from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
+from dataclasses import field
+from typing import TYPE_CHECKING, Any, Protocol, TypeVar
+
+from pic.core.frozen import frozen
+from pic.model.ingress import Owner
+from pic.model.plan import Plan, Snapshot
+from pic.planning.ownership.labels import Ownership
+
+if TYPE_CHECKING:
+    from pic.cluster.listing import Transport  # it loads urllib3, which work on files saves
+
+T = TypeVar("T")
+Values = Mapping[str, Any]
+Owners = Mapping[str, Sequence[Owner]]
+Messages = Iterable[tuple[Owner, str]]
+
+
+@frozen
+class RunContext:
+    """What the hooks need to know of a run.
+
+    Attributes:
+        unread_reasons: Why this run does not know what a target holds, by target. pic deletes
+            nothing there.
+        owners: The Ingresses by target and host, where the inputs of a resource do not name them.
+        quiet: The namespaces that get no Event for each change, or none at all: the API server
+            creates nothing in one that is being deleted.
+        unpublish: Whether a host is blocked in Pangolin before its object is deleted.
+    """
+
+    transport: "Transport"
+    ownership: Ownership
+    events: bool
+    unread_reasons: Mapping[str, str] = field(default_factory=dict)
+    owners: Mapping[str, Owners] = field(default_factory=dict)
+    quiet: frozenset[str] = frozenset()
+    unpublish: bool = False
+
+
+@frozen
+class Step:
+    """A step of the engine, as a hook sees it.
+
+    Attributes:
+        inputs: What is declared; for a deletion, what was.
+        owners: The Ingresses of the target, by host.
+    """
+
+    inputs: Values
+    old_outputs: Values
+    new_outputs: Values
+    owners: Owners
+    run: RunContext
+
+
+class InThread(Protocol):
+    """Runs a request with a deadline, without blocking the event loop."""
+
+    def __call__(self, job: Callable[[], T], /) -> Awaitable[T]:
+        """Return the result of the job."""
+
+
+@frozen
+class EventHook:
+    """A hook after a step, which posts an Event at each Ingress that `messages` names."""
+
+    name: str
+    messages: Callable[[Step], Messages]
+
+
+@frozen
+class CheckHook:
+    """A hook before a step, which fails if `check` raises."""
+
+    name: str
+    check: Callable[[Step, InThread], Awaitable[None]] | None = None
+
+
+@frozen
+class TargetHooks:
+    """The hooks of the resources of a target. States store their names, so they never change.
+
+    Attributes:
+        system: What messages call the place of the resources.
+        before_delete: Also without a check, it fails if this run has not read the target.
+        before_adopt: Runs before the update of what the Go controller made.
+        owners: Returns the Ingresses by host, also of what is removed.
+    """
+
+    system: str
+    after_create: EventHook
+    after_update: EventHook
+    before_delete: CheckHook
+    after_delete: EventHook
+    before_adopt: CheckHook | None = None
+    owners: Callable[[Snapshot, Plan], Owners] | None = None
+
+
+def saying(name: str, text: str) -> EventHook:
+    """Return a hook that posts a text, with inputs in its braces, at the Ingresses of a host."""
+
+    def messages(step: Step) -> Messages:
+        owners = step.owners.get(str(step.inputs.get("host")), ())
+        return [(owner, text.format_map(step.inputs)) for owner in owners]
+
+    return EventHook(name, messages)

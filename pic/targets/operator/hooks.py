@@ -1,0 +1,153 @@
+"""Checks a PangolinResource before the engine writes or deletes it, and words its Events."""
+
+from functools import partial
+
+from pic.cluster.listing import PANGOLIN, StatusError
+from pic.core.json_values import Raw, mapping
+from pic.model.ingress import Owner
+from pic.model.names import INGRESS, KIND_LABEL, NAME_LABEL, UID_LABEL
+from pic.model.plan import FIELD_MANAGER
+from pic.planning.ownership.labels import OwnerKind
+from pic.snapshot.pangolin import live_resource
+from pic.targets.base.hooks import (
+    CheckHook,
+    EventHook,
+    InThread,
+    Messages,
+    RunContext,
+    Step,
+    TargetHooks,
+    Values,
+)
+from pic.targets.operator import managed_fields, unpublishing
+
+# The operator may write in between. The Go controller, if it still runs, writes all the time.
+ATTEMPTS = 3
+
+
+def _created(step: Step) -> Messages:
+    return _messages(step, "is exposed by")
+
+
+def _updated(step: Step) -> Messages:
+    """An adoption changes no object, so it gets no Event."""
+    is_same = _generation(step.old_outputs) == _generation(step.new_outputs)
+    return () if is_same else _messages(step, "is changed in")
+
+
+def _deleted(step: Step) -> Messages:
+    blocked = "blocked and " if step.run.unpublish else ""
+    return _messages(step, f"is {blocked}no longer declared: deleted")
+
+
+def _messages(step: Step, what: str) -> Messages:
+    namespace, name, owner = _identity(step.inputs)
+    return [(owner, f"{_host(step.inputs)} {what} PangolinResource {namespace}/{name}")]
+
+
+async def _before_delete(step: Step, in_thread: InThread) -> None:
+    """Fail if the object meanwhile has another owner. With `pic:unpublish`, block its host."""
+    namespace, name, _ = _identity(step.inputs)
+    live = await in_thread(partial(_check, step.run, namespace, name))
+    if live and step.run.unpublish:
+        await unpublishing.Unpublisher(
+            step.run.transport,
+            _path(namespace, name),
+            f"{namespace}/{name}",
+            in_thread,
+            unpublishing.LONGEST_SECONDS,
+        ).block(live)
+
+
+async def _before_adopt(step: Step, in_thread: InThread) -> None:
+    """Make pic the manager of the fields of the Go controller's object."""
+    namespace, name, _ = _identity(step.inputs)
+    await in_thread(partial(_take_over, step.run, namespace, name))
+
+
+HOOKS = TargetHooks(
+    "cluster",
+    EventHook("pic:after-create", _created),
+    EventHook("pic:after-update", _updated),
+    CheckHook("pic:before-delete", _before_delete),
+    EventHook("pic:after-delete", _deleted),
+    CheckHook("pic:before-update", _before_adopt),
+)
+
+
+def _check(context: RunContext, namespace: str, name: str) -> Raw | None:
+    """Return the live object if it is ours; None if it does not exist."""
+    try:
+        live, owner = _live(context, namespace, name)
+    except StatusError as error:
+        if error.status == 404:
+            return None
+        raise
+    if owner not in (OwnerKind.OURS, OwnerKind.STRIPPED):
+        raise RuntimeError(
+            f"PangolinResource {namespace}/{name} is no longer ours ({owner}): not deleted. Run"
+            " `pulumi state delete` on its URN to forget it"
+        )
+    return live
+
+
+def _take_over(context: RunContext, namespace: str, name: str) -> None:
+    for _ in range(ATTEMPTS):
+        live, owner = _live(context, namespace, name)
+        if owner not in (OwnerKind.PREDECESSOR, OwnerKind.OURS, OwnerKind.STRIPPED):
+            raise RuntimeError(
+                f"PangolinResource {namespace}/{name} belongs to another owner ({owner}): not"
+                " taken over"
+            )
+        patch = managed_fields.takeover_patch(live)
+        if patch is None:
+            return
+        try:
+            path = f"{_path(namespace, name)}?fieldManager={FIELD_MANAGER}"
+            context.transport.request("PATCH", path, patch)
+        except StatusError as error:
+            if error.status != 409:
+                raise
+        else:
+            return
+    raise RuntimeError(
+        f"PangolinResource {namespace}/{name} keeps changing: not taken over. Scale the Go"
+        " controller to 0, then run pic again"
+    )
+
+
+def _live(context: RunContext, namespace: str, name: str) -> tuple[Raw, OwnerKind]:
+    """Return a live object and the kind of its owner."""
+    raw = mapping(context.transport.get(_path(namespace, name)), "PangolinResource")
+    return raw, context.ownership.of(live_resource(raw))
+
+
+def _path(namespace: str, name: str) -> str:
+    return f"{PANGOLIN}/namespaces/{namespace}/pangolinresources/{name}"
+
+
+def _identity(inputs: Values) -> tuple[str, str, Owner]:
+    """Return the namespace and name of an object, and the Ingress that controls it."""
+    metadata = mapping(inputs.get("metadata"), "metadata")
+    namespace, name = str(metadata.get("namespace")), str(metadata.get("name"))
+    owners = metadata.get("ownerReferences") or [{}]
+    labels = mapping(metadata.get("labels"), "metadata.labels")
+    first = mapping(owners[0] if isinstance(owners, list) else {}, "owner")
+    ingress = first.get("name") or labels.get(NAME_LABEL)
+    uid = first.get("uid") or labels.get(UID_LABEL)
+    return (
+        namespace,
+        name,
+        Owner(namespace, str(ingress), str(uid), str(labels.get(KIND_LABEL, INGRESS))),
+    )
+
+
+def _host(inputs: Values) -> str:
+    spec = mapping(inputs.get("spec"), "spec")
+    http = mapping(spec.get("httpConfig"), "httpConfig")
+    parts = (http.get("subdomain"), http.get("domainName"))
+    return ".".join(str(part) for part in parts if part)
+
+
+def _generation(outputs: Values) -> object:
+    return mapping(outputs.get("metadata"), "metadata").get("generation")

@@ -1,0 +1,30 @@
+"""Names the hooks of resources in Pangolin itself, and words their Events."""
+
+from collections.abc import Sequence
+
+from pic.model.ingress import Owner
+from pic.model.plan import Plan, Snapshot
+from pic.targets.base.hooks import CheckHook, Owners, TargetHooks, saying
+
+
+def _owners(snapshot: Snapshot, plan: Plan) -> Owners:
+    ingresses = {it.key: it for it in snapshot.ingresses}
+    owners: dict[str, Sequence[Owner]] = {}
+    for live in (it for it in snapshot.live if it.published):
+        keys = (source.about.key for source in live.sources)
+        owners[live.host] = [ingresses[key].owner for key in keys if key in ingresses]
+    owners.update({it.host: it.owners for it in plan.resources})
+    return owners
+
+
+HOOKS = TargetHooks(
+    "Pangolin",
+    saying("pic:public-after-create", "{host} is published by Pangolin"),
+    saying("pic:public-after-update", "{host} is changed in Pangolin"),
+    CheckHook("pic:public-before-delete"),
+    saying(
+        "pic:public-after-delete",
+        "{host} is no longer published: its resource in Pangolin is deleted",
+    ),
+    owners=_owners,
+)
