@@ -25,8 +25,7 @@ from pic.engine import (
     stack_outputs,
     unread,
 )
-from pic.engine.event_shares import event_shares
-from pic.engine.hooks import Hooks
+from pic.engine.hooks import Hooks, event_shares
 from pic.engine.outcome import UNREGISTERED
 from pic.engine.registration import Batch, Order
 from pic.model.names import BUCKET_TYPE

@@ -10,6 +10,7 @@ from difflib import get_close_matches
 from pathlib import Path
 
 from pic.cli import common, screen
+from pic.cluster import listing
 from pic.core import windows
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.visible import visible
@@ -20,6 +21,7 @@ from pic.report import history as report
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.stack_file import PROJECT
+from pic.snapshot.register import read as read_registers
 
 FORMATS: Mapping[str, Callable[[Past], str]] = {
     "text": lambda known: f"{report.render(known, screen.width(sys.stdout))}\n",
@@ -121,7 +123,7 @@ def past_of(
         remarks: What could not be read so far.
     """
     windows.refuse("reading the history of a stack")
-    # These imports take a tenth of a second, which the other verbs save.
+    # These need Unix, and Windows loads this verb too.
     from pic.backend import history  # noqa: PLC0415
     from pic.engine import history as backend  # noqa: PLC0415
 
@@ -134,9 +136,6 @@ def past_of(
 
 def _register(config: StackConfig, environment: Mapping[str, str], remarks: list[str]) -> Register:
     """Return the register; without a cluster the history of the stack is all there is."""
-    from pic.cluster import listing  # noqa: PLC0415 - as above
-    from pic.snapshot import register  # noqa: PLC0415 - as above
-
     try:
         objects = listing.read_register(
             listing.connect(config.settings, environment), config.settings
@@ -144,7 +143,7 @@ def _register(config: StackConfig, environment: Mapping[str, str], remarks: list
     except ClusterError as error:
         remarks.append(f"the register cannot be read: {error}")
         return Register()
-    return register.read(objects.get(CONFIG_MAP, ())).get(config.label, Register())
+    return read_registers(objects.get(CONFIG_MAP, ())).get(config.label, Register())
 
 
 def _only(known: Past, host: str) -> Past:

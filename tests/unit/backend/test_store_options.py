@@ -7,7 +7,7 @@ from urllib.parse import parse_qsl, urlsplit
 
 import pytest
 
-from pic.backend.store_options import bucket_options, table_options
+from pic.backend.stores import bucket_options, table_options
 from pic.core.errors import EngineError
 
 KEYWORDS = {"host", "port", "user", "password", "dbname", "sslmode", "connect_timeout", "options"}

@@ -7,6 +7,7 @@ import pytest
 
 from pic.backend.state import StackState
 from pic.cli.deploying import STILL_SERVED
+from pic.cluster.listing import PANGOLIN
 from pic.engine.outcome import Outcome
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
 from tests.support.deployed import state_resource, urn, wanted
@@ -36,7 +37,7 @@ def test_a_preview_keeps_an_object_that_is_no_longer_ours_as_up_does(
 ) -> None:
     made = wanted(OLD)
     taken = {"metadata": {"namespace": made.namespace, "name": made.name, "uid": "u"}, "spec": {}}
-    fill_cluster(api, [ingress("web", HOST)], [taken])
+    api.set_objects(f"{PANGOLIN}/pangolinresources", taken)
     declared = {}
     for verb in ("preview", "up"):
         engine = FakeEngine(root, {}, StackState({OLD: state_resource(made)}), CREATING)

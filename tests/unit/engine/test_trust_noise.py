@@ -5,8 +5,7 @@ from pathlib import Path
 
 from pic.cluster.events import EVENTS_A_RUN
 from pic.engine import driver
-from pic.engine.event_shares import EventShares, event_shares
-from pic.engine.hooks import Hooks
+from pic.engine.hooks import EventShares, Hooks, event_shares
 from pic.engine.outcome import DeployResult, Outcome, counts_as_text
 from pic.model.ingress import Owner
 from pic.model.plan import LiveRecord, Record
