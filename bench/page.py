@@ -18,10 +18,12 @@ from bench.plan import HOSTS_PER_INGRESS, LABEL, make_snapshot
 from dev import browser
 from dev.browser import Browser, BrowserError
 from pic.planning.ownership.labels import Ownership
+from pic.planning.trail import FullTrail
 from pic.report import exposure, page
 from pic.report.exposure import Exposure
 from pic.run import explaining
-from pic.run.explaining import World
+from pic.run.reading import Reading
+from pic.run.situation import gather
 from pic.run.stack_config import StackConfig
 from pic.settings.fields import OWN_NAMESPACE
 from pic.settings.parse import Settings
@@ -61,7 +63,8 @@ def make(hosts: int) -> tuple[str, float]:
     """Return a page of that many hosts, and how many seconds it took after the plan."""
     settings = Settings(tunnel_namespaces=(OWN_NAMESPACE,))
     config = StackConfig(settings, LABEL, Ownership(LABEL), ())
-    explainer = explaining.explainer(World(config, make_snapshot(hosts // HOSTS_PER_INGRESS)))
+    read = Reading(make_snapshot(hosts // HOSTS_PER_INGRESS))
+    explainer = explaining.explainer(gather(config, read, FullTrail))
     start = time.perf_counter()
     text = page.render(Exposure("What stack bench exposes", exposure.rows(explainer)))
     return text, time.perf_counter() - start

@@ -218,7 +218,8 @@ def _reviewed(job: Job) -> dict[str, str]:
     """Return what reviewers acknowledged. A forge that fails must not stop the other changes."""
     words = ["diff", f"--stack={job.stack}", "--quiet"]
     try:
-        held = reporting.compare(main.parser(words).parse_args(words), job.environment).changes.held
+        compared = reporting.compare(main.parser(words).parse_args(words), job.environment)
+        held = compared.situation.changes.held
         if not held:
             return {}
         forge = reviews.forge_of(job.environment)

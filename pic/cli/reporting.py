@@ -3,7 +3,7 @@
 import argparse
 import json
 import sys
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -11,7 +11,7 @@ from pic.cli import common, file_flags, file_summary, screen
 from pic.core.errors import RefusedError, SettingsError, TargetError
 from pic.core.visible import visible
 from pic.model.serialise import Json
-from pic.model.unread import require_read
+from pic.model.unread import Gap, require_read
 from pic.report import accounts, markdown, page, summary
 from pic.report import review as reviews
 from pic.report import text as text_report
@@ -19,7 +19,7 @@ from pic.report.review import Review
 from pic.report.text import View
 from pic.run import comparison
 from pic.run.comparison import Comparison
-from pic.run.explaining import Sources
+from pic.run.sources import Sources
 from pic.snapshot.files.branch import Branch, check_stdin
 
 # A job of GitHub Actions shows the Markdown in the file that this variable names.
@@ -113,17 +113,12 @@ def add_offline(verb: argparse.ArgumentParser) -> None:
     )
 
 
-def sources(options: argparse.Namespace) -> Sources:
+def sources(options: argparse.Namespace, environment: Mapping[str, str]) -> Sources:
     """Return where to read what is shown, as the flags say, and print that pic reads it."""
     if not options.offline and not options.snapshot:
         common.progress(options, "reading the cluster")
-    return Sources(
-        tuple(options.manifests),
-        file_flags.file_options(options),
-        options.offline,
-        options.complete,
-        options.snapshot,
-    )
+    branch = Branch(options.manifests, options=file_flags.file_options(options))
+    return Sources(environment, branch, options.snapshot, options.offline, options.complete)
 
 
 def check_sources(options: argparse.Namespace) -> None:
@@ -154,9 +149,10 @@ def compare(options: argparse.Namespace, environment: Mapping[str, str]) -> Comp
         common.progress(options, "reading the cluster")
     read = file_flags.file_options(options)
     branch = Branch(options.manifests, options.base, options.removed, read)
-    result = comparison.compare(stack, config, environment, branch, options.snapshot)
-    file_summary.say(options, result.snapshot.files)
-    file_summary.say_unselected(options, result.snapshot, result.plan, config.settings)
+    result = comparison.compare(stack, config, Sources(environment, branch, options.snapshot))
+    situation = result.situation
+    file_summary.say(options, situation.snapshot.files)
+    file_summary.say_unselected(options, situation.snapshot, situation.plan, config.settings)
     return result
 
 
@@ -177,17 +173,25 @@ def deliver(review: Review, options: argparse.Namespace, environment: Mapping[st
     write(text, options.out)
     if path := environment.get(SUMMARY):
         _write(markdown.render_review(review), path, "a")
-    gaps = review.changes.unread
-    # A log needs the reason on standard error. A terminal has just shown it.
-    if gaps and is_shown and options.output == "text" and _is_one_terminal():
-        names = " and ".join(dict.fromkeys(gap.target for gap in gaps))
-        raise TargetError(f"the report is incomplete: see {names} above", kind=gaps[0].error.kind)
-    require_read(gaps)
+    end_if_unread(review.changes.unread, is_shown=is_shown and options.output == "text")
     return _conclude(review, options)
 
 
-def _is_one_terminal() -> bool:
-    return sys.stdout.isatty() and sys.stderr.isatty()
+def end_if_unread(gaps: Sequence[Gap], *, is_shown: bool) -> None:
+    """End a verb whose report lacks a target.
+
+    Args:
+        gaps: What was not read.
+        is_shown: Whether standard output has just got the reasons, as text.
+
+    Raises:
+        TargetError: There is a gap.
+    """
+    # A log needs the reason on standard error. A terminal has just shown it.
+    if gaps and is_shown and sys.stdout.isatty() and sys.stderr.isatty():
+        names = " and ".join(dict.fromkeys(gap.target for gap in gaps))
+        raise TargetError(f"the report is incomplete: see {names} above", kind=gaps[0].error.kind)
+    require_read(gaps)
 
 
 def write(text: str, out: str) -> None:

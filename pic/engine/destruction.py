@@ -18,7 +18,6 @@ from pic.model.register import Register, RegisterStatus
 from pic.planning import changes as comparing
 from pic.planning.changes import Changes
 from pic.planning.ownership import departures, twins
-from pic.planning.ownership.memory import recall
 from pic.run.situation import Situation, with_details
 from pic.settings.parse import TargetName
 from pic.targets.base import register
@@ -31,7 +30,7 @@ def full_removal(situation: Situation) -> Changes:
     register has only its marker to go by, so it lists all records with it that no twin has.
     """
     config, snapshot = situation.config, situation.snapshot
-    memory = recall(snapshot, config.ownership, config.settings)
+    memory = situation.memory
     changes = comparing.between(snapshot, Plan(), config.label, memory)
     is_blind = memory.stored.status is not RegisterStatus.READ
     unclear = tuple(

@@ -14,7 +14,7 @@ from pic.model.plan import Family, LiveRecord, LiveResource
 from pic.model.published import Published
 from pic.planning.changes import FieldChange, differences
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import Memory, recall
+from pic.planning.ownership.memory import Memory
 from pic.report.text import shown_value
 from pic.run.situation import Situation
 from pic.targets.registry import TARGETS
@@ -95,7 +95,7 @@ def find(state: StackState, situation: Situation) -> Drift:
         find_objects(
             replace(state, resources=compared),
             snapshot.live,
-            recall(snapshot, situation.config.ownership, situation.settings),
+            situation.memory,
             snapshot.published or NOTHING_PUBLISHED,
         ),
         find_records(state, records),

@@ -7,7 +7,7 @@ declare, so that they agree on what is ours and on what has to stay.
 from pic.backend.state import StackState
 from pic.engine import remembering, repair, unread, withholding
 from pic.planning.ownership import departures
-from pic.run.situation import Situation
+from pic.run.situation import Situation, with_own_records
 
 
 def needs_state(situation: Situation) -> bool:
@@ -44,5 +44,5 @@ def complete(
     """
     if remembers and state and remembering.needs_state(situation, state.outputs):
         situation = remembering.with_state(situation, state, state.outputs)
-    situation = remembering.with_own_records(situation, state)
+    situation = with_own_records(situation, state)
     return withholding.withhold(situation, state or StackState())

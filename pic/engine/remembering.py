@@ -10,13 +10,11 @@ from pic.backend import obstacles
 from pic.backend.state import StackState
 from pic.core.errors import RefusedError
 from pic.core.json_values import Raw, integer, mapping
-from pic.engine import repair
 from pic.engine.outcome import owner_of
 from pic.model.plan import record_id
 from pic.model.published import Published
 from pic.model.register import HostEntry, RecordEntry, RegisterStatus, StateMemory
 from pic.planning.ownership.labels import OwnerKind
-from pic.planning.ownership.memory import recall
 from pic.run import situation as situations
 from pic.run.situation import Situation
 
@@ -27,7 +25,7 @@ _DOUBTFUL = frozenset({OwnerKind.STRANGER, OwnerKind.FOREIGN})
 def needs_state(situation: Situation, outputs: Raw) -> bool:
     """Say whether the register leaves open what is ours, so that the state has to say it."""
     snapshot = situation.snapshot
-    memory = recall(snapshot, situation.config.ownership, situation.settings)
+    memory = situation.memory
     stored = memory.stored
     written = serials(outputs)
     if stored.status is RegisterStatus.FORBIDDEN and written:
@@ -64,21 +62,6 @@ def with_state(situation: Situation, state: StackState, outputs: Raw) -> Situati
         tuple(_hosts(state, published)), tuple(_records(situation, state)), serials(outputs)
     )
     return situations.with_memory(situation, memory)
-
-
-def with_own_records(situation: Situation, state: StackState | None) -> Situation:
-    """Plan again with the records of the state as ours, if their markers do not say so.
-
-    Args:
-        situation: The situation so far.
-        state: None if the stack has no state.
-    """
-    if repair.is_marked(situation.settings):
-        hosts = state.unmarked_hosts if state else ()
-        return situations.with_judged_records(situation, hosts)
-    if state is None:
-        return situation
-    return situations.with_own_records(situation, {it.host for it in state.records.values()})
 
 
 def serials(outputs: Raw) -> Mapping[str, int]:

@@ -26,7 +26,7 @@ from pic.model.operator_objects import CURRENT_CRD, Organization, Schema, Tunnel
 from pic.model.published import Published
 from pic.model.register import Register, StateMemory
 from pic.model.sources import Source
-from pic.model.unread import Gap, Silent, Unanswered, Unreadable
+from pic.model.unread import PANGOLIN_API, PIHOLE, Gap, Unanswered, Unreadable
 
 if TYPE_CHECKING:
     from pic.model.gateway import Gateway, Grant
@@ -265,14 +265,13 @@ class Snapshot:
         live: The PangolinResources in the cluster.
         schema: What the CRD of PangolinResource can hold.
         records: The records in Pi-hole; None if the run did not read them, or could not.
-        unanswered: Why Pi-hole did not return its records; None if it did, or was not asked.
+        unread: Why targets did not say what they have, by their names in `pic:targets`.
         shadows: What Pi-hole answers for a host instead of its record, such as a CNAME, by host.
         registers: The register of each stack, by its label; None if they were not read.
         now: The time of the API server, in RFC 3339; empty if it is unknown.
         state: What the engine's state knows; None if the run did not need it.
         files: What pic read from manifest files; None without such files.
         published: What Pangolin has; None if the run did not read it, or could not.
-        silent: Why Pangolin did not say what it has; None if it did, or was not asked.
         operated: Our PangolinResources, where pic changes Pangolin itself and no longer needs them.
         failures: Why changes have failed, by the label of the stack and by host or record.
     """
@@ -288,18 +287,27 @@ class Snapshot:
     live: tuple[LiveResource, ...] = ()
     schema: Schema = CURRENT_CRD
     records: tuple[LiveRecord, ...] | None = None
-    unanswered: Unanswered | None = None
+    unread: Mapping[str, Unanswered] = field(default_factory=dict)
     registers: Mapping[str, Register] | None = None
     now: str = ""
     state: StateMemory | None = None
     files: FilesRead | None = None
     shadows: Mapping[str, str] = field(default_factory=dict)
     published: Published | None = None
-    silent: Silent | None = None
     operated: tuple[LiveResource, ...] = ()
     gateways: tuple["Gateway", ...] = ()
     grants: tuple["Grant", ...] = ()
     failures: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+
+    @property
+    def silent(self) -> Unanswered | None:
+        """Why the live hosts are unknown; None if they were read, or not asked for."""
+        return self.unread.get(PANGOLIN_API)
+
+    @property
+    def unanswered(self) -> Unanswered | None:
+        """The same for the DNS records."""
+        return self.unread.get(PIHOLE)
 
 
 @frozen

@@ -2,8 +2,11 @@
 
 from collections.abc import Sequence
 
-from pic.core.errors import PangolinError, PiholeError, TargetError
+from pic.core.errors import PangolinError, TargetError
 from pic.core.frozen import frozen
+
+# As in `pic:targets`: the targets whose contents a snapshot has fields for.
+PANGOLIN_API, PIHOLE = "pangolin-api", "pihole"
 
 
 @frozen
@@ -27,26 +30,14 @@ class Unreadable:
 
 @frozen
 class Unanswered:
-    """A Pi-hole that did not return its records, and the reason.
+    """A target that did not say what it has, and the reason.
 
     Attributes:
         url: Its address, without credentials.
     """
 
     url: str
-    error: PiholeError
-
-
-@frozen
-class Silent:
-    """A Pangolin that did not say what it has, and the reason.
-
-    Attributes:
-        url: The URL of its Integration API.
-    """
-
-    url: str
-    error: PangolinError
+    error: TargetError
 
 
 @frozen

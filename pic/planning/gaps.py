@@ -15,14 +15,12 @@ def of(snapshot: Snapshot, notices: Sequence[Notice] = ()) -> tuple[Gap, ...]:
 
 
 def _gaps(snapshot: Snapshot, notices: Sequence[Notice]) -> Iterator[Gap]:
-    if snapshot.silent:
-        yield Gap(str(TargetName.PANGOLIN_API), snapshot.silent.error)
-    elif published := snapshot.published:
+    if not snapshot.silent and (published := snapshot.published):
         lists = published.members.unread.values() if published.members else ()
         # A list that no host of this stack needs is not missed.
         needed = (why for why in lists if any(why in it.message for it in notices))
         if why := next(iter((*published.unread.values(), *needed)), ""):
             error = PangolinError(f"pic has not read all of Pangolin: {why}")
             yield Gap(str(TargetName.PANGOLIN_API), error, partly=True)
-    if snapshot.unanswered:
-        yield Gap(str(TargetName.PIHOLE), snapshot.unanswered.error)
+    for target, why in sorted(snapshot.unread.items()):
+        yield Gap(str(target), why.error)

@@ -17,6 +17,7 @@ from pic.run.situation import Situation
 from pic.settings.kinds import CONFIG_MAP, register_namespace
 from pic.settings.stack_file import PROJECT
 from pic.snapshot import failures
+from pic.targets import registry as targets
 
 NOT_FOUND = 404
 UNEXPLAINED = "see the output of pulumi up for the reason, or run pic up"
@@ -67,7 +68,7 @@ def end(situation: Situation, failed: Collection[str], warn: Warn) -> None:
 
 def _meanwhile(situation: Situation) -> dict[str, str]:
     """Return the note during a plain `pulumi up`: it has other verbs ask Pangolin what is live."""
-    updated = situation.changes.updated if situation.settings.publishes else ()
+    updated = situation.changes.updated if targets.of_hosts(situation.settings).direct else ()
     begun = {f"{it.resource.host}{failures.UNCONFIRMED}": _BEGUN for it in updated}
     return _noted_besides(situation, situation.changes.names) | begun
 

@@ -67,17 +67,18 @@ def digest(plan: Plan, settings: Settings, going: Iterable[LiveResource] = ()) -
         going: Objects that Kubernetes is deleting. The state keeps them until they are gone, so
             that moment needs a run.
     """
-    declared: list[object] = [_declared(resource, settings) for resource in plan.resources]
+    direct = targets.of_hosts(settings).direct
+    declared: list[object] = [_declared(resource, direct=direct) for resource in plan.resources]
     declared += [[record.host, record.ip] for record in plan.records]
     declared += [["going", *live.key] for live in going]
     text = json.dumps([installed_version(), settings.owner_references, declared], sort_keys=True)
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def _declared(resource: Resource, settings: Settings) -> list[object]:
+def _declared(resource: Resource, *, direct: bool) -> list[object]:
     # `held` is left out: a held resource is declared like any other.
     resource = replace(resource, held=False) if resource.held else resource
-    if settings.publishes:
+    if direct:
         # Pangolin has neither labels nor owners.
         return [resource.host, *resource.key, serialise.spec(resource.spec)]
     return [serialise.resource(resource), [owner.uid for owner in resource.owners]]

@@ -1,57 +1,111 @@
-"""Reads the cluster and Pi-hole, or a snapshot file in their place."""
+"""Reads the cluster and the targets. `pic.run.sources` puts files in their place."""
 
-import sys
-from collections.abc import Mapping, Sequence
-from dataclasses import replace
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
+from dataclasses import field, replace
+from typing import NoReturn, Protocol
 
-from pic.model.plan import Snapshot
+from pic.cluster import listing
+from pic.cluster.listing import Transport
+from pic.core.errors import ClusterError
+from pic.core.frozen import frozen
+from pic.model.plan import Plan, Snapshot
+from pic.run import planning
+from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, failures
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
-from pic.targets.base.interface import ReadTimeouts
-
-if TYPE_CHECKING:
-    from pic.cluster.listing import Transport
-    from pic.snapshot.files.manifests import FileOptions
+from pic.targets.base.interface import Look, ReadTimeouts
 
 
-def read_cluster_or_file(
-    settings: Settings, environment: Mapping[str, str], snapshot_path: str = ""
-) -> RawSnapshot:
-    """Read the snapshot file if there is a path, or else the cluster and the targets.
+@frozen
+class Closer:
+    """Looks closer at what a first reading left open; without an environment, at nothing.
 
-    Args:
-        settings: The settings of the run.
-        environment: Holds the kubeconfig and credentials.
-        snapshot_path: The path of a snapshot file, or `-` for standard input.
-
-    Raises:
-        ClusterError: The cluster could not be read completely.
-        SettingsError: The file cannot be read.
+    Attributes:
+        environment: Holds the credentials of the targets.
+        everything: Whether to look at all that is ours.
+        also: The ids of what to look at in any case.
     """
-    if snapshot_path:
-        from pic.snapshot import snapshot_file  # noqa: PLC0415 - only runs on such a file need it
 
-        return snapshot_file.read(snapshot_path, settings, sys.stdin.buffer)
-    # The Kubernetes client takes a fifth of a second to import. Runs on files do not need it.
-    from pic.cluster import listing  # noqa: PLC0415
+    environment: Mapping[str, str] | None = field(default=None, repr=False)
+    timeouts: ReadTimeouts | None = None
+    everything: bool = False
+    also: frozenset[int] = frozenset()
 
-    return read(listing.connect(settings, environment), settings, environment)
+    def look(self, config: StackConfig, snapshot: Snapshot, plan: Plan) -> Snapshot:
+        """Return a snapshot with more, or the same one."""
+        if self.environment is None:
+            return snapshot
+        memory = planning.memory_of(config, snapshot)
+        look = Look(memory, self.environment, self.timeouts, self.everything, self.also)
+        return targets.look_closer(snapshot, plan, config.settings, look)
 
 
-def read(transport: "Transport", settings: Settings, environment: Mapping[str, str]) -> RawSnapshot:
+class _NoCluster:
+    def get(self, path: str) -> NoReturn:
+        self.request("GET", path, None)
+
+    def now(self) -> NoReturn:
+        self.get("/")
+
+    def request(self, method: str, path: str, body: object) -> NoReturn:
+        del body
+        raise ClusterError(f"a run on files has no cluster for {method} {path}")
+
+
+BLIND = Closer()
+NO_CLUSTER: Transport = _NoCluster()
+
+
+@frozen
+class Reading:
+    """What was read, and how to read more. The defaults are those of files, which hold all.
+
+    Attributes:
+        observed: Whether the snapshot says already what is ours.
+    """
+
+    snapshot: Snapshot
+    transport: Transport = NO_CLUSTER
+    closer: Closer = BLIND
+    observed: bool = False
+
+    def read(self, settings: Settings) -> "Reading":
+        """Return itself, as a `Source` for a caller that has read before."""
+        del settings
+        return self
+
+
+class Source(Protocol):
+    """Where a run reads: a `Cluster`, the `Sources` of a verb's flags, or an earlier `Reading`."""
+
+    def read(self, settings: Settings) -> Reading:
+        """Return what is there."""
+
+
+@frozen
+class Cluster:
+    """The cluster and the active targets, as a `Source`."""
+
+    transport: Transport
+    closer: Closer
+
+    def read(self, settings: Settings) -> Reading:
+        """Read them, as the function `read` does."""
+        raw = read(self.transport, settings, self.closer.environment or {})
+        return Reading(assembled(raw), self.transport, self.closer)
+
+
+def read(transport: Transport, settings: Settings, environment: Mapping[str, str]) -> RawSnapshot:
     """Read the cluster, and then the active targets.
 
-    If a target does not answer, the run goes on without its contents: `unanswered` has the reason.
+    If a target does not answer, the run goes on without its contents: `unread` has the reason.
 
     Raises:
         ClusterError: The cluster could not be read completely.
     """
-    from pic.cluster import listing  # noqa: PLC0415 - as in read_cluster_or_file
-
     return read_targets(listing.read_snapshot(transport, settings), settings, environment)
 
 
@@ -79,30 +133,3 @@ def read_targets(
 def assembled(raw: RawSnapshot) -> Snapshot:
     """Return the snapshot of what was read, with the failures that deployments have noted."""
     return replace(assemble.snapshot(raw), failures=failures.read(raw.objects.get(CONFIG_MAP, ())))
-
-
-def live_snapshot(
-    settings: Settings,
-    environment: Mapping[str, str],
-    paths: Sequence[str] = (),
-    snapshot_path: str = "",
-    options: "FileOptions | None" = None,
-) -> Snapshot:
-    """Return the snapshot of the cluster, with manifest files laid over it.
-
-    Args:
-        settings: The settings of the run.
-        environment: Holds the kubeconfig and credentials.
-        paths: The manifest files.
-        snapshot_path: The path of a snapshot file, or `-` for standard input.
-        options: How to read the manifest files; None takes the defaults.
-
-    Raises:
-        ClusterError: The cluster could not be read completely.
-        ManifestError: A file cannot be read.
-    """
-    from pic.snapshot.files import branch, manifests  # noqa: PLC0415 - a deployment reads no files
-
-    raw = read_cluster_or_file(settings, environment, snapshot_path)
-    files = branch.Branch(paths, options=options or manifests.FileOptions())
-    return assemble.snapshot(branch.propose(raw, files, settings).after)

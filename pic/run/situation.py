@@ -1,29 +1,29 @@
 """Gathers everything that a run decides on: settings, snapshot, plan and changes.
 
-Every verb that plans uses this module. So a review, a deployment and the watcher always make the
+Every verb that plans calls `gather`. So a review, a deployment and the watcher always make the
 same plan for the same cluster.
 """
 
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import field, replace
 
+from pic.backend.state import StackState
 from pic.cluster.listing import Transport
 from pic.core.errors import TargetError
 from pic.core.frozen import frozen
 from pic.model.plan import LiveResource, Plan, Snapshot
 from pic.model.register import StateMemory
 from pic.planning.changes import Changes
+from pic.planning.ownership.memory import Memory
 from pic.planning.trail import Trail
 from pic.report import event_texts
 from pic.report.event_texts import EventText
 from pic.run import planning, reading
-from pic.run.planning import Closer
+from pic.run.reading import Closer, Cluster, Reading, Source
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
-from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
 from pic.targets.base.interface import Declaration
-from pic.targets.pihole import live as record_ownership
 
 
 @frozen
@@ -39,6 +39,7 @@ class Situation:
         kept: What this run declares exactly as the last one did, by target.
         closer: How to look at what the reading left open.
         last_hosts: The output `hosts` of the last deployment, if Pangolin does not answer.
+        trail: The decisions of the plan.
     """
 
     config: StackConfig
@@ -50,8 +51,14 @@ class Situation:
     unrecorded: frozenset[str] = frozenset()
     withheld: Mapping[str, LiveResource] = field(default_factory=dict)
     kept: Mapping[str, Sequence[Declaration]] = field(default_factory=dict)
-    closer: Closer = planning.BLIND
+    closer: Closer = reading.BLIND
     last_hosts: object = None
+    trail: Trail = field(default_factory=Trail, compare=False, repr=False)
+
+    @property
+    def memory(self) -> Memory:
+        """What pic remembers. It is derived, so that it is right for each new snapshot."""
+        return planning.memory_of(self.config, self.snapshot)
 
     @property
     def size(self) -> int:
@@ -85,16 +92,45 @@ class Situation:
     @property
     def unread_targets(self) -> dict[str, TargetError]:
         """The active targets that could not be read, each with the reason."""
-        errors = {
-            str(target.name): target.read_error(self.snapshot)
-            for target in targets.active(self.settings)
-        }
-        return {name: error for name, error in errors.items() if error}
+        unread = self.snapshot.unread
+        names = (str(target.name) for target in targets.active(self.settings))
+        return {name: unread[name].error for name in names if name in unread}
 
     @property
     def partly_unread(self) -> dict[str, TargetError]:
         """The same for a Pangolin that answers, but has not shown all that a host depends on."""
         return {gap.target: gap.error for gap in self.plan.unread if gap.partly}
+
+
+def gather(
+    config: StackConfig, source: Source, new_trail: Callable[[], Trail] = Trail
+) -> Situation:
+    """Read, observe what is ours, plan, look closer until that shows no more, and compare.
+
+    If a target does not answer, the run goes on: `Situation.unread_targets` has the reason.
+
+    Args:
+        config: The settings of the run.
+        source: A cluster, a snapshot file or manifest files.
+        new_trail: Makes the trail of each plan. Explanations need a `FullTrail`.
+
+    Raises:
+        SettingsError: Files cannot be read.
+        ClusterError: The cluster could not be read completely.
+    """
+    read = source.read(config.settings)
+    snapshot = read.snapshot if read.observed else planning.decided(config, read.snapshot)
+    while True:
+        trail = new_trail()
+        plan = planning.plan_for(config, snapshot, trail)
+        closer = read.closer.look(config, snapshot, plan)
+        if closer is snapshot:
+            break
+        snapshot = closer
+    changes = planning.changes_for(config, snapshot, plan)
+    return Situation(
+        config, read.transport, snapshot, plan, changes, closer=read.closer, trail=trail
+    )
 
 
 def read_and_plan(
@@ -103,39 +139,9 @@ def read_and_plan(
     environment: Mapping[str, str],
     *,
     everything: bool = False,
-    new_trail: Callable[[], Trail] = Trail,
 ) -> Situation:
-    """Read the cluster and the active targets, and plan.
-
-    If a target does not answer, the run goes on: `Situation.unread_targets` has the reason.
-
-    Args:
-        config: The settings of the run.
-        transport: Connects to the cluster.
-        environment: Holds the credentials of the targets.
-        everything: Whether to read all that is ours whole, also where nothing suggests a change.
-        new_trail: Makes the trail of each plan.
-
-    Raises:
-        ClusterError: The cluster could not be read completely.
-    """
-    raw = reading.read(transport, config.settings, environment)
-    closer = Closer(environment, everything=everything)
-    return plan_raw(config, transport, raw, closer, new_trail)
-
-
-def plan_raw(
-    config: StackConfig,
-    transport: Transport,
-    raw: RawSnapshot,
-    closer: Closer = planning.BLIND,
-    new_trail: Callable[[], Trail] = Trail,
-) -> Situation:
-    """Plan for contents that were read before."""
-    snapshot = planning.decided(config, reading.assembled(raw))
-    snapshot, plan = planning.planned(config, snapshot, closer, new_trail)
-    changes = planning.changes_for(config, snapshot, plan)
-    return Situation(config, transport, snapshot, plan, changes, closer=closer)
+    """Gather from a cluster; with `everything`, read all that is ours whole."""
+    return gather(config, Cluster(transport, Closer(environment, everything=everything)))
 
 
 def with_memory(situation: Situation, memory: StateMemory) -> Situation:
@@ -146,41 +152,28 @@ def with_memory(situation: Situation, memory: StateMemory) -> Situation:
 
 def with_details(situation: Situation, lives: Iterable[LiveResource]) -> Situation:
     """Read some live resources whole and plan again, so that a run can declare them as they are."""
-    also = frozenset(live.published for live in lives if live.shallow)
-    if not also:
+    return with_closer_look(situation, frozenset(live.published for live in lives if live.shallow))
+
+
+def with_closer_look(situation: Situation, ids: frozenset[int]) -> Situation:
+    """Do the same for the resources with these ids."""
+    if not ids:
         return situation
-    closer = replace(situation.closer, also=also)
+    closer = replace(situation.closer, also=ids)
     return _planned_again(replace(situation, closer=closer), situation.snapshot)
 
 
-def with_own_records(situation: Situation, hosts: Collection[str]) -> Situation:
-    """Plan again, and take the records of these hosts as ours.
-
-    With `pic:piholeApi: dns-local` a record has no marker. But the state of the stack lists the
-    records that pic registered, also where the register does not know them.
-    """
-    records = situation.snapshot.records
-    marked = record_ownership.claimed(records or (), hosts)
-    if records is None or marked == tuple(records):
-        return situation
-    return _planned_again(situation, replace(situation.snapshot, records=marked))
-
-
-def with_judged_records(situation: Situation, hosts: Collection[str]) -> Situation:
-    """Plan again if the state has to say which records with the earlier marker are ours.
-
-    Args:
-        situation: The situation so far.
-        hosts: The hosts whose records the state has, without those of the current marker.
-    """
-    records = situation.snapshot.records
-    if records is None or not any(live.legacy for live in records):
-        return situation
-    judged = record_ownership.judged(records, hosts)
-    return _planned_again(situation, replace(situation.snapshot, records=judged))
+def with_own_records(situation: Situation, state: StackState | None) -> Situation:
+    """Plan again if the state, or the lack of one, has to say which records are ours."""
+    snapshot = situation.snapshot
+    for target in targets.TARGETS:
+        snapshot = target.observe_state(snapshot, state, situation.settings)
+    return situation if snapshot is situation.snapshot else _planned_again(situation, snapshot)
 
 
 def _planned_again(situation: Situation, snapshot: Snapshot) -> Situation:
-    snapshot, plan = planning.planned(situation.config, snapshot, situation.closer)
-    changes = planning.changes_for(situation.config, snapshot, plan)
-    return replace(situation, snapshot=snapshot, plan=plan, changes=changes)
+    read = Reading(snapshot, situation.transport, situation.closer, observed=True)
+    new = gather(situation.config, read, type(situation.trail))
+    return replace(
+        situation, snapshot=new.snapshot, plan=new.plan, changes=new.changes, trail=new.trail
+    )

@@ -17,7 +17,7 @@ from pic.model.operator_objects import Schema
 from pic.model.plan import LiveRecord, LiveResource, Snapshot
 from pic.model.published import Published
 from pic.model.register import Register
-from pic.model.unread import Silent, Unanswered, Unreadable
+from pic.model.unread import Unanswered, Unreadable
 from pic.settings.kinds import (
     BY_NAME,
     CONFIG_MAP,
@@ -54,26 +54,24 @@ class RawSnapshot:
         cluster_id: The uid of the namespace kube-system; empty for files.
         schema: What the installed CRD of PangolinResource can hold.
         records: The records in Pi-hole; None if Pi-hole is no target or did not answer.
-        unanswered: Why Pi-hole did not answer; None if it did, or is no target.
+        unread: Why targets did not answer, by their names in `pic:targets`.
         shadows: What Pi-hole answers for a host instead of its record, by host.
         now: The time of the API server, in RFC 3339; empty if it is unknown.
         files: What pic read from the files of `--manifests`; None without such files.
         origins: The file and the line of objects that come from files, by `id`.
         published: What Pangolin has; None if it is no target itself, or did not answer.
-        silent: Why Pangolin did not answer; None if it did, or is no target itself.
     """
 
     objects: Mapping[str, Sequence[Raw]] = field(default_factory=dict)
     cluster_id: str = ""
     schema: Schema = SCHEMA_TARGETS
     records: tuple[LiveRecord, ...] | None = None
-    unanswered: Unanswered | None = None
+    unread: Mapping[str, Unanswered] = field(default_factory=dict)
     now: str = ""
     files: FilesRead | None = None
     origins: Mapping[int, str] = field(default_factory=dict, compare=False)
     shadows: Mapping[str, str] = field(default_factory=dict)
     published: Published | None = None
-    silent: Silent | None = None
 
 
 def from_manifests(read: "Manifests", schema: Schema) -> RawSnapshot:
@@ -141,10 +139,9 @@ class _Assembly:
             unreadable=tuple(self.unreadable),
             schema=self.raw.schema,
             records=self.raw.records,
-            unanswered=self.raw.unanswered,
+            unread=self.raw.unread,
             shadows=self.raw.shadows,
             published=self.raw.published,
-            silent=self.raw.silent,
             registers=self.registers(),
             now=parse.timestamp(self.raw.now),
             files=self.raw.files,

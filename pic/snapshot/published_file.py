@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from pic.core.errors import PangolinError
 from pic.core.json_values import Raw, mapping, text
 from pic.model.published import Members, PublicResource, PublicTarget, Published, Role, User
-from pic.model.unread import Silent
+from pic.model.unread import PANGOLIN_API, Unanswered
 from pic.snapshot import organisation
 from pic.snapshot.assemble import RawSnapshot
 
@@ -22,7 +22,8 @@ def content(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
         raw: What the run read.
         hosts: The hosts of the rules of all Ingresses.
     """
-    silent = raw.silent and {"url": raw.silent.url, "problem": str(raw.silent.error)}
+    why = raw.unread.get(PANGOLIN_API)
+    silent = why and {"url": why.url, "problem": str(why.error)}
     published = raw.published
     if published is None:
         return {"silent": silent}
@@ -62,7 +63,7 @@ def _resource(row: PublicResource) -> dict[str, object]:
     }
 
 
-def read(value: object) -> tuple[Published | None, Silent | None]:
+def read(value: object) -> tuple[Published | None, Unanswered | None]:
     """Return what a file says of Pangolin.
 
     Raises:
@@ -72,11 +73,11 @@ def read(value: object) -> tuple[Published | None, Silent | None]:
     return _published(body) if "org" in body else None, _silent(body.get("silent"))
 
 
-def _silent(value: object) -> Silent | None:
+def _silent(value: object) -> Unanswered | None:
     if value is None:
         return None
     body = mapping(value, "silent")
-    return Silent(text(body.get("url")), PangolinError(text(body.get("problem"))))
+    return Unanswered(text(body.get("url")), PangolinError(text(body.get("problem"))))
 
 
 def _published(body: Raw) -> Published:

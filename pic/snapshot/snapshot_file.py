@@ -18,7 +18,7 @@ from pic.core.json_values import MalformedError, Raw, text
 from pic.model.operator_objects import Schema
 from pic.model.plan import LiveRecord, Maker
 from pic.model.published import Published
-from pic.model.unread import Silent, Unanswered
+from pic.model.unread import PANGOLIN_API, PIHOLE, Unanswered
 from pic.planning.dns import requests as dns_requests
 from pic.settings import permissions
 from pic.settings.kinds import BY_NAME, CONFIG_MAP, POLICY
@@ -81,7 +81,8 @@ def _pangolin_api(raw: RawSnapshot) -> str:
 
 def _pihole(raw: RawSnapshot, settings: Settings) -> str:
     """Return the records in Pi-hole, one per line, or why Pi-hole did not answer."""
-    why = raw.unanswered and {"url": raw.unanswered.url, "problem": str(raw.unanswered.error)}
+    unanswered = raw.unread.get(PIHOLE)
+    why = unanswered and {"url": unanswered.url, "problem": str(unanswered.error)}
     head = f'"unanswered": {json.dumps(why)}, "records": '
     if raw.records is None:
         return f"{head}null, "
@@ -163,6 +164,7 @@ def read(path: str, settings: Settings, stdin: BinaryIO) -> RawSnapshot:
     fixed = pangolin.fixed_schema(settings.resource_schema)
     fixed = pangolin.SCHEMA_API if settings.publishes else fixed
     published, silent = _published(where, content)
+    unread = {PANGOLIN_API: silent, PIHOLE: _unanswered(where, content.get("unanswered"))}
     # Earlier releases read no policies. Those of a branch count all the same.
     policies: dict[str, list[Raw]] = {POLICY: []} if BY_NAME[POLICY].needed(settings) else {}
     return RawSnapshot(
@@ -170,15 +172,14 @@ def read(path: str, settings: Settings, stdin: BinaryIO) -> RawSnapshot:
         cluster_id,
         fixed or _schema(where, content.get("schema")),
         _records(where, content.get("records")),
-        _unanswered(where, content.get("unanswered")),
+        {target: why for target, why in unread.items() if why},
         text(content.get("now")),
         shadows=_shadows(where, content.get("shadows")),
         published=published,
-        silent=silent,
     )
 
 
-def _published(where: str, content: Raw) -> tuple[Published | None, Silent | None]:
+def _published(where: str, content: Raw) -> tuple[Published | None, Unanswered | None]:
     if "pangolin" not in content:
         return None, None
     try:

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pic.model.plan import Plan, Snapshot
 from pic.planning import plan as planning
 from pic.planning.ownership.labels import Ownership
-from pic.planning.ownership.memory import recall
+from pic.planning.ownership.memory import Memory, recall
 from pic.planning.ownership.request import PlanRequest
 from pic.planning.trail import Trail
 from pic.settings.parse import Settings, TargetName
@@ -50,10 +50,25 @@ def build_plan(
     return planning.build(request, active(settings), trail)
 
 
+def of_hosts(settings: Settings) -> Target:
+    """Return the target that has the public hosts: the operator's, unless one is `direct`."""
+    return next((target for target in active(settings) if target.direct), TARGETS[0])
+
+
+def observe(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
+    """Return a snapshot in which each target has said which of its things are ours."""
+    for target in TARGETS:
+        snapshot = target.observe(snapshot, memory, settings)
+    return snapshot
+
+
 def look_closer(snapshot: Snapshot, plan: Plan, settings: Settings, look: Look) -> Snapshot:
     """Return the snapshot with what the active targets had left open; the same one for nothing."""
     for target in active(settings):
-        snapshot = target.look_closer(snapshot, plan, settings, look)
+        closer = target.look_closer(snapshot, plan, settings, look)
+        # Only this target observes again: another one would forget what the state has told it.
+        if closer is not snapshot:
+            snapshot = target.observe(closer, look.memory, settings)
     return snapshot
 
 

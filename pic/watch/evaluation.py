@@ -19,13 +19,13 @@ from pic.model.operator_objects import Schema
 from pic.model.plan import LiveRecord, Plan
 from pic.model.published import Published
 from pic.model.register import moment
-from pic.model.unread import Silent, Unanswered
+from pic.model.unread import Unanswered
 from pic.planning.changes import Changes, FieldChange
 from pic.planning.guard import refusals as guard
 from pic.planning.record_changes import RecordChanges
 from pic.run import fingerprint, reading
-from pic.run.planning import Closer
-from pic.run.situation import Situation, plan_raw
+from pic.run.reading import Closer, Reading
+from pic.run.situation import Situation, gather
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import NAMESPACE
 from pic.snapshot.assemble import RawSnapshot
@@ -42,25 +42,23 @@ class TargetReading:
     """What the targets hold themselves, or why they could not be read, as in a `RawSnapshot`."""
 
     records: tuple[LiveRecord, ...] | None = None
-    unanswered: Unanswered | None = None
+    unread: Mapping[str, Unanswered] = field(default_factory=dict)
     shadows: Mapping[str, str] = field(default_factory=dict)
     published: Published | None = None
-    silent: Silent | None = None
 
     @classmethod
     def of(cls, raw: RawSnapshot) -> "TargetReading":
         """Return the part of a reading that is of the targets."""
-        return cls(raw.records, raw.unanswered, raw.shadows, raw.published, raw.silent)
+        return cls(raw.records, raw.unread, raw.shadows, raw.published)
 
     def added_to(self, raw: RawSnapshot) -> RawSnapshot:
         """Return the contents of the cluster together with these."""
         return replace(
             raw,
             records=self.records,
-            unanswered=self.unanswered,
+            unread=self.unread,
             shadows=self.shadows,
             published=self.published,
-            silent=self.silent,
         )
 
 
@@ -147,7 +145,7 @@ class Evaluator:
         objects = {**raw.objects, **self._register, **self._of_operator}
         raw = replace(raw, objects=objects, now=self.transport.now())
         closer = Closer(self.environment, self.timeouts)
-        situation = plan_raw(self.config, self.transport, raw, closer)
+        situation = gather(self.config, Reading(reading.assembled(raw), self.transport, closer))
         self._evaluation, self._version = _evaluation(situation), version
         self._next_change = situation.plan.next_change
         self.plan_count += 1

@@ -12,6 +12,7 @@ import pytest
 
 from dev.controlplane import ControlPlane
 from dev.controlplane.errors import ControlPlaneError
+from pic.cluster import listing
 from pic.core.errors import ManifestError
 from pic.model.outside import OutsideChange
 from pic.run import reading
@@ -179,7 +180,7 @@ def test_15_a_resource_in_files_is_listed_until_the_cluster_has_it(
 ) -> None:
     def changes() -> list[tuple[OutsideChange, str]]:
         environment = {"KUBECONFIG": str(control_plane.kubeconfig)}
-        live = reading.read_cluster_or_file(Settings(), environment)
+        live = reading.read(listing.connect(Settings(), environment), Settings(), environment)
         branch = Branch([str(tmp_path)], options=FileOptions(namespace))
         outside = propose(live, branch, Settings()).outside
         return [(exposure.change, exposure.host) for exposure in outside]

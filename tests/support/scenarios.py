@@ -72,7 +72,9 @@ def raw_snapshot(scenario: Scenario) -> RawSnapshot:
     raw = replace(_objects(scenario), now=scenario.get("now", ""), files=_files(scenario))
     if "piholeProblem" in scenario:
         url = str(scenario["settings"]["piholeUrl"])
-        return replace(raw, unanswered=Unanswered(url, PiholeError(scenario["piholeProblem"])))
+        return replace(
+            raw, unread={"pihole": Unanswered(url, PiholeError(scenario["piholeProblem"]))}
+        )
     if "piholeRecords" in scenario:
         records = tuple(map(_live_record, scenario["piholeRecords"]))
         return replace(raw, records=records, shadows=scenario.get("piholeShadows", {}))

@@ -36,7 +36,8 @@ def _examine(context: DoctorContext) -> Iterator[Finding]:
     yield from cluster.examine(context, stack)
     if stack.settings is not None:
         for target in targets.active(stack.settings):
-            yield from target.examine(context, stack.settings)
+            if not target.cluster_check:
+                yield from target.examine(context, stack.settings)
     if context.self_test and not (stack.settings and stack.settings.publishes):
         remedy = "run it for a stack that has pangolin-api in pic:targets"
         yield failed("self-test", "it tests Pangolin's Integration API", remedy, USAGE)

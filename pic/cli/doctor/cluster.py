@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import partial
 
 from pic.cli.doctor import contents
 from pic.cli.doctor.project import Stack
@@ -15,13 +16,13 @@ from pic.run import stack_config
 from pic.settings.kinds import PANGOLIN, register_namespace
 from pic.settings.parse import ResourceSchema, Settings
 from pic.targets.base.doctor_context import DoctorContext
-from pic.targets.operator import doctor as operator
-from pic.targets.registry import permissions_for_up
+from pic.targets.registry import TARGETS, permissions_for_up
 
 # Shorter than for a run: a user waits for the answer.
 WRONG = "this is cluster"
 TIMEOUTS = Timeouts(connect=5.0)
-CHECKS = ("cluster id", "CRDs", operator.NAME, "permissions", *contents.CHECKS)
+OF_TARGETS = {target.cluster_check: target for target in TARGETS if target.cluster_check}
+CHECKS = ("cluster id", "CRDs", *OF_TARGETS, "permissions", *contents.CHECKS)
 
 
 def examine(
@@ -54,18 +55,22 @@ def examine(
         # On a wrong cluster, each remedy would be wrong as well.
         yield from (skipped(name, "this is not the cluster of the stack") for name in CHECKS[1:])
         return
-    yield from _depending(transport, stack.name, settings)
+    yield from _depending(context, transport, stack.name, settings)
 
 
-def _depending(transport: Transport, stack: str | None, settings: Settings) -> Iterator[Finding]:
+def _depending(
+    context: DoctorContext, transport: Transport, stack: str | None, settings: Settings
+) -> Iterator[Finding]:
     """Yield the findings of the checks that depend on each other."""
     crds = run_check("CRDs", lambda: _crds(transport, settings))
     yield from crds
     reason = "the check of the CRDs failed" if any(it.is_failure for it in crds) else ""
-    if reason:
-        yield skipped(operator.NAME, reason)
-    else:
-        yield from run_check(operator.NAME, lambda: operator.examine(transport, settings))
+    connected = replace(context, transport=transport)
+    for name, target in OF_TARGETS.items():
+        if reason:
+            yield skipped(name, reason)
+        else:
+            yield from run_check(name, partial(target.examine, connected, settings))
     permissions = run_check("permissions", lambda: _permissions(transport, settings))
     yield from permissions
     if not reason and any(it.is_failure for it in permissions):

@@ -17,10 +17,10 @@ from pic.planning.trail import FullTrail
 from pic.report import groups
 from pic.report.advice import ADVICE
 from pic.report.findings import Finding, failed, passed, run_check, skipped
-from pic.run import planning
+from pic.run.reading import Reading, assembled
+from pic.run.situation import gather
 from pic.run.stack_config import StackConfig
 from pic.settings.gateways import GatewayEntry
-from pic.snapshot import assemble
 
 INGRESSES, TUNNELS, DOMAINS = CHECKS = ("ingresses", "tunnels", "domains")
 GATEWAYS = "gateways"
@@ -50,9 +50,10 @@ def examine(transport: Transport, config: StackConfig, unreadable: str = "") -> 
 
 
 def _examine(transport: Transport, config: StackConfig) -> Iterator[Finding]:
-    raw = listing.read_snapshot(transport, config.settings)
-    snapshot = planning.decided(config, assemble.snapshot(raw))
-    plan = planning.plan_for(config, snapshot, FullTrail())
+    # The targets have checks of their own, so only the cluster is read.
+    read = Reading(assembled(listing.read_snapshot(transport, config.settings)), transport)
+    situation = gather(config, read, FullTrail)
+    snapshot, plan = situation.snapshot, situation.plan
     yield _ingresses(plan)
     if config.settings.exposes and config.settings.reads(HTTP_ROUTE):
         yield from _gateways(snapshot, plan, config.settings.gateways)

@@ -15,7 +15,7 @@ from pic.model import hosts as host_names
 from pic.model.names import SOURCE_KINDS
 from pic.model.notices import Ref
 from pic.model.sources import Source
-from pic.model.unread import gaps_json, require_read
+from pic.model.unread import gaps_json
 from pic.planning.explain.explanation import Explainer, Explanation
 from pic.report import accounts
 from pic.report import explanation as report
@@ -62,15 +62,15 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     about = _named(options.what)
     reporting.check_sources(options)
     _, config = common.load(options, environment, offline=options.offline)
-    world = explaining.read(config, reporting.sources(options), environment)
-    explainer = explaining.explainer(world)
+    world = explaining.read(config, reporting.sources(options, environment))
+    explainer = explaining.explainer(world.situation)
     file_summary.say_unselected(options, explainer.snapshot, explainer.plan, config.settings)
     source, explanations = _explained(explainer, about, options.what[0])
     as_json = options.output == "json"
     sys.stdout.write(_text(explanations, source, world, explainer, as_json=as_json))
     if options.verbose and not as_json:
         sys.stdout.writelines(f"{line}\n" for line in _pages(explanations))
-    require_read(explainer.plan.unread)
+    reporting.end_if_unread(explainer.plan.unread, is_shown=not as_json)
     return 0
 
 
@@ -85,9 +85,9 @@ def _explained(
         source = _source(explainer, about) if about else None
         names = explainer.hosts_of(source) if source else [_host(explainer, word)]
     except SettingsError:
-        if not explainer.snapshot.unanswered:
+        if not explainer.snapshot.unread:
             raise
-        # Pi-hole may have it.
+        # The target that did not answer may have it.
         return None, []
     return source, [explainer.explain(name) for name in names]
 

@@ -68,8 +68,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise SettingsError(["the page is for a browser: write it to a file with --out page.html"])
     reporting.check_sources(options)
     stack, config = common.load(options, environment, offline=options.offline)
-    world = explaining.read(config, reporting.sources(options), environment)
-    explainer = explaining.explainer(world)
+    world = explaining.read(config, reporting.sources(options, environment))
+    explainer = explaining.explainer(world.situation)
     file_summary.say_unselected(options, explainer.snapshot, explainer.plan, config.settings)
     rows = exposure.rows(explainer, lambda it: _says(it, world), everything=options.all)
     notices = [*explainer.plan.notices, *config.remarks]
@@ -80,7 +80,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         exposure.unplaced(notices, rows),
         explainer.plan.sources,
         known,
-        world.snapshot.now,
+        world.situation.snapshot.now,
         _footer(stack, world),
         known is not None and known.deployments >= options.last,
         explainer.plan.unread,
@@ -103,13 +103,13 @@ def _past(
     if options.offline:
         return None
     if options.snapshot:
-        return past.tell([], [], world.register)
+        return past.tell([], [], world.situation.memory.register)
     common.progress(options, "reading the history")
-    return history.past_of(stack, world.register, environment, options.last)
+    return history.past_of(stack, world.situation.memory.register, environment, options.last)
 
 
 def _footer(stack: str, world: World) -> str:
-    snapshot = world.snapshot
+    snapshot = world.situation.snapshot
     parts = [
         f"stack {stack}" if stack else "",
         f"cluster {snapshot.cluster_id}" if snapshot.cluster_id else "",

@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping
 
 from pic.cli import common, file_flags, file_summary, reporting, screen
 from pic.model import serialise
-from pic.model.plan import Plan, Snapshot
+from pic.model.plan import Plan
 from pic.model.unread import gaps_json, require_read
 from pic.planning import gaps
 from pic.planning.sources.foreign import moving
@@ -19,9 +19,8 @@ from pic.planning.trail import FullTrail
 from pic.report import accounts, markdown, move_report
 from pic.report import text as text_report
 from pic.report.text import View
-from pic.run import planning, reading, stack_config
-from pic.run.stack_config import StackConfig
-from pic.snapshot.files import branch
+from pic.run import stack_config
+from pic.run.situation import gather
 
 FORMATS: Mapping[str, Callable[[Plan, View], str]] = {
     "text": lambda plan, view: f"{text_report.render_plan(plan, view)}\n",
@@ -74,19 +73,22 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Print the plan."""
     reporting.check_sources(options)
     _, config = common.load(options, environment, offline=options.offline)
-    snapshot = _snapshot(options, config, environment)
+    read = reporting.sources(options, environment).read(config.settings)
+    snapshot = read.snapshot
+    if options.offline:
+        _say_live(len(snapshot.live), options)
     file_summary.say(options, snapshot.files)
     if options.origin:
         sys.stdout.write(MOVES[options.output](moving.moves(snapshot.ingresses, options.origin)))
         require_read(gaps.of(snapshot))
         return 0
-    plan = planning.plan_for(config, planning.decided(config, snapshot), FullTrail())
+    plan = gather(config, read, FullTrail).plan
     file_summary.say_unselected(options, snapshot, plan, config.settings)
     plan = stack_config.with_remarks(plan, config.remarks)
     text = FORMATS[options.output](plan, reporting.view(options))
     is_text = options.output == "text"
     sys.stdout.write(screen.painted(text, sys.stdout, environment) if is_text else text)
-    require_read(plan.unread)
+    reporting.end_if_unread(plan.unread, is_shown=is_text)
     return 0
 
 
@@ -94,19 +96,6 @@ def _json(plan: Plan, view: View) -> serialise.Json:
     sources = accounts.as_json(plan.sources, rows=view.sources)
     document = {**serialise.plan(plan), **gaps_json(plan.unread)}
     return {**document, **({"sources": sources} if plan.sources else {})}
-
-
-def _snapshot(
-    options: argparse.Namespace, config: StackConfig, environment: Mapping[str, str]
-) -> Snapshot:
-    paths, settings, read = options.manifests, config.settings, file_flags.file_options(options)
-    if options.offline:
-        snapshot = branch.offline_snapshot(paths, settings, read, complete=options.complete)
-        _say_live(len(snapshot.live), options)
-        return snapshot
-    if not options.snapshot:
-        common.progress(options, "reading the cluster")
-    return reading.live_snapshot(settings, environment, paths, options.snapshot, read)
 
 
 def _say_live(count: int, options: argparse.Namespace) -> None:

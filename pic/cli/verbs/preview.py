@@ -2,6 +2,7 @@
 
 import argparse
 from collections.abc import Mapping
+from dataclasses import replace
 
 from pic.cli import common, reporting
 from pic.cli.progress import Progress
@@ -44,13 +45,11 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     stack, config = common.deployable(options, environment)
     migrating.refuse(config.settings)
     comparison = reporting.compare(options, environment)
-    if comparison.changes.unread:
+    if comparison.situation.changes.unread:
         # The engine could confirm nothing about what pic has not read.
         return reporting.deliver(comparison.review, options, environment)
     access = listing.resolve(config.settings, environment)
-    situation = Situation(
-        config, listing.connect_to(access), comparison.snapshot, comparison.plan, comparison.changes
-    )
+    situation = replace(comparison.situation, config=config, transport=listing.connect_to(access))
     progress = Progress(options)
     progress.expect(situation.changes)
     engine = driver.engine_for(stack, environment, progress.step, access.pinned)

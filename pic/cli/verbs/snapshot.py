@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from pic.cli import common
+from pic.cluster import listing
 from pic.model.unread import require_read
 from pic.planning import gaps
 from pic.run import reading
@@ -41,7 +42,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Write the snapshot."""
     _, config = common.load(options, environment)
     common.progress(options, "reading the cluster")
-    raw = reading.read_cluster_or_file(config.settings, environment)
+    raw = reading.read(listing.connect(config.settings, environment), config.settings, environment)
     text = snapshot_file.render(raw, config.settings)
     if options.out == STDOUT:
         sys.stdout.write(text)

@@ -6,7 +6,7 @@ from dataclasses import field
 from functools import partial
 
 from pic.cli import common, reporting
-from pic.cluster import status
+from pic.cluster import listing, status, wait
 from pic.cluster.status import StatusReport
 from pic.core import columns
 from pic.core.errors import FailedError
@@ -15,12 +15,16 @@ from pic.model.held import Held
 from pic.model.notices import Reason
 from pic.model.serialise import Json
 from pic.model.sources import Ending, Source
-from pic.model.unread import Gap, gaps_json, hosts_unread, require_read
+from pic.model.unread import Gap, gaps_json, hosts_unread
 from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail
 from pic.report import accounts, commands, text
 from pic.report.review import WITHOUT_LOGIN, Access, held_json
 from pic.report.text import View
+from pic.run import probing, published_status
+from pic.run.reading import Closer, Cluster
+from pic.run.situation import gather
+from pic.targets import registry as targets
 
 
 def add(verbs: common.Verbs) -> None:
@@ -63,24 +67,17 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     Raises:
         TargetError: A target was not read.
     """
-    # The other verbs save this import: the Kubernetes client takes a fifth of a second.
-    from pic.cluster import listing, wait  # noqa: PLC0415
-    from pic.run import (  # noqa: PLC0415
-        probing,
-        published_status,
-    )
-    from pic.run import situation as situations  # noqa: PLC0415
-
     stack, config = common.load(options, environment)
     common.progress(options, "reading the cluster")
     access = listing.resolve(config.settings, environment)
     transport = listing.connect_to(access)
     cluster_id = listing.read_cluster_id(transport, config.settings)
     guard.check_cluster(cluster_id, config.settings, access.pinned.place)
-    plan = partial(situations.read_and_plan, config, transport, environment, new_trail=FullTrail)
-    read, situation = partial(wait.read_report, transport, config.ownership), None
-    if config.settings.publishes:
-        situation = plan()
+    plan = partial(gather, config, Cluster(transport, Closer(environment)), FullTrail)
+    # Objects show their state without a plan, which is then made last, to be fresh after a wait.
+    situation = plan() if targets.of_hosts(config.settings).direct else None
+    read = partial(wait.read_report, transport, config.ownership)
+    if situation:
         read = partial(published_status.read_again, situation)
     if options.probe:
         read = partial(probing.probed, read, probing.asking(), options.namespace)
@@ -99,7 +96,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     everything = _Shown(report, planned.held, planned.sources, asked, absent, planned.unread)
     shown = everything.only(options.namespace, options.access)
     _print(options, shown, f"pic up --stack {stack} --acknowledge {{}}")
-    require_read(planned.unread)
+    reporting.end_if_unread(planned.unread, is_shown=options.output != "json")
     return 0 if shown.is_well else FailedError.exit_code
 
 

@@ -16,6 +16,7 @@ from pic.model.files import FilesRead
 from pic.model.operator_objects import Schema
 from pic.model.outside import OutsideExposure
 from pic.model.plan import Snapshot
+from pic.model.unread import PIHOLE
 from pic.planning.sources import foreign_classes
 from pic.settings.gateways import SourceName
 from pic.settings.kinds import BY_NAME, INGRESS, KINDS, RESOURCE
@@ -173,7 +174,7 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
     remaining = overlay.remove(overlay.remove(raw, old, new), removed, new)
     # The notice that Pi-hole did not answer must count as new, so that the review shows it: its
     # reader has to know that the records were not compared.
-    live = replace(raw, unanswered=None)
+    live = replace(raw, unread={name: why for name, why in raw.unread.items() if name != PIHOLE})
     # A notice counts as new if it exists neither live nor on the target branch.
     filled_old, unfilled_old = _filled(old, raw)
     before = (live, overlay.lay_over(live, filled_old)) if branch.base else (live,)

@@ -11,6 +11,7 @@ from datetime import datetime
 from pathlib import Path
 
 from pic.backend.command_result import CommandResult
+from pic.cluster.listing import Transport
 from pic.core import process_group
 from pic.core.errors import EngineError
 from pic.core.frozen import frozen
@@ -28,6 +29,7 @@ class DoctorContext:
         now: The current time, with a time zone.
         seconds: How long a command of the CLI, or an answer of a server, may take.
         self_test: Whether to try on the target what pic writes there.
+        transport: The connection to the cluster, for the checks that follow its first answer.
     """
 
     root: Path
@@ -38,6 +40,7 @@ class DoctorContext:
     now: datetime
     seconds: float = 20.0
     self_test: bool = False
+    transport: Transport | None = None
 
     @property
     def pulumi(self) -> str | None:

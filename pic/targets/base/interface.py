@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from pic.backend.state import StackState, StateResource
 from pic.core.errors import TargetError
 from pic.core.frozen import frozen
-from pic.core.json_values import MalformedError
+from pic.core.json_values import MalformedError, Raw
 from pic.model.plan import LiveRecord, Plan, Resource, Snapshot
 from pic.model.published import Published
 from pic.model.register import HostEntry
@@ -29,6 +29,7 @@ from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.hooks import TargetHooks
 
 if TYPE_CHECKING:
+    from pic.cluster.status import StatusRow
     from pic.targets.base.doctor_context import DoctorContext
 
 
@@ -68,6 +69,23 @@ class Look:
     timeouts: ReadTimeouts | None = None
     everything: bool = False
     also: frozenset[int] = frozenset()
+
+
+@frozen
+class StatusRequest:
+    """What a report on the live hosts is made of.
+
+    Attributes:
+        plan: What the hosts are measured against; an empty one asks nothing of them.
+        objects: The PangolinResources as the cluster lists them, with their status.
+        unseen: What `Target.unseen` has named, so that a plain run would not have read it.
+    """
+
+    snapshot: Snapshot
+    plan: Plan
+    memory: Memory
+    objects: Sequence[Raw] = ()
+    unseen: frozenset[int] = frozenset()
 
 
 @frozen
@@ -130,10 +148,16 @@ class Target(ABC):
         name: The name in `pic:targets` and in reports.
         token: The Pulumi type token of the resources, such as `package:module:Type`. The package
             belongs to this target alone.
+        direct: Whether it exposes hosts without objects in the cluster. They then have neither
+            labels nor owners, and only the target can say what is in force.
+        cluster_check: The name of its check, if `examine` is about the cluster. The doctor runs
+            that one after the check of the CRDs, also for a target that is not active.
     """
 
     name: ClassVar[TargetName]
     token: ClassVar[str]
+    direct: ClassVar[bool] = False
+    cluster_check: ClassVar[str] = ""
 
     # Reading
 
@@ -147,7 +171,7 @@ class Target(ABC):
         """Add the contents of the target to those of the cluster.
 
         A target without contents of its own returns `raw` as it is. A target that does not answer
-        must not raise: it stores the error in the snapshot, where `read_error` finds it.
+        must not raise: it stores the error in `unread`, under its name.
 
         Args:
             raw: The contents of the cluster, and of the targets that were read before.
@@ -174,10 +198,23 @@ class Target(ABC):
         del plan, settings, look
         return snapshot
 
-    def read_error(self, snapshot: Snapshot) -> TargetError | None:
-        """Return why `read` failed; None if it succeeded or if the target needs no reading."""
-        del snapshot
-        return None
+    def observe(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
+        """Return a snapshot that says which of the things that were read are ours.
+
+        Each target is asked, active or not: a snapshot file may hold its contents.
+        """
+        del memory, settings
+        return snapshot
+
+    def observe_state(
+        self, snapshot: Snapshot, state: StackState | None, settings: Settings
+    ) -> Snapshot:
+        """Decide by the state, or by the lack of one, what `observe` had to leave open.
+
+        Return the same snapshot if that is nothing.
+        """
+        del state, settings
+        return snapshot
 
     def probe(
         self, settings: Settings, environment: Mapping[str, str], cluster_id: str
@@ -186,8 +223,31 @@ class Target(ABC):
 
         A plain `pulumi destroy` needs this, because it does not read the cluster.
         """
-        del settings, environment, cluster_id
-        return None
+        why = self.read(RawSnapshot(cluster_id=cluster_id), settings, environment).unread
+        return why[self.name].error if why else None
+
+    # Reporting on live hosts
+
+    def unseen(self, snapshot: Snapshot) -> frozenset[int]:
+        """Return the ids of what a status has to look at closer, although a run does not."""
+        del snapshot
+        return frozenset()
+
+    def status(self, request: StatusRequest) -> Iterator["StatusRow"]:
+        """Yield the state of each of our hosts."""
+        del request
+        yield from ()
+
+    def exposed(
+        self, snapshot: Snapshot, settings: Settings, environment: Mapping[str, str]
+    ) -> frozenset[str]:
+        """Ask a `direct` target which hosts it has now, whoever made them.
+
+        Raises:
+            TargetError: It does not answer.
+        """
+        del snapshot, settings, environment
+        return frozenset()
 
     # Planning
 
@@ -278,6 +338,6 @@ class Target(ABC):
         return {}
 
     def examine(self, context: "DoctorContext", settings: Settings) -> Iterator[Finding]:
-        """Yield the findings of `pic doctor` about this target, except those about the cluster."""
+        """Yield the findings of `pic doctor` about this target."""
         del context, settings
         yield from ()

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from pic.backend.state import StateResource
 from pic.model.plan import Plan, Resource, Snapshot
@@ -12,13 +13,18 @@ from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import live_form
 from pic.planning.ownership.registering import entry_of_live
 from pic.planning.ownership.request import PlanRequest
+from pic.report.findings import Finding
 from pic.settings.kinds import BY_NAME, RESOURCE, watched_namespaces
 from pic.settings.parse import Settings, TargetName, Unpublish
 from pic.settings.permissions import Permission
 from pic.snapshot.pangolin import live_resource
 from pic.targets.base.hooks import TargetHooks
-from pic.targets.base.interface import Declarations, Target
+from pic.targets.base.interface import Declarations, StatusRequest, Target
 from pic.targets.operator import declaration, edits, rules
+
+if TYPE_CHECKING:
+    from pic.cluster.status import StatusRow
+    from pic.targets.base.doctor_context import DoctorContext
 
 # Why pic needs each verb on PangolinResources, as docs/permissions.md lists it.
 VERBS = {
@@ -35,6 +41,7 @@ class Pangolin(Target):
 
     name = TargetName.PANGOLIN
     token = declaration.TOKEN
+    cluster_check = "operator"
 
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
         """Return one resource for each public host."""
@@ -53,6 +60,20 @@ class Pangolin(Target):
     def hosts(self, plan: Plan) -> Mapping[str, bool]:
         """Return the public hosts of a plan, each with whether it is held."""
         return {resource.host: resource.held for resource in plan.resources}
+
+    def status(self, request: StatusRequest) -> Iterator["StatusRow"]:
+        """Yield what the operator has written into each of our objects."""
+        from pic.cluster import status  # noqa: PLC0415 - it loads tabulate
+
+        return iter(status.build_report(request.objects, request.memory.ownership).rows)
+
+    def examine(self, context: "DoctorContext", settings: Settings) -> Iterator[Finding]:
+        """Find the operator, and name its limits."""
+        from pic.cluster import listing  # noqa: PLC0415 - it loads urllib3
+        from pic.targets.operator import doctor  # noqa: PLC0415
+
+        transport = context.transport or listing.connect(settings, context.environment)
+        return doctor.examine(transport, settings)
 
     def problems(self, settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
         """Return the problem of a block that would come too late."""

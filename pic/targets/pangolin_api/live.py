@@ -7,7 +7,7 @@ only the addresses count. The register also has the *form* of the targets, which
 it is not that of the plan, `unclear` says so, and the run reads the resource on its own. No I/O.
 """
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -62,6 +62,21 @@ class Markers:
     earlier: str = ""
     any: str = _ANY
     migrates: bool = False
+
+
+def observed(
+    snapshot: Snapshot, memory: Memory, settings: Settings, marker: Callable[[str, str], str]
+) -> Snapshot:
+    """Do `with_live` for this stack; `marker` makes a marker of a stack's label and id."""
+    ownership = memory.ownership
+    earlier = (snapshot.registers or {}).get(ownership.earlier)
+    ids = sorted({it.stack_id for it in earlier.buckets.values()} - {""}) if earlier else []
+    markers = Markers(
+        marker(ownership.stack, ownership.stack_id),
+        marker(ownership.earlier, ids[0]) if ids else "",
+        migrates=settings.migrates,
+    )
+    return with_live(snapshot, memory, markers)
 
 
 def with_live(snapshot: Snapshot, memory: Memory, markers: Markers) -> Snapshot:

@@ -6,16 +6,16 @@ from datetime import timedelta
 from typing import TYPE_CHECKING
 
 from pic.backend.state import StateResource
-from pic.core.errors import PangolinError, TargetError
+from pic.core.errors import PangolinError
 from pic.model.access import NO_ACCESS
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import PUBLIC_TYPE, Plan, Resource, Snapshot
 from pic.model.published import Known, Published
-from pic.model.unread import Silent
+from pic.model.unread import Unanswered
 from pic.planning.changes import Changes
 from pic.planning.hosts import resources
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.memory import fits
+from pic.planning.ownership.memory import Memory, fits
 from pic.planning.ownership.request import PlanRequest
 from pic.planning.sources import annotations
 from pic.report.findings import Finding
@@ -33,12 +33,13 @@ from pic.settings.permissions import Permission
 from pic.snapshot import failures, register
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.hooks import TargetHooks
-from pic.targets.base.interface import Declarations, Look, ReadTimeouts, Target
+from pic.targets.base.interface import Declarations, Look, ReadTimeouts, StatusRequest, Target
 from pic.targets.pangolin_api import known, rules
 from pic.targets.pangolin_api import live as publishing
 from pic.targets.pangolin_api.hooks import HOOKS
 
 if TYPE_CHECKING:
+    from pic.cluster.status import StatusRow
     from pic.targets.base.doctor_context import DoctorContext
 
 
@@ -47,6 +48,7 @@ class PangolinApi(Target):
 
     name = TargetName.PANGOLIN_API
     token = PUBLIC_TYPE
+    direct = True
 
     def read(
         self,
@@ -68,7 +70,8 @@ class PangolinApi(Target):
             members = _names_members(raw)
             published = reading.read(settings, environment, timeouts, memory, members=members)
         except PangolinError as error:
-            return replace(raw, silent=Silent(settings.pangolin_url, error))
+            why = Unanswered(settings.pangolin_url, error)
+            return replace(raw, unread={**raw.unread, self.name: why})
         return replace(raw, published=replace(published, due=is_due))
 
     def look_closer(
@@ -108,20 +111,37 @@ class PangolinApi(Target):
                 else reading.detailed(published, wanted, settings, look)
             )
         except PangolinError as error:
-            silent = Silent(settings.pangolin_url, error)
-            return replace(snapshot, published=None, silent=silent)
+            why = Unanswered(settings.pangolin_url, error)
+            return replace(snapshot, published=None, unread={**snapshot.unread, self.name: why})
         return replace(snapshot, published=more)
 
-    def read_error(self, snapshot: Snapshot) -> TargetError | None:
-        """Return why Pangolin did not answer."""
-        return snapshot.silent.error if snapshot.silent else None
+    def observe(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
+        """Add what Pangolin has to the live resources, with labels on those of this stack."""
+        if self.name not in settings.targets:
+            return snapshot
+        from pic.targets.pangolin_api.declaration import marker  # noqa: PLC0415 - as in read
 
-    def probe(
-        self, settings: Settings, environment: Mapping[str, str], cluster_id: str
-    ) -> TargetError | None:
-        """Read what Pangolin has, and return why that failed."""
-        raw = self.read(RawSnapshot(cluster_id=cluster_id), settings, environment)
-        return raw.silent.error if raw.silent else None
+        return publishing.observed(snapshot, memory, settings, marker)
+
+    def unseen(self, snapshot: Snapshot) -> frozenset[int]:
+        """Return the resources with a block or with rules, which the list does not show."""
+        lives = (it for it in snapshot.live if it.spec.http.block_access or it.spec.access.rules)
+        return frozenset(live.published for live in lives if live.shallow)
+
+    def status(self, request: StatusRequest) -> Iterator["StatusRow"]:
+        """Yield what Pangolin says of each of our hosts."""
+        from pic.targets.pangolin_api import status  # noqa: PLC0415 - as in read
+
+        return status.rows(request)
+
+    def exposed(
+        self, snapshot: Snapshot, settings: Settings, environment: Mapping[str, str]
+    ) -> frozenset[str]:
+        """Return the hosts that have a resource in Pangolin."""
+        from pic.targets.pangolin_api import reading  # noqa: PLC0415 - as in read
+
+        word = (snapshot.published or Published()).word
+        return frozenset(reading.hosts(settings, environment, word))
 
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
         """Return one resource for each public host."""

@@ -9,11 +9,43 @@ keeps it where an Ingress requests it, and never removes it.
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 
+from pic.backend.state import StackState
 from pic.model.plan import LiveRecord, Snapshot, record_id
 from pic.model.register import RegisterStatus
 from pic.planning.dns import requests as dns_requests
+from pic.planning.ownership import twins
 from pic.planning.ownership.memory import Memory
-from pic.settings.parse import Settings
+from pic.settings.parse import PiholeApi, Settings
+
+
+def observed(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
+    """Return a snapshot in which the register decides whose the DNS records are.
+
+    Where there is a register, or the state was read, a record without a marker, or with the one of
+    earlier versions, is ours if one of them has it. So is one that a twin may have made.
+    """
+    if not snapshot.records:
+        return snapshot
+    if settings.pihole_api is PiholeApi.DNS_LOCAL:
+        return replace(snapshot, records=unmarked(snapshot, memory, settings))
+    snapshot = replace(snapshot, records=twins.decided(snapshot, memory, settings))
+    return replace(snapshot, records=remembered(snapshot, memory))
+
+
+def observed_in_state(snapshot: Snapshot, state: StackState | None, settings: Settings) -> Snapshot:
+    """Return a snapshot in which the state decides what no marker says; else the same one.
+
+    The state lists the records that pic registered, also where the register does not know them.
+    """
+    records = snapshot.records or ()
+    if settings.pihole_api is not PiholeApi.DNS_LOCAL:
+        if any(live.legacy for live in records):
+            return replace(snapshot, records=judged(records, state.unmarked_hosts if state else ()))
+    elif state is not None:
+        marked = claimed(records, {it.host for it in state.records.values()})
+        if marked != tuple(records):
+            return replace(snapshot, records=marked)
+    return snapshot
 
 
 def remembered(snapshot: Snapshot, memory: Memory) -> tuple[LiveRecord, ...]:

@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pic.backend.state import StackState
-from pic.core.errors import PiholeError, TargetError
+from pic.core.errors import PiholeError
 from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Snapshot
 from pic.model.unread import Unanswered
 from pic.planning.changes import Changes
@@ -13,6 +13,7 @@ from pic.planning.dns import lost_records
 from pic.planning.dns import records as dns_records
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import departures, twins
+from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.request import PlanRequest
 from pic.report.findings import Finding
 from pic.settings.kinds import BY_NAME, INGRESS, watched_namespaces
@@ -23,6 +24,7 @@ from pic.targets.base.hooks import TargetHooks
 from pic.targets.base.interface import Declarations, ReadTimeouts, Target
 from pic.targets.pihole import declaration
 from pic.targets.pihole.hooks import HOOKS
+from pic.targets.pihole.live import observed, observed_in_state
 from pic.targets.pihole.state import own_records
 
 if TYPE_CHECKING:
@@ -56,19 +58,19 @@ class Pihole(Target):
             session = _session_timeouts(timeouts)
             reading = connect.read(settings, raw.cluster_id, environment, session)
         except PiholeError as error:
-            return replace(raw, unanswered=Unanswered(settings.pihole_url, error))
+            why = Unanswered(settings.pihole_url, error)
+            return replace(raw, unread={**raw.unread, self.name: why})
         return replace(raw, records=reading.records, shadows=reading.shadows)
 
-    def read_error(self, snapshot: Snapshot) -> TargetError | None:
-        """Return why Pi-hole did not answer."""
-        return snapshot.unanswered.error if snapshot.unanswered else None
+    def observe(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
+        """Decide by the register whose the records are."""
+        return observed(snapshot, memory, settings)
 
-    def probe(
-        self, settings: Settings, environment: Mapping[str, str], cluster_id: str
-    ) -> TargetError | None:
-        """Read the records, and return why that failed."""
-        raw = self.read(RawSnapshot(cluster_id=cluster_id), settings, environment)
-        return raw.unanswered.error if raw.unanswered else None
+    def observe_state(
+        self, snapshot: Snapshot, state: StackState | None, settings: Settings
+    ) -> Snapshot:
+        """Take the records of the state as ours, if their markers do not say so."""
+        return observed_in_state(snapshot, state, settings)
 
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
         """Return one record for each host and address family."""

@@ -95,7 +95,7 @@ def test_the_review_of_a_branch_says_if_records_were_not_compared(
 ) -> None:
     (root / "branch.yaml").write_text("")
     unanswered = Unanswered(URL, PiholeError("no answer. Check the network"))
-    raw = RawSnapshot({"Ingress": [WEB]}, "cluster-1", unanswered=unanswered)
+    raw = RawSnapshot({"Ingress": [WEB]}, "cluster-1", unread={"pihole": unanswered})
 
     assert diff(capsys, raw, "--manifests", "branch.yaml") == (
         5,

@@ -21,9 +21,13 @@ def test_only_a_report_at_the_terminal_replaces_the_reason(url, tmp_path, monkey
     with publishing(tmp_path) as publisher:
         publisher.ingresses(ingress("web", HOST))
 
-        code, out, err = run_pic(capsys, "diff", **publisher.environment)
-        assert (code, out.count(reason), reason in err) == (5, 1, False)
-        assert "the report is incomplete: see pangolin-api above" in err
+        for verb in (["diff"], ["plan"], ["status"], ["explain", HOST]):
+            code, out, err = run_pic(capsys, *verb, **publisher.environment)
+            assert (code, out.count(reason), reason in err) == (5, 1, False), verb
+            assert "the report is incomplete: see pangolin-api above" in err
+
+            code, _, err = run_pic(capsys, *verb, "--output", "json", **publisher.environment)
+            assert (code, err.count(reason)) == (5, 1), verb
 
         code, _, err = run_pic(capsys, "diff", "--out", "report.txt", **publisher.environment)
         assert (code, err.count(reason)) == (5, 1)

@@ -66,7 +66,7 @@ def unanswered() -> Situation:
     targets = TargetName.PANGOLIN, TargetName.PIHOLE
     situation = with_settings(situation_to_destroy(A), targets=targets)
     silence = Unanswered("http://pi.hole", PiholeError("no answer"))
-    return replace(situation, snapshot=replace(situation.snapshot, unanswered=silence))
+    return replace(situation, snapshot=replace(situation.snapshot, unread={"pihole": silence}))
 
 
 @pytest.mark.parametrize(

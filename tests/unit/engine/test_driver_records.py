@@ -75,7 +75,7 @@ def make_situation(
     ingress = Ingress("prod", "web", "uid-1", annotations={MANAGED_HOSTS: hosts})
     snapshot = Snapshot(CLUSTER, (ingress,), records=records)
     if records is None:
-        snapshot = replace(snapshot, unanswered=Unanswered("http://pi.hole", NO_ANSWER))
+        snapshot = replace(snapshot, unread={"pihole": Unanswered("http://pi.hole", NO_ANSWER)})
     plan = Plan(records=tuple(Record(host, IP, (WEB,)) for host in wanted))
     changes = comparing.between(snapshot, plan, STACK, recall(snapshot, OURS, settings))
     return Situation(

@@ -12,10 +12,12 @@ from pic.model.register import HostEntry
 from pic.model.unread import Unreadable
 from pic.planning.dns.requests import REGISTER
 from pic.planning.explain.past import Deployment, Happening, Past, What
+from pic.planning.trail import FullTrail
 from pic.report import exposure
 from pic.report.exposure import Exposure, HostRow, State
 from pic.run import explaining
-from pic.run.explaining import World
+from pic.run.reading import Reading
+from pic.run.situation import gather
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from tests.support.memories import NOW, OURS, entry
@@ -30,7 +32,7 @@ def shown(
     snapshot: Snapshot, settings: Settings | None = None, *, everything: bool = False
 ) -> dict[str, HostRow]:
     config = StackConfig(settings or settled(), STACK, OURS, ())
-    explainer = explaining.explainer(World(config, snapshot))
+    explainer = explaining.explainer(gather(config, Reading(snapshot, observed=True), FullTrail))
     return {it.host: it for it in exposure.rows(explainer, everything=everything)}
 
 
@@ -124,8 +126,8 @@ def test_a_record_is_unknown_where_nothing_read_pihole() -> None:
 
 def test_what_the_operator_says_is_the_state() -> None:
     config = StackConfig(settled(), STACK, OURS, ())
-    world = World(config, cluster([ingress(A)], [live(A)], [entry(A)]))
-    explainer = explaining.explainer(world)
+    read = Reading(cluster([ingress(A)], [live(A)], [entry(A)]))
+    explainer = explaining.explainer(gather(config, read, FullTrail))
 
     (row,) = exposure.rows(explainer, lambda _: ("error", ["error: no certificate"]))
 

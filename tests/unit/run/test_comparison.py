@@ -6,6 +6,7 @@ from pic.model.notices import Reason
 from pic.planning.ownership.labels import Ownership
 from pic.run import comparison
 from pic.run.comparison import Comparison
+from pic.run.sources import Sources
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.snapshot.files.branch import Branch
@@ -37,20 +38,20 @@ def compare(tmp_path: Path, *manifests: dict[str, object]) -> Comparison:
     with serving() as api:
         fill_cluster(api, [ingress("web", A), ingress("odd", "")], live_object(A))
         environment = {"KUBECONFIG": api.kubeconfig(tmp_path / "config")}
-        return comparison.compare("prod", config, environment, Branch(paths))
+        return comparison.compare("prod", config, Sources(environment, Branch(paths)))
 
 
 def test_a_branch_is_planned_together_with_the_cluster(tmp_path: Path) -> None:
     compared = compare(tmp_path, ingress("new", B))
 
-    assert [resource.host for resource in compared.plan.resources] == [A, B]
-    assert [resource.host for resource in compared.changes.created] == [B]
+    assert [resource.host for resource in compared.situation.plan.resources] == [A, B]
+    assert [resource.host for resource in compared.situation.changes.created] == [B]
 
 
 def test_a_review_hides_the_notices_that_the_cluster_already_has(tmp_path: Path) -> None:
     compared = compare(tmp_path, ingress("new", "*"))
 
-    assert [notice.reason for notice in compared.plan.notices] == [
+    assert [notice.reason for notice in compared.situation.plan.notices] == [
         Reason.INVALID_HOST,
         Reason.EMPTY_HOST,
     ]

@@ -11,6 +11,9 @@ from pic.core.errors import TargetError
 from pic.model.plan import Snapshot
 from pic.report import explanation
 from pic.run import explaining, published_status
+from pic.run.reading import Reading
+from pic.run.situation import gather
+from pic.run.sources import Sources
 from tests.support.api import ingress
 from tests.support.publishing import HOST, Publisher, publishing
 
@@ -124,8 +127,8 @@ def test_an_explanation_says_what_a_status_says(publisher: Publisher) -> None:
     publisher.deploy()
     publisher.server.store.resources[publisher.id_of()]["blockAccess"] = False
 
-    world = explaining.read(publisher.config(), explaining.Sources(), publisher.environment)
-    explained = explaining.explainer(world).explain(HOST)
+    world = explaining.read(publisher.config(), Sources(publisher.environment))
+    explained = explaining.explainer(world.situation).explain(HOST)
     text = explanation.render(explained, [operator_line(world.row(explained))])
 
     assert text.startswith(f"{HOST} is exposed: public\n")
@@ -142,7 +145,7 @@ def test_a_pangolin_that_does_not_answer_is_an_error(publisher: Publisher) -> No
 
 
 def test_what_was_not_read_has_no_rows(publisher: Publisher) -> None:
-    report = published_status.build_report(publisher.config(), Snapshot())
+    _, report = published_status.inspected(gather(publisher.config(), Reading(Snapshot())))
 
     assert (report.rows, report.counts[ReadyState.READY]) == ((), 0)
 

@@ -6,13 +6,15 @@ from pathlib import Path
 import pytest
 
 from dev.pihole.server import PiHole
-from pic.cluster.listing import NETWORKING
+from pic.cluster.listing import NETWORKING, connect
 from pic.core.errors import FailureClass
 from pic.model.names import derived_uid
 from pic.model.plan import LiveRecord
 from pic.run import reading
+from pic.run.sources import Sources
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.files.branch import Branch
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, serving
 from tests.support.manifests import ingress_manifest, write_manifests
 from tests.support.pihole_cluster import (
@@ -32,7 +34,11 @@ def api(tmp_path: Path) -> Iterator[Api]:
 
 def read(tmp_path: Path, url: str, **values: object) -> RawSnapshot:
     settings = pihole_settings(url, **values)
-    return reading.read_cluster_or_file(settings, environment(tmp_path, PIHOLE_PASSWORD=PASSWORD))
+    return read_with(settings, environment(tmp_path, PIHOLE_PASSWORD=PASSWORD))
+
+
+def read_with(settings: Settings, variables: dict[str, str]) -> RawSnapshot:
+    return reading.read(connect(settings, variables), settings, variables)
 
 
 def test_a_live_snapshot_is_the_cluster_with_files_laid_over_it(tmp_path: Path) -> None:
@@ -41,8 +47,8 @@ def test_a_live_snapshot_is_the_cluster_with_files_laid_over_it(tmp_path: Path) 
         variables = {"KUBECONFIG": api.kubeconfig(tmp_path / "config")}
         path = write_manifests(tmp_path, ingress_manifest("web"), ingress_manifest("new"))
 
-        live = reading.live_snapshot(Settings(), variables)
-        laid_over = reading.live_snapshot(Settings(), variables, [path])
+        live = Sources(variables).read(Settings()).snapshot
+        laid_over = Sources(variables, Branch([path])).read(Settings()).snapshot
 
     assert live.cluster_id == laid_over.cluster_id == CLUSTER
     assert [ingress.name for ingress in live.ingresses] == ["web", "other"]
@@ -83,11 +89,10 @@ def test_24_without_markers_no_record_is_ours_before_the_register_says_so(tmp_pa
 
 @pytest.mark.usefixtures("api")
 def test_a_run_without_the_password_of_pihole_says_that_it_is_missing(tmp_path: Path) -> None:
-    raw = reading.read_cluster_or_file(pihole_settings("http://127.0.0.1:9"), environment(tmp_path))
+    raw = read_with(pihole_settings("http://127.0.0.1:9"), environment(tmp_path))
 
-    assert raw.unanswered is not None
-    assert raw.unanswered.error.kind is FailureClass.AUTH
-    assert raw.unanswered.url == "http://127.0.0.1:9"
+    assert raw.unread["pihole"].error.kind is FailureClass.AUTH
+    assert raw.unread["pihole"].url == "http://127.0.0.1:9"
 
 
 def test_a_run_does_not_read_a_pihole_that_is_no_target_or_has_no_url(
@@ -98,7 +103,7 @@ def test_a_run_does_not_read_a_pihole_that_is_no_target_or_has_no_url(
         no_target = read(tmp_path, pihole.url, targets=(TargetName.PANGOLIN,))
         log = pihole.log
 
-    assert (without_url.records, without_url.unanswered) == (None, None)
-    assert (no_target.records, no_target.unanswered) == (None, None)
+    assert (without_url.records, without_url.unread) == (None, {})
+    assert (no_target.records, no_target.unread) == (None, {})
     assert log == []
     assert api.requests

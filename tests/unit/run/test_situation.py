@@ -1,11 +1,13 @@
 """Tests the situation of a run whose target is Pi-hole."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from dev.pihole.server import PiHole
+from pic.backend.state import StackState, StateRecord
 from pic.cluster import listing
 from pic.core.errors import FailureClass
 from pic.model.notices import Notice, Reason, Ref
@@ -14,6 +16,7 @@ from pic.planning.ownership.labels import Ownership
 from pic.planning.record_changes import RecordChanges
 from pic.run import situation as situations
 from pic.run.stack_config import StackConfig
+from pic.settings.parse import PiholeApi
 from tests.support.api import STACK_ID, Api
 from tests.support.pihole_cluster import (
     MARKER,
@@ -41,6 +44,10 @@ def read_situation(tmp_path: Path, url: str) -> situations.Situation:
     return situations.read_and_plan(config, transport, variables)
 
 
+def state_of(*hosts: str) -> StackState:
+    return StackState(records={f"{it}/A": StateRecord(f"urn::{it}", it, TARGET_IP) for it in hosts})
+
+
 def test_a_situation_compares_the_records(tmp_path: Path, api: Api) -> None:
     remember(api, "gone.lan")
     with PiHole(password=PASSWORD, records=[f"192.0.2.1 gone.lan {MARKER}"]) as pihole:
@@ -62,7 +69,10 @@ def test_records_of_the_state_can_be_taken_as_ours(tmp_path: Path) -> None:
     with PiHole(password=PASSWORD, records=lines) as pihole:
         situation = read_situation(tmp_path, pihole.url)
 
-    owned = situations.with_own_records(situation, ["web.lan", "gone.lan"])
+    unmarked = replace(situation.settings, pihole_api=PiholeApi.DNS_LOCAL)
+    situation = replace(situation, config=replace(situation.config, settings=unmarked))
+
+    owned = situations.with_own_records(situation, state_of("web.lan", "gone.lan"))
 
     assert situation.changes.records == RecordChanges(compared=True)
     assert [notice.reason for notice in situation.plan.notices] == [Reason.RECORD_EXISTS]
@@ -73,8 +83,8 @@ def test_records_of_the_state_can_be_taken_as_ours(tmp_path: Path) -> None:
         compared=True,
     )
     assert owned.plan.notices == ()
-    assert situations.with_own_records(situation, ["elsewhere.lan"]) is situation
-    assert situations.with_own_records(owned, ["web.lan"]) is owned
+    assert situations.with_own_records(situation, state_of("elsewhere.lan")) is situation
+    assert situations.with_own_records(owned, state_of("web.lan")) is owned
 
 
 @pytest.mark.usefixtures("api")

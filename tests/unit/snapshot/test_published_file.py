@@ -19,7 +19,7 @@ from pic.model.published import (
     Site,
     User,
 )
-from pic.model.unread import Silent
+from pic.model.unread import Unanswered
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import pangolin, snapshot_file
 from pic.snapshot.assemble import RawSnapshot
@@ -61,17 +61,21 @@ def test_a_file_holds_what_planning_needs_and_no_resource_of_others() -> None:
     raw = read(text)
 
     assert "Private" not in text
-    assert (raw.published, raw.silent, raw.schema) == (PUBLISHED, None, pangolin.SCHEMA_API)
+    assert (raw.published, raw.unread, raw.schema) == (PUBLISHED, {}, pangolin.SCHEMA_API)
 
 
 def test_a_file_says_why_pangolin_did_not_answer() -> None:
-    silent = Silent("https://api.example.com", PangolinError("no answer"))
+    silent = Unanswered("https://api.example.com", PangolinError("no answer"))
 
-    raw = read(snapshot_file.render(replace(RAW, published=None, silent=silent), SETTINGS))
+    raw = read(
+        snapshot_file.render(
+            replace(RAW, published=None, unread={"pangolin-api": silent}), SETTINGS
+        )
+    )
 
     assert raw.published is None
-    assert raw.silent is not None
-    assert (raw.silent.url, str(raw.silent.error)) == (silent.url, "no answer")
+    why = raw.unread["pangolin-api"]
+    assert (why.url, str(why.error)) == (silent.url, "no answer")
 
 
 def changed(**changes: Any) -> str:

@@ -73,17 +73,16 @@ def test_written_records_can_be_read() -> None:
 def test_without_a_read_of_pihole_a_file_has_no_records() -> None:
     read = written_and_read(replace(raw_snapshot(), records=None))
 
-    assert (read.records, read.unanswered) == (None, None)
+    assert (read.records, read.unread) == (None, {})
 
 
 def test_a_file_says_why_pihole_did_not_answer() -> None:
     why = Unanswered("http://pi.hole", PiholeError("no answer: check the network"))
 
-    read = written_and_read(replace(raw_snapshot(), records=None, unanswered=why))
+    read = written_and_read(replace(raw_snapshot(), records=None, unread={"pihole": why}))
 
     assert read.records is None
-    assert read.unanswered is not None
-    assert (read.unanswered.url, str(read.unanswered.error)) == (
+    assert (read.unread["pihole"].url, str(read.unread["pihole"].error)) == (
         "http://pi.hole",
         "no answer: check the network",
     )

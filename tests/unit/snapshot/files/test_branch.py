@@ -170,7 +170,7 @@ def test_only_the_proposal_says_that_records_were_not_compared(tmp_path: Path) -
     path.write_text("")
     why = Unanswered("http://pi.hole", PiholeError("no answer"))
 
-    proposal = propose(RawSnapshot(unanswered=why), Branch([str(path)]), Settings())
+    proposal = propose(RawSnapshot(unread={"pihole": why}), Branch([str(path)]), Settings())
 
-    after = RawSnapshot(unanswered=why, files=FilesRead(files=1))
+    after = RawSnapshot(unread={"pihole": why}, files=FilesRead(files=1))
     assert proposal == Proposal(after, (RawSnapshot(),))

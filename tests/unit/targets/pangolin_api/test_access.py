@@ -18,8 +18,8 @@ from pic.model.plan import Snapshot
 from pic.model.published import Published
 from pic.model.register import Register
 from pic.planning.sources import annotations
-from pic.run import planning
-from pic.run.situation import Situation
+from pic.run.reading import Reading
+from pic.run.situation import Situation, gather
 from tests.support.api import ingress
 from tests.support.pangolin_server import on_each_profile
 from tests.support.publishing import HOST, Publisher, publishing
@@ -251,9 +251,9 @@ def test_a_review_of_a_snapshot_file_shows_other_rules(publisher: Publisher) -> 
     seen = publisher.situation()
     # A file has no single resources, and nothing looks closer.
     published = replace(seen.snapshot.published or Published(), details={})
-    shallow = planning.decided(seen.config, replace(seen.snapshot, published=published))
+    shallow = Reading(replace(seen.snapshot, published=published))
 
-    changes = planning.changes_for(seen.config, *planning.planned(seen.config, shallow))
+    changes = gather(seen.config, shallow).changes
 
     [update] = changes.updated
     assert [field.path for field in update.fields] == ["spec.access.rules"]

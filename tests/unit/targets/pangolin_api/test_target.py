@@ -14,6 +14,8 @@ from pic.model.published import Detail, PublicResource, Published
 from pic.model.register import Register
 from pic.planning.ownership.labels import Ownership
 from pic.run import planning
+from pic.run.reading import Closer, Reading
+from pic.run.situation import gather
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.interface import Look, ReadTimeouts
@@ -74,7 +76,9 @@ def test_a_probe_says_why_pangolin_does_not_answer(publisher: Publisher) -> None
     timeouts = ReadTimeouts(1.0, 1.0, 1.0)
 
     assert TARGET.probe(settings, publisher.environment, "cluster-1") is None
-    wrong = TARGET.read(RawSnapshot(), settings, {KEY: "id.secret"}, timeouts).silent
+    wrong = TARGET.read(RawSnapshot(), settings, {KEY: "id.secret"}, timeouts).unread.get(
+        TARGET.name
+    )
     assert wrong is not None
     assert wrong.error.kind is FailureClass.AUTH
 
@@ -111,11 +115,12 @@ def test_a_pangolin_that_stops_to_answer_in_between_changes_nothing(publisher: P
     publisher.remember(Register())
     situation = publisher.situation()
     publisher.server.die("a test")
-    config, closer = situation.config, planning.Closer(publisher.environment)
+    config, closer = situation.config, Closer(publisher.environment)
     published = replace(situation.snapshot.published or Published(), details={})
     shallow = planning.decided(config, replace(situation.snapshot, published=published))
 
-    snapshot, plan = planning.planned(config, shallow, closer)
+    after = gather(config, Reading(shallow, closer=closer))
+    snapshot, plan = after.snapshot, after.plan
 
     assert (snapshot.published, plan.resources) == (None, ())
     assert snapshot.silent is not None

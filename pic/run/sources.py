@@ -1,0 +1,57 @@
+"""Reads what the flags of a verb name: the cluster or a snapshot file, and manifest files."""
+
+import sys
+from collections.abc import Mapping
+from dataclasses import field
+
+from pic.cluster import listing
+from pic.core.frozen import frozen
+from pic.run import reading
+from pic.run.reading import Closer, Reading
+from pic.settings.parse import Settings
+from pic.snapshot import snapshot_file
+from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.files.branch import Branch, Proposal, offline_snapshot, propose
+
+
+@frozen
+class Sources:
+    """Where to read, as a `Source`.
+
+    Attributes:
+        environment: Holds the kubeconfig and credentials.
+        branch: Manifest files, which replace live objects or stand alone.
+        snapshot: The path of a snapshot file, or `-` for standard input; empty for the cluster.
+        offline: Whether to read the manifest files alone.
+        complete: Whether the files have all objects of the kinds that they have.
+    """
+
+    environment: Mapping[str, str] = field(repr=False)
+    branch: Branch = field(default_factory=Branch)
+    snapshot: str = ""
+    offline: bool = False
+    complete: bool = False
+
+    def read(self, settings: Settings) -> Reading:
+        """Return what there is with the files.
+
+        Raises:
+            SettingsError: Files cannot be read, or do not fit the flags.
+            ClusterError: The cluster could not be read completely.
+        """
+        if not self.offline:
+            return self.proposed(settings)[0]
+        paths, options = self.branch.manifests, self.branch.options
+        return Reading(offline_snapshot(paths, settings, options, complete=self.complete))
+
+    def proposed(self, settings: Settings) -> tuple[Reading, Proposal, RawSnapshot]:
+        """Lay the branch over what is live; return the result, the proposal, and what is live."""
+        if self.snapshot:
+            transport, closer = reading.NO_CLUSTER, reading.BLIND
+            live = snapshot_file.read(self.snapshot, settings, sys.stdin.buffer)
+        else:
+            transport = listing.connect(settings, self.environment)
+            closer = Closer(self.environment)
+            live = reading.read(transport, settings, self.environment)
+        proposal = propose(live, self.branch, settings)
+        return Reading(reading.assembled(proposal.after), transport, closer), proposal, live
