@@ -84,6 +84,7 @@ class PublicTarget:
     Attributes:
         site: The id of its site.
         health: `healthy`, `unhealthy` or `unknown`.
+        id: Only the provider needs it, so a snapshot file does not have it.
     """
 
     ip: str
@@ -91,6 +92,20 @@ class PublicTarget:
     site: int
     enabled: bool = True
     health: str = "unknown"
+    id: int = field(default=0, compare=False)
+
+
+@frozen
+class ListedSite:
+    """What the list of resources says of a site.
+
+    Attributes:
+        online: None if this version of Pangolin does not say.
+    """
+
+    id: int
+    nice_id: str
+    online: bool | None
 
 
 @frozen
@@ -99,13 +114,14 @@ class PublicResource:
 
     Attributes:
         nice_id: Marks ours: `pic.targets.pangolin_api.client.naming` makes it.
-        host: Its public host in small letters.
+        host: Its public host in small letters; empty if it has none.
         sso: The login that the proxy uses; None if the list does not say it.
         whitelist: The same for the list of emails.
         domain_id: The id of its base domain; empty if that does not exist any more.
         locks: Whether it has a password, a PIN or header authentication.
         ssl: Whether it is served over HTTPS.
         http: Whether it carries HTTP, and not SSH or the like.
+        sites: Those of its targets; they confirm what pic remembers, and no snapshot file has them.
     """
 
     id: int
@@ -120,6 +136,7 @@ class PublicResource:
     locks: bool = False
     ssl: bool = True
     http: bool = True
+    sites: tuple[ListedSite, ...] = field(default=(), compare=False)
 
 
 @frozen

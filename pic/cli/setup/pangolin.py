@@ -9,13 +9,13 @@ from pic.cli.setup.questions import Ask
 from pic.cli.setup.target import KEY_VARIABLE
 from pic.core.errors import PangolinError
 from pic.core.frozen import frozen
+from pic.model.published import Site
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from pic.targets.base.doctor_context import DoctorContext
 from pic.targets.pangolin_api import doctor
 from pic.targets.pangolin_api.client import client
 from pic.targets.pangolin_api.client.connection import Timeouts
-from pic.targets.pangolin_api.client.model import Site
 
 SITE = "defaultTunnel"
 SITE_QUESTION = "Name or niceId of the site that reaches this cluster: "

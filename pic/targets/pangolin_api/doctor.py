@@ -8,6 +8,7 @@ self-test writes, to a resource of its own.
 from collections.abc import Iterator, Mapping, Sequence
 
 from pic.core.errors import FailureClass, PangolinError
+from pic.model.published import BaseDomain, PublicResource, Site
 from pic.report.findings import UNREACHABLE, USAGE, Finding, failed, passed, run_check, skipped
 from pic.settings.parse import Settings
 from pic.targets.base import plugin_check
@@ -15,7 +16,6 @@ from pic.targets.base.doctor_context import DoctorContext
 from pic.targets.pangolin_api.client import client, naming, self_test
 from pic.targets.pangolin_api.client.client import Client, Server
 from pic.targets.pangolin_api.client.connection import Timeouts
-from pic.targets.pangolin_api.client.model import Domain, ListedResource, Site
 from pic.targets.pangolin_api.client.reading import Reader
 
 PLUGIN, REACHED, TLS = "pangolin plugin", "pangolin api", "pangolin TLS"
@@ -106,14 +106,14 @@ def _organisation(reader: Reader, settings: Settings) -> Iterator[Finding]:
     )
 
 
-def _is_ours(row: ListedResource, settings: Settings) -> bool:
+def _is_ours(row: PublicResource, settings: Settings) -> bool:
     # The name of the stack is part of the marker as well, but its id tells stacks apart.
     tail = f"-{naming.prefix('', settings.stack_id).split('-')[-2]}-"
     return bool(settings.stack_id) and row.nice_id.startswith("pic-") and tail in row.nice_id
 
 
 def _rights(
-    reader: Reader, resources: Sequence[ListedResource], settings: Settings
+    reader: Reader, resources: Sequence[PublicResource], settings: Settings
 ) -> Iterator[Finding]:
     """Try each action by a request without content, which Pangolin refuses after the key."""
     tries = {"createResource": ("PUT", f"{reader.org_path}/{reader.dialect.word}")}
@@ -161,7 +161,7 @@ def _sites(sites: Sequence[Site], settings: Settings) -> Finding:
     if not sites:
         remedy = "create one in the dashboard of Pangolin"
         return failed(SITES, "the organisation has no site", remedy, USAGE)
-    offline = sorted(it.nice_id for it in sites if not it.online and it.kind != "local")
+    offline = sorted(it.nice_id for it in sites if not it.online)
     names = {it.nice_id for it in sites} | {it.name for it in sites}
     if settings.default_tunnel not in names:
         known = ", ".join(sorted(it.nice_id for it in sites)[:_MOST_NAMES])
@@ -172,7 +172,7 @@ def _sites(sites: Sequence[Site], settings: Settings) -> Finding:
     return passed(SITES, f"{len(sites) - len(offline)} of {len(sites)} are online", advice)
 
 
-def _domains(domains: Sequence[Domain]) -> Finding:
+def _domains(domains: Sequence[BaseDomain]) -> Finding:
     verified = sorted(it.base for it in domains if it.verified)
     waiting = sorted(it.base for it in domains if not it.verified)
     advice = f"not verified: {', '.join(waiting[:_MOST_NAMES])}" if waiting else ""

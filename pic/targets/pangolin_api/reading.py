@@ -17,7 +17,6 @@ from pic.model.published import (
     Known,
     Members,
     PublicResource,
-    PublicTarget,
     Published,
     Role,
     Site,
@@ -34,10 +33,7 @@ from pic.targets.pangolin_api.client.openapi import Dialect
 from pic.targets.pangolin_api.client.reading import Reader
 from pic.targets.pangolin_api.provider import seen
 
-_EXACT = "cname"  # the kind of a base domain that covers no host below it
 _Lists = tuple[tuple[Site, ...], tuple[BaseDomain, ...]]
-_LOCAL = "local"  # the kind of a site that is no tunnel, so that nothing reports it as online
-_CHECKING = "newt"  # the only kind of a site that checks the health of targets
 
 
 def connect(
@@ -130,13 +126,13 @@ def with_lists(published: Published, settings: Settings, look: Look) -> Publishe
 
 
 def _lists(reader: Reader) -> _Lists:
-    return tuple(map(_site, reader.sites())), tuple(map(_domain, reader.domains()))
+    return reader.sites(), reader.domains()
 
 
 def _published(
     reader: Reader,
     settings: Settings,
-    rows: Sequence[model.ListedResource],
+    rows: Sequence[PublicResource],
     lists: _Lists,
 ) -> Published:
     sites, domains = lists
@@ -146,7 +142,7 @@ def _published(
         settings.pangolin_org,
         sites,
         domains,
-        tuple(_resource(row) for row in rows if row.host),
+        tuple(row for row in rows if row.host),
         word=reader.dialect.word,
     )
 
@@ -162,7 +158,7 @@ def _refuse_nothing(settings: Settings, rows: Sequence[object]) -> None:
     )
 
 
-def _proven_sites(known: Known, rows: Sequence[model.ListedResource]) -> tuple[Site, ...]:
+def _proven_sites(known: Known, rows: Sequence[PublicResource]) -> tuple[Site, ...]:
     """Return the sites as pic remembers them, and whether the list shows them as online.
 
     Returns:
@@ -170,7 +166,7 @@ def _proven_sites(known: Known, rows: Sequence[model.ListedResource]) -> tuple[S
     """
     listed = {site.id: site for row in rows for site in row.sites}
     names = {site.id: site.nice_id for site in known.sites}
-    used = {target.site_id for row in rows for target in row.targets}
+    used = {target.site for row in rows for target in row.targets}
     domains = {domain.id for domain in known.domains}
     is_proven = (
         used <= listed.keys()
@@ -191,11 +187,11 @@ def _members(reader: Reader) -> Members:
     users: tuple[User, ...] = ()
     unread: dict[str, str] = {}
     try:
-        roles = tuple(Role(row.id, row.name, row.is_admin) for row in reader.roles())
+        roles = reader.roles()
     except RejectedError as error:
         unread["roles"] = str(error)
     try:
-        users = tuple(User(row.id, row.email, row.username) for row in reader.users())
+        users = reader.users()
     except RejectedError as error:
         unread["users"] = str(error)
     return Members(roles, users, unread)
@@ -250,36 +246,6 @@ def _live(reader: Reader, number: int, asked: Access) -> model.Live | str | None
         if error.kind is FailureClass.AUTH:
             raise
         return str(error)
-
-
-def _site(row: model.Site) -> Site:
-    is_online = row.online or row.kind == _LOCAL
-    return Site(row.id, row.nice_id, row.name, is_online, checks=row.kind == _CHECKING)
-
-
-def _domain(row: model.Domain) -> BaseDomain:
-    return BaseDomain(row.id, row.base, row.verified, exact=row.kind == _EXACT)
-
-
-def _resource(row: model.ListedResource) -> PublicResource:
-    targets = tuple(
-        PublicTarget(target.ip, target.port, target.site_id, target.enabled, target.health)
-        for target in row.targets
-    )
-    return PublicResource(
-        row.id,
-        row.nice_id,
-        row.name,
-        row.host,
-        enabled=row.enabled,
-        sso=row.sso,
-        targets=targets,
-        whitelist=row.whitelist,
-        domain_id=row.domain_id,
-        locks=row.locks,
-        ssl=row.ssl,
-        http=row.mode == "http",
-    )
 
 
 def _detail(live: model.Live, asked: Access) -> Detail:

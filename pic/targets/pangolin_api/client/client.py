@@ -25,6 +25,7 @@ from threading import Lock
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError
+from pic.model.published import PublicResource
 from pic.targets.pangolin_api.client import answers, naming, parse, reading, steps
 from pic.targets.pangolin_api.client.connection import Timeouts, api_key, open_connection
 from pic.targets.pangolin_api.client.errors import (
@@ -34,7 +35,7 @@ from pic.targets.pangolin_api.client.errors import (
     is_passing,
 )
 from pic.targets.pangolin_api.client.lag import NO_LAG, Lag
-from pic.targets.pangolin_api.client.model import ListedResource, Live, Wanted
+from pic.targets.pangolin_api.client.model import Live, Wanted
 from pic.targets.pangolin_api.client.openapi import Dialect
 from pic.targets.pangolin_api.client.reading import Reader
 from pic.targets.pangolin_api.client.updating import ATTEMPTS, Update, backoff
@@ -93,7 +94,7 @@ class Catalogue:
     def __init__(self, reader: Reader) -> None:
         self._reader = reader
         self._lock = Lock()
-        self._rows: dict[int, ListedResource] | None = None
+        self._rows: dict[int, PublicResource] | None = None
         self._hosts: set[str] = set()
         self._failure: PangolinError | None = None
 
@@ -108,12 +109,12 @@ class Catalogue:
         with self._lock:
             self._hosts.add(host)
 
-    def row(self, resource: int) -> ListedResource | None:
+    def row(self, resource: int) -> PublicResource | None:
         """Return a resource as the list had it; None if it did not have it."""
         with self._lock:
             return self._listed().get(resource)
 
-    def _listed(self) -> dict[int, ListedResource]:
+    def _listed(self) -> dict[int, PublicResource]:
         if self._failure:
             raise self._failure
         if self._rows is None:
@@ -167,7 +168,7 @@ class Client:
 
     def _after_failure(
         self, error: PangolinError, wanted: Wanted, attempt: int
-    ) -> tuple[ListedResource, ...]:
+    ) -> tuple[PublicResource, ...]:
         """Look what a failed create has left; none means that it may be sent again."""
         is_taken = isinstance(error, ConflictError)
         if not is_taken and not is_passing(error):
@@ -234,7 +235,7 @@ class Client:
             )
         return live
 
-    def _take_over(self, rows: tuple[ListedResource, ...], wanted: Wanted) -> int:
+    def _take_over(self, rows: tuple[PublicResource, ...], wanted: Wanted) -> int:
         """Take over the resource of a host, if it is ours."""
         ours = [row for row in rows if naming.is_ours(row, wanted.nice_id)]
         _refuse_others([row for row in rows if row not in ours], wanted)
@@ -280,7 +281,7 @@ class Client:
             raise UnfinishedError(live.id, error) from error
 
 
-def _refuse_others(others: Sequence[ListedResource], wanted: Wanted) -> None:
+def _refuse_others(others: Sequence[PublicResource], wanted: Wanted) -> None:
     if others:
         names = ", ".join(sorted(f"{row.nice_id} ({row.name})" for row in others))
         raise ConflictError(

@@ -1,4 +1,4 @@
-"""Defines the values of this package: what an organisation has, what is live and what is wanted."""
+"""Defines a resource as it is wanted and as it is live. `pic.model.published` has the lists."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -11,103 +11,6 @@ from pic.core.json_values import Raw, integer
 SSO, WHITELIST, RULED = "sso", "emailWhitelistEnabled", "applyRules"
 BLOCK, ENABLED = "blockAccess", "enabled"
 POLICY = "resourcePolicyId"
-
-
-@frozen
-class Site:
-    """A site: the tunnel of `pic:defaultTunnel`."""
-
-    id: int
-    nice_id: str
-    name: str
-    kind: str
-    online: bool
-
-
-@frozen
-class Domain:
-    """A base domain; only a host itself, and none below it, is possible for the kind `cname`."""
-
-    id: str
-    base: str
-    kind: str
-    verified: bool
-
-
-@frozen
-class Role:
-    """A role; the one of administrators has access to everything and cannot be named."""
-
-    id: int
-    name: str
-    is_admin: bool
-
-
-@frozen
-class User:
-    """A user of the organisation."""
-
-    id: str
-    email: str
-    username: str
-
-
-@frozen
-class ListedTarget:
-    """What the list says of a target.
-
-    Attributes:
-        health: `healthy`, `unhealthy` or `unknown`.
-    """
-
-    id: int
-    site_id: int
-    ip: str
-    port: int
-    enabled: bool
-    health: str
-
-
-@frozen
-class ListedSite:
-    """What the list of resources says of a site.
-
-    Attributes:
-        online: None if this version of Pangolin does not say.
-    """
-
-    id: int
-    nice_id: str
-    online: bool | None
-
-
-@frozen
-class ListedResource:
-    """What the list says of a resource; neither block nor paths are in it.
-
-    Attributes:
-        host: `fullDomain` in small letters; empty for resources without one.
-        sso: The login that the proxy uses, also under a shared policy; None if it is unknown.
-        whitelist: The same for the list of emails.
-        locks: Whether it has a password, a PIN or header authentication.
-        sites: Those of its targets.
-        ssl: Whether it is served over HTTPS.
-        mode: `http`, or what else it carries, such as `ssh`.
-    """
-
-    id: int
-    nice_id: str
-    name: str
-    host: str
-    enabled: bool
-    sso: bool | None
-    whitelist: bool | None
-    locks: bool
-    targets: tuple[ListedTarget, ...]
-    domain_id: str = ""
-    sites: tuple[ListedSite, ...] = ()
-    ssl: bool = True
-    mode: str = "http"
 
 
 @frozen
@@ -175,7 +78,7 @@ class Wanted:
     Attributes:
         host: The public host in small letters; also the name of the resource.
         nice_id: The marker, from `naming.nice_id`.
-        domain_id: The base domain, like `subdomain` from `organisation.split`.
+        domain_id: The id of the base domain.
         subdomain: None for the base domain itself.
         host_header: An empty text removes it, like `tls_server_name`.
         rules: None leaves them; none at all switches rules off.

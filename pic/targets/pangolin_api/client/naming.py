@@ -7,7 +7,7 @@ that was killed before its update leaves a resource without the marker.
 import hashlib
 import re
 
-from pic.targets.pangolin_api.client.model import ListedResource
+from pic.model.published import PublicResource
 
 _MARK = "pic-"
 _LONGEST_STACK = 60
@@ -30,7 +30,7 @@ def nice_id(stack: str, stack_id: str, host: str) -> str:
     return f"{prefix(stack, stack_id)}{digest}"
 
 
-def is_ours(resource: ListedResource, nice: str) -> bool:
+def is_ours(resource: PublicResource, nice: str) -> bool:
     """Say whether a resource has our marker, or is a create of ours that was killed.
 
     Args:
@@ -40,8 +40,8 @@ def is_ours(resource: ListedResource, nice: str) -> bool:
     return resource.nice_id == nice or is_unfinished(resource)
 
 
-def is_unfinished(resource: ListedResource) -> bool:
+def is_unfinished(resource: PublicResource) -> bool:
     """Say whether a resource is what a killed create leaves: named by its host, without targets."""
     is_marked = resource.nice_id.startswith(_MARK)
     is_bare = resource.name == resource.host and not resource.targets
-    return is_bare and not is_marked and resource.mode == "http"
+    return is_bare and not is_marked and resource.http

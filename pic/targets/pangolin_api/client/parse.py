@@ -6,26 +6,31 @@ Raises `MalformedError` for a row without its id, because everything else has a 
 import json
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
+from pic.model.published import (
+    BaseDomain,
+    ListedSite,
+    PublicResource,
+    PublicTarget,
+    Role,
+    Site,
+    User,
+)
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
     ENABLED,
     RULED,
     SSO,
     WHITELIST,
-    Domain,
-    ListedResource,
-    ListedSite,
-    ListedTarget,
     Live,
     LiveTarget,
-    Role,
     Rule,
-    Site,
-    User,
 )
 
 # Pangolin 1.24 renamed the request headers. Past this module they have the older name.
 HEADERS, REQUEST_HEADERS = "headers", "requestHeaders"
+_EXACT = "cname"  # the kind of a base domain that covers no host below it
+_LOCAL = "local"  # the kind of a site that is no tunnel, so that nothing reports it as online
+_CHECKING = "newt"  # the only kind of a site that checks the health of targets
 
 
 def flag(value: object) -> bool | None:
@@ -54,22 +59,23 @@ def identifier(row: Raw, name: str) -> str:
 
 def site(row: Raw) -> Site:
     """Parse a row of the list of sites."""
+    kind = text(row.get("type"))
     return Site(
         number(row, "siteId"),
         text(row.get("niceId")),
         text(row.get("name")),
-        text(row.get("type")),
-        flag(row.get("online")) is True,
+        online=flag(row.get("online")) is True or kind == _LOCAL,
+        checks=kind == _CHECKING,
     )
 
 
-def domain(row: Raw) -> Domain:
+def domain(row: Raw) -> BaseDomain:
     """Parse a row of the list of domains."""
-    return Domain(
+    return BaseDomain(
         identifier(row, "domainId"),
         text(row.get("baseDomain")).lower(),
-        text(row.get("type")),
-        flag(row.get("verified")) is True,
+        verified=flag(row.get("verified")) is True,
+        exact=text(row.get("type")) == _EXACT,
     )
 
 
@@ -84,10 +90,10 @@ def user(row: Raw) -> User:
     return User(identifier(row, name), text(row.get("email")), text(row.get("username")))
 
 
-def listed(row: Raw) -> ListedResource:
+def listed(row: Raw) -> PublicResource:
     """Parse a row of the list of resources."""
     locks = ("passwordId", "pincodeId", "headerAuthId")
-    return ListedResource(
+    return PublicResource(
         id=number(row, "resourceId"),
         nice_id=text(row.get("niceId")),
         name=text(row.get("name")),
@@ -105,7 +111,7 @@ def listed(row: Raw) -> ListedResource:
             _listed_site(mapping(site, "sites[]")) for site in sequence(row.get("sites"), "sites")
         ),
         ssl=flag(row.get("ssl")) is not False,
-        mode=text(row.get("mode")) or "http",
+        http=text(row.get("mode")) in ("", "http"),
     )
 
 
@@ -115,14 +121,14 @@ def _listed_site(row: Raw) -> ListedSite:
     return ListedSite(number(row, "siteId"), nice_id, flag(row.get("online")))
 
 
-def _listed_target(row: Raw) -> ListedTarget:
-    return ListedTarget(
-        number(row, "targetId"),
-        integer(row.get("siteId")) or 0,
-        text(row.get("ip")),
-        integer(row.get("port")) or 0,
-        flag(row.get("enabled")) is not False,
-        text(row.get("healthStatus")) or "unknown",
+def _listed_target(row: Raw) -> PublicTarget:
+    return PublicTarget(
+        id=number(row, "targetId"),
+        site=integer(row.get("siteId")) or 0,
+        ip=text(row.get("ip")),
+        port=integer(row.get("port")) or 0,
+        enabled=flag(row.get("enabled")) is not False,
+        health=text(row.get("healthStatus")) or "unknown",
     )
 
 

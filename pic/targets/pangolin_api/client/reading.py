@@ -13,20 +13,11 @@ from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence
 from pic.model.access import Asked
+from pic.model.published import BaseDomain, PublicResource, Role, Site, User
 from pic.targets.pangolin_api.client import answers, openapi, parse
 from pic.targets.pangolin_api.client.connection import Connection
 from pic.targets.pangolin_api.client.errors import GoneError, NoRouteError, RejectedError
-from pic.targets.pangolin_api.client.model import (
-    RULED,
-    SSO,
-    WHITELIST,
-    Domain,
-    ListedResource,
-    Live,
-    Role,
-    Site,
-    User,
-)
+from pic.targets.pangolin_api.client.model import RULED, SSO, WHITELIST, Live
 from pic.targets.pangolin_api.client.openapi import Dialect
 
 PAGE = 1000
@@ -47,7 +38,7 @@ def dialect(connection: Connection) -> Dialect:
     return openapi.read(answer.body, connection.url)
 
 
-def as_listed(live: Live, rows: Iterable[ListedResource]) -> Live:
+def as_listed(live: Live, rows: Iterable[PublicResource]) -> Live:
     """Return a resource with the login that the list shows, which is the one of the proxy."""
     row = next((row for row in rows if row.id == live.id), None)
     listed = {SSO: row.sso, WHITELIST: row.whitelist} if row else {}
@@ -82,7 +73,7 @@ class Reader:
         """Return every site."""
         return self._pages(f"{self.org_path}/sites", "sites", "listSites", parse.site)
 
-    def domains(self) -> tuple[Domain, ...]:
+    def domains(self) -> tuple[BaseDomain, ...]:
         """Return every base domain, verified or not."""
         path = f"{self.org_path}/domains"
         return self._offsets(path, "domains", "listOrgDomains", parse.domain)
@@ -95,7 +86,7 @@ class Reader:
         """Return every user."""
         return self._members("users", "listUsers", parse.user)
 
-    def resources(self, search: str = "") -> tuple[ListedResource, ...]:
+    def resources(self, search: str = "") -> tuple[PublicResource, ...]:
         """Return every resource, ours or not, by a request for each 1,000.
 
         Args:
@@ -105,7 +96,7 @@ class Reader:
         query = {"query": search} if search else {}
         return self._pages(path, "resources", "listResources", parse.listed, query)
 
-    def at(self, host: str) -> tuple[ListedResource, ...]:
+    def at(self, host: str) -> tuple[PublicResource, ...]:
         """Return the resources of the organisation that have a host."""
         return tuple(row for row in self.resources(host) if row.host == host)
 
@@ -181,7 +172,7 @@ class Reader:
 
     def _with_roles(self, live: Live, path: str) -> Live:
         roles = self._all(f"{path}/roles", "roles", "listResourceRoles", parse.role)
-        return replace(live, roles=frozenset(role.id for role in roles if not role.is_admin))
+        return replace(live, roles=frozenset(role.id for role in roles if not role.admin))
 
     def _with_users(self, live: Live, path: str) -> Live:
         """Read the users of the resource and those of its own policy: the proxy lets in both.

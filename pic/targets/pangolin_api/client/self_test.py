@@ -11,10 +11,11 @@ from typing import Any
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.model import headers
+from pic.model.published import PublicResource
 from pic.targets.pangolin_api.client import answers, naming, readback, reading
 from pic.targets.pangolin_api.client.client import Client
 from pic.targets.pangolin_api.client.errors import NotInForceError, UnfinishedError
-from pic.targets.pangolin_api.client.model import BLOCK, SSO, ListedResource, Live, Rule, Wanted
+from pic.targets.pangolin_api.client.model import BLOCK, SSO, Live, Rule, Wanted
 
 _NAME = "pic-self-test"
 _INNER = "inner.example.com"
@@ -58,7 +59,7 @@ def run(client: Client, stack_id: str) -> list[Result]:
 
 
 def _wanted(client: Client, stack_id: str) -> Wanted:
-    domains = [it for it in client.reader.domains() if it.verified and it.kind != "cname"]
+    domains = [it for it in client.reader.domains() if it.verified and not it.exact]
     if not domains:
         raise PangolinError(
             "the organisation has no verified base domain that can have a host below it",
@@ -116,7 +117,7 @@ class _Test:
         if rows and self._rows():
             raise _differs(f"it still has {self._wanted.host}: delete that in the dashboard")
 
-    def _rows(self) -> list[ListedResource]:
+    def _rows(self) -> list[PublicResource]:
         rows = self._reader.at(self._wanted.host)
         return [it for it in rows if naming.is_ours(it, self._wanted.nice_id) and not it.targets]
 
@@ -130,7 +131,7 @@ class _Test:
         self._check_list(self._wanted)
 
     def _role(self) -> frozenset[object]:
-        return frozenset([it.id for it in self._reader.roles() if not it.is_admin][:1])
+        return frozenset([it.id for it in self._reader.roles() if not it.admin][:1])
 
     def _user(self) -> frozenset[object]:
         return frozenset(it.id for it in self._reader.users()[:1])

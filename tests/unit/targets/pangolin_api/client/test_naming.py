@@ -4,15 +4,14 @@ import re
 
 import pytest
 
-from pic.targets.pangolin_api.client.model import ListedResource, ListedTarget
+from pic.model.published import PublicResource, PublicTarget
 from pic.targets.pangolin_api.client.naming import is_ours, is_unfinished, nice_id, prefix
 
 HOST = "a.example.com"
 
 
-def listed(nice: str, name: str = HOST, targets: tuple[ListedTarget, ...] = ()) -> ListedResource:
-    flags = True, True, False, False
-    return ListedResource(1, nice, name, HOST, *flags, targets=targets)
+def listed(nice: str, name: str = HOST, targets: tuple[PublicTarget, ...] = ()) -> PublicResource:
+    return PublicResource(1, nice, name, HOST, targets=targets)
 
 
 @pytest.mark.parametrize(
@@ -42,7 +41,7 @@ def test_a_marked_resource_is_ours() -> None:
 
 
 def test_only_an_unmarked_resource_with_our_name_and_no_target_is_unfinished() -> None:
-    target = ListedTarget(1, 1, "10.0.0.1", 80, enabled=True, health="unknown")
+    target = PublicTarget("10.0.0.1", 80, 1)
     assert is_unfinished(listed("calm-otter-7"))
     assert not is_unfinished(listed("calm-otter-7", name="mine"))
     assert not is_unfinished(listed("calm-otter-7", targets=(target,)))

@@ -23,3 +23,22 @@ def test_a_row_without_its_id_is_malformed() -> None:
 def test_a_lock_of_a_listed_resource_is_seen() -> None:
     row = parse.listed({"resourceId": 1, "pincodeId": 3, "fullDomain": "A.Example.com"})
     assert (row.locks, row.host, row.targets) == (True, "a.example.com", ())
+
+
+@pytest.mark.parametrize(
+    ("kind", "online", "checks"),
+    [("newt", False, True), ("wireguard", False, False), ("local", True, False)],
+)
+def test_the_kind_of_a_site_says_what_it_reports(kind, online, checks):
+    site = parse.site({"siteId": 1, "type": kind, "online": False})
+    assert (site.online, site.checks) == (online, checks)
+
+
+@pytest.mark.parametrize(("kind", "exact"), [("cname", True), ("ns", False), ("wildcard", False)])
+def test_only_a_cname_covers_no_host_below_it(kind, exact):
+    assert parse.domain({"domainId": "d", "type": kind}).exact is exact
+
+
+@pytest.mark.parametrize(("mode", "http"), [(None, True), ("http", True), ("ssh", False)])
+def test_a_resource_without_a_mode_carries_http(mode, http):
+    assert parse.listed({"resourceId": 1, "mode": mode}).http is http

@@ -6,9 +6,10 @@ import pytest
 
 from dev.pangolin_api import V1_15, Fault, Pangolin, Version
 from pic.core.errors import FailureClass
+from pic.model.published import BaseDomain, PublicTarget, Role, Site, User
 from pic.targets.pangolin_api.client.client import Server, connect
 from pic.targets.pangolin_api.client.connection import KEY, Timeouts
-from pic.targets.pangolin_api.client.model import Domain, ListedTarget, Role, Rule, Site, User
+from pic.targets.pangolin_api.client.model import Rule
 from tests.support.pangolin_api import HOST, Caller
 from tests.support.pangolin_client import QUICK, client_of, fails, pangolin, wanted
 from tests.support.pangolin_server import on_each_profile, serve
@@ -61,9 +62,9 @@ def test_what_an_organisation_has_is_listed(version: Version) -> None:
         server.store.user("home", "a@example.com")
         reader = client.reader
         assert (reader.sites(), reader.domains(), reader.roles(), reader.users()) == (
-            (Site(1, "home", "Home", "newt", online=True),),
-            (Domain("domain1", "example.com", "wildcard", verified=True),),
-            (Role(1, "Admin", is_admin=True), Role(2, "Member", is_admin=False)),
+            (Site(1, "home", "Home", online=True, checks=True),),
+            (BaseDomain("domain1", "example.com", verified=True, exact=False),),
+            (Role(1, "Admin", admin=True), Role(2, "Member", admin=False)),
             (User("user-1", "a@example.com", "a@example.com"),),
         )
 
@@ -75,8 +76,9 @@ def test_a_host_is_looked_up_as_a_whole(version: Version) -> None:
         call.target(call.create())
         call.create("my-app")
         rows = client.reader.at(HOST)
-        target = ListedTarget(1, 1, "10.0.0.1", 80, enabled=True, health="unknown")
+        target = PublicTarget("10.0.0.1", 80, 1, enabled=True, health="unknown")
         assert [(row.host, row.targets) for row in rows] == [(HOST, (target,))]
+        assert rows[0].targets[0].id == 1
 
 
 @on_each_profile
