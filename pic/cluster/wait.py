@@ -3,7 +3,6 @@
 import time
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass, field
-from functools import partial
 from urllib.parse import urlencode
 
 from pic.cluster import listing, status
@@ -48,9 +47,8 @@ def read_report(transport: Transport, ownership: Ownership) -> StatusReport:
     return status.build_report(listing.list_objects(transport, RESOURCES), ownership)
 
 
-def wait_until_ready(
-    transport: Transport,
-    ownership: Ownership,
+def wait_for(
+    read: Callable[[], StatusReport],
     keys: Collection[tuple[str, str]],
     deadline_seconds: float,
     clock: Clock,
@@ -61,25 +59,10 @@ def wait_until_ready(
     not answer for a while does not end it either. Both are reported at once.
 
     Args:
-        transport: The connection to the cluster.
-        ownership: Decides which objects are ours.
-        keys: The namespaces and names of the objects.
-        deadline_seconds: How long to wait; 0 lists the objects once.
+        read: Returns the present state of all objects.
+        keys: The namespaces and names of the objects to wait for.
+        deadline_seconds: How long to wait; 0 reads once.
         clock: Passes the time and takes the progress.
-
-    Raises:
-        ClusterError: The first or the last listing failed.
-    """
-    return wait_for(partial(read_report, transport, ownership), keys, deadline_seconds, clock)
-
-
-def wait_for(
-    read: Callable[[], StatusReport],
-    keys: Collection[tuple[str, str]],
-    deadline_seconds: float,
-    clock: Clock,
-) -> StatusReport:
-    """Wait as `wait_until_ready` does, for what a function reads.
 
     Raises:
         PicError: The first or the last reading failed.

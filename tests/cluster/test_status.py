@@ -73,7 +73,9 @@ class Operator:
         clock = Clock(messages.append, sleep=lambda _: meanwhile())
         ownership = Ownership(f"pic.{self.stack}")
         keys = [(self.namespace, name) for name in names]
-        return waiting.wait_until_ready(self.transport, ownership, keys, 60, clock)
+        return waiting.wait_for(
+            lambda: waiting.read_report(self.transport, ownership), keys, 60, clock
+        )
 
 
 @pytest.fixture

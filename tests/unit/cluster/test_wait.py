@@ -57,7 +57,7 @@ class Operator:
 
     def wait(self, seconds: float, keys: Sequence[tuple[str, str]] = KEYS) -> StatusReport:
         clock = Clock(self.lines.append, lambda: self.seconds, self.sleep)
-        return waiting.wait_until_ready(self, OURS, keys, seconds, clock)
+        return waiting.wait_for(lambda: waiting.read_report(self, OURS), keys, seconds, clock)
 
 
 def readiness(report: StatusReport) -> list[tuple[str, str]]:
