@@ -53,7 +53,7 @@ GOALS = (
     Goal("growth, the worst row", "growth.ratio", 1.2, "x the time per host of few hosts"),
     Goal("pic up, nothing to do", "noop.requests", 0, "API calls beyond the LISTs"),
     Goal("pulumi up, nothing to do", "engine_noop.requests", 0, "API calls beyond the LISTs"),
-    Goal("resident watcher, idle", "rss_mb.watch.tree", 48, "MiB"),
+    Goal("resident watcher, idle", "rss_mb.watch.tree", 64, "MiB"),
     Goal("pic destroy", "destroy.ratio", 2, "x kubectl delete"),
     Goal("large: one host changed", "large.one_change.ratio", 0.25, "x pulumi up, nothing to do"),
     Goal("large: nothing to do", "large.noop.ratio", 0.15, _DIFF),

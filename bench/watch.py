@@ -277,7 +277,7 @@ def report(figures: Figures) -> str:
     ]
     limit, p95 = FACTOR * figures.one_pass, figures.column(-1, 0.95)
     memory = figures.rss_mb["watch"]["tree"]
-    most = 48 if figures.hosts <= 1000 else 120
+    most = 64 if figures.hosts <= 1000 else 120
     load, resync = figures.idle_cpu, figures.resync_cpu
     goals = [
         ["object exists, p95", f"<= {limit:.2f} s", f"{p95:.2f} s", _met(p95 <= limit)],

@@ -1,15 +1,11 @@
 """Runs the command line, as `pic` and as `python -m pic`."""
 
 import gc
-import os
 import sys
-
-from pic.cli.allocator import choose_allocator
 
 
 def run() -> int:
     """Run the command line of this process, and return its exit code."""
-    choose_allocator(sys.argv[1:], os.environ)
     # A run is short, and most of its objects live until the end: a collection finds no garbage. At
     # the end of the process alone it would take a tenth of a second. `pic watch` turns it on again.
     gc.disable()

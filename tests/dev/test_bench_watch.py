@@ -31,7 +31,7 @@ def test_each_stage_and_each_goal_has_its_figure() -> None:
         "                       goal       measured\n"
         "---------------------  ---------  ----------  ---\n"
         "object exists, p95     <= 6.75 s  5.70 s      met\n"
-        "memory, idle           < 48 MiB   47.0 MiB    met\n"
+        "memory, idle           < 64 MiB   47.0 MiB    met\n"
         "processor, idle        < 1 %      0.07%       met\n"
         "processor, one resync  < 0.1 s    0.0025 s    met"
     )

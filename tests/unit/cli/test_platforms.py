@@ -108,12 +108,6 @@ def test_on_windows_a_stack_with_a_pihole_names_wsl(
     assert (done.returncode, done.stderr) == (2, f"pic: working with Pi-hole {WSL}")
 
 
-def test_on_windows_the_watcher_does_not_start_itself_again(windows: System) -> None:
-    code = "from pic.cli.allocator import choose_allocator; choose_allocator(['watch'], {}, print)"
-
-    assert windows.output(code) == ""
-
-
 def test_on_windows_the_program_fails_with_the_error_that_pulumi_shows_alone(
     windows: System,
 ) -> None:
