@@ -13,9 +13,9 @@ from typing import Literal, Self
 
 from dev.controlplane.ports import ReservedPort
 from dev.controlplane.workdir import WorkDir
+from dev.faults import Fault, Faults
 from dev.pangolin_api import tls
 from dev.pangolin_api.api import Api
-from dev.pangolin_api.faults import Fault, Faults
 from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.listener import Listener
 from dev.pangolin_api.messages import Answer, Refusal, Request, plain
@@ -246,7 +246,8 @@ class Pangolin:
             self.in_flight += 1
             self.most_at_once = max(self.most_at_once, self.in_flight)
         try:
-            return self._respond(request, self._faults.of(request))
+            fault = self._faults.of(request.method, request.target, plain(request.target))
+            return self._respond(request, fault)
         finally:
             with self._flight:
                 self.in_flight -= 1
@@ -262,7 +263,8 @@ class Pangolin:
             if answer is not None and self.alter is not None:
                 answer = self.alter(request, answer)
             if fault is not None:
-                answer = fault.answer if fault.kind == "answer" else None
+                injected = Answer(fault.status, fault.body, fault.headers)
+                answer = injected if fault.kind == "answer" else None
             entry = LogEntry(
                 request.method, request.target, answer.status if answer else 0, request.body
             )

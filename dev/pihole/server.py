@@ -12,12 +12,12 @@ from typing import Literal, Self
 
 from dev.controlplane.ports import ReservedPort
 from dev.controlplane.workdir import WorkDir
+from dev.faults import Fault, Faults
 from dev.pihole import tls
 from dev.pihole.auth import Auth, Logins, Secrets
 from dev.pihole.config import Config
 from dev.pihole.dns import Resolver
 from dev.pihole.errors import PiHoleError
-from dev.pihole.faults import Fault, Faults
 from dev.pihole.flight import Flight
 from dev.pihole.listener import Listener
 from dev.pihole.local import DnsLocal, OnDuplicate
@@ -328,7 +328,7 @@ class PiHole:
             if self._hangs:
                 self._flight.leave(request)  # a client that gives up may send the next request
                 request.pause(float(HANG))
-            fault = self._faults.of(request)
+            fault = self._faults.of(request.method, request.target)
             if fault is None:
                 return self._answer(request, in_turn=writes)
             return self._spoil(fault, request)
@@ -351,7 +351,7 @@ class PiHole:
             self._answer(request, in_turn=self._interface.writes(request))
         match fault.kind:
             case "answer":
-                return fault.answer
+                return Answer(fault.status, fault.body, fault.headers, timed=False)
             case "die":
                 self.die(f"injected fault at {request.method} {request.path}")
             case "hang":

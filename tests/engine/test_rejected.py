@@ -3,7 +3,7 @@
 import json
 
 from dev.pangolin_api import Fault, Pangolin
-from dev.pihole.faults import Fault as PiHoleFault
+from dev.pihole import Fault as PiHoleFault
 from pic.planning.sources.annotations import PREFIX
 from tests.engine.destroying import destroy, register
 from tests.engine.policies import denied
