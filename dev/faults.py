@@ -22,8 +22,8 @@ class Fault:
             "die" ends the server.
         effect: Whether the request takes effect before the fault.
         method: The method of the requests; None matches any.
-        path: A regular expression that matches somewhere in path and query; at Pangolin, `/resource`
-            also matches `/public-resource`.
+        path: A regular expression that matches somewhere in path and query; at Pangolin,
+            `/resource` also matches `/public-resource`.
         skip: The number of matching requests that succeed first.
         times: The number of requests that fail after that.
         status: The status of "answer".

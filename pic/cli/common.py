@@ -4,27 +4,25 @@ import argparse
 import contextlib
 import logging
 import math
-import re
 import sys
 import textwrap
 from collections.abc import Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TypeAlias
 
 from pic.cli.verbs import SUMMARIES
 from pic.core import logs
 from pic.core.errors import SettingsError
 from pic.core.logs import LogFormat
 from pic.model import names
-
-if TYPE_CHECKING:
-    from pic.run.stack_config import StackConfig
+from pic.run import stack_config
+from pic.run.stack_config import StackConfig
+from pic.settings import project_file
 
 # A string, because argparse's class takes no type argument at run time.
 Verbs: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"  # noqa: SLF001 - argparse has no public name for it
 
 HELP_WIDTH = 78
-_PROPOSED = re.compile(r"\bpic (?:up|destroy)(?= --(?!stack))")
 
 
 def add(verbs: Verbs, name: str, description: str, examples: str) -> argparse.ArgumentParser:
@@ -123,31 +121,9 @@ def say(options: argparse.Namespace, line: str) -> None:
         logs.log(logs.INFO, line)
 
 
-def fail(options: argparse.Namespace, message: str, exit_code: int, digest: str = "") -> None:
-    """Print or log why a run ends with a code other than 0.
-
-    Args:
-        options: With `--log-format`, the exit code and the digest become fields of the line.
-        message: The reason.
-        exit_code: The exit code of the run.
-        digest: The digest that acknowledges the refused changes; empty if there is none.
-    """
-    fields: dict[str, logs.Field] = {
-        "exit_code": exit_code,
-        **({"digest": digest} if digest else {}),
-    }
-    logs.log(logs.ERROR, message, **(fields if options.log_format else {}))
-
-
-def with_stack(text: str, options: argparse.Namespace) -> str:
-    """Put the user's `--stack` into the commands that a text proposes."""
-    stack = getattr(options, "stack", None)
-    return _PROPOSED.sub(lambda it: f"{it[0]} --stack {stack}", text) if stack else text
-
-
 def load(
     options: argparse.Namespace, environment: Mapping[str, str], *, offline: bool = False
-) -> "tuple[str, StackConfig]":
+) -> tuple[str, StackConfig]:
     """Return the stack and its settings as the common flags select them, and set the log level.
 
     Args:
@@ -158,8 +134,6 @@ def load(
     Raises:
         SettingsError: The settings are invalid, or it is not clear which stack the user means.
     """
-    from pic.run import stack_config  # noqa: PLC0415 - `pic --help` does without it
-
     stack = options.stack or (None if offline else stack_config.only_stack(Path.cwd()))
     config = stack_config.load(Path.cwd(), stack, options.config, environment)
     return stack or "", with_log_level(config)
@@ -167,16 +141,13 @@ def load(
 
 def deployable(
     options: argparse.Namespace, environment: Mapping[str, str]
-) -> tuple[str, "StackConfig"]:
+) -> tuple[str, StackConfig]:
     """Return the stack and the settings of a deployment.
 
     Raises:
         SettingsError: The settings are invalid, or this is not the folder of the project.
         RefusedError: The project is not pic's.
     """
-    from pic.run import stack_config  # noqa: PLC0415 - pic --help does not need it
-    from pic.settings import project_file  # noqa: PLC0415
-
     project_file.refuse_foreign(Path.cwd())
     stack = options.stack or stack_config.only_stack(Path.cwd())
     settings = stack_config.unparsed_settings(Path.cwd(), stack, options.config)
@@ -189,7 +160,7 @@ def deployable(
     return stack, with_log_level(stack_config.deployable(settings, stack, environment))
 
 
-def with_log_level(config: "StackConfig") -> "StackConfig":
+def with_log_level(config: StackConfig) -> StackConfig:
     """Set the log level of the settings, and return the settings."""
     logs.set_level(logging.getLevelNamesMapping()[config.settings.log_level.upper()])
     return config

@@ -14,11 +14,12 @@ from itertools import pairwise
 from types import ModuleType
 from typing import NoReturn
 
-from pic.cli import common
+from pic.cli import exits
 from pic.cli.verbs import SUMMARIES
 from pic.core import logs, windows
 from pic.core.errors import EXIT_CODES, INTERRUPTED, PicError, RefusedError, SettingsError
 from pic.core.logs import LogFormat
+from pic.core.version import installed_version
 from pic.report.advice import pages
 
 DESCRIPTION = """\
@@ -91,8 +92,6 @@ class _Version(argparse.Action):
     """Prints the version. The action of argparse would need it at each start, which takes time."""
 
     def __call__(self, parser: argparse.ArgumentParser, *_: object, **__: object) -> NoReturn:
-        from pic.core.version import installed_version  # noqa: PLC0415
-
         print(f"pic {installed_version()}")
         parser.exit()
 
@@ -195,14 +194,14 @@ def _run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         sys.stdout.flush()
     except PicError as error:
         digest = error.digest if isinstance(error, RefusedError) else ""
-        common.fail(options, common.with_stack(str(error), options), error.exit_code, digest)
+        exits.fail(options, exits.with_stack(str(error), options), error.exit_code, digest)
         return error.exit_code
     except BrokenPipeError:
         # The reader, such as `head`, has closed the pipe. Python would flush into it at exit.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return 0
     except KeyboardInterrupt:
-        common.fail(options, "interrupted", INTERRUPTED)
+        exits.fail(options, "interrupted", INTERRUPTED)
         return INTERRUPTED
     except Exception:
         if not options.log_format:

@@ -10,9 +10,9 @@ import random
 import threading
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
 from urllib.parse import urlencode
 
+from pic.cluster.connection import Stream
 from pic.cluster.listing import (
     ApiTransport,
     Listing,
@@ -27,9 +27,6 @@ from pic.core.json_values import MalformedError, Raw, integer, mapping, text
 from pic.core.logs import Log
 from pic.watch.problem_log import ProblemLog
 from pic.watch.store import Objects, Store, object_key, pack
-
-if TYPE_CHECKING:
-    from pic.cluster.connection import Stream
 
 GONE = 410
 # A page is in memory as maps and lists, which take three times the memory of packed objects.
@@ -201,7 +198,7 @@ class Follower:
                 self._stream = None
             stream.close()
 
-    def _consume(self, stream: "Stream") -> None:
+    def _consume(self, stream: Stream) -> None:
         # `stop` may have been called before `_stream` was set, when it could not end the stream.
         if self._stopping.is_set():
             return

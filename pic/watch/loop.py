@@ -7,7 +7,6 @@ also wakes up when the schedule, a run or the Lease needs it.
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from enum import Enum
-from typing import TYPE_CHECKING
 
 from pic.core import logs
 from pic.core.errors import ClusterError
@@ -16,15 +15,13 @@ from pic.core.logs import Log
 from pic.model.plan import Plan
 from pic.watch import memory, schedule
 from pic.watch.evaluation import Evaluator
+from pic.watch.health import Health
+from pic.watch.leader import Leader
 from pic.watch.run_report import RunReport
 from pic.watch.runs import Runs
 from pic.watch.schedule import Action, Intervals, ScheduleState
 from pic.watch.store import Store
 from pic.watch.wakeup import Wakeup
-
-if TYPE_CHECKING:
-    from pic.watch.health import Health
-    from pic.watch.leader import Leader
 
 # The time between two renewals of the Lease, and between two checks of the settings.
 RENEWAL_SECONDS, SETTINGS_SECONDS = 2.0, 10.0
@@ -50,8 +47,8 @@ class Loop:
     store: Store
     evaluator: Evaluator
     runs: Runs
-    leader: "Leader | None"
-    health: "Health"
+    leader: Leader | None
+    health: Health
     wakeup: Wakeup
     log: Log
     clock: Callable[[], float]
@@ -232,7 +229,7 @@ class Loop:
             self.leader.release()
 
 
-def _elect(leader: "Leader") -> tuple[bool, str]:
+def _elect(leader: Leader) -> tuple[bool, str]:
     """Return whether this watcher leads, and what keeps it from that, other than another holder."""
     try:
         leading = leader.hold()

@@ -5,7 +5,6 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pic.cluster import listing
 from pic.cluster.listing import ApiTransport, Timeouts
@@ -15,15 +14,13 @@ from pic.core.logs import Log
 from pic.run.stack_config import StackConfig
 from pic.watch import follower, memory
 from pic.watch.evaluation import Evaluator
+from pic.watch.health import Health
+from pic.watch.leader import Leader
 from pic.watch.loop import Loop, StopReason
 from pic.watch.runs import RunLimits, Runs
 from pic.watch.schedule import Intervals
 from pic.watch.store import Store
 from pic.watch.wakeup import Wakeup
-
-if TYPE_CHECKING:
-    from pic.watch.health import Health
-    from pic.watch.leader import Leader
 
 # A request must end within the grace period of a pod. The followers and the loop retry by
 # themselves, so a request does not.
@@ -63,8 +60,8 @@ class Dependencies:
     """
 
     transport: ApiTransport
-    health: "Health"
-    leader: "Leader | None"
+    health: Health
+    leader: Leader | None
     settings_changed: Callable[[], bool]
 
 

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from datetime import UTC, datetime
 from pathlib import Path
 
-from pic.cli import common
+from pic.cli import common, doctor
 
 
 def add(verbs: common.Verbs) -> None:
@@ -37,9 +37,6 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Run the checks and print their findings."""
-    # The other verbs save this import: the Kubernetes client takes a fifth of a second.
-    from pic.cli import doctor  # noqa: PLC0415
-
     context = doctor.DoctorContext(
         root=Path.cwd(),
         stack=options.stack,

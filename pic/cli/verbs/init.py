@@ -6,9 +6,12 @@ from collections.abc import Iterable, Mapping
 from functools import partial
 from pathlib import Path
 
-from pic.cli import common, pipeline_files, scaffold
-from pic.cli.setup import questions, remedies
+from pic.backend import history
+from pic.backend.command import Command
+from pic.cli import bind, common, pipeline_files, scaffold
+from pic.cli.setup import backend, questions, remedies, tools
 from pic.core.errors import EngineError, SettingsError
+from pic.engine.engine import Engine
 from pic.run import stack_config
 from pic.settings import other_sources, project_file
 from pic.settings.parse import Tenants
@@ -100,10 +103,6 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Write the project and the stack file, and print what is still missing."""
-    # The other verbs save these imports: the Kubernetes client takes a fifth of a second.
-    from pic.cli import bind  # noqa: PLC0415
-    from pic.cli.setup import backend, tools  # noqa: PLC0415
-
     root, ask = Path.cwd(), partial(questions.ask, options)
     if above := other_sources.project_above(root):
         raise SettingsError([f"{above}. A second project needs a folder outside of it"])
@@ -154,10 +153,6 @@ def _refuse_foreign(file: StackFile, environment: Mapping[str, str]) -> None:
     Raises:
         RefusedError: It has such a part.
     """
-    from pic.backend import history  # noqa: PLC0415 - as in run
-    from pic.backend.command import Command  # noqa: PLC0415
-    from pic.engine.engine import Engine  # noqa: PLC0415
-
     root = file.root
     project_file.refuse_foreign(root)
     if (root / scaffold.PROJECT_FILE).exists() and history.backend_url(root, environment):

@@ -11,22 +11,25 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pic.cli import common
+from pic.cluster import listing
+from pic.cluster.listing import ClusterAccess
 from pic.core import logs
 from pic.core.errors import RefusedError, SettingsError
+from pic.core.version import installed_version
 from pic.run.stack_config import StackConfig
 from pic.settings.stack_file import StackFile
-
-if TYPE_CHECKING:
-    from pic.cluster.listing import ClusterAccess
-    from pic.watch.health import Health
-    from pic.watch.http_server import Pages
-    from pic.watch.leader import Leader
-    from pic.watch.loop import StopReason
-    from pic.watch.wakeup import Wakeup
-    from pic.watch.watcher import WatchConfig
+from pic.watch import http_server, page, watcher
+from pic.watch.health import Health, serve
+from pic.watch.http_server import Pages
+from pic.watch.leader import TIMEOUTS, Leader, lease_name
+from pic.watch.loop import StopReason
+from pic.watch.probes import MaxAges
+from pic.watch.runs import RunLimits
+from pic.watch.schedule import Intervals
+from pic.watch.wakeup import Wakeup, stop_on_signals
+from pic.watch.watcher import WatchConfig
 
 # Reading more of the history would keep a reader of the page waiting.
 PAGE_DEPLOYMENTS = "10"
@@ -122,10 +125,6 @@ def _address(value: str) -> tuple[str, int] | None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Watch until a signal; restart the watcher when the settings change."""
-    # The other verbs do not need these modules, so only this one loads them.
-    from pic.watch.loop import StopReason  # noqa: PLC0415
-    from pic.watch.wakeup import stop_on_signals  # noqa: PLC0415
-
     # pic turns the garbage collector off, because other verbs end before it would matter.
     gc.enable()
     with stop_on_signals() as wakeup:
@@ -136,13 +135,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
 
 def _watch(
-    options: argparse.Namespace, environment: Mapping[str, str], wakeup: "Wakeup"
-) -> "StopReason":
-    from pic.cluster import listing  # noqa: PLC0415 - as above
-    from pic.watch import watcher  # noqa: PLC0415
-    from pic.watch.runs import RunLimits  # noqa: PLC0415
-    from pic.watch.schedule import Intervals  # noqa: PLC0415
-
+    options: argparse.Namespace, environment: Mapping[str, str], wakeup: Wakeup
+) -> StopReason:
     stack, config = common.deployable(options, environment)
     watch_config = watcher.WatchConfig(
         config,
@@ -196,13 +190,7 @@ def _is_elected(options: argparse.Namespace, environment: Mapping[str, str]) -> 
 
 
 @contextmanager
-def _health(
-    options: argparse.Namespace, stack: str, watch_config: "WatchConfig"
-) -> "Iterator[Health]":
-    from pic.core.version import installed_version  # noqa: PLC0415 - as above
-    from pic.watch.health import Health, serve  # noqa: PLC0415
-    from pic.watch.probes import MaxAges  # noqa: PLC0415
-
+def _health(options: argparse.Namespace, stack: str, watch_config: WatchConfig) -> Iterator[Health]:
     settings, limits = watch_config.config.settings, watch_config.limits
     max_ages = MaxAges.for_resync(settings.resync_period, limits.run + limits.grace)
     health = Health(max_ages, settings.targets, installed_version())
@@ -217,12 +205,8 @@ def _health(
 
 
 @contextmanager
-def _pages(
-    options: argparse.Namespace, stack: str, watch_config: "WatchConfig"
-) -> "Iterator[Pages]":
+def _pages(options: argparse.Namespace, stack: str, watch_config: WatchConfig) -> Iterator[Pages]:
     """Yield the pages beside those of the health; serve one that has an address of its own."""
-    from pic.watch import http_server, page  # noqa: PLC0415 - as above
-
     if not (options.page and (options.listen or options.page_listen)):
         yield {}
         return
@@ -241,11 +225,8 @@ def _leader(
     options: argparse.Namespace,
     environment: Mapping[str, str],
     stack: str,
-    access: "ClusterAccess",
-) -> "Leader | None":
-    from pic.cluster import listing  # noqa: PLC0415 - as above
-    from pic.watch.leader import TIMEOUTS, Leader, lease_name  # noqa: PLC0415
-
+    access: ClusterAccess,
+) -> Leader | None:
     if not _is_elected(options, environment):
         return None
     transport = listing.connect_to(access, TIMEOUTS)
