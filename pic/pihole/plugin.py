@@ -6,9 +6,9 @@ from contextlib import AbstractContextManager
 
 from pic.settings.parse import Settings
 from pic.targets.base import serving
-from pic.targets.pihole.client.batching import Owned, window_for
 from pic.targets.pihole.client.protocol import Hosts
-from pic.targets.pihole.client.provider import OpenSession, Pihole
+from pic.targets.pihole.provider.batching import Owned, window_for
+from pic.targets.pihole.provider.provider import OpenSession, Pihole
 
 
 def session_opener(environment: Mapping[str, str]) -> OpenSession:

@@ -1,1 +1,1 @@
-"""Reads and writes the DNS records of a Pi-hole, and offers them to Pulumi as resources."""
+"""Reads and writes the DNS records of a Pi-hole."""

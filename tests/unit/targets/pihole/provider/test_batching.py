@@ -8,8 +8,8 @@ import pytest
 
 from pic.core.errors import FailureClass, PicError, PiholeError
 from pic.model.plan import Family, LiveRecord
-from pic.targets.pihole.client.batching import WIDE, Batcher, Window, window_for
 from pic.targets.pihole.client.protocol import RecordEdit
+from pic.targets.pihole.provider.batching import WIDE, Batcher, Window, window_for
 from tests.support.pihole import MemoryPihole
 
 T = TypeVar("T")

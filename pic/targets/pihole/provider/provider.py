@@ -17,10 +17,11 @@ from pic.model.plan import Family, record_id
 from pic.settings.parse import PiholeApi, Settings
 from pic.targets.base import NOT_CONFIGURED, values
 from pic.targets.base.values import Values, plain, wrapped
-from pic.targets.pihole.client import hosts_lines, provider_config, resource
-from pic.targets.pihole.client.batching import Batcher, Owned, Window
+from pic.targets.pihole.client import hosts_lines
 from pic.targets.pihole.client.hosts_lines import Rules
 from pic.targets.pihole.client.protocol import Hosts, RecordEdit
+from pic.targets.pihole.provider import provider_config, resource
+from pic.targets.pihole.provider.batching import Batcher, Owned, Window
 
 # Opens a session with the settings and the cluster id that the engine configured.
 OpenSession = Callable[[Settings, str, Owned], AbstractContextManager[Hosts]]

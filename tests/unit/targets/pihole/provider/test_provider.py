@@ -15,7 +15,7 @@ from pic.core.errors import FailureClass, PiholeError
 from pic.model.plan import RECORD_TYPE, LiveRecord
 from pic.pihole import plugin
 from pic.settings.parse import Settings, TakeOver
-from pic.targets.pihole.client.provider import Pihole
+from pic.targets.pihole.provider.provider import Pihole
 from tests.support.pihole import MemoryPihole
 from tests.support.provider import Calls, failure, talk
 from tests.support.waiting import until

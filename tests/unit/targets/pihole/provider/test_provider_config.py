@@ -1,7 +1,7 @@
 """The configuration of the Pi-hole provider."""
 
 from pic.settings.parse import PiholeApi, Settings, TakeOver
-from pic.targets.pihole.client import provider_config
+from pic.targets.pihole.provider import provider_config
 
 SETTINGS = Settings(
     stack_id="0123456789abcdef",
