@@ -9,8 +9,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from pic.cli.setup import pangolin, register, target
-from pic.cli.setup.questions import Ask, is_yes
+from pic.cli.setup import register, target
+from pic.cli.setup.questions import is_yes
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.cluster.review_access import CRDS, is_allowed, served_kinds
@@ -20,10 +20,14 @@ from pic.settings.kinds import BY_NAME, PANGOLIN, TUNNEL, register_namespace
 from pic.settings.parse import Settings, Tenants, parse
 from pic.settings.stack_file import StackFile
 from pic.snapshot.parse import identity
+from pic.targets import registry
+from pic.targets.base.setup import Ask, Review
 from pic.targets.registry import permissions_for_up
 
 TUNNELS_QUESTION = """All tunnels are in namespace {}. Every host may use them.
 Can only the platform team create tunnels there? [y/N] """
+
+_SITE = "defaultTunnel"
 
 
 @frozen
@@ -59,16 +63,20 @@ def bind_stack(
     stored = file.settings() if file.path.exists() else {}
     given = {**stored, **overrides}
     # Which names a site or a tunnel may have depends on the target, which may still be open.
-    known = {key: it for key, it in given.items() if key != pangolin.SITE or "targets" in given}
+    known = {key: it for key, it in given.items() if key != _SITE or "targets" in given}
     settings, _ = parse(known, environment)
     transport = listing.connect(settings, environment)
     if "targets" not in given:
         overrides = {**overrides, **_target(given, settings, transport, ask)}
         settings, _ = parse({**stored, **overrides}, environment)
-    has_site = pangolin.SITE in given
-    review = pangolin.review(file, settings, environment, ask, has_site=has_site)
+    has_site = _SITE in given
+    reviews = (
+        it.review(file, settings, environment, ask, has_site=has_site)
+        for it in registry.active(settings)
+    )
+    review = next(filter(None, reviews), Review())
     if review.site:
-        overrides = {**overrides, pangolin.SITE: review.site}
+        overrides = {**overrides, _SITE: review.site}
         settings, _ = parse({**stored, **overrides}, environment)
     result = write_stack_file(file, overrides, settings, transport, ask, review=review)
     return replace(result, text="\n".join([result.text, *target.advice(settings)]))
@@ -91,7 +99,7 @@ def write_stack_file(  # noqa: PLR0913 - the last two are optional
     transport: Transport,
     ask: Ask = lambda _: "",
     *,
-    review: pangolin.Review | None = None,
+    review: Review | None = None,
 ) -> BindResult:
     """Write the stack file for a connected cluster, and check that cluster.
 
@@ -128,7 +136,7 @@ def write_stack_file(  # noqa: PLR0913 - the last two are optional
     advice: Sequence[str] = () if needs_none else _tunnel_advice(file.stack, namespaces)
     if chosen.get("registerNamespace") == register.DEFAULT:
         advice = (*advice, *_register_advice(file.stack))
-    return _result(file, values, advice, missing, review or pangolin.Review())
+    return _result(file, values, advice, missing, review or Review())
 
 
 def _chosen_namespaces(
@@ -230,7 +238,7 @@ def _result(
     values: Mapping[str, object],
     advice: Sequence[str],
     missing: Sequence[str],
-    review: pangolin.Review,
+    review: Review,
 ) -> BindResult:
     written = [f"  pic:{key}: {value}" for key, value in values.items()]
     lines = [f"wrote {file.display_path}", *written, *advice]

@@ -10,7 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pic.cli import common, run_log
+from pic.cli import common, exits, run_log
 from pic.cli.progress import Progress
 from pic.cli.run_log import LogContext, LogLine
 from pic.cluster import listing
@@ -233,7 +233,7 @@ def _unpublished(situation: Situation, hosts: Sequence[str]) -> str:
 def _print_held(options: argparse.Namespace, result: DeployResult) -> None:
     if result.changes.held:
         text = text_report.render_held(result.changes.held, "pic up --acknowledge {}")
-        print(common.with_stack(text, options))
+        print(exits.with_stack(text, options))
 
 
 def _print_going(situation: Situation) -> None:

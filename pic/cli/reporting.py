@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from pic.cli import common, file_flags, file_summary, screen
+from pic.cli import common, exits, file_flags, file_summary, screen
 from pic.core.errors import RefusedError, SettingsError, TargetError
 from pic.core.visible import visible
 from pic.model.serialise import Json
@@ -220,9 +220,9 @@ def _conclude(review: Review, options: argparse.Namespace) -> int:
         reasons = visible(" ".join(refusal.message for refusal in review.refusals))
         digest = review.changes.digest if review.acknowledgeable else ""
         code = RefusedError.exit_code
-        common.fail(options, f"the guard refuses these changes: {reasons}", code, digest)
+        exits.fail(options, f"the guard refuses these changes: {reasons}", code, digest)
         return code
     if options.expect_no_changes and review.has_changes:
-        common.fail(options, f"there are changes: {summary.counts(review)}", DIFFERENT)
+        exits.fail(options, f"there are changes: {summary.counts(review)}", DIFFERENT)
         return DIFFERENT
     return 0

@@ -5,9 +5,10 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from pic.backend import history, stores
-from pic.cli.setup.questions import Ask, is_yes
+from pic.cli.setup.questions import is_yes
 from pic.core.errors import SettingsError
 from pic.settings import project_file
+from pic.targets.base.setup import Ask
 
 IN_FOLDER = "file://state"
 SCHEMES = ("file", "s3", "gs", "azblob", "postgres", "https", "http")

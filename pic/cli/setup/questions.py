@@ -2,9 +2,6 @@
 
 import argparse
 import sys
-from collections.abc import Callable
-
-Ask = Callable[[str], str]
 
 
 def ask(options: argparse.Namespace, question: str) -> str:

@@ -1,11 +1,11 @@
 """Chooses the namespace of the register, and checks that the cluster has it."""
 
-from pic.cli.setup.questions import Ask
 from pic.cluster.listing import CORE, StatusError, Transport
 from pic.core.errors import ClusterError
 from pic.core.json_values import mapping, sequence
 from pic.report.findings import Finding, failed, passed, skipped
 from pic.settings.parse import Settings
+from pic.targets.base.setup import Ask
 
 NAME = "register"
 # Every cluster has it, and who may write there controls the cluster anyway.

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator, Mapping
 
-from pic.cli.setup.questions import Ask, is_yes
+from pic.cli.setup.questions import is_yes
 from pic.settings.parse import Settings
+from pic.targets.base.setup import Ask
 
-KEY_VARIABLE = "PANGOLIN_API_KEY"
 PANGOLIN_API = {"targets": ["pangolin-api"]}
 OPERATOR_QUESTION = "The cluster has the CRDs of Pangolin's operator. Use the operator? [Y/n] "
 NO_OPERATOR = "The cluster has no Pangolin operator, but pic can change Pangolin itself.\n"

@@ -3,7 +3,8 @@
 from collections.abc import Iterator, Mapping
 
 from pic.backend import installation
-from pic.cli.setup.questions import Ask, is_yes
+from pic.cli.setup.questions import is_yes
+from pic.targets.base.setup import Ask
 
 
 def provide(environment: Mapping[str, str], ask: Ask, *, agreed: bool) -> Iterator[str]:

@@ -25,8 +25,10 @@ from pic.planning.ownership.request import PlanRequest
 from pic.report.findings import Finding
 from pic.settings.parse import Settings, TargetName
 from pic.settings.permissions import Permission
+from pic.settings.stack_file import StackFile
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.hooks import TargetHooks
+from pic.targets.base.setup import Ask, Review
 
 if TYPE_CHECKING:
     from pic.cluster.status import StatusRow
@@ -276,6 +278,19 @@ class Target(ABC):
         """
         del settings, environment
         return ()
+
+    def review(
+        self,
+        file: StackFile,
+        settings: Settings,
+        environment: Mapping[str, str],
+        ask: Ask,
+        *,
+        has_site: bool,
+    ) -> Review | None:
+        """Return what `pic init` finds out about the target; None if it has nothing to ask."""
+        del file, settings, environment, ask, has_site
+        return None
 
     def conditions(self, settings: Settings) -> Mapping[str, str]:
         """Return the settings that decide how the engine reaches this target.

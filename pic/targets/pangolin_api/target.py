@@ -30,10 +30,12 @@ from pic.settings.kinds import (
 )
 from pic.settings.parse import Settings, TargetName
 from pic.settings.permissions import Permission
+from pic.settings.stack_file import StackFile
 from pic.snapshot import failures, register
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.hooks import TargetHooks
 from pic.targets.base.interface import Declarations, Look, ReadTimeouts, StatusRequest, Target
+from pic.targets.base.setup import Ask, Review
 from pic.targets.pangolin_api import known, rules
 from pic.targets.pangolin_api import live as publishing
 from pic.targets.pangolin_api.hooks import HOOKS
@@ -199,6 +201,20 @@ class PangolinApi(Target):
     def conditions(self, settings: Settings) -> Mapping[str, str]:
         """Return the URL of the API and the organisation."""
         return {"pangolinUrl": settings.pangolin_url, "pangolinOrg": settings.pangolin_org}
+
+    def review(
+        self,
+        file: StackFile,
+        settings: Settings,
+        environment: Mapping[str, str],
+        ask: Ask,
+        *,
+        has_site: bool,
+    ) -> Review:
+        """Choose a site, and list what would stop a run."""
+        from pic.targets.pangolin_api import setup  # noqa: PLC0415 - as in read
+
+        return setup.review(file, settings, environment, ask, has_site=has_site)
 
     def permissions(self, settings: Settings) -> Iterator[Permission]:
         """Yield what shows the hosts of an operator, where the cluster has one."""

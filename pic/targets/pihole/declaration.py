@@ -4,7 +4,7 @@ from pic.model import plan as model
 from pic.model.plan import Plan, Record, Snapshot
 from pic.settings.parse import Settings
 from pic.targets.base.interface import Declaration, Declarations, Provider
-from pic.targets.pihole.client import provider_config
+from pic.targets.pihole.provider import provider_config
 
 DELETE_TIMEOUT = "5m"
 # The provider makes one write of what the engine asks for at the same time, and each write of

@@ -5,49 +5,29 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime
 
-from pic.cli.setup.questions import Ask
-from pic.cli.setup.target import KEY_VARIABLE
 from pic.core.errors import PangolinError
-from pic.core.frozen import frozen
 from pic.model.published import Site
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from pic.targets.base.doctor_context import DoctorContext
+from pic.targets.base.setup import Ask, Review
 from pic.targets.pangolin_api import doctor
 from pic.targets.pangolin_api.client import client
-from pic.targets.pangolin_api.client.connection import Timeouts
+from pic.targets.pangolin_api.client.connection import KEY, Timeouts
 
-SITE = "defaultTunnel"
 SITE_QUESTION = "Name or niceId of the site that reaches this cluster: "
-
-
-@frozen
-class Review:
-    """What `pic init` has found out about Pangolin.
-
-    Attributes:
-        site: The site that was chosen; empty if the settings stay as they are.
-        problems: What would stop a run, with the remedies.
-        notes: What was checked, or what was not.
-    """
-
-    site: str = ""
-    problems: Sequence[str] = ()
-    notes: Sequence[str] = ()
 
 
 def review(
     file: StackFile, settings: Settings, environment: Mapping[str, str], ask: Ask, *, has_site: bool
 ) -> Review:
     """Choose a site unless the user has named one, and run the doctor's checks. Nothing changes."""
-    if not settings.publishes:
-        return Review()
     init = f"pic init --stack {file.stack}"
     if unset := list(_unset(settings, init)):
         return Review(problems=unset)
     # In a migration, the setting also names the tunnel of the operator's hosts.
     chooses = not has_site and not settings.uses_operator
-    if not environment.get(KEY_VARIABLE):
+    if not environment.get(KEY):
         site = ask(SITE_QUESTION) if chooses else ""
         return Review(site, notes=list(_unchecked(init, lacks_site=chooses and not site)))
     context = DoctorContext(
@@ -70,7 +50,7 @@ def review(
     if problems and not sites:
         problems.append(
             f"correct that, and run {init} again; --pangolin-url and --pangolin-org change the"
-            f" settings, and the key comes from {KEY_VARIABLE}"
+            f" settings, and the key comes from {KEY}"
         )
     accepted = f"Pangolin accepts the key, and has the site {settings.default_tunnel}."
     return Review(site, problems, () if problems else (accepted,))
@@ -87,8 +67,8 @@ def _unchecked(init: str, *, lacks_site: bool) -> Iterator[str]:
     yield "Pangolin is not checked: neither its URL, the organisation, the site nor its domains."
     if lacks_site:
         yield "No site is chosen either. With the key, pic takes the only one, or lists them."
-    yield f"That needs the key of its API in {KEY_VARIABLE}, as pic diff and pic up do:"
-    yield f"  read -rs {KEY_VARIABLE} && export {KEY_VARIABLE}"
+    yield f"That needs the key of its API in {KEY}, as pic diff and pic up do:"
+    yield f"  read -rs {KEY} && export {KEY}"
     yield f"  {init}"
 
 
