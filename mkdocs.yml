@@ -21,54 +21,40 @@ validation:
   absolute_links: warn
   unrecognized_links: warn
   anchors: warn
-# decisions.md lists them.
-not_in_nav: /adr/
 nav:
   - Home: index.md
-  - tutorial.md
-  - How-to guides:
-      - deploying.md
-      - helm.md
-      - pipelines.md
-      - pipeline-secrets.md
-      - runners.md
-      - reviewing.md
-      - operating.md
-      - troubleshooting.md
-      - monitoring.md
+  - Start:
+      - tutorial.md
+      - concepts.md
+      - safety.md
+  - Targets:
+      - operator.md
       - pangolin-api.md
+      - pihole.md
+      - capabilities.md
+  - Guides:
       - access.md
       - gateway-api.md
-      - route-kept-out.md
-      - pihole.md
-      - page.md
-      - admission.md
-      - argo-cd-and-flux.md
-      - backends.md
-      - lost-state.md
-      - large-stacks.md
-  - Migrating:
+      - deploying.md
+      - pipelines.md
+      - reviewing.md
+      - state.md
+      - monitoring.md
+      - troubleshooting.md
+      - migrating.md
       - moving-from-another-controller.md
-      - adoption.md
-      - migration-to-pangolin-api.md
-      - ingress-to-gateway-api.md
-      - moving-a-stack.md
   - Reference:
-      - annotations.md
+      - commands.md
       - settings.md
+      - annotations.md
       - notices.md
       - permissions.md
-      - capabilities.md
-      - logs.md
+      - limits.md
+      - performance.md
       - compatibility.md
       - httproute-reference.md
       - httproute-conformance.md
       - changelog.md
-  - Explanation:
-      - promises.md
-      - limits.md
+  - Development:
       - architecture.md
-      - performance.md
-      - decisions.md
       - contributing.md
-      - releasing.md

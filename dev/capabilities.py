@@ -97,7 +97,7 @@ COLUMNS = (
 
 
 def outcome(feature: Feature, column: Column) -> str:
-    """Return what becomes of a feature: `yes`, or the reason why it is refused or told."""
+    """Return what becomes of a feature: `yes`, or the reason why it is refused or pic warns."""
     settings = Settings(
         targets=(column.target,), domains=("example.com",), register_namespace="pic"
     )
@@ -114,7 +114,7 @@ def outcome(feature: Feature, column: Column) -> str:
     said = ", ".join(f"`{reason}`" for reason in sorted(reasons - {Reason.BLOCK_ACCESS}))
     if not plan.resources:
         return f"refused ({said})"
-    return f"told ({said})" if said else YES
+    return f"warned ({said})" if said else YES
 
 
 def _ingress(feature: Feature, services: list[str]) -> Ingress:

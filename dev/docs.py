@@ -21,6 +21,16 @@ from pic.settings.permissions import Permission, read_permissions, watch_permiss
 from pic.targets.registry import write_permissions
 
 DOCS = Path(__file__).resolve().parent.parent / "docs"
+_COMMON_SETTINGS = (
+    "targets",
+    "tenants",
+    "ingressClasses",
+    "tunnelNamespace",
+    "defaultTunnel",
+    "registerNamespace",
+    "hostPolicy",
+    "ephemeral",
+)
 
 
 def pages() -> dict[str, str]:
@@ -64,11 +74,11 @@ def _capabilities() -> str:
         "What each target can do",
         "pic plans an example of each feature for each target, and this table says what becomes of"
         " it. *Refused* means that a new host is not exposed, and that a live one stays as it is."
-        " *Told* means that the host is exposed without the feature, and that pic warns. Nothing is"
+        " *Warned* means that the host is exposed without the feature, and that pic warns. Nothing is"
         " dropped in silence. [Access as code](access.md) explains the annotations, and"
         " [notices](notices.md) the reasons.",
         f"{_table(heads, rows)}\nThe operators have limits beside these, which only"
-        f" [pic doctor and pic status](limits.md) can see:\n\n{limits}",
+        f" [pic doctor and pic status](operator.md) can see:\n\n{limits}",
     )
 
 
@@ -162,20 +172,20 @@ def _keys(prefix: str, keys: Iterable[annotations.Key]) -> str:
 
 
 def _settings() -> str:
-    rows = [
-        (f"`pic:{key}`", allowed, default, environment, description)
-        for key, allowed, default, environment, description in settings_table()
-    ]
+    rows = {key: (f"`pic:{key}`", *cells) for key, *cells in settings_table()}
+    common = [rows.pop(key) for key in _COMMON_SETTINGS]
+    heads = ("setting", "allowed", "default", "environment", "what it does")
     return _page(
         "Settings",
         "Set these in `stacks/Pulumi.<stack>.yaml`."
-        " [stacks/Pulumi.example.yaml](../stacks/Pulumi.example.yaml) shows the most common ones."
-        " The flag `--config KEY=VALUE`, without `pic:`, changes a setting for one run of `pic`. If"
+        " [stacks/Pulumi.example.yaml](../stacks/Pulumi.example.yaml) is an example.",
+        f"## What most teams set\n\n{_table(heads, common)}\n## All other settings\n\n"
+        f"{_table(heads, rows.values())}\n## Where a value comes from\n\n"
+        "The flag `--config KEY=VALUE`, without `pic:`, changes a setting for one run of `pic`. If"
         " the stack does not set a value, pic takes it from the environment variable. If both are"
         " set and differ, the stack wins and a notice says so. No setting is a secret.\n\n"
         "Only `pic watch` uses `resyncPeriod`. `pic doctor`, `pic up --steal-locks`, and a watcher"
-        " that holds its Lease use `lockTimeout`.",
-        _table(("setting", "allowed", "default", "environment", "what it does"), rows),
+        " that holds its Lease use `lockTimeout`.\n",
     )
 
 
@@ -195,7 +205,7 @@ def _notices() -> str:
         "A notice reports something about an object. It appears in the plan, in the log of a run,"
         " and as an Event of the Ingress if it is a warning. The last column says what happens to a"
         " live object when this reason takes away the last usable path of its host: it is deleted,"
-        " or it is held (declared again as it is). `n/a` means that the reason takes no path away.",
+        " or it is kept (`held`: declared again as it is). `n/a` means that the reason takes no path away.",
         _table(("reason", "level", "cause", "what to do", "live object"), rows),
     )
 
@@ -218,8 +228,8 @@ def _permissions() -> str:
         " namespaces.\n"
         "- With `pic:tunnelNamespace`, it reads tunnels and organisations only there and in"
         ' `pic:tunnelNamespaces`, where `"."` stands for the namespaces of the Ingresses.\n'
-        "- The permissions on ConfigMaps are for the [register](promises.md#the-register). pic"
-        " needs them in `pic:registerNamespace`, else in `pic:tunnelNamespace`, and in no other"
+        "- The permissions on ConfigMaps are for the [ownership register](safety.md#the-register)."
+        " pic needs them in `pic:registerNamespace`, else in `pic:tunnelNamespace`, and in no other"
         " namespace. Without them it remembers nothing (`RegisterMissing`).\n"
         "- With `pic:resourceSchema` other than `auto`, it does not read the CRD.\n"
         "- If it may not read the namespace kube-system, it takes the id of the cluster from"
@@ -230,7 +240,7 @@ def _permissions() -> str:
         "- With `pic:events: false`, it creates no Events. With `pic:piholeAnnotate: false`, it"
         " changes no Ingress.\n"
         "- With `httproute` in `pic:sources`, it also lists and watches `httproutes`, `gateways`,"
-        " `listenersets` and `referencegrants`: see [Gateway API](gateway-api.md#permissions)."
+        " `listenersets` and `referencegrants`: see [Gateway API](gateway-api.md)."
         " If it may, it lists `securitypolicies` too.\n"
         '- With `""` in `pic:ingressClasses`, it also lists and watches `ingressclasses`.\n\n'
         "`pic init` and `pic doctor` check each permission on the cluster. The roles in"

@@ -21,7 +21,6 @@ OUT = ROOT / ".toolchain" / "site"
 TESTED, SCREENSHOT = "<!-- tested -->\n", "<!-- screenshot -->\n"
 _OTHERS = {
     "README.md": "index.md",
-    "deploy/ci/README.md": "pipeline-secrets.md",
     "CONTRIBUTING.md": "contributing.md",
     "CHANGELOG.md": "changelog.md",
 }
@@ -34,7 +33,7 @@ _TIGHT_LIST = re.compile(r"^([A-Z*`].*:\n)(?=- |1\. )", re.MULTILINE)
 def pages() -> dict[Path, str]:
     """Return the path on the site of each page in the repository."""
     docs = ROOT / "docs"
-    inside = {page: str(page.relative_to(docs)) for page in sorted(docs.rglob("*.md"))}
+    inside = {page: str(page.relative_to(docs)) for page in sorted(docs.glob("*.md"))}
     return inside | {ROOT / source: name for source, name in _OTHERS.items()}
 
 
@@ -74,22 +73,14 @@ def _example() -> str:
     return "[![The hosts of the demo on the exposure page](example.png)](example.html)\n"
 
 
-def _decisions() -> str:
-    records = sorted((ROOT / "docs" / "adr").glob("*.md"))
-    titles = {it.name: it.read_text(encoding="utf-8").splitlines()[0] for it in records}
-    lines = (f"- [{title.lstrip('#0123456789. ')}](adr/{name})\n" for name, title in titles.items())
-    return f"# Decisions\n\n{''.join(lines)}"
-
-
 def main() -> None:
     """Write the pages into the folder that mkdocs.yml names."""
     shutil.rmtree(OUT, ignore_errors=True)
-    (OUT / "adr").mkdir(parents=True)
+    OUT.mkdir(parents=True)
     names, example = pages(), _example()
     for page, name in names.items():
         text = converted(page.read_text(encoding="utf-8"), page, names)
         (OUT / name).write_text(text.replace(SCREENSHOT, example), encoding="utf-8")
-    (OUT / "decisions.md").write_text(_decisions(), encoding="utf-8")
 
 
 if __name__ == "__main__":

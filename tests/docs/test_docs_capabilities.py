@@ -34,7 +34,7 @@ def test_a_cell_says_what_the_planner_does_and_why(feature: Feature, column: Col
     cell = row[1 + COLUMNS.index(column)]
 
     assert cell == capabilities.outcome(feature, column)
-    assert cell == YES or re.fullmatch(r"(refused|told) \(`\w+`(, `\w+`)*\)", cell)
+    assert cell == YES or re.fullmatch(r"(refused|warned) \(`\w+`(, `\w+`)*\)", cell)
 
 
 @pytest.mark.parametrize("name", annotations.ACCESS_AS_CODE)
@@ -42,7 +42,7 @@ def test_only_pangolin_itself_knows_access_as_code(name: str) -> None:
     [row] = [row for row in ROWS if row[0] == f"`{name}`"]
     word = "refused (`ProtectionUnsupported`)" if name in annotations.WHO_PASSES else None
 
-    assert row[1:] == [word or "told (`TargetCannot`)"] * len(OPERATORS) + [YES]
+    assert row[1:] == [word or "warned (`TargetCannot`)"] * len(OPERATORS) + [YES]
 
 
 @pytest.mark.parametrize("name", annotations.ACCESS_AS_CODE)

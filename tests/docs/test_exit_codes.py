@@ -27,6 +27,6 @@ LISTS = {
 }
 
 
-@pytest.mark.parametrize("name", sorted({"docs/operating.md 1", *LISTS}))
+@pytest.mark.parametrize("name", sorted({"docs/commands.md 1", *LISTS}))
 def test_a_page_lists_every_exit_code(name: str) -> None:
     assert LISTS[name] == set(EXIT_CODES)

@@ -14,22 +14,24 @@ def page(name: str) -> str:
     return (ROOT / "docs" / f"{name}.md").read_text(encoding="utf-8")
 
 
-HELD = page("operating").partition("\n## Held changes\n")[2].partition("\n## ")[0]
+HELD = page("safety").partition("\n## Held changes\n")[2].partition("\n## ")[0]
 
 
-@pytest.mark.parametrize("name", ["promises", "operating", "pihole"])
+@pytest.mark.parametrize(
+    "name", ["commands", "concepts", "migrating", "operator", "pihole", "safety", "state"]
+)
 def test_a_page_names_only_settings_that_exist(name: str) -> None:
     named = set(re.findall(r"pic:([a-z][A-Za-z]+)", page(name)))
 
     assert named - {row.key for row in FIELDS} - {"before"} == set()
 
 
-def test_the_promises_name_only_notices_that_exist() -> None:
-    named = set(re.findall(r"\(`([A-Z][A-Za-z]+)`\)", page("promises") + HELD))
+def test_the_page_on_safety_names_only_notices_that_exist() -> None:
+    named = set(re.findall(r"\(`([A-Z][A-Za-z]+)`\)", page("safety")))
 
     assert named
     assert named - set(Reason) == set()
 
 
-def test_the_page_on_operating_explains_each_verdict() -> None:
+def test_the_page_on_safety_explains_each_verdict() -> None:
     assert re.findall(r"^\| `([^`]+)` \|", HELD, re.MULTILINE) == list(Verdict)

@@ -49,15 +49,15 @@ def test_refusals_held_changes_and_locks_have_pages_of_their_own() -> None:
     first = {code: pages.of_exit_code(code)[0] for code in (3, 4, 8)}
 
     assert first == {
-        3: pages.address("operating#refusals"),
+        3: pages.address("safety#refusals"),
         4: pages.address("troubleshooting#locked"),
-        8: pages.address("operating#held-changes"),
+        8: pages.address("safety#held-changes"),
     }
 
 
 def test_a_page_that_does_not_exist_is_detected() -> None:
     assert not exists(pages.address("nowhere#exit-code-3"))
-    assert not exists(pages.address("operating#exit-code-99"))
+    assert not exists(pages.address("commands#exit-code-99"))
 
 
 def test_the_pages_are_in_the_repository_of_the_package() -> None:

@@ -68,7 +68,7 @@ def test_each_command_succeeds_and_prints_what_the_page_shows(tmp_path: Path) ->
 
 
 def test_the_first_command_of_the_readme_prints_what_it_shows() -> None:
-    block = (ROOT / "README.md").read_text(encoding="utf-8").split("```")[1]
-    command, _, shown = block.removeprefix("console\n$ ").partition("\n")
+    block = (ROOT / "README.md").read_text(encoding="utf-8").split("```console\n$ ")[1]
+    command, _, shown = block.partition("```")[0].partition("\n")
 
     assert shown in subprocess.check_output(command.split(), cwd=ROOT, encoding="utf-8")

@@ -14,8 +14,30 @@ from pic.core.errors import SettingsError
 from pic.core.origin import REPOSITORY
 
 _MARKUP = re.compile(r'<a id="[^"]*"></a>|^<!--.*-->\n', re.MULTILINE)
-_LINK = re.compile(r"\[([^]]+)\]\(([\w./-]+)(?:#[^)]*)?\)")
-_SECRETS = "deploy/ci/README.md"
+_LINK = re.compile(r"\[([^]]+)\]\(([\w./-]+)(#[^)]*)?\)")
+# Earlier releases print these topics, and runbooks quote them.
+_ALIASES: Mapping[str, str] = {
+    "admission": "safety#admission",
+    "adoption": "migrating#from-the-go-controller",
+    "argo-cd-and-flux": "deploying",
+    "backends": "state",
+    "helm": "deploying#helm",
+    "ingress-to-gateway-api": "gateway-api#from-ingress-to-gateway-api",
+    "large-stacks": "performance#large-stacks",
+    "logs": "monitoring",
+    "lost-state": "state#a-lost-state",
+    "migration-to-pangolin-api": "migrating#from-the-operator-to-the-integration-api",
+    "moving-a-stack": "state#moving-a-stack",
+    "operating": "commands",
+    "operating#held-changes": "safety#held-changes",
+    "operating#refusals": "safety#refusals",
+    "page": "commands#the-exposure-page",
+    "pipeline-secrets": "pipelines#secrets",
+    "promises": "safety",
+    "releasing": "compatibility",
+    "route-kept-out": "gateway-api#which-rule-kept-my-route-out",
+    "runners": "pipelines",
+}
 
 
 def add(verbs: common.Verbs) -> None:
@@ -25,7 +47,7 @@ def add(verbs: common.Verbs) -> None:
         "help",
         "Show a page of the documentation of this version of pic, in your pager. Without a topic,"
         " list the topics.",
-        "  pic help annotations\n  pic help operating#held-changes\n  pic help",
+        "  pic help annotations\n  pic help safety#held-changes\n  pic help",
     )
     verb.add_argument(
         "topic", nargs="?", metavar="TOPIC", help="the name of a page, or PAGE#PLACE to begin there"
@@ -35,19 +57,25 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, _environment: Mapping[str, str]) -> int:
     """Show the page, or the list of pages."""
-    paths = (*shipped.ROOT.glob("docs/*.md"), *shipped.ROOT.glob(_SECRETS))
-    pages = {_topic(path.relative_to(shipped.ROOT).as_posix()): path for path in paths}
+    pages = {path.stem: path for path in shipped.ROOT.glob("docs/*.md")}
     if options.topic is None:
         lines = [f"{name:<31} {_title(pages[name])}" for name in sorted(pages)]
         print(*lines, sep="\n")
         if REPOSITORY:
             print(f"\nThe newest pages are at {REPOSITORY}/blob/main/docs")
         return 0
-    topic, _, anchor = options.topic.partition("#")
+    topic, anchor = _place(options.topic)
     if topic not in pages:
         raise SettingsError([f"there is no page {topic}: {_advice(topic, pages)}"])
     pydoc.pager(_text(pages[topic], anchor))
     return 0
+
+
+def _place(asked: str) -> tuple[str, str]:
+    """Return the page and the anchor that `PAGE#PLACE` means today."""
+    topic, _, anchor = _ALIASES.get(asked, asked).partition("#")
+    topic, _, section = _ALIASES.get(topic, topic).partition("#")
+    return topic, anchor or section
 
 
 def _text(page: Path, anchor: str = "") -> str:
@@ -60,12 +88,13 @@ def _text(page: Path, anchor: str = "") -> str:
 def _topic(path: str) -> str:
     """Return the topic of a file of pic's repository; empty if it is no page."""
     match = re.fullmatch(r"docs/([^/]+)\.md", path)
-    return match[1] if match else "pipeline-secrets" if path == _SECRETS else ""
+    return match[1] if match else ""
 
 
 def _reference(page: Path, link: re.Match[str]) -> str:
     path = posixpath.normpath(f"{page.parent.relative_to(shipped.ROOT).as_posix()}/{link[2]}")
-    place = f"pic help {topic}" if (topic := _topic(path)) else f"{path} in pic's repository"
+    topic = _topic(path)
+    place = f"pic help {topic}{link[3] or ''}" if topic else f"{path} in pic's repository"
     return f"{link[1]} ({place})"
 
 

@@ -9,9 +9,9 @@ from pic.model.notices import Reason
 
 # Where a code has more to explain than its row in the table of exit codes.
 _MORE: Mapping[int, str] = {
-    RefusedError.exit_code: "operating#refusals",
+    RefusedError.exit_code: "safety#refusals",
     LockedError.exit_code: "troubleshooting#locked",
-    HELD: "operating#held-changes",
+    HELD: "safety#held-changes",
 }
 
 
@@ -36,7 +36,7 @@ def of_stop(reason: str) -> str:
     if reason in {it.value for it in Reason}:
         return of_reason(Reason(reason))
     if reason in {it.value for it in Verdict}:
-        return address("operating#held-changes")
+        return address("safety#held-changes")
     return address("troubleshooting#nothing-is-exposed-at-all")
 
 
@@ -48,4 +48,4 @@ def lines(reasons: Iterable[str]) -> list[str]:
 def of_exit_code(code: int) -> tuple[str, ...]:
     """Return the pages that explain an exit code, such as 130."""
     more = [address(_MORE[code])] if code in _MORE else []
-    return (*more, address(f"operating#exit-code-{code}"))
+    return (*more, address(f"commands#exit-code-{code}"))

@@ -42,16 +42,15 @@ def test_each_listed_page_is_shown_with_its_title(capsys: Capture) -> None:
 
     assert {name: page.strip().splitlines()[0][2:] for name, page in pages.items()} == titles
     assert titles["pipelines"] == "Pipelines"
-    assert "performance (pic help performance)" in pages["large-stacks"]
-    assert "secrets (pic help pipeline-secrets)" in pages["pipelines"]
-    assert "Pipelines (pic help pipelines)" in pages["pipeline-secrets"]
+    assert "safety (pic help safety)" in pages["concepts"]
+    assert "locks (pic help state#locks)" in pages["safety"]
     assert [name for name, page in pages.items() if "](../" in page] == []
 
 
 @pytest.mark.parametrize(
     ("topic", "start"),
     [
-        ("operating#held-changes", "## Held changes"),
+        ("safety#held-changes", "## Held changes"),
         ("troubleshooting#picabsent", "| `PicAbsent`"),
         ("pipelines#gone", "# Pipelines"),
     ],

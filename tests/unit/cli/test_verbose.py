@@ -14,7 +14,7 @@ DOCS = pages.address("")
 
 
 def explained(code: int) -> str:
-    return f"pic: exit code {code}: {pages.address(f'operating#exit-code-{code}')}\n"
+    return f"pic: exit code {code}: {pages.address(f'commands#exit-code-{code}')}\n"
 
 
 @pytest.mark.usefixtures("api")
@@ -27,7 +27,7 @@ def test_a_refusal_leads_to_the_page_on_refusals(
     code, _, err = run_pic(capsys, "up", "--verbose")
 
     assert code == 3
-    assert err.endswith(f"pic: exit code 3: {pages.address('operating#refusals')}\n{explained(3)}")
+    assert err.endswith(f"pic: exit code 3: {pages.address('safety#refusals')}\n{explained(3)}")
 
 
 def test_wrong_usage_and_wrong_settings_lead_to_their_page(

@@ -14,7 +14,7 @@ def test_each_reason_has_one_line_with_its_page() -> None:
 
     assert pages.lines(map(str, reasons)) == [
         f"HostConflict: {pages.address('notices#hostconflict')}",
-        f"moved: {pages.address('operating#held-changes')}",
+        f"moved: {pages.address('safety#held-changes')}",
         f"{Ignored.DISABLED}: {pages.address('troubleshooting#nothing-is-exposed-at-all')}",
     ]
 
