@@ -74,9 +74,9 @@ def _capabilities() -> str:
         "What each target can do",
         "pic plans an example of each feature for each target, and this table says what becomes of"
         " it. *Refused* means that a new host is not exposed, and that a live one stays as it is."
-        " *Warned* means that the host is exposed without the feature, and that pic warns. Nothing is"
-        " dropped in silence. [Access as code](access.md) explains the annotations, and"
-        " [notices](notices.md) the reasons.",
+        " *Warned* means that the host is exposed without the feature, and that pic warns."
+        " Nothing is dropped in silence. [Access as code](access.md) explains the annotations,"
+        " and [notices](notices.md) the reasons.",
         f"{_table(heads, rows)}\nThe operators have limits beside these, which only"
         f" [pic doctor and pic status](operator.md) can see:\n\n{limits}",
     )
@@ -205,7 +205,8 @@ def _notices() -> str:
         "A notice reports something about an object. It appears in the plan, in the log of a run,"
         " and as an Event of the Ingress if it is a warning. The last column says what happens to a"
         " live object when this reason takes away the last usable path of its host: it is deleted,"
-        " or it is kept (`held`: declared again as it is). `n/a` means that the reason takes no path away.",
+        " or it is kept (`held`: declared again as it is). `n/a` means that the reason takes no"
+        " path away.",
         _table(("reason", "level", "cause", "what to do", "live object"), rows),
     )
 
