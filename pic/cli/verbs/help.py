@@ -19,12 +19,12 @@ _LINK = re.compile(r"\[([^]]+)\]\(([\w./-]+)(#[^)]*)?\)")
 _ALIASES: Mapping[str, str] = {
     "admission": "safety#admission",
     "adoption": "migrating#from-the-go-controller",
-    "argo-cd-and-flux": "deploying",
+    "argo-cd-and-flux": "deploying#argo-cd-and-flux",
     "backends": "state",
     "helm": "deploying#helm",
     "ingress-to-gateway-api": "gateway-api#from-ingress-to-gateway-api",
     "large-stacks": "performance#large-stacks",
-    "logs": "monitoring",
+    "logs": "monitoring#logs",
     "lost-state": "state#a-lost-state",
     "migration-to-pangolin-api": "migrating#from-the-operator-to-the-integration-api",
     "moving-a-stack": "state#moving-a-stack",
@@ -36,7 +36,7 @@ _ALIASES: Mapping[str, str] = {
     "promises": "safety",
     "releasing": "compatibility",
     "route-kept-out": "gateway-api#which-rule-kept-my-route-out",
-    "runners": "pipelines",
+    "runners": "pipelines#runners",
 }
 
 
