@@ -35,7 +35,7 @@ def in_order(objects: dict[str, Object]) -> dict[str, Object]:
 
 
 def expected(plane: ControlPlane, folder: Path) -> dict[str, Object]:
-    """Return the objects of an overlay, with the differences that docs/helm.md lists."""
+    """Return the objects of an overlay, with the differences that docs/deploying.md lists."""
     objects = by_name(plane.kubectl("kustomize", str(folder)))
     del objects["Namespace//pic"]
     for item in objects.values():
