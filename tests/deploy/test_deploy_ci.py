@@ -112,7 +112,7 @@ def test_each_job_gets_the_secrets_of_what_it_reads_and_no_others() -> None:
         "pic-snapshot/snapshot": {"KUBECONFIG_READ", *targets},
         "pic-up/up": {"KUBECONFIG_WRITE", *targets, *state},
     }
-    for page in (PIPELINE, ROOT / "deploy/ci/README.md"):
+    for page in (PIPELINE, ROOT / "docs/pipelines.md"):
         assert [name for name in targets | state if name not in page.read_text()] == []
 
 
