@@ -1,4 +1,4 @@
-# docs/helm.md explains the chart. Put no secret here: Helm stores the values with each release.
+# docs/deploying.md explains the chart. Put no secret here: Helm stores the values with each release.
 
 # watch: a resident watcher. cronjob: `pic up` on a schedule. operator: a Stack for the Pulumi
 # Kubernetes Operator. pipeline: no pod, only the read-only account.

@@ -83,7 +83,7 @@ class Obstacles:
                 f"The state of stack {stack} has what pic does not declare:{listed}\npic runs its"
                 " own program in place of __main__.py, so the engine would delete that. Nothing"
                 f" was changed. Deploy such a stack with pulumi up --stack {stack}, or move what"
-                " is yours to another project (docs/operating.md)."
+                " is yours to another project (docs/commands.md)."
             )
         if self.damage:
             raise EngineError(": ".join(damaged(stack, self.damage)))
@@ -124,7 +124,7 @@ def renamed(stack: str, label: str) -> tuple[str, str]:
     return (
         f"stack {stack} was renamed from {earlier}, and its hosts still bear that name",
         f"run pulumi config set --stack {stack} pic:adoptFrom {earlier}, and then deploy again"
-        " (docs/moving-a-stack.md)",
+        " (docs/state.md)",
     )
 
 
@@ -136,7 +136,7 @@ def diagnosis(stack: str, complaint: str) -> tuple[str, str] | None:
             "the passphrase is wrong: it is not the one of this stack",
             f"set {KEY_VARIABLES} to the passphrase that the stack was made with. If nobody has it"
             " any more, remove the line encryptionsalt from the stack file, and deploy with a new"
-            " one (docs/backends.md)",
+            " one (docs/state.md)",
         )
     if _DAMAGED in complaint:
         return damaged(stack, "it fails the integrity check of Pulumi")
@@ -144,7 +144,7 @@ def diagnosis(stack: str, complaint: str) -> tuple[str, str] | None:
         return (
             f"the state of stack {stack} is damaged (its file is not whole)",
             f"move .pulumi/stacks/pic/{stack}.json out of the backend, and run pic up, which finds"
-            " what is live again (docs/lost-state.md)",
+            " what is live again (docs/state.md)",
         )
     return None
 

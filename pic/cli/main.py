@@ -140,7 +140,7 @@ def main(
         codecs.register_error("pic-plain", _plain)
         sys.stdout.reconfigure(errors="pic-plain")
     code = _run(options, os.environ if environment is None else environment)
-    # The last line of a log for programs is the error itself (docs/logs.md).
+    # The last line of a log for programs is the error itself (docs/monitoring.md).
     if code and options.verbose and not options.log_format:
         _explain(code)
     return code

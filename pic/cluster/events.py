@@ -14,7 +14,7 @@ COMPONENT = "pic"
 CONFLICT = 409
 # Events suit the few changes of a normal run. Each one takes several milliseconds, and the API
 # server keeps it for only an hour. The preview and the plan show many changes better. See
-# docs/logs.md.
+# docs/monitoring.md.
 EVENTS_A_RUN = 100
 
 

@@ -1,7 +1,7 @@
 """Writes log lines to standard error, in one of three forms.
 
 The forms are plain lines for a user (`pic: …`), text with time and level, and JSON. Callers must
-not pass secrets, because nothing here removes them. docs/logs.md describes the forms.
+not pass secrets, because nothing here removes them. docs/monitoring.md describes the forms.
 """
 
 import json

@@ -80,7 +80,7 @@ def _problem(host: str) -> str:
     # The first match is reported, so the likely cause comes before its consequences: an IPv6
     # address also contains a colon.
     for applies, problem in (
-        # Pangolin needs a licence for wildcards (docs/limits.md).
+        # Pangolin needs a licence for wildcards (docs/operator.md).
         ("*" in host, "wildcards are not supported"),
         (_is_address(host), "it is an IP address, not a host name"),
         (":" in host, "it contains a colon; write it without a port"),

@@ -2,7 +2,7 @@
 
 A live object can be deleted and written by the people of its namespace. The register is in a
 namespace where only the platform team may write, so it also says who had a host that is gone
-(docs/promises.md).
+(docs/safety.md).
 
 Times are text in RFC 3339 and UTC, as the API server writes them, so they sort and compare as text.
 """

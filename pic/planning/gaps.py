@@ -22,5 +22,5 @@ def _gaps(snapshot: Snapshot, notices: Sequence[Notice]) -> Iterator[Gap]:
         if why := next(iter((*published.unread.values(), *needed)), ""):
             error = PangolinError(f"pic has not read all of Pangolin: {why}")
             yield Gap(str(TargetName.PANGOLIN_API), error, partly=True)
-    for target, why in sorted(snapshot.unread.items()):
-        yield Gap(str(target), why.error)
+    for target, unread in sorted(snapshot.unread.items()):
+        yield Gap(str(target), unread.error)

@@ -222,7 +222,7 @@ def access(spec: Spec) -> Access:
     # In the CRD, an absent `enabled` means true.
     if spec.enabled is False:
         return Access.OFF
-    # A block comes before a login: it keeps out users who are logged in (docs/limits.md).
+    # A block comes before a login: it keeps out users who are logged in (docs/operator.md).
     if spec.http.block_access:
         return Access.BLOCKED
     if not spec.has_login and spec.access.is_allow_list:

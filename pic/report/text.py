@@ -24,7 +24,7 @@ MAX_FIELDS = 6
 # The engine shows each notice as a warning of its own, so its log has so many of them at most.
 SHOWN_NOTICES = 50
 ABSENT = "(absent)"
-STILL_SERVED = "Pangolin may still serve the hosts that are no longer declared: see docs/limits.md"
+STILL_SERVED = "Pangolin may still serve the hosts that are no longer declared: see docs/operator.md"
 
 _CHANGED = OutsideChange.CHANGED
 _WEAKENINGS = {

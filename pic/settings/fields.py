@@ -270,13 +270,13 @@ FIELDS = (
         readers.boolean,
         _BOOLEAN,
         "Take over the objects of the earlier controller, which was written in Go: see"
-        " adoption.md.",
+        " migrating.md.",
     ),
     Field(
         "adoptFrom",
         readers.unless_empty(_STACK, ""),
         "a stack name",
-        "An earlier stack of this project. pic takes over its objects: see moving-a-stack.md.",
+        "An earlier stack of this project. pic takes over its objects: see state.md.",
     ),
     Field(
         "context",
@@ -302,7 +302,7 @@ FIELDS = (
         _ingress_status,
         "off, a DNS name or an IP address",
         "Write this name or address of Pangolin to the status of each Ingress that is exposed, so"
-        " that Argo CD and others take it for healthy: see argo-cd-and-flux.md.",
+        " that Argo CD and others take it for healthy: see deploying.md.",
     ),
     Field(
         "targets",
@@ -340,7 +340,7 @@ FIELDS = (
         "block sets blockAccess on an object before pic deletes it, and waits for the operator, so"
         " that a host which is no longer declared is not public. It needs pic:ownerReferences"
         " false. For operators that leave the route of a deleted object in Pangolin: see"
-        " limits.md.",
+        " operator.md.",
     ),
     Field(
         "lockTimeout",

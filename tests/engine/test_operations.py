@@ -80,7 +80,7 @@ def test_a_stack_outlives_a_proxy_a_kill_damage_a_lost_passphrase_and_a_rename(
 
 
 def damage_and_restore(stage: Stage, tmp_path: Path) -> None:
-    """Go back to a backup, as docs/lost-state.md has it."""
+    """Go back to a backup, as docs/state.md has it."""
     stage.state_file.write_bytes(stage.state_file.read_bytes()[:2000])
     run = stage.pic("up")
     assert (run.code, f"move .pulumi/stacks/pic/{stage.name}.json" in run.err) == (5, True)

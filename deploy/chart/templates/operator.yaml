@@ -36,7 +36,7 @@ spec:
       type: Secret
       secret: {{ toJson $source }}
     {{- end }}
-    # The guards run before the engine refreshes its state: see docs/operating.md.
+    # The guards run before the engine refreshes its state: see docs/commands.md.
     PULUMI_RUN_PROGRAM:
       type: Literal
       literal: {value: "true"}

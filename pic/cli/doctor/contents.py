@@ -26,7 +26,7 @@ INGRESSES, TUNNELS, DOMAINS = CHECKS = ("ingresses", "tunnels", "domains")
 GATEWAYS = "gateways"
 NO_GATEWAY = "kubectl get gateways -A lists them: name one in pic:gateways (docs/gateway-api.md)"
 NO_TUNNEL = (
-    "create a PangolinTunnel, or set pic:tunnelNamespace to its namespace (docs/operating.md)"
+    "create a PangolinTunnel, or set pic:tunnelNamespace to its namespace (docs/operator.md)"
 )
 NO_DOMAIN = "add and verify a base domain in the dashboard of Pangolin under Domains"
 _TUNNEL_REASONS = (Reason.TUNNEL_NOT_FOUND, Reason.TUNNEL_NOT_READY, Reason.ORGANIZATION_NOT_FOUND)

@@ -17,7 +17,7 @@ from pic.settings.parse import Settings, TargetName
 
 _FORBIDDEN = (
     "pic may not list Deployments, so it cannot see that the operator is scaled to 0: allow it"
-    " (docs/migration-to-pangolin-api.md), and run pic again"
+    " (docs/migrating.md), and run pic again"
 )
 _ONLY_UP = (
     "pic:targets has both pangolin and pangolin-api, and only pic up moves the hosts: see the"

@@ -129,7 +129,7 @@ def check_cluster(cluster_id: str, settings: Settings, place: str = "") -> None:
 def _identity(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
     # On a wrong cluster, every object of the stack is missing. An engine that compares its state
     # with that cluster ends with an empty state, so no acknowledgement allows it
-    # (docs/operating.md).
+    # (docs/commands.md).
     if settings.cluster_id and settings.cluster_id != cluster_id:
         yield Refusal(
             f"This is cluster {cluster_id or '(unknown)'}, and the stack belongs to"

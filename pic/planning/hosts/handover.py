@@ -1,7 +1,7 @@
 """Offers the platform team to move a host that its own namespace still asks for.
 
 An offer is no held change: it is a digest in the notice of the claim that loses. So such a claim
-changes nothing and lets no run end with 8, and a tenant gains nothing by it (docs/promises.md).
+changes nothing and lets no run end with 8, and a tenant gains nothing by it (docs/safety.md).
 """
 
 from collections.abc import Iterator, Sequence

@@ -220,7 +220,7 @@ class Merger:
         name = self.inventory.earlier_name(key)
         return name and (
             f"it belongs to stack {name}, which has the id of this one: if this stack was renamed"
-            f" or replaces it, set pic:adoptFrom to {name} (docs/moving-a-stack.md); if not, remove"
+            f" or replaces it, set pic:adoptFrom to {name} (docs/state.md); if not, remove"
             " the host there"
         )
 
@@ -313,7 +313,7 @@ class Merger:
 
     def _spec(self, contest: Contest, head: Claim, tunnel: TunnelRef, routing: Routes) -> Spec:
         # The operator finds the resource in Pangolin by `spec.name`. So the name is the host, which
-        # is stable and unique, and an adopted object keeps its own (docs/limits.md).
+        # is stable and unique, and an adopted object keeps its own (docs/operator.md).
         # In Pangolin itself pic finds it by its marker, so it is always named by its host.
         keeps_name = contest.live is not None and not contest.live.published
         live_name = contest.live.spec.name if contest.live and keeps_name else None

@@ -2,7 +2,7 @@
 
 Live objects can be written by the people of their namespaces. So an object is ours only if the
 register or the state has it, as soon as there is a register. Before the first register, the labels
-of an object decide (docs/promises.md).
+of an object decide (docs/safety.md).
 """
 
 from collections.abc import Iterable, Iterator, Mapping

@@ -24,7 +24,7 @@ _ASSUMED: Mapping[str, str] = {
 DEFAULT_CLASS = "(default)"
 _NAMED = 3
 _MOST_NAMED = 10
-_RECIPE = "see Flux repositories in docs/argo-cd-and-flux.md"
+_RECIPE = "see Flux repositories in docs/deploying.md"
 
 
 class Absences:

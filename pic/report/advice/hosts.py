@@ -334,7 +334,7 @@ ADVICE: Mapping[Reason, Advice] = {
         "pic:targets has both pangolin and pangolin-api, so pic takes over what an operator made "
         "in Pangolin for the object of this host.",
         "Look at the changes of the host in the review. Once all hosts have moved, remove "
-        "pangolin from pic:targets (docs/migration-to-pangolin-api.md).",
+        "pangolin from pic:targets (docs/migrating.md).",
     ),
     Reason.SCHEME_GUESS: Advice(
         "The port of a Service is 443 or has the name https, but nothing says that it speaks "

@@ -18,7 +18,7 @@ ADVICE: Mapping[Reason, Advice] = {
     ),
     Reason.ROUTE_NOT_ATTACHED: Advice(
         "The route names a Gateway of pic:gateways, but no listener serves its host now.",
-        "The message names the rule that keeps the route out: see docs/route-kept-out.md.",
+        "The message names the rule that keeps the route out: see docs/gateway-api.md.",
         Fate.HELD,
     ),
     Reason.ROUTE_UNSUPPORTED: Advice(

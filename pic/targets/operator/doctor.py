@@ -13,11 +13,11 @@ from pic.settings.parse import Settings, Unpublish
 NAME = "operator"
 _UNPUBLISH = (
     "set pic:ownerReferences to false and pic:unpublish to block, so that a host which is no longer"
-    " declared is not public (docs/limits.md)"
+    " declared is not public (docs/operator.md)"
 )
 _BY_HAND = (
     "remove the resource in the dashboard of Pangolin when a host is no longer declared"
-    " (docs/limits.md)"
+    " (docs/operator.md)"
 )
 
 

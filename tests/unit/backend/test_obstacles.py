@@ -107,7 +107,7 @@ def test_the_refusal_names_resources_and_outputs_and_the_way() -> None:
         "  output url\n"
         "pic runs its own program in place of __main__.py, so the engine would delete that."
         " Nothing was changed. Deploy such a stack with pulumi up --stack prod, or move what is"
-        " yours to another project (docs/operating.md).",
+        " yours to another project (docs/commands.md).",
     )
 
 
@@ -134,12 +134,12 @@ def test_a_state_without_its_stack_gets_the_remedy() -> None:
         (
             "error: failed to load checkpoint: unexpected EOF",
             "(its file is not whole): move .pulumi/stacks/pic/prod.json out of the backend, and run"
-            " pic up, which finds what is live again (docs/lost-state.md)",
+            " pic up, which finds what is live again (docs/state.md)",
         ),
         (
             "error: failed to load checkpoint: place 1: unexpected end of JSON input",
             "(its file is not whole): move .pulumi/stacks/pic/prod.json out of the backend, and run"
-            " pic up, which finds what is live again (docs/lost-state.md)",
+            " pic up, which finds what is live again (docs/state.md)",
         ),
     ],
 )

@@ -1,6 +1,6 @@
 """Tests that nobody loses a host, a login or a record through another namespace.
 
-The numbers are those of the attacks that the guard has to withstand (docs/promises.md).
+The numbers are those of the attacks that the guard has to withstand (docs/safety.md).
 """
 
 from dataclasses import replace

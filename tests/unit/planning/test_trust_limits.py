@@ -1,6 +1,6 @@
 """Tests the limits of what may go, move or lead elsewhere, and what acknowledges more.
 
-The numbers are those of the attacks that the guard has to withstand (docs/promises.md).
+The numbers are those of the attacks that the guard has to withstand (docs/safety.md).
 """
 
 from dataclasses import replace

@@ -121,7 +121,7 @@ def test_a_wrong_passphrase_is_detected_with_a_copy_of_the_stack_file(
         "the passphrase is wrong: it is not the one of this stack",
         "set PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE to the passphrase that the"
         " stack was made with. If nobody has it any more, remove the line encryptionsalt from the"
-        " stack file, and deploy with a new one (docs/backends.md)",
+        " stack file, and deploy with a new one (docs/state.md)",
         2,
     )
     [command] = [line for line in checkout.commands if line.startswith("config")]

@@ -69,5 +69,5 @@ def test_a_file_that_is_cut_off_is_no_matter_of_the_login(tmp_path: Path) -> Non
         "backend",
         "the state of stack prod is damaged (its file is not whole)",
         "move .pulumi/stacks/pic/prod.json out of the backend, and run pic up, which finds what is"
-        " live again (docs/lost-state.md)",
+        " live again (docs/state.md)",
     )

@@ -22,11 +22,11 @@ BOVF = (
 )
 ADVICE = (
     "set pic:ownerReferences to false and pic:unpublish to block, so that a host which is no longer"
-    " declared is not public (docs/limits.md)"
+    " declared is not public (docs/operator.md)"
 )
 BY_HAND = (
     "remove the resource in the dashboard of Pangolin when a host is no longer declared"
-    " (docs/limits.md)"
+    " (docs/operator.md)"
 )
 CURRENT = Settings(resource_schema=ResourceSchema.TARGETS)
 OLDER = Settings(resource_schema=ResourceSchema.TARGET)
