@@ -26,7 +26,7 @@ from pic.model.operator_objects import CURRENT_CRD, Organization, Schema, Tunnel
 from pic.model.published import Published
 from pic.model.register import Register, StateMemory
 from pic.model.sources import Source
-from pic.model.unread import PANGOLIN_API, PIHOLE, Gap, Unanswered, Unreadable
+from pic.model.unread import PIHOLE, Gap, Unanswered, Unreadable
 
 if TYPE_CHECKING:
     from pic.model.gateway import Gateway, Grant
@@ -302,7 +302,7 @@ class Snapshot:
     @property
     def silent(self) -> Unanswered | None:
         """Why the live hosts are unknown; None if they were read, or not asked for."""
-        return self.unread.get(PANGOLIN_API)
+        return next((why for name, why in self.unread.items() if name != PIHOLE), None)
 
     @property
     def unanswered(self) -> Unanswered | None:

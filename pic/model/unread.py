@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from pic.core.errors import PangolinError, TargetError
+from pic.core.errors import TargetError
 from pic.core.frozen import frozen
 
 # As in `pic:targets`: the targets whose contents a snapshot has fields for.
@@ -60,8 +60,8 @@ class Gap:
 
 
 def hosts_unread(gaps: Sequence[Gap]) -> bool:
-    """Say whether Pangolin has not said which hosts it has."""
-    return any(isinstance(gap.error, PangolinError) and not gap.partly for gap in gaps)
+    """Say whether the target of the hosts has not said which it has."""
+    return any(gap.target != PIHOLE and not gap.partly for gap in gaps)
 
 
 def require_read(gaps: Sequence[Gap]) -> None:
