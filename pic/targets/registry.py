@@ -1,7 +1,8 @@
 """Lists the targets. Only this module names all of them.
 
-To add one, write a package next to `pangolin` and `pihole` that implements
-`pic.targets.base.interface.Target`, and add its instance to `TARGETS`.
+To add one, write a package next to `operator` and `pihole` that implements
+`pic.targets.base.interface.Target`, add its instance to `TARGETS`, and its name to `TargetName` in
+the settings. The import contracts in pyproject.toml list the packages too.
 """
 
 from collections.abc import Iterator

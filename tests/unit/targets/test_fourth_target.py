@@ -1,0 +1,174 @@
+"""Tests that a new target needs only its entry in the registry and its name in the settings."""
+
+from dataclasses import replace
+
+import pytest
+
+from pic.core.errors import TargetError
+from pic.model.held import Verdict
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.operator_objects import Organization, Schema
+from pic.model.plan import Plan, TunnelRef
+from pic.model.unread import Unanswered
+from pic.planning.hosts import resources
+from pic.planning.hosts.rules import HostRules, ResolvedTunnel
+from pic.planning.notice_log import Problem
+from pic.planning.trail import FullTrail
+from pic.report.text import render_review
+from pic.run import reading, stack_config
+from pic.run.comparison import Comparison
+from pic.run.situation import gather
+from pic.snapshot.assemble import RawSnapshot
+from pic.targets import registry
+from pic.targets.base.interface import Declaration, Declarations, Provider, Target
+from tests.support.memories import entry
+from tests.support.tenants import cluster, ingress, live, settled
+
+HOST, NEW = "a.example.com", "new.example.com"
+RESERVED, UNCOVERED = "reserved.example.com", "c.example.net"
+TUNNEL = TunnelRef("relay")
+
+
+class RelayRules(HostRules):
+    def find(self, _reference, _namespace):
+        return ResolvedTunnel(TUNNEL, Organization("", "org", ("example.com",)), "cold")
+
+    def not_ready(self, tunnel):
+        return f"{tunnel.ref.name} is {tunnel.waiting}"
+
+    def uncovered(self, placement):
+        problem = Problem(Reason.DOMAIN_NOT_VERIFIED, f"no {placement.domain}", placement.host)
+        return problem if placement.unverified else None
+
+    def reserved(self, host):
+        return Problem(Reason.HOST_CONFLICT, "reserved", host) if host == RESERVED else None
+
+
+class Relay(Target):
+    """Exposes hosts without objects in the cluster. It has one, with a login."""
+
+    name = "relay"
+    token = "relay:index:Host"  # noqa: S105 - a type token
+    direct = True
+    answers = True
+
+    def read(self, raw, _settings, _environment, _timeouts=None):
+        raw = replace(raw, schema=Schema(namespaced=False))
+        if self.answers:
+            return raw
+        why = Unanswered("memory:", TargetError("the relay is down"))
+        return replace(raw, unread={**raw.unread, self.name: why})
+
+    def observe(self, snapshot, _memory, _settings):
+        if self.name in snapshot.unread:
+            return snapshot
+        host = replace(live(HOST, sso=True, owned=False, tunnel=TUNNEL), published=1)
+        return replace(snapshot, live=(host,))
+
+    def plan(self, request, notices):
+        return Plan(resources=resources.plan(request, RelayRules(request.snapshot), notices))
+
+    def finish(self, _request, plan, notices):
+        for held in plan.held:
+            notices.put(Notice(Reason.TARGET_CANNOT, Ref("Relay", "", "relay"), held.host))
+        return replace(plan, next_change="soon")
+
+    def hosts(self, plan):
+        return {resource.host: resource.held for resource in plan.resources}
+
+    def permissions(self, _settings):
+        return iter(())
+
+    def declare(self, plan, _snapshot, _settings):
+        hosts = [Declaration(it.host, {"login": bool(it.spec.http.sso)}) for it in plan.resources]
+        return Declarations(self.token, "", Provider("relay", "relay", {}), "1m", hosts)
+
+
+@pytest.fixture(autouse=True)
+def relay(monkeypatch):
+    target = Relay()
+    monkeypatch.setattr(registry, "TARGETS", (*registry.TARGETS, target))
+    return target
+
+
+def gathered(*ingresses, acknowledge=""):
+    settings = settled(targets=("relay",), acknowledge=acknowledge)
+    raw = reading.read_targets(RawSnapshot(), settings, {})
+    snapshot = cluster(ingresses, [], [entry(HOST, sso=True, tunnel="prod/relay")])
+    read = reading.Reading(replace(snapshot, schema=raw.schema, unread=raw.unread))
+    return gather(stack_config.of("prod", settings), read, FullTrail)
+
+
+def logins(situation):
+    target = registry.of_hosts(situation.settings)
+    declared = target.declare(situation.plan, situation.snapshot, situation.settings)
+    return {it.name: it.inputs["login"] for it in declared.resources}
+
+
+def report(situation):
+    return render_review(Comparison("prod", situation).review)
+
+
+def test_it_has_the_hosts_and_the_resources_of_its_package(relay):
+    assert registry.of_hosts(settled(targets=("relay", "pihole"))) is relay
+    assert registry.target_of(relay.token) == "relay"
+
+
+def test_a_host_that_it_has_as_planned_is_no_change():
+    situation = gathered(ingress(HOST, sso="true"))
+
+    assert logins(situation) == {HOST: True}
+    assert report(situation).startswith("no changes, 1 remark (1 live, 1 planned)")
+
+
+def test_a_new_host_is_planned_and_reported():
+    situation = gathered(ingress(HOST, sso="true"), ingress(NEW, name="new"))
+
+    assert logins(situation) == {HOST: True, NEW: False}
+    assert [it.host for it in situation.changes.created] == [NEW]
+    assert report(situation).startswith("1 host becomes public, 1 new host, 2 remarks")
+
+
+def test_its_rules_decide_the_tunnel_and_what_obstructs_a_host():
+    situation = gathered(ingress(HOST, RESERVED, UNCOVERED, sso="true"))
+
+    assert [(it.host, it.spec.tunnel) for it in situation.plan.resources] == [(HOST, TUNNEL)]
+    for words in ("relay is cold", ": reserved", "no example.net"):
+        assert words in report(situation)
+
+
+def test_a_dropped_login_is_held_until_its_digest_acknowledges_it():
+    situation = gathered(ingress(HOST))
+    (held,) = situation.changes.held
+
+    assert (held.host, held.verdict) == (HOST, Verdict.WEAKENED)
+    assert logins(situation) == {HOST: True}
+    assert f"pic up --stack prod --acknowledge {held.digest}" in report(situation)
+
+    acknowledged = gathered(ingress(HOST), acknowledge=held.digest)
+
+    assert not acknowledged.changes.held
+    assert logins(acknowledged) == {HOST: False}
+    assert "1 host loses protection" in report(acknowledged)
+
+
+def test_it_finishes_the_plan_that_the_guard_has_judged():
+    plan = gathered(ingress(HOST)).plan
+
+    assert [it.message for it in plan.notices if it.reason is Reason.TARGET_CANNOT] == [HOST]
+    assert plan.next_change == "soon"
+
+
+@pytest.mark.parametrize("ingresses", [[], [ingress(HOST, NEW)]], ids=["deleted", "opened"])
+def test_unread_it_gets_no_change_and_the_register_keeps_its_login(relay, ingresses):
+    relay.answers = False
+    situation = gathered(*ingresses)
+
+    assert list(situation.unread_targets) == ["relay"]
+    assert (logins(situation), situation.changes.held) == ({}, ())
+    assert situation.plan.register.hosts == situation.memory.stored.hosts
+    assert report(situation).splitlines()[:3] == [
+        "incomplete without relay (hosts not compared)",
+        "",
+        "relay was not read: the relay is down",
+    ]
