@@ -136,7 +136,7 @@ def run() -> None:
             ("A mistake: what would lose a login waits for an acknowledgement", steps.mistake),
             ("An Ingress is deleted: its host is unpublished for real", steps.remove),
             ("Another stack has its host published by an operator", migration.prepare),
-            ("It moves from the operator to Pangolin itself", migration.move),
+            ("It moves from the operator to the Integration API", migration.move),
         ):
             with step(title):
                 run_step()

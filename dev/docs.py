@@ -205,7 +205,7 @@ def _notices() -> str:
         "A notice reports something about an object. It appears in the plan, in the log of a run,"
         " and as an Event of the Ingress if it is a warning. The last column says what happens to a"
         " live object when this reason takes away the last usable path of its host: it is deleted,"
-        " or it is kept (`held`: declared again as it is). `n/a` means that the reason takes no"
+        " or it is kept (declared again as it is). `n/a` means that the reason takes no"
         " path away.",
         _table(("reason", "level", "cause", "what to do", "live object"), rows),
     )

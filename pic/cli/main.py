@@ -6,6 +6,7 @@ import io
 import os
 import re
 import sys
+import textwrap
 import traceback
 from collections.abc import Iterable, Mapping, Sequence
 from difflib import get_close_matches
@@ -15,7 +16,7 @@ from types import ModuleType
 from typing import NoReturn
 
 from pic.cli import exits
-from pic.cli.verbs import SUMMARIES
+from pic.cli.verbs import GROUPS, SUMMARIES
 from pic.core import logs, windows
 from pic.core.errors import EXIT_CODES, INTERRUPTED, PicError, RefusedError, SettingsError
 from pic.core.logs import LogFormat
@@ -25,9 +26,9 @@ from pic.report.advice import pages
 DESCRIPTION = """\
 Expose Kubernetes Ingresses through Pangolin, and in the local DNS of Pi-hole.
 
-pic reads the Ingresses of a cluster and plans one PangolinResource for each public
-host. It shows the difference from what is live, refuses dangerous changes, and
-deploys the rest with Pulumi."""
+pic reads the Ingresses of a cluster and plans one PangolinResource for each
+public host. It shows the difference from what is live, refuses dangerous
+changes, and deploys the rest with Pulumi."""
 FIRST_STEPS = """\
 first steps:
   pic init --stack prod      bind a new stack to the current cluster
@@ -96,6 +97,15 @@ class _Version(argparse.Action):
         parser.exit()
 
 
+def _group(title: str) -> str:
+    """Return a group of verbs as `pic --help` shows it."""
+    lines = (
+        textwrap.fill(summary, 80, initial_indent=f"  {name:<12}", subsequent_indent=" " * 14)
+        for name, summary in GROUPS[title].items()
+    )
+    return "\n".join([f"{title}:", *lines])
+
+
 def parser(words: Sequence[str]) -> Parser:
     """Return the parser of a command line.
 
@@ -103,12 +113,15 @@ def parser(words: Sequence[str]) -> Parser:
     """
     top = Parser(
         prog="pic",
-        description=DESCRIPTION,
+        usage="%(prog)s [-h] [--version] VERB ...",
+        description="\n\n".join([DESCRIPTION, *map(_group, GROUPS)]),
         epilog=EPILOG,
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
-    verbs = top.add_subparsers(dest="verb", required=True, metavar="VERB", title="verbs")
     chosen = next((word for word in words if not word.startswith("-")), "")
+    # argparse cannot group verbs, so its own list is hidden. But shtab completes nothing hidden.
+    listed = None if chosen == "completion" else argparse.SUPPRESS
+    verbs = top.add_subparsers(prog="pic", dest="verb", required=True, metavar="VERB", help=listed)
     for name, summary in SUMMARIES.items():
         if chosen in (name, "completion"):
             import_module(f"pic.cli.verbs.{name}").add(verbs)

@@ -28,7 +28,7 @@ NO_SNAPSHOT = (
 )
 NO_KUBECONFIG = (
     "No preview ran, because this job has no kubeconfig. The report is from the files alone."
-    " Store the secret that the input kubeconfig names: see pic help pipeline-secrets"
+    " Store the secret that the input kubeconfig names: see pic help pipelines#secrets"
 )
 
 

@@ -55,7 +55,7 @@ def _write(root: Path, stack: str, forge: str) -> Iterator[str]:
     if is_new:
         yield from _source(root, forge, pin)
     yield _secrets(forge, name if is_second else "")
-    yield "pic help pipelines has the steps, and pic help pipeline-secrets the accounts and secrets"
+    yield "pic help pipelines has the steps, and pic help pipelines#secrets the secrets"
 
 
 def _secrets(forge: str, second: str) -> str:

@@ -60,11 +60,13 @@ class HostFate:
     Attributes:
         host: The public host; as written if it cannot become one, and empty for a rule without.
         stop: Why it is not exposed; empty if it is.
+        is_kept: Whether it ends as HELD without waiting for an acknowledgement.
     """
 
     host: str
     ending: Ending
     stop: Stop = NO_STOP
+    is_kept: bool = False
 
 
 @frozen

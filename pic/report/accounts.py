@@ -19,7 +19,18 @@ ABSENT = "-"
 # What a host is called that the plan exposes, but that pic has not seen live.
 FAILED, PLANNED, UNKNOWN = "failed", "planned", "unknown"
 ALL_LIVE: Mapping[str, str] = MappingProxyType({})
-_STATES = (FAILED, Ending.REFUSED, Ending.HELD, UNKNOWN, PLANNED, Ending.EXPOSED, Ending.IGNORED)
+# For a reader, "held" only means that something waits for an acknowledgement. JSON has one word.
+KEPT = "kept"
+_STATES = (
+    FAILED,
+    Ending.REFUSED,
+    Ending.HELD,
+    KEPT,
+    UNKNOWN,
+    PLANNED,
+    Ending.EXPOSED,
+    Ending.IGNORED,
+)
 _STOPS = {
     PLANNED: Stop("", "it is not deployed yet: run pic up"),
     UNKNOWN: Stop(Reason.PIHOLE_UNREADABLE, "Pi-hole was not read"),
@@ -28,14 +39,16 @@ _STOPS = {
 
 def state(fate: HostFate, absent: Mapping[str, str]) -> str:
     """Return the ending of a host, or its word if it is exposed only in the plan."""
-    word = fate.ending.value
+    word = KEPT if fate.is_kept else fate.ending.value
     return absent.get(fate.host, word) if fate.ending is Ending.EXPOSED else word
 
 
 def state_of(source: Source, absent: Mapping[str, str]) -> str:
     """Return the same for an Ingress, which is as its best host is."""
     words = [state(fate, absent) for fate in source.hosts if fate.ending is Ending.EXPOSED]
-    return max(words, key=_STATES.index, default=source.ending.value)
+    held = [fate.is_kept for fate in source.hosts if fate.ending is Ending.HELD]
+    ending = KEPT if held and all(held) else source.ending.value
+    return max(words, key=_STATES.index, default=ending)
 
 
 def _tally(words: Iterable[str]) -> str:
@@ -109,7 +122,13 @@ def _row(source: Source) -> tuple[str | None, ...]:
     hosts = ", ".join(fate.host for fate in source.hosts if fate.host)
     name = f"{source.about.short} ({source.origin})" if source.origin else source.about.short
     stop = source.stop
-    return name, source.ending.value, hosts or None, stop.reason or None, stop.message or None
+    return (
+        name,
+        state_of(source, ALL_LIVE),
+        hosts or None,
+        stop.reason or None,
+        stop.message or None,
+    )
 
 
 def table(rows: Section) -> list[dict[str, str]]:
@@ -125,7 +144,11 @@ def unexposed(plan: Plan, changes: Changes) -> Iterator[Json]:
     """Yield the hosts that Ingresses ask for, and that failed, are held, refused or not live."""
     failures = {name.partition("/")[0]: why for name, why in changes.failed.items()}
     words = {**absent_hosts(plan, changes), **dict.fromkeys(failures, FAILED)}
-    fates = [(state(fate, words), source, fate) for source in plan.sources for fate in source.hosts]
+    fates = [
+        (fate.ending.value if fate.is_kept else state(fate, words), source, fate)
+        for source in plan.sources
+        for fate in source.hosts
+    ]
     for word, source, fate in sorted(fates, key=lambda it: _STATES.index(it[0])):
         if word not in (Ending.EXPOSED, Ending.IGNORED):
             stop = _STOPS.get(word, fate.stop)
@@ -158,7 +181,7 @@ def none_exposed(sources: Sequence[Source], absent: Mapping[str, str] = ALL_LIVE
     """Return the line for a stack in which hosts are asked for and none is exposed; else empty."""
     tally = Counter(state(fate, absent) for it in sources for fate in it.hosts if fate.host)
     count = tally[Ending.REFUSED] + tally[PLANNED] + tally[FAILED]
-    if not count or tally[Ending.EXPOSED] or tally[Ending.HELD] or tally[UNKNOWN]:
+    if not count or tally[Ending.EXPOSED] or tally[Ending.HELD] or tally[KEPT] or tally[UNKNOWN]:
         return ""
     return f"No host is exposed, although {count:,} {'is' if count == 1 else 'are'} asked for"
 

@@ -88,11 +88,12 @@ def _headline(explained: Explanation) -> str:
     host, ending, resource = explained.host, explained.ending, explained.resource
     if not explained.observed and ending is Ending.EXPOSED:
         return f"{host} would be exposed{f': {access(resource.spec)}' if resource else ''}"
+    word = accounts.KEPT if explained.is_kept else ending
     if now := _live_access(explained):
-        return f"{host} is {ending if ending is Ending.HELD else Ending.EXPOSED}: {now}"
+        return f"{host} is {word if ending is Ending.HELD else Ending.EXPOSED}: {now}"
     if ending is Ending.EXPOSED:
         return f"{host} {_without_object(explained)}"
-    return f"{host} is {ending or 'asked for by no Ingress'}"
+    return f"{host} is {word or 'asked for by no Ingress'}"
 
 
 def _without_object(explained: Explanation) -> str:
@@ -129,13 +130,14 @@ def _stop(explained: Explanation | Source) -> Iterator[Entry]:
         reason = f"{stop.reason}: " if stop.reason else ""
         yield "stopped by", f"{reason}{stop.message}"
     if text := remedy(explained):
-        yield "way out", text
+        yield "fix", text
 
 
 def _source(claimant: Claimant, explained: Explanation) -> str:
     source, fate = claimant.source, claimant.fate
     origin = f" ({source.origin})" if source.origin else ""
-    outcome = "" if fate.ending is explained.ending else f": {fate.ending}, {fate.stop.message}"
+    word = accounts.state(fate, accounts.ALL_LIVE)
+    outcome = "" if fate.ending is explained.ending else f": {word}, {fate.stop.message}"
     return f"{source.about.title}{origin}, rule {claimant.rule}{outcome}"
 
 

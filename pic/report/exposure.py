@@ -48,6 +48,7 @@ class State(StrEnum):
     REFUSED = "refused"
     ERROR = "error"
     HELD = "held"
+    KEPT = "kept"
     PENDING = "pending"
     LEAVING = "leaving"
     PLANNED = "planned"
@@ -197,6 +198,8 @@ def _state(explained: Explanation, readiness: str) -> State:
         return State.FAILED
     if explained.ending is None:
         return State.LEAVING if _leaves(explained) else State.GONE
+    if explained.is_kept:
+        return State.KEPT
     is_exposed = explained.ending is Ending.EXPOSED
     return _exposed(explained, readiness) if is_exposed else _STATES[explained.ending]
 
@@ -289,7 +292,7 @@ def counts(exposure: Exposure) -> str:
     rows = [it for it in exposure.rows if it.state not in ASIDE]
     states = Counter(it.state for it in rows)
     parts = [*summary.incomplete(exposure.unread), *_sizes(rows, exposure.unread)]
-    told = (State.FAILED, State.UNKNOWN, State.HELD, State.REFUSED, State.ERROR)
+    told = (State.FAILED, State.UNKNOWN, State.HELD, State.KEPT, State.REFUSED, State.ERROR)
     parts += [f"{states[it]:,} {_WORDS.get(it, it)}" for it in told if states[it]]
     aside = len(exposure.rows) - len(rows)
     more = f"; {aside:,} {'other' if aside == 1 else 'others'} ignored or gone" if aside else ""

@@ -55,7 +55,7 @@ def _record_counts(review: Review) -> Iterator[str]:
     yield _many(len(changes.removed), "DNS record removed", "DNS records removed")
     yield _many(len(changes.created), "new DNS record", "new DNS records")
     yield _many(len(changes.updated), "DNS record changed", "DNS records changed")
-    yield _many(len(review.held_records), "DNS record held", "DNS records held")
+    yield _many(len(review.held_records), "DNS record kept", "DNS records kept")
 
 
 def _sizes(review: Review) -> str:

@@ -4,12 +4,12 @@ Text, Markdown and the page take their words from here, so that they agree on th
 """
 
 import json
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from pic.model.notices import Notice
 from pic.model.outside import OutsideChange, OutsideExposure
-from pic.model.plan import LiveRecord, LiveResource, Plan, Record, Resource, Target
+from pic.model.plan import LiveRecord, LiveResource, Plan, Record, Resource, Target, record_id
 from pic.model.register import HostEntry
 from pic.planning.changes import Changes, FieldChange, Update
 from pic.report import groups
@@ -17,11 +17,22 @@ from pic.report.review import WITHOUT_LOGIN, Opening, Review, access
 from pic.report.sections import Column, Row, Section
 
 
-def access_of(resource: Resource) -> str:
-    """Return who can open a host, and whether the host is held."""
+def waiting(plan: Plan) -> frozenset[str]:
+    """Return the hosts, and the ids of the DNS records, that wait for an acknowledgement."""
+    return frozenset(held.host for held in plan.held)
+
+
+def stays(item: Resource | Record, waits: Collection[str]) -> str:
+    """Return the word for what stays as it is: held if it is among `waits`, else kept."""
+    name = record_id(item) if isinstance(item, Record) else item.host
+    return "held" if name in waits else "kept"
+
+
+def access_of(resource: Resource, waits: Collection[str] = ()) -> str:
+    """Return who can open a host, and whether the host is held or kept."""
     level, extra = access(resource.spec), ", ".join(_limits(resource))
     shown = f"{level} ({extra})" if extra else level
-    return f"{shown} (held)" if resource.held else shown
+    return f"{shown} ({stays(resource, waits)})" if resource.held else shown
 
 
 def _limits(resource: Resource) -> Iterator[str]:
@@ -85,7 +96,7 @@ def review_sections(review: Review) -> list[Section]:
     title = "Notices" if review.hidden_notices is None else "New notices"
     sections = (
         _held(review),
-        _records("Held DNS records", review.held_records),
+        _records("Kept DNS records", review.held_records),
         *_exposure(review),
         *_removals(review.changes),
         _collected(review.changes),
@@ -111,9 +122,10 @@ def _collected(changes: Changes) -> Section:
 
 def plan_sections(plan: Plan) -> list[Section]:
     """Return the tables of a plan that have rows."""
+    waits = waiting(plan)
     sections = (
-        folding(_resources("Resources", plan.resources)),
-        folding(_addresses("DNS records", [(it, address(it)) for it in plan.records])),
+        folding(_resources("Resources", plan.resources, waits)),
+        folding(_addresses("DNS records", [(it, address(it, waits)) for it in plan.records])),
         *_notices("Notices", plan.notices),
     )
     return [section for section in sections if section.rows]
@@ -321,12 +333,12 @@ def _record_namespace(record: Record | LiveRecord) -> str:
     return owners[0].namespace if owners else ""
 
 
-def address(record: Record) -> str:
-    """Return the address of a record, and whether the record is held."""
-    return f"{record.ip} (held)" if record.held else record.ip
+def address(record: Record, waits: Collection[str] = ()) -> str:
+    """Return the address of a record, and whether the record is held or kept."""
+    return f"{record.ip} ({stays(record, waits)})" if record.held else record.ip
 
 
-def _resources(title: str, resources: Sequence[Resource]) -> Section:
+def _resources(title: str, resources: Sequence[Resource], waits: Collection[str] = ()) -> Section:
     return _section(
         title,
         (_HOST, _OBJECT, _TUNNEL, _ACCESS, _BACKENDS),
@@ -337,7 +349,7 @@ def _resources(title: str, resources: Sequence[Resource]) -> Section:
                     resource.host,
                     place(resource),
                     tunnel(resource) or None,
-                    access_of(resource),
+                    access_of(resource, waits),
                     ", ".join(backends(resource)) or None,
                 ),
             )

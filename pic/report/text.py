@@ -24,7 +24,9 @@ MAX_FIELDS = 6
 # The engine shows each notice as a warning of its own, so its log has so many of them at most.
 SHOWN_NOTICES = 50
 ABSENT = "(absent)"
-STILL_SERVED = "Pangolin may still serve the hosts that are no longer declared: see docs/operator.md"
+STILL_SERVED = (
+    "Pangolin may still serve the hosts that are no longer declared: see docs/operator.md"
+)
 
 _CHANGED = OutsideChange.CHANGED
 _WEAKENINGS = {
@@ -60,7 +62,7 @@ def render_plan(plan: Plan, view: View = USUAL) -> str:
     """Return a plan as tables, then its notices, then its counts."""
     # A terminal shows the end of a long text, so what needs attention comes last.
     parts = [
-        columns.table(list(_resources(plan.resources)), view.width),
+        columns.table(list(_resources(plan)), view.width),
         columns.table(list(_records(plan)), view.width),
         sources(plan.sources, view),
         _notices(plan.notices, view),
@@ -86,37 +88,40 @@ def counts(plan: Plan) -> str:
     """Return the counts of a plan in one line."""
     levels = Counter(notice.level for notice in plan.notices)
     parts = [*summary.incomplete(plan.unread), _many(len(plan.resources), "resource")]
-    parts += _held_count(plan.resources)
+    parts += _held_count(plan.resources, plan)
     if plan.records:
-        parts += [_many(len(plan.records), "DNS record"), *_held_count(plan.records)]
+        parts += [_many(len(plan.records), "DNS record"), *_held_count(plan.records, plan)]
     parts.append(_many(levels[Level.WARNING], "warning"))
     parts.append(_many(levels[Level.NORMAL], "remark"))
     return ", ".join(parts)
 
 
-def _held_count(items: Sequence[Resource | Record]) -> list[str]:
-    count = sum(item.held for item in items)
-    return [f"{count} of them held"] if count else []
+def _held_count(items: Sequence[Resource | Record], plan: Plan) -> list[str]:
+    waits = tables.waiting(plan)
+    tally = Counter(tables.stays(item, waits) for item in items if item.held)
+    return [f"{count} of them {word}" for word, count in sorted(tally.items())]
 
 
 def _many(count: int, noun: str) -> str:
     return f"{count} {noun}" if count == 1 else f"{count} {noun}s"
 
 
-def _resources(resources: Sequence[Resource]) -> Iterator[dict[str, str]]:
-    for resource in resources:
+def _resources(plan: Plan) -> Iterator[dict[str, str]]:
+    waits = tables.waiting(plan)
+    for resource in plan.resources:
         yield {
             "HOST": resource.host,
             "OBJECT": tables.place(resource),
             "TUNNEL": tables.tunnel(resource),
-            "ACCESS": tables.access_of(resource),
+            "ACCESS": tables.access_of(resource, waits),
             "BACKENDS": "\n".join(tables.backends(resource)),
         }
 
 
 def _records(plan: Plan) -> Iterator[dict[str, str]]:
+    waits = tables.waiting(plan)
     for record in plan.records:
-        yield {"HOST": record.host, "ADDRESS": tables.address(record)}
+        yield {"HOST": record.host, "ADDRESS": tables.address(record, waits)}
 
 
 def _notices(notices: Sequence[Notice], view: View) -> str:
@@ -336,7 +341,7 @@ def _record_additions(changes: RecordChanges) -> Iterator[str]:
 
 
 def _held(records: Sequence[Record]) -> str:
-    return "\n".join(f"= DNS record {record.host} {record.ip} is held" for record in records)
+    return "\n".join(f"= DNS record {record.host} {record.ip} is kept" for record in records)
 
 
 def _fields(update: Update) -> str:

@@ -310,7 +310,7 @@ FIELDS = (
         "pangolin, pangolin-api and pihole, as a list or separated by commas; only one of the first"
         " two",
         "The systems in which pic declares hosts: pangolin declares objects for the operator of"
-        " Pangolin, and pangolin-api changes Pangolin itself: see pangolin-api.md.",
+        " Pangolin, and pangolin-api uses its Integration API: see pangolin-api.md.",
     ),
     Field(
         "resyncPeriod",

@@ -19,7 +19,7 @@ from tests.support import api
 from tests.support.memories import NOW
 
 TO_WEB = "http://web.apps.svc.cluster.local:80"
-EXPOSED, HELD = {HOST: "public"}, {HOST: "public (held)"}
+EXPOSED, HELD = {HOST: "public"}, {HOST: "public (kept)"}
 THROUGH = {"gateway": "edge/public", "target": "gateway", "service": "proxy:80"}
 WAY_OUT = "or set target: gateway in pic:gateways"
 
@@ -88,7 +88,9 @@ class World:
         file = io.BytesIO(snapshot_file.render(raw, config.settings).encode())
         again = assemble.snapshot(snapshot_file.read("-", config.settings, file))
         assert planning.plan_for(config, again) == self.plan
-        return {it.host: tables.access_of(it) for it in self.plan.resources}
+        return {
+            it.host: tables.access_of(it, tables.waiting(self.plan)) for it in self.plan.resources
+        }
 
     def deploy(self, *objects: Object) -> "World":
         """Plan, and make that live."""

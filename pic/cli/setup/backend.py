@@ -12,7 +12,7 @@ from pic.targets.base.setup import Ask
 
 IN_FOLDER = "file://state"
 SCHEMES = ("file", "s3", "gs", "azblob", "postgres", "https", "http")
-TEAM = "a shared backend, such as a bucket: pic help backends"
+TEAM = "a shared backend, such as a bucket: pic help state"
 QUESTION = f"""Pulumi has no backend for its state. A state in this folder serves one person.
 A team needs {TEAM}
 Keep the state in this folder? """
@@ -47,10 +47,12 @@ def choose(root: Path, named: str | None, environment: Mapping[str, str], ask: A
         raise SettingsError([f"the URL of a backend is a place after one of {schemes}"])
     if _CREDENTIAL.search(url):
         problem = "the URL of the backend has a credential, and Pulumi.yaml is committed"
-        raise SettingsError([f"{problem}: put it into the environment (pic help backends)"])
+        raise SettingsError([f"{problem}: put it into the environment (pic help state)"])
     if (recorded := project_file.backend(root)) not in ("", url):
         problem = "Pulumi.yaml names another backend, which may have the state"
-        raise SettingsError([f"{problem}: change backend.url there (pic help moving-a-stack)"])
+        raise SettingsError(
+            [f"{problem}: change backend.url there (pic help state#moving-a-stack)"]
+        )
     return "" if recorded else url
 
 

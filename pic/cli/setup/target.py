@@ -8,7 +8,7 @@ from pic.targets.base.setup import Ask
 
 PANGOLIN_API = {"targets": ["pangolin-api"]}
 OPERATOR_QUESTION = "The cluster has the CRDs of Pangolin's operator. Use the operator? [Y/n] "
-NO_OPERATOR = "The cluster has no Pangolin operator, but pic can change Pangolin itself.\n"
+NO_OPERATOR = "The cluster has no Pangolin operator, but pic can use the Integration API.\n"
 URL_QUESTION = "URL of Pangolin's Integration API, such as https://api.example.com (empty: none): "
 ORG_QUESTION = "Id of the organisation, as in the URL of the dashboard: "
 FLAGS = "--pangolin-url URL --pangolin-org ID"
@@ -37,4 +37,4 @@ def advice(settings: Settings) -> Iterator[str]:
     """Yield what the user must know about settings of a target that is not in force."""
     if settings.pangolin_url and not settings.publishes:
         yield "pic:pangolinUrl has no effect until pic:targets has pangolin-api:"
-        yield "  pic help migration-to-pangolin-api"
+        yield "  pic help migrating#from-the-operator-to-the-integration-api"

@@ -72,7 +72,7 @@ def add(verbs: common.Verbs) -> None:
     verb.add_argument(
         "--pangolin-url",
         metavar="URL",
-        help="change Pangolin itself, without an operator: the URL of its Integration API. The key"
+        help="the URL of Pangolin's Integration API, to use it instead of an operator. The key"
         " comes from PANGOLIN_API_KEY",
     )
     verb.add_argument("--pangolin-org", metavar="ID", help="the id of the organisation in Pangolin")

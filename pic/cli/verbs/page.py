@@ -28,8 +28,8 @@ def add(verbs: common.Verbs) -> None:
         "page",
         "Write a page for a browser: who can open each host, its tunnel, backends and Ingress,"
         " since when, its state, and what is wrong with it. Search, filter and sort the table."
-        " Press a host to see why it is as it is: the same as pic explain. The page shows held and"
-        " refused hosts, and what changed lately.\n\n"
+        " Press a host to see why it is as it is: the same as pic explain. The page shows held,"
+        " kept and refused hosts, and what changed lately.\n\n"
         "The page is one file. It loads nothing from a network, so you can open it anywhere, attach"
         " it to a ticket, or print it. It names hosts, namespaces and backends: share it with"
         " people who may know them. This changes nothing.",

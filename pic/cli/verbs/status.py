@@ -34,8 +34,8 @@ def add(verbs: common.Verbs) -> None:
         "status",
         "Show the live objects of the stack with the status that the Pangolin operator reports:"
         " errors first, then pending objects, then ready ones. Then show which changes wait for an"
-        " acknowledgement, and which hosts Ingresses ask for that are refused, held or not deployed"
-        " yet. This changes nothing.\n\n"
+        " acknowledgement, and which hosts Ingresses ask for that are refused, held, kept or not"
+        " deployed yet. This changes nothing.\n\n"
         "Exit codes: 0 if all objects are ready; 5 if a target cannot be read; 6 if some are"
         " pending or in error, if a change has failed, or if hosts are asked for and none is"
         " exposed.",
@@ -163,7 +163,7 @@ class _Shown:
         parts = (
             text.unread(self.unread),
             status.as_text(self.report, view.width, none="" if self.unread else none),
-            _asked(self.asked, view.width),
+            _asked(self.asked, self.sources, view.width),
             _offers(self.asked, command),
             text.sources(self.sources, view),
             text.render_held(self.held, command),
@@ -204,11 +204,12 @@ def _offers(hosts: Sequence[Json], command: str) -> str:
     )
 
 
-def _asked(hosts: Sequence[Json], width: int) -> str:
+def _asked(hosts: Sequence[Json], sources: Sequence[Source], width: int) -> str:
     """Return the hosts that Ingresses ask for and that are not exposed as asked, as a table."""
+    kept = {(Ending.HELD, fate.host) for it in sources for fate in it.hosts if fate.is_kept}
     rows = [
         {
-            "STATE": str(host["state"]),
+            "STATE": accounts.KEPT if (host["state"], host["host"]) in kept else str(host["state"]),
             "HOST": status.short_line(str(host["host"] or "-")),
             "INGRESS": f"{host['namespace']}/{host['ingress']}",
             "REASON": str(host["reason"] or "-"),

@@ -10,7 +10,7 @@ from pic.model.held import Held
 from pic.model.ingress import Ingress
 from pic.model.names import SOURCE_KINDS
 from pic.model.notices import Reason, Ref
-from pic.model.plan import Plan, Record, Resource, Snapshot
+from pic.model.plan import Plan, Record, Resource, Snapshot, record_id
 from pic.model.sources import NO_STOP, Ending, HostFate, Ignored, Source, Stop, best
 from pic.model.unread import Unreadable
 from pic.planning.dns.requests import REGISTER
@@ -87,7 +87,8 @@ class Accountant:
                 continue
             is_held = any(record.held for record in records)
             stop = refused.get(host, NO_STOP)
-            yield HostFate(host, Ending.HELD if is_held else Ending.REFUSED, stop)
+            is_kept = is_held and not any(record_id(it) in self._held for it in records)
+            yield HostFate(host, Ending.HELD if is_held else Ending.REFUSED, stop, is_kept)
 
     def _fate(self, host: str, ingress: Ingress) -> HostFate:
         stop = self._trail.stop_of(host)
@@ -97,7 +98,7 @@ class Accountant:
         if resource is None:
             return HostFate(host, Ending.REFUSED, stop)
         if resource.held:
-            return HostFate(host, Ending.HELD, stop)
+            return HostFate(host, Ending.HELD, stop, is_kept=True)
         # An Ingress that is being deleted waits, while another one of its namespace has the host.
         if ingress.owner not in resource.owners:
             return HostFate(host, Ending.REFUSED, stop)

@@ -101,6 +101,11 @@ class Explanation:
     observed: bool = True
 
     @property
+    def is_kept(self) -> bool:
+        """Whether it stays as it is without waiting for an acknowledgement."""
+        return bool(self.claimants) and self.claimants[0].fate.is_kept
+
+    @property
     def is_unknown(self) -> bool:
         """Whether it has only DNS records, and Pi-hole has not said whether they exist."""
         is_unread = any(it.change == UNREAD for it in self.records)

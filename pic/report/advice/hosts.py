@@ -213,7 +213,7 @@ ADVICE: Mapping[Reason, Advice] = {
         "value.",
         "Pass the folder of the kustomization with --render kustomize, or pipe the output of "
         "kustomize build into pic with --manifests -. The message has the command. For Flux, see "
-        "pic help argo-cd-and-flux.",
+        "pic help deploying#argo-cd-and-flux.",
     ),
     Reason.NO_HOSTS: Advice(
         "The Ingress requests DNS records but has no usable host.",
@@ -363,7 +363,7 @@ ADVICE: Mapping[Reason, Advice] = {
     Reason.TARGET_CANNOT: Advice(
         "The Ingress asks for something that the target cannot do, or does only in part.",
         "Remove the annotation, or use the target pangolin-api. The host goes without it. A host "
-        "that needs a TLS server name to reach its Gateway is held.",
+        "that needs a TLS server name to reach its Gateway is kept as it is.",
     ),
     Reason.TOO_MANY_HOSTS: Advice(
         "The cluster has more PangolinResources than the Pangolin operator finds again: it reads "

@@ -12,7 +12,7 @@ class Fate(StrEnum):
     """
 
     DELETED = "deleted"
-    HELD = "held"
+    HELD = "kept"
     NONE = "n/a"
 
 

@@ -93,12 +93,27 @@ def test_the_help_names_every_verb_and_every_exit_code(capsys: Capture) -> None:
 
     assert code == 0
     assert text.endswith(main.EPILOG + "\n")
-    verbs = text.partition("\nverbs:\n")[2].partition("\n\n")[0]
-    assert re.findall(r"^    (\w+)(?: |$)", verbs, re.MULTILINE) == list(VERBS)
+    verbs = text.partition("\noptions:\n")[0]
+    assert sorted(re.findall(r"^  (\w+) ", verbs, re.MULTILINE)) == sorted(VERBS)
     codes = text.partition("\nexit codes:\n")[2]
     assert re.findall(r"^  (\d+) +(.+)$", codes, re.MULTILINE) == [
         (str(code), meaning) for code, meaning in EXIT_CODES.items()
     ]
+
+
+def test_the_help_shows_the_daily_verbs_first_and_all_in_groups(capsys: Capture) -> None:
+    text = help_text(capsys)[1].partition("\noptions:\n")[0]
+
+    groups = re.findall(r"^(.+):\n((?:  .+\n)+)", text, re.MULTILINE)
+
+    assert [(title, re.findall(r"^  (\w+)", lines, re.MULTILINE)) for title, lines in groups] == [
+        ("daily work", ["diff", "up", "status", "explain", "plan", "preview"]),
+        ("setting up", ["init", "doctor", "admission", "completion", "help"]),
+        ("inspecting a stack", ["history", "drift", "page"]),
+        ("automation", ["watch", "snapshot", "comment"]),
+        ("removing a stack", ["destroy"]),
+    ]
+    assert max(map(len, text.splitlines())) <= 80
 
 
 @pytest.mark.parametrize("verb", VERBS)

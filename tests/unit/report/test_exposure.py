@@ -152,7 +152,7 @@ def test_a_host_of_an_ingress_that_cannot_be_used_shows_what_is_known() -> None:
 
     assert rows[A].tunnel == "not a tunnel (cannot be used)"
     assert (rows[A].namespace, rows[A].state) == ("team", State.REFUSED)
-    assert (rows[B].namespace, rows[B].state) == ("prod", State.HELD)
+    assert (rows[B].namespace, rows[B].state) == ("prod", State.KEPT)
 
 
 def test_long_texts_and_long_lists_are_clipped() -> None:

@@ -110,7 +110,7 @@ def test_a_plan_has_resources_records_and_notices() -> None:
     plan = Plan((bare,), (Record("a", "10.0.0.1", (owner,)),), (REMARK,))
 
     assert {section.title: section.rows for section in tables.plan_sections(plan)} == {
-        "Resources": (("b", "prod/pic-b", None, "public (held)", None),),
+        "Resources": (("b", "prod/pic-b", None, "public (kept)", None),),
         "DNS records": (("a", "10.0.0.1"),),
         "Notices": (("Normal", "BlockAccess", "Ingress prod/web", "shut"),),
     }
@@ -143,7 +143,7 @@ def test_the_access_of_a_host_has_the_numbers_of_what_limits_and_widens_it() -> 
     access = Access(roles=("A", "B"), emails=("a@example.com",), rules=())
     limited = replace(plain, spec=replace(plain.spec, access=access), held=True)
 
-    assert tables.access_of(limited) == "login (2 roles, 1 email) (held)"
+    assert tables.access_of(limited) == "login (2 roles, 1 email) (kept)"
 
 
 def test_what_loosens_a_host_counts_as_text_of_users() -> None:

@@ -30,11 +30,11 @@ def reviewed(records: RecordChanges, plan: Plan = PLAN) -> Review:
 def test_the_text_of_a_plan_marks_held_records() -> None:
     assert text_report.render_plan(PLAN) == (
         "HOST     ADDRESS\n"
-        "nas.lan  192.0.2.7 (held)\n"
+        "nas.lan  192.0.2.7 (kept)\n"
         "new.lan  192.0.2.1\n"
         "tv.lan   192.0.2.3\n"
         "\n"
-        "0 resources, 3 DNS records, 1 of them held, 0 warnings, 0 remarks"
+        "0 resources, 3 DNS records, 1 of them kept, 0 warnings, 0 remarks"
     )
 
 
@@ -43,7 +43,7 @@ def test_the_tables_of_a_plan_mark_held_records() -> None:
         (
             "DNS records",
             (
-                ("nas.lan", "192.0.2.7 (held)"),
+                ("nas.lan", "192.0.2.7 (kept)"),
                 ("new.lan", "192.0.2.1"),
                 ("tv.lan", "192.0.2.3"),
             ),
@@ -55,10 +55,10 @@ def test_the_text_of_a_review_has_held_records_first_and_then_removals() -> None
     report = reviewed(ALL)
 
     assert text_report.render_review(report) == (
-        "1 DNS record removed, 1 new DNS record, 1 DNS record changed, 1 DNS record held"
+        "1 DNS record removed, 1 new DNS record, 1 DNS record changed, 1 DNS record kept"
         " (0 live, 0 planned; DNS records: 3 live, 3 planned)\n"
         "\n"
-        "= DNS record nas.lan 192.0.2.7 is held\n"
+        "= DNS record nas.lan 192.0.2.7 is kept\n"
         "\n"
         "- DNS record old.lan 192.0.2.9 is removed\n"
         "+ DNS record new.lan 192.0.2.1 is created\n"
@@ -114,10 +114,10 @@ def test_the_markdown_of_a_review_has_a_table_for_each_kind_of_change() -> None:
         "<!-- pic:review:pic.prod -->\n"
         "### Changes to stack `prod`\n"
         "\n"
-        "**1 DNS record removed, 1 new DNS record, 1 DNS record changed, 1 DNS record held"
+        "**1 DNS record removed, 1 new DNS record, 1 DNS record changed, 1 DNS record kept"
         " (0 live, 0 planned; DNS records: 3 live, 3 planned)**\n"
         "\n"
-        "#### Held DNS records (1)\n"
+        "#### Kept DNS records (1)\n"
         "\n"
         "| Host | Address |\n"
         "| --- | --- |\n"
@@ -149,7 +149,7 @@ def test_the_html_of_a_review_has_the_same_tables_as_its_markdown() -> None:
     text = re.sub(r' data-title="[^"]*"', "", page.render_review(reviewed(ALL)))
 
     assert [line for line in text.splitlines() if line.startswith(("<h2>", "<tr>"))] == [
-        "<h2>Held DNS records (1)</h2>",
+        "<h2>Kept DNS records (1)</h2>",
         "<tr><td><code>nas.lan</code></td><td><code>192.0.2.7</code></td></tr>",
         "<h2>Removed DNS records (1)</h2>",
         "<tr><td><code>old.lan</code></td><td><code>192.0.2.9</code></td></tr>",

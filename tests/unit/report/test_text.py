@@ -58,7 +58,7 @@ def test_a_plan_shows_hosts_then_records_then_notices_then_counts() -> None:
         "HOST    OBJECT          TUNNEL        ACCESS        BACKENDS\n"
         "a.org   prod/pic-a.org  tunnels/home  public        /api → http://web:80\n"
         "                                                    / → https://web:8443\n"
-        "b.org   prod/pic-b.org                login (held)  / → http://web:80\n"
+        "b.org   prod/pic-b.org                login (kept)  / → http://web:80\n"
         "c.org   prod/pic-c.org  home          blocked       / → http://web:80\n"
         "\n"
         "HOST    ADDRESS\n"
@@ -68,7 +68,7 @@ def test_a_plan_shows_hosts_then_records_then_notices_then_counts() -> None:
         "Warning: EmptyHost: Ingress prod/web: no host\n"
         "Warning: SettingDiffers: Setting domains: it differs\n"
         "\n"
-        "3 resources, 1 of them held, 1 DNS record, 2 warnings, 1 remark"
+        "3 resources, 1 of them kept, 1 DNS record, 2 warnings, 1 remark"
     )
 
 
@@ -189,12 +189,12 @@ def test_text_markdown_and_html_agree_on_a_held_host_that_is_off() -> None:
     plan = Plan((off,))
     review = build(StackRef("pic", "prod"), plan, Changes("s", "c", created=(off,)))
 
-    assert "a.org   prod/pic-a.org  home      off (held)  /" in text_report.render_plan(plan)
-    assert "a.org (prod/pic-a.org) is created, access: off (held)" in (
+    assert "a.org   prod/pic-a.org  home      off (kept)  /" in text_report.render_plan(plan)
+    assert "a.org (prod/pic-a.org) is created, access: off (kept)" in (
         text_report.render_review(review)
     )
     for text in (markdown.render_plan(plan), markdown.render_review(review)):
-        assert "| `a.org` | `prod/pic-a.org` | `home` | off (held) |" in text
-    assert ">off (held)</td>" in page.render_review(review)
+        assert "| `a.org` | `prod/pic-a.org` | `home` | off (kept) |" in text
+    assert ">off (kept)</td>" in page.render_review(review)
     for render in (text_report.render_review, markdown.render_review, page.render_review):
         assert "public" not in without_assets(render(review))

@@ -73,7 +73,7 @@ def test_a_host_of_a_misspelt_class_shows_what_stopped_it_and_the_way_out(
     assert out.splitlines()[:3] == [
         f"{NEAR} is ignored",
         "  stopped by   MisspeltClass: class pangolim: did you mean pangolin?",
-        "  way out      Correct spec.ingressClassName.",
+        "  fix          Correct spec.ingressClassName.",
     ]
 
 

@@ -74,7 +74,7 @@ def test_ignored_hosts_are_shown_if_asked_for(capsys: Capture, tmp_path: Path) -
     shown, text = page(capsys, tmp_path, *OFFLINE, "--all")
 
     assert {NEAR, "ignored"} <= set(text)
-    (story,) = (it for it in shown.stories if ["way out", "Correct spec.ingressClassName."] in it)
+    (story,) = (it for it in shown.stories if ["fix", "Correct spec.ingressClassName."] in it)
     assert story[0] == ["stopped by", "MisspeltClass: class pangolim: did you mean pangolin?"]
 
 

@@ -115,6 +115,23 @@ def test_what_is_held_is_shown_with_the_command_that_lets_it_through(capsys: Cap
     )
 
 
+def test_a_host_without_its_service_is_kept_in_text_and_held_in_json(
+    api: Api, capsys: Capture, tmp_path: Path
+) -> None:
+    StackFile(tmp_path, "prod").merge(REMEMBERING)
+    fill_cluster(api, [ingress("web", HOST)], {**live_object(HOST), "status": {"status": "Ready"}})
+    api.set_objects("/api/v1/services")
+
+    out = run_pic(capsys, "status")[1]
+    document = json.loads(run_pic(capsys, "status", "--output", "json")[1])
+
+    assert re.search(f"^kept +{HOST} ", out, re.MULTILINE)
+    assert out.endswith("1 Ingress: 1 kept; 1 host: 1 kept\n")
+    assert run_pic(capsys, "explain", HOST)[1].startswith(f"{HOST} is kept: public\n")
+    assert [it["state"] for it in document["asked"]] == ["held"]
+    assert (document["sources"]["counts"]["held"], document["held"]) == (1, [])
+
+
 @pytest.mark.usefixtures("weakening")
 def test_the_json_has_what_is_held(capsys: Capture) -> None:
     code, out, _ = run_pic(capsys, "status", "--output", "json")

@@ -93,7 +93,7 @@ def test_the_spec_of_a_route_removes_a_host_while_its_gateway_is_gone(entry: obj
 def test_a_host_that_its_gateway_has_moved_stays_without_the_gateway() -> None:
     world = World().deploy(annotated(gateway(), domain_name="example.org", sso="true"), route())
 
-    assert world.see(route()) == {"app.example.org": "login (held)"}
+    assert world.see(route()) == {"app.example.org": "login (kept)"}
 
 
 def test_a_hostname_that_no_listener_takes_costs_no_other() -> None:
@@ -110,7 +110,7 @@ def test_no_host_goes_when_all_routes_lose_their_acceptance() -> None:
 
     hosts = world.see({**gateway(), "status": conditions()}, *refused)
 
-    assert (list(hosts.values()), world.changes.needs_run) == (["public (held)"] * 12, False)
+    assert (list(hosts.values()), world.changes.needs_run) == (["public (kept)"] * 12, False)
 
 
 @pytest.mark.parametrize("sources", ["ingress", "ingress,httproute"])
@@ -229,4 +229,4 @@ def test_a_moved_host_stays_when_only_a_listener_for_another_host_is_left() -> N
     moved, other = annotated(route(), subdomain="moved"), listener("other", hostname=OTHER)
     world = World().deploy(gateway(other, listener()), moved)
 
-    assert world.see(gateway(other), moved) == {"moved.example.com": "public (held)"}
+    assert world.see(gateway(other), moved) == {"moved.example.com": "public (kept)"}

@@ -54,4 +54,4 @@ def test_a_shared_host_keeps_the_login_of_a_route_that_loses_its_listener() -> N
     both = gateway(listener(), listener("b", port=81))
     world = World(gateways=[THROUGH], tenants="one").deploy(both, guarded, EVIL)
 
-    assert world.see(gateway(), guarded, EVIL) == {HOST: "login (held)"}
+    assert world.see(gateway(), guarded, EVIL) == {HOST: "login (kept)"}
