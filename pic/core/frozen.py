@@ -1,7 +1,7 @@
 """Makes dataclasses whose values never change, and that are quick to define and to create.
 
 `dataclass(frozen=True)` compiles six methods for each class at each start, and sets each field
-through a function call. Here only `__init__` is compiled, and mypy rejects assignments (ADR 33).
+through a function call. Here only `__init__` is compiled, and mypy rejects assignments.
 """
 
 from collections.abc import Callable

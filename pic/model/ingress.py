@@ -158,7 +158,7 @@ class Slips:
 
 @frozen
 class Ingress:
-    """A source of hosts: an Ingress of any class, or an HTTPRoute in the same form (ADR 31).
+    """A source of hosts: an Ingress of any class, or an HTTPRoute in the same form.
 
     Attributes:
         uid: Derived from namespace and name for an Ingress that only a manifest file has.

@@ -2,7 +2,7 @@
 
 A planned resource belongs to the live object with the same namespace and name. If no object has
 that name but one of ours serves the host elsewhere, the host moves. The digest names the dangerous
-part of the changes, so that an acknowledgement covers exactly that (ADR 2).
+part of the changes, so that an acknowledgement covers exactly that.
 """
 
 import hashlib
@@ -300,7 +300,7 @@ class _Comparison:
         return Changes(
             stack=stack,
             cluster_id=cluster_id,
-            # Once pic takes over an object of an earlier stack, the object counts as ours (ADR 11).
+            # Once pic takes over an object of an earlier stack, the object counts as ours.
             live_count=len(self.ours) + sum(map(self.is_earlier, self.adopted)),
             planned_count=len(self.plan.resources),
             created=tuple(self.created({move.resource.host for move in moved})),

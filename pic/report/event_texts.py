@@ -1,7 +1,7 @@
 """Decides which warnings of a plan their Ingresses get as Events.
 
 All warnings of one Ingress with the same reason become one text. A digest names each text, and the
-outputs of the stack record the digests, so that a later run reports only what is new (ADR 15).
+outputs of the stack record the digests, so that a later run reports only what is new.
 """
 
 import hashlib

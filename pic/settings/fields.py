@@ -1,7 +1,7 @@
 """Describes every setting in one table: name, allowed values, effect, environment variables.
 
 Error messages and docs/settings.md are made from this table. `parse.py` holds the defaults. Pulumi
-can check settings too, but it requires every one declared without a default (ADR 7). No I/O.
+can check settings too, but it requires every one declared without a default. No I/O.
 """
 
 import ipaddress

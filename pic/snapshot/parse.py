@@ -1,7 +1,7 @@
 """Parses Kubernetes objects, which are JSON, into the values that planning uses.
 
 Every function checks the types of the fields that it reads, because manifest files can hold
-anything. It ignores all other fields, so new fields of Kubernetes do no harm (ADR 4). No I/O.
+anything. It ignores all other fields, so new fields of Kubernetes do no harm. No I/O.
 """
 
 from datetime import UTC, datetime

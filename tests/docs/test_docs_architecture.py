@@ -34,13 +34,21 @@ def test_the_page_draws_the_layers_that_the_linter_enforces() -> None:
     )
 
 
+def test_every_path_of_the_package_exists() -> None:
+    text = ARCHITECTURE.partition("## The rest of the repository")[0]
+    names = re.findall(r"`(?:pic/)?(\w+/[\w/.]*)`", text)
+
+    assert [name for name in names if not (ROOT / "pic" / name).exists()] == []
+    assert "cli/verbs/up.py" in names
+
+
 def test_every_folder_in_the_last_table_exists() -> None:
     table = ARCHITECTURE.partition("## The rest of the repository")[2]
     rows = re.findall(r"^\| (`.+?`) \|", table, re.MULTILINE)
     names = [name for row in rows for name in re.findall(r"`([^`]+)`", row)]
 
     assert [name for name in names if not (ROOT / name).exists()] == []
-    assert "pic/watch" in names
+    assert "tests/unit" in names
 
 
 @pytest.mark.parametrize("page", PAGES, ids=[str(page.relative_to(ROOT)) for page in PAGES])

@@ -1,7 +1,7 @@
 """Decides who gets a public host that several sources claim.
 
 Several Ingresses of one namespace may share a host. Of several namespaces only one gets it: the one
-that has it by the register and the live objects, else the one with the oldest Ingress (ADR 6). So
+that has it by the register and the live objects, else the one with the oldest Ingress. So
 neither the order of a listing nor a newcomer can take a host away from its owner. Only an
 acknowledgement can (`pic.planning.hosts.handover`).
 """

@@ -4,7 +4,7 @@ A host has one of three outcomes. Its resource is planned from the claims. Or so
 resource needs cannot be resolved now: then the live object is *held*, which means that pic declares
 it again as it is. Or the plan has no resource for the host, and its live object is deleted.
 
-Holding needs a declaration, because the engine deletes what a program leaves out (ADR 1).
+Holding needs a declaration, because the engine deletes what a program leaves out.
 """
 
 from collections.abc import Sequence

@@ -186,7 +186,7 @@ def whole_expression(text: str, rank: int) -> PathMatch:
 
 
 def _check_syntax(expression: str) -> None:
-    # RE2 has the syntax of Go, in which the proxy is written (ADR 5).
+    # RE2 has the syntax of Go, in which the proxy is written.
     options = re2.Options()
     # Without this, RE2 also writes each error to standard error.
     options.log_errors = False

@@ -1,1 +1,1 @@
-"""Turns HTTPRoutes into claims on hosts, which then go the way of those of Ingresses (ADR 31)."""
+"""Turns HTTPRoutes into claims on hosts, which then go the way of those of Ingresses."""

@@ -3,7 +3,7 @@
 The engine calls the provider once for each record, as many at the same time as it may take steps.
 Pi-hole stores all records in one list, which two writers at once corrupt. So a batch collects calls
 until no more come, and handles them with one read and one write, all in one session. Only one
-request to Pi-hole is ever in flight (docs/adr/0014-pihole-by-a-provider-that-gathers.md).
+request to Pi-hole is ever in flight: concurrent writes lose updates, or crash it.
 """
 
 import asyncio
