@@ -17,7 +17,7 @@ from statistics import median
 from bench.plan import HOSTS_PER_INGRESS, LABEL, make_snapshot
 from dev import browser
 from dev.browser import Browser, BrowserError
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.planning.trail import FullTrail
 from pic.report import exposure, page
 from pic.report.exposure import Exposure

@@ -18,9 +18,9 @@ from pic.model.ingress import (
     ServiceBackend,
     ServicePort,
 )
-from pic.model.operator_objects import Tunnel
+from pic.model.operators import Tunnel
 from pic.model.plan import Plan, Snapshot
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.planning.sources.annotations import NAMES, PREFIX
 from pic.settings.fields import OWN_NAMESPACE
 from pic.settings.parse import Settings

@@ -17,10 +17,9 @@ from pic.model.ingress import (
     ServicePort,
 )
 from pic.model.notices import Level, Reason
-from pic.model.operator_objects import Schema
-from pic.model.operators import BOVF, OPERATORS
+from pic.model.operators import BOVF, OPERATORS, Schema
 from pic.model.plan import Snapshot
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.planning.sources import annotations
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import pangolin

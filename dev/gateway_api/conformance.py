@@ -17,7 +17,7 @@ from dev.gateway_api.expectations import Expectation
 from dev.gateway_api.objects import Object
 from pic.model.notices import Level, Notice, Reason
 from pic.model.plan import Plan, Target
-from pic.planning.hosts.gateway.hostnames import covers
+from pic.planning.hosts.gateway.attachment import covers
 
 ANY_HOST = "any.conformance.example"
 INFRA = "gateway-conformance-infra"

@@ -7,11 +7,11 @@ import shlex
 from collections.abc import Iterator, Mapping
 
 from pic.cli import common
-from pic.core.visible import visible
+from pic.core.text import visible
 from pic.model.files import FilesRead
 from pic.model.names import HTTP_ROUTE
 from pic.model.plan import Plan, Snapshot
-from pic.planning.sources import foreign_classes, selection
+from pic.planning.sources import selection
 from pic.settings.parse import Settings, TargetName
 
 MOST_CLASSES = 10
@@ -65,7 +65,7 @@ def _counts(snapshot: Snapshot, files: FilesRead, plan: Plan, settings: Settings
 
 def _any_ours(snapshot: Snapshot, files: FilesRead, settings: Settings) -> bool:
     # An Ingress that cannot be read counts as well: its notice says what is wrong.
-    named = any(foreign_classes.is_ours(name, settings) for name in files.classes if name)
+    named = any(selection.is_ours(name, settings) for name in files.classes if name)
     if named or snapshot.cluster_id:
         return named
     return selection.any_ours(snapshot.ingresses, snapshot.classes, settings)

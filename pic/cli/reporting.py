@@ -9,9 +9,9 @@ from pathlib import Path
 
 from pic.cli import common, exits, file_flags, file_summary, screen
 from pic.core.errors import RefusedError, SettingsError, TargetError
-from pic.core.visible import visible
+from pic.core.text import visible
+from pic.model.plan import Gap, require_read
 from pic.model.serialise import Json
-from pic.model.unread import Gap, require_read
 from pic.report import accounts, markdown, page, summary
 from pic.report import review as reviews
 from pic.report import text as text_report

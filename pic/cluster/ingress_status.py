@@ -11,7 +11,7 @@ from pic.core.frozen import frozen
 from pic.model.ingress import Ingress
 from pic.model.plan import Plan
 from pic.planning.sources import selection
-from pic.planning.sources.foreign_classes import is_ours
+from pic.planning.sources.selection import is_ours
 from pic.settings.parse import Settings
 
 # An apply removes what its manager applied before, and nothing that another one wrote.

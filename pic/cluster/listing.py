@@ -27,7 +27,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.model import names
 from pic.model.ingress import UNLISTED
-from pic.model.operator_objects import Schema
+from pic.model.operators import Schema
 from pic.settings.kinds import (
     BY_NAME,
     CONFIG_MAP,

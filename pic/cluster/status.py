@@ -7,13 +7,12 @@ from dataclasses import replace
 
 from pic.cluster import readiness
 from pic.cluster.readiness import ReadyState
-from pic.core import columns
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, string_map, text
-from pic.core.visible import blanked
+from pic.core.text import blanked, table
 from pic.model.plan import LiveResource
-from pic.planning.ownership.labels import OwnerKind, Ownership
-from pic.planning.sources.served_path import served_path
+from pic.planning.ownership.memory import OwnerKind, Ownership
+from pic.planning.sources.routers import served_path
 from pic.report import commands
 from pic.report.review import access
 from pic.snapshot import pangolin
@@ -159,14 +158,14 @@ def as_text(report: StatusReport, width: int = 0, none: str = NONE_LIVE) -> str:
 
     Args:
         report: The report.
-        width: As `columns.table` takes it.
+        width: As `table` takes it.
         none: What to say without rows.
     """
     if not report.rows:
         return none
     has_probes = any(row.probe for row in report.rows)
     cells = [_cells(row, has_probes=has_probes) for row in report.rows]
-    return f"{columns.table(cells, width)}\n\n{counts_line(report)}"
+    return f"{table(cells, width)}\n\n{counts_line(report)}"
 
 
 def _cells(row: StatusRow, *, has_probes: bool) -> dict[str, str]:

@@ -13,7 +13,7 @@ from pic.core.errors import ClusterError, PicError, TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import mapping, sequence
 from pic.model.plan import LiveResource
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.settings.kinds import BY_NAME, RESOURCE
 
 RESOURCES = Listing(BY_NAME[RESOURCE])

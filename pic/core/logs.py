@@ -14,7 +14,7 @@ from typing import TextIO, TypeAlias
 
 from pythonjsonlogger.json import JsonFormatter
 
-from pic.core.visible import visible
+from pic.core.text import visible
 
 DEBUG, INFO, WARN, ERROR = logging.DEBUG, logging.INFO, logging.WARNING, logging.ERROR
 

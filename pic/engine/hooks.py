@@ -19,8 +19,7 @@ from pic.cluster.events import EVENTS_A_RUN
 from pic.core.frozen import frozen
 from pic.model.notices import Level
 from pic.model.plan import LiveRecord, Record, record_id
-from pic.planning.changes import Changes
-from pic.planning.record_changes import RecordChanges
+from pic.planning.changes import Changes, RecordChanges
 from pic.report import shares
 from pic.report.event_texts import EventText
 from pic.targets import registry as targets

@@ -14,7 +14,7 @@ from pic.engine.outcome import owner_of
 from pic.model.plan import record_id
 from pic.model.published import Published
 from pic.model.register import HostEntry, RecordEntry, RegisterStatus, StateMemory
-from pic.planning.ownership.labels import OwnerKind
+from pic.planning.ownership.memory import OwnerKind
 from pic.run import situation as situations
 from pic.run.situation import Situation
 

@@ -9,7 +9,7 @@ from dataclasses import replace
 from itertools import pairwise
 
 from pic.core.errors import SettingsError
-from pic.model import forms
+from pic.model import serialise
 from pic.model.plan import Plan
 
 # The CLI takes each of its flags from a variable too.
@@ -83,7 +83,7 @@ def unsettled(plan: Plan, hosts: Collection[str]) -> Plan:
     if plan.register is None:
         return plan
     entries = {
-        host: replace(entry, form=forms.UNSETTLED) if entry.form and host in hosts else entry
+        host: replace(entry, form=serialise.UNSETTLED) if entry.form and host in hosts else entry
         for host, entry in plan.register.hosts.items()
     }
     return replace(plan, register=replace(plan.register, hosts=entries))

@@ -16,7 +16,7 @@ from pic.engine.outcome import Failure, target_of
 from pic.model.ingress import Deletion
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import KIND, LiveRecord, LiveResource, record_id
-from pic.planning.ownership.labels import OwnerKind
+from pic.planning.ownership.memory import OwnerKind
 from pic.planning.ownership.twins import UNPROVEN
 from pic.planning.sources.deletions import description
 from pic.report import hosts_output

@@ -9,7 +9,7 @@ this names what may stay, and not what must go.
 import re
 from collections.abc import Iterator
 
-from pic.core.visible import is_visible
+from pic.core.text import is_visible
 from pic.report import markdown
 
 _CODE = re.compile(

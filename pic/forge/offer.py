@@ -9,7 +9,7 @@ import re
 
 from pic.forge import inert
 from pic.forge.interface import LABEL
-from pic.model.held import Held
+from pic.model.notices import Held
 from pic.settings.stack_file import PROJECT
 
 COMMAND = "/pic acknowledge"

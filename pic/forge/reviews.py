@@ -9,7 +9,7 @@ from pic.forge.github import GitHub
 from pic.forge.gitlab import GitLab
 from pic.forge.http import RateLimitError
 from pic.forge.interface import Comment, Forge, PullRequest, Report
-from pic.model.held import Held
+from pic.model.notices import Held
 
 # The manifests of a merge may reach the cluster long after its own pipeline.
 VALID_FOR = timedelta(days=7)

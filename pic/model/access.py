@@ -4,13 +4,14 @@ Every part that is None is not pic's: it stays as it is in Pangolin. A part that
 pic has set there before.
 """
 
+import re
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from ipaddress import ip_network
 from typing import Any, Protocol
 
 from pic.core.frozen import frozen
-from pic.core.json_values import Raw, sequence, text
+from pic.core.json_values import Raw, mapping, sequence, text
 
 ALLOW, DENY, PASS = "allow", "deny", "pass"
 # How far a visitor gets whom a rule concerns, the least first.
@@ -270,3 +271,34 @@ def health_json(health: Health | None) -> dict[str, object] | None:
         return None
     values = {"path": health.path, "interval": health.interval, "port": health.port}
     return {name: value for name, value in values.items() if value is not None}
+
+
+# Plans, reviews, the register and the state all show these lines.
+
+_SECRET = re.compile(
+    r"auth|cookie|token|secret|key|pass|credential|session|jwt|signature", re.IGNORECASE
+)
+
+
+def is_secret_header(name: str) -> bool:
+    """Say whether the name of a header suggests that its value is a credential."""
+    return bool(_SECRET.search(name))
+
+
+def header_lines(rows: object) -> tuple[str, ...]:
+    """Return maps with name and value as sorted lines.
+
+    Raises:
+        MalformedError: An item is no map.
+    """
+    headers = (mapping(row, "a header") for row in (rows if isinstance(rows, list) else ()))
+    pairs = ((text(it.get("name")), text(it.get("value"))) for it in headers)
+    return tuple(
+        sorted(f"{name}: {'(hidden)' if is_secret_header(name) else it}" for name, it in pairs)
+    )
+
+
+def header_rows(headers: Iterable[str]) -> list[dict[str, str]]:
+    """Return lines as maps with name and value."""
+    parts = (line.partition(": ") for line in headers)
+    return [{"name": name, "value": value} for name, _, value in parts]

@@ -1,5 +1,6 @@
 """Defines what pic reports about the manifest files that a plan comes from. No I/O."""
 
+import shlex
 from collections.abc import Mapping
 from dataclasses import field
 
@@ -88,3 +89,16 @@ class FilesRead:
     def ingresses(self) -> int:
         """The number of Ingresses, of any class."""
         return sum(self.classes.values())
+
+
+_PLAN = "pic plan --offline --manifests -"
+
+
+def helm_command(chart: str) -> str:
+    """Return the command that plans from the rendered chart in a folder."""
+    return f"helm template {shlex.quote(chart)} | {_PLAN}"
+
+
+def kustomize_command(folder: str) -> str:
+    """Return the command that plans from the rendered kustomization in a folder."""
+    return f"kustomize build {shlex.quote(folder)} | {_PLAN}"

@@ -1,9 +1,13 @@
-"""Defines notices: what users should know about an object, with a reason and a level.
+"""Defines what a plan tells users: notices, what became of each source, and what a guard holds.
 
 A notice never stops a run. It appears in the plan and in the log, and a warning also becomes an
 Event of its Ingress (docs/notices.md).
 """
 
+import hashlib
+import json
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum
 
@@ -205,3 +209,158 @@ class Notice:
     def order(self) -> tuple[Ref, str, str, str]:
         """The sort key: object, host, reason and text."""
         return self.about, self.host or "", self.reason, self.message
+
+
+# A plan accounts for every Ingress that was read, so that none of them is silently left out.
+
+
+class Ending(StrEnum):
+    """What became of an Ingress or of a host, in the order of a report.
+
+    REFUSED: The plan has nothing for it, although pic looks after the Ingress.
+    HELD: What is live stays as it is.
+    EXPOSED: The plan exposes it.
+    IGNORED: pic does not look after the Ingress.
+    """
+
+    REFUSED = "refused"
+    HELD = "held"
+    EXPOSED = "exposed"
+    IGNORED = "ignored"
+
+
+class Ignored(StrEnum):
+    """Why pic does not look after an Ingress, where that is no notice."""
+
+    OTHER_CLASS = "OtherClass"
+    MISSPELT_CLASS = "MisspeltClass"
+    NO_CLASS = "NoClass"
+    OTHER_GATEWAY = "OtherGateway"
+    REDIRECTS = "OnlyRedirects"
+    DISABLED = "Disabled"
+    NO_RECORDS = "NoRecordsRequested"
+
+
+@frozen
+class Stop:
+    """The first rule that decided against something.
+
+    Attributes:
+        reason: A `Reason` of a notice, an `Ignored`, or a `Verdict` of the guard.
+    """
+
+    reason: str = ""
+    message: str = ""
+
+
+NO_STOP = Stop()
+
+
+@frozen
+class HostFate:
+    """What became of one host that an Ingress asks for.
+
+    Attributes:
+        host: The public host; as written if it cannot become one, and empty for a rule without.
+        stop: Why it is not exposed; empty if it is.
+        is_kept: Whether it ends as HELD without waiting for an acknowledgement.
+    """
+
+    host: str
+    ending: Ending
+    stop: Stop = NO_STOP
+    is_kept: bool = False
+
+
+@frozen
+class Source:
+    """What became of one Ingress.
+
+    Attributes:
+        ending: That of its best host. An Ingress with one exposed host is exposed.
+        stop: Why it, or the first of its other hosts, is not exposed; empty if all are.
+        hosts: What became of each of its hosts.
+        origin: The file and the line that it comes from; empty for one of the cluster.
+    """
+
+    about: Ref
+    ending: Ending
+    stop: Stop = NO_STOP
+    hosts: tuple[HostFate, ...] = ()
+    origin: str = ""
+
+
+def best(endings: Iterable[Ending]) -> Ending:
+    """Return what an Ingress ends as whose hosts have these endings."""
+    order = (Ending.EXPOSED, Ending.HELD, Ending.REFUSED, Ending.IGNORED)
+    return min(endings, key=order.index)
+
+
+def counts(sources: Sequence[Source]) -> Mapping[Ending, int]:
+    """Return how many Ingresses have each ending."""
+    tally = Counter(source.ending for source in sources)
+    return {ending: tally[ending] for ending in Ending}
+
+
+# Digests of whole runs have 12 characters, so the length tells both apart.
+DIGEST_LENGTH = 16
+
+
+class Verdict(StrEnum):
+    """Why a guard holds a change. The values are public: JSON and metrics contain them.
+
+    WEAKENED: The host would lose its login or its access block.
+    MOVED: The host would move to another namespace, or its tunnel to one in another namespace.
+    REMOVED: The host would be removed, and pic has removed too many within the window.
+    OUTSIDE: The host would be removed because pic:namespaces does not list its namespace any more.
+    RETARGETED: The host would lead to another tunnel, address or port, together with many others.
+    """
+
+    WEAKENED = "weakened"
+    MOVED = "moved"
+    REMOVED = "removed"
+    OUTSIDE = "outside"
+    RETARGETED = "retargeted"
+
+
+@frozen
+class Held:
+    """One change that waits.
+
+    Attributes:
+        host: The public host, or the id of a DNS record, such as `app.example.com/A`.
+        namespace: The namespace that has the host.
+        old: What stays, as a report shows it, such as `team-a` or `sso`.
+        new: What would come in its place; empty for nothing.
+        reason: Why it is held, as a sentence without its end.
+        digest: Acknowledges exactly this change.
+    """
+
+    host: str
+    verdict: Verdict
+    namespace: str
+    old: str
+    new: str
+    reason: str
+    digest: str
+
+
+def digest_of(*parts: object) -> str:
+    """Return the digest that names one change."""
+    text = json.dumps(parts)
+    return hashlib.sha256(text.encode()).hexdigest()[:DIGEST_LENGTH]
+
+
+def acknowledging(held: Sequence[Held]) -> str:
+    """Return the digest that lets everything through that is held; empty for nothing.
+
+    For one change it is that of the change, so that it stays valid if another one is held later.
+    """
+    if len(held) == 1:
+        return held[0].digest
+    return digest_of_all(change.digest for change in held) if held else ""
+
+
+def digest_of_all(digests: Iterable[str]) -> str:
+    """Return the digest that acknowledges several changes at once."""
+    return digest_of("all", *sorted(digests))

@@ -3,7 +3,7 @@
 Three groups of values follow each other, as in a run:
 
 - what the cluster and Pi-hole contain: `LiveResource`, `LiveRecord`, the Ingresses of
-  `pic.model.ingress` and the kinds of `pic.model.operator_objects`, together in a `Snapshot`;
+  `pic.model.ingress` and the kinds of `pic.model.operators`, together in a `Snapshot`;
 - what should exist: `Resource` and `Record`, together in a `Plan`;
 - what both are made of: `Spec`, `Target`, `Family`.
 
@@ -11,25 +11,104 @@ Every value is frozen and equal to another one with equal fields, so plans can b
 has checked the types, and each docstring says what stands for an absent field.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import field
 from enum import StrEnum
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
+from pic.core.errors import TargetError
 from pic.core.frozen import frozen
 from pic.model.access import NO_ACCESS, Access, Health
 from pic.model.files import FilesRead
-from pic.model.held import Held
-from pic.model.ingress import Deletion, Ingress, IngressClass, Namespace, Owner, Service
-from pic.model.notices import Notice
-from pic.model.operator_objects import CURRENT_CRD, Organization, Schema, Tunnel
+from pic.model.ingress import (
+    Deletion,
+    Gateway,
+    Grant,
+    Ingress,
+    IngressClass,
+    Namespace,
+    Owner,
+    Service,
+)
+from pic.model.notices import Held, Notice, Source
+from pic.model.operators import CURRENT_CRD, Organization, Schema, Tunnel
 from pic.model.published import Published
 from pic.model.register import Register, StateMemory
-from pic.model.sources import Source
-from pic.model.unread import PIHOLE, Gap, Unanswered, Unreadable
 
-if TYPE_CHECKING:
-    from pic.model.gateway import Gateway, Grant
+# As in `pic:targets`: the targets whose contents a snapshot has fields for.
+PANGOLIN_API, PIHOLE = "pangolin-api", "pihole"
+
+
+@frozen
+class Unreadable:
+    """An object that could not be parsed.
+
+    pic does not know what such an Ingress asks for, so its live resources are held.
+
+    Attributes:
+        problem: The field that is wrong, and why.
+        uid: As in `Ingress`, like `created`.
+    """
+
+    kind: str
+    namespace: str
+    name: str
+    problem: str
+    uid: str = ""
+    created: str = ""
+
+
+@frozen
+class Unanswered:
+    """A target that did not say what it has, and the reason.
+
+    Attributes:
+        url: Its address, without credentials.
+    """
+
+    url: str
+    error: TargetError
+
+
+@frozen
+class Gap:
+    """A target that a run was meant to read, and has not read, or not all of it.
+
+    Attributes:
+        target: Its name in `pic:targets`.
+        partly: Whether it answered, and withheld only something that a host depends on.
+    """
+
+    target: str
+    error: TargetError
+    partly: bool = False
+
+    def __str__(self) -> str:
+        return (
+            f"{self.target} was {'read only in part' if self.partly else 'not read'}: {self.error}"
+        )
+
+
+def hosts_unread(gaps: Sequence[Gap]) -> bool:
+    """Say whether the target of the hosts has not said which it has."""
+    return any(gap.target != PIHOLE and not gap.partly for gap in gaps)
+
+
+def require_read(gaps: Sequence[Gap]) -> None:
+    """End a verb that has shown what it could read.
+
+    Raises:
+        TargetError: There is a gap.
+    """
+    if gaps:
+        raise TargetError("\n".join(map(str, gaps)), kind=gaps[0].error.kind)
+
+
+def gaps_json(gaps: Sequence[Gap]) -> dict[str, object]:
+    """Return the key `unread` of a JSON document, which is absent if all was read."""
+    rows = [{"target": it.target, "partly": it.partly, "message": str(it.error)} for it in gaps]
+    return {"unread": rows} if rows else {}
+
 
 # The kind that pic declares, in the API group of the Pangolin operator.
 VERSION = "v1alpha1"
@@ -140,7 +219,7 @@ class Spec:
 class LiveResource:
     """A PangolinResource in the cluster, ours or not, or a resource in Pangolin itself.
 
-    `pic.planning.ownership.labels` tells apart whose it is. A resource in Pangolin has no labels
+    `pic.planning.ownership.memory` tells apart whose it is. A resource in Pangolin has no labels
     and no owners: `pic.targets.pangolin_api.live` gives it those of its host in the register.
 
     Attributes:
@@ -295,8 +374,8 @@ class Snapshot:
     shadows: Mapping[str, str] = field(default_factory=dict)
     published: Published | None = None
     operated: tuple[LiveResource, ...] = ()
-    gateways: tuple["Gateway", ...] = ()
-    grants: tuple["Grant", ...] = ()
+    gateways: tuple[Gateway, ...] = ()
+    grants: tuple[Grant, ...] = ()
     failures: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
 
     @property
@@ -411,3 +490,42 @@ def record_id(record: _RecordKey) -> str:
     """Return the Pulumi name of a record, which is also its resource id: `app.example.com/A`."""
     host, family = record.key
     return f"{host}/{family}"
+
+
+class OutsideChange(StrEnum):
+    """What a branch does to such an object."""
+
+    ADDED = "added"
+    CHANGED = "changed"
+    REMOVED = "removed"
+
+
+@frozen
+class OutsideExposure:
+    """A PangolinResource in the files of a branch.
+
+    Attributes:
+        namespace: Its namespace as text, also if that is not a legal name.
+        name: Its name, likewise.
+        resource: The object with the branch, or without it if the branch removes it; None if it
+            cannot be read.
+        before: The object without the branch; None if there is none, or it cannot be read.
+        remark: What a reviewer should know about the object; empty if there is nothing.
+    """
+
+    change: OutsideChange
+    namespace: str
+    name: str
+    resource: LiveResource | None
+    before: LiveResource | None = None
+    remark: str = ""
+
+    @property
+    def host(self) -> str:
+        """Its public host; empty if the object does not determine one."""
+        return self.resource.host if self.resource else ""
+
+    @property
+    def order(self) -> tuple[str, str, str]:
+        """The key that reports sort by."""
+        return self.host, self.namespace, self.name

@@ -1,5 +1,6 @@
-"""Turns planned values into JSON, for the Kubernetes API and for the output of `pic plan`."""
+"""Turns planned values into JSON, for the Kubernetes API, `pic plan` and the register."""
 
+import hashlib
 import json
 from collections.abc import Mapping, Sequence
 
@@ -152,3 +153,27 @@ Order = tuple[int, str, str, str, int]
 def order(target: Target) -> Order:
     """Sort by descending priority, then by path; the target of the whole host comes last."""
     return -(target.priority or 0), target.path or "", target.match or "", target.ip, target.port
+
+
+# The list of Pangolin shows only the addresses of targets, and nothing of access as code. So pic
+# remembers a text that is the same only for the same of both, and reads a resource on its own where
+# the plan has another one.
+
+_LENGTH = 12  # hexadecimal digits
+# The first releases read no access back, and wrote no prefix. So each of their hosts is read once.
+_PREFIX = "2-"
+# Is the form of no plan, so the host is read in every run.
+UNSETTLED = f"{_PREFIX}unsettled"
+
+
+def form(spec: Spec) -> str:
+    """Return a text that is the same only for the same targets and the same access."""
+    content: list[object] = [target(target) for target in sorted(spec.targets, key=order)]
+    content += filter(None, [access.as_json(spec.access.kept)])
+    digest = hashlib.sha256(json.dumps(content, sort_keys=True).encode()).hexdigest()
+    return f"{_PREFIX}{digest[:_LENGTH]}"
+
+
+def is_unconfirmed(text: str) -> bool:
+    """Say whether a release wrote a form that left Pangolin's own login on at a new host."""
+    return bool(text) and not text.startswith(_PREFIX)

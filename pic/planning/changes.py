@@ -8,24 +8,201 @@ part of the changes, so that an acknowledgement covers exactly that.
 import hashlib
 import json
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import field, replace
-from typing import NamedTuple
+from dataclasses import field, fields, replace
+from operator import attrgetter
+from typing import NamedTuple, TypeGuard
 
 from pic.core.frozen import frozen
 from pic.model import serialise
-from pic.model.held import Held, acknowledging
+from pic.model.access import as_json
 from pic.model.ingress import Owner
-from pic.model.plan import LiveResource, Plan, Resource, Snapshot, Spec, record_id
+from pic.model.notices import Held, acknowledging
+from pic.model.plan import (
+    Family,
+    Gap,
+    LiveRecord,
+    LiveResource,
+    Plan,
+    Record,
+    Resource,
+    Snapshot,
+    Spec,
+    Target,
+    record_id,
+)
 from pic.model.register import HostEntry
-from pic.model.unread import Gap
-from pic.planning import views
+from pic.model.serialise import Json
 from pic.planning.hosts.weakening import lost
 from pic.planning.ownership import departures
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.labels import OwnerKind
-from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.planning.ownership.registering import changed_buckets
-from pic.planning.record_changes import RecordChanges, record_changes
+
+
+@frozen
+class RecordUpdate:
+    """A DNS record of ours whose live address differs from the planned one."""
+
+    record: Record
+    live: LiveRecord
+
+
+@frozen
+class RecordChanges:
+    """What would change in Pi-hole, each part sorted by host, family and address.
+
+    Attributes:
+        live_count: How many records are live and ours; 0 if Pi-hole was not read.
+        planned_count: How many records the plan has.
+        compared: Whether Pi-hole was read. If not, no change is known.
+    """
+
+    live_count: int = 0
+    planned_count: int = 0
+    created: tuple[Record, ...] = ()
+    updated: tuple[RecordUpdate, ...] = ()
+    removed: tuple[LiveRecord, ...] = ()
+    compared: bool = False
+
+    def __bool__(self) -> bool:
+        """Whether anything would change."""
+        return bool(self.created or self.updated or self.removed)
+
+
+def record_changes(live: Sequence[LiveRecord] | None, planned: Sequence[Record]) -> RecordChanges:
+    """Compare our live records with the planned ones.
+
+    Args:
+        live: All records in Pi-hole; None if Pi-hole was not read.
+        planned: The records that should exist.
+    """
+    if live is None:
+        return RecordChanges(planned_count=len(planned))
+    planned_keys = {record.key for record in planned}
+    # Pi-hole keeps its records in a plain list, so the same line may occur twice.
+    unique = set(departures.counted(live, set(map(record_id, planned))))
+    ours = sorted(unique, key=_record_order)
+    live_keys = {record.key for record in ours}
+    ordered = sorted(planned, key=_record_order)
+    return RecordChanges(
+        live_count=len(ours),
+        planned_count=len(planned),
+        created=tuple(record for record in ordered if record.key not in live_keys),
+        updated=_updates(ordered, ours),
+        removed=tuple(record for record in ours if record.key not in planned_keys),
+        compared=True,
+    )
+
+
+def _updates(planned: Sequence[Record], ours: Sequence[LiveRecord]) -> tuple[RecordUpdate, ...]:
+    by_key: dict[tuple[str, Family], list[LiveRecord]] = {}
+    for live in ours:
+        by_key.setdefault(live.key, []).append(live)
+    # An interrupted update leaves the old address next to the new one. The old one must still go.
+    return tuple(
+        RecordUpdate(record, outdated[0])
+        for record in planned
+        if (outdated := [live for live in by_key.get(record.key, ()) if live.ip != record.ip])
+    )
+
+
+def _record_order(record: Record | LiveRecord) -> tuple[str, Family, str]:
+    return *record.key, record.ip
+
+
+_BUT_TARGETS = attrgetter(*(it.name for it in fields(Spec) if it.name != "targets"))
+_OF_TARGET = attrgetter(*(it.name for it in fields(Target)))
+
+
+def view_of(spec: Spec) -> Json:
+    """Return a spec to compare, with `path: None` in each target of the whole host.
+
+    Otherwise a target that is opened from one path to the whole host would equal the live one,
+    since only planned fields are compared.
+    """
+    view = serialise.spec(spec)
+    if "targets" in view:
+        view["targets"] = [{"path": None, **serialise.target(it)} for it in spec.targets]
+    return view
+
+
+def agree(planned: Spec, live: Spec) -> bool:
+    """Say quickly whether nothing differs; False leaves the question to `unequal`."""
+    return (
+        _BUT_TARGETS(planned) == _BUT_TARGETS(live)
+        and len(planned.targets) == len(live.targets)
+        and all(map(_target_agrees, planned.targets, live.targets))
+    )
+
+
+def _target_agrees(planned: Target, live: Target) -> bool:
+    # The CRD fills in defaults, such as the priority of a target of the whole host.
+    pairs = zip(_OF_TARGET(planned), _OF_TARGET(live), strict=True)
+    return planned.path == live.path and all(new is None or new == old for new, old in pairs)
+
+
+def in_pangolin(planned: Spec, live: Spec, *, shallow: bool) -> tuple[Json, Json]:
+    """Return two specs of Pangolin itself to compare.
+
+    Args:
+        planned: What should be there.
+        live: What is there.
+        shallow: Whether only what the list shows is known of the live one.
+    """
+    new, old = (_comparable(spec, shallow=shallow) for spec in (planned, live))
+    absent = _absent((*new.targets, *old.targets))
+    return _with_parts(new, absent), _with_parts(old, absent)
+
+
+def _comparable(spec: Spec, *, shallow: bool) -> Spec:
+    """Return what to compare: the base domain is part of the host, which is the same."""
+    targets, access = spec.targets, spec.access
+    if shallow:
+        # The list of Pangolin shows the addresses alone. The register knows the rest.
+        addresses = sorted((target.ip, target.port) for target in targets)
+        targets = tuple(Target(ip, port) for ip, port in addresses)
+    else:
+        access = replace(access, checked=None)  # the targets say it
+    http = replace(spec.http, domain_name=None, domain_id=None, subdomain=None)
+    return replace(spec, protocol=None, http=http, targets=targets, access=access)
+
+
+def _absent(targets: tuple[Target, ...]) -> Json:
+    """Return what targets lack that have no rewrite, and no health check that pic would end."""
+    rewrites = any(target.rewrite for target in targets)
+    ended = any(target.health and not target.health.enabled for target in targets)
+    return {
+        **({"rewritePath": None, "rewritePathType": None} if rewrites else {}),
+        **({"healthCheck": None} if ended else {}),
+    }
+
+
+def _with_parts(spec: Spec, absent: Json) -> Json:
+    view = view_of(spec)
+    if "targets" in view:
+        view["targets"] = [{"path": None, **absent, **serialise.target(it)} for it in spec.targets]
+    # A part that is empty is one that has to go.
+    return {**view, "access": as_json(spec.access)}
+
+
+def unequal(new: object, old: object, path: str) -> Iterator[tuple[str, tuple[object, object]]]:
+    """Yield the path of each planned field that differs, with its planned and its live value."""
+    # The keys of the planned map decide. The live map also has the defaults of the CRD.
+    if isinstance(new, Mapping):
+        values = old if isinstance(old, Mapping) else {}
+        for key, value in new.items():
+            yield from unequal(value, values.get(key), f"{path}.{key}")
+    elif _are_maps(new) and _are_maps(old) and len(new) == len(old):
+        for index, value in enumerate(new):
+            yield from unequal(value, old[index], f"{path}[{index}]")
+    # The list of targets is atomic in the CRD: whoever applies it owns all of it, its length too.
+    elif new != old:
+        yield path, (new, old)
+
+
+def _are_maps(value: object) -> TypeGuard[list[Mapping[str, object]]]:
+    return isinstance(value, list) and all(isinstance(it, Mapping) for it in value)
+
 
 DIGEST_LENGTH = 12
 _GAP = " (run pic up before the old one goes, or Kubernetes deletes the object with it)"
@@ -384,8 +561,8 @@ def differences(resource: Resource, live: LiveResource) -> Iterator[FieldChange]
 
 def _published_differences(resource: Resource, live: LiveResource) -> Iterator[FieldChange]:
     """Yield what differs in Pangolin itself, which has no labels and no owners."""
-    new, old = views.in_pangolin(resource.spec, live.spec, shallow=live.shallow)
-    for path, (planned, found) in views.unequal(new, old, "spec"):
+    new, old = in_pangolin(resource.spec, live.spec, shallow=live.shallow)
+    for path, (planned, found) in unequal(new, old, "spec"):
         yield FieldChange(path, found, planned)
     if live.unread:
         yield FieldChange("spec.access", "unknown", "as asked")
@@ -393,9 +570,9 @@ def _published_differences(resource: Resource, live: LiveResource) -> Iterator[F
 
 def spec_changes(new: Spec, old: Spec) -> Iterator[FieldChange]:
     """Yield the fields that a new spec has and whose old value differs."""
-    if views.agree(new, old):
+    if agree(new, old):
         return
-    for path, (value, before) in views.unequal(views.of(new), views.of(old), "spec"):
+    for path, (value, before) in unequal(view_of(new), view_of(old), "spec"):
         yield FieldChange(path, before, value)
 
 

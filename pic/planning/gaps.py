@@ -4,8 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from pic.core.errors import PangolinError
 from pic.model.notices import Notice
-from pic.model.plan import Snapshot
-from pic.model.unread import Gap
+from pic.model.plan import Gap, Snapshot
 from pic.settings.parse import TargetName
 
 

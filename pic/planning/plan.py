@@ -7,17 +7,15 @@ gives the same plan, byte for byte, and one plan serves the preview, the guard a
 from collections.abc import Sequence
 from dataclasses import replace
 
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Notice, Reason, Ref, Source
 from pic.model.plan import Plan
-from pic.model.sources import Source
 from pic.planning import gaps
 from pic.planning.explain import accounting
 from pic.planning.guard import judge, register_room
-from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership import register_notices
-from pic.planning.ownership.request import Planner, PlanRequest
+from pic.planning.ownership import registering
+from pic.planning.ownership.memory import Planner, PlanRequest
 from pic.planning.sources import files, unreadable
-from pic.planning.trail import FullTrail, Trail
+from pic.planning.trail import FullTrail, NoticeLog, Trail
 
 
 def build(request: PlanRequest, planners: Sequence[Planner], trail: Trail | None = None) -> Plan:
@@ -48,7 +46,7 @@ def build(request: PlanRequest, planners: Sequence[Planner], trail: Trail | None
         notices.put(notice)
     if request.memory.ownership.stack:
         plan = judge.judge(request, register_room.fitted(request, plan, notices), notices)
-        register_notices.add(request, notices)
+        registering.report(request, notices)
     for planner in planners:
         plan = planner.finish(request, plan, notices)
     kept, told = notices.trail, notices.sorted()

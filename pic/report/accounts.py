@@ -4,13 +4,12 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from types import MappingProxyType
 
-from pic.core.visible import visible
+from pic.core.text import visible
 from pic.model import serialise
 from pic.model.names import HTTP_ROUTE, INGRESS
-from pic.model.notices import Reason
+from pic.model.notices import Ending, HostFate, Ignored, Reason, Source, Stop, counts
 from pic.model.plan import Plan
 from pic.model.serialise import Json
-from pic.model.sources import Ending, HostFate, Ignored, Source, Stop, counts
 from pic.planning.changes import Changes
 from pic.report.sections import Column, Section
 

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from pic.model import names
 from pic.planning.dns import requests as dns_requests
-from pic.planning.sources import annotations, foreign_classes, selection
+from pic.planning.sources import annotations, selection
 from pic.planning.sources.access_values import HOST_NAME, REWRITES
 from pic.report import cel
 from pic.settings.parse import Settings, TargetName
@@ -146,7 +146,7 @@ def _common() -> Iterator[tuple[str, str]]:
 def _host_variables(settings: Settings) -> dict[str, str]:
     domain, subdomain = (PREFIX + it for it in ("domain-name", "subdomain"))
     legacy = cel.text(annotations.LEGACY_CLASS)
-    suffixless = cel.text(f"{foreign_classes.OWN_CLASS}-")
+    suffixless = cel.text(f"{selection.OWN_CLASS}-")
     ours = cel.matching(filter(None, settings.ingress_classes))
     return {
         **dict(_common()),

@@ -2,7 +2,7 @@
 
 import re
 
-from pic.model.held import DIGEST_LENGTH
+from pic.model.notices import DIGEST_LENGTH
 
 # The author of an Ingress can write what looks like a command, so these texts have a limit too.
 LONGEST = 4_000

@@ -9,7 +9,7 @@ import json
 from collections.abc import Iterable, Sequence
 
 from pic.core.frozen import frozen
-from pic.core.visible import visible
+from pic.core.text import visible
 from pic.model.ingress import Ingress, Owner
 from pic.model.notices import Level, Notice
 from pic.report import shares

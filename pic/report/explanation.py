@@ -2,13 +2,19 @@
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from pic.core.visible import visible
+from pic.core.text import visible
 from pic.model import serialise
+from pic.model.notices import Ending, Source
 from pic.model.register import HostEntry
 from pic.model.serialise import Json, notice, spec
-from pic.model.sources import Ending, Source
-from pic.planning.explain.explanation import Claimant, Explanation, Fact, PathFact
-from pic.planning.explain.lookup import CREATED, RecordFact
+from pic.planning.explain.explanation import (
+    CREATED,
+    Claimant,
+    Explanation,
+    Fact,
+    PathFact,
+    RecordFact,
+)
 from pic.report import accounts, tables
 from pic.report.advice.stops import advice_on
 from pic.report.review import access, held_json

@@ -11,14 +11,11 @@ from datetime import timedelta
 from enum import StrEnum
 
 from pic.core.frozen import frozen
-from pic.core.visible import visible
-from pic.model.notices import Level, Notice
-from pic.model.plan import LiveResource, Resource
+from pic.core.text import visible
+from pic.model.notices import Ending, Level, Notice, Source
+from pic.model.plan import Gap, LiveResource, Resource, hosts_unread
 from pic.model.register import moment
-from pic.model.sources import Ending, Source
-from pic.model.unread import Gap, hosts_unread
-from pic.planning.explain.explanation import Claimant, Explainer, Explanation
-from pic.planning.explain.lookup import CREATED, UNREAD
+from pic.planning.explain.explanation import CREATED, UNREAD, Claimant, Explainer, Explanation
 from pic.planning.explain.past import Past
 from pic.report import explanation, summary, tables
 from pic.report.explanation import Entry

@@ -3,8 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 
 from pic.core.frozen import frozen
-from pic.model.held import Held
-from pic.model.notices import Level, Notice, Reason
+from pic.model.notices import Held, Level, Notice, Reason
 from pic.model.serialise import Json
 
 # Up to so many notices are shown one by one.

@@ -4,8 +4,7 @@ import csv
 import io
 from collections.abc import Sequence
 
-from pic.core import columns
-from pic.core.visible import visible
+from pic.core.text import table, visible
 from pic.model.register import GoneBy
 from pic.model.serialise import Json
 from pic.planning.explain.past import REASONS, Deployment, Happening, Past
@@ -24,7 +23,7 @@ _FORMULA = ("=", "+", "-", "@", "\t", "\r")
 
 def render(past: Past, width: int = 0) -> str:
     """Return the past as a table, the latest line first, and how far back it goes."""
-    rows = columns.table(list(map(row, past.happenings)), width)
+    rows = table(list(map(row, past.happenings)), width)
     parts = [rows, *past.remarks, horizon(past)]
     return "\n\n".join(visible_lines(part) for part in parts if part)
 

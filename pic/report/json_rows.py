@@ -1,8 +1,7 @@
 """Turns single changes into rows of the JSON of a review."""
 
-from pic.model.plan import LiveRecord, LiveResource, Record
+from pic.model.plan import LiveRecord, LiveResource, Record, hosts_unread
 from pic.model.serialise import Json
-from pic.model.unread import hosts_unread
 from pic.planning.changes import Changes, Update
 
 

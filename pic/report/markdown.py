@@ -10,10 +10,9 @@ from itertools import accumulate
 from operator import itemgetter
 
 from pic.core.frozen import frozen
-from pic.core.visible import visible
-from pic.model.plan import Plan
-from pic.model.sources import Source
-from pic.model.unread import Gap
+from pic.core.text import visible
+from pic.model.notices import Source
+from pic.model.plan import Gap, Plan
 from pic.report import accounts, commands, shares, summary, tables
 from pic.report import text as text_report
 from pic.report.review import Review

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from pic.core.visible import visible
+from pic.core.text import visible
 from pic.planning.sources.foreign.moving import Move, Moves
 from pic.planning.sources.foreign.reading import Found
 from pic.planning.sources.foreign.words import Effect

@@ -13,7 +13,7 @@ from functools import cache
 from importlib import resources
 from typing import TYPE_CHECKING, NamedTuple
 
-from pic.core.visible import visible
+from pic.core.text import visible
 from pic.report import accounts, exposure, history, summary, tables
 from pic.report.exposure import Exposure, HostRow
 from pic.report.review import Review

@@ -12,17 +12,12 @@ from enum import StrEnum
 from pic.core.frozen import frozen
 from pic.model import serialise
 from pic.model.access import ALLOW
-from pic.model.held import Held
-from pic.model.notices import Level, Notice, Reason, Ref
-from pic.model.outside import OutsideExposure
-from pic.model.plan import Plan, Record, Resource, Spec, record_id
+from pic.model.notices import Held, Level, Notice, Reason, Ref, Source
+from pic.model.plan import OutsideExposure, Plan, Record, Resource, Spec, gaps_json, record_id
 from pic.model.serialise import Json
-from pic.model.sources import Source
-from pic.model.unread import gaps_json
-from pic.planning.changes import Changes, Move, Update
+from pic.planning.changes import Changes, Move, RecordChanges, Update
 from pic.planning.explain.explanation import Explainer
 from pic.planning.guard.refusals import Refusal
-from pic.planning.record_changes import RecordChanges
 from pic.report import groups, json_rows
 
 VERSION = 1

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from pic.model.notices import Level
-from pic.model.unread import Gap, hosts_unread
+from pic.model.plan import Gap, hosts_unread
 from pic.report.review import Access, Review
 
 

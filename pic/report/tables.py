@@ -8,8 +8,17 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from pic.model.notices import Notice
-from pic.model.outside import OutsideChange, OutsideExposure
-from pic.model.plan import LiveRecord, LiveResource, Plan, Record, Resource, Target, record_id
+from pic.model.plan import (
+    LiveRecord,
+    LiveResource,
+    OutsideChange,
+    OutsideExposure,
+    Plan,
+    Record,
+    Resource,
+    Target,
+    record_id,
+)
 from pic.model.register import HostEntry
 from pic.planning.changes import Changes, FieldChange, Update
 from pic.report import groups

@@ -3,17 +3,11 @@
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
-from pic.core import columns
 from pic.core.frozen import frozen
-from pic.core.visible import visible
-from pic.model.held import Held, Verdict, acknowledging
-from pic.model.notices import Level, Notice
-from pic.model.outside import OutsideChange, OutsideExposure
-from pic.model.plan import LiveResource, Plan, Record, Resource
-from pic.model.sources import Source
-from pic.model.unread import Gap
-from pic.planning.changes import Changes, FieldChange, Update
-from pic.planning.record_changes import RecordChanges
+from pic.core.text import table, visible
+from pic.model.notices import Held, Level, Notice, Source, Verdict, acknowledging
+from pic.model.plan import Gap, LiveResource, OutsideChange, OutsideExposure, Plan, Record, Resource
+from pic.planning.changes import Changes, FieldChange, RecordChanges, Update
 from pic.report import accounts, commands, groups, summary, tables
 from pic.report.advice import pages
 from pic.report.groups import Group
@@ -62,8 +56,8 @@ def render_plan(plan: Plan, view: View = USUAL) -> str:
     """Return a plan as tables, then its notices, then its counts."""
     # A terminal shows the end of a long text, so what needs attention comes last.
     parts = [
-        columns.table(list(_resources(plan)), view.width),
-        columns.table(list(_records(plan)), view.width),
+        table(list(_resources(plan)), view.width),
+        table(list(_records(plan)), view.width),
         sources(plan.sources, view),
         _notices(plan.notices, view),
         unread(plan.unread),
@@ -81,7 +75,7 @@ def sources(rows: Sequence[Source], view: View) -> str:
     """Return what became of each Ingress as a table; empty unless a reader wants to see it."""
     if not view.sources:
         return ""
-    return columns.table(accounts.table(accounts.section(rows)), view.width)
+    return table(accounts.table(accounts.section(rows)), view.width)
 
 
 def counts(plan: Plan) -> str:

@@ -4,8 +4,7 @@ from dataclasses import replace
 
 from pic.core.frozen import frozen
 from pic.model.notices import Notice
-from pic.model.outside import OutsideExposure
-from pic.model.plan import Snapshot
+from pic.model.plan import OutsideExposure, Snapshot
 from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail

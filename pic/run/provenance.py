@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 from urllib.parse import urlsplit, urlunsplit
 
-from pic.core.visible import visible
+from pic.core.text import visible
 
 # An environment can hold anything. A message of the engine is an argument of a process.
 LONGEST = 200

@@ -10,7 +10,7 @@ from pic.core.frozen import frozen
 from pic.model.names import label_value
 from pic.model.notices import Notice
 from pic.model.plan import Plan
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.settings import other_sources
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import PROJECT, StackFile, short_name, stacks

@@ -6,6 +6,9 @@ can check settings too, but it requires every one declared without a default. No
 
 import ipaddress
 import re
+from collections.abc import Mapping
+from enum import StrEnum
+from typing import Any, NamedTuple
 
 from pic.settings import readers
 from pic.settings.field import (
@@ -13,15 +16,193 @@ from pic.settings.field import (
     ForeignProtection,
     LogLevel,
     PathRouting,
+    PiholeApi,
     ResourceSchema,
     Scheme,
+    TakeOver,
     TargetName,
     Tenants,
     Unpublish,
 )
-from pic.settings.gateways import SOURCE_FIELDS
-from pic.settings.target_fields import BOOLEAN as _BOOLEAN
-from pic.settings.target_fields import TARGET_FIELDS
+from pic.settings.readers import InvalidValueError
+
+BOOLEAN = "true or false (also yes, no, on, off, 1, 0)"
+_ORG = readers.matching(re.compile(r"[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?"), longest=64)
+
+TARGET_FIELDS = (
+    Field(
+        "pangolinUrl",
+        readers.unless_empty(readers.web_address, ""),
+        "an http or https URL without user, password and query",
+        "The URL of Pangolin's Integration API, such as https://api.example.com, for the target"
+        " pangolin-api.",
+        ("PANGOLIN_URL",),
+    ),
+    Field(
+        "pangolinOrg",
+        readers.unless_empty(_ORG, ""),
+        "the id of an organisation in Pangolin",
+        "The organisation whose sites, base domains and resources pic uses, for the target"
+        " pangolin-api.",
+        ("PANGOLIN_ORG",),
+    ),
+    Field(
+        "pangolinCa",
+        readers.single_line,
+        "a path",
+        "A PEM file with certificates that pic trusts when it connects to Pangolin's Integration"
+        " API.",
+    ),
+    Field(
+        "deepReadHours",
+        readers.whole_number,
+        f"a whole number from 0 to {readers.LARGEST}",
+        "After so many hours, the next run reads each resource in Pangolin on its own, since the"
+        " list shows neither paths nor blocks, and reads sites and base domains again. 0 does so in"
+        " every run.",
+    ),
+    Field(
+        "piholeUrl",
+        readers.unless_empty(readers.web_address, ""),
+        "an http or https URL without user, password and query",
+        "The URL of Pi-hole.",
+        ("PIHOLE_URL",),
+    ),
+    Field(
+        "piholeTargetIp",
+        readers.unless_empty(readers.ipv4, ""),
+        "an IPv4 address",
+        "The address in DNS records, unless an annotation of the Ingress sets another one.",
+        ("DEFAULT_TARGET_IP",),
+    ),
+    Field(
+        "piholeAllowAddresses",
+        readers.list_of(readers.network),
+        "IP addresses and networks, as a list or separated by commas",
+        "Addresses that DNS records may have although they lead nowhere on another host: loopback,"
+        " link-local, multicast and unspecified ones.",
+    ),
+    Field(
+        "piholeApi",
+        readers.one_of(PiholeApi),
+        "v6 or dns-local",
+        "The Pi-hole API that pic uses.",
+    ),
+    Field(
+        "piholeTakeOver",
+        readers.boolean_or({"pic": "pic", "all": "true", "none": "false"}, TakeOver),
+        "pic, all or none; true is all, false is none",
+        "Take over existing records of our hosts that this stack did not create: pic takes those"
+        " that pic made in another cluster or for another stack, all takes those that no other"
+        " stack of this cluster made.",
+    ),
+    Field(
+        "piholeAnnotate",
+        readers.boolean,
+        BOOLEAN,
+        "Annotate each Ingress with the hosts that pic registered in Pi-hole.",
+    ),
+    Field(
+        "piholeCa",
+        readers.single_line,
+        "a path",
+        "A PEM file with certificates that pic trusts when it connects to Pi-hole.",
+    ),
+    Field(
+        "piholeServerName",
+        readers.unless_empty(readers.domain, ""),
+        "a DNS name such as pi.hole",
+        "The name in Pi-hole's certificate, when it differs from the name in the URL.",
+    ),
+    Field(
+        "piholeInsecure",
+        readers.boolean,
+        BOOLEAN,
+        "Accept any certificate from Pi-hole. Whoever can intercept the connection can then"
+        " read the password.",
+    ),
+)
+
+
+class SourceName(StrEnum):
+    """The kinds that ask for hosts, in lower case."""
+
+    INGRESS = "ingress"
+    HTTP_ROUTE = "httproute"
+
+
+class Lead(StrEnum):
+    """Where Pangolin sends requests: to the Services of the rules, or to the Gateway."""
+
+    ROUTES = "routes"
+    GATEWAY = "gateway"
+
+
+class StatusCheck(StrEnum):
+    """Whether a controller must have accepted a route."""
+
+    REQUIRE = "require"
+    IGNORE = "ignore"
+
+
+class GatewayEntry(NamedTuple):
+    """One entry of `pic:gateways`.
+
+    Attributes:
+        gateway: A pattern for `namespace/name`.
+        tunnel: Empty for `pic:defaultTunnel`.
+        service: `[namespace/]name:port` of the Gateway's Service; empty lets pic find it.
+        scheme: What Pangolin speaks to the backends; None leaves it to listener or Service.
+        status: None requires it where the Gateway has conditions.
+    """
+
+    gateway: str
+    tunnel: str = ""
+    target: Lead = Lead.ROUTES
+    service: str = ""
+    scheme: Scheme | None = None
+    status: StatusCheck | None = None
+
+
+_TUNNEL = readers.matching(re.compile(r"([a-z0-9-]+/)?[^/]+"))
+_READERS: Mapping[str, readers.Reader[Any]] = {
+    "gateway": readers.matching(re.compile(r"[a-z0-9*?-]+/[a-z0-9*?.-]+"), longest=317),
+    "tunnel": lambda value: _TUNNEL(readers.single_line(value)),
+    "target": readers.one_of(Lead),
+    "service": readers.matching(re.compile(r"([a-z0-9-]+/)?[a-z0-9-]+:[a-z0-9-]+")),
+    "scheme": readers.one_of(Scheme),
+    "status": readers.one_of(StatusCheck),
+}
+
+
+def _entry(value: object) -> GatewayEntry:
+    fields = value if isinstance(value, Mapping) else {"gateway": value}
+    if "gateway" not in fields or not fields.keys() <= _READERS.keys():
+        raise InvalidValueError
+    entry = GatewayEntry(**{key: _READERS[key](item) for key, item in fields.items()})
+    # Its author expects the Gateway to see the requests, and perhaps to ask for a login.
+    if entry.service and entry.target is not Lead.GATEWAY:
+        raise InvalidValueError
+    return entry
+
+
+SOURCE_FIELDS = (
+    Field(
+        "sources",
+        readers.list_of(readers.one_of(SourceName), at_least=1),
+        "one or more of ingress and httproute, as a list or separated by commas",
+        "The kinds that ask for hosts. httproute needs pic:gateways: see gateway-api.md.",
+    ),
+    Field(
+        "gateways",
+        readers.list_of(_entry),
+        "a list of namespace/name patterns, or of maps with gateway (a pattern), tunnel, target"
+        " (routes or gateway), service (name:port, only with target gateway), scheme (http or"
+        " https) and status (require or ignore)",
+        "The Gateways whose HTTPRoutes pic exposes. The first entry that matches counts.",
+    ),
+)
+
 
 _WHOLE_NUMBER = f"a whole number from 0 to {readers.LARGEST}"
 _DURATION = "a duration from 1s to 720h, such as 30s, 5m or 1h30m, or a number of seconds"
@@ -146,7 +327,7 @@ FIELDS = (
     Field(
         "allowExternalName",
         readers.boolean,
-        _BOOLEAN,
+        BOOLEAN,
         "Allow backends that are Services of type ExternalName.",
     ),
     Field(
@@ -268,7 +449,7 @@ FIELDS = (
     Field(
         "adopt",
         readers.boolean,
-        _BOOLEAN,
+        BOOLEAN,
         "Take over the objects of the earlier controller, which was written in Go: see"
         " migrating.md.",
     ),
@@ -294,7 +475,7 @@ FIELDS = (
     Field(
         "events",
         readers.boolean,
-        _BOOLEAN,
+        BOOLEAN,
         "Write Kubernetes Events on the Ingresses, so that their owners see the result.",
     ),
     Field(
@@ -329,7 +510,7 @@ FIELDS = (
     Field(
         "ownerReferences",
         readers.boolean,
-        _BOOLEAN,
+        BOOLEAN,
         "Let Kubernetes delete our objects together with their Ingress. With false, pic deletes"
         " them itself, and its removal limits apply.",
     ),

@@ -11,8 +11,7 @@ from functools import partial
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.plan import VERSION
-from pic.settings.fields import OWN_NAMESPACE
-from pic.settings.gateways import Lead
+from pic.settings.fields import OWN_NAMESPACE, Lead
 from pic.settings.parse import Settings
 
 NETWORKING, PANGOLIN = "networking.k8s.io", "tunnel.pangolin.io"

@@ -26,8 +26,7 @@ from pic.settings.field import (
     Tenants,
     Unpublish,
 )
-from pic.settings.fields import FIELDS
-from pic.settings.gateways import GatewayEntry, SourceName
+from pic.settings.fields import FIELDS, GatewayEntry, SourceName
 from pic.settings.readers import InvalidValueError, describe, format_value
 
 __all__ = [

@@ -13,7 +13,7 @@ from ipaddress import IPv4Address, ip_network
 from typing import NoReturn, TypeVar
 from urllib.parse import urlsplit
 
-from pic.core.visible import is_visible
+from pic.core.text import is_visible
 from pic.model.names import LONGEST_NAME
 
 T = TypeVar("T")

@@ -13,11 +13,10 @@ from pic.core.json_values import MalformedError, Raw, text
 from pic.model import names
 from pic.model.files import FilesRead
 from pic.model.ingress import Deletion, Ingress, Namespace
-from pic.model.operator_objects import Schema
-from pic.model.plan import LiveRecord, LiveResource, Snapshot
+from pic.model.operators import Schema
+from pic.model.plan import LiveRecord, LiveResource, Snapshot, Unanswered, Unreadable
 from pic.model.published import Published
 from pic.model.register import Register
-from pic.model.unread import Unanswered, Unreadable
 from pic.settings.kinds import (
     BY_NAME,
     CONFIG_MAP,

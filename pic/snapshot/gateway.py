@@ -13,7 +13,7 @@ from pic.core.json_values import (
     string_map,
     text,
 )
-from pic.model.gateway import Allowed, From, Gateway, Grant, Listener, ParentRef, Requirement
+from pic.model.ingress import Allowed, From, Gateway, Grant, Listener, ParentRef, Requirement
 from pic.model.names import GATEWAY_API
 from pic.settings.kinds import GATEWAY, HTTP_ROUTE, LISTENER_SET, SERVICE
 from pic.snapshot import parse

@@ -9,11 +9,19 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 
 from pic.core.json_values import Raw, integer, mapping, maps, sequence, text
-from pic.core.variables import not_filled_in
-from pic.model import headers, names
+from pic.core.text import not_filled_in
+from pic.model import access, names
 from pic.model.access import Rewrite
-from pic.model.gateway import Acceptance, HttpRoute, RouteRule
-from pic.model.ingress import Ingress, IngressPath, PathType, Rule, ServiceBackend
+from pic.model.ingress import (
+    Acceptance,
+    HttpRoute,
+    Ingress,
+    IngressPath,
+    PathType,
+    RouteRule,
+    Rule,
+    ServiceBackend,
+)
 from pic.model.notices import Reason
 from pic.settings.kinds import SERVICE
 from pic.snapshot import parse
@@ -192,7 +200,7 @@ class _RuleReader:
     def modifier(self, body: Raw, where: str) -> None:
         self.only(body, ("set", "add"), where)
         rows = [*maps(body.get("set"), f"{where}.set"), *maps(body.get("add"), f"{where}.add")]
-        self.headers = headers.lines(rows)
+        self.headers = access.header_lines(rows)
         self.unsupported += (f"{where} ({problem})" for problem in _header_problems(self.headers))
 
 
@@ -200,7 +208,7 @@ def _header_problems(lines: Sequence[str]) -> Iterator[str]:
     counts = Counter(line.partition(": ")[0].lower() for line in lines)
     for line in lines:
         name = line.partition(": ")[0]
-        if headers.is_secret(name):
+        if access.is_secret_header(name):
             yield f"header {name[:80]} may be a credential, which reviews and the state would show"
         elif counts[name.lower()] > 1 or not _HEADER.fullmatch(line):
             yield f"header {name[:80]}"

@@ -11,10 +11,10 @@ from typing import assert_never
 
 from pic.core.errors import ClusterError
 from pic.core.json_values import Raw, integer, mapping, sequence, string_map, text
-from pic.model import hosts
+from pic.model import names
 from pic.model.ingress import Owner
 from pic.model.names import SOURCE_KINDS
-from pic.model.operator_objects import Schema
+from pic.model.operators import Schema
 from pic.model.plan import (
     FIELD_MANAGER,
     KUBECTL,
@@ -129,8 +129,8 @@ def _host(spec: Spec, full_domain: str) -> str:
     domain, subdomain = spec.http.domain_name, spec.http.subdomain
     host = f"{subdomain}.{domain}" if subdomain and domain else domain
     try:
-        return hosts.normalise(host or full_domain)
-    except hosts.UnusableHostError:
+        return names.normalise(host or full_domain)
+    except names.UnusableHostError:
         return ""
 
 

@@ -19,7 +19,7 @@ from pic.core.json_values import (
     string_map,
     text,
 )
-from pic.core.variables import not_filled_in
+from pic.core.text import not_filled_in
 from pic.model import names
 from pic.model.ingress import (
     Backend,
@@ -36,7 +36,7 @@ from pic.model.ingress import (
     ServicePort,
     Slips,
 )
-from pic.model.operator_objects import Organization, Tunnel
+from pic.model.operators import Organization, Tunnel
 
 DEFAULT_CLASS = "ingressclass.kubernetes.io/is-default-class"
 GATEWAY_LABEL = f"{names.GATEWAY_API}/gateway-name"

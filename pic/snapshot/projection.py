@@ -9,9 +9,9 @@ I/O.
 
 from collections.abc import Callable, Iterable, Mapping
 
-from pic.model import headers, names
+from pic.model import access, names
 from pic.model import plan as model
-from pic.planning.dns import look_alikes as dns_look_alikes
+from pic.planning.dns import requests
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.foreign import reading as foreign
@@ -84,7 +84,7 @@ def _annotation(key: str, value: object) -> object:
     if annotations.LOOK_ALIKES.meant(key):
         # A null stays one of the values that do not plainly say false.
         return "null" if value is None else _scalar(value)
-    if key.startswith(annotations.PREFIX) or dns_look_alikes.meant(key) is not None:
+    if key.startswith(annotations.PREFIX) or requests.meant(key) is not None:
         return foreign.kept(key, value) or ""
     return foreign.kept(key, value)
 
@@ -93,7 +93,7 @@ def _label(key: str, value: object) -> object:
     """Return what stays of a label that was meant as an annotation of ours."""
     if annotations.LOOK_ALIKES.labelled(key):
         return _scalar(value)
-    return "" if dns_look_alikes.label_meant(key) else None
+    return "" if requests.label_meant(key) else None
 
 
 def is_read_label(key: str) -> bool:
@@ -140,7 +140,7 @@ def _with_others(fields: Mapping[str, Projection]) -> Projection:
 
 
 def _header(value: object) -> object:
-    is_secret = isinstance(value, dict) and headers.is_secret(str(value.get("name")))
+    is_secret = isinstance(value, dict) and access.is_secret_header(str(value.get("name")))
     return (_fields("name") if is_secret else _fields("name", "value"))(value)
 
 

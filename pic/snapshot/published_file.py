@@ -7,8 +7,8 @@ from collections.abc import Sequence
 
 from pic.core.errors import PangolinError
 from pic.core.json_values import Raw, mapping, text
+from pic.model.plan import PANGOLIN_API, Unanswered
 from pic.model.published import Members, PublicResource, PublicTarget, Published, Role, User
-from pic.model.unread import PANGOLIN_API, Unanswered
 from pic.snapshot import organisation
 from pic.snapshot.assemble import RawSnapshot
 

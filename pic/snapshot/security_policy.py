@@ -5,8 +5,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from pic.core.json_values import Raw, mapping, maps, text
-from pic.model.gateway import PolicyTarget
-from pic.model.ingress import Ingress
+from pic.model.ingress import Ingress, PolicyTarget
 from pic.settings.kinds import POLICY, POLICY_LOGINS
 from pic.snapshot import parse
 from pic.snapshot.gateway import selector

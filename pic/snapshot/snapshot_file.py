@@ -15,10 +15,9 @@ from typing import BinaryIO, NoReturn
 
 from pic.core.errors import ManifestError, PiholeError, SettingsError
 from pic.core.json_values import MalformedError, Raw, text
-from pic.model.operator_objects import Schema
-from pic.model.plan import LiveRecord, Maker
+from pic.model.operators import Schema
+from pic.model.plan import PANGOLIN_API, PIHOLE, LiveRecord, Maker, Unanswered
 from pic.model.published import Published
-from pic.model.unread import PANGOLIN_API, PIHOLE, Unanswered
 from pic.planning.dns import requests as dns_requests
 from pic.settings import permissions
 from pic.settings.kinds import BY_NAME, CONFIG_MAP, POLICY

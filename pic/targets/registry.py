@@ -9,9 +9,7 @@ from collections.abc import Iterator
 
 from pic.model.plan import Plan, Snapshot
 from pic.planning import plan as planning
-from pic.planning.ownership.labels import Ownership
-from pic.planning.ownership.memory import Memory, recall
-from pic.planning.ownership.request import PlanRequest
+from pic.planning.ownership.memory import Memory, Ownership, PlanRequest, recall
 from pic.planning.trail import Trail
 from pic.settings.parse import Settings, TargetName
 from pic.settings.permissions import (

@@ -15,14 +15,12 @@ from pic.cluster.listing import Transport
 from pic.cluster.write_backs import WriteBack
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
-from pic.model.operator_objects import Schema
-from pic.model.plan import LiveRecord, Plan
+from pic.model.operators import Schema
+from pic.model.plan import LiveRecord, Plan, Unanswered
 from pic.model.published import Published
 from pic.model.register import moment
-from pic.model.unread import Unanswered
-from pic.planning.changes import Changes, FieldChange
+from pic.planning.changes import Changes, FieldChange, RecordChanges
 from pic.planning.guard import refusals as guard
-from pic.planning.record_changes import RecordChanges
 from pic.run import fingerprint, reading
 from pic.run.reading import Closer, Reading
 from pic.run.situation import Situation, gather

@@ -13,8 +13,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from http import HTTPStatus
 
-from pic.model.held import Verdict
-from pic.model.notices import Notice, Reason
+from pic.model.notices import Notice, Reason, Verdict
 from pic.model.plan import Plan
 from pic.settings.parse import TargetName
 from pic.watch import http_server, metrics, probes

@@ -8,14 +8,14 @@ import ctypes
 import gc
 from collections.abc import Iterator
 
-from pic.model import hosts
+from pic.model import names
 from pic.planning.sources import paths
 
 
 def trim() -> None:
     """Collect garbage, and make the allocator return its free pages."""
     # One live object keeps its page, and these entries are spread over all pages of a plan.
-    for cached in (hosts.normalise, hosts.registrable, paths.translate):
+    for cached in (names.normalise, names.registrable, paths.translate):
         cached.cache_clear()
     gc.collect()
     # glibc keeps freed memory for later allocations. malloc_trim returns it to the system. Other C

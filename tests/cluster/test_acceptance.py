@@ -11,9 +11,9 @@ from dev.controlplane.api import APPLY
 from pic.cluster import listing
 from pic.cluster.listing import PANGOLIN, StatusError, Transport
 from pic.core.errors import ClusterError
-from pic.model.operator_objects import Schema
+from pic.model.operators import Schema
 from pic.model.plan import Resource
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.settings.parse import Settings
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot

@@ -16,7 +16,7 @@ from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.cluster.wait import Clock
 from pic.model.names import STACK_LABEL
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 

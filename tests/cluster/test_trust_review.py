@@ -14,7 +14,7 @@ from dev.controlplane import ControlPlane
 from dev.controlplane.errors import ControlPlaneError
 from pic.cluster import listing
 from pic.core.errors import ManifestError
-from pic.model.outside import OutsideChange
+from pic.model.plan import OutsideChange
 from pic.run import reading
 from pic.settings.parse import Settings
 from pic.snapshot.files import manifests

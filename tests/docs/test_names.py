@@ -5,8 +5,7 @@ import re
 import pytest
 
 from dev.workspace import ROOT
-from pic.model.held import Verdict
-from pic.model.notices import Reason
+from pic.model.notices import Reason, Verdict
 from pic.settings.fields import FIELDS
 
 

@@ -7,9 +7,7 @@ import pytest
 from dev.workspace import ROOT
 from pic.core import origin
 from pic.core.errors import EXIT_CODES
-from pic.model.held import Verdict
-from pic.model.notices import Notice, Reason, Ref
-from pic.model.sources import Ignored
+from pic.model.notices import Ignored, Notice, Reason, Ref, Verdict
 from pic.report.advice import pages
 from pic.report.text import notice_lines
 from tests.support.pages import anchors

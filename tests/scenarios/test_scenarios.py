@@ -10,7 +10,7 @@ import pytest
 
 from dev.fuzz import GATEWAYS
 from pic.model import serialise
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.run.stack_config import OFFLINE_STACK, stack_label
 from pic.settings.parse import parse
 from pic.snapshot import assemble

@@ -8,8 +8,7 @@ from pic.model.ingress import Owner
 from pic.model.names import labels
 from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Snapshot, Spec, Target
 from pic.planning import changes as comparing
-from pic.planning.ownership.labels import Ownership
-from pic.planning.ownership.memory import recall
+from pic.planning.ownership.memory import Ownership, recall
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings

@@ -2,10 +2,8 @@
 
 from itertools import cycle, islice
 
-from pic.model.held import Held, Verdict
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Ending, Held, HostFate, Notice, Reason, Ref, Source, Stop, Verdict
 from pic.model.plan import LiveResource, Plan
-from pic.model.sources import Ending, HostFate, Source, Stop
 from pic.planning.changes import Changes
 from pic.planning.explain.past import Deployment, Happening, Past, What
 from pic.planning.guard.refusals import Refusal

@@ -10,7 +10,7 @@ from dev.pangolin_api import Pangolin, Version
 from pic.cluster import listing
 from pic.model.names import STACK_LABEL
 from pic.model.register import Register
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.run import situation as situations
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig

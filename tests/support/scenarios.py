@@ -10,9 +10,8 @@ import yaml
 
 from pic.core.errors import PiholeError
 from pic.model.files import FilesRead, SkippedFile
-from pic.model.operator_objects import Schema
-from pic.model.plan import LiveRecord, Maker
-from pic.model.unread import Unanswered
+from pic.model.operators import Schema
+from pic.model.plan import LiveRecord, Maker, Unanswered
 from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files import manifests, overlay

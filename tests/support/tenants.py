@@ -2,9 +2,9 @@
 
 from collections.abc import Iterable
 
-from pic.model.held import Held, Verdict, digest_of
 from pic.model.ingress import Ingress, IngressPath, Owner, PathType, Rule, ServiceBackend
 from pic.model.names import labels, object_name
+from pic.model.notices import Held, Verdict, digest_of
 from pic.model.plan import (
     HttpConfig,
     LiveRecord,
@@ -16,7 +16,7 @@ from pic.model.plan import (
     TunnelRef,
 )
 from pic.model.register import HostEntry, RecordEntry, Register
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.trail import Trail
 from pic.settings.parse import Settings, TargetName

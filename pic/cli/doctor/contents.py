@@ -9,10 +9,9 @@ from fnmatch import fnmatchcase
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.model.names import HTTP_ROUTE
-from pic.model.notices import Reason
-from pic.model.operator_objects import Organization, Tunnel
+from pic.model.notices import Ending, Reason
+from pic.model.operators import Organization, Tunnel
 from pic.model.plan import Plan, Snapshot
-from pic.model.sources import Ending
 from pic.planning.trail import FullTrail
 from pic.report import groups
 from pic.report.advice import ADVICE
@@ -20,7 +19,7 @@ from pic.report.findings import Finding, failed, passed, run_check, skipped
 from pic.run.reading import Reading, assembled
 from pic.run.situation import gather
 from pic.run.stack_config import StackConfig
-from pic.settings.gateways import GatewayEntry
+from pic.settings.fields import GatewayEntry
 
 INGRESSES, TUNNELS, DOMAINS = CHECKS = ("ingresses", "tunnels", "domains")
 GATEWAYS = "gateways"

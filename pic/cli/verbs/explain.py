@@ -10,12 +10,10 @@ from difflib import get_close_matches
 from pic.cli import common, file_flags, file_summary, reporting
 from pic.cluster import status
 from pic.core.errors import SettingsError
-from pic.core.visible import visible
-from pic.model import hosts as host_names
-from pic.model.names import SOURCE_KINDS
-from pic.model.notices import Ref
-from pic.model.sources import Source
-from pic.model.unread import gaps_json
+from pic.core.text import visible
+from pic.model.names import SOURCE_KINDS, UnusableHostError, normalise
+from pic.model.notices import Ref, Source
+from pic.model.plan import gaps_json
 from pic.planning.explain.explanation import Explainer, Explanation
 from pic.report import accounts
 from pic.report import explanation as report
@@ -127,8 +125,8 @@ def _host(explainer: Explainer, text: str) -> str:
     if text in known:
         return text
     try:
-        host = host_names.normalise(text)
-    except host_names.UnusableHostError as error:
+        host = normalise(text)
+    except UnusableHostError as error:
         raise SettingsError([f"{shown} is not a host: {error}"]) from error
     if host not in known:
         near = get_close_matches(host, sorted(known), n=MOST_NEAR)

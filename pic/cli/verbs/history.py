@@ -13,7 +13,7 @@ from pic.cli import common, screen
 from pic.cluster import listing
 from pic.core import windows
 from pic.core.errors import ClusterError, SettingsError
-from pic.core.visible import visible
+from pic.core.text import visible
 from pic.model.register import Register
 from pic.planning.explain import past
 from pic.planning.explain.past import Past

@@ -9,7 +9,7 @@ from pic.cli.verbs import history
 from pic.cluster import status
 from pic.core.errors import SettingsError
 from pic.core.version import installed_version
-from pic.model.unread import require_read
+from pic.model.plan import require_read
 from pic.planning.explain import past
 from pic.planning.explain.explanation import Explanation
 from pic.planning.explain.past import Past

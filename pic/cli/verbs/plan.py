@@ -10,8 +10,7 @@ from collections.abc import Callable, Mapping
 
 from pic.cli import common, file_flags, file_summary, reporting, screen
 from pic.model import serialise
-from pic.model.plan import Plan
-from pic.model.unread import gaps_json, require_read
+from pic.model.plan import Plan, gaps_json, require_read
 from pic.planning import gaps
 from pic.planning.sources.foreign import moving
 from pic.planning.sources.foreign.reading import CONTROLLERS

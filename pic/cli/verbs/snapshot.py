@@ -7,7 +7,7 @@ from pathlib import Path
 
 from pic.cli import common
 from pic.cluster import listing
-from pic.model.unread import require_read
+from pic.model.plan import require_read
 from pic.planning import gaps
 from pic.run import reading
 from pic.snapshot import snapshot_file

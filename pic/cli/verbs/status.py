@@ -8,14 +8,12 @@ from functools import partial
 from pic.cli import common, reporting
 from pic.cluster import listing, status, wait
 from pic.cluster.status import StatusReport
-from pic.core import columns
 from pic.core.errors import FailedError
 from pic.core.frozen import frozen
-from pic.model.held import Held
-from pic.model.notices import Reason
+from pic.core.text import table
+from pic.model.notices import Ending, Held, Reason, Source
+from pic.model.plan import Gap, gaps_json, hosts_unread
 from pic.model.serialise import Json
-from pic.model.sources import Ending, Source
-from pic.model.unread import Gap, gaps_json, hosts_unread
 from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail
 from pic.report import accounts, commands, text
@@ -218,7 +216,7 @@ def _asked(hosts: Sequence[Json], sources: Sequence[Source], width: int) -> str:
         for host in hosts
     ]
     return (
-        f"Hosts that Ingresses ask for, but that are not as asked:\n{columns.table(rows, width)}"
+        f"Hosts that Ingresses ask for, but that are not as asked:\n{table(rows, width)}"
         if rows
         else ""
     )

@@ -6,18 +6,92 @@ record goes to the oldest Ingress. A record that another client made stays untou
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import NamedTuple
+from typing import NamedTuple, assert_never
 
 from pic.model.ingress import Ingress
 from pic.model.names import SOURCE_KINDS
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import Family, LiveRecord, Record, Snapshot, record_id
-from pic.planning.dns import foreign_records, look_alikes
-from pic.planning.dns.requests import DnsRequest, hides_hosts, requests_of_all
-from pic.planning.notice_log import NoticeLog, Problem
-from pic.planning.ownership.memory import Memory
+from pic.model.plan import Family, LiveRecord, Maker, Record, Snapshot, record_id
+from pic.model.register import RegisterStatus
+from pic.planning.dns.requests import DnsRequest, hides_hosts, report_misplaced, requests_of_all
+from pic.planning.ownership import twins
+from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.sources import deletions
+from pic.planning.trail import NoticeLog, Problem
+from pic.settings.field import TakeOver
 from pic.settings.parse import Settings
+
+_MADE = {
+    Maker.UNKNOWN: "which pic did not make",
+    Maker.OTHER_STACK: "which pic made for another stack of this cluster",
+    Maker.OTHER_CLUSTER: "which pic made in another cluster",
+}
+
+
+def may_take_over(mode: TakeOver, maker: Maker, *, alone: bool) -> bool:
+    """Say whether `pic:piholeTakeOver` lets pic replace a record of another owner.
+
+    Args:
+        mode: The setting.
+        maker: Which other pic made it.
+        alone: Whether its line has no other name: replacing the line would change all of them.
+    """
+    match mode:
+        case TakeOver.NONE:
+            return False
+        case TakeOver.PIC:
+            return alone and maker is not Maker.UNKNOWN
+        case TakeOver.ALL:
+            return alone and maker is not Maker.OTHER_STACK
+        case _:
+            assert_never(mode)
+
+
+def foreign_problem(
+    record: Record,
+    others: Sequence[LiveRecord],
+    settings: Settings,
+    *,
+    ours: bool,
+    shadowed: bool = False,
+) -> Problem:
+    """Return what to report where other owners have a record of the same host and family.
+
+    Args:
+        record: The planned record.
+        others: The records of others, sorted by address.
+        settings: Say what pic may take over.
+        ours: Whether we have a record too.
+        shadowed: Whether Pi-hole answers with neither of them.
+    """
+    addresses = ", ".join(other.ip for other in others)
+    # A record of another pic is the one to look after: with it, two programs want one host.
+    makers = [Maker.OTHER_STACK if other.legacy else other.maker for other in others]
+    maker = max(makers)
+    message = f"Pi-hole has {record.host} with {addresses}, {_MADE[maker]}"
+    if any(other.ip == record.ip for other in others):
+        return Problem(Reason.RECORD_EXISTS, f"{message} and leaves unchanged", record.host)
+    message = f"{message}, but the Ingress requests {record.ip}"
+    reason, effect = Reason.RECORD_CONFLICT, "pic replaces the other record"
+    mode = settings.pihole_take_over
+    if ours:
+        effect = "Pi-hole has both" if shadowed else "Pi-hole answers with both"
+    elif all(
+        may_take_over(mode, its_maker, alone=other.alone)
+        for its_maker, other in zip(makers, others, strict=True)
+    ):
+        reason = Reason.RECORD_TAKEN_OVER
+    elif mode is TakeOver.NONE and maker is Maker.UNKNOWN:
+        effect = "remove the other record, or set pic:piholeTakeOver"
+    elif mode is TakeOver.NONE:
+        effect = "remove it there, or set pic:piholeTakeOver to pic"
+    else:
+        effect = (
+            f"the other record stays, because pic:piholeTakeOver {mode.name.lower()} does not cover"
+            " it, or its line has more names"
+        )
+    return Problem(reason, f"{message}: {effect}", record.host)
+
 
 HostFamily = tuple[str, Family]
 
@@ -47,7 +121,7 @@ def plan(
     if snapshot.unanswered:
         notices.put(_unanswered(snapshot.unanswered.url, str(snapshot.unanswered.error)))
     for gateway in snapshot.gateways:
-        look_alikes.report_misplaced(gateway.head, notices)
+        report_misplaced(gateway.head, notices)
     live = _Live(snapshot.records or ())
     by_host: dict[str, list[DnsRequest]] = {}
     for request in requests_of_all(snapshot.ingresses, settings, notices):
@@ -188,11 +262,48 @@ def _may_declare(record: Record, ingress: Ingress, context: _Context) -> bool:
         return True
     ours = context.live.is_ours(record.key)
     shadowed = record.host in context.shadows
-    problem = foreign_records.problem(
-        record, others, context.settings, ours=ours, shadowed=shadowed
-    )
+    problem = foreign_problem(record, others, context.settings, ours=ours, shadowed=shadowed)
     may = ours or problem.reason is Reason.RECORD_TAKEN_OVER
     context.notices.add(ingress, problem)
     if not may:
         context.notices.trail.refuse_record(ingress, record.host, problem)
     return may
+
+
+def report_lost(request: PlanRequest, planned: Iterable[Record], notices: NoticeLog) -> None:
+    """Report the planned records that the register has and Pi-hole does not.
+
+    A Pi-hole whose pihole.toml is mounted as a file accepts each write and loses it when it starts
+    again: it replaces the file, which a mount does not allow. No answer of its API shows that.
+    """
+    memory, snapshot = request.memory, request.snapshot
+    if snapshot.records is None or memory.stored.status is not RegisterStatus.READ:
+        return
+    _report_edited(request, snapshot.records, notices)
+    live = {record_id(record) for record in snapshot.records}
+    entries = memory.stored.records
+    # The register is written first, so it also has the records that Pi-hole then rejected.
+    failed = snapshot.failures.get(memory.ownership.stack, {})
+    remembered = [
+        name for name in map(record_id, planned) if name in entries and name not in failed
+    ]
+    lost = sorted(name for name in remembered if name not in live and not entries[name].gone)
+    if lost:
+        shown = ", ".join(lost[:3]) + (", …" if len(lost) > 3 else "")
+        message = f"it lacks {len(lost)} of the records that pic made: {shown}"
+        about = Ref("Pi-hole", "", request.settings.pihole_url)
+        notices.put(Notice(Reason.RECORDS_LOST, about, message))
+
+
+def _report_edited(request: PlanRequest, live: Sequence[LiveRecord], notices: NoticeLog) -> None:
+    """Report the records of the register that are on a line with names that pic did not write."""
+    ours = {record_id(it) for it in live if it.ours}
+    made = {(it.record, it.ip) for it in request.memory.stored.records.values() if not it.gone}
+    shared = (it for it in live if not it.alone and it.maker is Maker.UNKNOWN)
+    if edited := {record_id(it) for it in shared if (record_id(it), it.ip) in made} - ours:
+        message = (
+            f"the line of {twins.listed(edited)} was edited, so pic neither changes nor deletes it"
+            " any more: delete the line, give your own names another one, and run pic up"
+        )
+        about = Ref("Pi-hole", "", request.settings.pihole_url)
+        notices.put(Notice(Reason.RECORD_LINE_EDITED, about, message))

@@ -6,34 +6,131 @@ every client to itself, and a record of the name of the Pi-hole takes its web in
 """
 
 import ipaddress
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from difflib import get_close_matches
+from functools import lru_cache
 from typing import NamedTuple
 from urllib.parse import urlsplit
 
 from pic.core.frozen import frozen
-from pic.model import hosts
 from pic.model.ingress import Ingress, Owner
+from pic.model.names import UnusableHostError, is_under, normalise
 from pic.model.notices import Reason
 from pic.model.plan import LiveRecord
-from pic.planning.dns import look_alikes
-from pic.planning.notice_log import NoticeLog, Problem
-from pic.planning.sources import annotations, host_policy, selection
-from pic.planning.sources.annotations import Key, Switch
+from pic.planning.sources import annotations, selection
+from pic.planning.sources.annotations import MOST_SHOWN, Key, Switch
+from pic.planning.sources.look_alikes import LookAlikes, simplified
+from pic.planning.trail import NoticeLog, Problem
 from pic.settings.parse import Settings
 
-PREFIX = look_alikes.PREFIX
+# None of them has an effect. But if one reads like the hosts or the address of the records, pic
+# would make other records than its author wants. So the Ingress gets none until the annotation is
+# right.
+
+PREFIX = "pihole.io/"
+NAMES = ("register", "hosts", "target-ip", "managed-hosts")
+# What happens to the records of an Ingress whose annotations cannot be read.
+HELD = "live records stay unchanged, new ones are not made"
+
+_LOOK_ALIKES = LookAlikes(PREFIX, NAMES, ("pi.hole", "pihole.ingress.k8s.io"))
+_HIDING = frozenset({"hosts", "target-ip"})
+
+# Other words for the address and for the hosts, as `simplified` returns them.
+_ADDRESS_WORDS = frozenset({"ip", "ips", "ipv4", "ipv6", "address", "addresses", "addr"})
+_HOST_WORDS = ("host", "domain", "name", "dns")
+
+
+@lru_cache(maxsize=4096)
+def meant(key: str) -> str | None:
+    """Return the annotation that a key stands for, without the prefix.
+
+    It is empty if the key has our prefix but reads like none of ours. It is None for a key that is
+    right, or has nothing to do with pic.
+    """
+    prefix, slash, name = key.rpartition("/")
+    if key.startswith(PREFIX):
+        return None if name in NAMES else _nearest(name)
+    if name_meant := _LOOK_ALIKES.meant(key):
+        return name_meant
+    return _nearest(name) or None if slash and _LOOK_ALIKES.is_near(prefix) else None
+
+
+def label_meant(key: str) -> str | None:
+    """Return the annotation that the key of a label stands for; None if it is none of ours."""
+    return _LOOK_ALIKES.labelled(key)
+
+
+def report_look_alikes(ingress: Ingress, notices: NoticeLog, *, registered: bool) -> frozenset[str]:
+    """Report what was meant for pic but is none of its annotations.
+
+    Args:
+        ingress: The Ingress.
+        notices: Gets the notices.
+        registered: The Ingress requests records.
+
+    Returns:
+        Which of `hosts` and `target-ip` an annotation reads like, so that pic cannot know them.
+    """
+    hidden: set[str] = set()
+    for key, name in _named(ingress.annotations, meant):
+        hides = registered and name in _HIDING
+        hidden |= {name} if hides else set()
+        effect = f" Until it is corrected, {HELD}" if hides else ""
+        message = f"{key[:MOST_SHOWN]} is not a known annotation; {_hint(name)}{effect}"
+        _report(ingress, notices, message)
+    for key, name in _named(ingress.labels, label_meant):
+        message = f"label {key[:MOST_SHOWN]} is not read: write the annotation {PREFIX}{name}"
+        _report(ingress, notices, message)
+    return frozenset(hidden)
+
+
+def report_misplaced(parent: Ingress, notices: NoticeLog) -> None:
+    """Report our annotations on a Gateway or a ListenerSet: its routes do not inherit them."""
+    for key in sorted(parent.annotations):
+        if key.startswith(PREFIX):
+            message = f"{key[:MOST_SHOWN]} has no effect on a {parent.kind}: put it on each route"
+            _report(parent, notices, message)
+
+
+def _report(ingress: Ingress, notices: NoticeLog, message: str) -> None:
+    notices.add(ingress, Problem(Reason.UNKNOWN_ANNOTATION, message))
+
+
+def _named(
+    keys: Iterable[str], reads_like: Callable[[str], str | None]
+) -> Iterator[tuple[str, str]]:
+    for key in sorted(keys):
+        name = reads_like(key)
+        if name is not None:
+            yield key, name
+
+
+def _hint(name: str) -> str:
+    return f"did you mean {PREFIX}{name}?" if name else f"known are {', '.join(NAMES)}"
+
+
+def _nearest(name: str) -> str:
+    """Return the annotation that a name reads like; empty for none."""
+    word = simplified(name)
+    if word in _ADDRESS_WORDS or word.startswith(("target", "ipaddr")):
+        return "target-ip"
+    if word.startswith(_HOST_WORDS):
+        return "hosts"
+    near = get_close_matches(word, map(simplified, NAMES), n=1)
+    return next((known for known in NAMES if near and simplified(known) == near[0]), "")
+
+
 REGISTER = f"{PREFIX}register"
 HOSTS = f"{PREFIX}hosts"
 TARGET_IP = f"{PREFIX}target-ip"
 MANAGED_HOSTS = f"{PREFIX}managed-hosts"
 
-_HELD = look_alikes.HELD
 # The notice about the annotation that reads like one of ours says which.
 _HIDDEN = Problem(Reason.UNKNOWN_ANNOTATION, "an unknown annotation hides what it requests")
 
 # The annotations below the prefix, as the documentation shows them.
 KEYS = (
-    Key("register", "true, false", "true requests DNS records", _HELD),
+    Key("register", "true, false", "true requests DNS records", HELD),
     Key(
         "hosts",
         "host names, separated by commas",
@@ -44,7 +141,7 @@ KEYS = (
         "target-ip",
         "an IPv4 address, optionally a comma and an IPv6 address",
         "replaces `pic:piholeTargetIp`",
-        _HELD,
+        HELD,
     ),
     Key(
         "managed-hosts",
@@ -117,8 +214,8 @@ def managed_hosts(ingresses: Iterable[Ingress]) -> frozenset[str]:
     for ingress in ingresses:
         for name in (ingress.annotations.get(MANAGED_HOSTS) or "").split(","):
             try:
-                managed.add(hosts.normalise(name.strip()))
-            except hosts.UnusableHostError:
+                managed.add(normalise(name.strip()))
+            except UnusableHostError:
                 continue
     return frozenset(managed)
 
@@ -135,12 +232,12 @@ def _requests_of(ingress: Ingress, settings: Settings, notices: NoticeLog) -> It
     register, unreadable = annotations.switch(ingress.annotations, REGISTER), _HIDDEN
     if register is Switch.UNREADABLE:
         shown = str(ingress.annotations[REGISTER])[:80]
-        message = f"{REGISTER} is {shown!r}, but must be true or false: {_HELD}"
+        message = f"{REGISTER} is {shown!r}, but must be true or false: {HELD}"
         unreadable = Problem(Reason.INVALID_ANNOTATION, message, annotation=REGISTER)
         notices.add(ingress, unreadable)
     if selection.ignored(ingress):
         return
-    hidden = look_alikes.report(ingress, notices, registered=register is Switch.ON)
+    hidden = report_look_alikes(ingress, notices, registered=register is Switch.ON)
     if register not in (Switch.ON, Switch.UNREADABLE):
         return
     for problem in annotations.slips(ingress):
@@ -166,7 +263,7 @@ def _request(host: str, wanted: tuple[str, ...] | Problem, ingress: Ingress) -> 
 
 
 def _is_allowed(host: str, ingress: Ingress, settings: Settings, notices: NoticeLog) -> bool:
-    problem = host_policy.refusal(host, ingress.namespace, settings)
+    problem = selection.policy_refusal(host, ingress.namespace, settings)
     if problem:
         notices.refuse_record(ingress, host, problem)
     return problem is None
@@ -189,10 +286,10 @@ def _hosts(ingress: Ingress, settings: Settings, notices: NoticeLog) -> Iterator
         if name in ("", "_"):
             continue
         try:
-            # Not `hosts.public`: in a local network, a single label such as `nas` is a usable name.
-            host = hosts.normalise(name)
+            # Not `names.public`: in a local network, a single label such as `nas` is a usable name.
+            host = normalise(name)
             problem = host_problem(host, settings)
-        except hosts.UnusableHostError as error:
+        except UnusableHostError as error:
             host, problem = "", str(error)
         if "*" in name:
             problem = f"Pi-hole has no wildcard records: list each name in {HOSTS}"
@@ -248,12 +345,12 @@ def _addresses(
 def hides_hosts(ingress: Ingress) -> bool:
     """Say whether an Ingress requests records for hosts that pic cannot read."""
     requests = annotations.switch(ingress.annotations, REGISTER) is Switch.ON
-    return requests and "hosts" in look_alikes.report(ingress, NoticeLog(), registered=True)
+    return requests and "hosts" in report_look_alikes(ingress, NoticeLog(), registered=True)
 
 
 def host_problem(host: str, settings: Settings) -> str:
     """Return why a host gets no record; empty if it may have one."""
-    if hosts.is_under(host, "localhost") or host == "localhost.localdomain":
+    if is_under(host, "localhost") or host == "localhost.localdomain":
         return "every machine uses this name for itself"
     if host in ("pi.hole", settings.pihole_server_name, urlsplit(settings.pihole_url).hostname):
         return "it is the name of the Pi-hole itself"

@@ -6,13 +6,21 @@ Every Ingress that was read has a row, whatever its class is, so none is silentl
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
-from pic.model.held import Held
 from pic.model.ingress import Ingress
 from pic.model.names import SOURCE_KINDS
-from pic.model.notices import Reason, Ref
-from pic.model.plan import Plan, Record, Resource, Snapshot, record_id
-from pic.model.sources import NO_STOP, Ending, HostFate, Ignored, Source, Stop, best
-from pic.model.unread import Unreadable
+from pic.model.notices import (
+    NO_STOP,
+    Ending,
+    Held,
+    HostFate,
+    Ignored,
+    Reason,
+    Ref,
+    Source,
+    Stop,
+    best,
+)
+from pic.model.plan import Plan, Record, Resource, Snapshot, Unreadable, record_id
 from pic.planning.dns.requests import REGISTER
 from pic.planning.trail import FullTrail, Key
 

@@ -10,19 +10,17 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from pic.model.held import Held, Verdict, digest_of, digest_of_all
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Held, Notice, Reason, Ref, Verdict, digest_of, digest_of_all
 from pic.model.plan import Plan, Record, Resource, record_id
 from pic.model.register import GoneBy, moment, timestamp
-from pic.planning import changes as comparing
+from pic.planning.changes import between
 from pic.planning.guard import protection, removals
 from pic.planning.guard.removals import Removal
 from pic.planning.guard.subjects import Change, DnsRecord, Host, Hosts, Records, Subject, is_outside
-from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory, live_form
+from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.registering import Registrar
-from pic.planning.ownership.request import PlanRequest
-from pic.planning.trail import Trail
+from pic.planning.trail import NoticeLog, Trail
 
 _REMOVALS = (Verdict.REMOVED, Verdict.OUTSIDE)
 _SETTING = Ref("Setting", "", "acknowledge")
@@ -189,7 +187,7 @@ def _passing(
     of_all: set[str] = set()
     if given:
         # A digest of a whole run is from a refusal, or from an earlier release of pic.
-        run = comparing.between(request.snapshot, plan, request.stack, request.memory)
+        run = between(request.snapshot, plan, request.stack, request.memory)
         of_all = given & {digest_of_all(set(digests)), run.digest}
     for digest in sorted(given.difference(digests, of_all)):
         message = f"{digest} fits nothing that waits: it was used, or something has changed"

@@ -6,21 +6,19 @@ Only hosts have these. While such a change is held, the host is declared with wh
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from pic.model.held import Verdict
 from pic.model.ingress import Ingress
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import KIND, LiveResource, Resource
 from pic.model.register import HostEntry
 from pic.planning.guard.subjects import Change, Host, Hosts, protection_of
-from pic.planning.hosts import handover, weakening
-from pic.planning.hosts.handover import BLOCK, LOGIN
+from pic.planning.hosts import contests, weakening
+from pic.planning.hosts.contests import BLOCK, LOGIN
 from pic.planning.hosts.weakening import Posture
-from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import departures
 from pic.planning.ownership.inventory import Inventory, live_form
+from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.registering import entry_of_live
-from pic.planning.ownership.request import PlanRequest
-from pic.planning.trail import Key
+from pic.planning.trail import Key, NoticeLog
 
 _PARTS = {"roles": "roles", "users": "users", "emails": "whitelist", "rules": "rules"}
 _ANNOTATIONS = {LOGIN: departures.SSO, BLOCK: departures.BLOCK}
@@ -123,7 +121,7 @@ def expressed(
     for host, resource in resources.items():
         entry = request.memory.entry(host)
         if entry and entry.namespace == resource.namespace and (entry.sso or entry.block_access):
-            lost = handover.protection(login=entry.sso, block=entry.block_access)
+            lost = contests.protection(login=entry.sso, block=entry.block_access)
             message = (
                 f"{host} has lost its {lost}, because the CRD has no sso and no blockAccess any"
                 " more: restore the CRD and run pic up, or remove the host"

@@ -12,7 +12,7 @@ from pic.core.errors import RefusedError
 from pic.core.frozen import frozen
 from pic.model.plan import LiveResource
 from pic.planning.changes import Changes
-from pic.planning.ownership.limits import Limits
+from pic.planning.ownership.memory import Limits
 from pic.settings.parse import Settings
 
 MAX_LISTED = 10

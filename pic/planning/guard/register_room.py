@@ -12,11 +12,10 @@ from pic.model.access import NO_ACCESS, as_json
 from pic.model.notices import Reason
 from pic.model.plan import Plan, Record, Resource, record_id
 from pic.model.register import Bucket, HostEntry, RecordEntry, bucket_of
-from pic.planning.notice_log import NoticeLog, Problem
 from pic.planning.ownership.inventory import Inventory, live_form
+from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.registering import Registrar
-from pic.planning.ownership.request import PlanRequest
-from pic.planning.trail import FullTrail
+from pic.planning.trail import FullTrail, NoticeLog, Problem
 
 Entry = HostEntry | RecordEntry
 # An entry as it would be, and as it stays if there is no room.

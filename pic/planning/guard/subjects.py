@@ -10,17 +10,16 @@ from functools import cached_property
 
 from pic.core.frozen import frozen
 from pic.model import names
-from pic.model.held import Verdict
-from pic.model.notices import Ref
+from pic.model.notices import Ref, Verdict
 from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, Target, record_id
 from pic.model.register import HostEntry, RecordEntry
 from pic.planning.dns.records import perhaps_wanted
-from pic.planning.hosts import handover
+from pic.planning.hosts import contests
 from pic.planning.hosts.weakening import Posture
 from pic.planning.ownership import departures
 from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.registering import entry_of_live, tunnel_of
-from pic.planning.ownership.request import PlanRequest
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import Switch
 from pic.settings.parse import Settings
@@ -297,8 +296,8 @@ def protection_of(protected: HostEntry | Resource) -> str:
     """Return the login and the block of a host, as a report shows them."""
     if isinstance(protected, Resource):
         spec = protected.spec
-        return handover.protection(login=spec.has_login, block=bool(spec.http.block_access))
-    return handover.protection(login=protected.has_login, block=protected.block_access)
+        return contests.protection(login=spec.has_login, block=bool(spec.http.block_access))
+    return contests.protection(login=protected.has_login, block=protected.block_access)
 
 
 def _place(namespace: str, protected: HostEntry | Resource) -> str:

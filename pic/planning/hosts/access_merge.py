@@ -12,13 +12,13 @@ from typing import Any, TypeVar
 from pic.core.frozen import frozen
 from pic.model.access import DENY, NO_ACCESS, Access, AccessRule, Health
 from pic.model.notices import Reason
-from pic.model.operator_objects import Schema
+from pic.model.operators import Schema
 from pic.model.plan import Target
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
-from pic.planning.notice_log import NoticeLog, Problem
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import IngressOptions
+from pic.planning.trail import NoticeLog, Problem
 
 T = TypeVar("T")
 # The annotation of each part, and what happens where Ingresses disagree on it.

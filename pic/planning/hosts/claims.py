@@ -6,24 +6,77 @@ it. `pic.planning.hosts.contests` decides who gets a host that several Ingresses
 
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
+from enum import StrEnum
+from typing import NamedTuple
 
 from pic.core.frozen import frozen
-from pic.model import hosts, names
+from pic.model import names
 from pic.model.ingress import Ingress, IngressPath, Rule
 from pic.model.notices import Reason
-from pic.model.operator_objects import Organization
-from pic.model.plan import LiveResource, TunnelRef
-from pic.model.unread import Unreadable
-from pic.planning.hosts import base_domains
-from pic.planning.hosts.base_domains import Basis, Split
+from pic.model.operators import Organization
+from pic.model.plan import LiveResource, TunnelRef, Unreadable
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
-from pic.planning.notice_log import NoticeLog, Problem
 from pic.planning.ownership.inventory import Inventory, declared_tunnel
-from pic.planning.sources import annotations, host_policy
+from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.paths import shown as shown_path
 from pic.planning.sources.selection import Selected, is_solver_path
+from pic.planning.trail import NoticeLog, Problem
 from pic.settings.parse import Settings
+
+
+class Basis(StrEnum):
+    """What decided the base domain of a host."""
+
+    ANNOTATION = "annotation"
+    VERIFIED = "verified domain of the organisation"
+    SETTING = "pic:domains"
+    PUBLIC_SUFFIX = "Public Suffix List"
+
+
+class Split(NamedTuple):
+    """A public host, divided at its base domain.
+
+    Attributes:
+        unverified: The organisation leaves the host uncovered.
+    """
+
+    domain: str
+    subdomain: str | None
+    unverified: bool
+    basis: Basis
+
+
+def public_host(domain: str, subdomain: str | None) -> str:
+    """Return a public host in its normal form."""
+    return names.public(f"{subdomain}.{domain}" if subdomain else domain)
+
+
+def split_host(
+    host: str, options: IngressOptions, organization: Organization | None, settings: Settings
+) -> Split:
+    """Divide a host at its base domain."""
+    # Pangolin accepts only verified domains, so they come first. The Public Suffix List comes last,
+    # because it does not know which zones their owners have delegated.
+    verified = names.suffix_of(host, _covering(host, organization)) if organization else None
+    basis = Basis.VERIFIED
+    base = verified or names.suffix_of(host, settings.domains)
+    if not verified:
+        basis = Basis.SETTING if base else Basis.PUBLIC_SUFFIX
+    base = base or names.registrable(host)
+    domain, basis = options.domain or base, Basis.ANNOTATION if options.domain else basis
+    # A host below the domain of the annotation is split there. Any other host keeps its subdomain
+    # and moves below that domain.
+    stem = domain if names.is_under(host, domain) else base
+    subdomain = options.subdomain or names.subdomain(host, stem)
+    by_annotation = options.domain is not None and stem == options.domain
+    unverified = organization is not None and verified is None and not by_annotation
+    return Split(domain, subdomain, unverified, basis)
+
+
+def _covering(host: str, organization: Organization) -> tuple[str, ...]:
+    exact = {domain for domain in organization.exact if domain != host}
+    return tuple(domain for domain in organization.verified if domain not in exact)
 
 
 @frozen
@@ -179,8 +232,8 @@ class Claims:
             self._notices.refuse(ingress, "", Problem(Reason.EMPTY_HOST, message))
             return None
         try:
-            return hosts.public(rule.host)
-        except hosts.UnusableHostError as error:
+            return names.public(rule.host)
+        except names.UnusableHostError as error:
             # 253 characters are the most that a host name may have.
             host = rule.host[:253]
             self._notices.refuse(ingress, host, _not_exposed(host, error))
@@ -201,8 +254,8 @@ class Claims:
         split = self._split(host, options, tunnel)
         domain, subdomain, unverified = split.domain, split.subdomain, split.unverified
         try:
-            public = base_domains.public(domain, subdomain)
-        except hosts.UnusableHostError as error:
+            public = public_host(domain, subdomain)
+        except names.UnusableHostError as error:
             self._notices.refuse(ingress, host, _not_exposed(host, error))
             return
         # If annotations move a host, the result depends on the base domain. While that domain is
@@ -271,22 +324,22 @@ class Claims:
         if split.unverified or isinstance(tunnel, Problem):
             return True
         try:
-            return base_domains.public(split.domain, split.subdomain) in live_hosts
-        except hosts.UnusableHostError:
+            return public_host(split.domain, split.subdomain) in live_hosts
+        except names.UnusableHostError:
             return False
 
     def _split(self, host: str, options: IngressOptions, tunnel: ResolvedTunnel | Problem) -> Split:
         organization = tunnel.organization if isinstance(tunnel, ResolvedTunnel) else None
-        return base_domains.split(host, options, organization, self._settings)
+        return split_host(host, options, organization, self._settings)
 
     def _allowed(self, claim: Claim) -> bool:
-        problem = host_policy.refusal(claim.host, claim.ingress.namespace, self._settings)
+        problem = selection.policy_refusal(claim.host, claim.ingress.namespace, self._settings)
         if problem:
             self._notices.refuse(claim.ingress, claim.host, problem)
         return problem is None
 
 
-def _not_exposed(host: str, error: hosts.UnusableHostError) -> Problem:
+def _not_exposed(host: str, error: names.UnusableHostError) -> Problem:
     return Problem(Reason.INVALID_HOST, f"{host} is not exposed: {error}", host)
 
 

@@ -14,18 +14,17 @@ from pic.core.frozen import frozen
 from pic.model import serialise
 from pic.model.access import Access
 from pic.model.notices import Reason
-from pic.model.operator_objects import Schema
+from pic.model.operators import Schema
 from pic.model.plan import HttpConfig, LiveResource, Resource, Spec, Target, TunnelRef
 from pic.planning.hosts import access_merge, routes
-from pic.planning.hosts.backends import Resolver
 from pic.planning.hosts.claims import Claim, Contest
-from pic.planning.hosts.routes import Route, Routes
+from pic.planning.hosts.routes import Resolver, Route, Routes
 from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel, crd_name
-from pic.planning.notice_log import NoticeLog, Problem
 from pic.planning.ownership.inventory import Inventory, held_spec
-from pic.planning.ownership.labels import OwnerKind
+from pic.planning.ownership.memory import OwnerKind
 from pic.planning.sources import deletions
 from pic.planning.sources.foreign import notices as foreign_notices
+from pic.planning.trail import NoticeLog, Problem
 from pic.settings.parse import ForeignProtection, PathRouting, Settings
 
 # A host that loses its last path for one of these is deleted; for any other reason it is held.

@@ -10,17 +10,17 @@ from collections.abc import Iterable, Sequence
 from pic.model import names
 from pic.model.plan import Resource
 from pic.planning.hosts import merge
-from pic.planning.hosts.backends import Resolver
 from pic.planning.hosts.claims import Claim, Claims, Contest
 from pic.planning.hosts.contests import settle
-from pic.planning.hosts.gateway import claiming, whole_hosts
+from pic.planning.hosts.gateway import claiming
+from pic.planning.hosts.routes import Resolver
 from pic.planning.hosts.rules import HostRules
-from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import departures
 from pic.planning.ownership.inventory import Inventory, left_behind_notices, repaired_label_notices
-from pic.planning.ownership.request import PlanRequest
+from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import deletions
 from pic.planning.sources.selection import select
+from pic.planning.trail import NoticeLog
 
 
 def plan(request: PlanRequest, rules: HostRules, notices: NoticeLog) -> tuple[Resource, ...]:
@@ -77,4 +77,4 @@ def _contests(
         return settle(claimed, inventory, request.memory, notices)
     of_routes = claiming.RouteClaims(request, claims, inventory, notices).all()
     contests = settle([*claimed, *of_routes], inventory, request.memory, notices)
-    return whole_hosts.judged(contests, of_routes, request.snapshot, notices)
+    return claiming.whole_hosts(contests, of_routes, request.snapshot, notices)

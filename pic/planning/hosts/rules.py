@@ -6,11 +6,11 @@ from typing import ClassVar
 
 from pic.core.frozen import frozen
 from pic.model.access import Access
-from pic.model.operator_objects import Organization
+from pic.model.operators import Organization
 from pic.model.plan import LiveResource, Snapshot, TunnelRef
-from pic.planning.notice_log import Problem
-from pic.planning.ownership.labels import OwnerKind
+from pic.planning.ownership.memory import OwnerKind
 from pic.planning.sources.files import Absences
+from pic.planning.trail import Problem
 
 
 @frozen

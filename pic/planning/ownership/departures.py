@@ -8,14 +8,13 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 
-from pic.model import forms, names
+from pic.model import names, serialise
 from pic.model.ingress import Ingress
-from pic.model.notices import Ref
+from pic.model.notices import Ignored, Ref
 from pic.model.plan import HttpConfig, LiveRecord, LiveResource, Plan, Record, Resource, record_id
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
-from pic.model.sources import Ignored
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.request import PlanRequest
+from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations
 from pic.planning.trail import Key, Trail, Why, join
 
@@ -152,7 +151,7 @@ def unasked(resource: Resource, ingresses: Mapping[Key, Ingress], names_: Collec
 
 def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
     """Return why a host would lose its login, where that may be none that pic has set."""
-    if live is None or not live.published or not forms.is_unconfirmed(entry.form):
+    if live is None or not live.published or not serialise.is_unconfirmed(entry.form):
         return reason
     return (
         f"{reason}. If none ever did, this is the login that Pangolin gives each new host, which an"

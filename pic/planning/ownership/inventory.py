@@ -10,8 +10,7 @@ from pic.model.access import NO_ACCESS, Access
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Resource, Spec, Target, TunnelRef
-from pic.planning.ownership.labels import USABLE, OwnerKind
-from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.memory import USABLE, Memory, OwnerKind
 
 
 class Inventory:

@@ -5,12 +5,17 @@ register or the state has it, as soon as there is a register. Before the first r
 of an object decide (docs/safety.md).
 """
 
+import math
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import field, replace
+from datetime import timedelta
+from enum import StrEnum
+from fnmatch import fnmatchcase
+from typing import Protocol
 
 from pic.core.frozen import frozen
 from pic.model import names
-from pic.model.plan import LiveResource, Snapshot
+from pic.model.plan import LiveResource, Plan, Snapshot
 from pic.model.published import Known
 from pic.model.register import (
     HostEntry,
@@ -21,10 +26,145 @@ from pic.model.register import (
     moment,
     timestamp,
 )
-from pic.planning.ownership.labels import OwnerKind, Ownership
-from pic.planning.ownership.limits import Limits
+from pic.planning.trail import NoticeLog
 from pic.settings.kinds import register_namespace
-from pic.settings.parse import Settings
+from pic.settings.parse import Settings, Tenants
+
+_RETARGETED_RATIO = 0.3
+_RESERVED = timedelta(hours=24)
+
+
+@frozen
+class Limits:
+    """How much a run may change without an acknowledgement."""
+
+    settings: Settings
+
+    @property
+    def move_after(self) -> timedelta:
+        """How long a host that is gone stays reserved for its namespace."""
+        if self.settings.move_after is not None:
+            return self.settings.move_after
+        return timedelta() if self._is_one else _RESERVED
+
+    @property
+    def moves(self) -> float:
+        """How many hosts may move in one run where `pic:hostPolicy` does not permit it."""
+        if self.settings.max_moves is not None:
+            return self.settings.max_moves
+        return math.inf if self._is_one else 0
+
+    def removals(self, count: int) -> int:
+        """Return how many of so many hosts pic may remove within `pic:removalWindow`.
+
+        With few hosts the share alone would round down to no removal at all.
+        """
+        return max(self.settings.max_removals, _share(self.settings.max_removal_ratio, count))
+
+    def weakened(self, count: int) -> int:
+        """Return how many of so many protected hosts may lose protection in one run."""
+        if self.settings.max_weakened is not None:
+            return self.settings.max_weakened
+        return self.removals(count) if self._is_one else 0
+
+    def retargeted(self, count: int) -> int:
+        """Return how many of so many hosts one run may lead elsewhere."""
+        return max(self.settings.max_retargeted, _share(_RETARGETED_RATIO, count))
+
+    def is_ephemeral(self, namespace: str) -> bool:
+        """Say whether a namespace is a preview environment, in which no removal counts."""
+        return any(fnmatchcase(namespace, pattern) for pattern in self.settings.ephemeral)
+
+    @property
+    def _is_one(self) -> bool:
+        return self.settings.tenants is Tenants.ONE
+
+
+def _share(ratio: float, count: int) -> int:
+    # In binary 0.29 x 100 is slightly less than 29. It must count as 29.
+    return math.floor(ratio * count + 1e-9)
+
+
+# The stack label and the stack id decide. An object that lost its labels may still be ours while
+# pic is among its field managers, which the API server records in `metadata.managedFields`. Anyone
+# who may write objects can write both, so `Memory` also asks the register.
+
+
+class OwnerKind(StrEnum):
+    """Who owns a live object.
+
+    STRIPPED is ours but lost its labels. PREDECESSOR belongs to the Go controller, whose labels pic
+    uses too. EARLIER belongs to the stack in `pic:adoptFrom`, whose objects this one takes over.
+    STRANGER bears our labels, but pic did not make it. FOREIGN belongs to another client.
+    """
+
+    OURS = "ours"
+    STRIPPED = "stripped"
+    EARLIER = "earlier stack"
+    OTHER_STACK = "other stack"
+    PREDECESSOR = "predecessor"
+    STRANGER = "stranger"
+    FOREIGN = "foreign"
+
+
+# An object of these kinds is ours, or becomes ours.
+USABLE = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED, OwnerKind.EARLIER})
+
+
+@frozen
+class Ownership:
+    """The rule that decides who owns an object.
+
+    Attributes:
+        stack: The value of our stack label; if it is empty, the objects of all stacks are ours.
+        adopt: Whether objects of the predecessor may be taken over.
+        earlier: The stack label of the objects to take over; empty if no stack is taken over.
+        stack_id: The id of our stack; empty if it has none.
+    """
+
+    stack: str
+    adopt: bool = False
+    earlier: str = ""
+    stack_id: str = ""
+
+    def of(self, live: LiveResource) -> OwnerKind:
+        """Return who owns an object."""
+        # The label comes before the field manager, since pic is the manager in every stack.
+        label = live.labels.get(names.STACK_LABEL)
+        if label is not None:
+            return self._of_stack(label, live.labels.get(names.STACK_ID_LABEL, ""))
+        return OwnerKind.STRIPPED if live.managed else self.without_manager(live)
+
+    def without_manager(self, live: LiveResource) -> OwnerKind:
+        """Return who owns an object without a stack label, whatever its field managers are."""
+        if all(key in live.labels for key in names.SEED_LABELS):
+            return OwnerKind.PREDECESSOR
+        return OwnerKind.FOREIGN
+
+    def could_have_made(self, live: LiveResource) -> bool:
+        """Say whether an object with our labels is what pic would write for its Ingress."""
+        owner = live.owners[0] if live.owners else None
+        label = live.labels.get(names.NAME_LABEL, "")
+        # With pic:ownerReferences false, only the labels name the owner.
+        uid = live.labels.get(names.UID_LABEL, "")
+        name = names.object_name(live.namespace, owner.name if owner else label, live.host)
+        return (
+            live.labels.get(names.STACK_ID_LABEL, "") == self.stack_id
+            and bool(uid)
+            and (owner is None or names.label_value(owner.uid) == uid)
+            and live.name == name
+        )
+
+    def _of_stack(self, label: str, stack_id: str) -> OwnerKind:
+        if not self.stack:
+            return OwnerKind.OURS
+        if self.stack == label:
+            # Objects of earlier releases bear no id.
+            is_ours = not stack_id or not self.stack_id or stack_id == self.stack_id
+            return OwnerKind.OURS if is_ours else OwnerKind.OTHER_STACK
+        # Without pic:adoptFrom, `earlier` is empty. An empty label must not match it.
+        return OwnerKind.EARLIER if label and label == self.earlier else OwnerKind.OTHER_STACK
+
 
 NO_REGISTER = Register()
 
@@ -219,3 +359,29 @@ def _bears_our_id(live: Iterable[LiveResource], ownership: Ownership) -> bool:
         and resource.labels.get(names.STACK_ID_LABEL) == ownership.stack_id
         for resource in live
     )
+
+
+@frozen
+class PlanRequest:
+    """Everything that a plan depends on.
+
+    Attributes:
+        stack: The value of the stack label of new objects, before it is shortened to fit a label:
+            `<project>.<stack>`.
+        memory: What pic remembers of its hosts, and so which live objects are ours.
+    """
+
+    snapshot: Snapshot
+    settings: Settings
+    stack: str
+    memory: Memory
+
+
+class Planner(Protocol):
+    """Plans one part of what should exist; every target is a planner."""
+
+    def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
+        """Return the resources and records of this part, and add its notices to the log."""
+
+    def finish(self, request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
+        """Return the judged plan with the register data of this part, and add its last notices."""

@@ -10,7 +10,8 @@ from dataclasses import field, replace
 from typing import TypeVar
 
 from pic.core.frozen import frozen
-from pic.model import forms
+from pic.model import serialise
+from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Plan, Record, Resource, TunnelRef, record_id
 from pic.model.register import (
     BUCKETS,
@@ -25,7 +26,9 @@ from pic.model.register import (
     expired,
 )
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.memory import Memory, OwnerKind, PlanRequest
+from pic.planning.trail import NoticeLog
+from pic.settings.kinds import register_namespace
 from pic.settings.parse import Settings
 
 Entry = TypeVar("Entry", HostEntry, RecordEntry)
@@ -122,12 +125,12 @@ class Registrar:
 
     def _form(self, resource: Resource) -> str:
         old = self.memory.register.hosts.get(resource.host)
-        if old and forms.is_unconfirmed(old.form) and resource.host in self.waiting:
+        if old and serialise.is_unconfirmed(old.form) and resource.host in self.waiting:
             # It tells the next run why the host is held.
             return old.form
         if any(live.policy or live.unread for live in self.inventory.ours_for(resource.host)):
-            return forms.UNSETTLED
-        return forms.form(resource.spec)
+            return serialise.UNSETTLED
+        return serialise.form(resource.spec)
 
     def _records(self, records: Mapping[str, Record]) -> Iterator[tuple[str, RecordEntry]]:
         for name, record in records.items():
@@ -284,3 +287,72 @@ def _tunnel(tunnel: TunnelRef | None, namespace: str) -> str:
 
 def _source(resource: Resource) -> str:
     return resource.owners[0].entry if resource.owners else ""
+
+
+def report(request: PlanRequest, notices: NoticeLog) -> None:
+    """Add the notices about the register of a run on the cluster."""
+    # Files have no register, and no run on them writes one.
+    if request.snapshot.now:
+        for notice in (*_missing(request), *_stale(request), *_without_id(request)):
+            notices.put(notice)
+
+
+def _missing(request: PlanRequest) -> Iterator[Notice]:
+    memory, namespace = request.memory, register_namespace(request.settings)
+    match memory.stored.status:
+        case RegisterStatus.UNSET:
+            yield _notice(
+                Reason.REGISTER_MISSING,
+                "no setting names its namespace, so pic remembers nothing: run pic init, or set"
+                " pic:registerNamespace",
+            )
+        case RegisterStatus.FORBIDDEN:
+            yield _notice(
+                Reason.REGISTER_MISSING,
+                f"pic may not list ConfigMaps in namespace {namespace}, so it remembers nothing:"
+                " grant it (docs/permissions.md)",
+            )
+        case RegisterStatus.ABSENT if memory.strict:
+            yield _notice(
+                Reason.REGISTER_MISSING,
+                f"it is gone from namespace {namespace}: pic up writes it again from the state and"
+                " from what is live",
+            )
+        # A new stack begins its register with its first host, which is worth no notice.
+        case RegisterStatus.ABSENT if any(
+            memory.kind_of(live) is OwnerKind.OURS for live in request.snapshot.live
+        ):
+            yield _notice(
+                Reason.REGISTER_BEGUN, f"pic up writes it for the first time, in {namespace}"
+            )
+        case _:
+            return
+
+
+def _stale(request: PlanRequest) -> Iterator[Notice]:
+    stored, state = request.memory.stored, request.snapshot.state
+    serials = state.serials if state else {}
+    stale = {
+        digit
+        for digit, serial in serials.items()
+        if digit in stored.buckets and stored.buckets[digit].serial < serial
+    }
+    for digit in sorted(stale | set(stored.unreadable)):
+        yield _notice(
+            Reason.REGISTER_STALE,
+            f"bucket {digit} is not the one that pic wrote last: pic completes it from the state"
+            " and from what is live",
+        )
+
+
+def _without_id(request: PlanRequest) -> Iterator[Notice]:
+    if not request.settings.stack_id and request.memory.stored.status is not RegisterStatus.UNSET:
+        setting = Ref("Setting", "", "stackId")
+        message = (
+            "it is not set, so pic cannot tell this stack from another with its name: run pic init"
+        )
+        yield Notice(Reason.STACK_ID_MISSING, setting, message)
+
+
+def _notice(reason: Reason, message: str) -> Notice:
+    return Notice(reason, Ref("Register", "", "register"), message)

@@ -11,8 +11,7 @@ from dataclasses import replace
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveRecord, Maker, Record, Snapshot, record_id
 from pic.model.register import Register, RegisterStatus, bucket_of
-from pic.planning.ownership.labels import Ownership
-from pic.planning.ownership.memory import Memory, fits
+from pic.planning.ownership.memory import Memory, Ownership, fits
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 

@@ -12,15 +12,15 @@ from enum import StrEnum
 from typing import TypeVar
 
 from pic.core.frozen import frozen
-from pic.core.variables import not_filled_in
-from pic.model import hosts
+from pic.core.text import not_filled_in
+from pic.model import names
 from pic.model.access import NO_ACCESS, Access, Health, Rewrite
 from pic.model.ingress import Ingress
 from pic.model.notices import Reason
-from pic.planning.notice_log import Problem
 from pic.planning.sources import access_values
 from pic.planning.sources.foreign import peers
 from pic.planning.sources.look_alikes import LookAlike, LookAlikes, is_one_edit, simplified
+from pic.planning.trail import Problem
 
 T = TypeVar("T")
 PREFIX = "pangolin.ingress.k8s.io/"
@@ -265,7 +265,7 @@ class _Reader:
         options = IngressOptions(
             enabled=enabled,
             tunnel=self.value("tunnel-name", str.strip, "the name of a tunnel"),
-            domain=self.value("domain-name", hosts.public, "a domain"),
+            domain=self.value("domain-name", names.public, "a domain"),
             subdomain=self.value("subdomain", _labels, "one or more DNS labels"),
             sso=self.login(),
             block_access=self.protection("block-access", "pic blocks all access"),
@@ -429,7 +429,7 @@ def _alike_message(alike: LookAlike) -> str:
 
 def _labels(value: str) -> str:
     # A subdomain need not be a host name of its own: "v1.2" would count as an address.
-    return hosts.normalise(f"{value}.example").removesuffix(".example")
+    return names.normalise(f"{value}.example").removesuffix(".example")
 
 
 def _scheme(value: str) -> str:

@@ -7,10 +7,9 @@ of a kind that was not read at all, unless the user says that the files hold eve
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from pic.model import rendering_commands
-from pic.model.files import FilesRead, Release
+from pic.model.files import FilesRead, Release, kustomize_command
 from pic.model.notices import Notice, Reason, Ref
-from pic.planning.notice_log import Problem
+from pic.planning.trail import Problem
 from pic.settings.kinds import INGRESS_CLASS, ORGANIZATION, SERVICE, TUNNEL
 
 # What pic does where it cannot look at an object.
@@ -141,6 +140,6 @@ def _not_rendered(first: str, *others: str) -> Notice:
     message = (
         "the files of a kustomization are read as they are, so its namespace, its prefixes and its"
         f" patches are missing{also}: pass --render kustomize with its folder, or run"
-        f" {rendering_commands.kustomize(first)}"
+        f" {kustomize_command(first)}"
     )
     return Notice(Reason.NOT_RENDERED, Ref("Kustomization", "", first), message)

@@ -11,7 +11,7 @@ No I/O.
 import hashlib
 import re
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from urllib.parse import unquote
 
@@ -99,3 +99,27 @@ def _as_expression(target: Target) -> Target:
         return target
     kind = "regex" if target.rewrite else None
     return replace(target, path=f"^{quote(target.path or '')}$", match="regex", rewrite_type=kind)
+
+
+ROOT, _BELOW = "/", "(/|$)"
+_ESCAPED = re.compile(r"\\(\W)")
+_PLAIN = re.compile(r"/[\w/.~%-]*")
+
+
+def served_path(targets: Iterable[Target]) -> str:
+    """Return `/` if it is served, else the first path that is; empty if pic knows none.
+
+    A regular expression counts only where it is what `paths` makes of a plain path.
+    """
+    paths = [_plain(target) for target in targets]
+    return ROOT if ROOT in paths else next(filter(None, paths), "")
+
+
+def _plain(target: Target) -> str:
+    path = target.path or ROOT
+    if target.match == "regex":
+        end = next((it for it in (_BELOW, "$") if path.endswith(it)), None)
+        if end is None:
+            return ""
+        path = _ESCAPED.sub(r"\1", unmarked(path).removeprefix("^").removesuffix(end))
+    return path if _PLAIN.fullmatch(path) else ""

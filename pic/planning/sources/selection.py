@@ -6,22 +6,79 @@ cert-manager and canaries of ingress-nginx repeat the host of another Ingress, s
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import field, replace
+from fnmatch import fnmatchcase
 from functools import cache, partial
 
 from pic.core.frozen import frozen
 from pic.model.files import FilesRead
 from pic.model.ingress import Ingress, IngressClass, IngressPath, ServiceBackend
-from pic.model.notices import Reason
-from pic.model.sources import Ignored, Stop
-from pic.planning.notice_log import NoticeLog, Problem
+from pic.model.notices import Ignored, Reason, Stop
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import IngressOptions, Switch
 from pic.planning.sources.files import DEFAULT_CLASS, Absences
 from pic.planning.sources.foreign import notices as foreign_notices
 from pic.planning.sources.foreign import reading
-from pic.planning.sources.foreign_classes import OWN_CLASS, ForeignClasses, is_ours
+from pic.planning.sources.look_alikes import is_one_edit
+from pic.planning.trail import NoticeLog, Problem
 from pic.settings.kinds import INGRESS_CLASS
 from pic.settings.parse import ForeignProtection, Settings
+
+OWN_CLASS = "pangolin"
+_ANY = "*"
+# A shorter class is one edit from too many words.
+_SHORTEST = 5
+
+
+def is_ours(name: str, settings: Settings) -> bool:
+    """Say whether a class is one of those whose Ingresses pic exposes."""
+    # The suffix names the tunnel, so a class without one cannot be meant.
+    if name == f"{OWN_CLASS}-":
+        return False
+    return any(fnmatchcase(name, pattern) for pattern in settings.ingress_classes if pattern)
+
+
+class ForeignClasses:
+    """Explains the classes that are not ours, each of them once."""
+
+    def __init__(self, classes: tuple[IngressClass, ...] | None, settings: Settings) -> None:
+        self._settings = settings
+        self._existing = frozenset(it.name for it in classes or ())
+        self.stop = cache(self._stop)
+
+    def _stop(self, name: str) -> Stop:
+        """Return why Ingresses of a class do not count; an empty name stands for no class."""
+        ours = ", ".join(filter(None, self._settings.ingress_classes)) or "none"
+        if not name:
+            message = f"it has no class, and pic exposes only the classes {ours}"
+            return Stop(Ignored.NO_CLASS, message)
+        if near := self.near(name):
+            return Stop(Ignored.MISSPELT_CLASS, f"class {name}: did you mean {near}?")
+        return Stop(
+            Ignored.OTHER_CLASS,
+            f"its class is {name}, and pic exposes only the classes {ours}",
+        )
+
+    def near(self, name: str) -> str:
+        """Return the class of ours that a class seems to mean; empty for none."""
+        # The cluster has this class, so it is not misspelt.
+        if name in self._existing:
+            return ""
+        patterns = filter(None, self._settings.ingress_classes)
+        return next(filter(None, (_meant(name, pattern) for pattern in patterns)), "")
+
+
+def _meant(name: str, pattern: str) -> str:
+    """Return what a class would be with the right spelling of a pattern; empty for another one."""
+    # Only a pattern that begins with text can be misspelt.
+    stem, star, _ = pattern.partition(_ANY)
+    if len(stem) < _SHORTEST:
+        return ""
+    text = name.strip().lower()
+    if not star:
+        return pattern if is_one_edit(text.rstrip("-"), pattern.lower()) else ""
+    head, rest = text[: len(stem)], text[len(stem) :]
+    return f"{stem}{rest}" if rest and is_one_edit(head, stem.lower()) else ""
+
 
 # cert-manager marks the Ingresses and Services of its HTTP-01 challenges in these ways.
 SOLVER_LABEL = "acme.cert-manager.io/http01-solver"
@@ -207,3 +264,19 @@ def _is_solver(ingress: Ingress) -> bool:
     paths = [path for rule in ingress.rules for path in rule.paths]
     solving = all(is_solver_path(path) or path.path.startswith(CHALLENGE) for path in paths)
     return bool(paths) and solving and ingress.default_backend is None
+
+
+def policy_refusal(host: str, namespace: str, settings: Settings) -> Problem | None:
+    """Return why a namespace may not use a host; None if it may."""
+    if settings.host_policy is None:
+        return None
+    patterns = settings.host_policy.get(namespace, ())
+    # `*` also matches dots: *.example.com covers every depth below example.com, but not example.com
+    # itself.
+    if any(fnmatchcase(host, pattern) for pattern in patterns):
+        return None
+    message = (
+        f"{host} is not allowed in namespace {namespace}: pic:hostPolicy allows"
+        f" {', '.join(patterns) or 'no hosts'} there"
+    )
+    return Problem(Reason.HOST_NOT_ALLOWED, message, host)

@@ -4,8 +4,7 @@ from collections.abc import Iterable, Mapping
 
 from pic.core import origin
 from pic.core.errors import HELD, LockedError, RefusedError
-from pic.model.held import Verdict
-from pic.model.notices import Reason
+from pic.model.notices import Reason, Verdict
 
 # Where a code has more to explain than its row in the table of exit codes.
 _MORE: Mapping[int, str] = {

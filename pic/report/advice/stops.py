@@ -2,9 +2,7 @@
 
 from collections.abc import Mapping
 
-from pic.model.held import Verdict
-from pic.model.notices import Reason
-from pic.model.sources import Ignored
+from pic.model.notices import Ignored, Reason, Verdict
 from pic.report.advice import ADVICE, Advice
 
 # Why pic does not look after an Ingress; this is no notice.

@@ -13,12 +13,10 @@ from typing import BinaryIO, TextIO
 from pic.core.errors import ManifestError, SettingsError
 from pic.core.frozen import frozen
 from pic.model.files import FilesRead
-from pic.model.operator_objects import Schema
-from pic.model.outside import OutsideExposure
-from pic.model.plan import Snapshot
-from pic.model.unread import PIHOLE
-from pic.planning.sources import foreign_classes
-from pic.settings.gateways import SourceName
+from pic.model.operators import Schema
+from pic.model.plan import PIHOLE, OutsideExposure, Snapshot
+from pic.planning.sources import selection
+from pic.settings.fields import SourceName
 from pic.settings.kinds import BY_NAME, INGRESS, KINDS, RESOURCE
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, pangolin
@@ -235,7 +233,7 @@ def _refuse_changed(
     for it in unfilled:
         before = old.objects.get(it.kind, ())
         name = manifests.class_of(it.body) if it.kind == INGRESS else ""
-        is_foreign = name and "${" not in name and not foreign_classes.is_ours(name, settings)
+        is_foreign = name and "${" not in name and not selection.is_ours(name, settings)
         # With a variable in its name, it may be any object that the branch seems to delete.
         may_be_live = it.is_live or (before and unrendered.is_nameless(it.body))
         if may_be_live and not is_foreign and it.body not in before:

@@ -16,7 +16,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import text as as_text
 from pic.model.files import FilesRead, Misspelt
 from pic.planning.sources.annotations import LEGACY_CLASS
-from pic.settings.gateways import SourceName
+from pic.settings.fields import SourceName
 from pic.settings.kinds import HTTP_ROUTE, INGRESS, KINDS, Kind
 from pic.snapshot.files import encodings, manifest_files, near_misses, templates, unrendered
 from pic.snapshot.files.file_filter import FileFilter

@@ -8,8 +8,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from pic.core.json_values import MalformedError, Raw, text
-from pic.model.outside import OutsideChange, OutsideExposure
-from pic.model.plan import LiveResource, Target
+from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Target
 from pic.settings.kinds import RESOURCE
 from pic.snapshot import pangolin
 from pic.snapshot.assemble import RawSnapshot, has_stack_label

@@ -16,7 +16,7 @@ from typing import IO, cast
 from pic.core import process_group
 from pic.core.errors import ManifestError
 from pic.core.frozen import frozen
-from pic.core.visible import blanked
+from pic.core.text import blanked
 from pic.snapshot.files.bounded_reading import MIB
 
 SECONDS = 300.0

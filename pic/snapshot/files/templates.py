@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from pic.model import rendering_commands
+from pic.model import files
 
 CHART = "Chart.yaml"
 
@@ -15,9 +15,9 @@ def hint(source: str) -> str:
     """
     chart = next(filter(_is_chart, Path(source).parents), None)
     if chart is None:
-        command = rendering_commands.helm(".")
+        command = files.helm_command(".")
         return f"if this is a Helm template, run this in the folder of its chart: {command}"
-    command = rendering_commands.helm(str(chart))
+    command = files.helm_command(str(chart))
     return f"this is a template of a Helm chart, so render the chart: {command}"
 
 

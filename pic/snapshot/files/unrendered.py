@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pic.core.json_values import text
-from pic.core.variables import variable_in
+from pic.core.text import variable_in
 from pic.model.files import Release
 from pic.snapshot.files.substitution import texts
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 from pic.core.frozen import frozen
 from pic.model.ingress import Owner
 from pic.model.plan import Plan, Snapshot
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 
 if TYPE_CHECKING:
     from pic.cluster.listing import Transport  # it loads urllib3, which work on files saves

@@ -19,9 +19,8 @@ from pic.model.plan import LiveRecord, Plan, Resource, Snapshot
 from pic.model.published import Published
 from pic.model.register import HostEntry
 from pic.planning.changes import Changes
-from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.memory import Memory
-from pic.planning.ownership.request import PlanRequest
+from pic.planning.ownership.memory import Memory, PlanRequest
+from pic.planning.trail import NoticeLog
 from pic.report.findings import Finding
 from pic.settings.parse import Settings, TargetName
 from pic.settings.permissions import Permission

@@ -6,7 +6,7 @@ from pic.cluster import listing, operator
 from pic.cluster.listing import Transport
 from pic.core.json_values import Raw, mapping, sequence, text
 from pic.model import operators
-from pic.model.operator_objects import Schema
+from pic.model.operators import Schema
 from pic.report.findings import Finding, failed, passed, skipped
 from pic.settings.parse import Settings, Unpublish
 

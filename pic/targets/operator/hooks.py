@@ -7,7 +7,7 @@ from pic.core.json_values import Raw, mapping
 from pic.model.ingress import Owner
 from pic.model.names import INGRESS, KIND_LABEL, NAME_LABEL, UID_LABEL
 from pic.model.plan import FIELD_MANAGER
-from pic.planning.ownership.labels import OwnerKind
+from pic.planning.ownership.memory import OwnerKind
 from pic.snapshot.pangolin import live_resource
 from pic.targets.base.hooks import (
     CheckHook,

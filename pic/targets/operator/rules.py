@@ -11,13 +11,13 @@ from collections import defaultdict
 from collections.abc import Callable, Sequence
 from functools import partial
 
-from pic.core.variables import not_filled_in
+from pic.core.text import not_filled_in
 from pic.model import names
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.operator_objects import Organization, Tunnel
+from pic.model.operators import Organization, Tunnel
 from pic.model.plan import Resource, Snapshot, TunnelRef
 from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel, crd_name
-from pic.planning.notice_log import Problem, ProblemError
+from pic.planning.trail import Problem, ProblemError
 from pic.settings.kinds import ORGANIZATION, TUNNEL, tunnel_search
 from pic.settings.parse import Settings
 

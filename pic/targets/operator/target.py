@@ -9,10 +9,10 @@ from pic.model.plan import Plan, Resource, Snapshot
 from pic.model.published import Published
 from pic.model.register import HostEntry
 from pic.planning.hosts import resources
-from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import live_form
+from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.registering import entry_of_live
-from pic.planning.ownership.request import PlanRequest
+from pic.planning.trail import NoticeLog
 from pic.report.findings import Finding
 from pic.settings.kinds import BY_NAME, RESOURCE, watched_namespaces
 from pic.settings.parse import Settings, TargetName, Unpublish

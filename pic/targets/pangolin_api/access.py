@@ -6,8 +6,7 @@ from functools import partial
 from typing import Any, TypedDict, TypeVar
 
 from pic.core.json_values import Raw, integer, text
-from pic.model import headers
-from pic.model.access import Access, AccessRule, Health
+from pic.model.access import Access, AccessRule, Health, header_lines
 from pic.model.plan import Target
 from pic.model.published import Detail, Members
 from pic.targets.pangolin_api import members as naming
@@ -38,7 +37,7 @@ def of(live: model.Live, asked: Access, known: Members | None) -> Access:
         None if asked.host_header is None else text(fields.get("setHostHeader")),
         None if asked.tls_server_name is None else text(fields.get("tlsServerName")),
         None if asked.sticky is None else fields.get("stickySession") is True,
-        headers=None if asked.headers is None else headers.lines(fields.get("headers")),
+        headers=None if asked.headers is None else header_lines(fields.get("headers")),
     )
 
 

@@ -12,11 +12,10 @@ from dataclasses import replace
 from typing import Any
 
 from pic.core.frozen import frozen
-from pic.model import hosts, names, serialise
+from pic.model import names, serialise
 from pic.model.access import Access
-from pic.model.forms import form
-from pic.model.held import Verdict
 from pic.model.ingress import Ingress, Owner
+from pic.model.notices import Verdict
 from pic.model.plan import (
     HttpConfig,
     LiveResource,
@@ -36,9 +35,9 @@ from pic.model.published import (
     Published,
 )
 from pic.model.register import HostEntry
+from pic.model.serialise import form
 from pic.planning.changes import differences
-from pic.planning.ownership.labels import OwnerKind
-from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.settings.parse import Settings
 
 _UNKNOWN_SITE = "#"
@@ -281,7 +280,7 @@ class _Conversion:
     def _http(self, row: PublicResource, entry: HostEntry, detail: Detail | None) -> HttpConfig:
         domains = {domain.id: domain.base for domain in self.published.domains}
         base = domains.get(detail.domain_id, "") if detail else ""
-        base = base or hosts.suffix_of(row.host, tuple(domains.values())) or row.host
+        base = base or names.suffix_of(row.host, tuple(domains.values())) or row.host
         # Pangolin creates each resource with a login, which no Ingress has asked for.
         is_made = bool(row.targets) or row.nice_id.startswith(self.markers.any)
         # The list has the login that the proxy uses. What neither says is as pic has set it.
@@ -290,7 +289,7 @@ class _Conversion:
         block = detail.block if detail else None
         return HttpConfig(
             base,
-            hosts.subdomain(row.host, base),
+            names.subdomain(row.host, base),
             sso=sso,
             block_access=entry.block_access if block is None else block,
             domain_id=detail.domain_id if detail else None,
@@ -379,7 +378,7 @@ def _claimants(ingresses: Collection[Ingress]) -> Mapping[str, Ingress]:
     for ingress in sorted(ingresses, key=lambda it: it.age):
         for rule in ingress.rules:
             try:
-                oldest.setdefault(hosts.normalise(rule.host), ingress)
-            except hosts.UnusableHostError:
+                oldest.setdefault(names.normalise(rule.host), ingress)
+            except names.UnusableHostError:
                 continue
     return oldest

@@ -6,7 +6,7 @@ from dataclasses import replace
 from pic.model.access import Access
 from pic.model.notices import Reason
 from pic.model.published import Members, Published
-from pic.planning.notice_log import Problem
+from pic.planning.trail import Problem
 
 _UNKNOWN = "#"
 _MOST_NAMES = 10

@@ -8,12 +8,12 @@ from collections.abc import Mapping
 
 from pic.model.access import Access
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.operator_objects import Organization
+from pic.model.operators import Organization
 from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef
 from pic.model.published import PublicResource, Published, Site
 from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel
-from pic.planning.notice_log import Problem
-from pic.planning.ownership.labels import OwnerKind
+from pic.planning.ownership.memory import OwnerKind
+from pic.planning.trail import Problem
 from pic.targets.pangolin_api import members
 
 OFFLINE = "offline"

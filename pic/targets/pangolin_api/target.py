@@ -9,15 +9,13 @@ from pic.backend.state import StateResource
 from pic.core.errors import PangolinError
 from pic.model.access import NO_ACCESS
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import PUBLIC_TYPE, Plan, Resource, Snapshot
+from pic.model.plan import PUBLIC_TYPE, Plan, Resource, Snapshot, Unanswered
 from pic.model.published import Known, Published
-from pic.model.unread import Unanswered
 from pic.planning.changes import Changes
 from pic.planning.hosts import resources
-from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.memory import Memory, fits
-from pic.planning.ownership.request import PlanRequest
+from pic.planning.ownership.memory import Memory, PlanRequest, fits
 from pic.planning.sources import annotations
+from pic.planning.trail import NoticeLog
 from pic.report.findings import Finding
 from pic.settings.kinds import (
     BY_NAME,

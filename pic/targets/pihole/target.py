@@ -6,15 +6,13 @@ from typing import TYPE_CHECKING
 
 from pic.backend.state import StackState
 from pic.core.errors import PiholeError
-from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Snapshot
-from pic.model.unread import Unanswered
+from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Snapshot, Unanswered
 from pic.planning.changes import Changes
-from pic.planning.dns import lost_records
 from pic.planning.dns import records as dns_records
-from pic.planning.notice_log import NoticeLog
+from pic.planning.dns.records import report_lost
 from pic.planning.ownership import departures, twins
-from pic.planning.ownership.memory import Memory
-from pic.planning.ownership.request import PlanRequest
+from pic.planning.ownership.memory import Memory, PlanRequest
+from pic.planning.trail import NoticeLog
 from pic.report.findings import Finding
 from pic.settings.kinds import BY_NAME, INGRESS, watched_namespaces
 from pic.settings.parse import PiholeApi, Settings, TargetName
@@ -75,7 +73,7 @@ class Pihole(Target):
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
         """Return one record for each host and address family."""
         records = dns_records.plan(request.snapshot, request.settings, notices, request.memory)
-        lost_records.report(request, records, notices)
+        report_lost(request, records, notices)
         live, url = request.snapshot.records or (), request.settings.pihole_url
         for notice in twins.notices(live, records, url):
             notices.put(notice)

@@ -5,8 +5,7 @@ from pathlib import Path
 import pytest
 
 from pic.core.errors import PiholeError
-from pic.model.plan import LiveRecord
-from pic.model.unread import Unanswered
+from pic.model.plan import LiveRecord, Unanswered
 from pic.settings.parse import Settings, TargetName
 from pic.settings.stack_file import StackFile
 from pic.snapshot import snapshot_file

@@ -12,8 +12,7 @@ from pic.engine.outcome import Failure, Outcome
 from pic.model.ingress import Ingress, Owner
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Record, Resource
-from pic.planning.changes import Changes, Move, Update
-from pic.planning.record_changes import RecordChanges, RecordUpdate
+from pic.planning.changes import Changes, Move, RecordChanges, RecordUpdate, Update
 from tests.support.deployed import CLUSTER, STACK, URN, A, B, C, make_live, urn, wanted
 from tests.support.events import failure_event, message_event
 

@@ -11,7 +11,7 @@ from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.cluster.wait import Clock
 from pic.core.errors import ClusterError
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from tests.support.api import live_object
 
 OURS = Ownership("pic.prod")

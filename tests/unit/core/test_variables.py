@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.core.variables import not_filled_in, variable_in
+from pic.core.text import not_filled_in, variable_in
 
 
 @pytest.mark.parametrize(

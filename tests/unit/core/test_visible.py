@@ -12,7 +12,7 @@ from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core import logs
 from pic.core.logs import LogFormat
-from pic.core.visible import blanked, is_visible, visible
+from pic.core.text import blanked, is_visible, visible
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan

@@ -10,9 +10,8 @@ from pic.backend.state import StackState, StateRecord
 from pic.core.errors import PiholeError, RefusedError, SettingsError, TargetError
 from pic.engine import driver
 from pic.engine.outcome import Outcome
-from pic.model.plan import RECORD_TYPE
+from pic.model.plan import RECORD_TYPE, Unanswered
 from pic.model.register import RecordEntry, bucket_of
-from pic.model.unread import Unanswered
 from pic.run.situation import Situation
 from pic.settings.parse import TargetName
 from tests.support import engine as mocks

@@ -10,10 +10,9 @@ from pic.backend.state import StackState, StateRecord
 from pic.core.errors import PiholeError, RefusedError
 from pic.engine import driver, inline, repair
 from pic.engine.outcome import DeployResult, Failure, Outcome
-from pic.model.held import Verdict
 from pic.model.ingress import Ingress, Owner
-from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Record, Snapshot
-from pic.model.unread import Unanswered
+from pic.model.notices import Verdict
+from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Record, Snapshot, Unanswered
 from pic.planning import changes as comparing
 from pic.planning.dns.requests import MANAGED_HOSTS
 from pic.planning.ownership.memory import recall

@@ -13,7 +13,7 @@ from pic.cluster.listing import StatusError
 from pic.core.errors import ClusterError
 from pic.engine.hooks import Hooks
 from pic.model.names import NAME_LABEL, NAMESPACE_LABEL, STACK_LABEL, UID_LABEL
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.targets.base.hooks import RunContext
 from pic.targets.operator.declaration import TOKEN
 from tests.support import engine

@@ -6,7 +6,7 @@ import pytest
 
 from pic.engine.hooks import Hooks
 from pic.model.ingress import Owner
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.targets.base.hooks import RunContext
 from tests.support import engine
 from tests.support.hooks import STACK, OneObjectTransport, hook_args

@@ -9,8 +9,7 @@ from pic.engine.hooks import EventShares, Hooks, event_shares
 from pic.engine.outcome import DeployResult, Outcome, counts_as_text
 from pic.model.ingress import Owner
 from pic.model.plan import LiveRecord, Record
-from pic.planning.changes import Changes, Move, Update
-from pic.planning.record_changes import RecordChanges, RecordUpdate
+from pic.planning.changes import Changes, Move, RecordChanges, RecordUpdate, Update
 from pic.targets.base.hooks import RunContext
 from tests.support import engine
 from tests.support.deployed import OURS, A, B, C, make_live, make_situation, make_state, urn, wanted

@@ -9,7 +9,7 @@ import pytest
 
 from pic.core.errors import ForgeError, SettingsError
 from pic.forge import reviews
-from pic.model.held import Held, Verdict
+from pic.model.notices import Held, Verdict
 from tests.support.forge import (
     BOT,
     HUB,

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.model import hosts
+from pic.model import names
 
 LONG = ".".join(["a" * 61] * 4)
 
@@ -29,8 +29,8 @@ LONG = ".".join(["a" * 61] * 4)
     ],
 )
 def test_every_spelling_of_a_host_has_one_normal_form(written: str, normal: str) -> None:
-    assert hosts.normalise(written) == normal
-    assert hosts.normalise(normal) == normal
+    assert names.normalise(written) == normal
+    assert names.normalise(normal) == normal
 
 
 @pytest.mark.parametrize(
@@ -72,27 +72,27 @@ def test_every_spelling_of_a_host_has_one_normal_form(written: str, normal: str)
     ],
 )
 def test_an_invalid_host_is_refused_with_a_reason(written: str, problem: str) -> None:
-    with pytest.raises(hosts.UnusableHostError) as caught:
-        hosts.normalise(written)
+    with pytest.raises(names.UnusableHostError) as caught:
+        names.normalise(written)
 
     assert str(caught.value) == problem
 
 
 def test_a_single_label_is_not_public() -> None:
-    with pytest.raises(hosts.UnusableHostError) as caught:
-        hosts.public("nas")
+    with pytest.raises(names.UnusableHostError) as caught:
+        names.public("nas")
 
     assert str(caught.value) == "a public host needs a domain, and this is a single label"
-    assert hosts.public("Nas.example") == "nas.example"
+    assert names.public("Nas.example") == "nas.example"
 
 
 def test_the_suffix_is_the_longest_domain_that_the_host_is_below() -> None:
     domains = ("example.com", "b.example.com", "xb.example.com", "a.b.example.com.org")
 
-    assert hosts.suffix_of("a.b.example.com", domains) == "b.example.com"
-    assert hosts.suffix_of("example.com", domains) == "example.com"
-    assert hosts.suffix_of("anexample.com", domains) is None
-    assert hosts.suffix_of("a.example.com", ()) is None
+    assert names.suffix_of("a.b.example.com", domains) == "b.example.com"
+    assert names.suffix_of("example.com", domains) == "example.com"
+    assert names.suffix_of("anexample.com", domains) is None
+    assert names.suffix_of("a.example.com", ()) is None
 
 
 @pytest.mark.parametrize(
@@ -107,9 +107,9 @@ def test_the_suffix_is_the_longest_domain_that_the_host_is_below() -> None:
     ],
 )
 def test_the_registrable_domain_is_a_public_suffix_and_one_label(host: str, domain: str) -> None:
-    assert hosts.registrable(host) == domain
+    assert names.registrable(host) == domain
 
 
 def test_the_subdomain_precedes_the_domain() -> None:
-    assert hosts.subdomain("a.b.example.com", "example.com") == "a.b"
-    assert hosts.subdomain("example.com", "example.com") is None
+    assert names.subdomain("a.b.example.com", "example.com") == "a.b"
+    assert names.subdomain("example.com", "example.com") is None

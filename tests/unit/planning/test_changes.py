@@ -16,7 +16,7 @@ from pic.model.plan import (
     TunnelRef,
 )
 from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening, between
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from tests.support.memories import forgetful
 
 STACK = "pic.prod"

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from pic.model.held import Held, Verdict, digest_of_all
+from pic.model.notices import Held, Verdict, digest_of_all
 from pic.model.plan import Plan, Resource, Snapshot, Spec
 from pic.model.register import Bucket, Register, bucket_of
 from pic.planning.changes import Changes, between

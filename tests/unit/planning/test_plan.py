@@ -12,7 +12,7 @@ from pic.model.plan import (
     Target,
     TunnelRef,
 )
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.settings.parse import Settings, TargetName
 from pic.targets.registry import build_plan
 

@@ -10,11 +10,11 @@ import re2
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pic.model import hosts, names, serialise
+from pic.model import names, serialise
 from pic.model.ingress import PathType
-from pic.model.operator_objects import Schema
+from pic.model.operators import Schema
 from pic.model.plan import Plan
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.planning.sources import paths
 from pic.settings.parse import Settings
 from pic.snapshot import assemble
@@ -63,8 +63,8 @@ def without_places(plan: Plan) -> Plan:
 
 def host_of(rule: Mapping[str, Any]) -> str:
     try:
-        return hosts.normalise(str(rule["host"]))
-    except hosts.UnusableHostError:
+        return names.normalise(str(rule["host"]))
+    except names.UnusableHostError:
         return str(rule["host"])
 
 
@@ -138,7 +138,7 @@ def test_a_bad_ingress_does_not_affect_other_hosts(
 @given(worlds(), all_settings, all_schemas)
 def test_every_planned_resource_is_valid(world: World, settings: Settings, schema: Schema) -> None:
     for resource in planned(world, settings, schema).resources:
-        assert hosts.public(resource.host) == resource.host
+        assert names.public(resource.host) == resource.host
         assert names.is_object_name(resource.name)
         assert names.is_label_name(resource.namespace)
         assert list(resource.labels) == sorted(resource.labels)

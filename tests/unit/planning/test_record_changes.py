@@ -6,10 +6,9 @@ import pytest
 
 from pic.core.errors import RefusedError
 from pic.model.plan import LiveRecord, Plan, Record, Snapshot
-from pic.planning.changes import Changes, between
+from pic.planning.changes import Changes, RecordChanges, RecordUpdate, between
 from pic.planning.guard import refusals as guard
-from pic.planning.ownership.labels import Ownership
-from pic.planning.record_changes import RecordChanges, RecordUpdate
+from pic.planning.ownership.memory import Ownership
 from pic.settings.parse import Settings
 from tests.support.memories import forgetful
 

@@ -11,10 +11,10 @@ from pic.model.plan import HttpConfig, LiveResource, Plan, Record, Resource, Sna
 from pic.planning.changes import Changes, Waiting, Weakening, between
 from pic.planning.dns import records as dns_records
 from pic.planning.dns import requests as dns_requests
-from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.planning.sources import deletions
+from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings, TargetName
 from tests.support.memories import forgetful
 

@@ -8,10 +8,9 @@ from datetime import timedelta
 
 import pytest
 
-from pic.model.held import Verdict
 from pic.model.ingress import Deletion
 from pic.model.names import SEED_LABELS, STACK_LABEL
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import TunnelRef
 from pic.model.register import GoneBy, HostEntry
 from pic.settings.parse import Tenants

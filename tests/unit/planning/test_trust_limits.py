@@ -5,8 +5,7 @@ The numbers are those of the attacks that the guard has to withstand (docs/safet
 
 from dataclasses import replace
 
-from pic.model.held import Verdict
-from pic.model.notices import Reason
+from pic.model.notices import Reason, Verdict
 from pic.model.plan import LiveRecord
 from pic.model.register import GoneBy, RecordEntry, bucket_of
 from pic.settings.parse import Settings, Tenants

@@ -13,8 +13,7 @@ from pic.model.names import STACK_ID_LABEL
 from pic.model.plan import LiveResource, Plan, Resource, Snapshot
 from pic.model.register import GoneBy, HostEntry
 from pic.planning.changes import between
-from pic.planning.ownership.labels import USABLE
-from pic.planning.ownership.memory import recall
+from pic.planning.ownership.memory import USABLE, recall
 from pic.settings.parse import Settings
 from tests.support.examples import SCALE
 from tests.support.memories import OURS, entry

@@ -9,7 +9,7 @@ from pic.model.notices import Reason
 from pic.model.plan import LiveRecord, Snapshot
 from pic.model.register import RecordEntry, Register, RegisterStatus, StateMemory
 from pic.planning.dns.requests import MANAGED_HOSTS, REGISTER, TARGET_IP
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.run import planning
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import PiholeApi, Settings, TargetName

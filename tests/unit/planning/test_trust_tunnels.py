@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from pic.model.notices import Reason
-from pic.model.operator_objects import Tunnel
+from pic.model.operators import Tunnel
 from pic.model.plan import Plan, TunnelRef
 from pic.model.register import HostEntry
 from tests.support.memories import entry

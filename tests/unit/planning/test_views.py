@@ -3,7 +3,7 @@
 from itertools import product
 
 from pic.model.plan import HttpConfig, Spec, Target
-from pic.planning import views
+from pic.planning import changes
 
 ROOT = Target("web", 80, "http")
 WITH_DEFAULT = Target("web", 80, "http", priority=100)
@@ -17,7 +17,10 @@ SPECS = [
 
 
 def test_specs_that_agree_differ_in_no_field() -> None:
-    agreeing = [(new, old) for new, old in product(SPECS, SPECS) if views.agree(new, old)]
+    agreeing = [(new, old) for new, old in product(SPECS, SPECS) if changes.agree(new, old)]
 
     assert (Spec(targets=(ROOT,)), Spec(targets=(WITH_DEFAULT,))) in agreeing
-    assert not any(any(views.unequal(views.of(new), views.of(old), "")) for new, old in agreeing)
+    assert not any(
+        any(changes.unequal(changes.view_of(new), changes.view_of(old), ""))
+        for new, old in agreeing
+    )

@@ -2,11 +2,9 @@
 
 import pytest
 
-from pic.model.notices import Ref
+from pic.model.notices import Ending, HostFate, Ref, Source
 from pic.model.plan import Plan, Record
-from pic.model.sources import Ending, HostFate, Source
-from pic.planning.changes import Changes
-from pic.planning.record_changes import RecordChanges
+from pic.planning.changes import Changes, RecordChanges
 from pic.report import accounts
 
 RECORD = Record("web.lan", "192.0.2.1", ())

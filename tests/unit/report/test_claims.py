@@ -8,7 +8,7 @@ from pic.model.access import Access, rule
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import HttpConfig, Plan, Resource, Spec
 from pic.planning.changes import Changes
-from pic.planning.hosts.handover import Offer
+from pic.planning.hosts.contests import Offer
 from pic.report import markdown, review, text
 
 STACK = review.StackRef("pic", "prod")

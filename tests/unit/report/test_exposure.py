@@ -7,9 +7,8 @@ import pytest
 
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveRecord, LiveResource, Snapshot
+from pic.model.plan import LiveRecord, LiveResource, Snapshot, Unreadable
 from pic.model.register import HostEntry
-from pic.model.unread import Unreadable
 from pic.planning.dns.requests import REGISTER
 from pic.planning.explain.past import Deployment, Happening, Past, What
 from pic.planning.trail import FullTrail

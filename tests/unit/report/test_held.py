@@ -10,10 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from pic.model.held import Held, Verdict, digest_of_all
+from pic.model.notices import Held, Verdict, digest_of_all
 from pic.model.plan import LiveRecord, Plan, Record
-from pic.planning.changes import Changes
-from pic.planning.record_changes import RecordChanges
+from pic.planning.changes import Changes, RecordChanges
 from pic.report import markdown, page, text
 from pic.report.review import Review, StackRef, as_json, build
 from tests.support.outline import without_assets

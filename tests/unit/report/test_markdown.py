@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
-from pic.core.visible import visible
+from pic.core.text import visible
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Plan, Resource, Spec
 from pic.planning.changes import Changes, FieldChange, Update

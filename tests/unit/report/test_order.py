@@ -6,13 +6,28 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.held import Held, Verdict
-from pic.model.notices import Notice, Reason, Ref
-from pic.model.outside import OutsideChange, OutsideExposure
-from pic.model.plan import HttpConfig, LiveRecord, LiveResource, Plan, Record, Resource, Spec
-from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening
+from pic.model.notices import Held, Notice, Reason, Ref, Verdict
+from pic.model.plan import (
+    HttpConfig,
+    LiveRecord,
+    LiveResource,
+    OutsideChange,
+    OutsideExposure,
+    Plan,
+    Record,
+    Resource,
+    Spec,
+)
+from pic.planning.changes import (
+    Changes,
+    FieldChange,
+    Move,
+    RecordChanges,
+    RecordUpdate,
+    Update,
+    Weakening,
+)
 from pic.planning.guard.refusals import Refusal
-from pic.planning.record_changes import RecordChanges, RecordUpdate
 from pic.report import groups, markdown, page
 from pic.report import review as reviews
 from pic.report import text as text_report

@@ -3,8 +3,7 @@
 from dataclasses import replace
 from typing import Any
 
-from pic.model.outside import OutsideChange, OutsideExposure
-from pic.model.plan import HttpConfig, LiveResource, Plan, Spec
+from pic.model.plan import HttpConfig, LiveResource, OutsideChange, OutsideExposure, Plan, Spec
 from pic.planning.changes import Changes
 from pic.report import review, tables
 from pic.report import text as text_report

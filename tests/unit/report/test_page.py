@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pic.core.visible import visible
+from pic.core.text import visible
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Plan
 from pic.planning.changes import Changes

@@ -6,8 +6,7 @@ from dataclasses import replace
 
 from pic.model.ingress import Owner
 from pic.model.plan import LiveRecord, Plan, Record
-from pic.planning.changes import Changes
-from pic.planning.record_changes import RecordChanges, RecordUpdate
+from pic.planning.changes import Changes, RecordChanges, RecordUpdate
 from pic.report import markdown, page, review, summary, tables
 from pic.report import text as text_report
 from pic.report.review import Review, StackRef, build

@@ -12,8 +12,8 @@ from pic.cluster import listing
 from pic.core.errors import FailureClass
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveRecord
-from pic.planning.ownership.labels import Ownership
-from pic.planning.record_changes import RecordChanges
+from pic.planning.changes import RecordChanges
+from pic.planning.ownership.memory import Ownership
 from pic.run import situation as situations
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import PiholeApi

@@ -3,8 +3,7 @@
 from pic.core.json_values import Raw
 from pic.model.ingress import Deletion, Ingress, Namespace, Service
 from pic.model.names import STACK_LABEL, derived_uid
-from pic.model.plan import LiveResource, Snapshot
-from pic.model.unread import Unreadable
+from pic.model.plan import LiveResource, Snapshot, Unreadable
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.pangolin import SCHEMA_TARGET, SCHEMA_TARGETS

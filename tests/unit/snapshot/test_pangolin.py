@@ -8,7 +8,7 @@ import yaml
 from pic.core.errors import ClusterError
 from pic.core.json_values import Raw
 from pic.model.ingress import Owner
-from pic.model.operator_objects import Schema
+from pic.model.operators import Schema
 from pic.model.plan import HttpConfig, LiveResource, Spec, Target, TunnelRef
 from pic.snapshot import pangolin
 

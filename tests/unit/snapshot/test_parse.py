@@ -20,7 +20,7 @@ from pic.model.ingress import (
     Slips,
 )
 from pic.model.names import derived_uid
-from pic.model.operator_objects import Organization, Tunnel
+from pic.model.operators import Organization, Tunnel
 from pic.snapshot import parse
 
 NAMED = {"metadata": {"name": "web", "namespace": "prod"}}

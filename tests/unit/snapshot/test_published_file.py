@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from pic.core.errors import ManifestError, PangolinError
+from pic.model.plan import Unanswered
 from pic.model.published import (
     BaseDomain,
     Members,
@@ -19,7 +20,6 @@ from pic.model.published import (
     Site,
     User,
 )
-from pic.model.unread import Unanswered
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import pangolin, snapshot_file
 from pic.snapshot.assemble import RawSnapshot

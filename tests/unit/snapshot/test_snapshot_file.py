@@ -9,7 +9,7 @@ import pytest
 
 from pic.cluster import listing
 from pic.core.errors import ManifestError, SettingsError
-from pic.model.operator_objects import Schema
+from pic.model.operators import Schema
 from pic.settings.kinds import register_namespace
 from pic.settings.parse import ResourceSchema, Settings, TargetName
 from pic.snapshot import snapshot_file

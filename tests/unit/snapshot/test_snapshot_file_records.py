@@ -9,9 +9,8 @@ import pytest
 
 from pic.core.errors import ManifestError, PiholeError
 from pic.model import names
-from pic.model.plan import LiveRecord, Maker
+from pic.model.plan import LiveRecord, Maker, Unanswered
 from pic.model.register import bucket_of
-from pic.model.unread import Unanswered
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import assemble, snapshot_file

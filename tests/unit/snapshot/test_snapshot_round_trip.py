@@ -11,11 +11,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pic.model.notices import Reason
-from pic.model.operator_objects import Schema
+from pic.model.operators import Schema
 from pic.model.plan import Plan
 from pic.planning import changes
-from pic.planning.ownership.labels import Ownership
-from pic.planning.ownership.memory import recall
+from pic.planning.ownership.memory import Ownership, recall
 from pic.report import text as text_report
 from pic.settings.parse import Settings, parse
 from pic.snapshot import assemble, snapshot_file

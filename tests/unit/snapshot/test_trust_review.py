@@ -12,7 +12,7 @@ import pytest
 from pic.core.errors import ManifestError
 from pic.core.json_values import Raw
 from pic.model.names import STACK_LABEL
-from pic.model.operator_objects import Schema
+from pic.model.operators import Schema
 from pic.settings.parse import Settings
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot

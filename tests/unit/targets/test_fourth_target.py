@@ -5,15 +5,12 @@ from dataclasses import replace
 import pytest
 
 from pic.core.errors import TargetError
-from pic.model.held import Verdict
-from pic.model.notices import Notice, Reason, Ref
-from pic.model.operator_objects import Organization, Schema
-from pic.model.plan import Plan, TunnelRef
-from pic.model.unread import Unanswered
+from pic.model.notices import Notice, Reason, Ref, Verdict
+from pic.model.operators import Organization, Schema
+from pic.model.plan import Plan, TunnelRef, Unanswered
 from pic.planning.hosts import resources
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
-from pic.planning.notice_log import Problem
-from pic.planning.trail import FullTrail
+from pic.planning.trail import FullTrail, Problem
 from pic.report.text import render_review
 from pic.run import reading, stack_config
 from pic.run.comparison import Comparison

@@ -5,9 +5,8 @@ from dataclasses import replace
 import pytest
 
 from pic.model.plan import Plan, Snapshot
-from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.labels import Ownership
-from pic.planning.ownership.request import PlanRequest
+from pic.planning.ownership.memory import Ownership, PlanRequest
+from pic.planning.trail import NoticeLog
 from pic.settings.kinds import KINDS
 from pic.settings.parse import Settings, TargetName, Unpublish
 from pic.snapshot.assemble import RawSnapshot

@@ -11,9 +11,9 @@ import yaml
 from pic.cluster import listing
 from pic.cluster.listing import CORE, CRD, NETWORKING, PANGOLIN, Transport
 from pic.core.errors import ClusterError
-from pic.model.held import Verdict
+from pic.model.notices import Verdict
 from pic.model.register import GoneBy
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.watch.evaluation import Evaluator

@@ -5,8 +5,7 @@ from datetime import timedelta
 
 import pytest
 
-from pic.model.held import Held, Verdict
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Held, Notice, Reason, Ref, Verdict
 from pic.model.plan import Family, Plan, Record, Resource, Spec
 from pic.watch.health import Health
 from pic.watch.metrics import Histogram, MetricValues

@@ -7,9 +7,8 @@ import pytest
 
 from pic.cluster.listing import Listing, StatusError
 from pic.core.errors import ClusterError
-from pic.model import held as holding
-from pic.model.held import Held
-from pic.model.notices import Notice
+from pic.model import notices
+from pic.model.notices import Held, Notice
 from pic.model.plan import Plan
 from pic.settings import kinds
 from pic.watch.evaluation import Evaluation, Evaluator
@@ -360,9 +359,9 @@ def test_a_watcher_is_a_standby_only_while_it_sees_another_holder(
 def test_each_held_change_is_logged_once_and_again_after_it_has_gone() -> None:
     stage = Stage([DIFFERS] * 4)
     weak = Held(
-        "a.example.com", holding.Verdict.WEAKENED, "prod", "login", "public", "why", "11" * 8
+        "a.example.com", notices.Verdict.WEAKENED, "prod", "login", "public", "why", "11" * 8
     )
-    move = Held("b.example.com", holding.Verdict.MOVED, "prod", "prod", "team", "why", "22" * 8)
+    move = Held("b.example.com", notices.Verdict.MOVED, "prod", "prod", "team", "why", "22" * 8)
     stage.evaluator.held = [(weak,), (weak, move), (), (weak,)]
 
     for _ in range(4):

@@ -2,7 +2,7 @@
 
 import sys
 
-from pic.model import hosts
+from pic.model import names
 from pic.watch import memory
 
 
@@ -10,8 +10,8 @@ def test_no_cache_keeps_a_host_after_trimming() -> None:
     host = "WEB.example.com".lower()
     references = sys.getrefcount(host)
     memory.trim()
-    hosts.normalise(host)
-    hosts.registrable(host)
+    names.normalise(host)
+    names.registrable(host)
     assert sys.getrefcount(host) > references
 
     memory.trim()

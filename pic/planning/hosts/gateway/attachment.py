@@ -10,14 +10,44 @@ from functools import cache
 from typing import NamedTuple, assert_never
 
 from pic.model import names
-from pic.model.gateway import Allowed, From, Gateway, HttpRoute, Listener, ParentRef
-from pic.model.hosts import normalised
-from pic.model.ingress import Ingress, Namespace
+from pic.model.ingress import (
+    Allowed,
+    From,
+    Gateway,
+    HttpRoute,
+    Ingress,
+    Listener,
+    Namespace,
+    ParentRef,
+)
+from pic.model.names import normalised
 from pic.model.notices import Ref
-from pic.planning.hosts.gateway.hostnames import intersection
 from pic.planning.sources.look_alikes import is_one_edit
-from pic.settings.gateways import GatewayEntry, StatusCheck
+from pic.settings.fields import GatewayEntry, StatusCheck
 from pic.settings.kinds import GATEWAY, LISTENER_SET
+
+# An empty hostname stands for any. `*.example.com` is a suffix of any depth, and does not include
+# `example.com`: see `Hostname` in the reference of the Gateway API.
+
+
+def covers(pattern: str, hostname: str) -> bool:
+    """Say whether a hostname includes every host that another one includes."""
+    return pattern in ("", hostname) or (
+        pattern.startswith("*.") and hostname.endswith(pattern[1:])
+    )
+
+
+def intersection(one: str, other: str) -> str | None:
+    """Return the more specific of two hostnames; None if they have no host in common."""
+    if covers(one, other):
+        return other
+    return one if covers(other, one) else None
+
+
+def is_pattern(hostname: str) -> bool:
+    """Say whether a hostname stands for many hosts."""
+    return not hostname or hostname.startswith("*.")
+
 
 # The API server gives each namespace this label, so pic knows it without reading it.
 _NAME = "kubernetes.io/metadata.name"

@@ -5,30 +5,88 @@ host, but keeps those that are live: only its own spec, or its deletion, removes
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, cached_property
 from typing import NamedTuple
 
-from pic.model import hosts, names
-from pic.model.gateway import HttpRoute
-from pic.model.ingress import Ingress, Owner, Rule
-from pic.model.notices import Notice, Reason
-from pic.model.plan import LiveResource
-from pic.model.sources import Ignored, Stop
-from pic.planning.hosts.claims import Claim, Claims
-from pic.planning.hosts.gateway import defaults, direct, through
-from pic.planning.hosts.gateway.attachment import Attachment, Door, Exclusion, Parents
-from pic.planning.hosts.gateway.hostnames import covers, is_pattern
-from pic.planning.notice_log import NoticeLog, Problem
+from pic.model import names
+from pic.model.ingress import HttpRoute, Ingress, Owner, Rule
+from pic.model.notices import Ignored, Notice, Reason, Stop
+from pic.model.plan import LiveResource, Snapshot
+from pic.planning.hosts import access_merge
+from pic.planning.hosts.claims import Claim, Claims, Contest
+from pic.planning.hosts.gateway import direct, through
+from pic.planning.hosts.gateway.attachment import (
+    Attachment,
+    Door,
+    Exclusion,
+    Parents,
+    covers,
+    is_pattern,
+)
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.request import PlanRequest
+from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, selection
-from pic.planning.sources.annotations import Switch
-from pic.planning.sources.selection import Selected
-from pic.planning.trail import Key
-from pic.settings.gateways import Lead
+from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
+from pic.planning.sources.foreign import notices as foreign_notices
+from pic.planning.sources.foreign import reading
+from pic.planning.sources.selection import Selected, options_of
+from pic.planning.trail import Key, NoticeLog, Problem
+from pic.settings.fields import Lead
 from pic.settings.kinds import GATEWAY, LISTENER_SET
+from pic.settings.parse import ForeignProtection, Settings
+
+# A route can override a default, but it cannot let anyone pass whom its Gateway keeps out.
+
+
+def gateway_defaults(gateway: Ingress) -> dict[str, str | None]:
+    """Return the annotations of a Gateway that are ours, or were meant to be."""
+    return {
+        key: value
+        for key, value in gateway.annotations.items()
+        if key.startswith(PREFIX) or annotations.LOOK_ALIKES.meant(key)
+    }
+
+
+def route_options(route: Ingress, inherited: IngressOptions, settings: Settings) -> IngressOptions:
+    """Return what a route asks for.
+
+    Args:
+        route: With the defaults among its annotations.
+        inherited: What the Gateway alone asks for.
+        settings: The settings of the stack.
+    """
+    own = options_of(route, settings)
+    if inherited is annotations.NO_OPTIONS:
+        return own
+    strict = replace(
+        own,
+        sso=own.sso or inherited.sso,
+        block_access=own.block_access or inherited.block_access,
+        access=access_merge.merged([Claim("", route, it) for it in (own, inherited)]),
+        unusable=own.unusable or inherited.unusable,
+    )
+    message = "its annotations would let more visitors pass than those of its Gateway, which win"
+    conflict = [Problem(Reason.ANNOTATION_CONFLICT, message)] if strict != own else []
+    return replace(strict, problems=(*own.problems, *inherited.problems, *conflict))
+
+
+def passing_by(
+    own: IngressOptions, route: Ingress, doors: Iterable[Door], settings: Settings
+) -> IngressOptions:
+    """Add what protects a route only at its Gateway, which requests of Pangolin do not pass."""
+    ignoring = settings.foreign_protection is ForeignProtection.IGNORE
+    if ignoring or foreign_notices.is_decided(own, route.annotations):
+        return own
+    lost = {policy for policy, _ in route.policies}
+    for door in doors:
+        for head in (door.gateway.head, door.parent):
+            lost |= {it for it, section in head.policies if section in ("", door.listener.name)}
+            keys = foreign_notices.protecting(reading.read(head.annotations), own, {})
+            lost |= {f"{key} on {head.about.title}" for key in keys if not key.startswith(PREFIX)}
+    return replace(own, unguarded=(*own.unguarded, *sorted(lost))) if lost else own
+
 
 _REDIRECTS = Stop(Ignored.REDIRECTS, "it only redirects to HTTPS, which Pangolin does anyway")
 _ASSUMED = (
@@ -67,7 +125,8 @@ class RouteClaims:
         self._through = through.Through(snapshot)
         heads = (gateway.head for gateway in snapshot.gateways)
         self._defaults = {
-            it.key: (defaults.of(it), annotations.read(it.annotations, it.labels)) for it in heads
+            it.key: (gateway_defaults(it), annotations.read(it.annotations, it.labels))
+            for it in heads
         }
         self._by_host: dict[str, list[tuple[Ingress, Attachment]]] = defaultdict(list)
         # Any number of routes may share a host.
@@ -94,7 +153,7 @@ class RouteClaims:
     def _routes(self) -> Iterator[_Route]:
         for source in self._snapshot.ingresses:
             if spec := source.route:
-                hostnames = [hosts.normalised(rule.host) for rule in source.rules] or [""]
+                hostnames = [names.normalised(rule.host) for rule in source.rules] or [""]
                 parents = self._parents.attach(spec, source.namespace, hostnames)
                 route = _Route(source, spec, hostnames, *parents)
                 if stop := _ignored(route):
@@ -146,12 +205,12 @@ class RouteClaims:
             annotations={**inherited, **self._annotations(route.source, door)},
             rules=tuple(Rule(host, paths) for host in by_host),
         )
-        options, blocked = defaults.options(source, of_gateway, self._settings), {}
+        options, blocked = route_options(source, of_gateway, self._settings), {}
         if entry.target is Lead.ROUTES:
             blocked = dict(self._blocked(route, by_host))
             options = direct.options(options, route.spec, entry, self._snapshot.schema)
             doors = (it.door for attached in by_host.values() for it in attached)
-            options = defaults.passing_by(options, source, doors, self._settings)
+            options = passing_by(options, source, doors, self._settings)
         tunnel = entry.tunnel or self._settings.default_tunnel
         origin = "pic:gateways" if entry.tunnel else "pic:defaultTunnel"
         name = f"{head.namespace}/{head.name}"
@@ -307,3 +366,81 @@ def _waiting(attached: Sequence[Attachment]) -> Problem | None:
     """Return why a host waits at all of its listeners; None if one of them serves it."""
     why = min((it.waiting for it in attached), default="")
     return Problem(Reason.ROUTE_NOT_ATTACHED, why) if why else None
+
+
+# Without one rule, its requests would go to a more general one: a path that a header or a filter
+# protects would be public.
+
+
+def whole_hosts(
+    contests: Iterable[Contest], of_routes: Sequence[Claim], snapshot: Snapshot, notices: NoticeLog
+) -> Iterator[Contest]:
+    """Yield the contests, with all claims blocked where one rule of the host would be lost.
+
+    Args:
+        contests: Who gets each host.
+        of_routes: The claims of all routes, also of those that lose.
+        snapshot: Has the ReferenceGrants.
+        notices: Gets why a source waits for another one.
+    """
+    blocked: dict[str, list[Claim]] = defaultdict(list)
+    for claim in of_routes:
+        if claim.blocked:
+            blocked[claim.host].append(claim)
+    for contest in contests:
+        home = contest.claims[0].ingress.home
+        vetoes = [it for it in blocked.get(contest.host, ()) if _counts(it, home, snapshot)]
+        problem = _veto(vetoes) if vetoes else _differing_headers(contest)
+        yield _blocked(contest, problem, notices) if problem else contest
+
+
+def _counts(claim: Claim, home: str, snapshot: Snapshot) -> bool:
+    """Say whether a rule is about the Services of the namespace that has the host.
+
+    Any other route of another namespace must not be able to hold the host.
+    """
+    source = claim.ingress
+    backends = direct.backends(source.route) if source.route else ()
+    return source.home == home or any(
+        it.namespace == home and direct.is_granted(it, source.namespace, snapshot.grants)
+        for _, it in backends
+    )
+
+
+def _veto(claims: Sequence[Claim]) -> Problem:
+    return next(
+        Problem(it.blocked.reason, f"it waits for {it.ingress.about.title}: {it.blocked.message}")
+        for it in sorted(claims, key=lambda it: it.ingress.age)
+        if it.blocked
+    )
+
+
+def _differing_headers(contest: Contest) -> Problem | None:
+    """Return a problem if rules set different headers: Pangolin sets them for a whole host."""
+    routes = (it.ingress.route for it in contest.claims if not it.ingress.gateway)
+    if not any(rule.host_header or rule.headers for it in routes if it for rule in it.rules):
+        return None
+    places = {headers: place for claim in contest.claims for headers, place in _headers(claim)}
+    if len(places) == 1:
+        return None
+    first, second, *_ = places.values()
+    what = f"{first} and {second} set different headers, but Pangolin sets them for a whole host"
+    return direct.unsupported(what, "give all rules the same")
+
+
+def _headers(claim: Claim) -> Iterator[tuple[object, str]]:
+    source = claim.ingress
+    if source.route is None:
+        yield (claim.options.access.host_header, None), source.about.title
+        return
+    for rule in source.route.rules:
+        yield (rule.host_header, rule.headers), f"{rule.where}.filters of {source.about.title}"
+
+
+def _blocked(contest: Contest, problem: Problem, notices: NoticeLog) -> Contest:
+    problem = replace(problem, host=contest.host)
+    for claim in contest.claims:
+        if not claim.blocked:
+            notices.add(claim.ingress, problem)
+    claims = (replace(it, blocked=it.blocked or problem) for it in contest.claims)
+    return replace(contest, claims=tuple(claims))

@@ -4,14 +4,13 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from pic.model.access import Access
-from pic.model.gateway import Grant, HttpRoute
-from pic.model.ingress import PathType, ServiceBackend
+from pic.model.ingress import Grant, HttpRoute, PathType, ServiceBackend
 from pic.model.notices import Reason
-from pic.model.operator_objects import Schema
+from pic.model.operators import Schema
 from pic.model.plan import Snapshot
-from pic.planning.notice_log import Problem
 from pic.planning.sources.annotations import IngressOptions
-from pic.settings.gateways import GatewayEntry
+from pic.planning.trail import Problem
+from pic.settings.fields import GatewayEntry
 
 _WAY_OUT = "set target: gateway in pic:gateways"
 _MOST_FIELDS = 3

@@ -6,14 +6,13 @@ The Gateway then follows the rules itself, so none of them is refused.
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from pic.model.gateway import Gateway
-from pic.model.ingress import IngressPath, PathType, Rule, Service, ServiceBackend
+from pic.model.ingress import Gateway, IngressPath, PathType, Rule, Service, ServiceBackend
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
 from pic.planning.hosts.gateway.attachment import Door
-from pic.planning.notice_log import Problem
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.selection import Selected
+from pic.planning.trail import Problem
 
 # With these, a route could reach the host of another route at the Gateway, past its login.
 RESERVED = frozenset(

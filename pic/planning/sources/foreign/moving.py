@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from fnmatch import fnmatchcase
 
 from pic.core.frozen import frozen
-from pic.model import hosts
+from pic.model import names
 from pic.model.ingress import Ingress, PathType
 from pic.planning.sources import annotations, paths
 from pic.planning.sources.foreign import notices, reading
@@ -94,10 +94,10 @@ def _move(ingress: Ingress, controller: Controller) -> Move | None:
 
 def _doubt(written: str) -> str:
     try:
-        host = hosts.public(written)
-    except hosts.UnusableHostError as error:
+        host = names.public(written)
+    except names.UnusableHostError as error:
         return f"host {written[:253]} is refused: {error}"
-    if hosts.registrable(host) != host:
+    if names.registrable(host) != host:
         return ""
     return f"host {host} has no subdomain, which an operator may refuse; pangolin-api takes it"
 

@@ -4,10 +4,10 @@ from collections.abc import Mapping, Sequence
 
 from pic.model.access import DENY
 from pic.model.notices import Reason
-from pic.planning.notice_log import Problem
 from pic.planning.sources.annotations import PREFIX, IngressOptions
 from pic.planning.sources.foreign.reading import Found
 from pic.planning.sources.foreign.words import Effect, Topic
+from pic.planning.trail import Problem
 
 MOST_KEYS = 10
 _SSO = f"{PREFIX}sso"

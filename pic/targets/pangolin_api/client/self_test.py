@@ -10,7 +10,7 @@ from typing import Any
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
-from pic.model import headers
+from pic.model import access
 from pic.model.published import PublicResource
 from pic.targets.pangolin_api.client import answers, naming, readback, reading
 from pic.targets.pangolin_api.client.client import Client
@@ -192,7 +192,7 @@ class _Test:
 def _of_requests(live: Live, wanted: Wanted) -> Iterator[str]:
     """Yield what differs in how requests go on."""
     pairs = {
-        "headers": (wanted.headers, headers.lines(live.fields.get("headers"))),
+        "headers": (wanted.headers, access.header_lines(live.fields.get("headers"))),
         "setHostHeader": (wanted.host_header, live.fields.get("setHostHeader")),
         "tlsServerName": (wanted.tls_server_name, live.fields.get("tlsServerName")),
         "stickySession": (wanted.sticky, live.fields.get("stickySession")),

@@ -17,7 +17,7 @@ from typing import TypeVar
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
-from pic.model import headers
+from pic.model.access import header_rows
 from pic.targets.pangolin_api.client import parse, rules, targets
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
@@ -208,7 +208,7 @@ def _neutral(live: Live, wanted: Wanted, dialect: Dialect) -> Raw:
         **{name: host or None for name, host in hosts.items() if host is not None},
     }
     if wanted.headers is not None:
-        fields["headers"] = headers.rows(wanted.headers) or None
+        fields["headers"] = header_rows(wanted.headers) or None
     changed = _changed(live, fields)
     if parse.HEADERS in changed and parse.REQUEST_HEADERS in dialect.update:
         changed[parse.REQUEST_HEADERS] = changed.pop(parse.HEADERS)

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, TypedDict
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
-from pic.model import headers
+from pic.model import access
 from pic.targets.pangolin_api.client import targets
 from pic.targets.pangolin_api.client.model import WHITELIST, Health, Live, Rule, Wanted
 
@@ -176,7 +176,7 @@ def of_live(live: Live, asked: Raw) -> dict[str, object]:
         ROLES: sorted(live.roles),
         USERS: sorted(users),
         EMAILS: sorted(emails),
-        HEADERS: list(headers.lines(fields.get(HEADERS))),
+        HEADERS: list(access.header_lines(fields.get(HEADERS))),
         HOST_HEADER: text(fields.get(HOST_HEADER)),
         TLS_NAME: text(fields.get(TLS_NAME)),
         STICKY: fields.get(STICKY) is True,

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
-from pic.model import hosts
+from pic.model import names
 from pic.model.plan import PUBLIC_TYPE
 from pic.targets.pangolin_api.client import lag, steps
 from pic.targets.pangolin_api.client.model import Live
@@ -129,8 +129,8 @@ def _value_problems(name: str, value: object, properties: Raw) -> Iterable[str]:
 
 def _host_problems(host: str) -> Iterator[str]:
     try:
-        normal = hosts.normalise(host)
-    except hosts.UnusableHostError as error:
+        normal = names.normalise(host)
+    except names.UnusableHostError as error:
         yield f"{host[:80]!r} cannot be a host name: {error}"
         return
     if normal != host:

@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from urllib.parse import quote
 
 from pic.core.errors import FailureClass, PiholeError
-from pic.model import hosts
+from pic.model import names
 from pic.model.plan import Family, LiveRecord
 from pic.settings.field import TakeOver
 from pic.targets.pihole.client import hosts_lines
@@ -188,7 +188,7 @@ def _checked_host(edit: RecordEdit) -> str:
             kind=FailureClass.INVALID,
         )
     hosts_lines.checked_address(edit, edit.ip)
-    return hosts.normalise(edit.host)
+    return names.normalise(edit.host)
 
 
 def _is_done(edit: RecordEdit, host: str, live: Addresses) -> bool:

@@ -16,9 +16,9 @@ from dataclasses import field
 
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.frozen import frozen
-from pic.model import hosts
+from pic.model.names import UnusableHostError, normalise
 from pic.model.plan import Family, LiveRecord, Maker
-from pic.planning.dns import foreign_records
+from pic.planning.dns.records import may_take_over
 from pic.settings.field import TakeOver
 from pic.targets.pihole.client.lines import (
     Line,
@@ -69,7 +69,7 @@ class Rules:
     def may_take_over(self, line: Line) -> bool:
         """Return whether an edit may replace a foreign line."""
         alone = len(line.names) == 1
-        return foreign_records.may_take_over(self.take_over, self.maker(line), alone=alone)
+        return may_take_over(self.take_over, self.maker(line), alone=alone)
 
 
 @frozen
@@ -308,15 +308,15 @@ def checked_address(edit: RecordEdit, ip: str) -> str:
 
 def _host_problem(host: str) -> str:
     try:
-        hosts.normalise(host)
-    except hosts.UnusableHostError as error:
+        normalise(host)
+    except UnusableHostError as error:
         return str(error)
     return ""
 
 
 def _line(edit: RecordEdit, ip: str, marker: str) -> tuple[str, str]:
     address = checked_address(edit, ip)
-    return address, f"{address} {hosts.normalise(edit.host)} # {marker}"
+    return address, f"{address} {normalise(edit.host)} # {marker}"
 
 
 def _tidy(text: str) -> str:

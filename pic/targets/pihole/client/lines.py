@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from functools import lru_cache
 
 from pic.core.frozen import frozen
-from pic.core.visible import is_visible
+from pic.core.text import is_visible
 from pic.model.plan import Family
 
 # Characters. A line must fit into a URL, where a space takes three bytes: Pi-hole accepts 11 KB.

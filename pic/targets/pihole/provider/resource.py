@@ -4,7 +4,7 @@ import ipaddress
 from collections.abc import Iterator, Mapping, Sequence
 
 from pic.core.errors import FailureClass, PiholeError
-from pic.model import hosts
+from pic.model import names
 from pic.model.plan import RECORD_TYPE, Family, LiveRecord
 
 _TEXT = {"type": "string"}
@@ -53,8 +53,8 @@ def check_inputs(inputs: Mapping[str, object]) -> tuple[dict[str, object], list[
 def _host(value: object) -> str:
     text = _text(value)
     try:
-        return hosts.normalise(text)
-    except hosts.UnusableHostError as error:
+        return names.normalise(text)
+    except names.UnusableHostError as error:
         raise ValueError(f"{text[:80]!r} cannot be a host name: {error}") from error
 
 
@@ -84,7 +84,7 @@ def parse_id(identifier: str) -> tuple[str, Family]:
     """
     host, _, family = identifier.rpartition("/")
     try:
-        return hosts.normalise(host), Family(family)
+        return names.normalise(host), Family(family)
     except ValueError as error:
         raise PiholeError(
             f"{identifier[:80]!r} is not the id of a record: write HOST/A or HOST/AAAA",

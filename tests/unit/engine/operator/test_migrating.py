@@ -10,7 +10,7 @@ from pic.backend import state
 from pic.cluster.listing import StatusError
 from pic.core.errors import ClusterError, PangolinError, RefusedError
 from pic.engine.operator import migrating
-from pic.model.unread import Unanswered
+from pic.model.plan import Unanswered
 from pic.run.situation import Situation
 from pic.settings.parse import Settings, TargetName
 from tests.support.canned import Canned

@@ -4,8 +4,8 @@ import pytest
 
 from pic.model.ingress import Ingress
 from pic.planning.dns import requests as dns_requests
-from pic.planning.dns.look_alikes import NAMES, label_meant, meant, report
-from pic.planning.notice_log import NoticeLog
+from pic.planning.dns.requests import NAMES, label_meant, meant, report_look_alikes
+from pic.planning.trail import NoticeLog
 
 
 @pytest.mark.parametrize(
@@ -49,7 +49,7 @@ def test_only_a_registered_ingress_has_something_to_hide(
     annotations = {"pihole.io/host": "a", "pihole.io/ip": "b", "pihole.io/registr": "c"}
     notices = NoticeLog()
 
-    assert report(
+    assert report_look_alikes(
         Ingress("a", "b", "", annotations=annotations), notices, registered=registered
     ) == (hidden)
     assert len(notices.sorted()) == 3

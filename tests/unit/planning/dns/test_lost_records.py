@@ -7,9 +7,9 @@ import pytest
 
 from pic.model.plan import Record
 from pic.model.register import RecordEntry
-from pic.planning.dns import lost_records
-from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.labels import Ownership
+from pic.planning.dns.records import report_lost
+from pic.planning.ownership.memory import Ownership
+from pic.planning.trail import NoticeLog
 from pic.targets.pihole.client import hosts_lines
 from tests.support.memories import register
 from tests.support.tenants import PIHOLE, cluster, plan, settled
@@ -43,6 +43,6 @@ def test_a_record_that_was_rejected_is_not_lost(failed, is_lost):
     request = SimpleNamespace(memory=memory, snapshot=snapshot, settings=settled(targets=PIHOLE))
     notices = NoticeLog()
 
-    lost_records.report(request, [Record("a.lan", "192.0.2.1", ())], notices)
+    report_lost(request, [Record("a.lan", "192.0.2.1", ())], notices)
 
     assert [it.reason for it in notices.sorted()] == ["RecordsLost"] * is_lost

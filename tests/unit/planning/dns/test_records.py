@@ -6,7 +6,7 @@ from pic.model.ingress import Ingress, Owner, Rule
 from pic.model.plan import Record, Snapshot
 from pic.planning.dns import records as dns_records
 from pic.planning.dns import requests as dns_requests
-from pic.planning.notice_log import NoticeLog
+from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings, TargetName
 
 SETTINGS = Settings(targets=(TargetName.PIHOLE,), pihole_target_ip="192.0.2.1")

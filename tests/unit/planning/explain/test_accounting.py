@@ -5,9 +5,8 @@ from dataclasses import replace
 import pytest
 
 from pic.model.ingress import Deletion, Ingress, Rule
-from pic.model.plan import LiveRecord, LiveResource, Plan, Snapshot
-from pic.model.sources import Ending
-from pic.model.unread import Unreadable
+from pic.model.notices import Ending
+from pic.model.plan import LiveRecord, LiveResource, Plan, Snapshot, Unreadable
 from pic.planning.dns.requests import REGISTER, TARGET_IP
 from pic.planning.trail import FullTrail
 from pic.settings.parse import Settings, TargetName

@@ -5,9 +5,8 @@ from dataclasses import replace
 import pytest
 
 from pic.model.ingress import Ingress
-from pic.model.plan import LiveRecord, Snapshot
-from pic.model.sources import Ending
-from pic.model.unread import Unreadable
+from pic.model.notices import Ending
+from pic.model.plan import LiveRecord, Snapshot, Unreadable
 from pic.planning import changes as comparing
 from pic.planning.dns.requests import REGISTER, TARGET_IP
 from pic.planning.explain.explanation import Explainer, Explanation

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.held import Verdict
+from pic.model.notices import Verdict
 from tests.support.memories import entry
 from tests.support.tenants import cluster, ingress, live, plan
 

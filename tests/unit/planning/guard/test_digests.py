@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from pic.model.held import acknowledging
+from pic.model.notices import acknowledging
 from pic.model.plan import LiveRecord, TunnelRef
 from pic.model.register import RecordEntry
 from pic.planning.dns.requests import REGISTER

@@ -4,10 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.held import Held, Verdict
-from pic.model.plan import Plan, Snapshot, Spec, Target
+from pic.model.notices import Held, Verdict
+from pic.model.plan import Plan, Snapshot, Spec, Target, Unreadable
 from pic.model.register import GoneBy
-from pic.model.unread import Unreadable
 from pic.settings.parse import Settings
 from tests.support.memories import entry, register
 from tests.support.tenants import cluster, held, ingress, live, places, plan, settled

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from pic.model.access import Access, rule
-from pic.model.held import Verdict
 from pic.model.ingress import Ingress
-from pic.model.operator_objects import Schema
+from pic.model.notices import Verdict
+from pic.model.operators import Schema
 from pic.model.plan import Plan, Resource, Snapshot
 from tests.support.memories import entry
 from tests.support.tenants import cluster, ingress, live, plan, settled

@@ -3,8 +3,7 @@
 from dataclasses import replace
 from datetime import timedelta
 
-from pic.model.held import Verdict, digest_of_all
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Notice, Reason, Ref, Verdict, digest_of_all
 from pic.model.plan import Plan, Snapshot
 from pic.model.register import GoneBy
 from pic.planning.changes import between

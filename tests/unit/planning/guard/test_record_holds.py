@@ -4,14 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.held import Verdict
 from pic.model.ingress import Ingress, Rule
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import LiveRecord, Plan, Snapshot
 from pic.model.register import GoneBy, RecordEntry
 from pic.planning.dns import records as dns_records
 from pic.planning.dns.requests import REGISTER
-from pic.planning.notice_log import NoticeLog
+from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings, Tenants
 from tests.support.memories import NOW, register
 from tests.support.tenants import PIHOLE, RECENTLY, SINCE, cluster, held, plan, settled

@@ -5,11 +5,10 @@ from dataclasses import replace
 import pytest
 
 from pic.core.errors import RefusedError
-from pic.model.held import Held, Verdict
+from pic.model.notices import Held, Verdict
 from pic.model.plan import LiveRecord, LiveResource, Resource, Spec
-from pic.planning.changes import Changes, Move, Weakening
+from pic.planning.changes import Changes, Move, RecordChanges, Weakening
 from pic.planning.guard import refusals as guard
-from pic.planning.record_changes import RecordChanges
 from pic.settings.parse import Settings
 
 DEFAULT = Settings()

@@ -16,8 +16,7 @@ from pic.model.plan import HttpConfig, LiveResource, Plan, Record, Resource, Sna
 from pic.model.register import bucket_of
 from pic.planning import plan as planning
 from pic.planning.guard import register_room
-from pic.planning.ownership.memory import recall
-from pic.planning.ownership.request import PlanRequest
+from pic.planning.ownership.memory import PlanRequest, recall
 from pic.settings.parse import Settings
 from pic.snapshot import register as stored_form
 from pic.targets.base import register as declaring

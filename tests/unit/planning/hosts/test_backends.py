@@ -5,8 +5,8 @@ import pytest
 from pic.model.ingress import ResourceBackend, Service, ServiceBackend, ServicePort
 from pic.model.notices import Reason
 from pic.model.plan import Target
-from pic.planning.hosts.backends import BackendError, Resolver
-from pic.planning.notice_log import Problem
+from pic.planning.hosts.routes import BackendError, Resolver
+from pic.planning.trail import Problem
 from pic.settings.parse import Settings
 
 WEB = Service(

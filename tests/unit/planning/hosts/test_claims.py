@@ -3,16 +3,15 @@
 from pic.model.ingress import Ingress, Rule
 from pic.model.names import NAME_LABEL, STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.operator_objects import Tunnel
-from pic.model.plan import LiveResource, Snapshot, Spec, TunnelRef
-from pic.model.unread import Unreadable
+from pic.model.operators import Tunnel
+from pic.model.plan import LiveResource, Snapshot, Spec, TunnelRef, Unreadable
 from pic.planning.hosts.claims import Claim, Claims, Contest
 from pic.planning.hosts.contests import settle
-from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.selection import Selected
+from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings
 from pic.targets.operator.rules import OperatorRules
 from tests.support.memories import forgetful

@@ -4,9 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.held import DIGEST_LENGTH
 from pic.model.ingress import Rule
-from pic.model.notices import Reason
+from pic.model.notices import DIGEST_LENGTH, Reason
 from pic.settings.parse import Tenants
 from tests.support.memories import entry
 from tests.support.tenants import cluster, ingress, live, places, plan, settled

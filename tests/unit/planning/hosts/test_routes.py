@@ -4,11 +4,10 @@ from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Target
 from pic.model.serialise import order
-from pic.planning.hosts.backends import Resolver
 from pic.planning.hosts.claims import Claim
-from pic.planning.hosts.routes import Route, Routes
-from pic.planning.notice_log import NoticeLog
+from pic.planning.hosts.routes import Resolver, Route, Routes
 from pic.planning.sources.paths import ROOT, PathMatch
+from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings
 
 HOST = "app.example.com"

@@ -14,7 +14,7 @@ from pic.model.names import (
 )
 from pic.model.plan import LiveResource
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.labels import OwnerKind, Ownership
+from pic.planning.ownership.memory import OwnerKind, Ownership
 from tests.support.memories import forgetful
 
 SEED = {UID_LABEL: "uid-1", NAME_LABEL: "web", NAMESPACE_LABEL: "prod"}

@@ -17,7 +17,7 @@ from pic.model.names import (
     object_name,
 )
 from pic.model.plan import LiveResource
-from pic.planning.ownership.labels import OwnerKind, Ownership
+from pic.planning.ownership.memory import OwnerKind, Ownership
 
 SEED = {UID_LABEL: "uid-1", NAME_LABEL: "web", NAMESPACE_LABEL: "prod"}
 STACK = {STACK_LABEL: "pic.prod"}

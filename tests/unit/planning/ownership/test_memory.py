@@ -17,8 +17,7 @@ from pic.model.register import (
     RegisterStatus,
     StateMemory,
 )
-from pic.planning.ownership.labels import OwnerKind, Ownership
-from pic.planning.ownership.memory import Memory, recall
+from pic.planning.ownership.memory import Memory, OwnerKind, Ownership, recall
 from pic.settings.parse import Settings
 from tests.support.memories import NOW, OURS, STACK_ID, entry, register, remembering
 

@@ -7,7 +7,7 @@ import pytest
 from pic.model.notices import Level, Notice, Reason, Ref
 from pic.model.plan import Snapshot
 from pic.model.register import Register, StateMemory, bucket_of
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.settings.parse import Settings
 from tests.support.memories import OURS, entry, register
 from tests.support.tenants import cluster, ingress, live, plan, settled

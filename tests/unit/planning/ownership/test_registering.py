@@ -20,8 +20,7 @@ from pic.model.register import (
 )
 from pic.planning.ownership import registering
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.labels import Ownership
-from pic.planning.ownership.memory import Memory, recall
+from pic.planning.ownership.memory import Memory, Ownership, recall
 from pic.planning.ownership.registering import Registrar
 from pic.settings.parse import Settings
 from tests.support.memories import CLUSTER, NOW, OURS, STACK_ID, entry, register, remembering

@@ -4,7 +4,6 @@ import pytest
 
 from pic.model.access import Access, Health, Rewrite
 from pic.model.notices import Reason
-from pic.planning.notice_log import Problem
 from pic.planning.sources.annotations import (
     KEYS,
     NAMES,
@@ -16,6 +15,7 @@ from pic.planning.sources.annotations import (
     read,
     switch,
 )
+from pic.planning.trail import Problem
 
 
 @pytest.mark.parametrize(

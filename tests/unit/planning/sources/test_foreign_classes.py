@@ -3,8 +3,8 @@
 import pytest
 
 from pic.model.ingress import IngressClass
-from pic.model.sources import Ignored, Stop
-from pic.planning.sources.foreign_classes import ForeignClasses
+from pic.model.notices import Ignored, Stop
+from pic.planning.sources.selection import ForeignClasses
 from pic.settings.parse import Settings
 
 

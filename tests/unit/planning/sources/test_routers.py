@@ -6,7 +6,7 @@ import re2
 from pic.model.ingress import PathType
 from pic.model.plan import Target
 from pic.planning.sources import paths, routers
-from pic.planning.sources.served_path import served_path
+from pic.planning.sources.routers import served_path
 
 LONG = "/" + "k" * 44
 

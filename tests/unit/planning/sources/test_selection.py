@@ -6,8 +6,8 @@ import pytest
 
 from pic.model.ingress import Ingress, IngressPath, PathType, Rule, ServiceBackend
 from pic.model.notices import Notice, Reason, Ref
-from pic.planning.notice_log import NoticeLog
 from pic.planning.sources.selection import CHALLENGE, SOLVER_LABEL, class_of, ignored, select
+from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings
 
 LEGACY = "kubernetes.io/ingress.class"

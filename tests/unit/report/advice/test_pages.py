@@ -3,9 +3,7 @@
 import pytest
 
 from pic.core import origin
-from pic.model.held import Verdict
-from pic.model.notices import Reason
-from pic.model.sources import Ignored
+from pic.model.notices import Ignored, Reason, Verdict
 from pic.report.advice import pages
 
 

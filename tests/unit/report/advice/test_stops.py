@@ -2,9 +2,7 @@
 
 import pytest
 
-from pic.model.held import Verdict
-from pic.model.notices import Reason
-from pic.model.sources import Ignored
+from pic.model.notices import Ignored, Reason, Verdict
 from pic.report.advice import ADVICE
 from pic.report.advice.stops import IGNORED_ADVICE, advice_on
 

@@ -9,9 +9,8 @@ import yaml
 from pic.core.errors import ManifestError, PiholeError, SettingsError
 from pic.model.files import FilesRead
 from pic.model.ingress import Ingress
-from pic.model.operator_objects import Schema
-from pic.model.plan import Snapshot
-from pic.model.unread import Unanswered
+from pic.model.operators import Schema
+from pic.model.plan import Snapshot, Unanswered
 from pic.settings.parse import ResourceSchema, Settings
 from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot

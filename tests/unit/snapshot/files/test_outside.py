@@ -4,7 +4,7 @@ from collections.abc import Mapping
 
 from pic.core.json_values import Raw
 from pic.model.names import STACK_LABEL
-from pic.model.outside import OutsideChange, OutsideExposure
+from pic.model.plan import OutsideChange, OutsideExposure
 from pic.snapshot import pangolin
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files.outside import OVERWRITES, PRETENDS, exposures

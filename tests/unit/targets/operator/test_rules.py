@@ -3,11 +3,11 @@
 import pytest
 
 from pic.model.notices import Reason
-from pic.model.operator_objects import Organization, Schema, Tunnel
+from pic.model.operators import Organization, Schema, Tunnel
 from pic.model.plan import LiveResource, Snapshot, Spec, TunnelRef
 from pic.planning.hosts.rules import ResolvedTunnel
-from pic.planning.notice_log import Problem
 from pic.planning.ownership.inventory import declared_tunnel
+from pic.planning.trail import Problem
 from pic.settings.parse import Settings
 from pic.targets.operator.rules import OperatorRules
 

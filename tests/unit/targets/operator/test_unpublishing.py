@@ -10,7 +10,7 @@ from pic.cluster.listing import StatusError
 from pic.core.json_values import Raw
 from pic.engine.hooks import Hooks
 from pic.model.names import STACK_LABEL
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.targets.base.hooks import RunContext
 from pic.targets.operator import unpublishing
 from tests.support import engine

@@ -12,8 +12,7 @@ from typing import Any
 import pytest
 
 from dev.pangolin_api import Version, Visitor
-from pic.model.held import Verdict
-from pic.model.notices import Reason
+from pic.model.notices import Reason, Verdict
 from pic.model.plan import Snapshot
 from pic.model.published import Published
 from pic.model.register import Register

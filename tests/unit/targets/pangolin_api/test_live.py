@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from pic.model import forms
+from pic.model import serialise
 from pic.model.ingress import Ingress, Rule
 from pic.model.plan import Snapshot, Spec, Target, TunnelRef
 from pic.model.published import PublicResource, Published
@@ -46,8 +46,8 @@ def test_the_form_of_targets_does_not_depend_on_their_order() -> None:
     targets = (Target("a", 80), Target("b", 80, path="/x", match="exact", priority=7))
     changed = (targets[0], replace(targets[1], path="/y"))
 
-    assert forms.form(Spec(targets=targets)) == forms.form(Spec(targets=targets[::-1]))
-    assert forms.form(Spec(targets=targets)) != forms.form(Spec(targets=changed))
+    assert serialise.form(Spec(targets=targets)) == serialise.form(Spec(targets=targets[::-1]))
+    assert serialise.form(Spec(targets=targets)) != serialise.form(Spec(targets=changed))
 
 
 def test_no_host_keeps_a_site() -> None:

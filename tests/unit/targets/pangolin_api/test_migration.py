@@ -9,9 +9,8 @@ import pytest
 
 from pic.cluster.listing import NETWORKING
 from pic.core.errors import FailureClass
-from pic.model.held import Verdict
 from pic.model.names import STACK_LABEL
-from pic.model.notices import Reason
+from pic.model.notices import Reason, Verdict
 from pic.settings.parse import TargetName
 from pic.targets import registry as targets
 from pic.targets.pangolin_api.target import PangolinApi

@@ -7,8 +7,7 @@ from typing import Any
 import pytest
 
 from pic.core.errors import FailureClass
-from pic.model.held import Verdict
-from pic.model.notices import Reason
+from pic.model.notices import Reason, Verdict
 from pic.model.register import Register
 from pic.run.situation import Situation
 from pic.targets.pangolin_api.client import naming

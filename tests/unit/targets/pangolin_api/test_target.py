@@ -12,7 +12,7 @@ from pic.model.access import NO_ACCESS
 from pic.model.plan import HttpConfig, Plan, Resource, Snapshot, Spec, Target, TunnelRef
 from pic.model.published import Detail, PublicResource, Published
 from pic.model.register import Register
-from pic.planning.ownership.labels import Ownership
+from pic.planning.ownership.memory import Ownership
 from pic.run import planning
 from pic.run.reading import Closer, Reading
 from pic.run.situation import gather

@@ -2,7 +2,7 @@
 
 from itertools import product
 
-from pic.planning.hosts.gateway.hostnames import intersection
+from pic.planning.hosts.gateway.attachment import intersection
 
 HOSTS = [labels for depth in (1, 2, 3, 4) for labels in product(("a", "ba"), repeat=depth)]
 NAMES = ["", *(f"{star}{'.'.join(it)}" for it in HOSTS if len(it) < 4 for star in ("", "*."))]

@@ -1,10 +1,10 @@
 """Tests what is said about the annotations of other controllers."""
 
 from pic.model.notices import Reason
-from pic.planning.notice_log import Problem
 from pic.planning.sources.annotations import NO_OPTIONS, IngressOptions
 from pic.planning.sources.foreign.notices import MOST_KEYS, protecting, unprotected, without_effect
 from pic.planning.sources.foreign.reading import read
+from pic.planning.trail import Problem
 
 NGINX = "nginx.ingress.kubernetes.io/"
 WAYS_OUT = (

@@ -7,7 +7,7 @@ import pytest
 
 from dev.pangolin_api import V1_22, Fault, Pangolin, Visitor, each_row
 from pic.core.errors import FailureClass
-from pic.model import headers
+from pic.model import access
 from pic.targets.pangolin_api.client.client import Client
 from pic.targets.pangolin_api.client.model import Health, Rule, Target, Wanted
 from pic.targets.pangolin_api.provider import seen
@@ -227,7 +227,7 @@ def test_headers_go_under_their_new_name_too() -> None:
         client.create(wanted(headers=("X-Stage: blue",)))
         live = client.reader.live(1)
         assert live is not None
-        assert headers.lines(live.fields["headers"]) == ("X-Stage: blue",)
+        assert access.header_lines(live.fields["headers"]) == ("X-Stage: blue",)
         assert "blue" not in repr(seen.encode(live))
 
         change(client, wanted(headers=()))

@@ -1,6 +1,58 @@
-"""Sets rows in columns for a terminal, and wraps cells so that a table fits its width."""
+"""Prepares texts for a reader: makes characters visible, finds unfilled variables, sets columns.
 
-from collections.abc import Mapping, Sequence
+Texts from the cluster and from Pi-hole reach terminals, logs, Markdown, HTML and Events. A control
+character could move the cursor there, and a change of writing direction or a zero-width character
+could make one host look like another. The rule is `str.isprintable`: it excludes control, format,
+unassigned and private characters, and every space but the ordinary one.
+"""
+
+import re
+from collections.abc import Callable, Mapping, Sequence
+
+
+def is_visible(text: str) -> bool:
+    """Say whether a reader sees every character of a text; a line break is not visible."""
+    return text.isprintable()
+
+
+def visible(text: str) -> str:
+    """Return a text with the code point of each invisible character in its place."""
+    return _replaced(text, lambda char: f"\\u{ord(char):04x}")
+
+
+def blanked(text: str) -> str:
+    """Return a text with a space for each invisible character, for prose in a narrow column."""
+    return _replaced(text, lambda _: " ")
+
+
+def _replaced(text: str, substitute: Callable[[str], str]) -> str:
+    # Nearly every text is visible as a whole, and one call for it is fast.
+    if is_visible(text):
+        return text
+    return "".join(char if is_visible(char) else substitute(char) for char in text)
+
+
+# The forms of envsubst, Flux and Helm, of shells, of Kubernetes and kustomize, and of examples. A
+# regular expression names its groups like an example: (?P<name>…).
+_VARIABLE = re.compile(
+    r"\$\{[^{}]*\}?|\{\{.*?(?:\}\}|$)|\$\([^()]*\)?|(?<!\w)\$[A-Za-z_]\w*|\$[A-Z_][A-Z0-9_]+"
+    r"|(?<![?P])<[A-Za-z][^<>]*>",
+    re.ASCII,
+)
+_LONGEST = 80
+
+
+def variable_in(text: str) -> str:
+    """Return the first variable in a text as it is written; an empty text if there is none."""
+    match = _VARIABLE.search(text)
+    return match.group()[:_LONGEST] if match else ""
+
+
+def not_filled_in(text: str) -> str:
+    """Return what to say about the first variable in a text; an empty text if there is none."""
+    variable = variable_in(text)
+    return f"variable not filled in: {variable}" if variable else ""
+
 
 # Two spaces separate columns. A column is never narrower than this, even if the table gets wider.
 GAP, NARROWEST = 2, 8
