@@ -12,7 +12,7 @@ from pic.core.json_values import MalformedError, Raw, mapping, string_map, text
 from pic.core.text import blanked, table
 from pic.model.plan import LiveResource
 from pic.planning.ownership.memory import OwnerKind, Ownership
-from pic.planning.sources.routers import served_path
+from pic.planning.sources.paths import served_path
 from pic.report import commands
 from pic.report.review import access
 from pic.snapshot import pangolin

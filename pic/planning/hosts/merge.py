@@ -23,7 +23,7 @@ from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel, crd_n
 from pic.planning.ownership.inventory import Inventory, held_spec
 from pic.planning.ownership.memory import OwnerKind
 from pic.planning.sources import deletions
-from pic.planning.sources.foreign import notices as foreign_notices
+from pic.planning.sources.foreign import reading
 from pic.planning.trail import NoticeLog, Problem
 from pic.settings.parse import ForeignProtection, PathRouting, Settings
 
@@ -83,7 +83,7 @@ class Merger:
         hold = self.settings.foreign_protection is ForeignProtection.HOLD and contest.live is None
         claims = [claim for claim in contest.claims if claim.options.unguarded]
         for claim in claims:
-            problem = foreign_notices.unprotected(contest.host, claim.options, hold=hold)
+            problem = reading.unprotected(contest.host, claim.options, hold=hold)
             self.notices.add(claim.ingress, problem)
             if hold:
                 self._stop(contest, problem)

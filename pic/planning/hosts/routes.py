@@ -26,7 +26,7 @@ from pic.model.notices import Reason
 from pic.model.plan import Target
 from pic.model.serialise import order
 from pic.planning.hosts.claims import Claim
-from pic.planning.sources import paths, routers
+from pic.planning.sources import paths
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.files import Absences
 from pic.planning.sources.paths import Dialect, PathMatch
@@ -430,7 +430,7 @@ class Routes:
         except BackendError as error:
             self._flaw(claim, self._located(error.problem, where))
             return
-        if (path.rewrite or options.rewrite) and (why := routers.unrewritable(match)):
+        if (path.rewrite or options.rewrite) and (why := paths.unrewritable(match)):
             self._flaw(claim, Problem(Reason.INVALID_PATH, f"{where} {why}", self.host))
             return
         for bare, remark, origin in resolved:
@@ -489,7 +489,7 @@ def targets(routes: Routes, *, by_path: bool) -> tuple[Target, ...]:
     found = [route.target for route in routes.routes]
     if by_path:
         _report_tcp_checks(routes)
-        found = routers.served(found)
+        found = paths.served(found)
     else:
         _report_collisions(routes)
     return tuple(sorted(found, key=order))
@@ -524,7 +524,7 @@ def _report_collisions(routes: Routes) -> None:
     by_key: dict[str, list[Route]] = defaultdict(list)
     for route in routes.routes:
         if route.target.path is not None:
-            by_key[routers.key(route.target)].append(route)
+            by_key[paths.router_key(route.target)].append(route)
     for same_key in by_key.values():
         written = {route.target.path: route.written for route in same_key}
         first = sorted(written.values())[: _MOST_NAMED + 1]

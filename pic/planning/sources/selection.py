@@ -16,7 +16,6 @@ from pic.model.notices import Ignored, Reason, Stop
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import IngressOptions, Switch
 from pic.planning.sources.files import DEFAULT_CLASS, Absences
-from pic.planning.sources.foreign import notices as foreign_notices
 from pic.planning.sources.foreign import reading
 from pic.planning.sources.look_alikes import is_one_edit
 from pic.planning.trail import NoticeLog, Problem
@@ -170,12 +169,12 @@ def options_of(ingress: Ingress, settings: Settings) -> IngressOptions:
         options = annotations.with_misplaced(options, stray, "in metadata.annotations")
     if not (ingress.annotations or ingress.misplaced):
         return options
-    if ingress.misplaced and not foreign_notices.is_decided(options, ingress.annotations):
+    if ingress.misplaced and not reading.is_decided(options, ingress.annotations):
         options = annotations.with_misplaced(options, ingress.misplaced, f"on the {ingress.kind}")
     others = reading.read(ingress.annotations)
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
-    unguarded = () if ignoring else foreign_notices.protecting(others, options, ingress.annotations)
-    problem = foreign_notices.without_effect(others, unguarded)
+    unguarded = () if ignoring else reading.protecting(others, options, ingress.annotations)
+    problem = reading.without_effect(others, unguarded)
     problems = (*options.problems, *([problem] if problem else []))
     return replace(options, unguarded=unguarded, problems=problems)
 

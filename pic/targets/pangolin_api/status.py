@@ -8,7 +8,7 @@ from pic.cluster.status import StatusRow
 from pic.model.plan import LiveResource, Spec
 from pic.model.published import PublicResource, Published
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.sources.routers import served_path
+from pic.planning.sources.paths import served_path
 from pic.report.review import access
 from pic.targets.base.interface import StatusRequest
 from pic.targets.pangolin_api import rules

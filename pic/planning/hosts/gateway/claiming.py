@@ -29,7 +29,6 @@ from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
-from pic.planning.sources.foreign import notices as foreign_notices
 from pic.planning.sources.foreign import reading
 from pic.planning.sources.selection import Selected, options_of
 from pic.planning.trail import Key, NoticeLog, Problem
@@ -77,13 +76,13 @@ def passing_by(
 ) -> IngressOptions:
     """Add what protects a route only at its Gateway, which requests of Pangolin do not pass."""
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
-    if ignoring or foreign_notices.is_decided(own, route.annotations):
+    if ignoring or reading.is_decided(own, route.annotations):
         return own
     lost = {policy for policy, _ in route.policies}
     for door in doors:
         for head in (door.gateway.head, door.parent):
             lost |= {it for it, section in head.policies if section in ("", door.listener.name)}
-            keys = foreign_notices.protecting(reading.read(head.annotations), own, {})
+            keys = reading.protecting(reading.read(head.annotations), own, {})
             lost |= {f"{key} on {head.about.title}" for key in keys if not key.startswith(PREFIX)}
     return replace(own, unguarded=(*own.unguarded, *sorted(lost))) if lost else own
 

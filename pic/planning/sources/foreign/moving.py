@@ -7,7 +7,7 @@ from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.ingress import Ingress, PathType
 from pic.planning.sources import annotations, paths
-from pic.planning.sources.foreign import notices, reading
+from pic.planning.sources.foreign import reading
 from pic.planning.sources.foreign.reading import CONTROLLERS, Found
 from pic.planning.sources.foreign.words import Controller, Effect
 from pic.planning.sources.paths import Dialect
@@ -79,7 +79,7 @@ def _move(ingress: Ingress, controller: Controller) -> Move | None:
     if ignored(ingress) or not (mine or has_class):
         return None
     options = annotations.read(ingress.annotations, ingress.labels)
-    unguarded = notices.protecting(mine, options, ingress.annotations)
+    unguarded = reading.protecting(mine, options, ingress.annotations)
     return Move(
         ingress.namespace,
         ingress.name,

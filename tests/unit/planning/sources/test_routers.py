@@ -5,8 +5,8 @@ import re2
 
 from pic.model.ingress import PathType
 from pic.model.plan import Target
-from pic.planning.sources import paths, routers
-from pic.planning.sources.routers import served_path
+from pic.planning.sources import paths
+from pic.planning.sources.paths import served_path
 
 LONG = "/" + "k" * 44
 
@@ -24,24 +24,24 @@ def matches(it: Target, *requests: str) -> list[bool]:
 def test_ordinary_paths_stay_as_they_are() -> None:
     targets = [target("/"), target("/docs"), target("/up", PathType.EXACT), target(LONG)]
 
-    assert routers.served(targets) == targets
+    assert paths.served(targets) == targets
 
 
 @pytest.mark.parametrize("kind", [PathType.PREFIX, PathType.EXACT])
 def test_long_paths_that_begin_alike_get_routers_of_their_own(kind: PathType) -> None:
     asked = [target(f"{LONG}1", kind), target(f"{LONG}2", kind)]
 
-    one, two = routers.served(asked)
+    one, two = paths.served(asked)
 
-    assert routers.key(asked[0]) == routers.key(asked[1])
-    assert routers.key(one) != routers.key(two)
+    assert paths.router_key(asked[0]) == paths.router_key(asked[1])
+    assert paths.router_key(one) != paths.router_key(two)
     assert matches(one, f"{LONG}1", f"{LONG}2", f"{LONG}11") == [True, False, False]
     assert matches(two, f"{LONG}2/x") == [kind is PathType.PREFIX]
     assert (one.priority, two.priority) == (asked[0].priority, asked[1].priority)
 
 
 def test_an_encoded_path_matches_as_a_router_and_as_a_rewrite_sees_it() -> None:
-    space, accent, reserved = routers.served(
+    space, accent, reserved = paths.served(
         [target("/my%20files"), target("/caf%c3%a9", PathType.EXACT), target("/a%3bb")]
     )
 
@@ -51,23 +51,23 @@ def test_an_encoded_path_matches_as_a_router_and_as_a_rewrite_sees_it() -> None:
 
 
 def test_an_escape_that_is_no_text_stays() -> None:
-    assert routers.served([target("/%ff")]) == [target("/%ff")]
+    assert paths.served([target("/%ff")]) == [target("/%ff")]
 
 
 def test_a_named_group_is_rewritten_in_the_spelling_that_javascript_knows() -> None:
     asked = target(r"/u/(?P<n>[a-z]+)\(?P<", PathType.IMPLEMENTATION_SPECIFIC, "/user/$1")
 
-    assert [it.path for it in routers.served([asked])] == [r"^/u/(?<n>[a-z]+)\(?P<"]
+    assert [it.path for it in paths.served([asked])] == [r"^/u/(?<n>[a-z]+)\(?P<"]
 
 
 @pytest.mark.parametrize(("path", "is_dropped"), [("/(?i)a", True), (r"/\(?i\)(?:a)", False)])
 def test_an_expression_with_flags_cannot_be_rewritten(path: str, *, is_dropped: bool) -> None:
     match = paths.translate(path, PathType.IMPLEMENTATION_SPECIFIC, regex=True)
 
-    assert bool(routers.unrewritable(match)) is is_dropped
+    assert bool(paths.unrewritable(match)) is is_dropped
 
 
 @pytest.mark.parametrize("kind", [PathType.PREFIX, PathType.EXACT])
 @pytest.mark.parametrize("asked", [("/caf%C3%A9",), (f"{LONG}1", f"{LONG}2")])
 def test_a_probe_finds_the_path_again(asked: tuple[str, ...], kind: PathType) -> None:
-    assert served_path(routers.served([target(it, kind) for it in asked])) == asked[0]
+    assert served_path(paths.served([target(it, kind) for it in asked])) == asked[0]

@@ -1,7 +1,7 @@
 import pytest
 
 from pic.model.plan import Target
-from pic.planning.sources.routers import served_path
+from pic.planning.sources.paths import served_path
 
 
 @pytest.mark.parametrize(

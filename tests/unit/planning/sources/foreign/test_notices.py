@@ -2,8 +2,13 @@
 
 from pic.model.notices import Reason
 from pic.planning.sources.annotations import NO_OPTIONS, IngressOptions
-from pic.planning.sources.foreign.notices import MOST_KEYS, protecting, unprotected, without_effect
-from pic.planning.sources.foreign.reading import read
+from pic.planning.sources.foreign.reading import (
+    MOST_KEYS,
+    protecting,
+    read,
+    unprotected,
+    without_effect,
+)
 from pic.planning.trail import Problem
 
 NGINX = "nginx.ingress.kubernetes.io/"
