@@ -15,7 +15,7 @@ from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations
 from pic.planning.sources.foreign.reading import CONTROLLERS
 from pic.planning.sources.foreign.words import Controller, Effect
-from pic.report.advice import ADVICE
+from pic.report.advice.reasons import ADVICE
 from pic.settings.parse import Settings, TargetName, settings_table
 from pic.settings.permissions import Permission, read_permissions, watch_permissions
 from pic.targets.registry import write_permissions

@@ -17,9 +17,9 @@ from types import FrameType
 from typing import IO, TYPE_CHECKING, TypeAlias
 
 from pic.backend import installation, passphrase
-from pic.backend.command_result import CommandResult
 from pic.core import process_group, supervisor
 from pic.core.errors import EngineError
+from pic.core.frozen import frozen
 
 if TYPE_CHECKING:
     from semver import VersionInfo
@@ -32,6 +32,28 @@ SIGNAL_DELAY_SECONDS = 0.5
 SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 # The first signal lets the engine finish its steps; the second ends it at once.
 PATIENCE_SIGNALS = 2
+
+
+@frozen
+class CommandResult:
+    """The output and the exit code of a command, under the names that the Automation API reads.
+
+    Attributes:
+        code: The exit code.
+        stdout: Standard output.
+        stderr: Standard error.
+    """
+
+    code: int
+    stdout: str
+    stderr: str
+
+    @property
+    def reason(self) -> str:
+        """The last line of the error, without its prefix."""
+        # Standard error also has warnings and progress. The CLI prints the error last.
+        lines = [line for line in self.stderr.splitlines() if line.strip()]
+        return lines[-1].removeprefix("error: ") if lines else f"it ended with {self.code}"
 
 
 class Command:

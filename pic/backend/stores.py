@@ -6,6 +6,7 @@ for buckets and tables are optional, and imported only for such a backend.
 
 import base64
 import contextlib
+import hashlib
 import importlib
 import os
 import pwd
@@ -24,6 +25,8 @@ Load = Callable[[str], Any]
 Query = Mapping[str, str]
 # A store that does not answer must not delay the end of a run for long.
 TIMEOUT_SECONDS = 10
+# The parts of a query that say where the files are. Others say how the CLI reaches them.
+_WHERE = ("dbname", "endpoint", "host", "port", "prefix", "table")
 
 
 class Store(Protocol):
@@ -406,3 +409,33 @@ def _is_true(query: Query, name: str) -> bool:
 
 def _escaped(value: str) -> str:
     return value.replace("\\", "\\\\").replace(" ", "\\ ")
+
+
+def stack_key(url: str, stack: str) -> str:
+    """Return a short name for a stack in a backend, with which a file name may begin.
+
+    Args:
+        url: The URL of the backend, with an absolute path.
+        stack: Its name, with or without organization and project: the project is always the same.
+    """
+    text = f"{normalised(url)}\n{stack.rpartition('/')[2]}"
+    return hashlib.sha256(text.encode()).hexdigest()[:16]
+
+
+def normalised(url: str) -> str:
+    """Return one spelling of the URL of a backend. It holds no password.
+
+    Two spellings of one backend that this does not recognise only exclude each other less: a lock
+    is judged again right before pic removes it.
+    """
+    if local := folder(url, Path("/")):
+        return f"file://{local.root.resolve()}"
+    parts = split(url)
+    address = parts.netloc.rpartition("@")[2].lower()
+    query = dict(parse_qsl(parts.query))
+    where = [f"{name}={_place(query[name])}" for name in _WHERE if name in query]
+    return f"{parts.scheme}://{address}/{unquote(parts.path).strip('/')}?{'&'.join(where)}"
+
+
+def _place(value: str) -> str:
+    return value.rpartition("://")[2].rstrip("/")

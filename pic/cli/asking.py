@@ -3,15 +3,12 @@
 import argparse
 import sys
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING
 
 from pic.cli import screen
 from pic.core.errors import InterruptedRunError
 from pic.planning.guard import refusals as guard
 from pic.report import text
-
-if TYPE_CHECKING:
-    from pic.run.situation import Situation
+from pic.run.situation import Situation
 
 _YES = frozenset({"y", "yes"})
 
@@ -23,9 +20,7 @@ def add(verb: argparse.ArgumentParser) -> None:
     )
 
 
-def ask(
-    situation: "Situation", options: argparse.Namespace, environment: Mapping[str, str]
-) -> None:
+def ask(situation: Situation, options: argparse.Namespace, environment: Mapping[str, str]) -> None:
     """Show what a deployment changes, and ask whether to do it.
 
     Raises:
@@ -43,7 +38,7 @@ def ask(
         raise InterruptedRunError("not deployed: nothing was changed. pic up --yes does not ask")
 
 
-def _held(situation: "Situation") -> Sequence[str]:
+def _held(situation: Situation) -> Sequence[str]:
     count = len(situation.changes.held)
     return [f"{count} held: pic diff shows what waits for an acknowledgement"] if count else []
 

@@ -36,6 +36,7 @@ from pic.run import failing, fingerprint, planning, provenance, published_status
 from pic.run import situation as situations
 from pic.run.situation import Situation
 from pic.settings.parse import TargetName, Unpublish
+from pic.targets import registry as targets
 
 if TYPE_CHECKING:
     from pic.engine.engine import Engine
@@ -193,7 +194,7 @@ def _print_changes(situation: Situation, result: DeployResult) -> None:
     for host in sorted(deleted):
         print(f"- {host} is gone: its object was deleted before this run")
     settings = situation.settings
-    if settings.publishes:
+    if targets.of_hosts(settings).direct:
         if changes.removed:
             print(_unpublished(situation, [live.host for live in changes.removed]))
     elif deleted or changes.collected or (changes.removed and settings.unpublish is Unpublish.OFF):

@@ -12,7 +12,6 @@ from typing import TypeVar
 from urllib.parse import urlencode
 
 from pic.cluster.access import ClusterAccess, resolve
-from pic.cluster.collection import Listing
 from pic.cluster.connection import (
     TIMEOUTS,
     ApiTransport,
@@ -76,6 +75,40 @@ CRD = f"{CRDS}/pangolinresources.tunnel.pangolin.io"
 IDENTITY = f"{CORE}/namespaces/kube-system"
 _REGISTER = Kind(CONFIG_MAP, "", "configmaps", "to read the register")
 INSTALL_HINT = "install the CRDs of the Pangolin operator, or check that this is the right cluster"
+
+
+@frozen
+class Listing:
+    """A collection that a run lists: one kind, in one namespace or in all of them.
+
+    Attributes:
+        namespace: The namespace to list; empty for all namespaces.
+        label: The label that the objects must have; empty lists all.
+    """
+
+    kind: Kind
+    namespace: str = ""
+    label: str = ""
+
+    @property
+    def path(self) -> str:
+        """The path of the collection on the API server."""
+        return f"{self.kind.path}/{self.scope}{self.kind.plural}"
+
+    @property
+    def scope(self) -> str:
+        """The part of the path that names the namespace."""
+        return f"namespaces/{self.namespace}/" if self.namespace else ""
+
+    @property
+    def versions(self) -> list["Listing"]:
+        """The collection in each API version that a cluster may serve, the newest first."""
+        kinds = (replace(self.kind, version=it) for it in self.kind.earlier_versions)
+        return [self, *(replace(self, kind=kind) for kind in kinds)]
+
+    def __str__(self) -> str:
+        where = f"in namespace {self.namespace}" if self.namespace else "in all namespaces"
+        return f"{self.kind.plural} {where}"
 
 
 class ForbiddenError(ClusterError):

@@ -4,18 +4,146 @@ Both only inform. So a failure is reported, and does not end the run.
 """
 
 import concurrent.futures
+import ipaddress
 from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Protocol
 
-from pic.cluster.ingress_status import stale_addresses
 from pic.cluster.listing import NETWORKING, StatusError, Transport
-from pic.cluster.managed_hosts import stale_annotations
 from pic.core.errors import ClusterError
+from pic.core.frozen import frozen
 from pic.model.ingress import Ingress
-from pic.model.plan import Plan, record_id
-from pic.settings.parse import Settings
+from pic.model.plan import Plan, Record, record_id
+from pic.planning.dns.requests import MANAGED_HOSTS
+from pic.planning.sources import selection
+from pic.planning.sources.selection import is_ours
+from pic.settings.parse import Settings, TargetName
 
 WRITERS = 4
+# Not the field manager of the resources. An apply removes each field that its manager applied
+# before and no longer sends, so two uses of one manager on one object would undo each other.
+HOSTS_MANAGER = "pic-pihole"
+# An apply removes what its manager applied before, and nothing that another one wrote.
+STATUS_MANAGER = "pic-status"
+
+
+@frozen
+class IngressAddress:
+    """The address that the status of an Ingress should have; an empty one stands for none.
+
+    Argo CD, Flux and others take an Ingress for healthy once its status has an address. No ingress
+    controller writes one for the classes of pic.
+    """
+
+    ingress: Ingress
+    address: str
+
+    field_manager = STATUS_MANAGER
+    subresource = "/status"
+    what = "the status"
+
+    @property
+    def applied(self) -> Mapping[str, object]:
+        """What an apply sends."""
+        if not self.address:
+            return {"status": {}}
+        key = "ip" if _is_ip(self.address) else "hostname"
+        return {"status": {"loadBalancer": {"ingress": [{key: self.address}]}}}
+
+
+def stale_addresses(
+    ingresses: Sequence[Ingress], plan: Plan, settings: Settings, failed: Collection[str] = ()
+) -> tuple[IngressAddress, ...]:
+    """Return the statuses that differ from what is exposed.
+
+    Args:
+        ingresses: All Ingresses of the cluster.
+        plan: Its hosts are exposed, except those that failed.
+        settings: The settings of the run.
+        failed: The hosts that could not be deployed.
+    """
+    address = settings.ingress_status
+    if not address:
+        return ()
+    exposed = {
+        owner.uid
+        for resource in plan.resources
+        if resource.host not in failed
+        for owner in resource.owners
+    }
+    return tuple(
+        IngressAddress(ingress, address if ingress.uid in exposed else "")
+        for ingress in ingresses
+        if (ingress.uid in exposed) != (ingress.addresses == (address,))
+        and _may_be_ours(ingress, settings)
+    )
+
+
+def _may_be_ours(ingress: Ingress, settings: Settings) -> bool:
+    """Say whether this stack may have written the status; another one has other classes."""
+    name = selection.class_of(ingress)
+    return not name or is_ours(name, settings)
+
+
+def _is_ip(address: str) -> bool:
+    try:
+        ipaddress.ip_address(address)
+    except ValueError:
+        return False
+    return True
+
+
+@frozen
+class HostsAnnotation:
+    """The annotation that an Ingress should have; without hosts it should have none.
+
+    The annotation informs users. With the interface dns-local it also says which records belong to
+    pic (docs/pihole.md).
+    """
+
+    ingress: Ingress
+    hosts: tuple[str, ...]
+
+    field_manager = HOSTS_MANAGER
+    subresource = ""
+    what = MANAGED_HOSTS
+
+    @property
+    def value(self) -> str:
+        """The value of the annotation."""
+        return ",".join(self.hosts)
+
+    @property
+    def applied(self) -> Mapping[str, object]:
+        """What an apply sends. Without the annotation it removes the one that pic applied."""
+        return {"metadata": {"annotations": {MANAGED_HOSTS: self.value} if self.hosts else {}}}
+
+    @property
+    def is_current(self) -> bool:
+        """Whether the Ingress has this annotation already."""
+        return self.value == (self.ingress.annotations.get(MANAGED_HOSTS) or "")
+
+
+def stale_annotations(
+    ingresses: Sequence[Ingress], plan: Plan, settings: Settings, failed: Collection[Record] = ()
+) -> tuple[HostsAnnotation, ...]:
+    """Return the annotations that differ from the records in Pi-hole.
+
+    Args:
+        ingresses: All Ingresses of the cluster.
+        plan: Its records are in Pi-hole, except those that failed.
+        settings: The settings of the run.
+        failed: The records that Pi-hole did not take.
+    """
+    if not settings.pihole_annotate or TargetName.PIHOLE not in settings.targets:
+        return ()
+    hosts: dict[str, set[str]] = {}
+    for record in plan.records:
+        for owner in record.owners if record not in failed else ():
+            hosts.setdefault(owner.uid, set()).add(record.host)
+    wanted = (
+        HostsAnnotation(ingress, tuple(sorted(hosts.get(ingress.uid, ())))) for ingress in ingresses
+    )
+    return tuple(annotation for annotation in wanted if not annotation.is_current)
 
 
 class WriteBack(Protocol):

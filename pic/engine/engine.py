@@ -20,13 +20,11 @@ from pic.backend import (
     locks,
     obstacles,
     passphrase,
-    place,
     run_records,
     state,
     stores,
 )
-from pic.backend.command import Command
-from pic.backend.command_result import CommandResult
+from pic.backend.command import Command, CommandResult
 from pic.backend.obstacles import Obstacles
 from pic.backend.run_records import Recording
 from pic.backend.state import StackState
@@ -35,8 +33,7 @@ from pic.core import logs, private_folder
 from pic.core.errors import EngineError, InterruptedRunError, LockedError
 from pic.core.json_values import MalformedError, Raw, mapping
 from pic.engine import private_kubeconfig
-from pic.engine.display import Display
-from pic.engine.outcome import Outcome
+from pic.engine.outcome import Display, Outcome
 
 NO_STACK = 6  # the exit code of the CLI if the backend has no such stack
 # A pattern, since the engine refuses a plain URN that it does not know.
@@ -222,7 +219,7 @@ class Engine:
 
     @property
     def _key(self) -> str:
-        return place.key(self._backend, self.stack)
+        return stores.stack_key(self._backend, self.stack)
 
     def _run_cli(self, *arguments: str) -> CommandResult:
         command = [*arguments, "--stack", self.stack]

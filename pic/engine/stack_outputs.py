@@ -64,8 +64,7 @@ def hosts(situation: Situation, failed: Collection[str] | None) -> Mapping[str, 
     changes, entries = situation.changes, hosts_output.of(situation.plan.resources)
     lives = [*(it.live for it in changes.updated), *(it.live for it in changes.moved)]
     before = hosts_output.of(it for it in lives if not it.is_bare)
-    is_atomic = all(target.is_atomic() for target in targets.active(situation.settings))
-    is_as_before = failed is not None and is_atomic
+    is_as_before = failed is not None and not targets.of_hosts(situation.settings).direct
     for host in written(changes) if failed is None else written(changes).intersection(failed):
         planned, live = entries.pop(host, None), before.get(host)
         if planned and live:

@@ -168,7 +168,7 @@ UNSETTLED = f"{_PREFIX}unsettled"
 
 def form(spec: Spec) -> str:
     """Return a text that is the same only for the same targets and the same access."""
-    content: list[object] = [target(target) for target in sorted(spec.targets, key=order)]
+    content: list[object] = [target(it) for it in sorted(spec.targets, key=order)]
     content += filter(None, [access.as_json(spec.access.kept)])
     digest = hashlib.sha256(json.dumps(content, sort_keys=True).encode()).hexdigest()
     return f"{_PREFIX}{digest[:_LENGTH]}"

@@ -16,7 +16,7 @@ from pic.planning.explain.explanation import (
     RecordFact,
 )
 from pic.report import accounts, tables
-from pic.report.advice.stops import advice_on
+from pic.report.advice.reasons import advice_on
 from pic.report.review import access, held_json
 from pic.report.text import notice_line
 

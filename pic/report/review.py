@@ -13,12 +13,23 @@ from pic.core.frozen import frozen
 from pic.model import serialise
 from pic.model.access import ALLOW
 from pic.model.notices import Held, Level, Notice, Reason, Ref, Source
-from pic.model.plan import OutsideExposure, Plan, Record, Resource, Spec, gaps_json, record_id
+from pic.model.plan import (
+    LiveRecord,
+    LiveResource,
+    OutsideExposure,
+    Plan,
+    Record,
+    Resource,
+    Spec,
+    gaps_json,
+    hosts_unread,
+    record_id,
+)
 from pic.model.serialise import Json
 from pic.planning.changes import Changes, Move, RecordChanges, Update
 from pic.planning.explain.explanation import Explainer
 from pic.planning.guard.refusals import Refusal
-from pic.report import groups, json_rows
+from pic.report import groups
 
 VERSION = 1
 
@@ -264,7 +275,7 @@ def _losses(plan: Plan, changes: Changes) -> Iterator[Loss]:
 def as_json(review: Review) -> Json:
     """Return the review as JSON; `version` changes when readers have to change."""
     changes = review.changes
-    gone = [{"host": entry.host, **json_rows.place(entry.key)} for entry in changes.collected]
+    gone = [{"host": entry.host, **_json_place(entry.key)} for entry in changes.collected]
     return {
         "version": VERSION,
         "project": review.project,
@@ -295,18 +306,18 @@ def as_json(review: Review) -> Json:
             for loss in review.losses
         ],
         "outside": list(map(_json_outside, review.outside)),
-        "removed": [json_rows.removal(live, changes) for live in changes.removed],
+        "removed": [_json_removal(live, changes) for live in changes.removed],
         **({"gone": gone} if gone else {}),
         "moved": [
             {
                 "host": move.resource.host,
-                "from": json_rows.place(move.live.key),
-                "to": json_rows.place(move.resource.key),
+                "from": _json_place(move.live.key),
+                "to": _json_place(move.resource.key),
             }
             for move in changes.moved
         ],
         "created": [serialise.resource(resource) for resource in changes.created],
-        "updated": [json_rows.update_of(update) for update in changes.updated],
+        "updated": [_json_update(update) for update in changes.updated],
         **({"records": _json_records(review)} if review.has_records else {}),
         "noticeReasons": groups.as_json(review.notices),
         "notices": [serialise.notice(notice) for notice in review.notices],
@@ -349,16 +360,16 @@ def _json_records(review: Review) -> Json:
         "live": changes.live_count if changes.compared else None,
         "planned": changes.planned_count,
         "compared": changes.compared,
-        "removed": [json_rows.removed_record(record, review.changes) for record in changes.removed],
+        "removed": [_json_removed_record(record, review.changes) for record in changes.removed],
         "updated": [
             {"host": update.record.host, "old": update.live.ip, "new": update.record.ip}
             for update in changes.updated
         ],
         "created": [
-            {**json_rows.dns_record(record), "owners": serialise.owners(record.owners)}
+            {**_json_record(record), "owners": serialise.owners(record.owners)}
             for record in changes.created
         ],
-        "held": [json_rows.dns_record(record) for record in review.held_records],
+        "held": [_json_record(record) for record in review.held_records],
     }
 
 
@@ -380,7 +391,7 @@ def _json_counts(review: Review) -> Mapping[str, int | None]:
         "remarks": levels[Level.NORMAL],
         "knownNotices": review.hidden_notices,
     }
-    return counts | json_rows.unknown_counts(changes)
+    return counts | _unknown_counts(changes)
 
 
 def _json_refusal(review: Review) -> Json | None:
@@ -392,3 +403,44 @@ def _json_refusal(review: Review) -> Json | None:
         "command": review.command if review.acknowledgeable else None,
         "variable": review.variable if review.acknowledgeable else None,
     }
+
+
+def _json_removal(live: LiveResource, changes: Changes) -> Json:
+    """Return a host that is removed."""
+    why = changes.departures.get(live.key)
+    return {"host": live.host or None, **_json_place(live.key), **({"why": why} if why else {})}
+
+
+def _json_removed_record(record: LiveRecord, changes: Changes) -> Json:
+    """Return a DNS record that is removed."""
+    why = changes.departures.get(record.key)
+    return {**_json_record(record), **({"why": why} if why else {})}
+
+
+def _json_record(record: Record | LiveRecord) -> Json:
+    """Return a DNS record."""
+    return {"host": record.host, "ip": record.ip}
+
+
+def _json_update(update: Update) -> Json:
+    """Return the fields of a host that change."""
+    return {
+        "host": update.resource.host,
+        **_json_place(update.resource.key),
+        **({"sourceMoves": update.source_move} if update.source_move else {}),
+        "fields": [
+            {"path": field.path, "old": field.old, "new": field.new} for field in update.fields
+        ],
+    }
+
+
+def _json_place(key: tuple[str, str]) -> Json:
+    """Return namespace and name."""
+    return dict(zip(("namespace", "name"), key, strict=True))
+
+
+def _unknown_counts(changes: Changes) -> dict[str, int | None]:
+    """Return null for each count of hosts that would make an unread target look empty."""
+    is_blank = bool(changes.unread) and not (changes.live_count or changes.planned_count)
+    names = ("live", "planned", "public", "weakened", "removed", "moved", "created", "updated")
+    return dict.fromkeys(names if is_blank or hosts_unread(changes.unread) else ())

@@ -34,11 +34,11 @@ from pic.settings.kinds import (
     SERVICE,
     TUNNEL,
 )
-from pic.snapshot import misplaced, pangolin, parse, register
+from pic.snapshot import gateway, http_route, misplaced, pangolin, parse, register, security_policy
+from pic.snapshot.pangolin import SCHEMA_TARGETS
 
 if TYPE_CHECKING:
-    from pic.snapshot.files.manifests import Manifests
-from pic.snapshot.pangolin import SCHEMA_TARGETS
+    from pic.snapshot.files.manifests import Manifests  # the watcher reads no files
 
 T = TypeVar("T")
 Going = TypeVar("Going", Ingress, LiveResource)
@@ -149,9 +149,6 @@ class _Assembly:
     def gateway_api(self) -> Snapshot:
         if self.raw.objects.keys().isdisjoint((HTTP_ROUTE, GATEWAY)):
             return Snapshot()
-        # Few stacks need them.
-        from pic.snapshot import gateway, http_route, security_policy  # noqa: PLC0415
-
         gateways = self.read(GATEWAY, gateway.gateway) or ()
         routes = self.sources(HTTP_ROUTE, http_route.route)
         parents = (*gateways, *(self.read(LISTENER_SET, gateway.listener_set) or ()))

@@ -11,6 +11,7 @@ from pic.core.json_values import MalformedError, Raw
 from pic.settings.kinds import GATEWAY, HTTP_ROUTE, LISTENER_SET, NAMESPACE, POLICY, SERVICE
 from pic.snapshot import assemble, projection
 from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.security_policy import targets
 
 
 def needed(objects: Mapping[str, Sequence[Raw]]) -> Mapping[str, Sequence[Raw]]:
@@ -34,8 +35,6 @@ def needed(objects: Mapping[str, Sequence[Raw]]) -> Mapping[str, Sequence[Raw]]:
 def _selected_labels(policies: Iterable[Raw]) -> set[str]:
     keys: set[str] = set()
     for body in policies:
-        from pic.snapshot.security_policy import targets  # noqa: PLC0415 - few stacks need it
-
         with suppress(MalformedError):
             keys |= {term.key for target in targets(body) for term in target.selector}
     return keys

@@ -21,11 +21,11 @@ from pic.cluster.listing import (
     listing_error,
     read_served,
 )
+from pic.core import logs
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, integer, mapping, text
 from pic.core.logs import Log
-from pic.watch.problem_log import ProblemLog
 from pic.watch.store import Objects, Store, object_key, pack
 
 GONE = 410
@@ -33,6 +33,33 @@ GONE = 410
 PAGE_SIZE = 100
 # After this many failures in a row the follower lists again, in case the version is the problem.
 RELIST_AFTER = 5
+
+
+class ProblemLog:
+    """Logs a problem when the first follower has it, and when the last problem is gone.
+
+    Most problems, such as an API server that is down, affect all followers at once. The class is
+    thread-safe, because each follower is a thread.
+    """
+
+    def __init__(self, log: Log) -> None:
+        self._log = log
+        self._lock = threading.Lock()
+        self._problems: dict[Listing, str] = {}
+
+    def report(self, listing: Listing, message: str) -> None:
+        """Record the problem of one follower."""
+        with self._lock:
+            is_new = message not in self._problems.values()
+            self._problems[listing] = message
+            if is_new:
+                self._log(logs.WARN, message)
+
+    def clear(self, listing: Listing) -> None:
+        """Record that one follower has no problem."""
+        with self._lock:
+            if self._problems.pop(listing, None) and not self._problems:
+                self._log(logs.INFO, "following the cluster again")
 
 
 @frozen

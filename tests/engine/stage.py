@@ -13,7 +13,7 @@ from dev.controlplane.api import APPLY, Api, RefusedError
 from dev.pangolin import verified_domain
 from dev.toolchain import Toolchain
 from dev.workspace import PASSPHRASE, Workspace, workspace
-from pic.backend import place, run_records
+from pic.backend import run_records, stores
 from pic.backend.run_records import RunRecord
 from pic.core import private_folder
 from pic.settings.stack_file import StackFile
@@ -138,7 +138,7 @@ class Stage:
     def run_records(self) -> tuple[RunRecord, ...]:
         """The records of the runs of the stack on this machine."""
         url = self.workspace.environment()["PULUMI_BACKEND_URL"]
-        return run_records.read(private_folder.path(), place.key(url, self.name))
+        return run_records.read(private_folder.path(), stores.stack_key(url, self.name))
 
     def host(self, word: str) -> str:
         return f"{word}.{self.name}.example"

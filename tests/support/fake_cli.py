@@ -8,8 +8,7 @@ from pathlib import Path
 import pytest
 from semver import VersionInfo
 
-from pic.backend.command import Command, OnOutput
-from pic.backend.command_result import CommandResult
+from pic.backend.command import Command, CommandResult, OnOutput
 from pic.core.errors import PicError
 from pic.engine.engine import Engine
 

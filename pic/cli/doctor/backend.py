@@ -9,8 +9,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import assert_never
 
-from pic.backend import locks, obstacles, passphrase, place, run_records, state, stores
-from pic.backend.command_result import CommandResult
+from pic.backend import locks, obstacles, passphrase, run_records, state, stores
+from pic.backend.command import CommandResult
 from pic.backend.locks import Judge, Lock, Owner
 from pic.backend.stores import FolderStore
 from pic.cli.doctor.project import PROJECT_FILE, Stack
@@ -190,7 +190,7 @@ def lock_files(store: FolderStore, stack: str) -> list[Path]:
 
 def _judge(context: DoctorContext, url: str, stack: str) -> Judge:
     folder = private_folder.path(context.environment)
-    return Judge(run_records.read(folder, place.key(url, stack)), host=context.host)
+    return Judge(run_records.read(folder, stores.stack_key(url, stack)), host=context.host)
 
 
 def _lock(file: Path, context: DoctorContext, judge: Judge, stack: Stack) -> Finding:

@@ -14,7 +14,7 @@ from pic.model.operators import Organization, Tunnel
 from pic.model.plan import Plan, Snapshot
 from pic.planning.trail import FullTrail
 from pic.report import groups
-from pic.report.advice import ADVICE
+from pic.report.advice.reasons import ADVICE
 from pic.report.findings import Finding, failed, passed, run_check, skipped
 from pic.run.reading import Reading, assembled
 from pic.run.situation import gather

@@ -4,23 +4,25 @@ Files may come from a pull request of a stranger. So YAML is read without PyYAML
 (`yaml_reader`), and no input makes pic run code, recurse without end or fill the memory.
 """
 
+import difflib
 import json
+import unicodedata
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
-from pathlib import PurePath
+from pathlib import Path, PurePath
 from typing import BinaryIO, TextIO, TypeGuard
 
 from pic.core.errors import ManifestError
 from pic.core.frozen import frozen
+from pic.core.json_values import text
 from pic.core.json_values import text as as_text
-from pic.model.files import FilesRead, Misspelt
+from pic.model.files import FilesRead, Misspelt, helm_command
 from pic.planning.sources.annotations import LEGACY_CLASS
 from pic.settings.fields import SourceName
-from pic.settings.kinds import HTTP_ROUTE, INGRESS, KINDS, Kind
-from pic.snapshot.files import encodings, manifest_files, near_misses, templates, unrendered
-from pic.snapshot.files.file_filter import FileFilter
-from pic.snapshot.files.manifest_files import Renderer
+from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, KINDS, Kind
+from pic.snapshot.files import encodings, manifest_files, unrendered
+from pic.snapshot.files.manifest_files import FileFilter, Renderer
 from pic.snapshot.files.rendering import Rendering, Tool
 from pic.snapshot.files.substitution import Substitution
 from pic.snapshot.files.yaml_reader import ParsedDocument, TextError, documents
@@ -31,6 +33,11 @@ DEFAULT_NAMESPACE = "default"
 _Raw = Mapping[str, object]
 _KINDS = {kind.name: kind for kind in KINDS}
 _INGRESS = _KINDS[INGRESS]
+CHART = "Chart.yaml"
+_VERSIONS = {INGRESS: "networking.k8s.io/v1", HTTP_ROUTE: "gateway.networking.k8s.io/v1"}
+_METADATA = ("annotations", "namespace")
+_CLOSE = 0.8
+_LONGEST = 60
 
 
 @frozen
@@ -183,7 +190,7 @@ def parse(
         for document in documents(decoded):
             yield from _objects(document, source, [] if misspelt is None else misspelt)
     except TextError as error:
-        hint = f"; {templates.hint(source)}" if "{{" in decoded else ""
+        hint = f"; {_template_hint(source)}" if "{{" in decoded else ""
         raise ManifestError(f"{source}:{error.line}", f"{error}{hint}") from error
 
 
@@ -196,7 +203,7 @@ def _objects(document: ParsedDocument, source: str, misspelt: list[Misspelt]) ->
     stack: list[tuple[object, int]] = [(document.value, document.line)]
     while stack:
         body, line = stack.pop()
-        misspelt.extend(near_misses.of(body, f"{source}:{line}"))
+        misspelt.extend(_near_misses(body, f"{source}:{line}"))
         if not _is_object(body):
             continue
         items = _items(body)
@@ -338,3 +345,81 @@ def _identity(body: _Raw) -> tuple[str, str, str] | None:
     if not isinstance(name, str) or not name or not isinstance(namespace, str):
         return None
     return kind.name, namespace if kind.namespaced else "", name
+
+
+def _template_hint(source: str) -> str:
+    """Return how to render a file that contains templates.
+
+    Args:
+        source: The path of the file as the user named it, or the name of another source.
+    """
+    chart = next(filter(_is_chart, Path(source).parents), None)
+    if chart is None:
+        command = helm_command(".")
+        return f"if this is a Helm template, run this in the folder of its chart: {command}"
+    command = helm_command(str(chart))
+    return f"this is a template of a Helm chart, so render the chart: {command}"
+
+
+def _is_chart(folder: Path) -> bool:
+    try:
+        return (folder / CHART).is_file()
+    except OSError:
+        return False
+
+
+def _near_misses(body: object, where: str) -> Iterator[Misspelt]:
+    """Yield what keeps pic from reading a document, or a part of it, as its author meant it."""
+    if not isinstance(body, dict):
+        return
+    lowered = {key.lower(): value for key, value in body.items()}
+    written = text(lowered.get("kind"))
+    kind = written if written in _VERSIONS else _near_kind(written, lowered.get("spec"))
+    if not kind:
+        return
+    metadata = lowered.get("metadata")
+    fields = metadata if isinstance(metadata, dict) else {}
+    for problem in _problems(body, fields, kind):
+        place = text(fields.get("namespace"))[:_LONGEST], text(fields.get("name"))[:_LONGEST]
+        yield Misspelt(kind, *place, f"{where}: {problem}")
+
+
+def _near_kind(written: str, spec: object) -> str:
+    # Without rules it is another kind, such as IngressClass or IngressRoute.
+    rules = spec.get("rules") if isinstance(spec, dict) else None
+    if not isinstance(spec, dict) or not isinstance(rules, list) or written in BY_NAME:
+        return ""
+    if not written:
+        has_paths = any(isinstance(rule, dict) and "http" in rule for rule in rules)
+        return HTTP_ROUTE if "parentRefs" in spec else INGRESS if has_paths else ""
+    names = {kind.lower(): kind for kind in _VERSIONS}
+    plain = unicodedata.normalize("NFKC", written[:_LONGEST]).lower()
+    near = difflib.get_close_matches(plain, names, n=1, cutoff=0.85)
+    return names[near[0]] if near else ""
+
+
+def _problems(
+    body: Mapping[str, object], metadata: Mapping[str, object], kind: str
+) -> Iterator[str]:
+    version = text(body.get("apiVersion"))
+    group = version.rpartition("/")[0]
+    if body.get("kind") != kind:
+        yield f"pic does not read this object: write kind: {kind}"
+    elif not BY_NAME[kind].is_in(group):
+        # Other projects have kinds of these names, in groups of their own.
+        if "." not in group or "k8s" in group.lower() or group.startswith("networking.k"):
+            yield f"pic does not read this object: write apiVersion: {_VERSIONS[kind]}"
+        return
+    yield from _keys(body, metadata)
+
+
+def _keys(body: Mapping[str, object], metadata: Mapping[str, object]) -> Iterator[str]:
+    for key in sorted(metadata.keys() - {*_METADATA, "name", "labels"}):
+        if near := difflib.get_close_matches(key[:_LONGEST].lower(), _METADATA, 1, _CLOSE):
+            yield f"pic does not read metadata.{key[:_LONGEST]}: write {near[0]}"
+        elif "/" in key:
+            yield f"pic does not read {key[:_LONGEST]} here: indent it below annotations"
+    spec = body.get("spec")
+    for key in (*body, *(spec if isinstance(spec, dict) else ())):
+        if key.lower().startswith("annotation"):
+            yield f"pic does not read {key[:_LONGEST]} here: it belongs in metadata.annotations"

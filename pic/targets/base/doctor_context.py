@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from pathlib import Path
 
-from pic.backend.command_result import CommandResult
+from pic.backend.command import CommandResult
 from pic.cluster.listing import Transport
 from pic.core import process_group
 from pic.core.errors import EngineError

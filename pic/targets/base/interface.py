@@ -150,7 +150,8 @@ class Target(ABC):
         token: The Pulumi type token of the resources, such as `package:module:Type`. The package
             belongs to this target alone.
         direct: Whether it exposes hosts without objects in the cluster. They then have neither
-            labels nor owners, and only the target can say what is in force.
+            labels nor owners, only the target can say what is in force, and a change that fails
+            may be made in part.
         cluster_check: The name of its check, if `examine` is about the cluster. The doctor runs
             that one after the check of the CRDs, also for a target that is not active.
     """
@@ -318,10 +319,6 @@ class Target(ABC):
         """Return how many steps the engine should take at the same time."""
         del plan, changes
         return usual
-
-    def is_atomic(self) -> bool:
-        """Say whether a change that fails leaves a resource as it was."""
-        return True
 
     def marks(self, settings: Settings) -> bool:
         """Say whether what pic makes there bears a marker. If not, only the state proves it."""

@@ -1,4 +1,4 @@
-"""Answers planning for an operator: the tunnel of a host, its verified domains, and the limit.
+"""Answers planning for an operator: tunnels, verified domains, the limit, and edits by hand.
 
 Anybody who can create a tunnel can give it any name. So a name without a namespace means only a
 tunnel in the namespaces that the platform team has listed: `pic:tunnelNamespace`, then
@@ -8,14 +8,14 @@ it takes the tunnel in the namespace of the Ingress, or else the only one of tha
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 
 from pic.core.text import not_filled_in
-from pic.model import names
+from pic.model import names, serialise
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.operators import Organization, Tunnel
-from pic.model.plan import Resource, Snapshot, TunnelRef
+from pic.model.plan import KIND, LiveResource, Resource, Snapshot, TunnelRef
 from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel, crd_name
 from pic.planning.trail import Problem, ProblemError
 from pic.settings.kinds import ORGANIZATION, TUNNEL, tunnel_search
@@ -231,3 +231,51 @@ def _permit(tunnel_namespace: str, reference: str, search: Sequence[str]) -> Non
 
 def _waiting(tunnel: Tunnel) -> str:
     return "" if tunnel.status == "Ready" else tunnel.status or "none"
+
+
+def edit_notices(live: Sequence[LiveResource], planned: Sequence[Resource]) -> Iterator[Notice]:
+    """Yield a notice for each planned object that a user has edited, and that pic changes back.
+
+    pic declares whole objects, so its next update sets every field that it declares. The engine's
+    plugin also takes over the fields that kubectl owns, and then removes those that pic does not
+    declare. The Ingress is the place for a change that should stay.
+
+    Args:
+        live: The live objects.
+        planned: What pic declares, after the guard has judged it: it keeps what is held.
+    """
+    edited = {it.key: it for it in live if it.edits}
+    if not edited:
+        return
+    for resource in planned:
+        if resource.adopts and resource.key in edited:
+            changes = list(_changes(edited[resource.key], resource))
+            if changes:
+                message = f"{'; '.join(changes)}. To keep a change, make it in the Ingress"
+                about = Ref(KIND, *resource.key)
+                yield Notice(Reason.EDITED_BY_HAND, about, message, resource.host)
+
+
+def _changes(live: LiveResource, resource: Resource) -> Iterator[str]:
+    new, old = serialise.spec(resource.spec), serialise.spec(live.spec)
+    for manager, paths in live.edits.items():
+        for path in paths:
+            value = _dig(new, path)
+            # A held object is declared as it is.
+            if value is None and not resource.held:
+                yield (
+                    f"{manager} wrote spec.{path}, which pic does not declare and its next update"
+                    " removes"
+                )
+            elif value is not None and (present := _dig(old, path)) != value:
+                yield (
+                    f"{manager} set spec.{path} to {serialise.as_text(present)}: pic sets it to"
+                    f" {serialise.as_text(value)} again"
+                )
+
+
+def _dig(body: Mapping[str, object], path: str) -> object:
+    value: object = body
+    for key in path.split("."):
+        value = value.get(key) if isinstance(value, Mapping) else None
+    return value

@@ -20,7 +20,7 @@ from pic.settings.permissions import Permission
 from pic.snapshot.pangolin import live_resource
 from pic.targets.base.hooks import TargetHooks
 from pic.targets.base.interface import Declarations, StatusRequest, Target
-from pic.targets.operator import declaration, edits, rules
+from pic.targets.operator import declaration, rules
 
 if TYPE_CHECKING:
     from pic.cluster.status import StatusRow
@@ -53,7 +53,7 @@ class Pangolin(Target):
 
     def finish(self, request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
         """Report the edits by hand that the plan changes back."""
-        for notice in edits.notices(request.snapshot.live, plan.resources):
+        for notice in rules.edit_notices(request.snapshot.live, plan.resources):
             notices.put(notice)
         return plan
 
@@ -63,7 +63,7 @@ class Pangolin(Target):
 
     def status(self, request: StatusRequest) -> Iterator["StatusRow"]:
         """Yield what the operator has written into each of our objects."""
-        from pic.cluster import status  # noqa: PLC0415 - it loads tabulate
+        from pic.cluster import status  # noqa: PLC0415 - the watcher saves the reports
 
         return iter(status.build_report(request.objects, request.memory.ownership).rows)
 

@@ -238,10 +238,6 @@ class PangolinApi(Target):
         del plan
         return usual + len(changes.updated)
 
-    def is_atomic(self) -> bool:
-        """Say no: Pangolin takes a host in several steps."""
-        return False
-
     def decode(self, host: str, entry: StateResource, published: Published | None) -> Resource:
         """Return the host as it was declared."""
         from pic.targets.pangolin_api import state  # noqa: PLC0415 - as in read

@@ -7,16 +7,20 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 
-from pic.core.errors import FailureClass, PiholeError
+from pic.cluster import listing
+from pic.cluster.listing import Timeouts
+from pic.core.errors import ClusterError, FailureClass, PiholeError
 from pic.core.frozen import frozen
 from pic.core.json_values import mapping, sequence
 from pic.model.plan import LiveRecord, record_id
+from pic.model.register import Register
 from pic.report.findings import UNREACHABLE, USAGE, Finding, failed, passed, run_check, skipped
+from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import PiholeApi, Settings
+from pic.snapshot import register
 from pic.targets.base import plugin_check
 from pic.targets.base.doctor_context import DoctorContext
 from pic.targets.pihole import live as record_ownership
-from pic.targets.pihole import remembered
 from pic.targets.pihole.client import answers, connect, dns_local, hosts_lines, requests, v6
 from pic.targets.pihole.client import lines as hosts_line
 from pic.targets.pihole.client.connect import SessionTimeouts
@@ -41,6 +45,8 @@ _NEARLY_FULL = 0.8
 _OURS, _LEGACY, _OTHERS = "ours", "legacy", "others"
 # The status codes of the interface for a client that has not logged in.
 _STATUS_BEFORE_LOGIN = (200, 401, 403)
+# Shorter than for a run: a user waits for the answer.
+TIMEOUTS = Timeouts(connect=5.0)
 
 
 @frozen
@@ -207,7 +213,7 @@ def _records(
         message = f"{len(records)}; without pic:clusterId, pic cannot say which ones are its own"
         yield skipped(RECORDS, message)
         return
-    made = remembered.records(settings, environment)
+    made = remembered_records(settings, environment)
     # As in a run, the register says which lines of earlier versions are those of this stack.
     records = record_ownership.judged(records, {it.rpartition("/")[0] for it in made} or None)
     counts = Counter(_owner(record) for record in records)
@@ -301,3 +307,35 @@ def _dns_local(connection: _Connection) -> Iterator[Finding]:
         f"{len(reading.records)}; only the register and the state show which ones belong to pic"
     )
     yield passed(RECORDS, message)
+
+
+def remembered_records(
+    settings: Settings, environment: Mapping[str, str], timeouts: Timeouts = TIMEOUTS
+) -> frozenset[str]:
+    """Return the ids of the records that the register of the stack has.
+
+    A cluster that does not answer shows none: the checks of the cluster report that.
+
+    Args:
+        settings: Name the register and the stack.
+        environment: Holds KUBECONFIG.
+        timeouts: How long to wait for the cluster.
+    """
+    if not settings.stack_id or not settings.register_namespace:
+        return frozenset()
+    try:
+        transport = listing.connect(settings, environment, timeouts)
+        bodies = listing.read_register(transport, settings).get(CONFIG_MAP, ())
+    except ClusterError:
+        return frozenset()
+    return frozenset(
+        name
+        for stored in register.read(bodies).values()
+        if _is_of(stored, settings.stack_id)
+        for name, entry in stored.records.items()
+        if not entry.gone
+    )
+
+
+def _is_of(stored: Register, stack_id: str) -> bool:
+    return any(bucket.stack_id == stack_id for bucket in stored.buckets.values())

@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 
 from pic.backend.state import StackState
-from pic.model.plan import LiveRecord, Snapshot, record_id
+from pic.model.plan import Family, LiveRecord, Snapshot, record_id
 from pic.model.register import RegisterStatus
 from pic.planning.dns import requests as dns_requests
 from pic.planning.ownership import twins
@@ -108,3 +108,15 @@ def judged(records: Sequence[LiveRecord], hosts: Collection[str] | None) -> tupl
 
 def _decided(record: LiveRecord, *, ours: bool) -> LiveRecord:
     return replace(record, ours=ours, legacy=not ours) if record.legacy else record
+
+
+def own_records(
+    state: StackState, records: Sequence[LiveRecord], *, marked: bool = True
+) -> list[LiveRecord]:
+    """Return our records. Where the marker leaves doubt, or there is none, the state decides."""
+    declared = {(record.host, Family.of(record.ip)) for record in state.records.values()}
+    return [
+        it
+        for it in judged(records, state.unmarked_hosts)
+        if (it.ours and not it.doubt) or ((it.doubt or not marked) and it.key in declared)
+    ]

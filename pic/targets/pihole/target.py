@@ -22,12 +22,10 @@ from pic.targets.base.hooks import TargetHooks
 from pic.targets.base.interface import Declarations, ReadTimeouts, Target
 from pic.targets.pihole import declaration
 from pic.targets.pihole.hooks import HOOKS
-from pic.targets.pihole.live import observed, observed_in_state
-from pic.targets.pihole.state import own_records
+from pic.targets.pihole.live import observed, observed_in_state, own_records
 
 if TYPE_CHECKING:
     from pic.targets.base.doctor_context import DoctorContext
-    from pic.targets.pihole.client.connect import SessionTimeouts
 
 # Either variable may hold the password.
 PASSWORDS = ("PIHOLE_PASSWORD", "PIHOLE_API_TOKEN")
@@ -50,10 +48,14 @@ class Pihole(Target):
         if not settings.pihole_url:
             return raw
         # Only runs with this target need its client.
-        from pic.targets.pihole.client import connect  # noqa: PLC0415
+        from pic.targets.pihole.client import connect, http, lock  # noqa: PLC0415
 
+        session = None
+        if timeouts is not None:
+            # Sending a request may take as long as its answer.
+            request = http.HttpTimeouts(timeouts.connect, timeouts.answer, timeouts.answer)
+            session = connect.SessionTimeouts(lock.LockTimeouts(timeouts.lock), request)
         try:
-            session = _session_timeouts(timeouts)
             reading = connect.read(settings, raw.cluster_id, environment, session)
         except PiholeError as error:
             why = Unanswered(settings.pihole_url, error)
@@ -141,15 +143,3 @@ class Pihole(Target):
         from pic.targets.pihole import doctor  # noqa: PLC0415
 
         yield from doctor.examine(context, settings)
-
-
-def _session_timeouts(timeouts: ReadTimeouts | None) -> "SessionTimeouts | None":
-    if timeouts is None:
-        return None
-    from pic.targets.pihole.client.connect import SessionTimeouts  # noqa: PLC0415 - as in read
-    from pic.targets.pihole.client.http import HttpTimeouts  # noqa: PLC0415
-    from pic.targets.pihole.client.lock import LockTimeouts  # noqa: PLC0415
-
-    # Sending a request may take as long as its answer.
-    http = HttpTimeouts(timeouts.connect, timeouts.answer, timeouts.answer)
-    return SessionTimeouts(LockTimeouts(timeouts.lock), http)

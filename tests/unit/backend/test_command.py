@@ -9,8 +9,7 @@ from pathlib import Path
 import pytest
 from semver import VersionInfo
 
-from pic.backend.command import Command
-from pic.backend.command_result import CommandResult
+from pic.backend.command import Command, CommandResult
 from pic.core.errors import EngineError
 from tests.support.deployed import write_executable
 from tests.support.waiting import is_gone

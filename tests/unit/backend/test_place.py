@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from pic.backend import place
+from pic.backend import stores
 
 
 @pytest.mark.parametrize(
@@ -20,17 +20,17 @@ from pic.backend import place
 def test_spellings_of_one_backend_have_one_key(spellings: tuple[str, str]) -> None:
     first, second = spellings
 
-    assert place.key(first, "prod") == place.key(second, "organization/pic/prod")
-    assert "secret" not in place.normalised(first)
+    assert stores.stack_key(first, "prod") == stores.stack_key(second, "organization/pic/prod")
+    assert "secret" not in stores.normalised(first)
 
 
 def test_a_folder_has_one_key_whatever_leads_to_it(tmp_path: Path) -> None:
     (tmp_path / "state").mkdir()
     (tmp_path / "link").symlink_to(tmp_path / "state")
-    key = place.key(f"file://{tmp_path}/state", "prod")
+    key = stores.stack_key(f"file://{tmp_path}/state", "prod")
 
-    assert place.key(f"file://{tmp_path}/link/", "prod") == key
-    assert place.key(f"file://{tmp_path}/x/../state?no_tmp_dir=true", "prod") == key
+    assert stores.stack_key(f"file://{tmp_path}/link/", "prod") == key
+    assert stores.stack_key(f"file://{tmp_path}/x/../state?no_tmp_dir=true", "prod") == key
 
 
 def test_other_backends_and_stacks_have_other_keys(tmp_path: Path) -> None:
@@ -39,7 +39,7 @@ def test_other_backends_and_stacks_have_other_keys(tmp_path: Path) -> None:
         *("s3://states?prefix=team/", "s3://states?endpoint=one", "postgres://db/pulumi"),
         *("postgres://db/pulumi?table=other", "gs://states"),
     )  # fmt: skip
-    keys = {place.key(url, "prod") for url in urls}
+    keys = {stores.stack_key(url, "prod") for url in urls}
 
     assert len(keys) == len(urls)
-    assert place.key(urls[0], "dev") not in keys
+    assert stores.stack_key(urls[0], "dev") not in keys

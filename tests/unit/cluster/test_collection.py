@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from pic.cluster import listing
-from pic.cluster.collection import Listing
+from pic.cluster.listing import Listing
 from pic.settings.kinds import BY_NAME, GRANT
 from pic.settings.parse import Settings
 from pic.watch.follower import FollowerTimes, following

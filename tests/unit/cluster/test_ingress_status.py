@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from pic.cluster.ingress_status import IngressAddress, stale_addresses
+from pic.cluster.write_backs import IngressAddress, stale_addresses
 from pic.model.ingress import Ingress, Owner
 from pic.model.plan import Plan, Resource, Spec
 from pic.settings.parse import Settings

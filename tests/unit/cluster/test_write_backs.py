@@ -3,9 +3,8 @@
 from dataclasses import replace
 
 from pic.cluster import write_backs
-from pic.cluster.ingress_status import IngressAddress
 from pic.cluster.listing import NETWORKING, StatusError
-from pic.cluster.managed_hosts import HostsAnnotation
+from pic.cluster.write_backs import HostsAnnotation, IngressAddress
 from pic.model.ingress import Ingress, Owner
 from pic.model.plan import Plan, Record, record_id
 from pic.planning.dns.requests import MANAGED_HOSTS

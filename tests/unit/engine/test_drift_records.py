@@ -4,7 +4,7 @@ from pic.backend.state import StackState, StateRecord
 from pic.engine import drift
 from pic.engine.drift import Drift, DriftedRecord, Kind
 from pic.model.plan import LiveRecord
-from pic.targets.pihole.state import own_records
+from pic.targets.pihole.live import own_records
 
 V4, V6, OTHER = "192.0.2.1", "2001:db8::1", "192.0.2.9"
 

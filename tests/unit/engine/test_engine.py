@@ -10,7 +10,7 @@ import pytest
 from pulumi.runtime.proto import events_pb2, events_pb2_grpc
 from semver import VersionInfo
 
-from pic.backend.command_result import CommandResult
+from pic.backend.command import CommandResult
 from pic.backend.state import StackState
 from pic.cluster.pinned import Pinned
 from pic.core.errors import EngineError

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from pic.backend import place, processes
+from pic.backend import processes, stores
 from pic.core import logs, private_folder
 from pic.core.errors import EngineError, InterruptedRunError, LockedError
 from pic.engine.engine import Engine
@@ -78,7 +78,7 @@ def record_ended(tmp_path: Path, url: str, day: str) -> Path:
     }
     folder = private_folder.prepare(tmp_path / "pic")
     (folder / "runs").mkdir(exist_ok=True)
-    (folder / "runs" / f"{place.key(url, 'prod')}-a.json").write_text(json.dumps(fields))
+    (folder / "runs" / f"{stores.stack_key(url, 'prod')}-a.json").write_text(json.dumps(fields))
     return folder
 
 

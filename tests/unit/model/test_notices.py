@@ -1,7 +1,7 @@
 import pytest
 
 from pic.model.notices import NORMAL, Level, Notice, Reason, Ref
-from pic.report.advice import ADVICE, Fate
+from pic.report.advice.reasons import ADVICE, Fate
 
 WEB = Ref("Ingress", "prod", "web")
 

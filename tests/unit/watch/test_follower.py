@@ -15,8 +15,7 @@ from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.settings import kinds
-from pic.watch.follower import Follower, FollowerTimes, following
-from pic.watch.problem_log import ProblemLog
+from pic.watch.follower import Follower, FollowerTimes, ProblemLog, following
 from pic.watch.store import Store
 from tests.support.waiting import until
 from tests.support.watched import FakeCollection, Fault, serving

@@ -8,21 +8,63 @@ error message contains the key or a body.
 
 import json
 import ssl
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import field
+from threading import Lock, Semaphore
 from urllib.parse import urlencode, urlsplit
 
 from pic.core import http
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
-from pic.targets.pangolin_api.client.patience import Patience
+from pic.targets.pangolin_api.client.errors import GivenUpError
 
 KEY = "PANGOLIN_API_KEY"
 IN_FLIGHT = 4
 _PREFIX = "/v1"
 _DOWN = (502, 503, 504)  # what a proxy answers in place of a dead Pangolin
 LARGEST = 256 * 2**20  # bytes of an answer; far more than any page of a list
+# More than are in flight, so that one short outage does not end a run.
+FAILURES = 8
+
+
+class Patience:
+    """Lets requests take turns, until too many in a row have failed with all their retries.
+
+    A connection lasts for one reading or one deployment, so the next run tries again.
+    """
+
+    def __init__(self, at_once: int) -> None:
+        self._turns = Semaphore(at_once)
+        self._lock = Lock()
+        self._failures: list[str] = []
+
+    @contextmanager
+    def turn(self) -> Iterator[None]:
+        """Wait until a request may be sent.
+
+        Raises:
+            GivenUpError: Pangolin counts as dead, perhaps since the request began to wait.
+        """
+        with self._turns:
+            with self._lock:
+                if len(self._failures) >= FAILURES:
+                    raise GivenUpError(
+                        f"{self._failures[-1]}. {FAILURES} requests in a row have failed, so this"
+                        " run sends no more"
+                    )
+            yield
+
+    def failed(self, problem: str) -> None:
+        """Note that a request has not reached Pangolin."""
+        with self._lock:
+            self._failures.append(problem)
+
+    def answered(self) -> None:
+        """Note that Pangolin lives."""
+        with self._lock:
+            self._failures.clear()
 
 
 @frozen

@@ -5,16 +5,16 @@ round. So a write repeats three steps until nothing differs: read, merge, write 
 read of each round verifies the write before it.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from urllib.parse import quote
 
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.json_values import MalformedError, Raw, mapping
 from pic.model.plan import LiveRecord
-from pic.targets.pihole.client import answers, hosts_lines, requests, shadows
+from pic.targets.pihole.client import answers, hosts_lines, requests
 from pic.targets.pihole.client.hosts_lines import Change, Merged, Rules
 from pic.targets.pihole.client.http import Response
-from pic.targets.pihole.client.lines import is_ours
+from pic.targets.pihole.client.lines import address_of, is_ours, name_of
 from pic.targets.pihole.client.protocol import RecordEdit
 from pic.targets.pihole.client.requests import EditLines, Put, ReplaceList
 from pic.targets.pihole.client.v6_session import Session
@@ -25,6 +25,7 @@ HOSTS_PATH = "/api/config/dns/hosts"
 MAX_WRITES = 4
 
 Failures = dict[RecordEdit, PiholeError]
+CNAMES, LINES = "dns.cnameRecords", "misc.dnsmasq_lines"
 
 
 class V6:
@@ -41,9 +42,7 @@ class V6:
 
     def shadows(self) -> Mapping[str, str]:
         """Return what other settings answer, as `Hosts.shadows` does."""
-        return shadows.shadows(
-            self._texts("dns", "cnameRecords"), self._texts("misc", "dnsmasq_lines")
-        )
+        return shadows_of(self._texts("dns", "cnameRecords"), self._texts("misc", "dnsmasq_lines"))
 
     def _texts(self, *path: str) -> list[str]:
         """Return a list of the configuration; empty if Pi-hole does not show it."""
@@ -255,3 +254,48 @@ def _overrun(merged: Merged, lost: Sequence[str]) -> Failures:
         " DNS records at the same time. Let only one program do so"
     )
     return {change.edit: error for change in merged.changes}
+
+
+def shadows_of(cname_records: Iterable[str], dnsmasq_lines: Iterable[str]) -> dict[str, str]:
+    """Return what answers for each host, in words.
+
+    Measured with dnsmasq: a CNAME of exactly the host wins over a record, and a `host-record`
+    answers too. A CNAME with a wildcard, `address=` and `server=` do not apply to a host with a
+    record.
+
+    Args:
+        cname_records: Entries such as `alias,target` or `alias,other,target,300`.
+        dnsmasq_lines: Lines of a dnsmasq configuration, such as `cname=alias,target`.
+    """
+    return {
+        **dict(_of_lines(dnsmasq_lines)),
+        **dict(answer for record in cname_records for answer in _of_cname(record, CNAMES)),
+    }
+
+
+def _of_lines(lines: Iterable[str]) -> Iterator[tuple[str, str]]:
+    for line in lines:
+        option, _, value = line.partition("#")[0].partition("=")
+        match option.strip().removeprefix("--"):
+            case "cname":
+                yield from _of_cname(value, LINES)
+            case "host-record":
+                yield from _of_host_record(value)
+            case _:
+                continue
+
+
+def _of_cname(record: str, source: str) -> Iterator[tuple[str, str]]:
+    words = [word.strip() for word in record.split(",")]
+    # The last word may be the time to live.
+    *aliases, target = words[:-1] if words[-1].isdecimal() else words
+    for alias in aliases:
+        yield name_of(alias), f"{name_of(target)}, a CNAME of {source}"
+
+
+def _of_host_record(value: str) -> Iterator[tuple[str, str]]:
+    words = [word.strip() for word in value.split(",")]
+    addresses = [address for word in words if (address := address_of(word))]
+    for name in words:
+        if not name.isdecimal() and address_of(name) is None:
+            yield name_of(name), f"{', '.join(addresses)} too, a host-record of {LINES}"

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from pic.backend import place, processes
+from pic.backend import processes, stores
 from pic.cli.doctor import backend
 from pic.cli.doctor.project import Stack
 from pic.core import private_folder
@@ -173,7 +173,7 @@ def record(checkout: FakeCheckout, pid: int, start: int | None) -> None:
         "until": 2e9,
     }
     folder = private_folder.prepare(private_folder.path(checkout.context().environment))
-    name = f"{place.key(f'file://{checkout.root}/state', 'prod')}-a.json"
+    name = f"{stores.stack_key(f'file://{checkout.root}/state', 'prod')}-a.json"
     (folder / "runs").mkdir()
     (folder / "runs" / name).write_text(json.dumps(fields))
 

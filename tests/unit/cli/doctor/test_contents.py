@@ -11,7 +11,7 @@ from pic.cli.doctor import contents
 from pic.cluster import listing
 from pic.cluster.listing import NETWORKING, PANGOLIN, Timeouts, Transport
 from pic.model.notices import Reason
-from pic.report.advice import ADVICE
+from pic.report.advice.reasons import ADVICE
 from pic.report.findings import Finding, failed, passed, skipped
 from pic.run import stack_config
 from pic.settings.parse import Settings, TargetName, parse

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from pic.cli.doctor import plain_pulumi
+from pic.cli.doctor import project
 from pic.core.origin import DISTRIBUTION
 from pic.targets.base.doctor_context import DoctorContext
 from tests.support.pulumi_machine import script
@@ -33,6 +33,6 @@ def test_the_environment_and_the_requirements_must_bring_pic(
         script(tmp_path / ".venv" / "bin" / "python", python)
     context = DoctorContext(tmp_path, None, (), {}, "here", datetime.now(UTC))
 
-    found = plain_pulumi.examine(context, PROJECT)
+    found = project.examine_plain_pulumi(context, PROJECT)
 
     assert [(it.verdict, it.message.partition(": ")[2]) for it in found] == expected

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from pic.backend.command_result import CommandResult
+from pic.backend.command import CommandResult
 from pic.cli.doctor import toolchain
 from pic.core.errors import EngineError
 from pic.report.findings import Finding, failed, passed, skipped

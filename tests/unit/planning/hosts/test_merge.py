@@ -3,7 +3,7 @@
 from pic.model.plan import HttpConfig, LiveResource, Spec, Target, TunnelRef
 from pic.planning.hosts.merge import DELETING, HOLDING
 from pic.planning.ownership.inventory import held_spec
-from pic.report.advice import ADVICE, Fate
+from pic.report.advice.reasons import ADVICE, Fate
 
 SPEC = Spec(
     enabled=True,

@@ -3,8 +3,7 @@
 import pytest
 
 from pic.model.notices import Ignored, Reason, Verdict
-from pic.report.advice import ADVICE
-from pic.report.advice.stops import IGNORED_ADVICE, advice_on
+from pic.report.advice.reasons import ADVICE, IGNORED_ADVICE, advice_on
 
 
 @pytest.mark.parametrize("ignored", Ignored)

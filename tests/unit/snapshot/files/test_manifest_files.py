@@ -8,8 +8,7 @@ import pytest
 
 from pic.core.errors import ManifestError
 from pic.snapshot.files.bounded_reading import MIB
-from pic.snapshot.files.file_filter import FileFilter
-from pic.snapshot.files.manifest_files import Limits, contents
+from pic.snapshot.files.manifest_files import FileFilter, Limits, contents
 
 SMALLER = "pass only the objects that pic reads: Ingresses, Services, and objects of Pangolin"
 SMALL = Limits(file=2 * MIB, total=3 * MIB)

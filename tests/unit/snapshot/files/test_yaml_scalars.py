@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.snapshot.files.yaml_scalars import parse_scalar
+from pic.snapshot.files.yaml_reader import parse_scalar
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from pic.engine.hooks import Hooks
 from pic.model.names import STACK_LABEL
 from pic.planning.ownership.memory import Ownership
 from pic.targets.base.hooks import RunContext
-from pic.targets.operator import unpublishing
+from pic.targets.operator import hooks as operator_hooks
 from tests.support import engine
 from tests.support.hooks import OBJECT_PATH, STACK, OneObjectTransport, hook_args, inputs
 
@@ -66,8 +66,8 @@ class Cluster(OneObjectTransport):
 
 @pytest.fixture(autouse=True)
 def _short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(unpublishing, "PAUSE_SECONDS", 0.001)
-    monkeypatch.setattr(unpublishing, "LONGEST_SECONDS", 0.05)
+    monkeypatch.setattr(operator_hooks, "PAUSE_SECONDS", 0.001)
+    monkeypatch.setattr(operator_hooks, "LONGEST_SECONDS", 0.05)
 
 
 def before_delete(cluster: OneObjectTransport, *, unpublish: bool = True) -> str | None:
@@ -128,7 +128,7 @@ def test_a_request_that_swallows_a_cancellation_does_not_wait_for_ever() -> None
         return job()
 
     cluster = Cluster({"status": "Error", "observedGeneration": 2})
-    unpublisher = unpublishing.Unpublisher(cluster, OBJECT_PATH, "prod/pic-web", stubborn, 0.05)
+    unpublisher = operator_hooks.Unpublisher(cluster, OBJECT_PATH, "prod/pic-web", stubborn, 0.05)
 
     with pytest.raises(RuntimeError) as caught:
         asyncio.run(unpublisher.block(cluster.body({})))

@@ -10,7 +10,7 @@ from pic.model.register import Bucket, RecordEntry, Register, RegisterStatus, bu
 from pic.report.findings import passed
 from pic.settings.parse import Settings
 from pic.snapshot import register
-from pic.targets.pihole import doctor, remembered
+from pic.targets.pihole import doctor
 from tests.support.api import REGISTER, REGISTER_NAMESPACE, STACK_ID, Api, fill_cluster, serving
 from tests.support.doctor_contexts import FakeCheckout
 from tests.support.pihole_cluster import PASSWORD, pihole_settings
@@ -45,7 +45,7 @@ def serve_register(api: Api, stack_id: str = STACK_ID) -> None:
 
 def made(tmp_path: Path, settings: Settings) -> frozenset[str]:
     environment = {"KUBECONFIG": str(tmp_path / "config")}
-    return remembered.records(settings, environment, FAST)
+    return doctor.remembered_records(settings, environment, FAST)
 
 
 def test_only_the_register_of_the_stack_counts(tmp_path: Path) -> None:

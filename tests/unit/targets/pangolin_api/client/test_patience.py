@@ -6,8 +6,7 @@ import pytest
 
 from dev.pangolin_api import Fault, Pangolin
 from pic.core.errors import FailureClass
-from pic.targets.pangolin_api.client.connection import IN_FLIGHT, open_connection
-from pic.targets.pangolin_api.client.patience import FAILURES
+from pic.targets.pangolin_api.client.connection import FAILURES, IN_FLIGHT, open_connection
 from tests.support.pangolin_client import QUICK, client_of, fails, wanted
 
 SITES = "/org/home/sites"

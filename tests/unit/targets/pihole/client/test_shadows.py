@@ -1,7 +1,7 @@
 """Tests what Pi-hole answers for a host in place of its record."""
 
 from dev.pihole import PiHole
-from pic.targets.pihole.client.shadows import shadows
+from pic.targets.pihole.client.v6 import shadows_of
 from tests.support.pihole_fakes import a
 from tests.support.pihole_v6 import logged_in
 
@@ -9,7 +9,7 @@ from tests.support.pihole_v6 import logged_in
 def test_a_cname_answers_for_each_of_its_aliases() -> None:
     records = ["App.lan,nas.lan", "a.lan, b.lan. ,target.lan,300"]
 
-    assert shadows(records, ()) == {
+    assert shadows_of(records, ()) == {
         "app.lan": "nas.lan, a CNAME of dns.cnameRecords",
         "a.lan": "target.lan, a CNAME of dns.cnameRecords",
         "b.lan": "target.lan, a CNAME of dns.cnameRecords",
@@ -25,7 +25,7 @@ def test_only_lines_that_answer_for_a_host_with_a_record_count() -> None:
         "",
     ]
 
-    assert shadows((), lines) == {
+    assert shadows_of((), lines) == {
         "app.lan": "nas.lan, a CNAME of misc.dnsmasq_lines",
         "web.lan": "10.0.0.4, fe80::4 too, a host-record of misc.dnsmasq_lines",
         "www.lan": "10.0.0.4, fe80::4 too, a host-record of misc.dnsmasq_lines",

@@ -1,10 +1,33 @@
-"""Explains the reasons about Ingresses, hosts, DNS records, files and the register."""
+"""Explains every reason of a notice: its cause, its remedy, and what becomes of a live host."""
 
 from collections.abc import Mapping
+from enum import StrEnum
 
-from pic.model.notices import Reason
-from pic.report.advice.model import Advice, Fate
+from pic.core.frozen import frozen
+from pic.model.notices import Ignored, Reason, Verdict
 
+
+class Fate(StrEnum):
+    """What happens to a live object when this reason takes away the last usable path of its host.
+
+    HELD means that it is declared again as it is. NONE means that the reason takes no path away.
+    """
+
+    DELETED = "deleted"
+    HELD = "kept"
+    NONE = "n/a"
+
+
+@frozen
+class Advice:
+    """What the documentation says about a reason: what happened, and what the user can do."""
+
+    cause: str
+    remedy: str
+    fate: Fate = Fate.NONE
+
+
+# docs/notices.md is made from this table.
 ADVICE: Mapping[Reason, Advice] = {
     Reason.ACCESS_NOT_MANAGED: Advice(
         "A shared policy of Pangolin decides who passes at the host, or Pangolin does not say who "
@@ -402,4 +425,92 @@ ADVICE: Mapping[Reason, Advice] = {
         "it made, and the engine does not know the object.",
         "Run pic up, which deletes the object. pulumi up does not.",
     ),
+    Reason.MISSPELT_OBJECT: Advice(
+        "An object in the files is nearly an Ingress or an HTTPRoute.",
+        "Correct the kind, the apiVersion or the key that the message names. Until then, the plan "
+        "lacks the object, or what stands below that key, such as a login. If that is a "
+        "protecting annotation of pic, live hosts stay unchanged and new hosts are not exposed.",
+    ),
+    Reason.RECORD_LINE_EDITED: Advice(
+        "Someone added a name to a line that pic wrote. The line is now theirs: its records keep "
+        "their address, and stay when their Ingress goes.",
+        "Delete the line, put your own names on a line without the comment, and run pic up. pic "
+        "doctor shows the line.",
+    ),
+    Reason.POLICIES_UNREAD: Advice(
+        "The cluster serves SecurityPolicies, but pic may not list them. So it cannot tell whether "
+        "one protects a route that it exposes.",
+        "Grant list on securitypolicies.gateway.envoyproxy.io, as the current roles of pic do.",
+    ),
+    Reason.REF_NOT_PERMITTED: Advice(
+        "A rule of the route uses a Service of another namespace, and no ReferenceGrant allows it.",
+        "Create a ReferenceGrant in the namespace of the Service, or remove the rule.",
+        Fate.HELD,
+    ),
+    Reason.ROUTE_NOT_ATTACHED: Advice(
+        "The route names a Gateway of pic:gateways, but no listener serves its host now.",
+        "The message names the rule that keeps the route out: see docs/gateway-api.md.",
+        Fate.HELD,
+    ),
+    Reason.ROUTE_UNSUPPORTED: Advice(
+        "Pangolin cannot express a rule of the route. pic never exposes a host without one of its "
+        "rules, because that rule may protect a path.",
+        "Change the field that the message names. Or set target: gateway in pic:gateways, so that "
+        "the Gateway follows the rules.",
+        Fate.HELD,
+    ),
+    Reason.SOURCES_DIFFER: Advice(
+        "An Ingress and an HTTPRoute lead one path of a host to different backends.",
+        "Make them agree, or delete one. Until then the older one decides about this path.",
+    ),
+    Reason.HOST_FAILED: Advice(
+        "The API server, Pangolin or Pi-hole did not take the last change of the host.",
+        "Correct what the message names, and run pic up.",
+    ),
 }
+
+
+# Why pic does not look after an Ingress; this is no notice.
+IGNORED_ADVICE: Mapping[Ignored, Advice] = {
+    Ignored.OTHER_CLASS: Advice(
+        "The class of the Ingress is not one of pic:ingressClasses.",
+        "To expose it with pic, set spec.ingressClassName to a class of pic.",
+    ),
+    Ignored.MISSPELT_CLASS: Advice(
+        "The class of the Ingress is almost one of pic:ingressClasses.",
+        "Correct spec.ingressClassName.",
+    ),
+    Ignored.NO_CLASS: Advice(
+        "The Ingress has no class, and no class of pic is the default one.",
+        "Set spec.ingressClassName to a class of pic.",
+    ),
+    Ignored.OTHER_GATEWAY: Advice(
+        "The route names no Gateway of pic:gateways.",
+        "To expose it with pic, name such a Gateway in spec.parentRefs.",
+    ),
+    Ignored.REDIRECTS: Advice(
+        "The route only redirects to HTTPS.",
+        "Nothing: Pangolin does that for every host.",
+    ),
+    Ignored.DISABLED: Advice(
+        "The annotation enabled of the Ingress is false.",
+        "Remove the annotation, or set it to true.",
+    ),
+    Ignored.NO_RECORDS: Advice(
+        "The stack has DNS records only, and the Ingress requests none.",
+        "To get DNS records, set the annotation register to true.",
+    ),
+}
+
+
+def advice_on(reason: str) -> Advice:
+    """Return the advice on whatever stopped an Ingress or a host.
+
+    Args:
+        reason: A `Reason`, an `Ignored`, or a `Verdict` of the guard.
+    """
+    if reason in {str(ignored) for ignored in Ignored}:
+        return IGNORED_ADVICE[Ignored(reason)]
+    if reason == Verdict.OUTSIDE:
+        return ADVICE[Reason.LEFT_OUTSIDE]
+    return ADVICE[Reason.HELD if reason in {str(it) for it in Verdict} else Reason(reason)]
