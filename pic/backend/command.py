@@ -12,12 +12,11 @@ import sys
 import threading
 from collections.abc import Callable, Iterator, Mapping
 from functools import cached_property
-from pathlib import Path
 from types import FrameType
 from typing import IO, TYPE_CHECKING, TypeAlias
 
 from pic.backend import installation, passphrase
-from pic.core import process_group, supervisor
+from pic.core import process_group
 from pic.core.errors import EngineError
 from pic.core.frozen import frozen
 
@@ -26,10 +25,8 @@ if TYPE_CHECKING:
 
 OnOutput: TypeAlias = Callable[[str], object]
 
-SUPERVISOR = str(Path(supervisor.__file__))
 # How late a signal may be passed on, at worst.
 SIGNAL_DELAY_SECONDS = 0.5
-SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 # The first signal lets the engine finish its steps; the second ends it at once.
 PATIENCE_SIGNALS = 2
 
@@ -102,7 +99,7 @@ class Command:
         on_error: OnOutput | None = None,
     ) -> CommandResult:
         """Run a command to its end and return what it printed, whatever its exit code."""
-        supervised = (sys.executable, "-I", "-S", SUPERVISOR, str(os.getpid()))
+        supervised = (sys.executable, "-I", "-S", process_group.SUPERVISOR, str(os.getpid()))
         process = subprocess.Popen(
             [*supervised, self.command, "--non-interactive", *args],
             cwd=cwd,
@@ -138,7 +135,7 @@ class Command:
         if threading.current_thread() is not threading.main_thread():
             yield
             return
-        handlers = {number: signal.signal(number, pass_on) for number in SIGNALS}
+        handlers = {number: signal.signal(number, pass_on) for number in process_group.STOP_SIGNALS}
         try:
             yield
         finally:

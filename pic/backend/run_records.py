@@ -20,12 +20,12 @@ from pathlib import Path
 
 from pic.backend import processes
 from pic.backend.processes import PROC, Fate, Machine, Process
-from pic.core import private_folder, supervisor
+from pic.core import private_folder
 from pic.core.frozen import frozen
 from pic.core.json_values import mapping, text
 
 FOLDER = "runs"
-VARIABLE = supervisor.RECORD
+VARIABLE = "PIC_RUN_RECORD"  # as `core/supervisor` reads it
 # Records beyond this number go, the oldest first: a lock without a record only stays longer.
 MOST = 200
 # A CLI that has not reported an event has taken its lock within this time, if at all.

@@ -9,7 +9,6 @@ import contextlib
 import hashlib
 import importlib
 import os
-import pwd
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from datetime import timedelta
@@ -278,6 +277,8 @@ def _expanded(path: str, root: Path) -> Path:
 
 
 def _home() -> Path:
+    import pwd  # noqa: PLC0415 - Windows does not have it
+
     try:
         return Path(pwd.getpwuid(os.getuid()).pw_dir)
     except KeyError:  # a container may run as a user that has no entry

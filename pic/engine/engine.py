@@ -4,7 +4,6 @@ Outputs and state come from the backend or the CLI. Only an operation imports th
 """
 
 import contextlib
-import fcntl
 import json
 import os
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
@@ -31,6 +30,7 @@ from pic.backend.state import StackState
 from pic.cluster.pinned import Pinned
 from pic.core import logs, private_folder
 from pic.core.errors import EngineError, InterruptedRunError, LockedError
+from pic.core.file_lock import try_lock
 from pic.core.json_values import MalformedError, Raw, mapping
 from pic.engine import private_kubeconfig
 from pic.engine.outcome import Display, Outcome
@@ -197,14 +197,12 @@ class Engine:
         path = private_folder.prepare(self.runtime_folder) / f"{self._key}.lock"
         flags = os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW | os.O_CLOEXEC
         with os.fdopen(os.open(path, flags, 0o600), "r+") as file:
-            try:
-                fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except BlockingIOError as error:
+            if not try_lock(file.fileno()):
                 owner = file.read().strip() or "unknown"
                 raise LockedError(
                     f"another pic on this host (pid {owner}) is deploying stack {self.stack}: wait"
                     " for it to end"
-                ) from error
+                )
             file.truncate(0)
             print(os.getpid(), file=file, flush=True)
             yield

@@ -5,15 +5,15 @@ removes it: the folder of a living run is locked, and the kernel unlocks it when
 """
 
 import contextlib
-import fcntl
 import os
 import shutil
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+from pic.core.file_lock import try_lock
+
 _PREFIX = "pic-kubeconfig"
-_FLAGS = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC
 
 
 @contextlib.contextmanager
@@ -40,7 +40,7 @@ def remove_abandoned(parent: Path | None = None) -> None:
     for folder in _parent(parent).glob(f"{_name()}*"):
         # What is no folder, belongs to others or has just gone stays as it is.
         with contextlib.suppress(OSError), _opened(folder) as lock:
-            if os.fstat(lock).st_uid == os.getuid() and _lock(lock):
+            if os.fstat(lock).st_uid == os.getuid() and try_lock(lock):
                 shutil.rmtree(folder, ignore_errors=True)
 
 
@@ -49,23 +49,19 @@ def _locked_folder(parent: Path) -> tuple[Path, int]:
         folder = Path(tempfile.mkdtemp(prefix=_name(), dir=parent))  # with mode 0700
         # Another run may take the folder for an abandoned one before it is locked.
         with contextlib.suppress(FileNotFoundError):
-            lock = os.open(folder, _FLAGS)
-            if _lock(lock) and folder.exists():
+            lock = _open(folder)
+            if try_lock(lock) and folder.exists():
                 return folder, lock
             os.close(lock)
 
 
-def _lock(folder: int) -> bool:
-    try:
-        fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except BlockingIOError:
-        return False
-    return True
+def _open(folder: Path) -> int:
+    return os.open(folder, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC)
 
 
 @contextlib.contextmanager
 def _opened(folder: Path) -> Iterator[int]:
-    number = os.open(folder, _FLAGS)
+    number = _open(folder)
     try:
         yield number
     finally:

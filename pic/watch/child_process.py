@@ -13,13 +13,10 @@ import subprocess
 import sys
 import threading
 from collections.abc import Callable, Mapping, Sequence
-from pathlib import Path
 from typing import IO
 
-from pic.core import logs, process_group, supervisor
+from pic.core import logs, process_group
 from pic.core.logs import Log
-
-SUPERVISOR = str(Path(supervisor.__file__))
 
 
 class ChildProcess:
@@ -42,7 +39,7 @@ class ChildProcess:
         self._log, self._wake = log, wake
         self._process = subprocess.Popen(
             # The supervisor needs no packages, so Python starts without them.
-            [sys.executable, "-I", "-S", SUPERVISOR, str(os.getpid()), *command],
+            [sys.executable, "-I", "-S", process_group.SUPERVISOR, str(os.getpid()), *command],
             env=dict(environment),
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,

@@ -13,9 +13,10 @@ from contextlib import contextmanager
 from types import TracebackType
 from typing import Self
 
+from pic.core import process_group
+
 # `select` does not accept infinity, which is how long the schedule may want to wait.
 MAX_WAIT_SECONDS = 3600.0
-SIGNALS = (signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
 
 
 class Wakeup:
@@ -67,7 +68,8 @@ def stop_on_signals() -> Iterator[Wakeup]:
     """Yield a wakeup whose stop is requested by SIGTERM, SIGINT and SIGHUP."""
     with Wakeup() as wakeup:
         previous = {
-            number: signal.signal(number, lambda *_: wakeup.request_stop()) for number in SIGNALS
+            number: signal.signal(number, lambda *_: wakeup.request_stop())
+            for number in process_group.STOP_SIGNALS
         }
         try:
             yield wakeup

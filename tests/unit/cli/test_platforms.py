@@ -116,14 +116,17 @@ def test_on_windows_the_program_fails_with_the_error_that_pulumi_shows_alone(
     assert done.stderr.endswith(f"RunError: the Pulumi program of pic {WSL}")
 
 
-def test_on_macos_every_module_can_be_imported(macos: System) -> None:
+@pytest.mark.parametrize("system", ["macos", "windows"])
+def test_every_module_can_be_imported(system: str, request: pytest.FixtureRequest) -> None:
     code = """
-import importlib, pkgutil, pic
+import importlib, pkgutil, sys, pic
 names = [it.name for it in pkgutil.walk_packages(pic.__path__, "pic.")]
+if sys.platform == "win32":
+    names = [it for it in names if it != "pic.core.supervisor"]
 print(all(map(importlib.import_module, names)), "pic.cluster.endpoint" in names)
 """
 
-    assert macos.output(code) == "True True"
+    assert request.getfixturevalue(system).output(code) == "True True"
 
 
 def test_on_macos_a_silent_connection_is_probed_after_30_seconds(macos: System) -> None:

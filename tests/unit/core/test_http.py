@@ -2,8 +2,6 @@
 
 import socket
 import ssl
-import subprocess
-import sys
 import threading
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -231,12 +229,3 @@ def test_pihole_gets_a_new_connection_although_it_would_keep_one() -> None:
             link.sendall(OK)
             # This returns only when the client has closed the connection.
             assert request.read().startswith(b"GET /x ")
-
-
-def test_verbs_that_read_files_load_no_transport() -> None:
-    code = (
-        "import sys; from pic.cli.verbs import diff, explain, page, plan;"
-        " print('urllib3' in sys.modules)"
-    )
-
-    assert subprocess.check_output([sys.executable, "-c", code], text=True) == "False\n"

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from pic.core import private_folder, windows
 from pic.core.errors import PiholeError
+from pic.core.file_lock import try_lock
 from pic.core.frozen import frozen
 
 _MODE = 0o644  # a user may lock a file as soon as they may read it
@@ -99,7 +100,7 @@ def _open(path: Path) -> int:
 def _acquire(handle: int, url: str, timeouts: LockTimeouts) -> None:
     # This polls, because a blocking flock has no time limit.
     end = timeouts.clock() + timeouts.limit
-    while not _try_lock(handle):
+    while not try_lock(handle):
         if timeouts.clock() >= end:
             other = f"another pic on this machine{_pid_note(handle, timeouts.table)}"
             raise PiholeError(
@@ -108,16 +109,6 @@ def _acquire(handle: int, url: str, timeouts: LockTimeouts) -> None:
                 retry_after=int(timeouts.limit),
             )
         timeouts.sleep(timeouts.interval)
-
-
-def _try_lock(handle: int) -> bool:
-    import fcntl  # noqa: PLC0415 - Windows does not have it
-
-    try:
-        fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except BlockingIOError:
-        return False
-    return True
 
 
 def _pid_note(handle: int, table: Path) -> str:
