@@ -54,11 +54,11 @@ def _with_hosts(situation: Situation, state: StackState) -> Situation:
     if not disowned:
         return waiting
     config = waiting.config
+    # The plan reports what the stack in pic:adoptFrom has left behind.
+    lost = (it for it in disowned.values() if config.ownership.of(it) is not OwnerKind.EARLIER)
     return replace(
         waiting,
-        config=replace(
-            config, remarks=(*config.remarks, *map(_disowned_notice, disowned.values()))
-        ),
+        config=replace(config, remarks=(*config.remarks, *map(_disowned_notice, lost))),
         kept=_kept(state, {*disowned, *_names(waiting.kept)}),
     )
 

@@ -169,11 +169,7 @@ def test_a_renamed_stack_keeps_its_objects_and_deletes_only_adopted_ones(stage: 
             f"LeftBehind: PangolinResource {key}: {stage.host('old')}: it belongs to the stack in"
             " pic:adoptFrom, and no Ingress of this stack asks for it: pic leaves it unchanged",
         ),
-        (
-            f'before hook "pic:before-delete" failed: PangolinResource {key} is no longer ours'
-            " (earlier stack): not deleted. Run `pulumi state delete` on its URN to forget it",
-            "update failed",
-        ),
+        (),
     )
     assert stage.object("old") == old
     assert [_without_volatile(stage.object("www"))] == labelled([www], stack)
