@@ -245,7 +245,7 @@ def _kept(held: Held) -> str:
             return f"{'belongs to' if to_namespace else 'stays with'} {held.old}"
         case Verdict.RETARGETED:
             return f"stays at {held.old}"
-        case _:
+        case Verdict.REMOVED | Verdict.OUTSIDE:
             # What stays of a DNS record is its address.
             is_record = "/" in held.host
             return f"stays {'at' if is_record else 'in'} {held.old}"

@@ -1,7 +1,7 @@
 """Defines the interface of a target, a system that pic deploys a part of the plan to.
 
-A target is a package below `pic/targets/registry`. Its instance is in the list `TARGETS` there. All
-other code uses targets only through this interface and never names one. Four methods are abstract,
+A target is a package below `pic/targets`. Its instance is in the list `TARGETS` of `registry`. All
+other code uses targets only through this interface and imports none. Four methods are abstract,
 and the others have a default that fits a target without contents of its own. A target declares its
 resources as values, because only `pic/engine` may import Pulumi.
 """
