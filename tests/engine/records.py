@@ -47,10 +47,9 @@ class Registry:
     @property
     def ours(self) -> list[str]:
         """The lines with a marker of this stack or of earlier versions, without the marker."""
+        markers = self.markers  # a request to the API server
         return sorted(
-            line.partition("#")[0].strip()
-            for line in self.pihole.lines
-            if line.endswith(self.markers)
+            line.partition("#")[0].strip() for line in self.pihole.lines if line.endswith(markers)
         )
 
     @property

@@ -171,11 +171,12 @@ def test_an_interrupted_or_killed_run_leaves_no_session_and_the_next_run_finishe
 
 def stop(registry: Registry, number: signal.Signals) -> None:
     """Send pic a signal as soon as it has registered another record."""
-    workspace, before = registry.stage.workspace, len(registry.ours)
+    workspace, before = registry.stage.workspace, len(registry.pihole.lines)
     command = (str(workspace.python), "-m", "pic", "up", "--stack", registry.stage.name)
     # With fewer steps at once, the first write has only a part of the records.
     with workspace.start(*command, env={"PULUMI_PARALLEL": "2"}) as process:
-        until_moment(lambda: len(registry.ours) > before, "another record")
+        until_moment(lambda: len(registry.pihole.lines) > before, "another record")
+        assert process.poll() is None, process.communicate()[0]
         os.kill(only(registry.stage, is_pic), number)
         process.communicate(timeout=60)
 

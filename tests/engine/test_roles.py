@@ -129,7 +129,7 @@ def test_a_missing_verb_for_writing_is_named_and_stops_only_what_needs_it(stage,
         return {f"{verb}-{resource}" for verb, resource in REFUSED.findall(answer.err)}
 
     answer, deployed = up(less(UP, "create-configmaps"))
-    assert (answer.code, deployed, refused(answer)) == (6, True, {"create-configmaps"})
+    assert (answer.code, deployed, refused(answer)) == (6, False, {"create-configmaps"})
 
     events, before = stage.events(), watches(stage)
     needed = [grant for grant in UP if not grant.is_optional]
@@ -139,7 +139,7 @@ def test_a_missing_verb_for_writing_is_named_and_stops_only_what_needs_it(stage,
 
     for verb in ("get-configmaps", "patch-configmaps"):
         answer, deployed = up(less(UP, verb))
-        assert (answer.code, deployed, refused(answer)) == (6, True, {verb})
+        assert (answer.code, deployed, refused(answer)) == (6, False, {verb})
 
     for words in (("create", "delete"), ("patch",), ("get",)):
         verbs = {f"{word}-pangolinresources" for word in words}
