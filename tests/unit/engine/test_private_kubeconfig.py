@@ -73,7 +73,7 @@ def test_what_is_no_folder_of_a_run_stays(tmp_path: Path) -> None:
 def test_a_folder_that_another_run_took_for_abandoned_is_made_again(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    lock = private_kubeconfig._lock  # noqa: SLF001 - the moment before it
+    lock = private_kubeconfig.try_lock
     folders: list[Path] = []
 
     def lock_late(number: int) -> bool:
@@ -83,7 +83,7 @@ def test_a_folder_that_another_run_took_for_abandoned_is_made_again(
             folders[0].rmdir()
         return lock(number)
 
-    monkeypatch.setattr(private_kubeconfig, "_lock", lock_late)
+    monkeypatch.setattr(private_kubeconfig, "try_lock", lock_late)
 
     with private_kubeconfig.written("text", tmp_path) as path:
         assert path.parent not in folders
