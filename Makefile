@@ -73,8 +73,7 @@ toolchain: setup ## Finds or builds the Pulumi engine, its Kubernetes plugin and
 
 servers: $(MOTO)/.ready ## Installs moto, which simulates S3 in tests, dnsmasq, helm and actionlint; as root on Debian also PostgreSQL and Chromium
 	@dev/packages.sh
-	@$(PY) -m dev.helm
-	@$(PY) -m dev.actionlint
+	@$(PY) -m dev.programs
 	@$(PY) -m dev.pihole fetch
 
 $(MOTO)/.ready: dev/moto.txt | $(VENV)/.ready

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from dev import actionlint
+from dev.programs import actionlint
 from dev.toolchain.context import Context
 from dev.workspace import ROOT
 from pic.cli import pipeline_files

@@ -8,12 +8,12 @@ from typing import Any
 import pytest
 import yaml
 
-from dev.helm import find
+from dev import programs
 from dev.toolchain.context import Context
 
 DEPLOY = Path(__file__).parents[2] / "deploy"
 CHART = DEPLOY / "chart"
-_PROGRAM = find(Context())
+_PROGRAM = programs.helm.find(Context())
 
 Object = dict[str, Any]
 

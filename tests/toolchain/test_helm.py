@@ -1,6 +1,6 @@
 """Tests where helm comes from; a failed fetch is a message, not an error."""
 
-from dev import helm
+from dev.programs import helm
 from tests.toolchain.conftest import Machine
 
 SKIPPED = "servers: no helm, so the tests of the chart are skipped"
