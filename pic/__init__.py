@@ -3,3 +3,18 @@
 docs/compatibility.md lists the few names that are public. Every other module is internal, and may
 change with any commit.
 """
+
+# Type checkers take this name for true. Importing it from `typing` would slow every start of pic.
+TYPE_CHECKING = False
+
+if TYPE_CHECKING:
+    from pic.component.exposure import Exposure as Exposure
+else:
+
+    def __getattr__(name: str) -> object:
+        """Load `Exposure`, and Pulumi with it, only for a program that uses it."""
+        if name != "Exposure":
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        from pic.component.exposure import Exposure  # noqa: PLC0415
+
+        return Exposure

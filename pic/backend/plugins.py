@@ -1,0 +1,118 @@
+"""Makes pic's providers known to the engine of a project that has no line for them in Pulumi.yaml.
+
+Each is a short script in Pulumi's cache of plugins, which starts the provider of the installed pic.
+"""
+
+import contextlib
+import shlex
+import subprocess
+import sys
+import tempfile
+from collections.abc import Collection, Mapping
+from pathlib import Path
+
+from pic.backend import installation
+from pic.core.errors import EngineError
+
+# States have this version, so it never changes. Other packages have the same names, and the engine
+# takes the exact version or else the highest: this one is below all of theirs. It is also below the
+# one that the provider reports, as the engine demands.
+VERSION = "0.0.0-pic"
+MODULES = {"pangolin": "pic.pangolin_api.plugin", "pihole": "pic.pihole.plugin"}
+
+# All projects of a user share the script, so it prefers the Python of the one that the engine runs
+# in. -P keeps the modules of that project from hiding those of pic and of Python.
+_LAUNCHER = """\
+#!/bin/sh
+# pic wrote this file. It starts {module} with the first Python that has pic.
+root=$PWD
+until [ -z "$root" ] || [ -f "$root/Pulumi.yaml" ] || [ -f "$root/Pulumi.yml" ]; do
+    root=${{root%/*}}
+done
+venv=$PULUMI_RUNTIME_VIRTUALENV
+[ -z "$venv" ] && [ "$PULUMI_RUNTIME_TOOLCHAIN" = uv ] && venv=.venv
+for python in "$PIC_PYTHON" "${{venv:+$venv/bin/python}}" "${{venv:+$root/$venv/bin/python}}" \\
+    {python} "${{PULUMI_PYTHON_CMD:-python3}}"; do
+    if [ -n "$python" ] && "$python" -P -c 'import pic.component' > /dev/null 2>&1; then
+        exec "$python" -P -u -m {module} "$@"
+    fi
+done
+echo "no Python here has pic: install it in the virtual environment of the project" >&2
+exit 1
+"""
+
+
+def install(
+    packages: Collection[str], environment: Mapping[str, str], python: str = sys.executable
+) -> str:
+    """Install the plugins that are missing or outdated, and return the version for the providers.
+
+    Args:
+        packages: Names of Pulumi packages. Those that are not pic's are left out.
+        environment: Says where the CLI and its cache are.
+        python: Starts the providers in a project whose own Python is unknown or lacks pic.
+
+    Raises:
+        EngineError: A plugin is missing and cannot be installed.
+    """
+    for package in sorted(MODULES.keys() & packages):
+        script = _LAUNCHER.format(module=MODULES[package], python=shlex.quote(python))
+        path = launcher(package, environment)
+        # Pulumi creates this file while it installs a plugin, and deletes it at the end.
+        if not path.parent.is_dir() or Path(f"{path.parent}.partial").exists():
+            _add(package, script, environment)
+        else:
+            _renew(path, script)
+    return VERSION
+
+
+def launcher(package: str, environment: Mapping[str, str]) -> Path:
+    """Return the place of the script of a package."""
+    folder = installation.home(environment) / "plugins" / f"resource-{package}-v{VERSION}"
+    return folder / f"pulumi-resource-{package}"
+
+
+def _add(package: str, script: str, environment: Mapping[str, str]) -> None:
+    """Have the CLI install a script. It takes a lock, so that several runs can do so at once."""
+    failure = f"cannot install pic's plugin {package}"
+    cli = installation.find_cli(environment)
+    if not cli:
+        raise EngineError(f"{failure}: there is no pulumi on PATH")
+    words = ["plugin", "install", "resource", package, VERSION, "--exact", "--non-interactive"]
+    try:
+        with tempfile.TemporaryDirectory() as folder:
+            answer = subprocess.run(  # noqa: S603 - the user's CLI, without a shell
+                [cli, *words, "--file", _written(Path(folder), script)],
+                env={**environment, "PULUMI_SKIP_UPDATE_CHECK": "true"},
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                text=True,
+                errors="replace",
+                check=False,
+            )
+    except OSError as error:
+        raise EngineError(f"{failure}: {error}") from error
+    if answer.returncode != 0:
+        reason = answer.stderr.strip().rpartition("\n")[2].removeprefix("error: ")
+        raise EngineError(f"{failure}: {reason or 'Pulumi gave no reason'}")
+
+
+def _renew(path: Path, script: str) -> None:
+    """Replace a script in one step: `--reinstall` would delete it under another run's engine."""
+    with contextlib.suppress(OSError):
+        if path.read_bytes() == script.encode():
+            return
+    try:
+        with tempfile.TemporaryDirectory(dir=path.parent) as folder:
+            _written(Path(folder), script).replace(path)
+    except OSError as error:
+        # The cache of an image may be read-only. Its script finds the project's Python too.
+        if not path.is_file():
+            raise EngineError(f"cannot write {path}: {error.strerror}") from error
+
+
+def _written(folder: Path, script: str) -> Path:
+    path = folder / "launcher"
+    path.write_bytes(script.encode())
+    path.chmod(0o755)
+    return path

@@ -1,0 +1,187 @@
+"""Checks the arguments of `pic.Exposure`, and turns them into settings. No I/O."""
+
+import difflib
+import inspect
+import os
+from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Set as AbstractSet
+from datetime import timedelta
+from enum import Enum
+from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
+
+import pulumi
+
+from pic.backend.components import SEPARATOR
+from pic.core.errors import SettingsError
+from pic.report.component_words import reworded
+from pic.settings.fields import FIELDS
+from pic.settings.parse import value_problems
+
+__all__ = ["REFUSED", "by_key", "check", "reworded", "settings"]
+
+_NO_WATCHER = "a component has no watcher: remove it, or use pic watch with a stack of pic"
+_OF_PROVIDER = (
+    "the cluster is that of the Kubernetes provider: set it there, and pass"
+    " opts=pulumi.ResourceOptions(providers=[provider])"
+)
+# The settings that are no arguments, each with its reason and what to do instead.
+REFUSED = {
+    "unpublish": (
+        "a component cannot block a host before its deletion: remove it, and use the target"
+        " pangolin-api, which deletes the host itself, or a stack of pic"
+    ),
+    "resync_period": _NO_WATCHER,
+    "quiet_ms": _NO_WATCHER,
+    "quiet_max_ms": _NO_WATCHER,
+    "keep_history": "the history is your stack's, and pic does not prune it: remove it",
+    "full_hours": "a component gives the engine every host in every run: remove it",
+    "adopt_from": (
+        "a component cannot take over a stack of pic: keep that stack, or destroy it first"
+    ),
+    "lock_timeout": "the lock is your stack's: remove it, and end a stale lock with pulumi cancel",
+    "log_level": "a component logs through Pulumi: remove it, and run pulumi with --debug",
+    "kubeconfig": _OF_PROVIDER,
+    "context": _OF_PROVIDER,
+}
+_KEYS = {row.attribute: row.key for row in FIELDS if row.attribute not in REFUSED}
+_OPTIONS = ("provider", "providers", "parent", "depends_on", "protect", "aliases")
+
+
+def by_key(given: Mapping[str, object]) -> dict[str, object]:
+    """Return those of the arguments that are settings and not None, by the key of the setting."""
+    return {key: given[name] for name, key in _KEYS.items() if given.get(name) is not None}
+
+
+def check(
+    name: object,
+    values: Mapping[str, object],
+    others: Mapping[str, object],
+    ingresses: object = None,
+) -> None:
+    """Check all that is known before an Output resolves.
+
+    Args:
+        name: The name of the component.
+        values: The result of `by_key`.
+        others: The arguments that the signature does not have.
+        ingresses: The argument of that name.
+
+    Raises:
+        pulumi.RunError: With every problem. Pulumi prints it without a traceback.
+    """
+    known = {key: _plain(value) for key, value in values.items() if _is_known(value)}
+    if "targets" in values and "targets" not in known:
+        # The names of sites are allowed with this target alone, and it may yet come.
+        known["targets"] = "pangolin-api"
+    problems = [
+        *_name_problems(name),
+        *_ingress_problems(ingresses),
+        *map(_other_problem, others),
+        *map(reworded, value_problems(known)),
+    ]
+    if problems:
+        raise pulumi.RunError("\n".join(f"pic.Exposure({name!r}): {it}" for it in problems))
+
+
+def settings(values: Mapping[str, object]) -> dict[str, object]:
+    """Return resolved values as unparsed settings, with the defaults of a component.
+
+    Numbers come back as text: Pulumi would make a float of each, and not every reader takes one.
+
+    Raises:
+        SettingsError: With every problem.
+    """
+    given = {key: _plain(value) for key, value in values.items() if value is not None}
+    if problems := value_problems(given):
+        raise SettingsError([reworded(it) for it in problems])
+    # The annotation would change a resource of the user's own program.
+    given.setdefault("piholeAnnotate", False)
+    if not any(str(given.get(key, "")).strip() for key in ("registerNamespace", "tunnelNamespace")):
+        given["registerNamespace"] = "kube-system"
+    return {key: _without_numbers(value) for key, value in given.items()}
+
+
+def _name_problems(name: object) -> Iterator[str]:
+    if not isinstance(name, str) or not name.strip() or SEPARATOR in name or "::" in name:
+        yield f'the name must be a text that is not empty and has no "{SEPARATOR}" and no "::"'
+
+
+def _ingress_problems(ingresses: object) -> Iterator[str]:
+    if ingresses is None:
+        return
+    items = ingresses if isinstance(ingresses, list | tuple) else [ingresses]
+    wrong = (it for it in items if not (isinstance(it, pulumi.Resource) or _is_pending(it)))
+    if kinds := sorted({type(it).__name__ for it in wrong}):
+        yield (
+            f"ingresses takes a list of resources, not {' or '.join(kinds)}: pass the Ingresses and"
+            " HTTPRoutes of your program, or the Chart, ConfigFile or ConfigGroup that has them"
+        )
+
+
+def _other_problem(name: str) -> str:
+    """Say what is wrong with an argument, and never its value: that may be a secret."""
+    simple = name.lower().replace("_", "")
+    if reason := next((it for key, it in REFUSED.items() if key.replace("_", "") == simple), ""):
+        return f"{name} is no argument, since {reason}"
+    if simple.endswith(("key", "token", "password")):
+        is_pihole = "pihole" in simple or simple == "password"
+        variable = "PIHOLE_PASSWORD" if is_pihole else "PANGOLIN_API_KEY"
+        return f"{name} is no argument, so that no state has it: set {variable} in the environment"
+    if name in _OPTIONS:
+        return f"{name} is an option of Pulumi: pass opts=pulumi.ResourceOptions({name}=…)"
+    names = {it.replace("_", ""): it for it in (*_KEYS, "ingresses", "opts")}
+    near = difflib.get_close_matches(simple, names, n=1)
+    return f"unknown argument {name}" + (f"; did you mean {names[near[0]]}?" if near else "")
+
+
+def _is_pending(value: object) -> bool:
+    return isinstance(value, pulumi.Output) or inspect.isawaitable(value)
+
+
+def _is_known(value: object) -> bool:
+    if isinstance(value, Mapping):
+        return all(map(_is_known, (*value, *value.values())))
+    if isinstance(value, list | tuple | AbstractSet):
+        return all(map(_is_known, value))
+    return not _is_pending(value)
+
+
+def _plain(value: object) -> object:
+    """Return a value as YAML would give it. What has no such form is left for its reader."""
+    if isinstance(value, Mapping):
+        return {_scalar(key): _plain(item) for key, item in value.items()}
+    if isinstance(value, AbstractSet):
+        return sorted(map(_plain, value), key=str)
+    if isinstance(value, Sequence) and not isinstance(value, str | bytes):
+        return [_plain(item) for item in value]
+    return _scalar(value)
+
+
+def _scalar(value: object) -> object:
+    match value:
+        case Enum():
+            return value.value
+        case timedelta():
+            return f"{_digits(value.total_seconds())}s"
+        case os.PathLike():
+            return os.fspath(value)
+        case IPv4Address() | IPv6Address() | IPv4Network() | IPv6Network():
+            return str(value)
+        case float() if value.is_integer():
+            return int(value)
+        case _:
+            return value
+
+
+def _without_numbers(value: object) -> object:
+    if isinstance(value, dict):
+        return {str(key): _without_numbers(item) for key, item in value.items()}
+    if isinstance(value, list):
+        return [_without_numbers(item) for item in value]
+    if isinstance(value, int | float) and not isinstance(value, bool):
+        return _digits(value)
+    return value
+
+
+def _digits(number: float) -> str:
+    return f"{number:.9f}".rstrip("0").rstrip(".")

@@ -1,0 +1,27 @@
+import subprocess
+import sys
+from importlib import resources
+
+import pulumi
+import pytest
+
+import pic
+
+
+def test_importing_pic_loads_nothing_else():
+    code = "import sys; before = set(sys.modules); import pic; print(*set(sys.modules) - before)"
+
+    assert subprocess.check_output([sys.executable, "-c", code], text=True).split() == ["pic"]
+
+
+def test_exposure_is_a_component():
+    assert issubclass(pic.Exposure, pulumi.ComponentResource)
+
+
+def test_another_name_is_missing_as_usual():
+    with pytest.raises(AttributeError, match="module 'pic' has no attribute 'Exposed'"):
+        _ = pic.Exposed
+
+
+def test_the_package_says_that_it_is_typed():
+    assert resources.files(pic).joinpath("py.typed").is_file()
