@@ -10,10 +10,11 @@ import tempfile
 import time
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from dev.toolchain import Toolchain
+from dev.toolchain import Engine, Toolchain
+from dev.toolchain.model import plugin_binary
 from pic.core import private_folder
 from pic.core.supervisor import PS
 
@@ -158,3 +159,20 @@ def workspace(tools: Toolchain, kubeconfig: Path, **extra: str) -> Iterator[Work
     finally:
         project.end()
         shutil.rmtree(folder, ignore_errors=True)
+
+
+@contextmanager
+def bare_workspace(tools: Toolchain, kubeconfig: Path, **extra: str) -> Iterator[Workspace]:
+    """Make the folder of a user's own project, which has only `.venv` and an empty backend.
+
+    Its PULUMI_HOME is new, since `pic.Exposure` installs providers there.
+    """
+    with workspace(tools, kubeconfig, **extra) as project:
+        for name in set(SHARED) - {".venv"}:
+            (project.path / name).unlink()
+        (project.path / "stacks").rmdir()
+        engine = Engine(tools.bin, project.path / "home")
+        plugin = plugin_binary(engine.home)
+        plugin.parent.mkdir(parents=True)
+        plugin.symlink_to(plugin_binary(tools.pulumi_home))
+        yield replace(project, tools=replace(tools, engine=engine))

@@ -17,9 +17,8 @@ from pathlib import Path
 from dev.controlplane import ControlPlane
 from dev.pangolin_api import Pangolin
 from dev.pihole import PiHole
-from dev.toolchain import Engine, Toolchain
-from dev.toolchain.model import plugin_binary
-from dev.workspace import Workspace, workspace
+from dev.toolchain import Toolchain
+from dev.workspace import Workspace, bare_workspace
 from tests.engine.answers import Answer
 from tests.engine.published import SITE
 from tests.engine.records import IP, MANUAL
@@ -147,7 +146,8 @@ class Project:
     @property
     def register(self) -> list[str]:
         """The names of the live ConfigMaps of the register."""
-        names = (it["metadata"]["name"] for it in self._live("ConfigMap"))
+        live = self.stage.cluster.all("ConfigMap", self.settings["tunnel_namespace"])
+        names = (it["metadata"]["name"] for it in live)
         return sorted(name for name in names if name.startswith("pic-"))
 
     @property
@@ -173,20 +173,9 @@ class Project:
         return {
             (kind, name): it["metadata"]["resourceVersion"]
             for kind, name in (*THEIRS, *more)
-            for it in self._live(kind)
+            for it in self.stage.cluster.all(kind, self.stage.name)
             if it["metadata"]["name"] == name
         }
-
-    def _live(self, kind: str) -> list[Object]:
-        return self.stage.cluster.all(kind, self.stage.name)
-
-
-def with_own_home(tools: Toolchain, home: Path) -> Toolchain:
-    """Return the toolchain with a new PULUMI_HOME that has only the Kubernetes plugin."""
-    plugin = plugin_binary(home)
-    plugin.parent.mkdir(parents=True)
-    plugin.symlink_to(plugin_binary(tools.pulumi_home))
-    return replace(tools, engine=Engine(tools.bin, home))
 
 
 @contextmanager
@@ -220,12 +209,9 @@ def open_project(
             pihole = stack.enter_context(PiHole(records=MANUAL))
             settings |= {"pihole_url": pihole.url, "pihole_target_ip": IP}
             extra = {"PIHOLE_PASSWORD": pihole.password, **extra}
-        own = with_own_home(tools, stage.workspace.path / "home")
-        folder = stack.enter_context(workspace(own, plane.kubeconfig, PULUMI_STACK=name, **extra))
-        for link in folder.path.iterdir():
-            if link.is_symlink() and link.name != ".venv":
-                link.unlink()
-        (folder.path / "stacks").rmdir()
+        folder = stack.enter_context(
+            bare_workspace(tools, plane.kubeconfig, PULUMI_STACK=name, **extra)
+        )
         (folder.path / "Pulumi.yaml").write_text(PROJECT)
         project = Project(replace(stage, workspace=folder), settings, pangolin, pihole)
         project.write()
