@@ -8,21 +8,27 @@ import sys
 import textwrap
 from collections.abc import Mapping
 from pathlib import Path
-from typing import TypeAlias
+from typing import TYPE_CHECKING, TypeAlias
 
+from pic.cli import exits
 from pic.cli.verbs import SUMMARIES
 from pic.core import logs
-from pic.core.errors import SettingsError
+from pic.core.errors import RefusedError, SettingsError
 from pic.core.logs import LogFormat
 from pic.model import names
 from pic.run import stack_config
 from pic.run.stack_config import StackConfig
 from pic.settings import project_file
 
+if TYPE_CHECKING:
+    from pic.cli.component import Chosen
+
 # A string, because argparse's class takes no type argument at run time.
 Verbs: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"  # noqa: SLF001 - argparse has no public name for it
 
 HELP_WIDTH = 78
+# The verbs that work for a `pic.Exposure`.
+FOR_COMPONENT = ("diff", "status", "explain", "plan", "snapshot")
 
 
 def add(verbs: Verbs, name: str, description: str, examples: str) -> argparse.ArgumentParser:
@@ -41,6 +47,13 @@ def add(verbs: Verbs, name: str, description: str, examples: str) -> argparse.Ar
         help="the stack, with its settings in stacks/Pulumi.NAME.yaml; ORG/NAME in Pulumi Cloud"
         " (default: the only one; with --offline, none)",
     )
+    if name in FOR_COMPONENT:
+        verb.add_argument(
+            "--exposure",
+            metavar="NAME",
+            help="in a Pulumi project of your own: which pic.Exposure of the stack (default: the"
+            " only one, in the stack that Pulumi has selected)",
+        )
     verb.add_argument(
         "--config",
         action="append",
@@ -73,7 +86,7 @@ def add_plain(verbs: Verbs, name: str, description: str, examples: str) -> argpa
         epilog=f"examples:\n{examples}",
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
-    verb.set_defaults(quiet=False, verbose=False, log_format=None)
+    verb.set_defaults(quiet=False, verbose=False, log_format=None, exposure="", component=None)
     return verb
 
 
@@ -118,13 +131,15 @@ def progress(options: argparse.Namespace, action: str) -> None:
 def say(options: argparse.Namespace, line: str) -> None:
     """Print a line on standard error, also without a terminal; `--quiet` turns it off."""
     if not options.quiet:
-        logs.log(logs.INFO, line)
+        logs.log(logs.INFO, exits.worded(line, options))
 
 
 def load(
     options: argparse.Namespace, environment: Mapping[str, str], *, offline: bool = False
 ) -> tuple[str, StackConfig]:
     """Return the stack and its settings as the common flags select them, and set the log level.
+
+    If they are those of a `pic.Exposure`, `options.component` has it from then on.
 
     Args:
         options: The parsed flags.
@@ -134,9 +149,48 @@ def load(
     Raises:
         SettingsError: The settings are invalid, or it is not clear which stack the user means.
     """
+    if chosen := _component(options, environment, offline=offline):
+        options.component = chosen
+        if not offline and not getattr(options, "snapshot", ""):
+            chosen.check_access(environment)
+        if getattr(options, "manifests", ()) and chosen.config.sources is not None:
+            say(options, f"of the files, only the ingresses of pic.Exposure {chosen.name} count")
+        return chosen.stack, with_log_level(chosen.config)
     stack = options.stack or (None if offline else stack_config.only_stack(Path.cwd()))
     config = stack_config.load(Path.cwd(), stack, options.config, environment)
     return stack or "", with_log_level(config)
+
+
+def _component(
+    options: argparse.Namespace, environment: Mapping[str, str], *, offline: bool
+) -> "Chosen | None":
+    """Return the component that a verb is about; None if it is about a stack file, or no stack."""
+    from pic.cli import foreign  # noqa: PLC0415 - pic up starts without it
+
+    project = foreign.project(Path.cwd())
+    if project is None:
+        if options.exposure:
+            raise SettingsError(["--exposure needs the folder of the Pulumi project that has it"])
+        return None
+    has_file = bool(project.stack_files(options.stack)) and not options.exposure
+    needs_none = offline and not options.stack and not options.exposure
+    if needs_none or (has_file and project.has_settings(options.stack)):
+        return None
+    if options.verb not in FOR_COMPONENT:
+        if has_file:
+            return None
+        raise SettingsError([foreign.unsupported(project, options.verb)])
+    from pic.cli import component  # noqa: PLC0415 - only such a project needs the state
+
+    return (component.choose_if_any if has_file else component.choose)(
+        project, options, environment
+    )
+
+
+def check_snapshot(options: argparse.Namespace, cluster_id: str) -> None:
+    """Refuse a snapshot file of another cluster than that of a component; raises as it does."""
+    if options.component and options.snapshot:
+        options.component.check_cluster(cluster_id, "Take a snapshot of that cluster.")
 
 
 def deployable(
@@ -148,7 +202,7 @@ def deployable(
         SettingsError: The settings are invalid, or this is not the folder of the project.
         RefusedError: The project is not pic's.
     """
-    project_file.refuse_foreign(Path.cwd())
+    _refuse_foreign(options)
     stack = options.stack or stack_config.only_stack(Path.cwd())
     settings = stack_config.unparsed_settings(Path.cwd(), stack, options.config)
     if getattr(options, "acknowledge", None):
@@ -158,6 +212,17 @@ def deployable(
             ["Pulumi.yaml is not in this folder: run pic in the folder of the project"]
         )
     return stack, with_log_level(stack_config.deployable(settings, stack, environment))
+
+
+def _refuse_foreign(options: argparse.Namespace) -> None:
+    try:
+        project_file.refuse_foreign(Path.cwd())
+    except RefusedError as error:
+        from pic.cli import foreign  # noqa: PLC0415 - pic up starts without it
+
+        if project := foreign.project(Path.cwd()):
+            raise RefusedError(foreign.unsupported(project, options.verb)) from error
+        raise
 
 
 def with_log_level(config: StackConfig) -> StackConfig:

@@ -2,6 +2,7 @@
 
 import argparse
 import json
+import re
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
@@ -151,6 +152,7 @@ def compare(options: argparse.Namespace, environment: Mapping[str, str]) -> Comp
     branch = Branch(options.manifests, options.base, options.removed, read)
     result = comparison.compare(stack, config, Sources(environment, branch, options.snapshot))
     situation = result.situation
+    common.check_snapshot(options, situation.snapshot.cluster_id)
     file_summary.say(options, situation.snapshot.files)
     file_summary.say_unselected(options, situation.snapshot, situation.plan, config.settings)
     return result
@@ -168,11 +170,16 @@ def deliver(review: Review, options: argparse.Namespace, environment: Mapping[st
     text = FORMATS[options.output](
         review, view(options) if is_shown else View(options.all, options.verbose)
     )
+    if options.output == "html" and options.component:
+        # Only between tags: the new words have quotes, which would end an attribute.
+        text = re.sub(r"(?<=>)[^<]+", lambda it: exits.worded(it[0], options), text)
+    elif options.output != "json":
+        text = exits.worded(text, options)
     if is_shown and options.output == "text":
         text = screen.painted(text, sys.stdout, environment)
     write(text, options.out)
     if path := environment.get(SUMMARY):
-        _write(markdown.render_review(review), path, "a")
+        _write(exits.worded(markdown.render_review(review), options), path, "a")
     end_if_unread(review.changes.unread, is_shown=is_shown and options.output == "text")
     return _conclude(review, options)
 

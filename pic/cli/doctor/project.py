@@ -6,6 +6,7 @@ import subprocess
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from pic.cli import foreign
 from pic.cli.requirements import NAMES_PIC
 from pic.core import yaml_text
 from pic.core.frozen import frozen
@@ -66,7 +67,10 @@ def _project(context: DoctorContext) -> Iterator[Finding]:
         return
     project = mapping(content, PROJECT_FILE)
     if reason := project_file.foreign(project):
-        yield failed(name, f"{PROJECT_FILE} has {reason}", project_file.OWN_FOLDER, USAGE)
+        remedy, other = project_file.OWN_FOLDER, foreign.project(context.root)
+        if other and other.is_python:
+            remedy = f"for a pic.Exposure in its program, {foreign.INSTEAD['doctor']}. Or {remedy}"
+        yield failed(name, f"{PROJECT_FILE} has {reason}", remedy, USAGE)
     elif mapping(project.get("options"), "options").get("refresh") != "always":
         advice = "set it, so that a plain pulumi up repairs objects that were changed by hand"
         yield passed(name, f"{PROJECT_FILE} does not have options.refresh: always", advice)

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from difflib import get_close_matches
 
-from pic.cli import common, file_flags, file_summary, reporting
+from pic.cli import common, exits, file_flags, file_summary, reporting
 from pic.cluster import status
 from pic.core.errors import SettingsError
 from pic.core.text import visible
@@ -62,18 +62,37 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     _, config = common.load(options, environment, offline=options.offline)
     world = explaining.read(config, reporting.sources(options, environment))
     explainer = explaining.explainer(world.situation)
+    common.check_snapshot(options, explainer.snapshot.cluster_id)
+    if about and config.sources is not None and about not in config.sources:
+        raise _not_given(about, config.sources, options.component.name)
     file_summary.say_unselected(options, explainer.snapshot, explainer.plan, config.settings)
-    source, explanations = _explained(explainer, about, options.what[0])
+    whose = "" if config.sources is None else f" of pic.Exposure {options.component.name}"
+    source, explanations = _explained(explainer, about, options.what[0], whose)
     as_json = options.output == "json"
-    sys.stdout.write(_text(explanations, source, world, explainer, as_json=as_json))
+    text = _text(explanations, source, world, explainer, as_json=as_json)
+    sys.stdout.write(text if as_json else exits.worded(text, options))
     if options.verbose and not as_json:
         sys.stdout.writelines(f"{line}\n" for line in _pages(explanations))
     reporting.end_if_unread(explainer.plan.unread, is_shown=not as_json)
     return 0
 
 
+def _not_given(about: Ref, given: frozenset[Ref], component: str) -> SettingsError:
+    wanted = str(about)
+    names = [str(it) for it in given if it.kind == about.kind]
+    near = get_close_matches(wanted, names, n=MOST_NEAR)
+    hint = f"; the nearest are {', '.join(near)}" if near else ""
+    return SettingsError(
+        [
+            f"{about.kind} {visible(wanted[:LONGEST_SHOWN])} is not among the ingresses of"
+            f" pic.Exposure {component}{hint}: to expose it, add it to ingresses=[…] and run"
+            " pulumi up"
+        ]
+    )
+
+
 def _explained(
-    explainer: Explainer, about: Ref | None, word: str
+    explainer: Explainer, about: Ref | None, word: str, whose: str
 ) -> tuple[Source | None, list[Explanation]]:
     """Return the Ingress that a user asks about, if any, and the explanation of each host."""
     if explainer.snapshot.silent:
@@ -81,7 +100,7 @@ def _explained(
         return None, []
     try:
         source = _source(explainer, about) if about else None
-        names = explainer.hosts_of(source) if source else [_host(explainer, word)]
+        names = explainer.hosts_of(source) if source else [_host(explainer, word, whose)]
     except SettingsError:
         if not explainer.snapshot.unread:
             raise
@@ -105,7 +124,7 @@ def _named(words: Sequence[str]) -> Ref | None:
     return Ref(kind, namespace, name)
 
 
-def _host(explainer: Explainer, text: str) -> str:
+def _host(explainer: Explainer, text: str, whose: str) -> str:
     """Return the host that a user means, perhaps with the URL of a page there.
 
     Raises:
@@ -133,7 +152,7 @@ def _host(explainer: Explainer, text: str) -> str:
         hint = f"; the nearest are {', '.join(map(visible, near))}" if near else ""
         raise SettingsError(
             [
-                f"no Ingress asks for {shown}, and pic does not remember it{hint}:"
+                f"no Ingress{whose} asks for {shown}, and pic does not remember it{hint}:"
                 " pic plan --all shows every Ingress and its hosts"
             ]
         )

@@ -8,9 +8,9 @@ from pathlib import Path
 
 from pic.backend import history
 from pic.backend.command import Command
-from pic.cli import bind, common, pipeline_files, scaffold
+from pic.cli import bind, common, foreign, pipeline_files, scaffold
 from pic.cli.setup import backend, questions, remedies, tools
-from pic.core.errors import EngineError, SettingsError
+from pic.core.errors import EngineError, RefusedError, SettingsError
 from pic.engine.engine import Engine
 from pic.run import stack_config
 from pic.settings import other_sources, project_file
@@ -18,6 +18,7 @@ from pic.settings.parse import Tenants
 from pic.settings.stack_file import StackFile, stacks
 
 DEFAULT_STACK = "prod"
+PLUGINS = ("pangolin", "pihole")
 # The flags that are short for a setting.
 SETTINGS = {
     "tunnel_namespace": "tunnelNamespace",
@@ -39,7 +40,8 @@ def add(verbs: common.Verbs) -> None:
         f" The first stack is {DEFAULT_STACK}, unless --stack names another.\n\n"
         "In a folder without Pulumi.yaml, also write the files of a project. No file that exists"
         " is overwritten. pic refuses a subfolder of a project of pic, and a project or a stack"
-        " that has other resources than its own.\n\n"
+        " that has other resources than its own. In a Python project of your own, it prints the"
+        " lines that add pic.Exposure to the program, and changes nothing.\n\n"
         "At a terminal, ask for the backend and the target, and offer to install Pulumi if it is"
         " missing. Without a terminal the flags answer: a new project without a backend keeps its"
         " state in the folder, and nothing is downloaded.\n\n"
@@ -98,12 +100,21 @@ def add(verbs: common.Verbs) -> None:
         choices=tuple(pipeline_files.FORGES),
         help="also write pipelines that review pull requests, and deploy on a schedule",
     )
+    verb.add_argument(
+        "--plugins",
+        action="store_true",
+        help="only install pic's two providers for the engine: on a new machine, pulumi destroy"
+        " and pulumi refresh need them for a pic.Exposure",
+    )
     verb.set_defaults(run=run)
 
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Write the project and the stack file, and print what is still missing."""
+    if options.plugins:
+        return _install_plugins(options, environment)
     root, ask = Path.cwd(), partial(questions.ask, options)
+    _offer_component(root)
     if above := other_sources.project_above(root):
         raise SettingsError([f"{above}. A second project needs a folder outside of it"])
     stack = options.stack or (
@@ -128,6 +139,34 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         # Who names no stack has only one, and need not name it later either.
         print(result.text if options.stack else result.text.replace(f" --stack {stack}", ""))
     return result.exit_code
+
+
+def _install_plugins(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
+    flags = (*SETTINGS, "tenants", "backend", "install_pulumi", "ci", "config")
+    if given := [f"--{it.replace('_', '-')}" for it in flags if getattr(options, it)]:
+        raise SettingsError([f"--plugins only installs the providers: leave out {given[0]}"])
+    from pic.backend import plugins  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
+
+    plugins.install(PLUGINS, environment)
+    print(f"The engine has pic's providers {' and '.join(PLUGINS)}.")
+    return 0
+
+
+def _offer_component(root: Path) -> None:
+    """Print the lines for a Python project of the user's.
+
+    Raises:
+        RefusedError: It is such a project. A script must not go on as if it had one of pic.
+    """
+    project = foreign.project(root)
+    if project and project.is_python:
+        print(foreign.LINES, flush=True)
+        raise RefusedError(
+            f"This Pulumi project is not pic's but {project.name}, so nothing was changed. Install"
+            " pic in its environment, add these lines to its program, with your Ingress as shop"
+            " and your Kubernetes provider as cluster, and run pulumi up: see pic help component."
+            f" Or {project_file.OWN_FOLDER}."
+        )
 
 
 def _print(root: Path, stack: str, lines: Iterable[str]) -> None:

@@ -8,7 +8,7 @@ import json
 import sys
 from collections.abc import Callable, Mapping
 
-from pic.cli import common, file_flags, file_summary, reporting, screen
+from pic.cli import common, exits, file_flags, file_summary, reporting, screen
 from pic.model import serialise
 from pic.model.plan import Plan, gaps_json, require_read
 from pic.planning import gaps
@@ -74,6 +74,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     _, config = common.load(options, environment, offline=options.offline)
     read = reporting.sources(options, environment).read(config.settings)
     snapshot = read.snapshot
+    common.check_snapshot(options, snapshot.cluster_id)
     if options.offline:
         _say_live(len(snapshot.live), options)
     file_summary.say(options, snapshot.files)
@@ -85,6 +86,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     file_summary.say_unselected(options, snapshot, plan, config.settings)
     plan = stack_config.with_remarks(plan, config.remarks)
     text = FORMATS[options.output](plan, reporting.view(options))
+    if options.output != "json":
+        text = exits.worded(text, options)
     is_text = options.output == "text"
     sys.stdout.write(screen.painted(text, sys.stdout, environment) if is_text else text)
     reporting.end_if_unread(plan.unread, is_shown=is_text)

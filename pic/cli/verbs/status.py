@@ -1,11 +1,11 @@
 """Implements `pic status`: shows what the Pangolin operator reports on each host."""
 
 import argparse
-from collections.abc import Mapping, Sequence
-from dataclasses import field
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import field, replace
 from functools import partial
 
-from pic.cli import common, reporting
+from pic.cli import common, exits, reporting
 from pic.cluster import listing, status, wait
 from pic.cluster.status import StatusReport
 from pic.core.errors import FailedError
@@ -150,25 +150,30 @@ class _Shown:
             self.unread,
         )
 
-    def as_text(self, command: str, none: str, view: View) -> str:
+    def as_text(self, command: str, none: str, view: View, worded: Callable[[str], str]) -> str:
         """Return all of it as text.
 
         Args:
             command: The command that acknowledges what is held, with `{}` for the digest.
             none: What to say without a live object.
             view: How much a reader wants to see.
+            worded: Changes advice. A table may wrap a message, so it gets them changed.
         """
+        rows = tuple(replace(row, message=worded(row.message)) for row in self.report.rows)
+        asked = [{**it, "message": worded(str(it["message"]))} for it in self.asked]
         parts = (
             text.unread(self.unread),
-            status.as_text(self.report, view.width, none="" if self.unread else none),
-            _asked(self.asked, self.sources, view.width),
+            status.as_text(
+                replace(self.report, rows=rows), view.width, none="" if self.unread else none
+            ),
+            _asked(asked, self.sources, view.width),
             _offers(self.asked, command),
             text.sources(self.sources, view),
             text.render_held(self.held, command),
             self.none_exposed and f"{self.none_exposed}.",
             accounts.line(self.sources, self.absent),
         )
-        return "\n\n".join(filter(None, parts))
+        return worded("\n\n".join(filter(None, parts)))
 
 
 def _print(options: argparse.Namespace, shown: _Shown, command: str) -> None:
@@ -188,7 +193,8 @@ def _print(options: argparse.Namespace, shown: _Shown, command: str) -> None:
     else:
         is_part = options.namespace or options.access
         none = "No live object of this stack is so." if is_part else status.NONE_LIVE
-        print(shown.as_text(command, none, reporting.view(options)))
+        worded = partial(exits.worded, options=options)
+        print(shown.as_text(command, none, reporting.view(options), worded))
 
 
 def _offers(hosts: Sequence[Json], command: str) -> str:

@@ -32,8 +32,6 @@ def files(root: Path) -> dict[Path, bytes]:
 @pytest.mark.parametrize(
     ("name", "content", "reason"),
     [
-        ("Pulumi.yaml", "name: infra", "the project name 'infra'"),
-        ("Pulumi.yml", "name: infra", "the project name 'infra'"),
         ("Pulumi.json", '{"name": "pic", "runtime": {"name": "go"}}', "the runtime 'go'"),
         ("Pulumi.yaml", "", "no project name"),
     ],
@@ -51,6 +49,25 @@ def test_a_project_of_another_is_refused_and_stays_as_it_is(  # noqa: PLR0913, P
         " place of the project's, so the engine would delete the project's resources. Nothing was"
         " changed. Deploy this project with pulumi up, and run pic init in an empty folder, which"
         " makes a project for pic.\n",
+    )
+    assert files(tmp_path) == before
+
+
+@pytest.mark.parametrize("verb", [*VERBS[1:], "drift"])
+@pytest.mark.parametrize("name", ["Pulumi.yaml", "Pulumi.yml"])
+def test_a_project_with_another_name_is_refused_and_stays_as_it_is(
+    tmp_path: Path, capsys: Capture, verb: str, name: str
+) -> None:
+    (tmp_path / "Pulumi.yaml").unlink()
+    (tmp_path / name).write_text("name: infra")
+    before = files(tmp_path)
+
+    assert run_pic(capsys, verb, "--stack", "live") == (
+        3,
+        "",
+        f"pic: This Pulumi project is not pic's but infra, so pic {verb} does not work here."
+        " Nothing was changed. Instead, run pic init in an empty folder, which makes a project for"
+        " pic.\n",
     )
     assert files(tmp_path) == before
 

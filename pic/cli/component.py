@@ -1,0 +1,159 @@
+"""Finds the `pic.Exposure` that a verb is about, in the state of a user's own Pulumi project."""
+
+import argparse
+import json
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+from pic.backend import components, history
+from pic.backend.components import Component, Record
+from pic.cli.foreign import Project
+from pic.cluster import listing
+from pic.core import logs, windows
+from pic.core.errors import ClusterError, EngineError, RefusedError, SettingsError
+from pic.core.frozen import frozen
+from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
+from pic.report.component_words import reworded
+from pic.run import stack_config
+from pic.run.stack_config import StackConfig
+
+
+class AbsentError(SettingsError):
+    """It is not clear that the project has a component."""
+
+
+@frozen
+class Chosen:
+    """One component, with the settings of its last deployment and of the flags."""
+
+    stack: str
+    name: str
+    config: StackConfig
+    reworded = staticmethod(reworded)
+
+    def check_cluster(self, cluster_id: str, remedy: str) -> None:
+        """Refuse another cluster, where each host would seem to be gone.
+
+        Raises:
+            RefusedError: It is another one.
+        """
+        if (own := self.config.settings.cluster_id) != cluster_id:
+            raise RefusedError(
+                f"This is cluster {cluster_id or '(unknown)'}, and pic.Exposure {self.name} of"
+                f" stack {self.stack} belongs to {own}. {remedy}"
+            )
+
+    def check_access(self, environment: Mapping[str, str]) -> None:
+        """Check the cluster before anything else is read: another one may even lack the CRDs."""
+        settings = self.config.settings
+        remedy = "Choose the cluster with --config kubeconfig=FILE and --config context=NAME."
+        try:
+            access = listing.resolve(settings, environment)
+        except ClusterError as error:
+            # The deployment may have run on another machine.
+            raise ClusterError(f"{error}\n{remedy}") from error
+        place = f"The {access.pinned.place}. " if access.pinned.place else ""
+        found = listing.read_cluster_id(listing.connect_to(access), settings)
+        self.check_cluster(found, place + remedy)
+
+
+def choose(project: Project, options: argparse.Namespace, environment: Mapping[str, str]) -> Chosen:
+    """Return the component that the flags name.
+
+    Raises:
+        SettingsError: There is none, or several, or it has no finished deployment.
+        EngineError: The state cannot be read.
+    """
+    windows.refuse("reading the state of a stack")
+    stack = options.stack or _selected(project.root, environment)
+    try:
+        found = components.find(components.entries(_exported(project, stack, environment)))
+    except (MalformedError, EngineError) as error:
+        raise EngineError(
+            f"the state of stack {stack}, which has the settings of pic.Exposure, cannot be read:"
+            f" {error}"
+        ) from error
+    component = _named(list(found.values()), options.exposure, stack)
+    config = stack_config.of_component(_record(component, stack), options.config)
+    return Chosen(stack, component.name, config)
+
+
+def choose_if_any(
+    project: Project, options: argparse.Namespace, environment: Mapping[str, str]
+) -> Chosen | None:
+    """Do the same for a stack that has a file in `stacks/`; None leaves it to that file."""
+    try:
+        return choose(project, options, environment)
+    except AbsentError:
+        return None
+    except EngineError as error:
+        logs.log(logs.WARN, f"{error}\nThis report has pic's default settings instead.")
+        return None
+
+
+def _selected(root: Path, environment: Mapping[str, str]) -> str:
+    """Return the stack that the Pulumi CLI would take, or else the only one."""
+    if named := environment.get("PULUMI_OPTION_STACK") or environment.get("PULUMI_STACK"):
+        return named
+    from pic.backend.command import Command  # noqa: PLC0415 - it needs Unix
+
+    quiet = {"PULUMI_SKIP_UPDATE_CHECK": "true"}
+    answer = Command(environment).run(["stack", "ls", "--json"], str(root), quiet)
+    problem = "Pulumi cannot list the stacks of this project"
+    if answer.code != 0:
+        raise EngineError(f"{problem}: {answer.reason}")
+    try:
+        listed = [mapping(it, "stack") for it in sequence(json.loads(answer.stdout), "stacks")]
+    except (ValueError, MalformedError) as error:
+        raise EngineError(f"{problem}: {error}") from error
+    names = [text(it.get("name")) for it in [it for it in listed if it.get("current")] or listed]
+    if len(names) > 1:
+        raise AbsentError([f"name the stack with --stack: {', '.join(names)}"])
+    if not names:
+        raise AbsentError([f"this Pulumi project has no stack yet. {_FIRST}"])
+    return names[0]
+
+
+def _exported(project: Project, stack: str, environment: Mapping[str, str]) -> Raw:
+    from pic.backend.command import Command  # noqa: PLC0415 - these need Unix
+    from pic.engine.engine import Engine  # noqa: PLC0415
+
+    url = history.backend_url(project.root, environment)
+    *qualifiers, short = stack.split("/")
+    # In a folder or a bucket, the reader of checkpoints takes a short name for one of project pic.
+    # A service has a default organization, which only the CLI knows.
+    is_short = qualifiers in ([], ["organization"]) and not url.startswith(("http:", "https:"))
+    name = f"organization/{project.name}/{short}" if url and is_short else stack
+    exported = Engine(project.root, name, environment, command=Command(environment)).exported()
+    if exported is None:
+        raise AbsentError(
+            [f"project {project.name} has no stack {stack}: pulumi stack ls lists its stacks"]
+        )
+    return exported
+
+
+def _named(found: Sequence[Component], name: str, stack: str) -> Component:
+    if not found:
+        raise AbsentError([f"the state of stack {stack} has no pic.Exposure yet. {_FIRST}"])
+    matching = [it for it in found if name in ("", it.name, it.urn)]
+    if len(matching) == 1:
+        return matching[0]
+    # Components below different parents can have one name.
+    is_plain = len({it.name for it in found}) == len(found)
+    names = ", ".join(sorted(it.name if is_plain else it.urn for it in found))
+    problem = "more than one pic.Exposure" if matching else f"no pic.Exposure {name}"
+    raise SettingsError([f"stack {stack} has {problem}. Name one with --exposure: {names}"])
+
+
+def _record(component: Component, stack: str) -> Record:
+    if component.record is None:
+        raise SettingsError(
+            [
+                f"no deployment of pic.Exposure {component.name} has come to its end, so the state"
+                f" lacks its settings: run pulumi up --stack {stack}"
+            ]
+        )
+    return component.record
+
+
+_FIRST = "pic init shows how to add pic.Exposure to the program, and pulumi up deploys it"

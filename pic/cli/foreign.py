@@ -1,0 +1,87 @@
+"""Says what pic can do in the folder of a user's own Pulumi project."""
+
+from pathlib import Path
+
+from pic.core import yaml_text
+from pic.core.frozen import frozen
+from pic.core.yaml_text import YamlError
+from pic.settings.other_sources import FOLDER, PREFIX, PROJECT, PROJECT_FILES
+from pic.settings.project_file import OWN_FOLDER
+from pic.settings.stack_file import short_name, stacks
+
+# What takes the place of each verb that does not work for a `pic.Exposure`.
+INSTEAD = {
+    "up": "run pulumi up",
+    "watch": "run pulumi up after each change",
+    "destroy": "remove it from the program and run pulumi up, or run pulumi destroy",
+    "preview": "run pulumi preview",
+    "drift": "run pic diff",
+    "history": "run pulumi stack history",
+    "page": "run pic status, or pic diff --output html",
+    "admission": "run pic admission in a project of pic that has the same settings",
+    "doctor": "run pulumi preview and pic status",
+}
+LINES = """\
+import pic
+
+exposure = pic.Exposure("public", ingresses=[shop], tunnel_namespace="pangolin",
+                        opts=pulumi.ResourceOptions(providers=[cluster]))
+pulumi.export("hosts", exposure.hosts)"""
+
+
+@frozen
+class Project:
+    """A Pulumi project with another name than pic's.
+
+    Attributes:
+        shares_folder: Whether it keeps its own stack files where pic looks for its.
+    """
+
+    root: Path
+    name: str
+    is_python: bool
+    shares_folder: bool
+
+    def stack_files(self, stack: str | None) -> list[Path]:
+        """Return the files in `stacks/` that a verb may mean."""
+        names = (it for it in stacks(self.root) if not stack or it == short_name(stack))
+        return [self.root / FOLDER / f"Pulumi.{it}.yaml" for it in names]
+
+    def has_settings(self, stack: str | None) -> bool:
+        """Say whether such a file is there for pic, and not only for this project."""
+        return any(not self.shares_folder or _names_pic(it) for it in self.stack_files(stack))
+
+
+def _names_pic(file: Path) -> bool:
+    try:
+        config = _read(file).get("config")
+    except (OSError, YamlError):
+        return True  # the reader of stack files says what is wrong
+    return isinstance(config, dict) and any(str(key).startswith(PREFIX) for key in config)
+
+
+def _read(file: Path) -> dict[str, object]:
+    content = yaml_text.read(file)
+    return content if isinstance(content, dict) else {}
+
+
+def project(root: Path) -> Project | None:
+    """Return the project of a folder; None if it is pic's, or no project can be read there."""
+    try:
+        content = next((_read(root / it) for it in PROJECT_FILES if (root / it).is_file()), {})
+    except (OSError, YamlError):
+        return None
+    name, runtime, folder = map(content.get, ("name", "runtime", "stackConfigDir"))
+    if not isinstance(name, str) or name in ("", PROJECT):
+        return None
+    language = runtime.get("name") if isinstance(runtime, dict) else runtime
+    return Project(root, name, language == "python", Path(str(folder)) == Path(FOLDER))
+
+
+def unsupported(found: Project, verb: str) -> str:
+    """Return why a verb does not work in a project, and what takes its place."""
+    instead = f"For a pic.Exposure in its program, {INSTEAD[verb]}. Or " if found.is_python else ""
+    return (
+        f"This Pulumi project is not pic's but {found.name}, so pic {verb} does not work here."
+        f" Nothing was changed. {instead or 'Instead, '}{OWN_FOLDER}."
+    )

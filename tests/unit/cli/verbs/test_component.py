@@ -1,0 +1,287 @@
+"""Tests the verbs in a user's own Pulumi project, whose state has a `pic.Exposure`."""
+
+import json
+import re
+
+import pytest
+
+from pic.backend import components, plugins
+from pic.backend.components import Record
+from pic.cli import foreign
+from pic.model.notices import Ref
+from pic.settings.stack_file import StackFile
+from tests.support import states
+from tests.support.api import CLUSTER, REMEMBERING, fill_cluster, ingress, live_object, serving
+from tests.support.doctor_contexts import FakeCheckout
+from tests.support.fakes import HOST, run_pic
+
+PROJECT = "name: infra\nruntime: {name: python}\n"
+STATE = ".pulumi/stacks/infra/dev.json"
+OTHER = "other.example.com"
+WEB = frozenset({Ref("Ingress", "prod", "web")})
+READING = (("diff",), ("status",), ("explain", HOST), ("plan",), ("snapshot",))
+
+
+class Checkout(FakeCheckout):
+    def answer(self, *arguments, **more):
+        super().answer(*arguments, **more)
+        # The engine's commands begin with --non-interactive.
+        self.cli.write_text(self.cli.read_text().replace("\n", "\nshift\n", 1))
+
+
+def component(name="public", sources=WEB, **settings):
+    urn = f"urn:pulumi:dev::infra::{components.TYPE}::{name}"
+    # The live objects of these tests have the label of a stack prod.
+    record = Record(urn, "prod", {"clusterId": CLUSTER, **REMEMBERING, **settings}, sources)
+    return {"urn": urn, "type": components.TYPE, "outputs": {components.OUTPUT: record.stored}}
+
+
+@pytest.fixture
+def checkout(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    made = Checkout(tmp_path)
+    made.write("Pulumi.yaml", PROJECT)
+    made.write(STATE, states.file(component()))
+    made.answer("stack", json.dumps([{"name": "dev"}]))
+    made.answer("export", code=6)
+    return made
+
+
+@pytest.fixture(autouse=True)
+def api(tmp_path):
+    with serving() as server:
+        fill_cluster(server, [ingress("web", HOST), ingress("other", OTHER)])
+        server.kubeconfig(tmp_path / "config")
+        yield server
+
+
+@pytest.fixture
+def pic(checkout, capsys):
+    variables = {
+        "PATH": f"{checkout.cli.parent}:/usr/bin:/bin",
+        "PULUMI_BACKEND_URL": f"file://{checkout.root}",
+    }
+    return lambda *words, **more: run_pic(capsys, *words, **{**variables, **more})
+
+
+def files(root):
+    return {path: path.read_bytes() for path in root.rglob("*") if path.is_file()}
+
+
+@pytest.mark.parametrize("words", READING[:-1])
+def test_a_report_has_the_given_ingresses_and_no_advice_for_a_stack_of_pic(pic, words):
+    _, out, err = pic(*words)
+
+    assert (HOST in out, OTHER in out, err) == (True, False, "")
+    assert not re.search(r"pic up|pic:\w", out)
+
+
+def test_a_component_without_ingresses_reads_all(pic, checkout):
+    checkout.write(STATE, states.file(component(sources=None)))
+
+    assert OTHER in pic("diff")[1]
+
+
+@pytest.mark.parametrize(
+    "words", [*READING[:2], ("diff", "--output=markdown"), ("diff", "--output=html")]
+)
+def test_a_held_change_names_the_argument_that_lets_it_through(pic, api, words):
+    live = live_object(HOST)
+    live["spec"]["httpConfig"]["sso"] = True
+    fill_cluster(api, [ingress("web", HOST)], live)
+
+    out = pic(*words)[1]
+
+    assert re.search(r"acknowledge=\W*[0-9a-f]{12}", out)
+    assert "pic up" not in out
+
+
+def test_json_and_the_marker_of_a_review_stay_as_they_are(pic):
+    assert json.loads(pic("status", "--output=json")[1])["asked"][0]["message"].endswith("pic up")
+    assert pic("diff", "--output=markdown")[1].startswith("<!-- pic:review:pic.dev -->")
+
+
+def test_the_stack_is_the_named_one_or_else_the_selected_one(pic, checkout):
+    checkout.answer("stack", json.dumps([{"name": "a"}, {"name": "dev"}]))
+    assert pic("diff") == (2, "", "pic: name the stack with --stack: a, dev\n")
+    assert pic("diff", PULUMI_STACK="dev")[0] == 0
+    for name in ("dev", "organization/dev", "organization/infra/dev"):
+        assert pic("diff", "--stack", name, PULUMI_STACK="a")[0] == 0
+
+    checkout.answer("stack", json.dumps([{"name": "a"}, {"name": "dev", "current": True}]))
+    assert pic("diff")[0] == 0
+
+
+@pytest.mark.parametrize(
+    ("answer", "code", "message"),
+    [
+        (("[]",), 2, "has no stack yet"),
+        (("", "error: not logged in", 1), 5, "cannot list the stacks of this project: not logged"),
+        (("words",), 5, "cannot list the stacks"),
+    ],
+)
+def test_stacks_that_are_not_listed_are_an_error(pic, checkout, answer, code, message):
+    checkout.answer("stack", *answer)
+
+    result = pic("diff")
+
+    assert (result[:2], message in result[2]) == ((code, ""), True)
+
+
+def test_a_stack_of_project_pic_is_not_taken_for_it(pic, checkout):
+    checkout.write(".pulumi/stacks/pic/live.json", states.file(component()))
+
+    code, _, err = pic("diff", "--stack", "live")
+
+    assert (code, "project infra has no stack live" in err) == (2, True)
+
+
+def test_a_service_is_asked_by_the_cli_with_the_name_as_given(pic, checkout):
+    checkout.answer("export", json.dumps(states.export(component())))
+
+    code, out, _ = pic("diff", "--stack", "dev", PULUMI_BACKEND_URL="https://service.example")
+
+    assert (code, HOST in out) == (0, True)
+    assert checkout.commands == ["stack export --stack dev"]
+
+
+def test_one_of_several_components_is_named(pic, checkout):
+    other = component("inner", frozenset({Ref("Ingress", "prod", "other")}))
+    checkout.write(STATE, states.file(component(), other))
+    listed = "Name one with --exposure: inner, public\n"
+
+    assert pic("diff") == (2, "", f"pic: stack dev has more than one pic.Exposure. {listed}")
+    assert pic("diff", "--exposure=x") == (2, "", f"pic: stack dev has no pic.Exposure x. {listed}")
+    out = pic("diff", "--exposure=inner")[1]
+    assert (HOST in out, OTHER in out) == (False, True)
+
+
+@pytest.mark.parametrize(
+    ("content", "code", "message"),
+    [
+        (states.file(states.NAMESPACE), 2, "has no pic.Exposure yet"),
+        (states.file({**component(), "outputs": {}}), 2, "has come to its end"),
+        (states.file({**component(), "outputs": {"pic": {"format": 99}}}), 5, "upgrade pic"),
+        ("{", 5, "cannot be read: it is cut off"),
+    ],
+    ids=["absent", "unfinished", "later", "broken"],
+)
+def test_a_state_without_settings_is_an_error(pic, checkout, content, code, message):
+    checkout.write(STATE, content)
+    checkout.answer("export", err="error: it is cut off", code=1)
+
+    result = pic("status")
+
+    assert (result[:2], message in result[2]) == ((code, ""), True)
+
+
+@pytest.mark.parametrize("words", READING)
+def test_another_cluster_is_refused(pic, checkout, words):
+    checkout.write(STATE, states.file(component(clusterId="elsewhere")))
+
+    code, out, err = pic(*words)
+
+    assert (code, out) == (3, "")
+    assert "pic.Exposure public of stack dev belongs to elsewhere" in err
+
+
+@pytest.mark.parametrize("words", [("diff",), ("explain", HOST), ("plan",)])
+def test_a_snapshot_serves_only_for_its_cluster(pic, checkout, words):
+    assert pic("snapshot", "--out=dev.json")[0] == 0
+    assert HOST in pic(*words, "--snapshot=dev.json", KUBECONFIG="none")[1]
+
+    checkout.write(STATE, states.file(component(clusterId="elsewhere")))
+    assert pic(*words, "--snapshot=dev.json")[:2] == (3, "")
+
+
+def test_a_flag_replaces_the_kubeconfig_of_another_machine(pic, checkout):
+    checkout.write(STATE, states.file(component(kubeconfig="/of/the/pipeline")))
+
+    code, _, err = pic("diff")
+
+    assert (code, "/of/the/pipeline" in err, "--config kubeconfig=FILE" in err) == (5, True, True)
+    assert pic("diff", "--config=kubeconfig=config")[0] == 0
+
+
+def test_explain_says_that_an_ingress_was_not_given(pic):
+    code, _, err = pic("explain", "ingress", "prod/other")
+
+    assert code == 2
+    assert "Ingress prod/other is not among the ingresses of pic.Exposure public" in err
+    assert f"no Ingress of pic.Exposure public asks for {OTHER}" in pic("explain", OTHER)[2]
+    assert HOST in pic("explain", "ingress", "prod/web")[1]
+
+
+def test_files_alone_need_no_state_and_count_as_a_whole(pic, checkout):
+    checkout.write("other.yaml", json.dumps(ingress("other", OTHER)))
+    words = "plan", "--offline", "--manifests=other.yaml"
+
+    assert OTHER in pic(*words, PATH="")[1]
+    _, out, err = pic(*words, "--stack=dev")
+    assert (OTHER in out, "only the ingresses of pic.Exposure public" in err) == (False, True)
+
+
+@pytest.mark.parametrize("more", ["", "stackConfigDir: stacks\n"])
+def test_a_stack_file_for_pic_counts_without_the_state(pic, checkout, more):
+    checkout.write("Pulumi.yaml", PROJECT + more)
+    StackFile(checkout.root, "dev").merge(REMEMBERING)
+
+    assert OTHER in pic("diff", PATH="")[1]
+    assert pic("admission")[0] == 0
+    assert OTHER not in pic("diff", "--exposure=public")[1]
+
+
+def test_the_projects_own_stack_file_counts_only_without_a_component(pic, checkout):
+    checkout.write("Pulumi.yaml", f"{PROJECT}stackConfigDir: ./stacks\n")
+    checkout.write("stacks/Pulumi.dev.yaml", "config: {infra:size: 3}")
+    assert OTHER not in pic("plan")[1]
+    assert pic("admission")[0] == 0
+
+    _, out, err = pic("plan", PATH="")
+    assert ("prod/other" in out, "default settings" in err) == (True, True)
+    checkout.write(STATE, states.file())
+    assert "prod/other" in pic("plan")[1]
+
+
+def test_the_flag_is_refused_in_a_project_of_pic(pic, checkout):
+    checkout.write("Pulumi.yaml", "name: pic")
+
+    assert pic("diff", "--exposure=public")[:2] == (2, "")
+
+
+@pytest.mark.parametrize("verb", sorted(set(foreign.INSTEAD) - {"doctor"}))
+def test_another_verb_says_what_takes_its_place(pic, checkout, verb):
+    before = files(checkout.root)
+
+    code, out, err = pic(verb, "--stack=dev")
+
+    assert (code, out) == (2 if verb in ("history", "page", "admission") else 3, "")
+    assert f"pic {verb} does not work here" in err
+    assert foreign.INSTEAD[verb] in err
+    assert files(checkout.root) == before
+
+
+def test_init_prints_the_lines_for_python_and_changes_nothing(pic, checkout):
+    before = files(checkout.root)
+
+    code, out, _ = pic("init")
+
+    assert (code, out, files(checkout.root)) == (3, f"{foreign.LINES}\n", before)
+
+
+def test_init_offers_no_lines_for_another_runtime(pic, checkout):
+    checkout.write("Pulumi.yaml", "name: infra\nruntime: nodejs")
+
+    code, out, err = pic("init")
+
+    assert (code, out, "in an empty folder" in err) == (3, "", True)
+
+
+def test_init_with_plugins_does_nothing_else(pic, checkout, monkeypatch):
+    installed = []
+    monkeypatch.setattr(plugins, "install", lambda names, _: installed.extend(names))
+    before = files(checkout.root)
+
+    assert pic("init", "--plugins", "--ci=github")[:2] == (2, "")
+    assert pic("init", "--plugins")[0] == 0
+    assert (installed, files(checkout.root)) == (["pangolin", "pihole"], before)
