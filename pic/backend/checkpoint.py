@@ -30,7 +30,8 @@ def read(url: str, stack: str, environment: Mapping[str, str]) -> bytes | None:
     # A folder or a bucket has no other organization, which the CLI says best.
     if "/" in stack and not stack.startswith("organization/"):
         return None
-    folder, name = f"stacks/{PROJECT}", f"{stack.rpartition('/')[2]}.json"
+    *qualifiers, short = stack.split("/")
+    folder, name = f"stacks/{qualifiers[1] if qualifiers[1:] else PROJECT}", f"{short}.json"
     try:
         with stores.open_store(url, environment) as store:
             is_plain = {f"{name}.gz", f"{name}.zst"}.isdisjoint(store.names(folder))

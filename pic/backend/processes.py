@@ -102,6 +102,11 @@ def arguments(pid: int, proc: Path = PROC) -> tuple[str, ...]:
     return tuple(words[1:])
 
 
+def command_line() -> Sequence[str] | None:
+    """Return the arguments of the CLI that runs this program; None if the system hides them."""
+    return None if this_machine() is None else arguments(cli_above(os.getppid()))
+
+
 def is_targeted_update(words: Sequence[str]) -> bool:
     """Say whether a command line of the CLI deploys only some resources."""
     is_targeted = any(word.startswith(("--target", "-t")) for word in words)

@@ -27,7 +27,7 @@ from pic.engine import (
 )
 from pic.engine.hooks import Hooks, event_shares
 from pic.engine.outcome import UNREGISTERED
-from pic.engine.registration import Batch, Order
+from pic.engine.registration import Batch, Order, Place
 from pic.model.names import BUCKET_TYPE
 from pic.model.notices import Level, Notice
 from pic.model.plan import RECORD_TYPE
@@ -61,6 +61,8 @@ class Checks:
         may_skip: Whether the engine may answer a step that it skips like one that it has done.
         is_refresh: Whether it skips all steps.
         export: Takes the outputs; a later value replaces an earlier one.
+        place: Where in the stack the resources go.
+        warn: Takes each warning, like `info` each other message.
     """
 
     check_cluster: Callable[[], None] = lambda: None
@@ -69,6 +71,9 @@ class Checks:
     may_skip: bool = False
     is_refresh: bool = False
     export: stack_outputs.Export = field(default=stack_outputs.export)
+    place: Place = registration.STACK
+    warn: Callable[[str], None] = lambda message: pulumi.log.warn(message)  # noqa: PLW0108
+    info: Callable[[str], None] = lambda message: pulumi.log.info(message)  # noqa: PLW0108
 
 
 NO_CHECKS = Checks()
@@ -127,7 +132,7 @@ def release(
 
 def keep(declarations: Declarations, hooks: Hooks) -> None:
     """Declare what has to stay while the engine deletes everything else."""
-    batch = _batch(declarations, hooks, {}, frozenset(), events=False)
+    batch = _batch(declarations, hooks, registration.provider_resource(declarations.provider))
     pulumi.run(partial(_register_alone, batch))
 
 
@@ -154,51 +159,62 @@ def declare(
     Raises:
         RefusedError: The guard refuses, and this is not a preview.
     """
-    settings, plan = situation.settings, situation.plan
-    _log_notices([*situation.config.remarks, *plan.notices])
-    _ask_guard(situation.changes, settings)
-    batches = _batches(situation, hooks, only.declared if only else scope.declarations(situation))
+    batches = guarded(
+        situation, only.declared if only else scope.declarations(situation), hooks, checks
+    )
     # The SDK awaits this coroutine before it waits for the remaining outputs.
-    pulumi.run(partial(_register, situation, batches, hooks, checks))
+    pulumi.run(partial(register, situation, batches, hooks, checks))
     hosts = stack_outputs.hosts(situation, () if pulumi.runtime.is_dry_run() else None)
     checks.export({**stack_outputs.of(situation), **hosts, **shown})
     if only:
         checks.export({scope.SINCE: only.since})
 
 
-def _batches(situation: Situation, hooks: Hooks, declared: Sequence[Declarations]) -> list[Batch]:
+def guarded(
+    situation: Situation, declared: Sequence[Declarations], hooks: Hooks, checks: Checks
+) -> list[Batch]:
+    """Show the notices, ask the guard, and then declare the providers; raises as `declare` does."""
     settings, changes = situation.settings, situation.changes
+    _log_notices([*situation.config.remarks, *situation.plan.notices], checks)
+    _ask_guard(changes, settings, checks)
     shares = event_shares(changes, _owners(situation)[TargetName.PIHOLE], situation.unrecorded)
     if settings.events and shares.message:
-        pulumi.log.info(shares.message)
-    shared: dict[str, pulumi.ProviderResource] = {}
+        checks.info(shares.message)
+    batches = batched(declared, hooks, checks.place, events=settings.events)
+    return [replace(batch, silent=shares.silent) for batch in batches]
+
+
+def batched(
+    declared: Sequence[Declarations], hooks: Hooks, place: Place, *, events: bool
+) -> list[Batch]:
+    """Declare one provider for each package, and return the resources with theirs."""
+    wanted = {it.provider.package: it.provider for it in declared}
+    providers = {name: registration.provider_resource(it, place) for name, it in wanted.items()}
     return [
-        _batch(declarations, hooks, shared, shares.silent, events=settings.events)
-        for declarations in declared
+        _batch(it, hooks, providers[it.provider.package], place, events=events) for it in declared
     ]
 
 
 def _batch(
     declarations: Declarations,
     hooks: Hooks,
-    providers_by_package: dict[str, pulumi.ProviderResource],
-    silent: frozenset[str],
+    provider: pulumi.ProviderResource,
+    place: Place = registration.STACK,
     *,
-    events: bool,
+    events: bool = False,
 ) -> Batch:
-    bind_hooks = partial(hooks.binding, declarations.token)
-    name = declarations.provider.package
-    if name not in providers_by_package:
-        providers_by_package[name] = registration.provider_resource(declarations.provider)
+    # A program that has dropped a component cannot register the hooks of its deletion.
+    bind_hooks = partial(hooks.binding, declarations.token, deletions=place.parent is None)
     bindings = {True: bind_hooks(events=events), False: bind_hooks(events=False)}
     # The state says which hooks a deletion calls, and no pass may declare the resource until then.
     bindings[False].usual.after_delete = bindings[True].usual.after_delete
-    return Batch(declarations, providers_by_package[name], bindings, silent)
+    return Batch(declarations, provider, bindings, place=place)
 
 
-async def _register(
+async def register(
     situation: Situation, batches: Sequence[Batch], hooks: Hooks, checks: Checks
 ) -> None:
+    """Register what `guarded` has returned, and report on it."""
     order = _order(batches, situation.changes)
     if checks.is_refresh:
         await registration.register_in_order(order)
@@ -209,8 +225,8 @@ async def _register(
         return
     checks.check_cluster()
     if checks.notes_failures:
-        await asyncio.to_thread(failing.begin, situation, pulumi.log.warn)
-    warning = asyncio.ensure_future(_warn(situation, hooks))
+        await asyncio.to_thread(failing.begin, situation, checks.warn)
+    warning = asyncio.ensure_future(_warn(situation, hooks, checks))
     try:
         failed = await stack_outputs.vouching(registration.register_in_order(order), checks.export)
     finally:
@@ -220,13 +236,13 @@ async def _register(
     # By now the plugin has read its kubeconfig. The engine deletes only after the program's end.
     checks.check_cluster()
     if checks.notes_failures:
-        await asyncio.to_thread(failing.end, situation, failed, pulumi.log.warn)
+        await asyncio.to_thread(failing.end, situation, failed, checks.warn)
     checks.report(situation.changes)
     stale = write_backs.stale(
         situation.snapshot.ingresses, situation.plan, situation.settings, failed
     )
     if stale:
-        await asyncio.to_thread(write_backs.write, situation.transport, stale, pulumi.log.warn)
+        await asyncio.to_thread(write_backs.write, situation.transport, stale, checks.warn)
 
 
 async def _preview(order: Order, checks: Checks) -> None:
@@ -237,7 +253,7 @@ async def _preview(order: Order, checks: Checks) -> None:
         failed = await registration.register_in_order(reordered)
     finally:
         if failed != frozenset() and checks.notes_failures:
-            pulumi.log.warn(PREVIEW_STOPS)
+            checks.warn(PREVIEW_STOPS)
 
 
 def _order(batches: Sequence[Batch], changes: Changes) -> Order:
@@ -259,30 +275,30 @@ def _order(batches: Sequence[Batch], changes: Changes) -> Order:
     return Order(first, then, meanwhile, stop=UNREGISTERED)
 
 
-async def _warn(situation: Situation, hooks: Hooks) -> None:
+async def _warn(situation: Situation, hooks: Hooks, checks: Checks) -> None:
     """Post new warnings as Events. A failure does not fail the run."""
     if unposted := await hooks.warn(
         event_texts.unreported(situation.warnings, situation.reported_warnings)
     ):
-        pulumi.log.info(f"{unposted} warnings could not be posted as Events at their Ingresses")
+        checks.info(f"{unposted} warnings could not be posted as Events at their Ingresses")
 
 
-def _log_notices(notices: Sequence[Notice]) -> None:
+def _log_notices(notices: Sequence[Notice], checks: Checks) -> None:
     """Show notices in the engine's log, warnings first. If there are many, namespaces share it."""
     ordered = sorted(notices, key=lambda notice: (notice.level is not Level.WARNING, notice.order))
     most = text_report.SHOWN_NOTICES
     for notice in shares.shared_out(ordered, most, lambda notice: notice.about.namespace):
-        log = pulumi.log.warn if notice.level is Level.WARNING else pulumi.log.info
+        log = checks.warn if notice.level is Level.WARNING else checks.info
         log(text_report.notice_text(notice))
     if len(ordered) > most:
-        pulumi.log.warn(text_report.more_notices(len(ordered) - most))
+        checks.warn(text_report.more_notices(len(ordered) - most))
 
 
-def _ask_guard(changes: Changes, settings: Settings) -> None:
+def _ask_guard(changes: Changes, settings: Settings, checks: Checks) -> None:
     """Ask the guard. A preview only warns about what a real run would refuse."""
     try:
         guard.check(changes, settings)
     except RefusedError as error:
         if not pulumi.runtime.is_dry_run():
             raise
-        pulumi.log.warn(f"`pulumi up` would refuse this:\n{error}")
+        checks.warn(f"`pulumi up` would refuse this:\n{error}")

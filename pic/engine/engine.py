@@ -118,13 +118,24 @@ class Engine:
         """Return the state of the stack; None if the backend has no such stack."""
         return self._state_in(self._checkpoint())
 
+    def exported(self) -> Raw | None:
+        """Return the whole state as JSON; None if the backend has no such stack.
+
+        Raises:
+            EngineError: The backend cannot be read.
+        """
+        return self._exported(self._checkpoint())
+
+    def _exported(self, content: bytes) -> Raw | None:
+        if (exported := checkpoint.export(content)) is not None:
+            return exported
+        answer = self._run_cli("stack", "export")
+        return None if answer.code == NO_STACK else _json(_checked(answer).stdout)
+
     def _state_in(self, content: bytes) -> StackState | None:
-        exported = checkpoint.export(content)
+        exported = self._exported(content)
         if exported is None:
-            answer = self._run_cli("stack", "export")
-            if answer.code == NO_STACK:
-                return None
-            exported = _json(_checked(answer).stdout)
+            return None
         try:
             found = state.read(exported)
         except MalformedError as error:

@@ -84,20 +84,23 @@ class Hooks:
             if check:
                 add(check.name, partial(self._check, target, hooks, check, what))
 
-    def binding(self, token: str, *, events: bool) -> Bindings:
+    def binding(self, token: str, *, events: bool, deletions: bool = True) -> Bindings:
         """Return the hooks of the resources of a type; the register has none.
 
-        Every call of a hook costs time, so without Events only the checks are bound.
+        Every call of a hook costs time, so without Events only the checks are bound. Without
+        `deletions`, the engine can delete the resources without running the program.
         """
         usual, adopting = ResourceHookBinding(), ResourceHookBinding()
         hooks = self._by_token.get(token)
         if hooks is None:
             return Bindings(usual, usual)
         for binding in (usual, adopting):
-            binding.before_delete = [self._registered[hooks.before_delete.name]]
+            if deletions:
+                binding.before_delete = [self._registered[hooks.before_delete.name]]
             if events:
                 binding.after_create = [self._registered[hooks.after_create.name]]
                 binding.after_update = [self._registered[hooks.after_update.name]]
+            if events and deletions:
                 binding.after_delete = [self._registered[hooks.after_delete.name]]
         if hooks.before_adopt is None:
             return Bindings(usual, usual)

@@ -5,7 +5,7 @@ It holds all that concerns the whole process: the configuration, the command lin
 
 import gc
 import os
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -93,7 +93,7 @@ def run(
         )
         cluster = resolve()
         transport = listing.connect_to(cluster)
-        operation = selection.operation(words := _command_line())
+        operation = selection.operation(words := processes.command_line())
         if environment.get(RELEASE) == "1" or operation == "destroy":
             release(config, transport, hooks)
             unread.refuse(unread.probed(config, environment))
@@ -190,13 +190,6 @@ def _for_operation(
     return situation, {}
 
 
-def _command_line() -> Sequence[str] | None:
-    """Return the arguments of the CLI that runs this program; None if the system hides them."""
-    if processes.this_machine() is None:
-        return None
-    return processes.arguments(processes.cli_above(os.getppid()))
-
-
 def _record_cli(environment: Mapping[str, str]) -> None:
     """Record the CLI that runs this program, so that a later run knows whether its lock is dead."""
     try:
@@ -216,7 +209,7 @@ async def _refuse_update(settings: Settings) -> None:
         pulumi.RunError: It is an update. One with `--continue-on-error` outlasts the hook alone.
     """
     # With `--target`, an update skips the ConfigMap too.
-    is_update = processes.is_targeted_update(_command_line() or ())
+    is_update = processes.is_targeted_update(processes.command_line() or ())
 
     def refuse(_: pulumi.ResourceHookArgs) -> None:
         nonlocal is_update

@@ -9,7 +9,7 @@ import asyncio
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextvars import copy_context
-from dataclasses import replace
+from dataclasses import field, replace
 from functools import partial
 from typing import Any
 
@@ -30,6 +30,26 @@ Request = resource_pb2.RegisterResourceRequest
 
 
 @frozen
+class Place:
+    """Where in a stack resources go. By default that is a stack of pic's own.
+
+    Attributes:
+        parent: A component; None for the stack.
+        prefix: Comes before each name.
+        inputs: More inputs of the providers, by package.
+        version: That of pic's own plugins; empty if Pulumi.yaml names them.
+    """
+
+    parent: pulumi.Resource | None = None
+    prefix: str = ""
+    inputs: Mapping[str, Mapping[str, object]] = field(default_factory=dict, repr=False)
+    version: str = ""
+
+
+STACK = Place()
+
+
+@frozen
 class Batch:
     """The declarations of one target, with the provider and the hooks of its resources.
 
@@ -42,6 +62,7 @@ class Batch:
     provider: pulumi.ProviderResource
     hooks: Mapping[bool, Bindings]
     silent: frozenset[str] = frozenset()
+    place: Place = STACK
 
     def binding(self, declaration: Declaration) -> pulumi.ResourceHookBinding:
         """Return the hooks of a resource. Resources with the same hooks have the same object."""
@@ -131,7 +152,7 @@ async def register(batch: Batch) -> frozenset[str]:
     declarations = batch.declarations.resources
     bindings = {id(hooks): hooks for hooks in map(batch.binding, declarations)}
     calls = {
-        key: partial(_call, get_monitor(), await _shared_request(batch, hooks))
+        key: partial(_call, get_monitor(), await _shared_request(batch, hooks), batch.place.prefix)
         for key, hooks in bindings.items()
     }
     # Each call waits in a thread for the engine.
@@ -158,8 +179,10 @@ async def register(batch: Batch) -> frozenset[str]:
 
 async def _shared_request(batch: Batch, hooks: pulumi.ResourceHookBinding) -> Request:
     """Return the part of a request that is the same for all resources of a target."""
-    root, declarations = get_root_resource(), batch.declarations
+    root, declarations = batch.place.parent or get_root_resource(), batch.declarations
     return Request(
+        # A protected component must not pass that on, or no host could ever go.
+        protect=False if batch.place.parent else None,
         type=declarations.token,
         version=declarations.version,
         parent=(await root.urn.future() or "") if root else "",
@@ -177,11 +200,13 @@ async def _shared_request(batch: Batch, hooks: pulumi.ResourceHookBinding) -> Re
     )
 
 
-def _call(monitor: Any, shared: Request, declaration: Declaration) -> bool:
+def _call(monitor: Any, shared: Request, prefix: str, declaration: Declaration) -> bool:
     """Register a resource, and return whether it succeeded. The engine reports the reason."""
     request = Request()
     request.CopyFrom(shared)
-    request.name, request.importId = declaration.name, declaration.import_id
+    request.name, request.importId = prefix + declaration.name, declaration.import_id
+    if declaration.trigger:
+        request.replacement_trigger.string_value = declaration.trigger
     request.object.update(declaration.inputs)
     try:
         answer = monitor.RegisterResource(request)
@@ -190,21 +215,21 @@ def _call(monitor: Any, shared: Request, declaration: Declaration) -> bool:
     return bool(answer.result == resource_pb2.SUCCESS)
 
 
-def provider_resource(provider: Provider) -> pulumi.ProviderResource:
+def provider_resource(provider: Provider, place: Place = STACK) -> pulumi.ProviderResource:
     """Declare a provider.
 
     The class of the Kubernetes SDK encodes nested settings as JSON and adds the version of the
     plugin. Providers of other packages get their inputs unchanged.
     """
-    if provider.package == "kubernetes":
-        return _kubernetes(provider)
-    return pulumi.ProviderResource(provider.package, provider.name, provider.inputs)
-
-
-def _kubernetes(provider: Provider) -> pulumi.ProviderResource:
-    inputs = dict(provider.inputs)
+    name = place.prefix + provider.name
+    inputs: dict[str, Any] = {**provider.inputs, **place.inputs.get(provider.package, {})}
+    options = pulumi.ResourceOptions(parent=place.parent, protect=False) if place.parent else None
+    if provider.package != "kubernetes":
+        if options:
+            options.version = place.version
+        return pulumi.ProviderResource(provider.package, name, inputs, options)
     client = KubeClientSettingsArgs(**inputs.pop("kube_client_settings"))
     resource: pulumi.ProviderResource = KubernetesProvider(
-        provider.name, kube_client_settings=client, **inputs
+        name, opts=options, kube_client_settings=client, **inputs
     )
     return resource

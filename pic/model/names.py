@@ -24,6 +24,8 @@ NAME_LABEL = "pic.ingress.k8s.io/name"
 # The kind of the source that the other labels name; absent for an Ingress.
 KIND_LABEL = "pic.ingress.k8s.io/kind"
 NAMESPACE_LABEL = "pic.ingress.k8s.io/namespace"
+# Counts the edits by hand of an object that a component has undone.
+REPAIRS_ANNOTATION = "pic.ingress.k8s.io/repairs"
 # The labels that the Go controller sets as well. pic recognises the objects to adopt by them.
 SEED_LABELS = (UID_LABEL, NAME_LABEL, NAMESPACE_LABEL)
 

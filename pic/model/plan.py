@@ -127,6 +127,8 @@ RECORD_TYPE = "pihole:index:DnsRecord"
 PUBLIC_TYPE = "pangolin:index:PublicResource"
 # Its property with the name that the register knows it by, so that the state says whose it is.
 OBJECT = "object"
+# Its property that counts the edits by hand which a component has undone.
+REPAIRS = "repairs"
 
 
 def is_host(urn: str) -> bool:
@@ -353,6 +355,7 @@ class Snapshot:
         published: What Pangolin has; None if the run did not read it, or could not.
         operated: Our PangolinResources, where pic changes Pangolin itself and no longer needs them.
         failures: Why changes have failed, by the label of the stack and by host or record.
+        is_chosen: Whether a program has named the sources, so that one that is absent was dropped.
     """
 
     cluster_id: str = ""
@@ -377,6 +380,7 @@ class Snapshot:
     gateways: tuple[Gateway, ...] = ()
     grants: tuple[Grant, ...] = ()
     failures: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    is_chosen: bool = False
 
     @property
     def silent(self) -> Unanswered | None:

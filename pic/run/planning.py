@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from pic.model.notices import Ref
 from pic.model.plan import Plan, Snapshot
 from pic.planning import changes as comparing
 from pic.planning.changes import Changes
@@ -9,7 +10,7 @@ from pic.planning.ownership import twins
 from pic.planning.ownership.memory import Memory, recall
 from pic.planning.trail import Trail
 from pic.run.stack_config import StackConfig
-from pic.settings.kinds import register_namespace
+from pic.settings.kinds import HTTP_ROUTE, INGRESS, register_namespace
 from pic.targets import registry as targets
 
 
@@ -20,7 +21,21 @@ def memory_of(config: StackConfig, snapshot: Snapshot) -> Memory:
 
 def decided(config: StackConfig, snapshot: Snapshot) -> Snapshot:
     """Return a snapshot in which the register decides whose hosts and DNS records are."""
+    if config.sources is not None:
+        snapshot = _restricted(snapshot, config.sources)
     return targets.observe(snapshot, memory_of(config, snapshot), config.settings)
+
+
+def _restricted(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
+    unreadable = (
+        it
+        for it in snapshot.unreadable
+        if it.kind not in (INGRESS, HTTP_ROUTE) or Ref(it.kind, it.namespace, it.name) in sources
+    )
+    ingresses = (it for it in snapshot.ingresses if it.about in sources)
+    return replace(
+        snapshot, ingresses=tuple(ingresses), unreadable=tuple(unreadable), is_chosen=True
+    )
 
 
 def plan_for(config: StackConfig, snapshot: Snapshot, trail: Trail | None = None) -> Plan:

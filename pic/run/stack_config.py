@@ -5,10 +5,11 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from pic.backend.components import Record
 from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
 from pic.model.names import label_value
-from pic.model.notices import Notice
+from pic.model.notices import Notice, Ref
 from pic.model.plan import Plan
 from pic.planning.ownership.memory import Ownership
 from pic.settings import other_sources
@@ -26,12 +27,14 @@ class StackConfig:
     Attributes:
         label: The value of the stack label.
         remarks: Notices about the settings themselves.
+        sources: The only Ingresses and HTTPRoutes that count; None for all.
     """
 
     settings: Settings
     label: str
     ownership: Ownership
     remarks: tuple[Notice, ...]
+    sources: frozenset[Ref] | None = None
 
 
 def stack_label(stack: str) -> str:
@@ -111,6 +114,16 @@ def of(stack: str | None, settings: Settings, remarks: tuple[Notice, ...] = ()) 
     return StackConfig(settings, label, _ownership(label if stack else "", settings), remarks)
 
 
+def of_component(record: Record, pairs: Sequence[str] = ()) -> StackConfig:
+    """Return the settings of a `pic.Exposure`, to which no variable of the environment adds.
+
+    Raises:
+        SettingsError: The settings are wrong.
+    """
+    settings, remarks = parse({**record.settings, **overrides(pairs)}, {})
+    return replace(of(record.identity, settings, remarks), sources=record.sources)
+
+
 def deployable(
     values: Mapping[str, object],
     stack: str,
@@ -136,7 +149,7 @@ def deployable(
         settings, remarks = parse(values, environment)
     except SettingsError as error:
         raise SettingsError([*error.problems, *unbound]) from error
-    if problems := [*unbound, *find_problems(settings), *_target_problems(settings, environment)]:
+    if problems := [*unbound, *find_problems(settings), *target_problems(settings, environment)]:
         raise SettingsError(problems)
     label = stack_label(stack)
     return StackConfig(settings, label, _ownership(label, settings), remarks)
@@ -155,7 +168,7 @@ def _unbound(stack: str) -> str:
     )
 
 
-def _target_problems(settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
+def target_problems(settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
     """Return what the targets lack for a deployment, although a plan works without it."""
     return [
         problem

@@ -97,7 +97,14 @@ class _Verdicts:
             not all(map(self.is_free, self.gone))
             and subjects.live_ids.isdisjoint(staying)
             and not subjects.keep_a_source(staying)
+            and not self._are_dropped()
         )
+
+    def _are_dropped(self) -> bool:
+        """Say whether a program has dropped what goes. No wrong class or namespace does that."""
+        snapshot = self._request.snapshot
+        asked = {host for source in snapshot.ingresses for host in source.hosts}
+        return snapshot.is_chosen and asked.isdisjoint(it.id.partition("/")[0] for it in self.gone)
 
     def changes(self) -> list[Change]:
         """Return every change that a limit does not let through."""

@@ -121,7 +121,7 @@ def offline_snapshot(
     options = replace(options or FileOptions(), sources=settings.sources)
     raw = read_files(paths, schema, options, stdin)
     files = replace(raw.files or FilesRead(), partial=not complete)
-    raw = replace(overlay.restrict(assemble.as_live(raw), _namespaces(settings)), files=files)
+    raw = replace(overlay.restrict(assemble.as_live(raw), namespaces_read(settings)), files=files)
     return assemble.snapshot(raw)
 
 
@@ -163,7 +163,7 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
     if not branch:
         return Proposal(raw)
     paths = (_existing_manifests(branch), branch.base, branch.removed)
-    namespaces = _namespaces(settings)
+    namespaces = namespaces_read(settings)
     options = replace(branch.careful_options, sources=settings.sources)
     new, old, removed = (
         overlay.restrict(read_files(group, raw.schema, options), namespaces) for group in paths
@@ -256,7 +256,7 @@ def _existing_manifests(branch: Branch) -> Sequence[str]:
     return [path for path in branch.manifests if path == STDIN or os.path.lexists(path)]
 
 
-def _namespaces(settings: Settings) -> dict[str, Sequence[str]]:
+def namespaces_read(settings: Settings) -> dict[str, Sequence[str]]:
     """Return the namespaces that a live run reads, by kind, without kinds that it reads in all."""
     namespaces = {kind.name: kind.namespaces(settings) for kind in KINDS}
     return {name: places for name, places in namespaces.items() if any(places)}

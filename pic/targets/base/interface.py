@@ -113,12 +113,14 @@ class Declaration:
         inputs: Plain values, without None and without empty maps and lists.
         import_id: The provider's id of the live object to import. If empty, the engine creates one.
         adopting: The live object belongs to the Go controller, and pic takes it over.
+        trigger: The engine replaces the resource if this differs from the last one.
     """
 
     name: str
     inputs: Mapping[str, Any]
     import_id: str = ""
     adopting: bool = False
+    trigger: str = ""
 
 
 @frozen

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
 from pic.model import names
-from pic.model.plan import PUBLIC_TYPE
+from pic.model.plan import PUBLIC_TYPE, REPAIRS
 from pic.targets.pangolin_api.client import lag, steps
 from pic.targets.pangolin_api.client.model import Live
 from pic.targets.pangolin_api.client.targets import DEFAULT_PRIORITY
@@ -57,6 +57,7 @@ _FIELDS: Mapping[str, Mapping[str, object]] = {
     **access_inputs.FIELDS,
     OBJECT: {**_TEXT, "description": "The object that declares the host; not sent."},
     UNREAD: {**_TEXT, "description": "Why pic has not read the host; then it is only protected."},
+    REPAIRS: {**_TEXT, "description": "Changes to undo an edit without a refresh; not sent."},
 }
 SCHEMA = {
     "name": "pangolin",
@@ -217,7 +218,8 @@ def live_outputs(live: Live, state: Raw) -> dict[str, object]:
     # The host says where the resource is; a base domain matters only if it results in another host.
     is_moved = live.host != host
     place = {} if is_moved else {name: state.get(name, live.fields.get(name)) for name in _PLACE}
-    own = {HOST: host, TARGETS: _live_targets(live, state), OBJECT: state.get(OBJECT)}
+    notes = {name: state.get(name) for name in (OBJECT, REPAIRS)}
+    own = {HOST: host, TARGETS: _live_targets(live, state), **notes}
     fields = {name: it for name, it in live.fields.items() if name not in access_inputs.NAMES}
     return _normal({**fields, **place, **own, **access_inputs.of_live(live, state)})
 
@@ -269,7 +271,8 @@ def is_same(host: str, nice_id: str, state: Raw) -> bool:
 
 
 def _normal(properties: Raw) -> dict[str, object]:
-    texts = {name: text(properties.get(name)) for name in (HOST, "niceId", *_PLACE, OBJECT, UNREAD)}
+    keys = HOST, "niceId", *_PLACE, OBJECT, UNREAD, REPAIRS
+    texts = {name: text(properties.get(name)) for name in keys}
     return {
         **{name: value for name, value in texts.items() if value},
         "sso": properties.get("sso") is not False,

@@ -1,0 +1,138 @@
+"""Finds each `pic.Exposure` in the state of a user's own stack, with what is below it. No I/O."""
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import field
+
+from pic.backend import state as states
+from pic.backend.state import STACK_TYPE, StackState
+from pic.core.frozen import frozen
+from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
+from pic.model.notices import Ref
+
+TYPE = "pic:index:Exposure"
+# The output of a component with its `Record`.
+OUTPUT = "pic"
+FORMAT = 1
+# A URN omits the name of its parent. So the name of a child is that of its component, this, and the
+# name that it has in a stack of pic.
+SEPARATOR = "/"
+
+
+@frozen
+class Record:
+    """What a deployment of a component tells the next one, and the verbs.
+
+    Attributes:
+        urn: That of the component at that time.
+        identity: What stands for the name of a stack in labels and markers. An alias keeps it.
+        settings: Unparsed, as a stack file has them, with `clusterId` and `stackId`.
+        sources: The Ingresses and HTTPRoutes that it was given; None if it reads all.
+        outputs: What a stack of pic has in its outputs, but for `hosts`.
+    """
+
+    urn: str
+    identity: str
+    settings: Raw
+    sources: frozenset[Ref] | None = None
+    outputs: Raw = field(default_factory=dict)
+
+    @property
+    def stored(self) -> Raw:
+        """The value of the output `OUTPUT`."""
+        listed = sorted(f"{it.kind}/{it.namespace}/{it.name}" for it in self.sources or ())
+        return {
+            "format": FORMAT,
+            "urn": self.urn,
+            "identity": self.identity,
+            "settings": self.settings,
+            **({} if self.sources is None else {"sources": listed}),
+            "outputs": self.outputs,
+        }
+
+
+@frozen
+class Component:
+    """One component in a state.
+
+    Attributes:
+        record: None if no deployment of it has come to its end.
+        children: The entries of the state that have it as their parent.
+    """
+
+    urn: str
+    outputs: Raw
+    record: Record | None
+    children: Sequence[Raw] = ()
+
+    @property
+    def name(self) -> str:
+        """The first argument of `pic.Exposure`."""
+        return self.urn.rpartition("::")[2]
+
+
+def record(outputs: Raw) -> Record | None:
+    """Return the record in the outputs of a component; None if they have none.
+
+    Raises:
+        MalformedError: It has another shape, or a later pic wrote it.
+    """
+    stored = mapping(outputs.get(OUTPUT), OUTPUT)
+    if not stored:
+        return None
+    if stored.get("format") != FORMAT:
+        raise MalformedError("a later version of pic has deployed it: upgrade pic")
+    listed = (text(it).split("/") for it in sequence(stored.get("sources"), "sources"))
+    return Record(
+        text(stored.get("urn")),
+        text(stored.get("identity")),
+        mapping(stored.get("settings"), "settings"),
+        frozenset(Ref(*parts) for parts in listed) if "sources" in stored else None,
+        mapping(stored.get("outputs"), "outputs"),
+    )
+
+
+def entries(export: Raw) -> list[Raw]:
+    """Return the resources in the JSON of `pulumi stack export`.
+
+    Raises:
+        MalformedError: It has another shape.
+    """
+    deployment = mapping(export.get("deployment"), "deployment")
+    return [mapping(it, "resource") for it in sequence(deployment.get("resources"), "resources")]
+
+
+def find(listed: Sequence[Raw]) -> Mapping[str, Component]:
+    """Return the components among the resources of a state, by URN.
+
+    Raises:
+        MalformedError: One has another shape.
+    """
+    found = {}
+    for entry in (it for it in listed if it.get("type") == TYPE):
+        urn, outputs = text(entry.get("urn")), mapping(entry.get("outputs"), "outputs")
+        children = [it for it in listed if it.get("parent") == urn and name_of(it)]
+        found[urn] = Component(urn, outputs, record(outputs), children)
+    return found
+
+
+def as_stack(children: Collection[Raw], outputs: Raw) -> StackState:
+    """Return the children of a component as the state that a stack of pic would have.
+
+    Raises:
+        MalformedError: One has another shape.
+    """
+    stack = {"urn": _urn(STACK_TYPE, "pic"), "type": STACK_TYPE, "outputs": outputs}
+    renamed = [
+        {**it, "urn": _urn(text(it.get("type")), name_of(it)), "parent": "", "provider": ""}
+        for it in children
+    ]
+    return states.read({"deployment": {"resources": [stack, *renamed]}})
+
+
+def name_of(child: Raw) -> str:
+    """Return the name that a child has in a stack of pic; empty for a resource of the user."""
+    return text(child.get("urn")).rpartition("::")[2].partition(SEPARATOR)[2]
+
+
+def _urn(token: str, name: str) -> str:
+    return f"urn:pulumi:component::pic::{token}::{name}"

@@ -1,0 +1,141 @@
+"""Registers what is below one component: what it plans, or else what the state has."""
+
+import asyncio
+from collections.abc import Callable, Collection, Mapping, Sequence
+from contextvars import copy_context
+from dataclasses import replace
+
+import pulumi
+
+from pic.backend import components
+from pic.component import past as pasts
+from pic.component import repairing
+from pic.component.given import UNKNOWN, Cluster
+from pic.component.past import Past
+from pic.component.planning import Reader, Request
+from pic.component.program import Program
+from pic.core.json_values import Raw
+from pic.engine import declaring, registration, scope, selection, stack_outputs, withholding
+from pic.engine.registration import Place
+from pic.planning.changes import Changes
+from pic.planning.guard import refusals as guard
+from pic.report import hosts_output
+from pic.report import text as text_report
+from pic.report.component_words import reworded
+from pic.run import situation as situations
+from pic.run.situation import Situation
+from pic.settings.parse import Settings
+from pic.targets.base import kubernetes
+from pic.targets.base.interface import Declarations
+
+
+class Children:
+    """The providers, hosts, records and register of one component.
+
+    Attributes:
+        warn: Logs a warning at the component, like `info` a message. Any thread may call them.
+    """
+
+    def __init__(self, program: Program, component: pulumi.ComponentResource, name: str) -> None:
+        self._program, self._component, self._name = program, component, name
+        self.warn, self.info = self._logger(pulumi.log.warn), self._logger(pulumi.log.info)
+
+    def _logger(self, log: Callable[[str, pulumi.Resource], None]) -> Callable[[str], None]:
+        loop, context = asyncio.get_running_loop(), copy_context()
+
+        def tell(message: str) -> None:
+            loop.call_soon_threadsafe(log, reworded(message), self._component, context=context)
+
+        return tell
+
+    async def keep(self, past: Past, cluster: Cluster) -> None:
+        """Declare what the state has, where there is nothing to plan from or no use for a plan.
+
+        Raises:
+            RefusedError: The state has it under another URN.
+        """
+        self._check_moved(past, "", ())
+        if past.children:
+            provider = kubernetes.provider(past.cluster_id, Settings())
+            declared = [*repairing.unchanged(past.children, provider)]
+            place = await self._place(cluster, declared)
+            batches = declaring.batched(declared, self._program.hooks, place, events=False)
+            await registration.register_all(batches)
+
+    async def deploy(self, request: Request) -> Raw:
+        """Plan, ask the guard and register; return the outputs of the component.
+
+        Raises:
+            PicError: Something is wrong, unread or refused. Nothing is registered then.
+        """
+        outside, past = self._program.outside, request.past
+        reader = Reader(outside.environment, self.warn, self.info, outside.connect)
+        self._check_moved(past, request.identity, ())
+        situation, record = await asyncio.to_thread(reader.plan, request)
+        plan = situation.plan
+        asked = {it.host for it in plan.resources} | {it.host for it in plan.records}
+        asked |= {it.host for it in plan.notices if it.host}
+        self._check_moved(past, request.identity, asked)
+        outputs = await self._register(situation, request)
+        hosts = outputs.pop(hosts_output.NAME)
+        # A preview would print all of the record for each changed host.
+        stored = past.record if request.is_preview else replace(record, outputs=outputs)
+        return {hosts_output.NAME: hosts, components.OUTPUT: stored.stored if stored else None}
+
+    async def _register(self, situation: Situation, request: Request) -> dict[str, object]:
+        outside, hooks = self._program.outside, self._program.hooks
+        written = stack_outputs.written(situation.changes)
+        may_skip = selection.may_skip(outside.command_line(), outside.environment)
+        is_in_doubt = may_skip and bool(written) and not request.is_preview
+        if is_in_doubt:
+            situation = replace(situation, plan=selection.unsettled(situation.plan, written))
+        declared = repairing.counted(scope.declarations(situation), situation, request.past)
+        outputs = {**stack_outputs.of(situation), **stack_outputs.hosts(situation, ())}
+        checks = declaring.Checks(
+            report=self._report_held,
+            notes_failures=True,
+            export=outputs.update,
+            place=await self._place(request.cluster, declared),
+            warn=self.warn,
+            info=self.info,
+        )
+        declaring.bind(situation, hooks)
+        batches = declaring.guarded(situation, declared, hooks, checks)
+        await declaring.register(situation, batches, hooks, checks)
+        if is_in_doubt:
+            outputs |= await asyncio.to_thread(_observed, situation, outside.environment)
+        for failure in withholding.failures(situation.withheld):
+            self.warn(f"{failure.host}: {failure.message}")
+        return outputs
+
+    def _check_moved(self, past: Past, identity: str, hosts: Collection[str]) -> None:
+        others = {name: it for name, it in self._program.names.items() if name != self._name}
+        is_stored = not pulumi.runtime.is_dry_run()
+        pasts.check_moved(past, identity, hosts, others, is_stored=is_stored)
+
+    async def _place(self, cluster: Cluster, declared: Sequence[Declarations]) -> Place:
+        outside, packages = self._program.outside, {it.provider.package for it in declared}
+        version = await asyncio.to_thread(outside.install, packages, outside.environment)
+        kubeconfig = _input(cluster.kubeconfig)
+        is_secret = cluster.is_secret or cluster.has_content
+        inputs = {
+            "kubeconfig": pulumi.Output.secret(kubeconfig) if is_secret else kubeconfig,
+            "context": _input(cluster.context) or None,
+        }
+        prefix = f"{self._name}{components.SEPARATOR}"
+        return Place(self._component, prefix, {"kubernetes": inputs}, version)
+
+    def _report_held(self, changes: Changes) -> None:
+        if changes.held:
+            self.warn(text_report.render_held(changes.held, guard.BY_PULUMI))
+
+
+def _observed(situation: Situation, environment: Mapping[str, str]) -> Mapping[str, object]:
+    """Return the output `hosts` by a second reading: the engine may have skipped any step."""
+    after = situations.read_and_plan(situation.config, situation.transport, environment)
+    return stack_outputs.hosts(situation if after.unread_targets else after, None)
+
+
+def _input(value: str) -> object:
+    """Return a value of the engine as an Input."""
+    return pulumi.Output.from_input(pulumi.UNKNOWN) if value == UNKNOWN else value

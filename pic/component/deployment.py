@@ -1,0 +1,176 @@
+"""Runs one `pic.Exposure` inside its program: waits for what it is given, and then deploys."""
+
+import asyncio
+from collections.abc import Mapping
+from typing import Any
+
+import pulumi
+
+from pic.backend import components
+from pic.component import arguments, given
+from pic.component import past as pasts
+from pic.component import program as programs
+from pic.component.children import Children
+from pic.component.given import UNKNOWN, Cluster, Given
+from pic.component.past import Past
+from pic.component.planning import Request
+from pic.component.program import Program
+from pic.core.errors import EngineError, PicError, SettingsError
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw, mapping
+from pic.engine import selection
+from pic.model.names import BUCKET_TYPE
+from pic.report.component_words import reworded
+from pic.report.hosts_output import NAME as HOSTS
+
+
+def claim(name: str, opts: pulumi.ResourceOptions | None) -> None:
+    """Take a name for a component. It marks hosts and register, whatever the parent is.
+
+    Raises:
+        pulumi.RunError: Another component of this program has it.
+    """
+    names = programs.running().names
+    if name in names:
+        raise pulumi.RunError(
+            f"pic.Exposure({name!r}): another component of this stack has this name: give each"
+            " its own"
+        )
+    names[name] = bool(opts and opts.aliases)
+
+
+def start(
+    component: pulumi.ComponentResource,
+    name: str,
+    ingresses: object,
+    values: Mapping[str, object],
+    opts: pulumi.ResourceOptions | None,
+) -> pulumi.Output[Any]:
+    """Begin the work of a component that is registered, and return its output `hosts`."""
+    depends_on = () if opts is None or opts.depends_on is None else opts.depends_on
+    deployment = _Deployment(programs.running(), component, name, ingresses, depends_on, values)
+    outputs = asyncio.ensure_future(deployment.run())
+
+    def output(key: str) -> pulumi.Output[Any]:
+        async def value() -> object:
+            return (await outputs).get(key)
+
+        async def is_known() -> bool:
+            return await value() != UNKNOWN
+
+        return pulumi.Output({component}, value(), is_known())
+
+    hosts = output(HOSTS)
+    component.register_outputs({HOSTS: hosts, components.OUTPUT: output(components.OUTPUT)})
+    return hosts
+
+
+@frozen
+class _Deployment:
+    program: Program
+    component: pulumi.ComponentResource
+    name: str
+    ingresses: object
+    depends_on: object
+    values: Mapping[str, object]
+
+    async def run(self) -> Raw:
+        """Return the outputs of the component.
+
+        Raises:
+            pulumi.RunError: With the whole message. The engine then deletes nothing.
+        """
+        try:
+            return await self._run(Children(self.program, self.component, self.name))
+        except PicError as error:
+            raise pulumi.RunError(f"pic.Exposure({self.name!r}): {reworded(str(error))}") from error
+
+    async def _run(self, children: Children) -> Raw:
+        # The URN comes only after all of `depends_on`.
+        urn = await self.component.urn.future() or ""
+        objects = await given.collect(
+            () if self.ingresses is None else self.ingresses, is_strict=True
+        )
+        awaited = await given.collect(self.depends_on, is_strict=False)
+        values = await _resolved(self.values)
+        cluster, clusters = await self._clusters(objects, awaited)
+        past = await self._past(urn)
+        if selection.operation(self.program.outside.command_line()) in ("refresh", "destroy"):
+            await children.keep(past, cluster)
+            return {HOSTS: {}, **past.outputs}
+        # A source whose name is unknown may be any of the earlier ones.
+        earlier = past.record.sources if past.record else None
+        is_blind = not objects.is_complete and bool(past.children) and earlier is None
+        if is_blind or UNKNOWN in values.values() or not all(map(_is_known, clusters.values())):
+            await children.keep(past, cluster)
+            return _left_open(children, {HOSTS: {}, **past.outputs}, "its arguments")
+        sources = objects.sources | (frozenset() if objects.is_complete else earlier or frozenset())
+        here = [it for it in awaited.objects if clusters[it.provider] == cluster]
+        others = ((clusters[it.provider], it.ref) for it in objects.objects)
+        request = Request(
+            past.record.identity if past.record else self._identity(),
+            _with_sources(arguments.settings(values)),
+            cluster,
+            past,
+            None if self.ingresses is None else sources,
+            objects.objects,
+            here,
+            {place: ref for place, ref in others if place != cluster},
+            pulumi.runtime.is_dry_run(),
+        )
+        async with self.program.turn:
+            outputs = await children.deploy(request)
+        unknown = ", ".join(sorted({*objects.unknown}))
+        return _left_open(children, outputs, unknown) if unknown else outputs
+
+    def _identity(self) -> str:
+        return f"{pulumi.get_project()}.{pulumi.get_stack()}.{self.name}"
+
+    async def _clusters(self, objects: Given, awaited: Given) -> tuple[Cluster, dict[str, Cluster]]:
+        """Return the cluster of the component, and that of each provider by its URN."""
+        provider = self.component.get_provider(BUCKET_TYPE)
+        urns = [it.provider for it in objects.objects]
+        own = (await provider.urn.future() or "") if provider else next(iter(urns), "")
+        every = {own, *urns, *(it.provider for it in awaited.objects)}
+        clusters = {urn: await given.cluster_of(urn) for urn in every}
+        return clusters[own], clusters
+
+    async def _past(self, urn: str) -> Past:
+        outputs = mapping((await given.looked_up(urn)).get("state"), "outputs")
+        outside = self.program.outside
+        try:
+            export = await asyncio.to_thread(outside.exported, outside.environment)
+        except EngineError as error:
+            raise pasts.unreadable(str(error)) from error
+        return pasts.of(urn, outputs, export)
+
+
+def _is_known(cluster: Cluster) -> bool:
+    return UNKNOWN not in (cluster.kubeconfig, cluster.context)
+
+
+def _left_open(children: Children, outputs: Raw, what: str) -> Raw:
+    """Return the outputs of a run that could not plan all hosts."""
+    if not pulumi.runtime.is_dry_run():
+        children.warn(f"this run has not made {what}, so the hosts of that stay as they are")
+        return outputs
+    children.info(f"only the deployment will know {what}, so this preview may lack changes")
+    return {**outputs, HOSTS: UNKNOWN}
+
+
+async def _resolved(values: Mapping[str, object]) -> dict[str, object]:
+    outputs = {key: pulumi.Output.from_input(value) for key, value in values.items()}
+    if secret := [key for key, it in outputs.items() if await it.is_secret()]:
+        raise SettingsError(
+            [
+                f"pic:{key} is a secret, and the state has pic's settings in the clear: pass"
+                " pulumi.Output.unsecret(…) if it may be shown there"
+                for key in secret
+            ]
+        )
+    return {key: await given.resolved(it) for key, it in outputs.items()}
+
+
+def _with_sources(values: Raw) -> Raw:
+    """Let the Gateways imply their routes."""
+    return {"sources": ["ingress", "httproute"], **values} if values.get("gateways") else values

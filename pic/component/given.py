@@ -1,0 +1,250 @@
+"""Finds out from the engine what a program has given a component: objects, and their clusters."""
+
+import asyncio
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+
+import grpc
+import pulumi
+from google.protobuf.json_format import MessageToDict
+from pulumi.runtime import rpc
+from pulumi.runtime.proto import resource_pb2
+from pulumi.runtime.settings import get_monitor
+
+from pic.core.errors import EngineError, SettingsError
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw, mapping, sequence, text
+from pic.model.names import SOURCE_KINDS
+from pic.model.notices import Ref
+from pic.settings.kinds import BY_NAME, RESOURCE
+
+# What the engine sends for a value that only a deployment will know.
+UNKNOWN = rpc.UNKNOWN
+_SIGNATURE, _SECRET = "4dabf18193072939515e22adb298388d", "1b47061264138c4ac30d75fd1eb44270"
+_RELEASE = "kubernetes:helm.sh/v3:Release"
+_SHAPING = "name", "namespace", "labels", "annotations"
+
+
+@frozen
+class Cluster:
+    """The settings of a Kubernetes provider that choose its cluster.
+
+    Attributes:
+        kubeconfig: A path or the content of one; empty for the usual places.
+        is_secret: Whether the program has marked the kubeconfig as a secret.
+    """
+
+    kubeconfig: str = field(default="", repr=False)
+    context: str = ""
+    is_secret: bool = field(default=False, compare=False)
+
+    @property
+    def has_content(self) -> bool:
+        """Whether `kubeconfig` is the file itself."""
+        return "\n" in self.kubeconfig or self.kubeconfig.lstrip().startswith("{")
+
+
+@frozen
+class Object:
+    """One object of the program, of a kind that pic reads.
+
+    Attributes:
+        body: As the engine has it; empty where only the name is known, as for a Helm release.
+        provider: The URN of its provider.
+        is_alone: Whether the program names it by itself, and not as a part of a chart.
+    """
+
+    urn: str
+    ref: Ref
+    body: Raw
+    provider: str
+    is_alone: bool = False
+
+
+@dataclass
+class Given:
+    """What a component has been given.
+
+    Attributes:
+        unknown: What only a deployment will know, by the name of its resource.
+        is_complete: Whether the names of all sources are known.
+    """
+
+    objects: list[Object] = field(default_factory=list)
+    unknown: list[str] = field(default_factory=list)
+    is_complete: bool = True
+
+    @property
+    def sources(self) -> frozenset[Ref]:
+        """Its Ingresses and HTTPRoutes."""
+        return frozenset(it.ref for it in self.objects if it.ref.kind in SOURCE_KINDS)
+
+
+async def resolved(value: object) -> object:
+    """Return the value of an Input, or `UNKNOWN`."""
+    if isinstance(value, pulumi.Resource | str):
+        return value
+    output = pulumi.Output.from_input(value)
+    return await output.future() if await output.is_known() else UNKNOWN
+
+
+async def collect(value: object, *, is_strict: bool) -> Given:
+    """Return the objects among resources, and within charts and groups of files.
+
+    Args:
+        value: An Input of a resource, or of a list of them.
+        is_strict: Whether a resource that is of no use to pic is an error.
+
+    Raises:
+        SettingsError: There is such a resource.
+        EngineError: A resource has failed.
+    """
+    given = Given()
+    await _add(given, value, is_strict=is_strict)
+    given.objects.sort(key=lambda it: it.urn)
+    return given
+
+
+async def _add(given: Given, value: object, *, is_strict: bool) -> None:
+    # A list is not resolved as a whole, since one unknown item would hide all others.
+    value = value if isinstance(value, list | tuple | Mapping) else await resolved(value)
+    if isinstance(value, list | tuple | Mapping):
+        items = value.values() if isinstance(value, Mapping) else value
+        await asyncio.gather(*(_add(given, it, is_strict=is_strict) for it in items))
+    elif isinstance(value, pulumi.Resource):
+        await _add_resource(given, value, is_strict=is_strict)
+    elif value == UNKNOWN:
+        given.is_complete = False
+        given.unknown.append("a part of ingresses")
+    elif is_strict:
+        raise SettingsError([f"ingresses takes resources, not {type(value).__name__}"])
+
+
+async def _add_resource(given: Given, resource: pulumi.Resource, *, is_strict: bool) -> None:
+    urn = await resource.urn.future() or ""
+    *_, types, name = urn.split("::", 3)
+    token = types.rpartition("$")[2]
+    package, _, kind = token.rpartition(":")
+    kind = kind.removesuffix("Patch")
+    group = package.partition(":")[2].partition("/")[0].replace("core", "")
+    if isinstance(resource, pulumi.ComponentResource) and hasattr(resource, "resources"):
+        await _add(given, resource.resources, is_strict=False)
+    elif token == _RELEASE:
+        _add_release(given, name, await looked_up(urn))
+    elif kind in BY_NAME and kind != RESOURCE and BY_NAME[kind].is_in(group):
+        _add_object(given, kind, await looked_up(urn), is_alone=is_strict)
+    elif is_strict:
+        raise SettingsError(
+            [
+                f"ingresses has {name}, which is a {token}: pass Ingresses and HTTPRoutes, their"
+                " Services, or the Chart, ConfigFile or ConfigGroup that has them"
+            ]
+        )
+
+
+def _add_object(given: Given, kind: str, found: Raw, *, is_alone: bool) -> None:
+    urn, body = text(found.get("urn")), _map(_revealed(found.get("state")))
+    metadata = _map(body.get("metadata"))
+    names = text(metadata.get("namespace")), text(metadata.get("name"))
+    is_named = bool(names[1]) and UNKNOWN not in names
+    is_known = is_named and not _has_unknown(shape(body))
+    if not is_known:
+        given.unknown.append(urn.rpartition("::")[2])
+    if is_named:
+        ref = Ref(kind, *names)
+        given.objects.append(Object(urn, ref, body if is_known else {}, _provider(found), is_alone))
+    elif kind in SOURCE_KINDS:
+        given.is_complete = False
+
+
+def _add_release(given: Given, name: str, found: Raw) -> None:
+    """Add the sources of a Helm release, of which the engine knows only the names."""
+    listed = _map(_revealed(found.get("state"))).get("resourceNames")
+    if not isinstance(listed, Mapping) or _has_unknown(listed):
+        given.is_complete = False
+        given.unknown.append(name)
+        return
+    for type_name, names in listed.items():
+        kind, _, rest = type_name.partition(".")
+        if kind in SOURCE_KINDS and BY_NAME[kind].is_in(rest.partition("/")[0]):
+            default = text(_map(found.get("state")).get("namespace"))
+            parts = (text(it).rpartition("/") for it in sequence(names, "resourceNames"))
+            refs = (Ref(kind, namespace or default, short) for namespace, _, short in parts)
+            given.objects += [Object(text(found["urn"]), it, {}, _provider(found)) for it in refs]
+
+
+def shape(body: Raw) -> Sequence[object]:
+    """Return what a program decides of an object."""
+    metadata = _map(body.get("metadata"))
+    return [*map(metadata.get, _SHAPING), body.get("spec")]
+
+
+async def cluster_of(provider: str) -> Cluster:
+    """Return the cluster of a Kubernetes provider by its URN; that of the default one without.
+
+    Raises:
+        SettingsError: The provider has a setting that pic cannot follow.
+    """
+    keys = "kubeconfig", "context", "cluster", "renderYamlToDirectory"
+    if provider:
+        stored = _map((await looked_up(provider)).get("state"))
+    else:
+        stored = {key: pulumi.runtime.get_config(f"kubernetes:{key}") for key in keys}
+    kubeconfig, context, *others = (text(_revealed(stored.get(key))) for key in keys)
+    if named := [key for key, value in zip(keys[2:], others, strict=True) if value]:
+        raise SettingsError(
+            [
+                f"the Kubernetes provider has {named[0]}, which pic cannot follow: give the"
+                " component a provider with only kubeconfig and context"
+            ]
+        )
+    return Cluster(kubeconfig, context, is_secret=isinstance(stored.get("kubeconfig"), Mapping))
+
+
+async def looked_up(urn: str) -> Raw:
+    """Return `urn`, `id`, `provider` and `state` of a resource that this run has registered.
+
+    The outputs of the SDK would have other keys than the object, and in a preview they show a
+    value that is not set as unknown.
+
+    Raises:
+        EngineError: The engine does not have it, since it has failed.
+    """
+    request = resource_pb2.ResourceInvokeRequest(tok="pulumi:pulumi:getResource")
+    request.args.update({"urn": urn})
+    monitor = get_monitor()
+    try:
+        answer = await asyncio.to_thread(monitor.Invoke, request) if monitor else None
+    except grpc.RpcError:
+        answer = None
+    if answer is None or answer.failures:
+        name = urn.rpartition("::")[2]
+        raise EngineError(f"{name} has failed, so pic changes no host: correct it, and run again")
+    return MessageToDict(getattr(answer, "return"))
+
+
+def _provider(found: Raw) -> str:
+    # A reference ends with the id of the provider.
+    return text(found.get("provider")).rpartition("::")[0]
+
+
+def _map(value: object) -> Raw:
+    return mapping(value, "it") if isinstance(value, Mapping) else {}
+
+
+def _revealed(value: object) -> object:
+    """Return a value of the engine as JSON would have it: without secrets' wrappers and floats."""
+    if isinstance(value, Mapping):
+        if value.get(_SIGNATURE) == _SECRET:
+            return _revealed(value.get("value"))
+        return {key: _revealed(item) for key, item in value.items()}
+    if isinstance(value, list):
+        return [_revealed(item) for item in value]
+    return int(value) if isinstance(value, float) and value.is_integer() else value
+
+
+def _has_unknown(value: object) -> bool:
+    items: Iterable[object] = ()
+    if isinstance(value, Mapping | list):
+        items = value.values() if isinstance(value, Mapping) else value
+    return value == UNKNOWN or any(map(_has_unknown, items))

@@ -1,0 +1,140 @@
+"""Finds what a component has deployed before, and refuses what would lose it. No I/O."""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import field
+
+from pic.backend import components
+from pic.backend.components import Component, Record
+from pic.backend.state import PROVIDER_TYPE, StackState
+from pic.core.errors import EngineError, RefusedError
+from pic.core.frozen import frozen
+from pic.core.json_values import MalformedError, Raw, mapping, text
+from pic.report import hosts_output
+
+
+@frozen
+class Past:
+    """What the state of the stack has of a component.
+
+    Attributes:
+        urn: That of the component in this run.
+        outputs: Its outputs, as `record` is a part of them.
+        children: Its entries in the state.
+        state: The same as a stack of pic would have them.
+        entries: All entries of the state.
+        others: The other components.
+    """
+
+    urn: str
+    outputs: Raw = field(default_factory=dict)
+    record: Record | None = None
+    children: Sequence[Raw] = ()
+    state: StackState = field(default_factory=StackState)
+    entries: Sequence[Raw] = ()
+    others: Sequence[Component] = ()
+
+    @property
+    def cluster_id(self) -> str:
+        """The cluster of its children; empty without any."""
+        providers = (it for it in self.children if it.get("type") == PROVIDER_TYPE)
+        inputs = (mapping(it.get("inputs"), "inputs") for it in providers)
+        return next((text(it.get("clusterIdentifier")) for it in inputs), "")
+
+
+def of(urn: str, outputs: Raw, export: Raw | None) -> Past:
+    """Return the past of a component.
+
+    Args:
+        urn: Its URN in this run.
+        outputs: Its outputs as the engine has them. They follow an alias, so they name its URN in
+            the state.
+        export: The state; None if the backend has no such stack.
+
+    Raises:
+        EngineError: That is not the state which the engine works on.
+    """
+    try:
+        record, entries = components.record(outputs), components.entries(export or {})
+        found = dict(components.find(entries))
+        urns = {urn, record.urn if record else urn}
+        own = [found.pop(it) for it in sorted(urns & found.keys())]
+        children = [child for it in own for child in it.children if not child.get("delete")]
+        stored = {**(record.outputs if record else {}), **_hosts(outputs)}
+        state = components.as_stack(children, stored)
+    except MalformedError as error:
+        raise unreadable(str(error)) from error
+    if export is None or (record and not own):
+        raise unreadable(
+            "the backend that this program finds does not have it. Set PULUMI_BACKEND_URL to that"
+            " of the engine"
+        )
+    return Past(urn, outputs, record, children, state, entries, [*found.values()])
+
+
+def unreadable(reason: str) -> EngineError:
+    """Return the error for a state that cannot be read."""
+    return EngineError(
+        f"pic cannot read the state of this stack, and so changes no host: {reason.rstrip('.')}"
+    )
+
+
+def _hosts(outputs: Raw) -> Raw:
+    return {name: it for name, it in outputs.items() if name == hosts_output.NAME}
+
+
+def check_cluster(past: Past, cluster_id: str) -> None:
+    """Refuse another cluster than that of the last deployment.
+
+    Raises:
+        RefusedError: It is another one.
+    """
+    if past.cluster_id not in ("", cluster_id):
+        raise RefusedError(
+            f"This is cluster {cluster_id}, and its hosts belong to cluster {past.cluster_id}."
+            " Nothing was changed. Check the kubeconfig and context of the Kubernetes provider. If"
+            " that cluster is gone for good, let the stack forget what pic made there: pulumi"
+            f" state delete --target-dependents '{past.urn}'"
+        )
+
+
+def check_moved(
+    past: Past, identity: str, hosts: Collection[str], names: Mapping[str, bool], *, is_stored: bool
+) -> None:
+    """Refuse to go on where the engine would delete this component's hosts under an earlier URN.
+
+    Args:
+        past: That of the component.
+        identity: As in its record.
+        hosts: What it asks for.
+        names: The other components of this program, each with whether it has aliases.
+        is_stored: Whether this run stores the component even if it fails, as no preview does.
+
+    Raises:
+        RefusedError: A component that the program has dropped has this identity, or such a host.
+    """
+    name = past.urn.rpartition("::")[2]
+    for other in past.others:
+        is_same = other.name == name or bool(other.record and other.record.identity == identity)
+        if other.name in names or (any(names.values()) and not is_same):
+            continue
+        shared = sorted({*_hosts_of(other)} & {*hosts})
+        if other.children and (is_same or shared):
+            raise RefusedError(_moved(past, other, shared, is_stored=is_stored))
+
+
+def _hosts_of(component: Component) -> Iterator[str]:
+    return (components.name_of(it).partition("/")[0] for it in component.children)
+
+
+def _moved(past: Past, other: Component, shared: Sequence[str], *, is_stored: bool) -> str:
+    what = f"host {shared[0]}" if shared else "its hosts"
+    # A run without a preview has stored the new URN, which the engine prefers to an alias.
+    is_stored = is_stored or any(it.get("urn") == past.urn for it in past.entries)
+    forget = f" Before that, run pulumi state delete '{past.urn}', which has no host."
+    forget = forget if is_stored and not past.children else ""
+    return (
+        f"The state has {what} under another URN, which the engine would delete. Nothing was"
+        " changed. If the component has a new name or parent, add"
+        f' aliases=["{other.urn}"] to its options.{forget} To replace that component, remove it in'
+        " one run and add this one in the next."
+    )

@@ -1,0 +1,203 @@
+"""Reads and plans for one component, as a stack of pic would, and refuses what it cannot trust."""
+
+import contextlib
+import hashlib
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import field, replace
+from typing import TypeAlias
+
+from pic.backend.components import Record
+from pic.cluster import access, listing
+from pic.cluster.listing import Transport
+from pic.cluster.wait import Clock
+from pic.component import past as pasts
+from pic.component import previewing
+from pic.component.given import Cluster, Object
+from pic.component.past import Past
+from pic.core.errors import RefusedError, SettingsError, TargetError
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw, sequence
+from pic.engine import prepare, private_kubeconfig, repair, unread
+from pic.engine.operator import migrating
+from pic.model.names import HTTP_ROUTE, SOURCE_KINDS
+from pic.model.notices import Ref
+from pic.planning.guard import refusals as guard
+from pic.planning.sources import selection
+from pic.run import reading, settling, stack_config
+from pic.run import situation as situations
+from pic.run.reading import Closer
+from pic.run.situation import Situation
+from pic.settings.parse import Settings, parse
+
+Connect: TypeAlias = Callable[[Settings, Mapping[str, str]], Transport]
+
+
+@frozen
+class Request:
+    """All that a program says of one component, with its Outputs resolved.
+
+    Attributes:
+        identity: As in a `Record`.
+        values: The unparsed settings.
+        sources: The only Ingresses and HTTPRoutes that count; None for all.
+        objects: Those of `ingresses`.
+        awaited: Those of `depends_on` that belong into this cluster.
+        elsewhere: The clusters of those that have a provider with other settings, each with one.
+        is_preview: Whether the engine has made nothing of the program.
+    """
+
+    identity: str
+    values: Raw
+    cluster: Cluster
+    past: Past
+    sources: frozenset[Ref] | None = None
+    objects: Sequence[Object] = ()
+    awaited: Sequence[Object] = ()
+    elsewhere: Mapping[Cluster, Ref] = field(default_factory=dict)
+    is_preview: bool = False
+
+
+@frozen
+class Reader:
+    """Reads for components.
+
+    Attributes:
+        environment: Holds the credentials, and the kubeconfig of a provider that names none.
+        warn: Takes each warning, like `info` each other message.
+    """
+
+    environment: Mapping[str, str] = field(repr=False)
+    warn: Callable[[str], None]
+    info: Callable[[str], None]
+    connect: Connect = listing.connect
+
+    def plan(self, request: Request) -> tuple[Situation, Record]:
+        """Return what a component should declare, and its record but for the outputs.
+
+        Raises:
+            PicError: A setting is wrong, something was not read, or this is another cluster.
+        """
+        past = request.past
+        settings, _ = parse(request.values, {})
+        migrating.refuse(settings)
+        transport = self._connected(request.cluster, settings)
+        cluster_id = self._cluster_id(transport, settings, request)
+        values = {"stackId": _stack_id(request, cluster_id), **request.values}
+        values |= {"clusterId": cluster_id, **_place(request.cluster)}
+        record = Record(past.urn, request.identity, values, request.sources)
+        config = stack_config.of_component(record)
+        problems = stack_config.target_problems(config.settings, self.environment)
+        if problems := [*problems, *_route_problems(request.objects, config.settings)]:
+            raise SettingsError(problems)
+        _refuse_unread(unread.unlisted(config.settings, past.state))
+        closer = Closer(self.environment)
+        if request.is_preview:
+            objects = previewing.changing([*request.objects, *request.awaited], past.entries)
+            preview = previewing.Preview(transport, closer, objects, self.info)
+            situation = situations.gather(config, preview)
+        else:
+            situation = situations.gather(config, reading.Cluster(transport, closer))
+            situation = settling.settle(situation, self.environment, Clock(self.info))
+        _refuse_unread(situation.unread_targets)
+        situation = prepare.complete(situation, past.state)
+        _refuse_unread(situation.unread_targets)
+        for message in _unused(request.objects, situation):
+            self.warn(message)
+        told = tuple(map(str, sequence(past.state.outputs.get("told"), "told")))
+        situation = replace(self._with_strays(situation, past), reported_warnings=told)
+        # An acknowledgement is for one run, and would make the verbs hide what is held.
+        published = {key: value for key, value in values.items() if key != "acknowledge"}
+        return situation, replace(record, settings=published)
+
+    def _connected(self, cluster: Cluster, settings: Settings) -> Transport:
+        with contextlib.ExitStack() as stack:
+            path = cluster.kubeconfig
+            if cluster.has_content:
+                path = str(stack.enter_context(private_kubeconfig.written(cluster.kubeconfig)))
+            settings = replace(settings, kubeconfig=path, context=cluster.context)
+            if not path and (problems := access.plugin_problems(settings, self.environment)):
+                raise SettingsError(problems)
+            return self.connect(settings, self.environment)
+
+    def _cluster_id(self, transport: Transport, settings: Settings, request: Request) -> str:
+        cluster_id = listing.read_cluster_id(transport, settings)
+        guard.check_cluster(cluster_id, settings)
+        pasts.check_cluster(request.past, cluster_id)
+        for cluster, ref in request.elsewhere.items():
+            other = listing.read_cluster_id(self._connected(cluster, settings), settings)
+            if other != cluster_id:
+                raise RefusedError(
+                    f"{ref.title} is in cluster {other}, and this component works in cluster"
+                    f" {cluster_id}. Nothing was changed. Give both the same Kubernetes provider,"
+                    " or make one component for each cluster."
+                )
+        return cluster_id
+
+    def _with_strays(self, situation: Situation, past: Past) -> Situation:
+        """Import what has to go and what the state lacks: the engine deletes only what it has."""
+        changes, state = situation.changes, past.state
+        strays = repair.strays(changes, state)
+        records = repair.stray_records(changes, state, situation.settings)
+        if not strays and not records:
+            return situation
+        hosts = sorted({*(it.host for it in strays), *(it.host for it in records)})
+        self.warn(
+            f"an interrupted run left {', '.join(hosts)}, which the state does not have: this run"
+            " imports it, and the next pulumi up deletes it"
+        )
+        situation = situations.with_details(situation, strays)
+        plan = repair.adopting(situation.plan, repair.strays(situation.changes, state), state)
+        return replace(situation, plan=replace(plan, records=(*plan.records, *records)))
+
+
+def _stack_id(request: Request, cluster_id: str) -> object:
+    """Return the id of the last deployment; else one that a lost state would get again."""
+    record = request.past.record
+    derived = hashlib.sha256(f"{cluster_id} {request.identity}".encode()).hexdigest()[:16]
+    return record.settings.get("stackId", derived) if record else derived
+
+
+def _place(cluster: Cluster) -> dict[str, object]:
+    """Return the settings with which the verbs find the cluster, as far as they are no secret."""
+    path = "" if cluster.has_content or cluster.is_secret else cluster.kubeconfig
+    return {key: it for key, it in (("kubeconfig", path), ("context", cluster.context)) if it}
+
+
+def _route_problems(objects: Sequence[Object], settings: Settings) -> Iterator[str]:
+    routes = [it.ref for it in objects if it.is_alone and it.ref.kind == HTTP_ROUTE]
+    if routes and not (settings.gateways and settings.reads(HTTP_ROUTE)):
+        yield (
+            f"ingresses has {routes[0].title}: name its Gateway in pic:gateways, such as"
+            ' ["infra/public"], and leave out pic:sources or add "httproute" to it'
+        )
+
+
+def _refuse_unread(errors: Mapping[str, TargetError]) -> None:
+    if errors:
+        causes = "".join(f"{name} was not read: {error}\n" for name, error in errors.items())
+        raise TargetError(f"{causes}No host was changed.", kind=next(iter(errors.values())).kind)
+
+
+def _unused(objects: Sequence[Object], situation: Situation) -> Iterator[str]:
+    """Yield why a source that the program names has no host, where the plan does not say it."""
+    plan, settings = situation.plan, situation.settings
+    read = {it.about: it for it in situation.snapshot.ingresses}
+    accounted = {it.about for it in plan.notices}
+    accounted |= {owner.about for it in plan.resources for owner in it.owners}
+    accounted |= {owner.about for it in plan.records for owner in it.owners}
+    for ref in (it.ref for it in objects if it.body and it.ref.kind in SOURCE_KINDS):
+        source = read.get(ref)
+        if ref in accounted or (ref.kind == HTTP_ROUTE and not settings.reads(HTTP_ROUTE)):
+            continue
+        if settings.namespaces and ref.namespace not in settings.namespaces:
+            yield f"{ref.title} is not exposed: add {ref.namespace} to pic:namespaces"
+        elif source is None:
+            yield f"{ref.title} is not in the cluster: pulumi up --refresh creates it again"
+        elif settings.exposes and not source.route:
+            name = selection.class_of(source)
+            if not selection.is_ours(name, settings):
+                has = f"class {name}" if name else "no class"
+                yield (
+                    f"{ref.title} is not exposed, since it has {has}: give it the class pangolin,"
+                    " or add its class to pic:ingressClasses"
+                )

@@ -1,0 +1,111 @@
+"""Reads the cluster for a preview, as it will be once the program has made its objects."""
+
+from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import replace
+
+from pic.cluster.listing import CORE, StatusError, Transport
+from pic.component.given import Object, shape
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw, mapping
+from pic.model.ingress import Ingress, Service, ServiceBackend, ServicePort
+from pic.model.plan import Snapshot
+from pic.run import reading
+from pic.run.reading import Closer, Reading
+from pic.settings.kinds import NAMESPACE
+from pic.settings.parse import Settings
+from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.files import branch, overlay
+
+NOT_FOUND = 404
+
+
+def changing(objects: Sequence[Object], entries: Sequence[Raw]) -> list[Object]:
+    """Return the objects that the engine will write. The others stay as they are live.
+
+    Args:
+        objects: Those of the program.
+        entries: The resources of the state.
+    """
+    stored = {it.get("urn"): mapping(it.get("outputs"), "outputs") for it in entries}
+    return [it for it in objects if it.body and _form(it.body) != _form(stored.get(it.urn, {}))]
+
+
+def _form(body: Raw) -> Sequence[object]:
+    metadata = body.get("metadata")
+    return [shape(body), metadata.get("uid") if isinstance(metadata, dict) else None]
+
+
+@frozen
+class Preview:
+    """The cluster with objects of the program laid over it, as a `Source`."""
+
+    transport: Transport
+    closer: Closer
+    objects: Sequence[Object]
+    tell: Callable[[str], None]
+
+    def read(self, settings: Settings) -> Reading:
+        """Read the cluster and the targets; raises as `reading.read` does."""
+        coming = {it.ref.name for it in self.objects if it.ref.kind == NAMESPACE}
+        transport = _WithNamespaces(self.transport, {*coming, *settings.namespaces})
+        raw = reading.read(transport, settings, self.closer.environment or {})
+        bodies: dict[str, list[Raw]] = {}
+        for it in self.objects:
+            bodies.setdefault(it.ref.kind, []).append(it.body)
+        files = overlay.restrict(RawSnapshot(bodies), branch.namespaces_read(settings))
+        snapshot = reading.assembled(overlay.lay_over(raw, files))
+        return Reading(self._with_services(snapshot), self.transport, self.closer)
+
+    def _with_services(self, snapshot: Snapshot) -> Snapshot:
+        """Add the Services that new backends name: the program need not have given them."""
+        if snapshot.services is None:
+            return snapshot
+        refs, ports = {it.ref for it in self.objects}, dict[tuple[str, str], set[int]]()
+        live = {(it.namespace, it.name) for it in snapshot.services}
+        for source in (it for it in snapshot.ingresses if it.about in refs):
+            for backend in _backends(source):
+                key = backend.namespace or source.namespace, backend.service
+                if key not in live and isinstance(backend.port, int):
+                    ports.setdefault(key, set()).add(backend.port)
+        if ports:
+            self.tell(
+                f"this preview takes Service {', '.join(map('/'.join, sorted(ports)))} for coming:"
+                " pass it in ingresses too, so that pic sees it and waits for it"
+            )
+        coming = (
+            Service(*key, tuple(ServicePort("", it) for it in sorted(numbers)))
+            for key, numbers in sorted(ports.items())
+        )
+        return replace(snapshot, services=(*snapshot.services, *coming))
+
+
+def _backends(source: Ingress) -> Iterator[ServiceBackend]:
+    paths = [path for rule in (source.route or source).rules for path in rule.paths]
+    backends = [
+        source.default_backend,
+        *(it for path in paths for it in (path.backend, *path.others)),
+    ]
+    return (it for it in backends if isinstance(it, ServiceBackend))
+
+
+@frozen
+class _WithNamespaces:
+    """A transport for which some namespaces are empty if they do not exist."""
+
+    transport: Transport
+    names: Collection[str]
+
+    def get(self, path: str) -> object:
+        try:
+            return self.transport.get(path)
+        except StatusError as error:
+            name = path.removeprefix(f"{CORE}/namespaces/")
+            if error.status == NOT_FOUND and name in self.names:
+                return {"metadata": {"name": name}}
+            raise
+
+    def now(self) -> str:
+        return self.transport.now()
+
+    def request(self, method: str, path: str, body: object) -> object:
+        return self.transport.request(method, path, body)

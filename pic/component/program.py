@@ -1,0 +1,71 @@
+"""Keeps what all components of one run of a program share."""
+
+import asyncio
+import os
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
+from pathlib import Path
+from weakref import WeakKeyDictionary
+
+import pulumi
+
+from pic.backend import plugins, processes
+from pic.cluster import listing
+from pic.component.planning import Connect
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw
+from pic.engine.engine import Engine
+from pic.engine.hooks import Hooks
+
+
+def _exported(environment: Mapping[str, str]) -> Raw | None:
+    stack = f"{pulumi.get_organization()}/{pulumi.get_project()}/{pulumi.get_stack()}"
+    root = Path(pulumi.get_root_directory() or ".").absolute()
+    return Engine(root, stack, environment).exported()
+
+
+@frozen
+class Outside:
+    """What a component reaches beyond the engine.
+
+    Attributes:
+        exported: Reads the state of the stack.
+        install: Installs pic's plugins, and returns their version.
+        command_line: Returns that of the CLI; None if the system hides it.
+    """
+
+    environment: Mapping[str, str] = field(default_factory=lambda: os.environ, repr=False)
+    exported: Callable[[Mapping[str, str]], Raw | None] = _exported
+    connect: Connect = listing.connect
+    install: Callable[[Collection[str], Mapping[str, str]], str] = plugins.install
+    command_line: Callable[[], Sequence[str] | None] = processes.command_line
+
+
+@dataclass
+class Program:
+    """One run of a program.
+
+    Attributes:
+        names: Those of its components, each with whether it has aliases.
+        turn: One component reads only after another has written, so that an overlap is a conflict.
+    """
+
+    outside: Outside = field(default_factory=Outside)
+    names: dict[str, bool] = field(default_factory=dict)
+    turn: asyncio.Lock = field(default_factory=asyncio.Lock)
+
+    @cached_property
+    def hooks(self) -> Hooks:
+        """The hooks. The engine takes each name once."""
+        return Hooks()
+
+
+# By the resource of the stack, since one process may run many programs with the Automation API.
+_PROGRAMS: "WeakKeyDictionary[pulumi.Resource, Program]" = WeakKeyDictionary()
+
+
+def running() -> Program:
+    """Return the program that is running."""
+    root = pulumi.runtime.get_root_resource()
+    return Program() if root is None else _PROGRAMS.setdefault(root, Program())

@@ -1,0 +1,110 @@
+"""Makes the engine repair what others changed or deleted, without a refresh. No I/O.
+
+The engine compares a declaration with its state alone. So a declaration counts its repairs: in its
+replacement trigger those of a deletion, and in an input those of an edit. Later runs keep both.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from pic.backend import components
+from pic.component.past import Past
+from pic.core.json_values import Raw, mapping, text
+from pic.model.names import BUCKET_TYPE, REPAIRS_ANNOTATION
+from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE, REPAIRS, record_id
+from pic.run.situation import Situation
+from pic.targets.base.interface import Declaration, Declarations, Provider
+
+_PROVIDER = "pulumi:providers:"
+# Without a trigger in the state, the engine would ignore the next one.
+_FIRST = "0"
+
+
+def counted(
+    declared: Sequence[Declarations], situation: Situation, past: Past
+) -> list[Declarations]:
+    """Return declarations that differ from the state wherever what is live differs from both."""
+    stored = {(it.get("type"), components.name_of(it)): it for it in past.children}
+    live = {it.identity for it in situation.snapshot.live}
+    missing_hosts = {host for host, it in past.state.resources.items() if it.identity not in live}
+    changes = situation.changes
+    edited = {
+        *(it.resource.host for it in changes.updated),
+        *(record_id(it.record) for it in changes.records.updated),
+    }
+    planned = {*map(record_id, situation.plan.records)}
+
+    def repaired(token: str, new: Declaration) -> Declaration:
+        entry = stored.get((token, new.name))
+        if entry is None:
+            return replace(new, trigger=_FIRST)
+        last = _as_stored(entry)
+        repairs = _repairs(token, last.inputs)
+        new = replace(new, inputs=_with_repairs(token, new.inputs, repairs), trigger=last.trigger)
+        is_edited = new.name in edited and new.inputs == last.inputs
+        if token == RECORD_TYPE:
+            is_lost = is_edited or (new.name in planned and not new.import_id)
+        else:
+            is_lost = not new.import_id and (token == BUCKET_TYPE or new.name in missing_hosts)
+        if is_lost:
+            return replace(new, trigger=_next(last.trigger), import_id="")
+        if is_edited:
+            return replace(new, inputs=_with_repairs(token, new.inputs, _next(repairs)))
+        return new
+
+    return [
+        replace(group, resources=[repaired(group.token, it) for it in group.resources])
+        for group in declared
+    ]
+
+
+def unchanged(children: Sequence[Raw], kubernetes: Provider) -> Iterator[Declarations]:
+    """Yield all that the state has of a component, as it has it."""
+    providers = {"kubernetes": kubernetes}
+    groups: dict[str, list[Raw]] = {}
+    for entry in children:
+        token = text(entry.get("type"))
+        if not token.startswith(_PROVIDER):
+            groups.setdefault(token, []).append(entry)
+            continue
+        inputs = mapping(entry.get("inputs"), "inputs")
+        own = {key: value for key, value in inputs.items() if not key.startswith("__")}
+        package = token.removeprefix(_PROVIDER)
+        providers.setdefault(package, Provider(package, components.name_of(entry), own))
+    for package, provider in providers.items():
+        yield Declarations(f"{package}:", "", provider, "")
+    for token, entries in groups.items():
+        seconds = mapping(entries[0].get("customTimeouts"), "customTimeouts").get("delete")
+        provider, timeout = providers[token.partition(":")[0]], f"{seconds}s" if seconds else ""
+        yield Declarations(token, "", provider, timeout, [*map(_as_stored, entries)])
+
+
+def _as_stored(entry: Raw) -> Declaration:
+    inputs, trigger = mapping(entry.get("inputs"), "inputs"), entry.get("replacementTrigger")
+    return Declaration(components.name_of(entry), inputs, trigger=text(trigger) or _FIRST)
+
+
+def _next(count: str) -> str:
+    return str(int(count) + 1) if count.isdecimal() else "1"
+
+
+def _repairs(token: str, inputs: Raw) -> str:
+    if token == PUBLIC_TYPE:
+        return text(inputs.get(REPAIRS))
+    return text(_annotations(inputs).get(REPAIRS_ANNOTATION))
+
+
+def _with_repairs(token: str, inputs: Raw, count: str) -> Raw:
+    if not count:
+        return inputs
+    if token == PUBLIC_TYPE:
+        return {**inputs, REPAIRS: count}
+    annotations = {**_annotations(inputs), REPAIRS_ANNOTATION: count}
+    return {
+        **inputs,
+        "metadata": {**mapping(inputs["metadata"], "metadata"), "annotations": annotations},
+    }
+
+
+def _annotations(inputs: Raw) -> Mapping[str, object]:
+    return mapping(mapping(inputs.get("metadata"), "metadata").get("annotations"), "annotations")
