@@ -81,7 +81,9 @@ def record(outputs: Raw) -> Record | None:
         return None
     if stored.get("format") != FORMAT:
         raise MalformedError("a later version of pic has deployed it: upgrade pic")
-    listed = (text(it).split("/") for it in sequence(stored.get("sources"), "sources"))
+    listed = [text(it).split("/") for it in sequence(stored.get("sources"), "sources")]
+    if any(len(parts) != 3 for parts in listed):
+        raise MalformedError("a source is not Kind/namespace/name")
     return Record(
         text(stored.get("urn")),
         text(stored.get("identity")),

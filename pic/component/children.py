@@ -9,7 +9,7 @@ import pulumi
 
 from pic.backend import components
 from pic.component import past as pasts
-from pic.component import repairing
+from pic.component import protection, repairing
 from pic.component.given import UNKNOWN, Cluster
 from pic.component.past import Past
 from pic.component.planning import Reader, Request
@@ -36,7 +36,10 @@ class Children:
         warn: Logs a warning at the component, like `info` a message. Any thread may call them.
     """
 
-    def __init__(self, program: Program, component: pulumi.ComponentResource, name: str) -> None:
+    def __init__(
+        self, program: Program, component: pulumi.ComponentResource, name: str, *, protect: bool
+    ) -> None:
+        self._protect = protect
         self._program, self._component, self._name = program, component, name
         self.warn, self.info = self._logger(pulumi.log.warn), self._logger(pulumi.log.info)
 
@@ -61,6 +64,7 @@ class Children:
             place = await self._place(cluster, declared)
             batches = declaring.batched(declared, self._program.hooks, place, events=False)
             await registration.register_all(batches)
+            self._guard(past, declared, ())
 
     async def deploy(self, request: Request) -> Raw:
         """Plan, ask the guard and register; return the outputs of the component.
@@ -102,11 +106,16 @@ class Children:
         declaring.bind(situation, hooks)
         batches = declaring.guarded(situation, declared, hooks, checks)
         await declaring.register(situation, batches, hooks, checks)
+        self._guard(request.past, declared, [it.urn for it in request.objects])
         if is_in_doubt:
             outputs |= await asyncio.to_thread(_observed, situation, outside.environment)
         for failure in withholding.failures(situation.withheld):
             self.warn(f"{failure.host}: {failure.message}")
         return outputs
+
+    def _guard(self, past: Past, declared: Sequence[Declarations], sources: Sequence[str]) -> None:
+        if self._protect or protection.is_stored(past):
+            protection.register(self._component, past.urn, declared, sources)
 
     def _check_moved(self, past: Past, identity: str, hosts: Collection[str]) -> None:
         others = {name: it for name, it in self._program.names.items() if name != self._name}

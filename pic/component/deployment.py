@@ -49,16 +49,17 @@ def start(
     """Begin the work of a component that is registered, and return its output `hosts`."""
     depends_on = () if opts is None or opts.depends_on is None else opts.depends_on
     deployment = _Deployment(programs.running(), component, name, ingresses, depends_on, values)
-    outputs = asyncio.ensure_future(deployment.run())
+    outputs = asyncio.ensure_future(deployment.run(protect=bool(opts and opts.protect)))
 
     def output(key: str) -> pulumi.Output[Any]:
         async def value() -> object:
-            return (await outputs).get(key)
+            found = (await outputs).get(key)
+            return pulumi.UNKNOWN if found == UNKNOWN else found
 
-        async def is_known() -> bool:
-            return await value() != UNKNOWN
-
-        return pulumi.Output({component}, value(), is_known())
+        # After a failure nothing awaits the last argument, and Python would warn of a coroutine.
+        is_known: asyncio.Future[bool] = asyncio.Future()
+        is_known.set_result(True)
+        return pulumi.Output({component}, value(), is_known)
 
     hosts = output(HOSTS)
     component.register_outputs({HOSTS: hosts, components.OUTPUT: output(components.OUTPUT)})
@@ -74,14 +75,16 @@ class _Deployment:
     depends_on: object
     values: Mapping[str, object]
 
-    async def run(self) -> Raw:
+    async def run(self, *, protect: bool) -> Raw:
         """Return the outputs of the component.
 
         Raises:
             pulumi.RunError: With the whole message. The engine then deletes nothing.
         """
         try:
-            return await self._run(Children(self.program, self.component, self.name))
+            return await self._run(
+                Children(self.program, self.component, self.name, protect=protect)
+            )
         except PicError as error:
             raise pulumi.RunError(f"pic.Exposure({self.name!r}): {reworded(str(error))}") from error
 

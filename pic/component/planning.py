@@ -89,7 +89,8 @@ class Reader:
         problems = stack_config.target_problems(config.settings, self.environment)
         if problems := [*problems, *_route_problems(request.objects, config.settings)]:
             raise SettingsError(problems)
-        _refuse_unread(unread.unlisted(config.settings, past.state))
+        if dropped := unread.unlisted(config.settings, past.state):
+            raise SettingsError([unread.NOT_IN_TARGETS.format(name) for name in dropped])
         closer = Closer(self.environment)
         if request.is_preview:
             objects = previewing.changing([*request.objects, *request.awaited], past.entries)

@@ -1,0 +1,47 @@
+"""Makes `protect=True` hold in a run without a preview.
+
+The engine deletes the hosts of a protected component before it refuses the component itself, and a
+host that was protected could never go. So one more child inherits the protection and depends on all
+others: the engine comes to it first, and stops.
+"""
+
+from collections.abc import Sequence
+
+import pulumi
+from pulumi.resource import DependencyResource
+
+from pic.backend.components import SEPARATOR
+from pic.component.past import Past
+from pic.targets.base.interface import Declarations
+
+TYPE = "pic:index:Protection"
+
+
+def is_stored(past: Past) -> bool:
+    """Say whether the state has that child, or a protection that the component has inherited."""
+    own = {past.urn, past.record.urn if past.record else past.urn}
+    return any(
+        (it.get("urn") in own and it.get("protect"))
+        or (it.get("parent") in own and it.get("type") == TYPE)
+        for it in past.entries
+    )
+
+
+def register(
+    component: pulumi.Resource, urn: str, declared: Sequence[Declarations], sources: Sequence[str]
+) -> None:
+    """Register that child, after all others.
+
+    Args:
+        component: Its parent.
+        urn: That of the component.
+        declared: The other children.
+        sources: The URNs of the Ingresses, with which Kubernetes would delete their hosts.
+    """
+    types, _, name = urn.rpartition("::")
+    prefix = f"{name}{SEPARATOR}"
+    urns = [f"{types}${of.token}::{prefix}{it.name}" for of in declared for it in of.resources]
+    others = [DependencyResource(it) for it in (*urns, *sources)]
+    options = pulumi.ResourceOptions(parent=component, depends_on=others)
+    # Without the separator in its name, the reader of the state passes over it.
+    pulumi.ComponentResource(TYPE, f"{name}-protection", None, options)
