@@ -16,7 +16,7 @@ _PHRASES = (
         rf"set(\s+(?:> )?`?)PIC_ACKNOWLEDGE={_DIGEST}(`?) in the environment of this check",
         r"add\1--config acknowledge=\2\3 to this check",
     ),
-    (rf"(deploy with:(?:[\s>`]|sh)+)pic up {_FLAGS}", r'\1acknowledge="\2"'),
+    (rf"((?:deploy with|let them through):(?:[\s>`]|sh)+)pic up {_FLAGS}", r'\1acknowledge="\2"'),
     (rf"runs pic up {_FLAGS}", r'passes acknowledge="\1"'),
     (rf"(?:run:? )?pic up {_FLAGS}", r'pass acknowledge="\1"'),
     (r"run pic init --tunnel-namespace NAMESPACE", 'pass tunnel_namespace="NAMESPACE"'),

@@ -51,8 +51,9 @@ def foreign(content: object) -> str:
 
 def backend(root: Path) -> str:
     """Return the URL of the backend that the project names; empty if it names none."""
+    name = next((it for it in PROJECT_FILES if (root / it).is_file()), NAME)
     try:
-        project: Any = yaml_text.read(root / NAME)
+        project: Any = yaml_text.read(root / name)
         return str(project["backend"]["url"] or "")
     except (OSError, ValueError, KeyError, TypeError):
         return ""  # the engine reports a file that it cannot read
