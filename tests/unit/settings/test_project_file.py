@@ -1,3 +1,8 @@
+"""Tests how the project file of a folder is read."""
+
+import pytest
+
+from pic.settings import project_file
 
 
 @pytest.mark.parametrize("name", ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"])
