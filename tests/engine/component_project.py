@@ -16,14 +16,14 @@ from pathlib import Path
 
 from dev.controlplane import ControlPlane
 from dev.pangolin_api import Pangolin
+from dev.pangolin_api.relay import BASE
 from dev.pihole import PiHole
 from dev.toolchain import Toolchain
 from dev.workspace import Workspace, bare_workspace
 from tests.engine.answers import Answer
-from tests.engine.published import SITE
 from tests.engine.records import IP, MANUAL
 from tests.engine.stage import Object, Stage, open_stage
-from tests.support.pangolin_server import serve
+from tests.support.pangolin_server import REAL, serve
 
 PROJECT = """name: infra
 runtime: {name: python, options: {toolchain: pip, virtualenv: .venv}}
@@ -47,7 +47,7 @@ IN_CLUSTER = ResourceOptions(provider=cluster)
 
 
 def host(word):
-    return f"{word}.{NAMESPACE}.example"
+    return f"{word}.{NAMESPACE}.{os.environ.get('BASE_DOMAIN', 'example')}"
 
 
 def metadata(name, annotations=()):
@@ -66,6 +66,7 @@ def ingress(name, *words, login=False, annotations=(), service="shop", opts=IN_C
     http = {"paths": [{"path": "/", "path_type": "Prefix", "backend": backend}]}
     rules = [{"host": host(word), "http": http} for word in words]
     spec = {"ingress_class_name": "pangolin", "rules": rules}
+    opts = ResourceOptions.merge(ResourceOptions(depends_on=[SHOP]), opts)
     return k8s.networking.v1.Ingress(
         name, metadata=metadata(name, annotations), spec=spec, opts=opts
     )
@@ -79,7 +80,7 @@ def expose(name="public", *, opts=None, **arguments):
     return exposure
 
 
-service = k8s.core.v1.Service(
+service = SHOP = k8s.core.v1.Service(
     "shop", metadata=metadata("shop"), spec={"ports": [{"port": 80}]}, opts=IN_CLUSTER
 )
 k8s.core.v1.ConfigMap("theirs", metadata=metadata("theirs"), data={"a": "b"}, opts=IN_CLUSTER)
@@ -87,6 +88,13 @@ pulumi.export("theirs", "an output of the user")
 
 '''
 THEIRS = (("Service", "shop"), ("ConfigMap", "theirs"))
+
+
+class _RealStage(Stage):
+    """Has its hosts in the only base domain that a real Pangolin gives tests."""
+
+    def host(self, word: str) -> str:
+        return f"{word}.{self.name}.{BASE}"
 
 
 @dataclass(frozen=True)
@@ -201,9 +209,12 @@ def open_project(
         settings["tunnel_namespace"] = name
         if "pangolin-api" in targets:
             pangolin = stack.enter_context(serve())
-            pangolin.store.domain("home", f"{name}.example")
+            if REAL:
+                stage, extra = _RealStage(**vars(stage)), {"BASE_DOMAIN": BASE, **extra}
+            else:
+                pangolin.store.domain("home", f"{name}.example")
             settings |= {"pangolin_url": pangolin.url, "pangolin_org": "home"}
-            settings["default_tunnel"] = SITE
+            settings["default_tunnel"] = "Home"
             extra = {"PANGOLIN_API_KEY": pangolin.key, **extra}
         if "pihole" in targets:
             pihole = stack.enter_context(PiHole(records=MANUAL))
