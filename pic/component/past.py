@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import field
+from itertools import chain, count
 
 from pic.backend import components
 from pic.backend.components import Component, Record
@@ -10,6 +11,7 @@ from pic.core.errors import EngineError, RefusedError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.report import hosts_output
+from pic.snapshot import register
 
 
 @frozen
@@ -39,6 +41,19 @@ class Past:
         providers = (it for it in self.children if it.get("type") == PROVIDER_TYPE)
         inputs = (mapping(it.get("inputs"), "inputs") for it in providers)
         return next((text(it.get("clusterIdentifier")) for it in inputs), "")
+
+    @property
+    def stack_id(self) -> str:
+        """The id that its hosts bear, also after a first run that failed; empty without any."""
+        registers = register.read(self.state.config_maps).values()
+        ids = (bucket.stack_id for it in registers for bucket in it.buckets.values())
+        return text(self.record.settings.get("stackId")) if self.record else next(ids, "")
+
+    def identity(self, usual: str) -> str:
+        """Return its identity. A renamed component keeps its own, so the usual one may be taken."""
+        taken = {it.record.identity for it in self.others if it.record}
+        free = (it for it in chain([usual], (f"{usual}.{n}" for n in count(2))) if it not in taken)
+        return self.record.identity if self.record else next(free)
 
 
 def of(urn: str, outputs: Raw, export: Raw | None) -> Past:
@@ -93,28 +108,27 @@ def check_cluster(past: Past, cluster_id: str) -> None:
             f"This is cluster {cluster_id}, and its hosts belong to cluster {past.cluster_id}."
             " Nothing was changed. Check the kubeconfig and context of the Kubernetes provider. If"
             " that cluster is gone for good, let the stack forget what pic made there: pulumi"
-            f" state delete --target-dependents '{past.urn}'"
+            f" state delete --force --target-dependents '{past.urn}'"
         )
 
 
 def check_moved(
-    past: Past, identity: str, hosts: Collection[str], names: Mapping[str, bool], *, is_stored: bool
+    past: Past, hosts: Collection[str], names: Mapping[str, bool], *, is_stored: bool
 ) -> None:
     """Refuse to go on where the engine would delete this component's hosts under an earlier URN.
 
     Args:
         past: That of the component.
-        identity: As in its record.
         hosts: What it asks for.
         names: The other components of this program, each with whether it has aliases.
         is_stored: Whether this run stores the component even if it fails, as no preview does.
 
     Raises:
-        RefusedError: A component that the program has dropped has this identity, or such a host.
+        RefusedError: A component that the program has dropped has this name, or such a host.
     """
     name = past.urn.rpartition("::")[2]
     for other in past.others:
-        is_same = other.name == name or bool(other.record and other.record.identity == identity)
+        is_same = other.name == name
         if other.name in names or (any(names.values()) and not is_same):
             continue
         shared = sorted({*_hosts_of(other)} & {*hosts})
@@ -130,7 +144,8 @@ def _moved(past: Past, other: Component, shared: Sequence[str], *, is_stored: bo
     what = f"host {shared[0]}" if shared else "its hosts"
     # A run without a preview has stored the new URN, which the engine prefers to an alias.
     is_stored = is_stored or any(it.get("urn") == past.urn for it in past.entries)
-    forget = f" Before that, run pulumi state delete '{past.urn}', which has no host."
+    # Without --force, the CLI refuses a protected component.
+    forget = f" Before that, run pulumi state delete --force '{past.urn}', which has no host."
     forget = forget if is_stored and not past.children else ""
     return (
         f"The state has {what} under another URN, which the engine would delete. Nothing was"
