@@ -57,7 +57,7 @@ class Children:
         Raises:
             RefusedError: The state has it under another URN.
         """
-        self._check_moved(past, "", ())
+        self._check_moved(past, ())
         if past.children:
             provider = kubernetes.provider(past.cluster_id, Settings())
             declared = [*repairing.unchanged(past.children, provider)]
@@ -74,12 +74,12 @@ class Children:
         """
         outside, past = self._program.outside, request.past
         reader = Reader(outside.environment, self.warn, self.info, outside.connect)
-        self._check_moved(past, request.identity, ())
+        self._check_moved(past, ())
         situation, record = await asyncio.to_thread(reader.plan, request)
         plan = situation.plan
         asked = {it.host for it in plan.resources} | {it.host for it in plan.records}
         asked |= {it.host for it in plan.notices if it.host}
-        self._check_moved(past, request.identity, asked)
+        self._check_moved(past, asked)
         outputs = await self._register(situation, request)
         hosts = outputs.pop(hosts_output.NAME)
         # A preview would print all of the record for each changed host.
@@ -96,7 +96,7 @@ class Children:
         declared = repairing.counted(scope.declarations(situation), situation, request.past)
         outputs = {**stack_outputs.of(situation), **stack_outputs.hosts(situation, ())}
         checks = declaring.Checks(
-            report=self._report_held,
+            report=self._report,
             notes_failures=True,
             export=outputs.update,
             place=await self._place(request.cluster, declared),
@@ -117,10 +117,10 @@ class Children:
         if self._protect or protection.is_stored(past):
             protection.register(self._component, past.urn, declared, sources)
 
-    def _check_moved(self, past: Past, identity: str, hosts: Collection[str]) -> None:
+    def _check_moved(self, past: Past, hosts: Collection[str]) -> None:
         others = {name: it for name, it in self._program.names.items() if name != self._name}
         is_stored = not pulumi.runtime.is_dry_run()
-        pasts.check_moved(past, identity, hosts, others, is_stored=is_stored)
+        pasts.check_moved(past, hosts, others, is_stored=is_stored)
 
     async def _place(self, cluster: Cluster, declared: Sequence[Declarations]) -> Place:
         outside, packages = self._program.outside, {it.provider.package for it in declared}
@@ -134,7 +134,11 @@ class Children:
         prefix = f"{self._name}{components.SEPARATOR}"
         return Place(self._component, prefix, {"kubernetes": inputs}, version)
 
-    def _report_held(self, changes: Changes) -> None:
+    def _report(self, changes: Changes) -> None:
+        # The engine shows only the name of an input that changes.
+        for it in changes.weakened:
+            what = f"loses {it.field}" if " " not in it.field else f"is opened wider: {it.field}"
+            self.warn(f"with this run, {it.host} {what}")
         if changes.held:
             self.warn(text_report.render_held(changes.held, guard.BY_PULUMI))
 

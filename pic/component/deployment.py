@@ -111,7 +111,7 @@ class _Deployment:
         here = [it for it in awaited.objects if clusters[it.provider] == cluster]
         others = ((clusters[it.provider], it.ref) for it in objects.objects)
         request = Request(
-            past.record.identity if past.record else self._identity(),
+            past.identity(f"{pulumi.get_project()}.{pulumi.get_stack()}.{self.name}"),
             _with_sources(arguments.settings(values)),
             cluster,
             past,
@@ -125,9 +125,6 @@ class _Deployment:
             outputs = await children.deploy(request)
         unknown = ", ".join(sorted({*objects.unknown}))
         return _left_open(children, outputs, unknown) if unknown else outputs
-
-    def _identity(self) -> str:
-        return f"{pulumi.get_project()}.{pulumi.get_stack()}.{self.name}"
 
     async def _clusters(self, objects: Given, awaited: Given) -> tuple[Cluster, dict[str, Cluster]]:
         """Return the cluster of the component, and that of each provider by its URN."""

@@ -1,7 +1,7 @@
 """Reads and plans for one component, as a stack of pic would, and refuses what it cannot trust."""
 
 import contextlib
-import hashlib
+import secrets
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from typing import TypeAlias
@@ -27,7 +27,9 @@ from pic.run import reading, settling, stack_config
 from pic.run import situation as situations
 from pic.run.reading import Closer
 from pic.run.situation import Situation
+from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings, parse
+from pic.targets import registry as targets
 
 Connect: TypeAlias = Callable[[Settings, Mapping[str, str]], Transport]
 
@@ -82,7 +84,8 @@ class Reader:
         migrating.refuse(settings)
         transport = self._connected(request.cluster, settings)
         cluster_id = self._cluster_id(transport, settings, request)
-        values = {"stackId": _stack_id(request, cluster_id), **request.values}
+        # An id that followed from the names would give a new stack the hosts of a renamed one.
+        values = {"stackId": past.stack_id or secrets.token_hex(8), **request.values}
         values |= {"clusterId": cluster_id, **_place(request.cluster)}
         record = Record(past.urn, request.identity, values, request.sources)
         config = stack_config.of_component(record)
@@ -91,6 +94,17 @@ class Reader:
             raise SettingsError(problems)
         if dropped := unread.unlisted(config.settings, past.state):
             raise SettingsError([unread.NOT_IN_TARGETS.format(name) for name in dropped])
+        situation = self._gathered(config, transport, request)
+        for message in _unused(request.objects, situation):
+            self.warn(message)
+        told = tuple(map(str, sequence(past.state.outputs.get("told"), "told")))
+        situation = replace(self._with_strays(situation, past), reported_warnings=told)
+        # An acknowledgement is for one run, and would make the verbs hide what is held.
+        published = {key: value for key, value in values.items() if key != "acknowledge"}
+        return situation, replace(record, settings=published)
+
+    def _gathered(self, config: StackConfig, transport: Transport, request: Request) -> Situation:
+        past = request.past
         closer = Closer(self.environment)
         if request.is_preview:
             objects = previewing.changing([*request.objects, *request.awaited], past.entries)
@@ -100,15 +114,12 @@ class Reader:
             situation = situations.gather(config, reading.Cluster(transport, closer))
             situation = settling.settle(situation, self.environment, Clock(self.info))
         _refuse_unread(situation.unread_targets)
+        # The list of Pangolin shows neither a block nor rules, and a program has no `pic drift`.
+        unseen = targets.of_hosts(config.settings).unseen(situation.snapshot)
+        situation = situations.with_closer_look(situation, unseen)
         situation = prepare.complete(situation, past.state)
         _refuse_unread(situation.unread_targets)
-        for message in _unused(request.objects, situation):
-            self.warn(message)
-        told = tuple(map(str, sequence(past.state.outputs.get("told"), "told")))
-        situation = replace(self._with_strays(situation, past), reported_warnings=told)
-        # An acknowledgement is for one run, and would make the verbs hide what is held.
-        published = {key: value for key, value in values.items() if key != "acknowledge"}
-        return situation, replace(record, settings=published)
+        return situation
 
     def _connected(self, cluster: Cluster, settings: Settings) -> Transport:
         with contextlib.ExitStack() as stack:
@@ -149,13 +160,6 @@ class Reader:
         situation = situations.with_details(situation, strays)
         plan = repair.adopting(situation.plan, repair.strays(situation.changes, state), state)
         return replace(situation, plan=replace(plan, records=(*plan.records, *records)))
-
-
-def _stack_id(request: Request, cluster_id: str) -> object:
-    """Return the id of the last deployment; else one that a lost state would get again."""
-    record = request.past.record
-    derived = hashlib.sha256(f"{cluster_id} {request.identity}".encode()).hexdigest()[:16]
-    return record.settings.get("stackId", derived) if record else derived
 
 
 def _place(cluster: Cluster) -> dict[str, object]:

@@ -69,8 +69,9 @@ class Preview:
                     ports.setdefault(key, set()).add(backend.port)
         if ports:
             self.tell(
-                f"this preview takes Service {', '.join(map('/'.join, sorted(ports)))} for coming:"
-                " pass it in ingresses too, so that pic sees it and waits for it"
+                f"Service {', '.join(map('/'.join, sorted(ports)))} does not exist yet, and this"
+                " preview assumes that it will. If the program makes it, add it to ingresses, so"
+                " that pic waits for it"
             )
         coming = (
             Service(*key, tuple(ServicePort("", it) for it in sorted(numbers)))
