@@ -2,7 +2,9 @@
 
 import asyncio
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
+from itertools import product
 
 import grpc
 import pulumi
@@ -14,7 +16,7 @@ from pulumi.runtime.settings import get_monitor
 from pic.core.errors import EngineError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
-from pic.model.names import SOURCE_KINDS
+from pic.model.names import GATEWAY_API, SOURCE_KINDS
 from pic.model.notices import Ref
 from pic.settings.kinds import BY_NAME, RESOURCE
 
@@ -22,6 +24,7 @@ from pic.settings.kinds import BY_NAME, RESOURCE
 UNKNOWN = rpc.UNKNOWN
 _SIGNATURE, _SECRET = "4dabf18193072939515e22adb298388d", "1b47061264138c4ac30d75fd1eb44270"
 _RELEASE = "kubernetes:helm.sh/v3:Release"
+_ROUTES = tuple(f"kubernetes:{GATEWAY_API}/{it}:HTTPRoute" for it in ("v1", "v1beta1"))
 _SHAPING = "name", "namespace", "labels", "annotations"
 
 
@@ -128,7 +131,7 @@ async def _add_resource(given: Given, resource: pulumi.Resource, *, is_strict: b
     kind = kind.removesuffix("Patch")
     group = package.partition(":")[2].partition("/")[0].replace("core", "")
     if isinstance(resource, pulumi.ComponentResource) and hasattr(resource, "resources"):
-        await _add(given, resource.resources, is_strict=False)
+        await _add_group(given, urn, resource, is_strict=is_strict)
     elif token == _RELEASE:
         _add_release(given, name, await looked_up(urn))
     elif kind in BY_NAME and kind != RESOURCE and BY_NAME[kind].is_in(group):
@@ -138,6 +141,44 @@ async def _add_resource(given: Given, resource: pulumi.Resource, *, is_strict: b
             [
                 f"ingresses has {name}, which is a {token}: pass Ingresses and HTTPRoutes, their"
                 " Services, or the Chart, ConfigFile or ConfigGroup that has them"
+            ]
+        )
+
+
+async def _add_group(given: Given, urn: str, group: pulumi.Resource, *, is_strict: bool) -> None:
+    """Add the objects of a chart or of a group of files.
+
+    For a kind without a class, such as HTTPRoute, the SDK has only the id of a member, which is
+    unknown while the member is new. So the id is looked up under the URN that a route would have.
+    """
+    listed = pulumi.Output.from_input(getattr(group, "resources", ()))
+    members = await listed.future(with_unknowns=True)
+    if not isinstance(members, list):
+        await _add(given, listed, is_strict=False)
+        return
+    typed = [it for it in members if isinstance(it, pulumi.Resource)]
+    ids = [it for it in members if isinstance(it, str)]
+    known = [it for it in members if not isinstance(it, pulumi.output.Unknown)]
+    await _add(given, known, is_strict=False)
+    stack, project, types, name = urn.split("::", 3)
+    # The SDK does not keep `resource_prefix`, but the name of each member begins with it.
+    named = text(await typed[0].urn.future()) if typed else urn
+    prefix = named.split("::", 3)[3].partition(":")[0]
+    routes = []
+    for member, token in product(ids, _ROUTES):
+        with suppress(EngineError):
+            guess = f"{stack}::{project}::{types}${token}::{prefix}:{member}"
+            routes.append(await looked_up(guess))
+    for route in routes:
+        _add_object(given, "HTTPRoute", route, is_alone=False)
+    if len(known) < len(members):
+        given.is_complete = False
+        given.unknown.append(f"a part of {name}")
+    elif is_strict and ids and not typed and not routes:
+        raise SettingsError(
+            [
+                f"ingresses has {name}, in which pic finds no Ingress, HTTPRoute or Service: if it"
+                " has only routes, remove its resource_prefix, or else pass it in depends_on"
             ]
         )
 
