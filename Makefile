@@ -17,11 +17,11 @@ HEAVY_FOLDERS := tests/engine tests/cluster tests/browser
 # The modules whose server can be a real Pangolin. The tests of safety make thousands of changes, in the simulated one.
 REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
   tests/unit/targets/pangolin_api tests/engine/test_pangolin_provider.py tests/engine/test_visitors.py \
-  --ignore-glob '*/test_safety*'
+  tests/engine/test_component.py --ignore-glob '*/test_safety*'
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel tutorial docs-site lock toolchain servers cluster pihole pangolin kubectl fmt lint test test-fast test-all test-pangolin record-pangolin cases kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel tutorial docs-site lock toolchain servers cluster pihole pangolin kubectl fmt lint test test-fast test-all test-pangolin record-pangolin cases kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
 
 help: ## Lists the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  \033[1m%-13s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -61,7 +61,7 @@ wheel: $(PUBLISHING)/.ready ## Builds the wheel and the source archive into dist
 	@$(PUBLISHING)/bin/python -m build --no-isolation
 	@$(PUBLISHING)/bin/twine check --strict dist/*
 
-tutorial: toolchain ## Types what docs/tutorial.md says: installs the wheel outside the checkout, and deploys with it
+tutorial: toolchain ## Types what docs/tutorial.md says: installs the wheel outside the checkout, and deploys with it; then runs examples/component
 	@$(PY) -m pytest -q tests/installed
 
 docs-site: setup $(PUBLISHING)/.ready ## Builds the documentation into site/, where search needs a web server; a broken link or a page outside the navigation fails it
@@ -154,6 +154,9 @@ bench-register: setup ## Measures the size of the register and what it adds to a
 
 bench-routes: setup ## Times 1,000 HTTPRoutes against 1,000 Ingresses, in three minutes; BENCH_ROUNDS=3
 	@$(PY) -m bench.routes
+
+bench-component: setup ## Times pic.Exposure against a stack of pic, with nothing to do; BENCH_HOSTS=100 BENCH_ROUNDS=7 BENCH_OPTIMISED=0
+	@$(PY) -m bench.component
 
 bench-plan: setup ## Times the planning of 1,000 to 10,000 Ingresses in memory
 	@$(PY) -m bench.plan

@@ -35,6 +35,7 @@ nav:
   - Guides:
       - access.md
       - gateway-api.md
+      - component.md
       - deploying.md
       - pipelines.md
       - reviewing.md

@@ -1,0 +1,80 @@
+"""Measures `pulumi up` with nothing to do: `pic.Exposure` against a stack of pic, in turns.
+
+BENCH_HOSTS=100 BENCH_ROUNDS=7 python -m bench.component
+
+Each has a control plane of its own with the same Ingresses, which neither program declares.
+BENCH_OPTIMISED=0 takes the toolchain of the tests, and so spares the optimised build.
+"""
+
+import os
+import sys
+from statistics import median
+
+from tabulate import tabulate
+
+from bench import commands
+from bench.__main__ import EXPECTED_ERRORS
+from bench.running import run as run_command
+from bench.stage import NAMESPACE, open_stage
+from dev import standalone, toolchain
+from dev.workspace import bare_workspace
+
+GOAL = 1.2
+PROJECT = "name: infra\nruntime: {name: python, options: {toolchain: pip, virtualenv: .venv}}\n"
+PROGRAM = f"""import pulumi
+import pic
+exposure = pic.Exposure("public", tunnel_namespace="{NAMESPACE}", register_namespace="kube-system")
+pulumi.export("hosts", exposure.hosts)
+"""
+# A stack of pic refreshes by default. The component repairs without that.
+STACK, REFRESHED, COMPONENT = "stack of pic, no refresh", "stack of pic", "component"
+
+
+def measure(tools: toolchain.Toolchain, hosts: int, rounds: int) -> dict[str, list[float]]:
+    """Deploy the hosts in both ways, and return the seconds of the runs after that."""
+    with (
+        open_stage(tools, hosts) as theirs,
+        open_stage(tools, hosts) as ours,
+        bare_workspace(tools, ours.plane.kubeconfig) as infra,
+    ):
+        (infra.path / "Pulumi.yaml").write_text(PROJECT)
+        (infra.path / "__main__.py").write_text(PROGRAM)
+        for stage, project in ((theirs, theirs.project), (ours, infra)):
+            commands.make_stack(project)
+            for _ in range(2):  # the second run still changes the state
+                run_command(project, commands.first_engine_up(project))
+            stage.expect(hosts)
+        runs = {
+            REFRESHED: (theirs, theirs.project, True),
+            STACK: (theirs, theirs.project, False),
+            COMPONENT: (ours, infra, False),
+        }
+        seconds: dict[str, list[float]] = {name: [] for name in runs}
+        for number in range(rounds):
+            print(f"round {number + 1}", flush=True)
+            for name, (stage, project, refresh) in runs.items():
+                before, up = stage.identities(), commands.engine_up(project, refresh=refresh)
+                seconds[name].append(stage.runner.timed(project, up))
+                stage.expect_moved(0, before)
+        return seconds
+
+
+def run() -> None:
+    """Measure, and print the medians, and the ratios within the rounds."""
+    is_optimised = os.environ.get("BENCH_OPTIMISED") != "0"
+    seconds = measure(
+        toolchain.resolve_optimised() if is_optimised else toolchain.resolve(),
+        int(os.environ.get("BENCH_HOSTS", "100")),
+        int(os.environ.get("BENCH_ROUNDS", "7")),
+    )
+    rows = []
+    for name in (REFRESHED, STACK):
+        ours, theirs = seconds[COMPONENT], seconds[name]
+        ratios = [one / other for one, other in zip(ours, theirs, strict=True)]
+        rows.append((name, median(theirs), median(ours), median(ratios), min(ratios), max(ratios)))
+    print(tabulate(rows, ("against", "seconds", COMPONENT, "ratio", "from", "to"), floatfmt=".2f"))
+    print(f"goal: at most {GOAL} times the {REFRESHED}")
+
+
+if __name__ == "__main__":
+    sys.exit(standalone.main("bench", run, EXPECTED_ERRORS))
