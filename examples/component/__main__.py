@@ -40,7 +40,8 @@ shop = k8s.networking.v1.Ingress(
     spec={"ingress_class_name": "pangolin", "rules": [{"host": HOST, "http": {"paths": paths}}]},
 )
 
-exposure = pic.Exposure("public", ingresses=[shop], tunnel_namespace="pangolin")
+# With the Service among them, the first preview knows its ports.
+exposure = pic.Exposure("public", ingresses=[shop, service], tunnel_namespace="pangolin")
 
 # A host that pic could not expose is not among the hosts; a warning says why.
 pulumi.export("url", exposure.hosts.apply(lambda hosts: hosts.get(HOST, {}).get("url")))

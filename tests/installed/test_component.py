@@ -84,7 +84,8 @@ def test_the_life_of_a_host_in_the_example(project):
     where = project.workspace.run(".venv/bin/python", "-c", "import pic; print(pic.__file__)")
     assert "site-packages" in where.stdout
 
-    assert of_hosts(project.preview()) == [("create", CHILD)]
+    shown = project.preview()
+    assert (of_hosts(shown), shown.warnings, shown.remarks) == ([("create", CHILD)], (), ())
     assert deploy(project, shop="login").warnings == ()
     assert project.outputs == {"url": f"https://{HOST}"}
     created = the_object(project)["uid"]
@@ -117,7 +118,7 @@ def _a_dropped_login_is_held_until_it_is_acknowledged(project):
     (acknowledge,) = set(re.findall(r'acknowledge="[0-9a-f]+"', "\n".join(held.warnings)))
 
     before = versions(project)
-    edit(project, "ingresses=[shop]", f"ingresses=[shop], {acknowledge}")
+    edit(project, "[shop, service]", f"[shop, service], {acknowledge}")
     assert of_hosts(deploy(project, shop="open")) == [("update", CHILD)]
     assert versions(project) == before
     edit(project, f", {acknowledge}", "")
@@ -146,10 +147,10 @@ def _without_the_component_nothing_of_pic_is_left(project):
 
 def _a_deleted_ingress_takes_its_host_along(project):
     edit(project, EXPOSURE, BLOG + EXPOSURE)
-    edit(project, "[shop]", "[shop, blog]")
+    edit(project, "[shop, ", "[shop, blog, ")
     assert (project.up().code, project.published) == (0, {"shop": "login", "blog": "open"})
 
     edit(project, BLOG, "")
-    edit(project, "[shop, blog]", "[shop]")
+    edit(project, "[shop, blog, ", "[shop, ")
     assert of_hosts(project.preview()) == [("delete", "public/blog.example.com")]
     deploy(project, shop="login")
