@@ -10,7 +10,7 @@ import pulumi
 from pic.backend import components
 from pic.component import past as pasts
 from pic.component import protection, repairing
-from pic.component.given import UNKNOWN, Cluster
+from pic.component.given import UNKNOWN, Cluster, Object
 from pic.component.past import Past
 from pic.component.planning import Reader, Request
 from pic.component.program import Program
@@ -51,7 +51,7 @@ class Children:
 
         return tell
 
-    async def keep(self, past: Past, cluster: Cluster) -> None:
+    async def keep(self, past: Past, cluster: Cluster, objects: Sequence[Object]) -> None:
         """Declare what the state has, where there is nothing to plan from or no use for a plan.
 
         Raises:
@@ -64,7 +64,7 @@ class Children:
             place = await self._place(cluster, declared)
             batches = declaring.batched(declared, self._program.hooks, place, events=False)
             await registration.register_all(batches)
-            self._guard(past, declared, ())
+            await self._guard(past, declared, objects)
 
     async def deploy(self, request: Request) -> Raw:
         """Plan, ask the guard and register; return the outputs of the component.
@@ -106,16 +106,20 @@ class Children:
         declaring.bind(situation, hooks)
         batches = declaring.guarded(situation, declared, hooks, checks)
         await declaring.register(situation, batches, hooks, checks)
-        self._guard(request.past, declared, [it.urn for it in request.objects])
+        await self._guard(request.past, declared, request.objects)
         if is_in_doubt:
             outputs |= await asyncio.to_thread(_observed, situation, outside.environment)
         for failure in withholding.failures(situation.withheld):
             self.warn(f"{failure.host}: {failure.message}")
         return outputs
 
-    def _guard(self, past: Past, declared: Sequence[Declarations], sources: Sequence[str]) -> None:
+    async def _guard(
+        self, past: Past, declared: Sequence[Declarations], objects: Sequence[Object]
+    ) -> None:
         if self._protect or protection.is_stored(past):
-            protection.register(self._component, past.urn, declared, sources)
+            await protection.register(
+                self._component, past.urn, declared, [it.urn for it in objects]
+            )
 
     def _check_moved(self, past: Past, hosts: Collection[str]) -> None:
         others = {name: it for name, it in self._program.names.items() if name != self._name}

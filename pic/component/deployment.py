@@ -36,7 +36,9 @@ def claim(name: str, opts: pulumi.ResourceOptions | None) -> None:
             f"pic.Exposure({name!r}): another component of this stack has this name: give each"
             " its own"
         )
-    names[name] = bool(opts and opts.aliases)
+    aliases = (opts and opts.aliases) or ()
+    earlier = (it.name if isinstance(it, pulumi.Alias) else it for it in aliases)
+    names[name] = [it.rpartition("::")[2] for it in earlier if isinstance(it, str)]
 
 
 def start(
@@ -99,13 +101,13 @@ class _Deployment:
         cluster, clusters = await self._clusters(objects, awaited)
         past = await self._past(urn)
         if selection.operation(self.program.outside.command_line()) in ("refresh", "destroy"):
-            await children.keep(past, cluster)
+            await children.keep(past, cluster, objects.objects)
             return {HOSTS: {}, **past.outputs}
         # A source whose name is unknown may be any of the earlier ones.
         earlier = past.record.sources if past.record else None
         is_blind = not objects.is_complete and bool(past.children) and earlier is None
         if is_blind or UNKNOWN in values.values() or not all(map(_is_known, clusters.values())):
-            await children.keep(past, cluster)
+            await children.keep(past, cluster, objects.objects)
             return _left_open(children, {HOSTS: {}, **past.outputs}, "its arguments")
         sources = objects.sources | (frozenset() if objects.is_complete else earlier or frozenset())
         here = [it for it in awaited.objects if clusters[it.provider] == cluster]

@@ -113,14 +113,14 @@ def check_cluster(past: Past, cluster_id: str) -> None:
 
 
 def check_moved(
-    past: Past, hosts: Collection[str], names: Mapping[str, bool], *, is_stored: bool
+    past: Past, hosts: Collection[str], names: Mapping[str, Collection[str]], *, is_stored: bool
 ) -> None:
     """Refuse to go on where the engine would delete this component's hosts under an earlier URN.
 
     Args:
         past: That of the component.
         hosts: What it asks for.
-        names: The other components of this program, each with whether it has aliases.
+        names: The other components of this program, each with the names in its aliases.
         is_stored: Whether this run stores the component even if it fails, as no preview does.
 
     Raises:
@@ -129,7 +129,8 @@ def check_moved(
     name = past.urn.rpartition("::")[2]
     for other in past.others:
         is_same = other.name == name
-        if other.name in names or (any(names.values()) and not is_same):
+        is_aliased = any(other.name in earlier for earlier in names.values())
+        if other.name in names or (is_aliased and not is_same):
             continue
         shared = sorted({*_hosts_of(other)} & {*hosts})
         if other.children and (is_same or shared):

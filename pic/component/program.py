@@ -47,12 +47,12 @@ class Program:
     """One run of a program.
 
     Attributes:
-        names: Those of its components, each with whether it has aliases.
+        names: Those of its components, each with the names in its aliases.
         turn: One component reads only after another has written, so that an overlap is a conflict.
     """
 
     outside: Outside = field(default_factory=Outside)
-    names: dict[str, bool] = field(default_factory=dict)
+    names: dict[str, list[str]] = field(default_factory=dict)
     turn: asyncio.Lock = field(default_factory=asyncio.Lock)
 
     @cached_property

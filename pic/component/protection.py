@@ -5,13 +5,17 @@ host that was protected could never go. So one more child inherits the protectio
 others: the engine comes to it first, and stops.
 """
 
+import asyncio
 from collections.abc import Sequence
+from itertools import compress
 
 import pulumi
 from pulumi.resource import DependencyResource
 
 from pic.backend.components import SEPARATOR
+from pic.component import given
 from pic.component.past import Past
+from pic.core.errors import EngineError
 from pic.targets.base.interface import Declarations
 
 TYPE = "pic:index:Protection"
@@ -27,7 +31,7 @@ def is_stored(past: Past) -> bool:
     )
 
 
-def register(
+async def register(
     component: pulumi.Resource, urn: str, declared: Sequence[Declarations], sources: Sequence[str]
 ) -> None:
     """Register that child, after all others.
@@ -41,7 +45,16 @@ def register(
     types, _, name = urn.rpartition("::")
     prefix = f"{name}{SEPARATOR}"
     urns = [f"{types}${of.token}::{prefix}{it.name}" for of in declared for it in of.resources]
-    others = [DependencyResource(it) for it in (*urns, *sources)]
+    made = await asyncio.gather(*map(_is_made, urns))
+    others = [DependencyResource(it) for it in (*compress(urns, made), *sources)]
     options = pulumi.ResourceOptions(parent=component, depends_on=others)
     # Without the separator in its name, the reader of the state passes over it.
     pulumi.ComponentResource(TYPE, f"{name}-protection", None, options)
+
+
+async def _is_made(urn: str) -> bool:
+    """Say whether this run has a resource. To depend on one that failed would damage the state."""
+    try:
+        return bool((await given.looked_up(urn)).get("id"))
+    except EngineError:
+        return False

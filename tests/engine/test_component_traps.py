@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from dev.faults import Fault
 from pic.backend import components
 from tests.engine.component_project import open_project
 
@@ -248,7 +249,14 @@ def test_protect_keeps_the_component_but_lets_a_host_go(plane, tools):
     protected = "expose(ingresses=[web], opts=ResourceOptions(protect=True))"
     fewer = WEB.replace(', "api"', "")
     with open_project(plane, tools, ("pangolin", "pihole")) as project:
-        deploy(project, WEB, protected)
+        # What protects the hosts must not damage the state when one of them fails.
+        for method in ("PATCH", "PUT"):
+            project.pihole.inject(Fault("answer", method=method, status=400, times=99))
+        project.write(WEB, protected)
+        answer = project.up("--continue-on-error")
+        assert (answer.code, is_crash(answer)) == (1, False), answer.printed
+        project.pihole.heal()
+
         deploy(project, fewer, protected)
         before = live(project)
         assert (before["published"], before["records"]) == ({"www": "login"}, ["www"])

@@ -132,7 +132,16 @@ def test_only_one_child_is_protected_and_the_engine_comes_to_it_first(deployed, 
 
     (last,) = (it for it in children.values() if it["protect"])
     others = (it for name, it in children.items() if name.startswith(("public/a", "public/reg")))
-    assert {it["urn"] for it in others} <= set(last["dependencies"])
+    assert {it["urn"] for it in others} < set(last["dependencies"])
+    assert f"{INGRESS}::web" in str(last["dependencies"]), "its objects would go with it"
+
+
+def test_that_child_depends_on_no_host_that_has_failed(stack):
+    stack.failing = (f"public/{A}",)
+
+    children = stack.pulumi("up", lambda: one_host(opts={"protect": True})).children
+
+    assert [it for it in children["public-protection"]["dependencies"] if it.endswith(A)] == []
 
 
 def test_that_child_stays_so_that_it_can_lose_its_protection(stack):
@@ -300,6 +309,26 @@ def test_a_component_under_another_urn_needs_the_alias(deployed, name, options):
     assert f'aliases=["{URN}"]' in preview
     assert f'aliases=["{URN}"]' in up
     assert aliased.children[f"{name}/{A}"]["inputs"] == before.children[f"public/{A}"]["inputs"]
+
+
+def test_the_alias_of_one_component_does_not_cover_another(stack):
+    def program(name):
+        expose("inner", {"aliases": [pulumi.Alias(name="first")]}, ingresses=[ingress("other", B)])
+        one_host(name)
+
+    stack.pulumi("up", lambda: program("public"))
+
+    assert f'aliases=["{URN}"]' in stack.pulumi("preview", lambda: program("renamed")).error
+
+
+def test_a_conflict_with_a_component_that_has_its_alias_is_only_a_conflict(deployed):
+    def program():
+        expose("inner", ingresses=[ingress("other", A)])
+        one_host("renamed", {"aliases": [URN]})
+
+    outcome = deployed.pulumi("preview", program)
+
+    assert (outcome.error, outcome.declared) == ("", [f"renamed/{A}"])
 
 
 def test_a_component_with_other_hosts_may_replace_one(deployed):

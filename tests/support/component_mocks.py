@@ -100,7 +100,7 @@ class _Monitor(mocks.MockMonitor):
         entry = self.outcome.entries.get(request.args["urn"])
         if entry is None:
             raise grpc.RpcError
-        found = {"urn": entry["urn"], "provider": entry.get("provider", "")}
+        found = {key: entry.get(key, "") for key in ("urn", "id", "provider")}
         return proto.ResourceInvokeResponse(**{"return": {**found, "state": entry["outputs"]}})
 
     def RegisterResourceOutputs(self, request):  # noqa: N802 - the name in the protocol
