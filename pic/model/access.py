@@ -16,6 +16,8 @@ from pic.core.json_values import Raw, mapping, sequence, text
 ALLOW, DENY, PASS = "allow", "deny", "pass"
 # How far a visitor gets whom a rule concerns, the least first.
 OPENNESS = (DENY, PASS, ALLOW)
+# The login methods with a value from a Secret: their parts of `Access`, and their words.
+LOCKS = {"password": "password", "pincode": "PIN", "basic_auth": "basic login"}
 # Values of rules that concern every visitor.
 _EVERYONE = frozenset({"0.0.0.0/0", "::/0", "/*", "ALL"})
 
@@ -57,18 +59,22 @@ def rule(line: str) -> AccessRule:
 
 @frozen
 class Health:
-    """A health check over HTTP.
+    """A health check.
 
     Attributes:
         interval: Seconds; None keeps that of the live check, and else takes 30.
         port: None checks the port of the target.
         enabled: False ends a check.
+        mode: `http`, or `tcp`, which only connects and has no use for path and status.
+        status: The only healthy status; None for any from 200 to 299.
     """
 
     path: str = "/"
     interval: int | None = None
     port: int | None = None
     enabled: bool = True
+    mode: str = "http"
+    status: int | None = None
 
 
 @frozen
@@ -116,7 +122,11 @@ class Access:
         tls_server_name: The name by which backends show a certificate.
         sticky: Whether a visitor stays at one backend.
         checked: Whether pic has switched health checks on.
-        headers: What the proxy sets in each request, as sorted lines `Name: value`.
+        headers: What the proxy sets in each request, as sorted lines `Name: value`. Without a
+            value, it removes the header.
+        response_headers: The same for each response.
+        password: The `Stamp` of the Secret that has it, as text, like `pincode` and `basic_auth`.
+        private: Whether only Pangolin's clients reach it, for `roles` and `users`.
     """
 
     roles: tuple[str, ...] | None = None
@@ -128,11 +138,26 @@ class Access:
     sticky: bool | None = None
     checked: bool | None = None
     headers: tuple[str, ...] | None = None
+    response_headers: tuple[str, ...] | None = None
+    password: str | None = None
+    pincode: str | None = None
+    basic_auth: str | None = None
+    private: bool | None = None
+
+    @property
+    def locks(self) -> dict[str, str]:
+        """The stamp of each lock that is set, by its name in `LOCKS`."""
+        return {name: stamp for name in LOCKS if (stamp := getattr(self, name))}
+
+    @property
+    def has_login(self) -> bool:
+        """Whether visitors have to show something, even without `sso`."""
+        return bool(self.emails or self.password or self.pincode or self.basic_auth)
 
     @property
     def protects(self) -> bool:
         """Whether it says who may pass."""
-        return (self.roles, self.users, self.emails, self.rules) != (None, None, None, None)
+        return self is not NO_ACCESS and any(getattr(self, it) is not None for it in _PROTECTING)
 
     @property
     def restricts(self) -> bool:
@@ -140,7 +165,7 @@ class Access:
 
         Rules do that if they end by denying everyone, and open no path to everyone before.
         """
-        named = self.roles or self.users or self.emails
+        named = self.roles or self.users or self.has_login or self.private
         for rule in self.rules or ():
             if rule.value in _EVERYONE and (rule.action != PASS or not named):
                 return rule.action == DENY
@@ -187,6 +212,7 @@ class Access:
 
 
 NO_ACCESS = Access()
+_PROTECTING = ("roles", "users", "emails", "rules", *LOCKS, "private")
 _DENY_ALL = AccessRule(DENY, "path", "/*")
 # The names that the parts have in JSON, which the register and reports contain.
 NAMES = {
@@ -199,6 +225,11 @@ NAMES = {
     "sticky": "stickySession",
     "checked": "healthChecks",
     "headers": "headers",
+    "response_headers": "responseHeaders",
+    "password": "passwordSecret",
+    "pincode": "pincodeSecret",
+    "basic_auth": "basicAuthSecret",
+    "private": "private",
 }
 
 
@@ -250,6 +281,11 @@ def from_json(value: Mapping[str, object]) -> Access:
         sticky=_flag(value, "stickySession"),
         checked=_flag(value, "healthChecks"),
         headers=_texts(value, "headers"),
+        response_headers=_texts(value, "responseHeaders"),
+        password=_text(value, "passwordSecret"),
+        pincode=_text(value, "pincodeSecret"),
+        basic_auth=_text(value, "basicAuthSecret"),
+        private=_flag(value, "private"),
     )
 
 
@@ -269,7 +305,8 @@ def health_json(health: Health | None) -> dict[str, object] | None:
     """Return a health check as JSON; None for none."""
     if health is None or not health.enabled:
         return None
-    values = {"path": health.path, "interval": health.interval, "port": health.port}
+    what = {"mode": health.mode} if health.mode != "http" else {"path": health.path}
+    values = {**what, "interval": health.interval, "port": health.port, "status": health.status}
     return {name: value for name, value in values.items() if value is not None}
 
 
@@ -294,7 +331,9 @@ def header_lines(rows: object) -> tuple[str, ...]:
     headers = (mapping(row, "a header") for row in (rows if isinstance(rows, list) else ()))
     pairs = ((text(it.get("name")), text(it.get("value"))) for it in headers)
     return tuple(
-        sorted(f"{name}: {'(hidden)' if is_secret_header(name) else it}" for name, it in pairs)
+        sorted(
+            f"{name}: {'(hidden)' if it and is_secret_header(name) else it}" for name, it in pairs
+        )
     )
 
 

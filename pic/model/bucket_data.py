@@ -79,7 +79,18 @@ def _data(head: Raw, entries: Iterable[HostEntry | RecordEntry]) -> dict[str, st
             value.update(_host_value(entry))
         else:
             value[entry.record.rpartition("/")[2]] = _record_value(entry)
-    return {HEAD: encoded(head), **{host: encoded(value) for host, value in values.items()}}
+    return {HEAD: encoded(head), **{_key(host): encoded(value) for host, value in values.items()}}
+
+
+def _key(host: str) -> str:
+    # The name of a port has a colon, which no key may have.
+    return host.replace(":", "_")
+
+
+def host_of(key: str) -> str:
+    """Return the host or the port that a key stands for."""
+    port = key.replace("_", ":")
+    return port if names.port_of(port) else key
 
 
 def usual_name(namespace: str, source: str, host: str) -> str:

@@ -77,6 +77,7 @@ class Reason(StrEnum):
     PATH_TOO_LONG = "PathTooLong"
     PIHOLE_UNREADABLE = "PiholeUnreadable"
     POLICIES_UNREAD = "PoliciesUnread"
+    PORT_NOT_ALLOWED = "PortNotAllowed"
     PROTECTION_UNSUPPORTED = "ProtectionUnsupported"
     RECORD_CONFLICT = "RecordConflict"
     RECORD_EXISTS = "RecordExists"
@@ -95,6 +96,7 @@ class Reason(StrEnum):
     ROUTE_NOT_ATTACHED = "RouteNotAttached"
     ROUTE_UNSUPPORTED = "RouteUnsupported"
     SCHEME_GUESS = "SchemeGuess"
+    SECRET_UNUSABLE = "SecretUnusable"  # noqa: S105 - a word
     SETTING_DIFFERS = "SettingDiffers"
     SINGLE_TARGET_ONLY = "SingleTargetOnly"
     SOLVER_IGNORED = "SolverIgnored"

@@ -11,7 +11,7 @@ Every value is frozen and equal to another one with equal fields, so plans can b
 has checked the types, and each docstring says what stands for an absent field.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import field
 from enum import StrEnum
 from typing import Protocol
@@ -34,6 +34,7 @@ from pic.model.notices import Held, Notice, Source
 from pic.model.operators import CURRENT_CRD, Organization, Schema, Tunnel
 from pic.model.published import Published
 from pic.model.register import Register, StateMemory
+from pic.model.secrets import Secret
 
 # As in `pic:targets`: the targets whose contents a snapshot has fields for.
 PANGOLIN_API, PIHOLE = "pangolin-api", "pihole"
@@ -138,10 +139,23 @@ def is_host(urn: str) -> bool:
 
 @frozen
 class TunnelRef:
-    """`spec.tunnelRef`; a `namespace` of None means the namespace of the PangolinResource."""
+    """`spec.tunnelRef`; a `namespace` of None means the namespace of the PangolinResource.
+
+    In Pangolin itself, `name` may list several sites, and each target is then on each of them.
+    """
 
     name: str
     namespace: str | None = None
+
+    @classmethod
+    def of_sites(cls, names: Iterable[str]) -> "TunnelRef":
+        """Return the reference to some sites, by their niceIds, which have no comma."""
+        return cls(",".join(sorted(set(names))))
+
+    @property
+    def sites(self) -> tuple[str, ...]:
+        """The names in `name`."""
+        return tuple(self.name.split(","))
 
 
 @frozen
@@ -213,8 +227,8 @@ class Spec:
 
     @property
     def has_login(self) -> bool:
-        """Whether visitors have to log in, by `sso` or with a code sent by email."""
-        return bool(self.http.sso or self.access.emails)
+        """Whether visitors have to log in, by `sso`, with a code sent by email, or at a lock."""
+        return bool(self.http.sso) or self.access.has_login
 
 
 @frozen
@@ -235,10 +249,12 @@ class LiveResource:
         generation: Counts the changes of the spec; 0 if absent.
         status: `status.status`; empty before the operator has written it.
         going: The deletion of the object or of its namespace; None if neither is being deleted.
-        published: The id of a resource in Pangolin itself; 0 for an object in the cluster.
+        published: The id of a resource in Pangolin itself, as in `PublicResource`; else 0.
         shallow: Whether only what the list of Pangolin shows is known: of the targets, the address.
         policy: The id of the shared policy of Pangolin that decides who passes; 0 for none.
         unread: Why pic does not know who passes. Then `spec` has what pic remembers.
+        locks: The names in `access.LOCKS` that Pangolin has, whoever has set them.
+        offered: Whether others made it, and `pic:takeOver` names its host.
     """
 
     namespace: str
@@ -258,6 +274,8 @@ class LiveResource:
     shallow: bool = False
     policy: int = 0
     unread: str = ""
+    locks: frozenset[str] = frozenset()
+    offered: bool = False
 
     @property
     def is_bare(self) -> bool:
@@ -356,6 +374,7 @@ class Snapshot:
         operated: Our PangolinResources, where pic changes Pangolin itself and no longer needs them.
         failures: Why changes have failed, by the label of the stack and by host or record.
         is_chosen: Whether a program has named the sources, so that one that is absent was dropped.
+        secrets: The Secrets that sources name, by namespace and name, as far as the run has asked.
     """
 
     cluster_id: str = ""
@@ -381,6 +400,7 @@ class Snapshot:
     grants: tuple[Grant, ...] = ()
     failures: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     is_chosen: bool = False
+    secrets: Mapping[tuple[str, str], Secret] = field(default_factory=dict)
 
     @property
     def silent(self) -> Unanswered | None:

@@ -113,12 +113,13 @@ class PublicResource:
     """What the list says of a resource; neither its block nor its paths are in it.
 
     Attributes:
+        id: Pangolin counts private resources apart from public ones, so theirs are negative here.
         nice_id: Marks ours: `pic.targets.pangolin_api.client.naming` makes it.
-        host: Its public host in small letters; empty if it has none.
+        host: Its public host in small letters, or a `names.port_name`; empty if it has none.
         sso: The login that the proxy uses; None if the list does not say it.
         whitelist: The same for the list of emails.
         domain_id: The id of its base domain; empty if that does not exist any more.
-        locks: Whether it has a password, a PIN or header authentication.
+        locks: Which of `access.LOCKS` it has.
         ssl: Whether it is served over HTTPS.
         http: Whether it carries HTTP, and not SSH or the like.
         sites: Those of its targets; they confirm what pic remembers, and no snapshot file has them.
@@ -133,10 +134,15 @@ class PublicResource:
     targets: tuple[PublicTarget, ...] = ()
     whitelist: bool | None = False
     domain_id: str = ""
-    locks: bool = False
+    locks: frozenset[str] = frozenset()
     ssl: bool = True
     http: bool = True
     sites: tuple[ListedSite, ...] = field(default=(), compare=False)
+
+    @property
+    def private(self) -> bool:
+        """Whether only Pangolin's clients reach it."""
+        return self.id < 0
 
 
 @frozen
@@ -184,6 +190,31 @@ class Detail:
 
 
 @frozen
+class Entrance:
+    """Every way into a resource that Pangolin holds, whoever has set it.
+
+    Attributes:
+        sso: Whether members can log in: administrators, and `roles` and `users` of `access`.
+        access: Roles, users, whitelist and rules by name, as far as they are in force.
+        locks: As in `PublicResource`.
+        links: How many share links have not expired.
+        clients: How many machine clients reach a private resource.
+        policy: The id of the shared policy that all of this comes from; 0 for none.
+        unread: Why Pangolin did not show a part, by words such as `share links`.
+    """
+
+    enabled: bool = True
+    block: bool = False
+    sso: bool = False
+    access: Access = NO_ACCESS
+    locks: frozenset[str] = frozenset()
+    links: int = 0
+    clients: int = 0
+    policy: int = 0
+    unread: Mapping[str, str] = field(default_factory=dict)
+
+
+@frozen
 class Published:
     """What one organisation has.
 
@@ -197,6 +228,10 @@ class Published:
         due: Whether it is time to read all of ours on their own.
         time: When the first of `details` was read, in whole seconds since the epoch.
         unread: Why pic does not know who passes at a resource that it has asked about, by its id.
+        entrances: Who gets into the resources that a report has asked about, by their id.
+        private_unread: Why Pangolin did not list its private resources; empty if it did, or if
+            nothing made pic ask.
+        response_headers: Whether it can set them; None if nothing made pic ask.
     """
 
     url: str = ""
@@ -211,6 +246,9 @@ class Published:
     due: bool = False
     time: int = field(default=0, compare=False)
     unread: Mapping[int, str] = field(default_factory=dict)
+    entrances: Mapping[int, Entrance] = field(default_factory=dict)
+    private_unread: str = ""
+    response_headers: bool | None = None
 
     def site_named(self, text: str) -> tuple[Site, ...]:
         """Return the sites with a niceId, or else with a name: one, none, or an ambiguity."""

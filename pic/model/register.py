@@ -74,8 +74,8 @@ class HostEntry:
 
     @property
     def has_login(self) -> bool:
-        """Whether visitors have to log in, by `sso` or with a code sent by email."""
-        return bool(self.sso or self.access.emails)
+        """Whether visitors have to log in, as in `Spec`."""
+        return self.sso or self.access.has_login
 
     @property
     def key(self) -> tuple[str, str]:

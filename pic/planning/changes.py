@@ -564,6 +564,8 @@ def _published_differences(resource: Resource, live: LiveResource) -> Iterator[F
     new, old = in_pangolin(resource.spec, live.spec, shallow=live.shallow)
     for path, (planned, found) in unequal(new, old, "spec"):
         yield FieldChange(path, found, planned)
+    if live.offered:
+        yield FieldChange("madeBy", "others", "pic")
     if live.unread:
         yield FieldChange("spec.access", "unknown", "as asked")
 

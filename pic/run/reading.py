@@ -27,19 +27,22 @@ class Closer:
         environment: Holds the credentials of the targets.
         everything: Whether to look at all that is ours.
         also: The ids of what to look at in any case.
+        entrances: The ids of those of which a report wants to know every way in.
     """
 
     environment: Mapping[str, str] | None = field(default=None, repr=False)
     timeouts: ReadTimeouts | None = None
     everything: bool = False
     also: frozenset[int] = frozenset()
+    entrances: frozenset[int] = frozenset()
 
     def look(self, config: StackConfig, snapshot: Snapshot, plan: Plan) -> Snapshot:
         """Return a snapshot with more, or the same one."""
         if self.environment is None:
             return snapshot
         memory = planning.memory_of(config, snapshot)
-        look = Look(memory, self.environment, self.timeouts, self.everything, self.also)
+        what = self.everything, self.also, self.entrances
+        look = Look(memory, self.environment, self.timeouts, *what)
         return targets.look_closer(snapshot, plan, config.settings, look)
 
 

@@ -163,6 +163,14 @@ def with_closer_look(situation: Situation, ids: frozenset[int]) -> Situation:
     return _planned_again(replace(situation, closer=closer), situation.snapshot)
 
 
+def with_entrances(situation: Situation, ids: frozenset[int]) -> Situation:
+    """Read every way into the resources with these ids, for `Published.entrances`."""
+    if not ids:
+        return situation
+    closer = replace(situation.closer, entrances=ids)
+    return _planned_again(replace(situation, closer=closer), situation.snapshot)
+
+
 def with_own_records(situation: Situation, state: StackState | None) -> Situation:
     """Plan again if the state, or the lack of one, has to say which records are ours."""
     snapshot = situation.snapshot

@@ -117,6 +117,10 @@ class Settings:
     pangolin_org: str = ""
     pangolin_ca: str = ""
     deep_read_hours: int = 24
+    read_secrets: bool = False
+    port_policy: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    take_over: tuple[str, ...] = ()
+    default_login: bool = False
     pihole_url: str = ""
     pihole_target_ip: str = ""
     pihole_allow_addresses: tuple[str, ...] = ()

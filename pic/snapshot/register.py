@@ -73,7 +73,8 @@ def _with_bucket(register: Register, digit: str, body: Raw) -> Register:
         head = _decoded(data.get(HEAD))
         bucket, packed = _bucket(head), bucket_data.unpacked(head)
         # A host is in its own bucket, or someone else has written it.
-        values = {host: _decoded(data[host]) for host in data if _belongs(host, digit)}
+        keys = {bucket_data.host_of(key): key for key in data}
+        values = {host: _decoded(data[keys[host]]) for host in keys if _belongs(host, digit)}
         hosts = {host: it for host in values for it in _host(host, values[host], packed.get(host))}
         records = {entry.record: entry for host in values for entry in _records(host, values[host])}
     except (MalformedError, ValueError):

@@ -220,11 +220,14 @@ def _hold(change: Change, resources: dict[str, Resource], records: dict[str, Rec
     """Plan a subject as it is. One that is gone is not made again."""
     subject, name = change.subject, change.subject.id
     if isinstance(subject, Host):
-        if change.verdict is Verdict.WEAKENED:
+        if change.verdict is Verdict.WEAKENED and not protection.publishes(change):
             if name in resources:
                 resources[name] = protection.unweakened(resources[name], change, subject.entry)
         elif subject.live and not change.vacates:
-            resources[name] = protection.as_it_is(subject.live, subject.entry)
+            kept = protection.as_it_is(subject.live, subject.entry)
+            # A live resource in Pangolin has no owners, and the register would forget its source.
+            is_asked = protection.publishes(change) and name in resources
+            resources[name] = replace(kept, owners=resources[name].owners) if is_asked else kept
         else:
             resources.pop(name, None)
     elif subject.live and not change.vacates:

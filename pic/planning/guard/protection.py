@@ -6,6 +6,7 @@ Only hosts have these. While such a change is held, the host is declared with wh
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from pic.model.access import LOCKS
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import KIND, LiveResource, Resource
@@ -20,7 +21,14 @@ from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.registering import entry_of_live
 from pic.planning.trail import Key, NoticeLog
 
-_PARTS = {"roles": "roles", "users": "users", "emails": "whitelist", "rules": "rules"}
+_PARTS = {
+    "roles": "roles",
+    "users": "users",
+    "emails": "whitelist",
+    "rules": "rules",
+    **dict.fromkeys((*LOCKS, weakening.SSO), "login methods"),
+    weakening.PRIVATE: "private visibility",
+}
 _ANNOTATIONS = {LOGIN: departures.SSO, BLOCK: departures.BLOCK}
 
 
@@ -47,11 +55,20 @@ def weakened(
         host = hosts.known.get(name)
         if host is None and objects:
             host = Host(name, entry_of_live(objects[0]), None, resource)
+        if host is None:
+            continue
+        may_loosen = host.entry.access.private or weakening.may_loosen(resource, objects)
+        loosened = [*_loosened(host, resource, objects)] if may_loosen else []
         # No acknowledgement decides about what the CRD cannot keep (`expressed`).
-        if host and name not in moving and request.snapshot.schema.protection:
+        is_judged = name not in moving and request.snapshot.schema.protection
+        if is_judged and not any(map(publishes, loosened)):
             yield from _unprotected(host, resource, _lost(host.entry, objects, resource), ingresses)
-        if host and resource.spec.access.protects:
-            yield from _loosened(host, resource)
+        yield from loosened
+
+
+def publishes(change: Change) -> bool:
+    """Say whether a change makes a private host a public one, which is another resource."""
+    return change.before is not None and change.difference[0] == _PARTS[weakening.PRIVATE]
 
 
 def _unprotected(
@@ -65,11 +82,14 @@ def _unprotected(
         yield Change(Verdict.WEAKENED, host, (lost, protection_of(resource)), reason)
 
 
-def _loosened(host: Host, resource: Resource) -> Iterator[Change]:
-    before = Posture.known(host.entry, host.live)
+def _loosened(host: Host, resource: Resource, objects: Sequence[LiveResource]) -> Iterator[Change]:
+    before = Posture.known(host.entry, host.live or next(iter(objects), None))
     if found := dict(weakening.weakened(before, Posture.of(resource.spec))):
-        stays = " and ".join(_PARTS[part] for part in found)
+        stays = " and ".join(dict.fromkeys(_PARTS[part] for part in found))
         phrases = ", ".join(it for part in found.values() for it in part)
+        if weakening.PRIVATE in found:
+            # The digest must name what comes instead, since that is not judged again.
+            phrases = f"{phrases} (on the internet: {protection_of(resource)})"
         reason = f"more visitors would pass: {phrases}"
         yield Change(Verdict.WEAKENED, host, (stays, phrases), reason, before=before)
 

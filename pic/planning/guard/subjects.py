@@ -77,7 +77,7 @@ class Host:
         if self.live is None or self.planned is None or self.planned.held:
             return None
         old, new = self.live.spec, self.planned.spec
-        renamed = old.tunnel and new.tunnel and old.tunnel.name != new.tunnel.name
+        renamed = old.tunnel and new.tunnel and not {*old.tunnel.sites} <= {*new.tunnel.sites}
         before, after = _addresses(old.targets), _addresses(new.targets)
         if renamed or not before <= after:
             return ", ".join(sorted(before)), ", ".join(sorted(after))

@@ -11,13 +11,15 @@ from itertools import combinations
 from typing import Any
 
 from pic.core.frozen import frozen
-from pic.model.access import ALLOW, DENY, OPENNESS, PASS, Access, AccessRule
+from pic.model.access import ALLOW, DENY, LOCKS, OPENNESS, PASS, Access, AccessRule
 from pic.model.plan import LiveResource, Resource, Spec
 from pic.model.register import HostEntry
 from pic.planning.sources.access_values import is_possible
 
 # How a phrase names one value of each part that lists who may pass.
 _NOUNS = {"roles": "role", "users": "user", "emails": "email"}
+# The parts that are no list: any member's login, and that only Pangolin's clients reach a host.
+SSO, PRIVATE = "sso", "private"
 
 
 @frozen
@@ -27,10 +29,12 @@ class Posture:
     Attributes:
         sso: Whether members of the organisation can log in.
         access: Its parts; one that is None is unknown, and changes nothing.
+        others: The locks that Pangolin has, and that pic has not set.
     """
 
     sso: bool
     access: Access
+    others: frozenset[str] = frozenset()
 
     @classmethod
     def of(cls, spec: Spec) -> "Posture":
@@ -38,17 +42,29 @@ class Posture:
         return cls(bool(spec.http.sso), spec.access)
 
     @classmethod
+    def of_live(cls, live: LiveResource) -> "Posture":
+        """Return that of what is live."""
+        spec = live.spec
+        return cls(bool(spec.http.sso), spec.access, live.locks.difference(spec.access.locks))
+
+    @classmethod
     def known(cls, entry: HostEntry, live: LiveResource | None) -> "Posture":
         """Return that of a host: what pic has set counts, and else what is live."""
         spec = live.spec if live else Spec()
         access = entry.access.over(spec.access)
         rules = access.rules and tuple(filter(is_possible, access.rules))
-        return cls(entry.sso or bool(spec.http.sso), replace(access, rules=rules))
+        others = live.locks.difference(access.locks) if live else frozenset()
+        return cls(entry.sso or bool(spec.http.sso), replace(access, rules=rules), others)
+
+    @property
+    def locks(self) -> frozenset[str]:
+        """The locks that let a visitor in, whoever has set them."""
+        return self.others.union(self.access.locks)
 
     @property
     def has_login(self) -> bool:
         """Whether a visitor whom no rule concerns has to log in."""
-        return bool(self.sso or self.access.emails)
+        return bool(self.sso or self.access.has_login or self.others)
 
     def passing(self, part: str) -> frozenset[str]:
         """Return the values of a part by which visitors pass the login."""
@@ -63,9 +79,16 @@ def lost(resource: Resource, objects: Sequence[LiveResource]) -> Iterator[str]:
         yield "sso"
     if any(live.spec.http.block_access for live in objects) and not spec.http.block_access:
         yield "blockAccess"
-    if spec.access.protects:
-        before, after = (Posture.of(live.spec) for live in objects), Posture.of(spec)
+    if may_loosen(resource, objects):
+        before, after = map(Posture.of_live, objects), Posture.of(spec)
         yield from dict.fromkeys(it for old in before for it in phrases(old, after))
+
+
+def may_loosen(resource: Resource, objects: Sequence[LiveResource]) -> bool:
+    """Say whether `weakened` can find anything; for most hosts it cannot."""
+    return resource.spec.access.protects or any(
+        live.locks or live.spec.access.private for live in objects
+    )
 
 
 def phrases(before: Posture, after: Posture) -> tuple[str, ...]:
@@ -75,6 +98,10 @@ def phrases(before: Posture, after: Posture) -> tuple[str, ...]:
 
 def weakened(before: Posture, after: Posture) -> Iterator[tuple[str, list[str]]]:
     """Yield each part that weakens a host, with the phrases that say how."""
+    if before.access.private and not after.access.private:
+        yield PRIVATE, ["no longer private"]
+        return
+    yield from _methods(before, after)
     for part, noun in _NOUNS.items():
         # Whoever passes a login passed before, if there was none.
         if before.has_login and getattr(after.access, part) is not None:
@@ -84,6 +111,18 @@ def weakened(before: Posture, after: Posture) -> Iterator[tuple[str, list[str]]]
                 yield part, [f"{noun} {value} added" for value in added]
     if after.access.rules is not None and (found := list(_rules(before, after))):
         yield "rules", found
+
+
+def _methods(before: Posture, after: Posture) -> Iterator[tuple[str, list[str]]]:
+    """Yield each method that joins a login: any one of them lets a visitor in."""
+    if not before.has_login:
+        return
+    for lock in after.access.locks:
+        if lock not in before.locks:
+            yield lock, [f"{LOCKS[lock]} added"]
+    # A private host has no lock, and its members come in by their clients alone.
+    if after.sso and not before.sso and before.locks and not after.access.private:
+        yield SSO, ["sso added"]
 
 
 def _passed(value: str, before: Collection[str]) -> bool:
@@ -142,29 +181,37 @@ def _reordered(old: Sequence[AccessRule], new: Sequence[AccessRule]) -> Iterator
 
 def with_login(resource: Resource, entry: HostEntry) -> Resource:
     """Return a resource that keeps the login it had: the same visitors pass it."""
-    had = entry.access
-    is_by_mail = bool(had.emails) and not entry.sso
-    http = replace(resource.spec.http, sso=bool(resource.spec.http.sso) or not is_by_mail)
-    access = Access(had.roles, had.users, had.emails).over(resource.spec.access)
-    return replace(resource, spec=replace(resource.spec, http=http, access=access))
+    return _with_methods(resource, Posture(entry.sso or not entry.has_login, entry.access))
+
+
+def _with_methods(resource: Resource, before: Posture) -> Resource:
+    had, spec = before.access, resource.spec
+    locks: dict[str, Any] = had.locks
+    access = Access(had.roles, had.users, had.emails, **locks).over(spec.access)
+    http = replace(spec.http, sso=bool(spec.http.sso) or before.sso)
+    return replace(resource, spec=replace(spec, http=http, access=access))
 
 
 def as_strict(resource: Resource, before: Posture) -> Resource:
-    """Return a resource that lets only those pass who passed before.
+    """Return a resource that lets only those pass who passed before; it must not be `PRIVATE`.
 
     Rules stay as they were, since a part of them may mean something else without the rest.
     """
     after = Posture.of(resource.spec)
-    access = after.access
     parts = [part for part, _ in weakened(before, after)]
-    for part in parts:
-        old = getattr(before.access, part) or ()
-        new = getattr(access, part) or ()
-        # An empty whitelist would be none.
-        kept = old if part == "rules" else tuple(it for it in new if _passed(it, old))
-        values: dict[str, Any] = {part: kept or (old if part == "emails" else ())}
-        access = replace(access, **values)
-    # Where the whitelist has to wait that comes in place of the login, the login stays.
-    is_open = "emails" in parts and not after.sso and not access.emails
-    http = replace(resource.spec.http, sso=after.sso or is_open)
-    return replace(resource, spec=replace(resource.spec, http=http, access=access))
+    values: dict[str, Any] = {it: _strict(it, before, after) for it in parts if it != SSO}
+    access, sso = replace(after.access, **values), after.sso and SSO not in parts
+    strict = replace(resource.spec, http=replace(resource.spec.http, sso=sso), access=access)
+    resource = replace(resource, spec=strict)
+    # Where the method has to wait that comes in place of the login, the login stays.
+    is_open = after.has_login and not (strict.has_login or before.others)
+    return _with_methods(resource, before) if is_open else resource
+
+
+def _strict(part: str, before: Posture, after: Posture) -> object:
+    if part in LOCKS:
+        return None
+    old, new = getattr(before.access, part) or (), getattr(after.access, part) or ()
+    kept = old if part == "rules" else tuple(it for it in new if _passed(it, old))
+    # An empty whitelist would be none.
+    return kept or (old if part == "emails" else ())

@@ -276,5 +276,5 @@ def left_behind_notices(inventory: Inventory, plan: Sequence[Resource]) -> list[
             live.host or None,
         )
         for live in inventory.earlier
-        if live.key not in planned
+        if live.key not in planned and not live.offered
     ]

@@ -94,7 +94,8 @@ class OwnerKind(StrEnum):
     """Who owns a live object.
 
     STRIPPED is ours but lost its labels. PREDECESSOR belongs to the Go controller, whose labels pic
-    uses too. EARLIER belongs to the stack in `pic:adoptFrom`, whose objects this one takes over.
+    uses too. EARLIER belongs to the stack in `pic:adoptFrom`, or is named in `pic:takeOver`:
+    this stack takes it over if a source asks for it, and else leaves it.
     STRANGER bears our labels, but pic did not make it. FOREIGN belongs to another client.
     """
 
@@ -129,6 +130,8 @@ class Ownership:
 
     def of(self, live: LiveResource) -> OwnerKind:
         """Return who owns an object."""
+        if live.offered:
+            return OwnerKind.EARLIER
         # The label comes before the field manager, since pic is the manager in every stack.
         label = live.labels.get(names.STACK_LABEL)
         if label is not None:

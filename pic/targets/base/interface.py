@@ -63,6 +63,7 @@ class Look:
         timeouts: How long to wait. None waits as long as a deployment may.
         everything: Whether to look at all that is ours, also where nothing suggests a difference.
         also: The ids of what to look at in any case.
+        entrances: The ids of those of which a report wants to know every way in.
     """
 
     memory: Memory
@@ -70,6 +71,7 @@ class Look:
     timeouts: ReadTimeouts | None = None
     everything: bool = False
     also: frozenset[int] = frozenset()
+    entrances: frozenset[int] = frozenset()
 
 
 @frozen

@@ -1,6 +1,6 @@
 """Defines a resource as it is wanted and as it is live. `pic.model.published` has the lists."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 
 from pic.core.errors import PangolinError
@@ -20,12 +20,16 @@ class Health:
     Attributes:
         port: None checks the port of the target.
         interval: Seconds; None keeps that of the live check, and else takes the default.
+        mode: `http` or `tcp`.
+        status: The only healthy status; None for any from 200 to 299.
     """
 
     enabled: bool = True
     path: str = "/"
     port: int | None = None
     interval: int | None = None
+    mode: str = "http"
+    status: int | None = None
 
 
 @frozen
@@ -72,11 +76,23 @@ class Rule:
 
 
 @frozen
+class Credentials:
+    """The value of a lock.
+
+    Attributes:
+        user: Only a basic login has one.
+    """
+
+    value: str = field(repr=False)
+    user: str = field(default="", repr=False)
+
+
+@frozen
 class Wanted:
     """A resource as it should be. What is None stays as it is in Pangolin.
 
     Attributes:
-        host: The public host in small letters; also the name of the resource.
+        host: The public host in small letters, or a `names.port_name`; also its name.
         nice_id: The marker, from `naming.nice_id`.
         domain_id: The id of the base domain.
         subdomain: None for the base domain itself.
@@ -84,7 +100,13 @@ class Wanted:
         rules: None leaves them; none at all switches rules off.
         roles: The ids of roles, without the one of administrators.
         emails: The whitelist; an empty one switches it off.
-        headers: All request headers, as lines `Name: value`.
+        headers: All request headers, as lines `Name: value`, like `response_headers`.
+        locks: The stamp of each lock that is pic's, by its name in `access.LOCKS`; an empty one
+            removes the lock.
+        renewed: The locks whose stamp is not the one that was written last.
+        credentials: Returns the value of a stamp for a lock, or raises a `PangolinError`. To write
+            a lock ends its sessions, so only one that is renewed or missing is asked for.
+        private: Whether it is a private resource, with one address on each site.
     """
 
     host: str
@@ -104,11 +126,16 @@ class Wanted:
     users: frozenset[str] | None = None
     emails: frozenset[str] | None = None
     headers: tuple[str, ...] | None = None
+    response_headers: tuple[str, ...] | None = None
+    locks: Mapping[str, str] = field(default_factory=dict)
+    renewed: frozenset[str] = frozenset()
+    credentials: Callable[[str, str], Credentials] | None = field(default=None, compare=False)
+    private: bool = False
 
     @property
     def has_login(self) -> bool:
-        """Whether visitors have to log in, by `sso` or with a code sent by email."""
-        return self.sso or bool(self.emails)
+        """Whether visitors have to log in, by `sso`, with a code sent by email, or at a lock."""
+        return self.sso or bool(self.emails) or any(self.locks.values())
 
 
 @frozen
@@ -131,6 +158,7 @@ class Live:
         emails: Kept while the whitelist is off.
         hides_users: Whether more users may pass than `users` has.
         unread: The parts that were asked for and could not be read, each with the error.
+        locks: The id of each lock that it has, by its name in `access.LOCKS`.
     """
 
     id: int
@@ -143,6 +171,7 @@ class Live:
     emails: frozenset[str] = field(default_factory=frozenset)
     hides_users: bool = False
     unread: Mapping[str, PangolinError] = field(default_factory=dict)
+    locks: Mapping[str, int] = field(default_factory=dict)
 
     def flag(self, name: str) -> bool | None:
         """Return a switch; None if Pangolin does not say whether it is on."""

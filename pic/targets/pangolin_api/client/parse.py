@@ -6,6 +6,7 @@ Raises `MalformedError` for a row without its id, because everything else has a 
 import json
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
+from pic.model.access import LOCKS
 from pic.model.published import (
     BaseDomain,
     ListedSite,
@@ -101,7 +102,7 @@ def listed(row: Raw) -> PublicResource:
         enabled=flag(row.get("enabled")) is not False,
         sso=flag(row.get("sso")),
         whitelist=flag(row.get("whitelist")),
-        locks=any(row.get(name) is not None for name in locks),
+        locks=frozenset(lock for lock, name in zip(LOCKS, locks, strict=True) if row.get(name)),
         targets=tuple(
             _listed_target(mapping(target, "targets[]"))
             for target in sequence(row.get("targets"), "targets")

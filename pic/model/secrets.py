@@ -1,0 +1,56 @@
+"""Defines what pic knows of a Secret with a password, a PIN or a basic login: never its value."""
+
+from collections.abc import Mapping
+from dataclasses import field
+from typing import NamedTuple
+
+from pic.core.frozen import frozen
+
+# Only a Secret with this label and the value `true` is pic's to read.
+LABEL = "pic.ingress.k8s.io/secret"
+
+
+@frozen
+class Secret:
+    """What a run has found out about a Secret that a source names.
+
+    Attributes:
+        version: Its resourceVersion.
+        problem: Why it serves no lock, with the remedy; empty if it may serve one.
+        flaws: Why it does not serve a lock, with the remedy, by the names of `access.LOCKS`.
+        is_forbidden: Whether the problem is that this account may not get it.
+    """
+
+    uid: str = ""
+    version: str = ""
+    problem: str = ""
+    flaws: Mapping[str, str] = field(default_factory=dict)
+    is_forbidden: bool = False
+
+
+class Stamp(NamedTuple):
+    """Names one version of a Secret. As text, it is the value of a lock in `Access`.
+
+    Attributes:
+        uid: Empty, like `version`, if the run has not read the Secret, as a review need not.
+    """
+
+    namespace: str
+    name: str
+    uid: str = ""
+    version: str = ""
+
+    def __str__(self) -> str:
+        return " ".join(filter(None, (self.secret, self.uid, self.version)))
+
+    @property
+    def secret(self) -> str:
+        """Namespace and name."""
+        return f"{self.namespace}/{self.name}"
+
+    @classmethod
+    def of(cls, text: str) -> "Stamp":
+        """Return the stamp that `str` has written."""
+        secret, *rest = text.split(" ")
+        namespace, _, name = secret.partition("/")
+        return cls(namespace, name, *rest[:2])
