@@ -288,6 +288,12 @@ ADVICE: Mapping[Reason, Advice] = {
         "Remove the cause that the message names. Meanwhile pic declares records from the "
         "Ingresses and deletes none.",
     ),
+    Reason.PORT_NOT_ALLOWED: Advice(
+        "The setting pic:portPolicy does not allow the public port in this namespace. A port has "
+        "no login, so by default no namespace may take one.",
+        "Use a port that the policy allows, or ask the platform team to extend the policy.",
+        Fate.DELETED,
+    ),
     Reason.PROTECTION_UNSUPPORTED: Advice(
         "The Ingress asks for protection that the installed CRD or the target cannot express.",
         "Upgrade the Pangolin operator, use the target pangolin-api, or remove the annotation. pic "
@@ -364,6 +370,13 @@ ADVICE: Mapping[Reason, Advice] = {
         "HTTPS, so pic uses http.",
         "If it speaks HTTPS, set the annotation backend-scheme, or appProtocol of the Service "
         "port, to https.",
+    ),
+    Reason.SECRET_UNUSABLE: Advice(
+        "The Secret of a password, a PIN or a basic login is missing, lacks pic's label or its "
+        "key, or has a value that Pangolin refuses. Or pic may not read it.",
+        "Correct what the message names. Until then a new host is not exposed, and a live one "
+        "keeps the login that it has: one without a login stays open.",
+        Fate.HELD,
     ),
     Reason.SETTING_DIFFERS: Advice(
         "An environment variable and the stack have different values for a setting. The value of "
