@@ -84,6 +84,10 @@ class Exposure(pulumi.ComponentResource):
         pangolin_org: Input[str] | None = None,
         pangolin_ca: Input[str | PathLike[str]] | None = None,
         deep_read_hours: Input[int] | None = None,
+        read_secrets: Input[bool] | None = None,
+        port_policy: Input[Mapping[str, _Names]] | None = None,
+        take_over: _Names | None = None,
+        default_login: Input[bool] | None = None,
         pihole_url: Input[str] | None = None,
         pihole_target_ip: Input[str] | None = None,
         pihole_allow_addresses: _Names | None = None,
@@ -142,6 +146,10 @@ class Exposure(pulumi.ComponentResource):
             pangolin_org: The organisation whose sites, base domains and resources pic uses.
             pangolin_ca: A PEM file with certificates that pic trusts for the Integration API.
             deep_read_hours: After so many hours, a run reads each resource in Pangolin on its own.
+            read_secrets: Read passwords, PINs and basic logins from labelled Secrets.
+            port_policy: The public ports of each namespace, such as "tcp:15432" or "udp:5000-5010".
+            take_over: The hosts and ports whose resources pic takes over although others made them.
+            default_login: Give Pangolin's login to each new host that has no annotation for one.
             pihole_url: The URL of Pi-hole. Its password is in PIHOLE_PASSWORD.
             pihole_target_ip: The address in DNS records, unless an annotation sets another one.
             pihole_allow_addresses: Addresses, such as loopback ones, that records may have anyway.

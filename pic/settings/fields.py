@@ -10,7 +10,8 @@ from collections.abc import Mapping
 from enum import StrEnum
 from typing import Any, NamedTuple
 
-from pic.settings import readers
+from pic.model import names
+from pic.settings import ports, readers
 from pic.settings.field import (
     Field,
     ForeignProtection,
@@ -28,6 +29,17 @@ from pic.settings.readers import InvalidValueError
 
 BOOLEAN = "true or false (also yes, no, on, off, 1, 0)"
 _ORG = readers.matching(re.compile(r"[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?"), longest=64)
+
+
+def _host_or_port(value: object) -> str:
+    text = readers.plain_text(value)
+    if ":" in text:
+        return ports.single(text)
+    try:
+        return names.public(text)
+    except names.UnusableHostError as error:
+        raise InvalidValueError from error
+
 
 TARGET_FIELDS = (
     Field(
@@ -60,6 +72,36 @@ TARGET_FIELDS = (
         "After so many hours, the next run reads each resource in Pangolin on its own, since the"
         " list shows neither paths nor blocks, and reads sites and base domains again. 0 does so in"
         " every run.",
+    ),
+    Field(
+        "readSecrets",
+        readers.boolean,
+        BOOLEAN,
+        "Read passwords, PINs and basic logins from the labelled Secrets that annotations name, for"
+        " the target pangolin-api. It needs the permission to get Secrets: see access.md.",
+    ),
+    Field(
+        "portPolicy",
+        readers.map_of(readers.namespace, readers.list_of(ports.span)),
+        "a map from namespace to ports from 1 to 65535 with their protocol, such as tcp:15432, or"
+        " to ranges with the lower port first, such as udp:5000-5010",
+        "The public ports that the Services of each namespace may take, for the target"
+        " pangolin-api. A namespace that it does not list may take none: see ports.md.",
+    ),
+    Field(
+        "takeOver",
+        readers.list_of(_host_or_port),
+        "hosts without wildcards, and single ports such as tcp:15432, as a list or separated by"
+        " commas",
+        "The hosts and ports whose resources in Pangolin pic takes over although others made them,"
+        " for the target pangolin-api: see pangolin-api.md.",
+    ),
+    Field(
+        "defaultLogin",
+        readers.boolean,
+        BOOLEAN,
+        "Give Pangolin's login to each new host that has no annotation for a login. Hosts that are"
+        ' public stay so, and the annotation sso with "false" opts out.',
     ),
     Field(
         "piholeUrl",

@@ -1,0 +1,165 @@
+"""Gets the Secrets with passwords, PINs and basic logins, and judges them.
+
+A value leaves this module only through `login`, for the provider. No text made here has a value, a
+part of one or its length.
+"""
+
+import base64
+import re
+from collections.abc import Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import field
+
+from pic.cluster.connection import StatusError, Transport
+from pic.core.errors import ClusterError
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw, mapping, text
+from pic.model.access import LOCKS
+from pic.model.names import is_label_name, is_object_name
+from pic.model.secrets import LABEL, Secret, Stamp
+
+_KEYS = {"password": ("password",), "pincode": ("pincode",), "basic_auth": ("username", "password")}
+# Pangolin's limits for a password and for a user name.
+_SHORTEST, _LONGEST = 4, 100
+_AT_ONCE = 8
+
+
+class SecretError(ClusterError):
+    """A Secret does not serve a lock, or is no longer the one that the plan has seen."""
+
+
+@frozen
+class Login:
+    """The value of a lock.
+
+    Attributes:
+        user: Empty but for a basic login.
+    """
+
+    user: str = field(repr=False)
+    value: str = field(repr=False)
+
+
+def read(transport: Transport, namespace: str, name: str) -> Secret:
+    """Get a Secret and judge it. Whatever goes wrong is its `problem`."""
+    return _fetched(transport, namespace, name)[0]
+
+
+def read_all(
+    transport: Transport, named: Iterable[tuple[str, str]]
+) -> dict[tuple[str, str], Secret]:
+    """Do as `read` for each namespace and name, several at a time."""
+    keys = sorted(set(named))
+    with ThreadPoolExecutor(_AT_ONCE) as pool:
+        return dict(zip(keys, pool.map(lambda key: read(transport, *key), keys), strict=True))
+
+
+def login(transport: Transport, stamp: Stamp, lock: str) -> Login:
+    """Return the value of a lock from exactly the version of a Secret that the plan has seen.
+
+    Args:
+        transport: Leads to the cluster.
+        stamp: The version.
+        lock: One of `access.LOCKS`.
+
+    Raises:
+        SecretError: The Secret cannot be read, has changed, or does not serve the lock.
+    """
+    secret, data = _fetched(transport, stamp.namespace, stamp.name)
+    if secret.problem:
+        raise SecretError(secret.problem)
+    if (secret.uid, secret.version) != (stamp.uid, stamp.version):
+        raise SecretError(
+            f"the Secret {stamp.secret} has changed since this run planned: run pic again"
+        )
+    if flaw := secret.flaws.get(lock):
+        raise SecretError(flaw)
+    *user, value = (_decoded(data[key]) or "" for key in _KEYS[lock])
+    return Login("".join(user), value)
+
+
+def _fetched(transport: Transport, namespace: str, name: str) -> tuple[Secret, Raw]:
+    """Return the verdict and the data. No error is handed on: its cause may hold the answer."""
+    what = f"the Secret {namespace}/{name}"
+    try:
+        body = _body(transport, namespace, name)
+    except StatusError as error:
+        return _refused(what, namespace, error.status), {}
+    except ClusterError:
+        return Secret(problem=_unread(what, "no usable answer")), {}
+    metadata = mapping(body.get("metadata"))
+    if mapping(metadata.get("labels")).get(LABEL) != "true":
+        # One text for both, or the right to write an Ingress would tell which Secrets exist.
+        problem = (
+            f'{what} does not exist, or lacks the label {LABEL}: "true". Create it, and run'
+            f" kubectl label secret {name} --namespace {namespace} {LABEL}=true"
+        )
+        return Secret(problem=problem), {}
+    data = mapping(body.get("data"))
+    flaws = {
+        lock: f"{what} has no usable {LOCKS[lock]}: {found}"
+        for lock in LOCKS
+        if (found := "; ".join(_flaws(data, _KEYS[lock])))
+    }
+    uid, version = text(metadata.get("uid")), text(metadata.get("resourceVersion"))
+    return Secret(uid, version, flaws=flaws), data
+
+
+def _body(transport: Transport, namespace: str, name: str) -> Raw:
+    """Return a Secret as it is; nothing if there is none."""
+    # Any other name could lead to another path.
+    if not (is_label_name(namespace) and is_object_name(name)):
+        return {}
+    try:
+        return mapping(transport.get(f"/api/v1/namespaces/{namespace}/secrets/{name}"))
+    except StatusError as error:
+        if error.status == 404:
+            return {}
+        raise
+
+
+def _refused(what: str, namespace: str, status: int) -> Secret:
+    if status != 403:
+        return Secret(problem=_unread(what, f"status {status}"))
+    problem = (
+        f"pic may not get {what}: ask the platform team to grant it get on secrets in {namespace}"
+    )
+    return Secret(problem=problem, is_forbidden=True)
+
+
+def _unread(what: str, answer: str) -> str:
+    return f"{what} could not be read, since the API server gave {answer}: the next run tries again"
+
+
+def _flaws(data: Raw, keys: Iterable[str]) -> Iterator[str]:
+    for key in keys:
+        if key not in data:
+            yield f"add the key {key}"
+        elif flaw := _flaw(key, _decoded(data[key])):
+            yield f"its key {key} {flaw}"
+
+
+def _flaw(key: str, value: str | None) -> str:
+    if value is None:
+        return "is no text in UTF-8, so write it again as text"
+    if value.endswith(("\n", "\r")):
+        return (
+            "ends with a line end, which no visitor can type, so write it again with printf %s"
+            " or --from-literal"
+        )
+    if key == "pincode":
+        return "" if re.fullmatch("[0-9]{6}", value) else "must be six digits from 0 to 9"
+    if re.search(r"[\x00-\x1f\x7f]", value):
+        return "has a control character, which no visitor can type, so remove that"
+    if key == "username" and ":" in value:
+        return "has a colon, which ends the name in a basic login, so choose another name"
+    # Pangolin counts as JavaScript does, in units of UTF-16.
+    fits = _SHORTEST <= len(value.encode("utf-16-le")) // 2 <= _LONGEST
+    return "" if fits else f"must have {_SHORTEST} to {_LONGEST} characters"
+
+
+def _decoded(value: object) -> str | None:
+    try:
+        return base64.b64decode(text(value), validate=True).decode()
+    except ValueError:
+        return None
