@@ -13,7 +13,7 @@ from dataclasses import field
 from pic.cluster.connection import StatusError, Transport
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
-from pic.core.json_values import Raw, mapping, text
+from pic.core.json_values import Raw, text
 from pic.model.access import LOCKS
 from pic.model.names import is_label_name, is_object_name
 from pic.model.secrets import LABEL, Secret, Stamp
@@ -87,15 +87,15 @@ def _fetched(transport: Transport, namespace: str, name: str) -> tuple[Secret, R
         return _refused(what, namespace, error.status), {}
     except ClusterError:
         return Secret(problem=_unread(what, "no usable answer")), {}
-    metadata = mapping(body.get("metadata"))
-    if mapping(metadata.get("labels")).get(LABEL) != "true":
+    metadata = _map(body.get("metadata"))
+    if _map(metadata.get("labels")).get(LABEL) != "true":
         # One text for both, or the right to write an Ingress would tell which Secrets exist.
         problem = (
             f'{what} does not exist, or lacks the label {LABEL}: "true". Create it, and run'
             f" kubectl label secret {name} --namespace {namespace} {LABEL}=true"
         )
         return Secret(problem=problem), {}
-    data = mapping(body.get("data"))
+    data = _map(body.get("data"))
     flaws = {
         lock: f"{what} has no usable {LOCKS[lock]}: {found}"
         for lock in LOCKS
@@ -111,7 +111,7 @@ def _body(transport: Transport, namespace: str, name: str) -> Raw:
     if not (is_label_name(namespace) and is_object_name(name)):
         return {}
     try:
-        return mapping(transport.get(f"/api/v1/namespaces/{namespace}/secrets/{name}"))
+        return _map(transport.get(f"/api/v1/namespaces/{namespace}/secrets/{name}"))
     except StatusError as error:
         if error.status == 404:
             return {}
@@ -163,3 +163,7 @@ def _decoded(value: object) -> str | None:
         return base64.b64decode(text(value), validate=True).decode()
     except ValueError:
         return None
+
+
+def _map(value: object) -> Raw:
+    return value if isinstance(value, dict) else {}

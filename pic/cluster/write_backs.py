@@ -12,6 +12,7 @@ from pic.cluster.listing import NETWORKING, StatusError, Transport
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.model.ingress import Ingress
+from pic.model.names import INGRESS
 from pic.model.plan import Plan, Record, record_id
 from pic.planning.dns.requests import MANAGED_HOSTS
 from pic.planning.sources import selection
@@ -181,8 +182,8 @@ def stale(
         settings: The settings of the run.
         failed: The Pulumi names of the hosts and records that failed.
     """
-    # The status of a route belongs to its Gateway's controller, and pic may not write routes.
-    ingresses = [ingress for ingress in ingresses if not ingress.route]
+    # The status of a route or a Service belongs to its controller, and pic may write neither.
+    ingresses = [ingress for ingress in ingresses if ingress.kind == INGRESS]
     missing = [record for record in plan.records if record_id(record) in failed]
     return (
         *stale_annotations(ingresses, plan, settings, missing),

@@ -19,7 +19,7 @@ from pic.core.errors import EngineError, PicError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.engine import selection
-from pic.model.names import BUCKET_TYPE
+from pic.model.names import BUCKET_TYPE, SERVICE
 from pic.report.component_words import reworded
 from pic.report.hosts_output import NAME as HOSTS
 
@@ -110,6 +110,9 @@ class _Deployment:
             await children.keep(past, cluster, objects.objects)
             return _left_open(children, {HOSTS: {}, **past.outputs}, "its arguments")
         sources = objects.sources | (frozenset() if objects.is_complete else earlier or frozenset())
+        sources |= objects.services(every=bool(values.get("portPolicy")))
+        if objects.has_unnamed_service:
+            sources |= {it for it in earlier or () if it.kind == SERVICE}
         here = [it for it in awaited.objects if clusters[it.provider] == cluster]
         others = ((clusters[it.provider], it.ref) for it in objects.objects)
         request = Request(

@@ -16,7 +16,7 @@ from pulumi.runtime.settings import get_monitor
 from pic.core.errors import EngineError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
-from pic.model.names import GATEWAY_API, SOURCE_KINDS
+from pic.model.names import GATEWAY_API, SERVICE, SOURCE_KINDS
 from pic.model.notices import Ref
 from pic.settings.kinds import BY_NAME, RESOURCE
 
@@ -71,16 +71,32 @@ class Given:
     Attributes:
         unknown: What only a deployment will know, by the name of its resource.
         is_complete: Whether the names of all sources are known.
+        released: The Services of Helm releases.
+        has_unnamed_service: Whether the name of a Service is unknown.
     """
 
     objects: list[Object] = field(default_factory=list)
     unknown: list[str] = field(default_factory=list)
     is_complete: bool = True
+    released: set[Ref] = field(default_factory=set)
+    has_unnamed_service: bool = False
 
     @property
     def sources(self) -> frozenset[Ref]:
         """Its Ingresses and HTTPRoutes."""
         return frozenset(it.ref for it in self.objects if it.ref.kind in SOURCE_KINDS)
+
+    def services(self, *, every: bool) -> frozenset[Ref]:
+        """Return its Services that list ports, or every one: not all annotations are known."""
+        services = [it for it in self.objects if it.ref.kind == SERVICE]
+        if every:
+            return frozenset({*self.released, *(it.ref for it in services)})
+        return frozenset(it.ref for it in services if _lists_ports(it.body))
+
+
+def _lists_ports(body: Raw) -> bool:
+    annotations = _map(_map(body.get("metadata")).get("annotations"))
+    return any(key.endswith(("/tcp-ports", "/udp-ports")) for key in annotations)
 
 
 async def resolved(value: object) -> object:
@@ -196,6 +212,8 @@ def _add_object(given: Given, kind: str, found: Raw, *, is_alone: bool) -> None:
         given.objects.append(Object(urn, ref, body if is_known else {}, _provider(found), is_alone))
     elif kind in SOURCE_KINDS:
         given.is_complete = False
+    elif kind == SERVICE:
+        given.has_unnamed_service = True
 
 
 def _add_release(given: Given, name: str, found: Raw) -> None:
@@ -207,11 +225,17 @@ def _add_release(given: Given, name: str, found: Raw) -> None:
         return
     for type_name, names in listed.items():
         kind, _, rest = type_name.partition(".")
-        if kind in SOURCE_KINDS and BY_NAME[kind].is_in(rest.partition("/")[0]):
-            default = text(_map(found.get("state")).get("namespace"))
-            parts = (text(it).rpartition("/") for it in sequence(names, "resourceNames"))
-            refs = (Ref(kind, namespace or default, short) for namespace, _, short in parts)
+        if type_name == f"{SERVICE}/v1":
+            given.released.update(_released(SERVICE, names, found))
+        elif kind in SOURCE_KINDS and BY_NAME[kind].is_in(rest.partition("/")[0]):
+            refs = _released(kind, names, found)
             given.objects += [Object(text(found["urn"]), it, {}, _provider(found)) for it in refs]
+
+
+def _released(kind: str, names: object, release: Raw) -> list[Ref]:
+    default = text(_map(release.get("state")).get("namespace"))
+    parts = (text(it).rpartition("/") for it in sequence(names, "resourceNames"))
+    return [Ref(kind, namespace or default, short) for namespace, _, short in parts]
 
 
 def shape(body: Raw) -> Sequence[object]:

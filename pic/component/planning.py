@@ -105,11 +105,18 @@ class Reader:
 
     def _gathered(self, config: StackConfig, transport: Transport, request: Request) -> Situation:
         past = request.past
-        closer = Closer(self.environment)
+        closer = Closer(self.environment, deploys=True)
         if request.is_preview:
             objects = previewing.changing([*request.objects, *request.awaited], past.entries)
             preview = previewing.Preview(transport, closer, objects, self.info)
             situation = situations.gather(config, preview)
+            for name in map(
+                "/".join, sorted(situation.closer.coming - {*situation.snapshot.secrets})
+            ):
+                self.info(
+                    f"pic cannot use the Secret {name} yet, and this preview assumes that it will."
+                    " If the program makes it, add it to depends_on, so that pic waits for it"
+                )
         else:
             situation = situations.gather(config, reading.Cluster(transport, closer))
             situation = settling.settle(situation, self.environment, Clock(self.info))

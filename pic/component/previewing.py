@@ -54,7 +54,18 @@ class Preview:
             bodies.setdefault(it.ref.kind, []).append(it.body)
         files = overlay.restrict(RawSnapshot(bodies), branch.namespaces_read(settings))
         snapshot = reading.assembled(overlay.lay_over(raw, files))
-        return Reading(self._with_services(snapshot), self.transport, self.closer)
+        closer = replace(self.closer, coming=self._secrets(snapshot, settings))
+        return Reading(self._with_services(snapshot), self.transport, closer)
+
+    def _secrets(self, snapshot: Snapshot, settings: Settings) -> frozenset[tuple[str, str]]:
+        """Return the Secrets that new or changed sources name: the program may make them too."""
+        if not settings.reads_secrets:
+            return frozenset()
+        from pic.planning.sources import locks  # noqa: PLC0415
+
+        refs = {it.ref for it in self.objects}
+        changing = tuple(it for it in snapshot.ingresses if it.about in refs)
+        return frozenset(locks.named(replace(snapshot, ingresses=changing), settings))
 
     def _with_services(self, snapshot: Snapshot) -> Snapshot:
         """Add the Services that new backends name: the program need not have given them."""

@@ -9,6 +9,7 @@ from pic.cluster.listing import Transport
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.model.plan import Plan, Snapshot
+from pic.model.secrets import Secret
 from pic.run import planning
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP
@@ -28,6 +29,8 @@ class Closer:
         everything: Whether to look at all that is ours.
         also: The ids of what to look at in any case.
         entrances: The ids of those of which a report wants to know every way in.
+        deploys: Whether the plan is for a deployment, which must be allowed to get Secrets.
+        coming: The Secrets that may not exist yet, since the same program may make them.
     """
 
     environment: Mapping[str, str] | None = field(default=None, repr=False)
@@ -35,6 +38,8 @@ class Closer:
     everything: bool = False
     also: frozenset[int] = frozenset()
     entrances: frozenset[int] = frozenset()
+    deploys: bool = False
+    coming: frozenset[tuple[str, str]] = frozenset()
 
     def look(self, config: StackConfig, snapshot: Snapshot, plan: Plan) -> Snapshot:
         """Return a snapshot with more, or the same one."""
@@ -79,6 +84,22 @@ class Reading:
         """Return itself, as a `Source` for a caller that has read before."""
         del settings
         return self
+
+    def with_secrets(self, snapshot: Snapshot, settings: Settings) -> Snapshot:
+        """Return a snapshot with the verdict on each Secret that its sources name."""
+        if not settings.reads_secrets or self.transport is NO_CLUSTER:
+            return snapshot
+        from pic.cluster import secrets  # noqa: PLC0415 - most stacks never need it
+        from pic.planning.sources import locks  # noqa: PLC0415
+
+        found = secrets.read_all(self.transport, locks.named(snapshot, settings))
+        counted = {key: it for key, it in found.items() if self._counts(key, it)}
+        return replace(snapshot, secrets=counted)
+
+    def _counts(self, key: tuple[str, str], secret: Secret) -> bool:
+        if secret.is_forbidden:
+            return self.closer.deploys
+        return not secret.problem or key not in self.closer.coming
 
 
 class Source(Protocol):

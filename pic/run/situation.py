@@ -119,7 +119,9 @@ def gather(
         ClusterError: The cluster could not be read completely.
     """
     read = source.read(config.settings)
-    snapshot = read.snapshot if read.observed else planning.decided(config, read.snapshot)
+    snapshot = read.snapshot
+    if not read.observed:
+        snapshot = read.with_secrets(planning.decided(config, snapshot), config.settings)
     while True:
         trail = new_trail()
         plan = planning.plan_for(config, snapshot, trail)
@@ -139,9 +141,11 @@ def read_and_plan(
     environment: Mapping[str, str],
     *,
     everything: bool = False,
+    deploys: bool = True,
 ) -> Situation:
-    """Gather from a cluster; with `everything`, read all that is ours whole."""
-    return gather(config, Cluster(transport, Closer(environment, everything=everything)))
+    """Gather from a cluster; the flags are those of a `Closer`."""
+    closer = Closer(environment, everything=everything, deploys=deploys)
+    return gather(config, Cluster(transport, closer))
 
 
 def with_memory(situation: Situation, memory: StateMemory) -> Situation:

@@ -12,6 +12,7 @@ from typing import Any
 
 from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
+from pic.model.names import SERVICE
 from pic.model.notices import Notice, Reason, Ref
 from pic.settings import other_sources, readers
 from pic.settings.field import (
@@ -132,13 +133,18 @@ class Settings:
     pihole_insecure: bool = False
 
     def reads(self, kind: str) -> bool:
-        """Say whether `pic:sources` lists a kind, such as HTTPRoute."""
-        return kind.lower() in self.sources
+        """Say whether `pic:sources` lists a kind, such as HTTPRoute. Services always count."""
+        return kind == SERVICE or kind.lower() in self.sources
 
     @property
     def publishes(self) -> bool:
         """Whether pic changes Pangolin itself, without an operator in between."""
         return TargetName.PANGOLIN_API in self.targets
+
+    @property
+    def reads_secrets(self) -> bool:
+        """Whether `pic:readSecrets` is on, and a target has a use for them."""
+        return self.read_secrets and self.publishes
 
     @property
     def uses_operator(self) -> bool:

@@ -113,6 +113,13 @@ def status_permissions(settings: Settings) -> Iterator[Permission]:
             yield Permission("networking.k8s.io", "ingresses/status", "patch", why, namespace)
 
 
+def secret_permissions(settings: Settings) -> Iterator[Permission]:
+    """Yield what pic needs to deploy passwords, PINs and basic logins. A review needs none."""
+    if settings.reads_secrets:
+        for namespace in watched_namespaces(settings):
+            yield Permission("", "secrets", "get", "to read passwords and PINs", namespace)
+
+
 def watch_permissions(settings: Settings, namespace: str) -> Iterator[Permission]:
     """Yield what `pic watch` needs in addition to `pic up`.
 

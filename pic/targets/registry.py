@@ -17,6 +17,7 @@ from pic.settings.permissions import (
     event_permissions,
     read_permissions,
     register_permissions,
+    secret_permissions,
     status_permissions,
 )
 from pic.targets.base.interface import Look, Target
@@ -84,6 +85,7 @@ def write_permissions(settings: Settings) -> Iterator[Permission]:
     yield from register_permissions(settings)
     yield from event_permissions(settings)
     yield from status_permissions(settings)
+    yield from secret_permissions(settings)
 
 
 def target_of(token: str) -> str:

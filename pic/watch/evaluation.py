@@ -10,15 +10,17 @@ import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from pic.cluster import listing, write_backs
+from pic.cluster import listing, secrets, write_backs
 from pic.cluster.listing import Transport
 from pic.cluster.write_backs import WriteBack
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
+from pic.model.access import LOCKS
 from pic.model.operators import Schema
 from pic.model.plan import LiveRecord, Plan, Unanswered
 from pic.model.published import Published
 from pic.model.register import moment
+from pic.model.secrets import Secret
 from pic.planning.changes import Changes, FieldChange, RecordChanges
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint, reading
@@ -33,6 +35,8 @@ from pic.watch.store import Store, UnpackedObjects, pack
 
 # The loop that renews the Lease waits for an evaluation, so these are shorter than those of a run.
 TIMEOUTS = ReadTimeouts(lock=1.0, connect=2.0, answer=5.0)
+# The most Secrets that one check asks for, so that tenants cannot multiply the requests.
+SECRETS_A_CHECK = 16
 
 
 @frozen
@@ -105,9 +109,11 @@ class Evaluator:
     _reading: TargetReading = field(default=TargetReading(), init=False)
     _version: Version | None = field(default=None, init=False)
     _next_change: str = field(default="", init=False)
+    # Those of the last plan, the one that pic has asked for longest ago first.
+    _secrets: dict[tuple[str, str], Secret] = field(default_factory=dict, init=False)
 
     def refresh(self) -> None:
-        """Read the id of the cluster and the schema of the CRD, which no follower watches.
+        """Read the id of the cluster, the CRD's schema and the Secrets, which no follower watches.
 
         Raises:
             ClusterError: They cannot be read.
@@ -120,6 +126,25 @@ class Evaluator:
         # Planning depends on all of it, so a change needs a new plan.
         if (cluster, of_operator) != (self._cluster, self._of_operator):
             self._cluster, self._of_operator, self._evaluation = cluster, of_operator, None
+        self._read_again(list(self._secrets))
+
+    @property
+    def awaited_secrets(self) -> list[tuple[str, str]]:
+        """The Secrets of the last plan that are missing, or that serve no lock."""
+        known = self._secrets.items()
+        return [key for key, it in known if it.problem or len(it.flaws) == len(LOCKS)]
+
+    def check_secrets(self) -> bool:
+        """Ask again for some of the awaited Secrets, in turns, and say whether one has changed."""
+        return self._read_again(self.awaited_secrets[:SECRETS_A_CHECK])
+
+    def _read_again(self, keys: Sequence[tuple[str, str]]) -> bool:
+        before = {key: self._secrets.pop(key) for key in keys}
+        found = secrets.read_all(self.transport, keys)
+        self._secrets.update(found)
+        if found != before:
+            self._evaluation = None
+        return found != before
 
     def evaluate(self, *, read_targets: bool = True) -> tuple[Evaluation, Plan | None]:
         """Return what a run would do, and the plan if one had to be made.
@@ -142,10 +167,11 @@ class Evaluator:
         self._register = listing.read_register(self.transport, self.config.settings)
         objects = {**raw.objects, **self._register, **self._of_operator}
         raw = replace(raw, objects=objects, now=self.transport.now())
-        closer = Closer(self.environment, self.timeouts)
+        closer = Closer(self.environment, self.timeouts, deploys=True)
         situation = gather(self.config, Reading(reading.assembled(raw), self.transport, closer))
         self._evaluation, self._version = _evaluation(situation), version
         self._next_change = situation.plan.next_change
+        self._secrets = dict(situation.snapshot.secrets)
         self.plan_count += 1
         return self._compare(self._evaluation), situation.plan
 

@@ -25,6 +25,8 @@ from pic.watch.wakeup import Wakeup
 
 # The time between two renewals of the Lease, and between two checks of the settings.
 RENEWAL_SECONDS, SETTINGS_SECONDS = 2.0, 10.0
+# The same for the Secrets that hosts wait for, which pic may not watch.
+SECRETS_SECONDS = 10.0
 
 
 class StopReason(Enum):
@@ -97,6 +99,7 @@ class Loop:
         self._hold_lease()
         check_at = self._check_run()
         self._take_updates()
+        self._check_secrets()
         until = self._act()
         # Only now: the plan is gone, and a run has not waited for this.
         if self._has_planned:
@@ -155,6 +158,13 @@ class Loop:
         self.health.queue(schedule.oldest_pending(self.state))
         may_run = self.leader is None or bool(self._leading)
         self.state = schedule.with_readiness(self.state, ready=updates.complete and may_run)
+
+    def _check_secrets(self) -> None:
+        if not self.state.ready or self.state.running or not self.evaluator.awaited_secrets:
+            self._due_at.pop("secrets", None)
+        elif self._is_due("secrets", SECRETS_SECONDS) and self.evaluator.check_secrets():
+            now = self.clock()
+            self.state = schedule.after_changes(self.state, now, now)
 
     def _act(self) -> float:
         """Do what the schedule decides, and return when to decide again."""

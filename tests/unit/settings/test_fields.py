@@ -45,6 +45,8 @@ def test_the_table_shows_defaults_in_the_notation_of_a_stack_file() -> None:
         "quietMaxMs": "2000",
         "keepHistory": "50",
         "deepReadHours": "24",
+        "readSecrets": "false",
+        "defaultLogin": "false",
         "piholeApi": "v6",
         "piholeTakeOver": "false",
         "piholeAnnotate": "true",

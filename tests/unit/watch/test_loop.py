@@ -379,3 +379,24 @@ def test_17_the_loop_wakes_when_time_alone_changes_the_plan() -> None:
     stage.play(stage.fill, do_nothing, do_nothing)
 
     assert 7.0 in stage.wakeup.waits
+
+
+def test_an_awaited_secret_is_asked_for_now_and_then_and_evaluated_once_it_is_there():
+    class Awaiting(ScriptedEvaluator):
+        awaited_secrets = (("prod", "door"),)
+
+        def check_secrets(self):
+            checks.append(stage.wakeup.now)
+            if len(checks) == 3:
+                self.awaited_secrets = ()
+            return len(checks) == 3
+
+    checks = []
+    stage = Stage([IN_SYNC, IN_SYNC])
+    stage.loop.evaluator = Awaiting(stage.store, stage.events, stage.results)
+
+    stage.play(stage.fill, *[do_nothing] * 6)
+
+    assert [it - checks[0] for it in checks] == [0, 10, 20]
+    # No second refresh: the check is no resync, which would repeat work that has failed.
+    assert stage.events == [LEADS, "refresh", *[("evaluate", None), ("ended", 0)] * 2]

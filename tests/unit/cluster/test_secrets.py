@@ -1,0 +1,150 @@
+"""Tests what pic makes of a Secret, and that nothing but `login` gives its values away."""
+
+# ruff: noqa: S106 - made-up passwords are what this is about
+
+import json
+import traceback
+
+import pytest
+
+from pic.cluster import listing, secrets
+from pic.cluster.secrets import Login, SecretError
+from pic.model.secrets import Secret, Stamp
+from pic.settings.parse import Settings
+from tests.support.api import SHORT_TIMEOUTS, Answer, serving
+from tests.support.secrets import asked, path_of, put, secret
+
+STAMP = Stamp("prod", "door", "uid-door", "1")
+
+
+@pytest.fixture
+def api():
+    with serving() as api:
+        yield api
+
+
+@pytest.fixture
+def transport(api, tmp_path):
+    environment = {"KUBECONFIG": api.kubeconfig(tmp_path / "config")}
+    return listing.connect(Settings(), environment, SHORT_TIMEOUTS)
+
+
+def test_one_secret_can_serve_every_lock(api, transport):
+    put(api, secret(username="anna", password=" sés:ame ", pincode="012345"))
+
+    assert secrets.read(transport, "prod", "door") == Secret("uid-door", "1")
+    assert secrets.login(transport, STAMP, "password") == Login("", " sés:ame ")
+    assert secrets.login(transport, STAMP, "pincode") == Login("", "012345")
+    assert secrets.login(transport, STAMP, "basic_auth") == Login("anna", " sés:ame ")
+    assert repr(secrets.login(transport, STAMP, "basic_auth")) == "Login()"
+
+
+@pytest.mark.parametrize("label", ["", "false", "True"])
+def test_a_secret_without_the_label_looks_like_a_missing_one(api, transport, label):
+    missing = secrets.read(transport, "prod", "door")
+    put(api, secret(label=label, password="x"))
+
+    assert secrets.read(transport, "prod", "door") == missing
+    assert missing == Secret(
+        problem="the Secret prod/door does not exist, or lacks the label"
+        ' pic.ingress.k8s.io/secret: "true". Create it, and run kubectl label secret door'
+        " --namespace prod pic.ingress.k8s.io/secret=true"
+    )
+
+
+@pytest.mark.parametrize(
+    ("lock", "values", "words"),
+    [
+        ("password", {"Password": "sesame"}, "add the key password"),
+        ("password", {"password": ""}, "must have 4 to 100 characters"),
+        ("password", {"password": "xyz"}, "must have 4 to 100 characters"),
+        ("password", {"password": "x" * 101}, "must have 4 to 100 characters"),
+        ("password", {"password": "🔑" * 51}, "must have 4 to 100 characters"),
+        ("password", {"password": b"\xff\xfesesame"}, "no text in UTF-8"),
+        ("password", {"password": "sesame\n"}, "ends with a line end"),
+        ("password", {"password": "sesame\r"}, "ends with a line end"),
+        ("password", {"password": "ses\name"}, "has a control character"),
+        ("pincode", {"pincode": "123456\n"}, "ends with a line end"),
+        ("pincode", {"pincode": "12345"}, "must be six digits"),
+        ("pincode", {"pincode": "1234567"}, "must be six digits"),
+        ("pincode", {"pincode": "١٢٣٤٥٦"}, "must be six digits"),
+        ("basic_auth", {"username": "an:na", "password": "sesame"}, "username has a colon"),
+        ("basic_auth", {"username": "bob", "password": "sesame"}, "username must have 4 to 100"),
+        ("basic_auth", {}, "add the key username; add the key password"),
+    ],
+)
+def test_a_flaw_has_its_remedy_and_no_value(api, transport, lock, values, words):
+    put(api, secret(**values))
+
+    found = secrets.read(transport, "prod", "door")
+
+    assert not found.problem
+    assert words in found.flaws[lock]
+    assert [it for it in values.values() if it and str(it).strip() in repr(found)] == []
+    with pytest.raises(SecretError, match=words):
+        secrets.login(transport, STAMP, lock)
+
+
+@pytest.mark.parametrize("password", ["wxyz", "x" * 100, "ä" * 100])
+def test_the_limits_themselves_are_allowed(api, transport, password):
+    put(api, secret(password=password))
+
+    assert secrets.login(transport, STAMP, "password").value == password
+
+
+@pytest.mark.parametrize(
+    ("stamp", "label", "words"),
+    [
+        (STAMP._replace(version="0"), "true", "has changed"),
+        (STAMP._replace(uid="another"), "true", "has changed"),
+        (Stamp("prod", "door"), "true", "has changed"),
+        (STAMP, "", "lacks the label"),
+    ],
+)
+def test_only_the_planned_version_gives_its_value(api, transport, stamp, label, words):
+    put(api, secret(label=label, password="sesame"))
+
+    with pytest.raises(SecretError, match=words):
+        secrets.login(transport, stamp, "password")
+
+
+@pytest.mark.parametrize(
+    "answer",
+    [
+        Answer(b'{"data": {"password": "sesame"'),
+        Answer(json.dumps({"data": {"password": "sesame" * 20}}).encode(), cut=True),
+        Answer({"message": "cannot decode sesame"}, 400),
+        Answer({"metadata": "sesame"}),
+        Answer(["sesame"]),
+    ],
+)
+def test_no_error_holds_on_to_a_broken_answer(api, transport, answer):
+    api.set_answers(path_of(), answer)
+
+    with pytest.raises(SecretError) as caught:
+        secrets.login(transport, STAMP, "password")
+
+    assert caught.value.__context__ is None
+    assert "sesame" not in "".join(traceback.format_exception(caught.value))
+
+
+def test_a_refusal_or_an_error_costs_only_its_secret(api, transport):
+    put(api, secret(password="sesame"))
+    api.refuse(path_of("closed"), 403, "forbidden")
+    api.refuse(path_of("broken"), 400, "bad")
+    names = ["door", "closed", "broken", "door"]
+
+    found = secrets.read_all(transport, [("prod", it) for it in names])
+
+    assert {name: (bool(it.problem), it.is_forbidden) for (_, name), it in found.items()} == {
+        "door": (False, False),
+        "closed": (True, True),
+        "broken": (True, False),
+    }
+    assert asked(api) == ["prod/broken", "prod/closed", "prod/door"]
+
+
+@pytest.mark.parametrize("name", ["", "..", "a/b", "a?watch=1"])
+def test_what_is_no_name_is_never_requested(api, transport, name):
+    assert secrets.read(transport, "prod", name).problem
+    assert api.requests == []
