@@ -86,6 +86,8 @@ rbac:
   gatewayApi: false
   # For pic:ingressStatus.
   ingressStatus: false
+  # For pic:readSecrets. It grants get on every Secret in appNamespaces, or else in the cluster.
+  readSecrets: false
 
 # For pihole in pic:targets. The Secret has the keys url and password.
 pihole:

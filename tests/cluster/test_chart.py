@@ -15,6 +15,7 @@ EVERYTHING = {
         "defaultClass": True,
         "gatewayApi": True,
         "ingressStatus": True,
+        "readSecrets": True,
     },
     "pihole": {"enabled": True},
     "pangolinApi": {"enabled": True},

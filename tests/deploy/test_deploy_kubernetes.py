@@ -63,6 +63,7 @@ def needed(*permissions: Permission) -> set[tuple[str, str, str, str]]:
     return {(it.group, it.resource, it.verb, it.name) for it in permissions}
 
 
+READ_SECRETS = DEPLOY / "components/read-secrets/role.yaml"
 PANGOLIN = Settings(register_namespace="pic")
 BOTH = Settings(register_namespace="pic", targets=(TargetName.PANGOLIN, TargetName.PIHOLE))
 LISTED = needed(*read_permissions(Settings(register_namespace="pic", namespaces=("apps",))))
@@ -107,9 +108,25 @@ def test_a_component_grants_what_routes_need() -> None:
     ) - needed(*UP, *watch_permissions(PANGOLIN, "pic"))
 
 
+def test_a_component_lets_only_the_accounts_that_deploy_get_secrets() -> None:
+    off, _ = parse({"targets": "pangolin-api"}, {})
+    on, _ = parse({"targets": "pangolin-api", "readSecrets": True}, {})
+    _, binding = documents(READ_SECRETS)
+
+    added = needed(*write_permissions(on)) - needed(*write_permissions(off))
+    assert granted(READ_SECRETS) == added == {("", "secrets", "get", "")}
+    assert [it["name"] for it in binding["subjects"]] == ["pic-up", "pic-watch"]
+    assert list(read_permissions(on)) == list(read_permissions(off))
+    assert list(watch_permissions(on, "pic")) == list(watch_permissions(off, "pic"))
+    assert list(write_permissions(Settings(read_secrets=True))) == list(
+        write_permissions(Settings())
+    )
+
+
 def test_no_role_uses_wildcards_or_grants_access_to_sensitive_kinds() -> None:
     assert [rule for rule in granted(*FILES) if "*" in rule] == []
-    assert {resource for _, resource, _, _ in granted(*FILES)} & {
+    others = (path for path in FILES if path != READ_SECRETS)
+    assert {resource for _, resource, _, _ in granted(*others)} & {
         "secrets",
         "pods",
         "roles",

@@ -50,6 +50,10 @@ gateway-api:
 ingress-status:
   - {apiGroups: [networking.k8s.io], resources: [ingresses/status], verbs: [patch]}
 {{- end }}
+{{- if .Values.rbac.readSecrets }}
+read-secrets:
+  - {apiGroups: [""], resources: [secrets], verbs: [get]}
+{{- end }}
 {{- if .Values.pihole.enabled }}
 pihole:
   - {apiGroups: [networking.k8s.io], resources: [ingresses], verbs: [patch]}

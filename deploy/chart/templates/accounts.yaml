@@ -17,11 +17,11 @@ metadata: {{- include "pic.named" (list $ $account) | nindent 2 }}
 {{- end }}
 
 {{- range $name, $rules := include "pic.optionalRules" . | fromYaml }}
-{{- /* A role that writes to Ingresses is only for their namespaces, and never for previews. */}}
-{{- $writes := has "patch" (first $rules).verbs }}
-{{- with ternary (without $accounts "preview") $accounts $writes }}
+{{- /* A role that writes to Ingresses or reads Secrets is only for their namespaces, and never for previews. */}}
+{{- $narrow := or (has "patch" (first $rules).verbs) (has "secrets" (first $rules).resources) }}
+{{- with ternary (without $accounts "preview") $accounts $narrow }}
 {{- include "pic.role" (dict
   "release" $.Release "name" $name "rules" $rules "accounts" .
-  "local" false "namespaces" (ternary $namespaces.apps list $writes)) }}
+  "local" false "namespaces" (ternary $namespaces.apps list $narrow)) }}
 {{- end }}
 {{- end }}

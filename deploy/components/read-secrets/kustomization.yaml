@@ -1,0 +1,5 @@
+# pic:readSecrets: the right to get Secrets. See docs/deploying.md.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+resources:
+  - role.yaml
