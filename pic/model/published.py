@@ -123,6 +123,7 @@ class PublicResource:
         ssl: Whether it is served over HTTPS.
         http: Whether it carries HTTP, and not SSH or the like.
         sites: Those of its targets; they confirm what pic remembers, and no snapshot file has them.
+        lock_ids: The id of each of `locks`, which changes with its value; in no file either.
     """
 
     id: int
@@ -138,6 +139,7 @@ class PublicResource:
     ssl: bool = True
     http: bool = True
     sites: tuple[ListedSite, ...] = field(default=(), compare=False)
+    lock_ids: Mapping[str, int] = field(default_factory=dict, compare=False)
 
     @property
     def private(self) -> bool:
@@ -229,6 +231,7 @@ class Published:
         time: When the first of `details` was read, in whole seconds since the epoch.
         unread: Why pic does not know who passes at a resource that it has asked about, by its id.
         entrances: Who gets into the resources that a report has asked about, by their id.
+        private_asked: Whether pic has asked for the list of private resources too.
         private_unread: Why Pangolin did not list its private resources; empty if it did, or if
             nothing made pic ask.
         response_headers: Whether it can set them; None if nothing made pic ask.
@@ -247,6 +250,7 @@ class Published:
     time: int = field(default=0, compare=False)
     unread: Mapping[int, str] = field(default_factory=dict)
     entrances: Mapping[int, Entrance] = field(default_factory=dict)
+    private_asked: bool = False
     private_unread: str = ""
     response_headers: bool | None = None
 

@@ -9,6 +9,8 @@
 - `lag` says, as values, how long the proxy takes to follow;
 - `readback` says, as values, how that differs from what was asked for;
 - `steps` decides, as values, which requests an update takes and in which order;
+- `locks`, `rules` and `targets` decide that for their parts;
+- `entrance` reads every way into a resource, whoever has set it;
 - `reading` lists what the organisation has, and reads one resource with its targets and rules;
 - `naming` recognises what is ours, and `parse` makes values of rows;
 - `openapi` and `answers` say what this Pangolin can do, and what its answers mean;

@@ -1,6 +1,7 @@
 """Decides what an answer of Pangolin means: its data, or an error that names the remedy."""
 
 import re
+from dataclasses import replace
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, mapping, text
@@ -13,6 +14,7 @@ from pic.targets.pangolin_api.client.errors import (
 )
 
 _LONGEST_QUOTE = 200  # characters of a message of Pangolin
+_LACKS_ACTION = "permission"  # a word of the message
 _WHERE = "in the dashboard of Pangolin under Organization > API Keys"
 
 # The actions that the dashboard does not label with their own words.
@@ -22,6 +24,7 @@ _LABELS = {
     "setResourceRoles": "Set Allowed Resource Roles",
     "getResourceWhitelist": "Get Resource Email Whitelist",
     "setResourceWhitelist": "Set Resource Email Whitelist",
+    "setResourceHeaderAuth": "Set Header Authentication",
 }
 _REMEDIES = {
     FailureClass.RATE_LIMITED: ". Wait before the next run",
@@ -52,6 +55,15 @@ def data(answer: Answer, request: str, action: str) -> Raw:
         return mapping(answer.body.get("data"), "data")
     except MalformedError as error:
         raise broken(request, str(error)) from error
+
+
+def wordless(answer: Answer) -> Answer:
+    """Return the answer to a request with a secret, without words that may quote it."""
+    if answer.body is None:
+        return replace(answer, text="")
+    lacks_action = answer.status == 403 and _LACKS_ACTION in _message(answer)
+    message = _LACKS_ACTION if lacks_action else "pic leaves out its words, which may have a secret"
+    return replace(answer, body={"message": message, "data": {}})
 
 
 def broken(request: str, problem: str) -> PangolinError:
@@ -97,10 +109,15 @@ def label(action: str) -> str:
     return _LABELS.get(action) or re.sub(r"(?<=[a-z])(?=[A-Z])", " ", action).title()
 
 
+def lacks(action: str) -> PangolinError:
+    """Return the error for a key without an action."""
+    remedy = f'the key in {KEY} may not {action}: tick "{label(action)}" for it {_WHERE}'
+    return RejectedError(remedy, kind=FailureClass.AUTH)
+
+
 def _forbidden(message: str, action: str) -> PangolinError:
-    if "permission" in message:
-        remedy = f'the key in {KEY} may not {action}: tick "{label(action)}" for it {_WHERE}'
-        return RejectedError(remedy, kind=FailureClass.AUTH)
+    if _LACKS_ACTION in message:
+        return lacks(action)
     if "organization" in message or "root access" in message:
         remedy = (
             f"the key in {KEY} has no access here ({message}): set pic:pangolinOrg to the"

@@ -24,13 +24,15 @@ from threading import Lock
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
-from pic.core.json_values import MalformedError
+from pic.core.json_values import MalformedError, Raw
+from pic.model.names import port_of
 from pic.model.published import PublicResource
 from pic.targets.pangolin_api.client import answers, naming, parse, reading, steps
 from pic.targets.pangolin_api.client.connection import Timeouts, api_key, open_connection
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
     GoneError,
+    RejectedError,
     UnfinishedError,
     is_passing,
 )
@@ -151,7 +153,7 @@ class Client:
             UnfinishedError: The host has a resource of ours, which is not yet as wanted.
             PangolinError: The host is not published.
         """
-        _refuse(wanted)
+        wanted = _possible(wanted)
         is_listed = self.catalogue.may_have(wanted.host)
         self.catalogue.add(wanted.host)
         rows = self.reader.at(wanted.host) if is_listed else ()
@@ -201,8 +203,7 @@ class Client:
             UnfinishedError: The resource is not as wanted, but perhaps changed.
             PangolinError: Nothing was sent.
         """
-        _refuse(wanted)
-        return self._finish(live, wanted, earlier)
+        return self._finish(live, _possible(wanted), earlier)
 
     def delete(self, resource: int) -> None:
         """Unpublish a host: delete its resource with all that belongs to it, if it exists.
@@ -217,11 +218,16 @@ class Client:
 
     def _create(self, wanted: Wanted) -> Live:
         path = f"{self.reader.org_path}/{self.reader.dialect.word}"
-        fields = self.reader.dialect.create
-        kind = {"mode": "http"} if "mode" in fields else {"http": True, "protocol": "tcp"}
-        place = {"domainId": wanted.domain_id, "subdomain": wanted.subdomain}
-        body = {"name": wanted.host, **place, **kind}
-        row = self.reader.request("PUT", path, "createResource", body)
+        try:
+            row = self.reader.request("PUT", path, "createResource", self._body(wanted))
+        except RejectedError as error:
+            if "Raw resources are not allowed" not in str(error):
+                raise
+            raise RejectedError(
+                f"this Pangolin has no TCP and UDP ports, so {wanted.host} is not published: set"
+                " flags.allow_raw_resources in its config.yml",
+                kind=FailureClass.INVALID,
+            ) from error
         try:
             live = parse.live(row)
         except MalformedError as error:
@@ -234,6 +240,14 @@ class Client:
                 kind=FailureClass.INVALID,
             )
         return live
+
+    def _body(self, wanted: Wanted) -> Raw:
+        mode, port = port_of(wanted.host) or ("http", None)
+        kind: Raw = {"mode": mode}
+        if "mode" not in self.reader.dialect.create:
+            kind = {"http": port is None, "protocol": "tcp" if port is None else mode}
+        domain = {"domainId": wanted.domain_id, "subdomain": wanted.subdomain}
+        return {"name": wanted.host, **(domain if port is None else {"proxyPort": port}), **kind}
 
     def _take_over(self, rows: tuple[PublicResource, ...], wanted: Wanted) -> int:
         """Take over the resource of a host, if it is ours."""
@@ -290,7 +304,9 @@ def _refuse_others(others: Sequence[PublicResource], wanted: Wanted) -> None:
         )
 
 
-def _refuse(wanted: Wanted) -> None:
+def _possible(wanted: Wanted) -> Wanted:
+    """Return what can be sent of a resource, or refuse it."""
     problems = steps.problems(wanted)
     if problems:
         raise PangolinError(f"host {wanted.host}: {'; '.join(problems)}", kind=FailureClass.INVALID)
+    return steps.of_port(wanted) if port_of(wanted.host) else wanted

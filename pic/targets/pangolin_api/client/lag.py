@@ -57,4 +57,5 @@ def _closing(before: Wanted, wanted: Wanted) -> float:
     if wanted.has_login and members(before) - members(wanted):
         return MEMBERS
     begins = wanted.has_login > before.has_login or wanted.block > before.block
-    return ACCESS if begins or (wanted.rules or ()) != (before.rules or ()) else 0.0
+    differs = (wanted.rules or ()) != (before.rules or ()) or wanted.locks != before.locks
+    return ACCESS if begins or differs else 0.0

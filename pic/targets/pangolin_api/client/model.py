@@ -37,7 +37,7 @@ class Target:
     """A target as it should be.
 
     Attributes:
-        method: `http`, `https` or `h2c`.
+        method: `http`, `https` or `h2c`; the target of a port has none.
         path: None, like `match`, for the whole host.
         match: `exact`, `prefix` or `regex`.
         rewrite: The new path; `/` where the type is `stripPrefix`.
@@ -151,14 +151,15 @@ class Live:
     """A resource in Pangolin, read deeply.
 
     Attributes:
-        host: `fullDomain` in small letters.
+        host: `fullDomain` in small letters, or a `names.port_name`.
         fields: All that the resource itself has.
         rules: With their ids. Empty, like the next three, if they were not read.
         roles: Without the one of administrators.
         emails: Kept while the whitelist is off.
         hides_users: Whether more users may pass than `users` has.
         unread: The parts that were asked for and could not be read, each with the error.
-        locks: The id of each lock that it has, by its name in `access.LOCKS`.
+        locks: The id of each lock that it has, by its name in `access.LOCKS`. Only the list has
+            them, so they are read where `Wanted.locks` names one.
     """
 
     id: int
@@ -177,6 +178,11 @@ class Live:
         """Return a switch; None if Pangolin does not say whether it is on."""
         value = self.fields.get(name)
         return value if isinstance(value, bool) else None
+
+    @property
+    def has_login(self) -> bool:
+        """Whether visitors are known to have to log in."""
+        return bool(self.flag(SSO) or self.flag(WHITELIST) or self.locks)
 
     @property
     def policy(self) -> int | None:

@@ -7,10 +7,12 @@ that was killed before its update leaves a resource without the marker.
 import hashlib
 import re
 
+from pic.model.names import port_of
 from pic.model.published import PublicResource
 
 _MARK = "pic-"
 _LONGEST_STACK = 60
+_LONGEST_HOST = 230  # in a name, which has 255 characters at most
 _HASH_LENGTH = 12  # hexadecimal digits; with 8, two of 10,000 hosts would often collide
 
 
@@ -44,4 +46,12 @@ def is_unfinished(resource: PublicResource) -> bool:
     """Say whether a resource is what a killed create leaves: named by its host, without targets."""
     is_marked = resource.nice_id.startswith(_MARK)
     is_bare = resource.name == resource.host and not resource.targets
-    return is_bare and not is_marked and resource.http
+    return is_bare and not is_marked and (resource.http or port_of(resource.host) is not None)
+
+
+def changing(host: str) -> str:
+    """Return the name that a resource has for as long as pic blocks it to replace its only login.
+
+    Name and block are sent together, so the run after a kill knows that this block is to be lifted.
+    """
+    return f"{host[:_LONGEST_HOST]} (pic changes its login)"

@@ -34,6 +34,11 @@ class Dialect:
     target: frozenset[str] = frozenset()
     matches: frozenset[str] = frozenset()
 
+    @property
+    def response_headers(self) -> bool:
+        """Whether it can set headers of responses."""
+        return "responseHeaders" in self.update
+
 
 def read(document: object, url: str) -> Dialect:
     """Return the dialect of a server.

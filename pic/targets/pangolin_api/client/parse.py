@@ -6,7 +6,7 @@ Raises `MalformedError` for a row without its id, because everything else has a 
 import json
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
-from pic.model.access import LOCKS
+from pic.model import names
 from pic.model.published import (
     BaseDomain,
     ListedSite,
@@ -16,6 +16,7 @@ from pic.model.published import (
     Site,
     User,
 )
+from pic.targets.pangolin_api.client import locks
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
     ENABLED,
@@ -29,6 +30,9 @@ from pic.targets.pangolin_api.client.model import (
 
 # Pangolin 1.24 renamed the request headers. Past this module they have the older name.
 HEADERS, REQUEST_HEADERS = "headers", "requestHeaders"
+RESPONSE_HEADERS = "responseHeaders"
+# Pangolin stores them for a port too, where nothing heeds them.
+_OF_PORT = dict.fromkeys((SSO, WHITELIST, RULED, BLOCK), False)
 _EXACT = "cname"  # the kind of a base domain that covers no host below it
 _LOCAL = "local"  # the kind of a site that is no tunnel, so that nothing reports it as online
 _CHECKING = "newt"  # the only kind of a site that checks the health of targets
@@ -93,16 +97,18 @@ def user(row: Raw) -> User:
 
 def listed(row: Raw) -> PublicResource:
     """Parse a row of the list of resources."""
-    locks = ("passwordId", "pincodeId", "headerAuthId")
+    port = _port(row)
+    ids = {name: it for name, at in locks.ROUTES.items() if (it := integer(row.get(at.listed)))}
     return PublicResource(
         id=number(row, "resourceId"),
         nice_id=text(row.get("niceId")),
         name=text(row.get("name")),
-        host=text(row.get("fullDomain")).lower(),
+        host=port or text(row.get("fullDomain")).lower(),
         enabled=flag(row.get("enabled")) is not False,
-        sso=flag(row.get("sso")),
-        whitelist=flag(row.get("whitelist")),
-        locks=frozenset(lock for lock, name in zip(LOCKS, locks, strict=True) if row.get(name)),
+        sso=False if port else flag(row.get("sso")),
+        whitelist=False if port else flag(row.get("whitelist")),
+        locks=frozenset(() if port else ids),
+        lock_ids={} if port else ids,
         targets=tuple(
             _listed_target(mapping(target, "targets[]"))
             for target in sequence(row.get("targets"), "targets")
@@ -112,8 +118,17 @@ def listed(row: Raw) -> PublicResource:
             _listed_site(mapping(site, "sites[]")) for site in sequence(row.get("sites"), "sites")
         ),
         ssl=flag(row.get("ssl")) is not False,
-        http=text(row.get("mode")) in ("", "http"),
+        http=not port and text(row.get("mode")) in ("", "http"),
     )
+
+
+def _port(row: Raw) -> str:
+    """Return the name of the port of a raw resource; empty for any other."""
+    # Before 1.19 there is no mode, and a resource of HTTP has the protocol tcp.
+    kind = row.get("mode") or (flag(row.get("http")) is False and row.get("protocol"))
+    if kind not in (names.TCP, names.UDP):
+        return ""
+    return names.port_name(str(kind), integer(row.get("proxyPort")) or 0)
 
 
 def _listed_site(row: Raw) -> ListedSite:
@@ -137,8 +152,11 @@ def live(row: Raw) -> Live:
     """Parse a resource, without its targets and rules."""
     switches = {name: flag(row.get(name)) for name in (SSO, WHITELIST, RULED, BLOCK, ENABLED)}
     headers = _headers(row.get(REQUEST_HEADERS) or row.get(HEADERS))
-    fields = {**row, **switches, HEADERS: headers}
-    return Live(number(row, "resourceId"), text(row.get("fullDomain")).lower(), fields)
+    port = _port(row)
+    fields = {**row, **switches, HEADERS: headers, **(_OF_PORT if port else {})}
+    if RESPONSE_HEADERS in row:
+        fields[RESPONSE_HEADERS] = _headers(row[RESPONSE_HEADERS])
+    return Live(number(row, "resourceId"), port or text(row.get("fullDomain")).lower(), fields)
 
 
 def target(row: Raw) -> LiveTarget:

@@ -4,10 +4,10 @@ That Pangolin has accepted a request says little: several versions store a switc
 the proxy does not read.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from pic.core.frozen import frozen
-from pic.model.access import Asked
+from pic.model.access import LOCKS, Asked
 from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, SSO, WHITELIST, Live, Rule, Wanted
 
 _NOUNS = {
@@ -55,6 +55,7 @@ def beyond_policy(live: Live, wanted: Wanted) -> str:
         "users": wanted.users,
         "whitelist": wanted.emails,
         "rules": wanted.rules,
+        **{LOCKS[name]: stamp for name, stamp in wanted.locks.items()},
     }
     asked = [name for name, value in parts.items() if value]
     if live.policy is None or not asked:
@@ -66,17 +67,21 @@ def beyond_policy(live: Live, wanted: Wanted) -> str:
     )
 
 
-def gaps(live: Live, wanted: Wanted, *, is_final: bool = True) -> list[Gap]:
+def gaps(
+    live: Live, wanted: Wanted, ended: Mapping[str, int] | None = None, *, is_final: bool = True
+) -> list[Gap]:
     """Return the differences. A switch that `live` does not have was not read.
 
     Args:
         live: What was read back, with the parts that `wanted` names.
         wanted: What was asked for.
+        ended: The ids that locks had before they were replaced or removed.
         is_final: Whether all was sent. Before that, only what opens is a difference.
     """
     found = [*_switch(live, BLOCK, wanted.block, opens=wanted.block)]
     found += _switch(live, ENABLED, wanted.enabled, opens=not wanted.enabled)
     access = [*_login(live, wanted, is_final=is_final), *_members(live, wanted)]
+    access += _locks(live, wanted, ended or {})
     access += _rules(live, wanted, is_final=is_final)
     if wanted.block and live.flag(BLOCK):
         access = [Gap(gap.text, opens=False) for gap in access]
@@ -92,7 +97,7 @@ def _switch(live: Live, name: str, wanted: bool, *, opens: bool) -> Iterator[Gap
 
 def _login(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Gap]:
     # Each kind of login is one more way in, so one too many opens, as none at all does.
-    lacks = wanted.has_login and not (live.flag(SSO) or live.flag(WHITELIST))
+    lacks = wanted.has_login and not live.has_login
     yield from _switch(live, SSO, wanted.sso, opens=lacks if wanted.sso else wanted.has_login)
     if wanted.emails is None:
         return
@@ -100,6 +105,15 @@ def _login(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Gap]:
     # While its emails are replaced, a whitelist that begins is behind a block.
     if live.flag(WHITELIST) is not False and (is_final or not live.flag(BLOCK)):
         yield from _listed("email", live.emails, wanted.emails, opens=wanted.has_login)
+
+
+def _locks(live: Live, wanted: Wanted, ended: Mapping[str, int]) -> Iterator[Gap]:
+    for name, stamp in sorted(wanted.locks.items()):
+        if name not in live.locks:
+            if stamp:
+                yield Gap(f"the {LOCKS[name]} is missing", opens=not live.has_login)
+        elif not stamp or live.locks[name] == ended.get(name):
+            yield Gap(f"the old {LOCKS[name]} is still in force", opens=wanted.has_login)
 
 
 def _members(live: Live, wanted: Wanted) -> Iterator[Gap]:

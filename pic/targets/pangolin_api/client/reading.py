@@ -13,11 +13,12 @@ from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence
 from pic.model.access import Asked
+from pic.model.names import port_of
 from pic.model.published import BaseDomain, PublicResource, Role, Site, User
 from pic.targets.pangolin_api.client import answers, openapi, parse
 from pic.targets.pangolin_api.client.connection import Connection
 from pic.targets.pangolin_api.client.errors import GoneError, NoRouteError, RejectedError
-from pic.targets.pangolin_api.client.model import RULED, SSO, WHITELIST, Live
+from pic.targets.pangolin_api.client.model import RULED, SSO, WHITELIST, Live, Wanted
 from pic.targets.pangolin_api.client.openapi import Dialect
 
 PAGE = 1000
@@ -43,7 +44,7 @@ def as_listed(live: Live, rows: Iterable[PublicResource]) -> Live:
     row = next((row for row in rows if row.id == live.id), None)
     listed = {SSO: row.sso, WHITELIST: row.whitelist} if row else {}
     known = {name: value for name, value in listed.items() if value is not None}
-    return replace(live, fields={**live.fields, **known})
+    return replace(live, fields={**live.fields, **known}, locks=row.lock_ids if row else live.locks)
 
 
 @frozen
@@ -71,7 +72,7 @@ class Reader:
 
     def sites(self) -> tuple[Site, ...]:
         """Return every site."""
-        return self._pages(f"{self.org_path}/sites", "sites", "listSites", parse.site)
+        return self.pages(f"{self.org_path}/sites", "sites", "listSites", parse.site)
 
     def domains(self) -> tuple[BaseDomain, ...]:
         """Return every base domain, verified or not."""
@@ -94,11 +95,17 @@ class Reader:
         """
         path = f"{self.org_path}/{self.dialect.word}s"
         query = {"query": search} if search else {}
-        return self._pages(path, "resources", "listResources", parse.listed, query)
+        return self.pages(path, "resources", "listResources", parse.listed, query)
 
     def at(self, host: str) -> tuple[PublicResource, ...]:
-        """Return the resources of the organisation that have a host."""
-        return tuple(row for row in self.resources(host) if row.host == host)
+        """Return the resources of the organisation that have a host or a port."""
+        # A search does not look at ports.
+        rows = self.resources("" if port_of(host) else host)
+        return tuple(row for row in rows if row.host == host)
+
+    def locks(self, resource: int, host: str) -> Mapping[str, int]:
+        """Return the id of each lock of a resource, by one request."""
+        return next((row.lock_ids for row in self.at(host) if row.id == resource), {})
 
     def live(self, resource: int, wanted: Asked | None = None) -> Live | None:
         """Read a resource with its targets, and with what `wanted` says of rules and access.
@@ -110,7 +117,9 @@ class Reader:
         """
         try:
             live = self.resource(resource)
-            if live.policy is not None or None in (live.flag(SSO), live.flag(WHITELIST)):
+            has_locks = isinstance(wanted, Wanted) and bool(wanted.locks)
+            is_unknown = None in (live.flag(SSO), live.flag(WHITELIST))
+            if has_locks or is_unknown:
                 live = as_listed(live, self.at(live.host))
             path = f"{self.path(resource)}/targets"
             live = replace(
@@ -171,7 +180,7 @@ class Reader:
         return replace(live, rules=rows)
 
     def _with_roles(self, live: Live, path: str) -> Live:
-        roles = self._all(f"{path}/roles", "roles", "listResourceRoles", parse.role)
+        roles = self.rows(f"{path}/roles", "roles", "listResourceRoles", parse.role)
         return replace(live, roles=frozenset(role.id for role in roles if not role.admin))
 
     def _with_users(self, live: Live, path: str) -> Live:
@@ -179,7 +188,7 @@ class Reader:
 
         From 1.19 to 1.22, Pangolin writes the second kind and lists the first.
         """
-        users = self._all(f"{path}/users", "users", "listResourceUsers", parse.user)
+        users = self.rows(f"{path}/users", "users", "listResourceUsers", parse.user)
         hidden = False
         if live.fields.get("defaultResourcePolicyId") is not None:
             try:
@@ -194,7 +203,7 @@ class Reader:
         return self._rows(policy if isinstance(policy, dict) else {}, "users", path, parse.user)[0]
 
     def _with_emails(self, live: Live, path: str) -> Live:
-        emails = self._all(f"{path}/whitelist", "whitelist", "getResourceWhitelist", parse.email)
+        emails = self.rows(f"{path}/whitelist", "whitelist", "getResourceWhitelist", parse.email)
         return replace(live, emails=frozenset(emails))
 
     def _members(self, name: str, action: str, make: Callable[[Raw], Row]) -> tuple[Row, ...]:
@@ -204,13 +213,13 @@ class Reader:
         """
         path = f"{self.org_path}/{name}"
         try:
-            return self._pages(path, name, action, make)
+            return self.pages(path, name, action, make)
         except RejectedError as error:
             if error.kind is not FailureClass.INVALID or "pageSize" not in str(error):
                 raise
         return self._offsets(path, name, action, make)
 
-    def _pages(
+    def pages(
         self,
         path: str,
         name: str,
@@ -218,6 +227,8 @@ class Reader:
         make: Callable[[Raw], Row],
         query: Mapping[str, str] | None = None,
     ) -> tuple[Row, ...]:
+        """Return a whole list that has numbered pages; `name` is its field in the answer."""
+
         def numbered(page: int, _: int) -> dict[str, str]:
             return {"page": str(page + 1), "pageSize": str(PAGE), **(query or {})}
 
@@ -282,7 +293,8 @@ class Reader:
             raise answers.broken(f"GET {path}", str(error)) from error
         return rows, len(rows) if total is None else total
 
-    def _all(self, path: str, name: str, action: str, make: Callable[[Raw], Row]) -> list[Row]:
+    def rows(self, path: str, name: str, action: str, make: Callable[[Raw], Row]) -> list[Row]:
+        """Return a list that comes in one answer."""
         return self._rows(self.request("GET", path, action), name, path, make)[0]
 
     def _made(self, row: Raw, make: Callable[[Raw], Row], request: str) -> Row:

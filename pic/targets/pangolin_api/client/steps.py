@@ -5,12 +5,14 @@ The order is safety: at no moment may more visitors pass than either before or a
     tighten  →  new targets  →  changed targets  →  old targets go  →  loosen
 
 A resource without targets is not public, so a new one gets everything else before its first target.
-Pangolin asks for a login, by `sso` or by a whitelist of emails, and a visitor passes with either of
-them. So one that replaces another is switched on before the other is switched off. Rules come
-before the login: `ACCEPT` opens, `DROP` closes, `PASS` asks for the login.
+Pangolin asks for a login, by `sso`, by a whitelist of emails or at a lock, and a visitor passes
+with any of them. So one that replaces another is switched on before the other is switched off.
+Where locks change and no login stays, the host is blocked meanwhile. Rules come before the login:
+`ACCEPT` opens, `DROP` closes, `PASS` asks for the login.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from ipaddress import IPv6Address
 from typing import TypeVar
 
@@ -18,7 +20,8 @@ from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model.access import header_rows
-from pic.targets.pangolin_api.client import parse, rules, targets
+from pic.model.names import port_of
+from pic.targets.pangolin_api.client import locks, naming, parse, rules, targets
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
     ENABLED,
@@ -36,6 +39,7 @@ from pic.targets.pangolin_api.client.targets import TargetChanges
 
 METHODS = ("http", "https", "h2c")
 _LAST_PRIORITY = 1000
+_NONE: frozenset[str] = frozenset()
 Member = TypeVar("Member", int, str)
 
 
@@ -46,12 +50,14 @@ class Step:
     Attributes:
         path: The path below the one of the resource, or a whole one if it begins with `/target`.
         action: The action of the key that it wants.
+        lock: The lock that it removes, or without a body sets: no step has a secret.
     """
 
     method: str
     path: str
     action: str
     body: Raw | None = None
+    lock: str = ""
 
 
 @frozen
@@ -61,6 +67,8 @@ class Steps:
     Attributes:
         wait_for_health: Whether the new targets must be healthy before `old` is sent.
         closes: Whether `tighten` changes who may pass; `loosen` always does.
+        is_blocked: Whether the proxy must have the block before `loosen` is sent.
+        reopen: Lifts that block, once all else is in force.
     """
 
     tighten: tuple[Step, ...] = ()
@@ -69,11 +77,13 @@ class Steps:
     loosen: tuple[Step, ...] = ()
     wait_for_health: bool = False
     closes: bool = False
+    is_blocked: bool = False
+    reopen: tuple[Step, ...] = ()
 
     @property
     def all(self) -> tuple[Step, ...]:
         """All requests in their order."""
-        return (*self.tighten, *self.new, *self.old, *self.loosen)
+        return (*self.tighten, *self.new, *self.old, *self.loosen, *self.reopen)
 
 
 def problems(wanted: Wanted) -> tuple[str, ...]:
@@ -82,7 +92,22 @@ def problems(wanted: Wanted) -> tuple[str, ...]:
     Pangolin does not escape a path, so a backtick in one ends the rule and can add another host. It
     builds a wrong URL of an IPv6 address, and takes any method.
     """
+    if port_of(wanted.host):
+        is_protected = wanted.has_login or wanted.rules or wanted.roles or wanted.users
+        if is_protected:
+            return ("a port has no login and no rules, so nothing would protect it",)
+        wanted = replace(wanted, targets=tuple(replace(it, method="http") for it in wanted.targets))
     return tuple(problem for target in wanted.targets for problem in _target_problems(target))
+
+
+def of_port(wanted: Wanted) -> Wanted:
+    """Return what a port can have of a resource. It has no block, so it is disabled for one.
+
+    With a sticky session for TCP, Traefik would refuse the routes of all resources.
+    """
+    bare = tuple(Target(it.site_id, it.ip, it.port, "", it.enabled) for it in wanted.targets)
+    is_enabled = wanted.enabled and not wanted.block
+    return Wanted(wanted.host, wanted.nice_id, "", None, bare, sso=False, enabled=is_enabled)
 
 
 def _target_problems(target: Target) -> Iterator[str]:
@@ -118,12 +143,20 @@ def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
     """
     rules.check(wanted.rules or (), dialect.matches)
     change = targets.compare(live.targets, wanted.targets, dialect.target)
-    access = _Access(live, wanted)
+    moves = bool(change.creates or change.updates or change.deletes)
+    access = _Access(live, wanted, moves=moves)
+    neutral, reopen = _neutral(live, wanted, dialect), _update({})
+    if access.needs_block and not wanted.block:
+        access = _Access(live, replace(wanted, block=True), moves=moves)
+        reopen = _update({BLOCK: False, "name": wanted.host})
+        neutral.pop("name", None)
     tighten, loosen = access.tighten(), access.loosen()
+    if reopen and not live.flag(BLOCK):
+        tighten = _joined(tighten, {"name": naming.changing(wanted.host)})
     if not live.targets:
         tighten, loosen = _merged([*tighten, *loosen]), []
     closes = bool(tighten)
-    tighten, loosen = _with_neutral(tighten, loosen, _neutral(live, wanted, dialect))
+    tighten, loosen = _with_neutral(tighten, loosen, neutral)
     for body in [*_updates(tighten), *_updates(loosen)]:
         _check(body, dialect.update, "a resource")
     for body in [*change.creates, *(body for _, body in change.updates)]:
@@ -135,6 +168,8 @@ def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
         tuple(loosen),
         change.wait_for_health,
         closes,
+        access.needs_block,
+        tuple(reopen),
     )
 
 
@@ -145,8 +180,7 @@ def protection(live: Live, wanted: Wanted) -> Raw:
         fields[BLOCK] = True
     if not wanted.enabled and live.flag(ENABLED) is not False:
         fields[ENABLED] = False
-    has_login = live.flag(SSO) or live.flag(WHITELIST)
-    if wanted.has_login and not has_login and live.policy is None:
+    if (wanted.sso or wanted.emails) and not live.has_login and live.policy is None:
         fields[SSO if wanted.sso else WHITELIST] = True
     return fields
 
@@ -198,7 +232,7 @@ def _joined(steps: list[Step], fields: Raw) -> list[Step]:
     return [*steps[:at], *_update({**fields, **bodies[0]}), *steps[at + 1 :]]
 
 
-def _neutral(live: Live, wanted: Wanted, dialect: Dialect) -> Raw:
+def _neutral(live: Live, wanted: Wanted, dialect: Dialect) -> dict[str, object]:
     flags = {"ssl": wanted.ssl, "stickySession": wanted.sticky}
     hosts = {"setHostHeader": wanted.host_header, "tlsServerName": wanted.tls_server_name}
     fields: dict[str, object] = {
@@ -207,14 +241,15 @@ def _neutral(live: Live, wanted: Wanted, dialect: Dialect) -> Raw:
         **{name: flag for name, flag in flags.items() if flag is not None},
         **{name: host or None for name, host in hosts.items() if host is not None},
     }
-    if wanted.headers is not None:
-        fields["headers"] = header_rows(wanted.headers) or None
+    headers = {parse.HEADERS: wanted.headers, parse.RESPONSE_HEADERS: wanted.response_headers}
+    fields |= {name: header_rows(it) or None for name, it in headers.items() if it is not None}
     changed = _changed(live, fields)
     if parse.HEADERS in changed and parse.REQUEST_HEADERS in dialect.update:
         changed[parse.REQUEST_HEADERS] = changed.pop(parse.HEADERS)
     if live.host != wanted.host:
         # A subdomain without its domain changes nothing, without an error.
-        changed |= {"subdomain": wanted.subdomain, "domainId": wanted.domain_id}
+        place = {"subdomain": wanted.subdomain, "domainId": wanted.domain_id}
+        changed |= {"proxyPort": port[1]} if (port := port_of(wanted.host)) else place
     return changed
 
 
@@ -251,9 +286,12 @@ class _Access:
     """Decides which part of a change of access comes before the targets change, and which after.
 
     Between the two, only those pass who pass before and after.
+
+    Attributes:
+        needs_block: Whether only a block can see to that, or a killed run has left one for it.
     """
 
-    def __init__(self, live: Live, wanted: Wanted) -> None:
+    def __init__(self, live: Live, wanted: Wanted, *, moves: bool) -> None:
         self._live = live
         self._wanted = wanted
         self._is_ruled = _is_on(live, RULED, wanted.rules)
@@ -261,11 +299,27 @@ class _Access:
         wants_whitelist = has_whitelist if wanted.emails is None else bool(wanted.emails)
         self._before = _kinds(sso=_is_on(live, SSO, wanted.sso), whitelist=has_whitelist)
         self._after = _kinds(sso=wanted.sso, whitelist=wants_whitelist)
-        self._between = self._before or self._after
-        if self._before and self._after:
+        change = locks.compare(live, wanted)
+        self._had_login = bool(self._before or live.locks)
+        has_login = bool(self._after or change.staying or change.coming)
+        is_replaced = not (self._before & self._after or change.staying)
+        is_replaced &= self._had_login and has_login
+        is_bare = is_replaced and bool(change.going or change.coming)
+        is_left = live.fields.get("name") == naming.changing(wanted.host)
+        self.needs_block = bool(live.targets) and (is_bare or is_left)
+        # The locks that come and go before the targets change; the others do so afterwards.
+        self._locks, self._early = change, locks.LockChange(change.staying, _NONE, _NONE)
+        if not self._had_login:
+            self._between = self._after
+            self._early = change
+        elif is_bare or not has_login:
+            self._between = self._before
+        else:
             # A whitelist without emails asks for a login that no visitor has.
-            self._between = self._before & self._after or {WHITELIST}
-        logins = Logins(before=bool(self._before), between=bool(self._between))
+            self._between = {WHITELIST} if is_replaced else self._before & self._after
+            going = change.going if moves else change.going - change.coming
+            self._early = replace(self._early, going=going)
+        logins = Logins(before=self._had_login, between=self._had_login or has_login)
         self._rules = None
         if wanted.rules is not None:
             self._rules = RuleChange(live.rules, wanted.rules, logins, is_ruled=self._is_ruled)
@@ -280,6 +334,7 @@ class _Access:
         if self._starts_rules() and self._has_closing_rule():
             fields["applyRules"] = True
         return [
+            *_lock_steps(self._early.coming, self._early.going),
             *self._rules_closing(),
             *_update(fields),
             *self._emails(self._live.emails, self._emails_between()),
@@ -306,10 +361,15 @@ class _Access:
             *self._members(before=False),
             *_update(first),
             *self._emails(self._emails_between(), self._emails_after()),
+            *self._late_locks(),
             *self._rules_opening(),
             *_update(fields),
             *self._rules_last(),
         ]
+
+    def _late_locks(self) -> list[Step]:
+        all_, early = self._locks, self._early
+        return _lock_steps(all_.coming - early.coming, all_.going - early.going - all_.coming)
 
     def _switched(self, start: set[str], end: set[str]) -> dict[str, object]:
         return {name: name in end for name in (SSO, WHITELIST) if (name in start) != (name in end)}
@@ -321,7 +381,7 @@ class _Access:
 
         Where all visitors pass before, the emails are replaced before the targets change.
         """
-        begins = WHITELIST in self._after - self._before and bool(self._before)
+        begins = WHITELIST in self._after - self._before and self._had_login
         allowed = self._emails_wanted() if SSO in self._after else frozenset()
         return begins and bool(self._live.emails - allowed)
 
@@ -331,7 +391,7 @@ class _Access:
             return live
         if WHITELIST in self._before:
             return live & self._emails_wanted()
-        return live if self._before else self._emails_wanted()
+        return live if self._had_login else self._emails_wanted()
 
     def _emails_after(self) -> frozenset[str]:
         return self._emails_wanted() if WHITELIST in self._after else self._emails_between()
@@ -379,6 +439,16 @@ class _Access:
 
     def _rules_last(self) -> list[Step]:
         return [*map(_gone, self._rules.last)] if self._rules else []
+
+
+def _lock_steps(coming: Iterable[str], going: Iterable[str]) -> list[Step]:
+    def step(name: str, body: Raw | None) -> Step:
+        return Step("POST", locks.ROUTES[name].path, locks.ROUTES[name].action, body, name)
+
+    return [
+        *(step(name, None) for name in sorted(coming)),
+        *(step(name, locks.body(name, None)) for name in sorted(going)),
+    ]
 
 
 def _gone(rule: int) -> Step:

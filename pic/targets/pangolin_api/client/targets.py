@@ -4,7 +4,7 @@ Every update of a target restarts its connection, and a field that is not sent m
 sends a target only if something differs, and then the whole of it, with what others have set.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
@@ -91,7 +91,7 @@ def _body(target: Target) -> Raw:
         "siteId": target.site_id,
         "ip": target.ip,
         "port": target.port,
-        "method": target.method,
+        "method": target.method or None,
         "enabled": target.enabled,
         "path": target.path,
         "pathMatchType": target.match,
@@ -107,14 +107,16 @@ def _health(target: Target, health: Health) -> Raw:
         return {"hcEnabled": False}
     interval = {} if health.interval is None else {"hcInterval": health.interval}
     port = health.port or target.port
+    mode = "tcp" if health.mode == "tcp" else _mode(target.method, is_own=port == target.port)
     return {
         "hcEnabled": True,
         "hcPath": health.path,
         "hcPort": port,
         "hcHostname": target.ip,
         "hcScheme": "https" if target.method == "https" else "http",
-        "hcMode": _mode(target.method, is_own=port == target.port),
+        "hcMode": mode,
         "hcMethod": "GET",
+        "hcStatus": health.status,
         **interval,
     }
 
@@ -122,6 +124,16 @@ def _health(target: Target, health: Health) -> Raw:
 def _mode(method: object, *, is_own: bool) -> str:
     # newt asks by HTTP/1.1, which a backend of h2c need not speak.
     return "tcp" if method == "h2c" and is_own else "http"
+
+
+def are_in_pool(targets: Iterable[Raw]) -> bool:
+    """Say whether the proxy may use each backend on one site at least; another may be offline."""
+    backends: dict[tuple[object, ...], bool] = {}
+    for fields in targets:
+        is_out = bool(fields.get("hcEnabled")) and fields.get("hcHealth") == "unhealthy"
+        backend = _key({**fields, "siteId": None})
+        backends[backend] = backends.get(backend, False) or not is_out
+    return all(backends.values())
 
 
 def is_checked(fields: Raw) -> bool:

@@ -2,17 +2,19 @@
 
     tighten → read back → pause → targets → pause → loosen → read back
 
+Where the only login is replaced, `tighten` blocks the host, and a last request lifts the block.
+
 The proxy learns of access and of routes independently, each within some seconds. So where both
 change, each waits until the one before it has arrived. Hosts wait at the same time.
 """
 
 import contextlib
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw
-from pic.targets.pangolin_api.client import lag, readback, reading, steps
+from pic.targets.pangolin_api.client import answers, lag, locks, readback, reading, steps, targets
 from pic.targets.pangolin_api.client.connection import Timeouts
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
@@ -29,6 +31,7 @@ from pic.targets.pangolin_api.client.model import (
     POLICY,
     SSO,
     WHITELIST,
+    Credentials,
     Live,
     Wanted,
 )
@@ -76,6 +79,9 @@ class Update:
         # These outlast an attempt, since the next one no longer sees what was sent.
         self._is_closed = self._is_unconfirmed = self._block_changes = False
         self._access_pause = self._route_pause = 0.0
+        self._credentials: dict[str, Credentials] = {}
+        self._ended: dict[str, int] = {}
+        self._is_blocked = False
 
     def run(self, earlier: Lag = NO_LAG) -> Lag:
         """Send what differs, and return how far the proxy lags behind then.
@@ -96,6 +102,8 @@ class Update:
             raise
         except PangolinError as error:
             protected = "" if self._is_closed or not self._live.targets else self._protect()
+            if self._is_blocked:
+                protected = "The host stays blocked until a run has changed its login"
             if not protected:
                 raise
             message = f"{error}. {protected}".removesuffix(f": {error}")
@@ -123,14 +131,25 @@ class Update:
         unknown = readback.unknown(live, wanted) if live.targets or live.unread else ""
         if problem := unknown or readback.beyond_policy(live, wanted):
             raise PangolinError(problem, kind=FailureClass.INVALID)
-        return steps.plan(live, self._own(), self._reader.dialect)
+        change = steps.plan(live, self._own(), self._reader.dialect)
+        self._read_credentials(step.lock for step in change.all if step.lock and step.body is None)
+        return change
+
+    def _read_credentials(self, names: Iterable[str]) -> None:
+        """Get the values of locks before anything is sent: without one, all stays as it is."""
+        read = self._wanted.credentials
+        for name in sorted(set(names) - self._credentials.keys()):
+            if read is None:
+                raise PangolinError(f"pic has no value for the {name}", kind=FailureClass.INVALID)
+            self._credentials[name] = read(name, self._wanted.locks[name])
 
     def _own(self) -> Wanted:
         """Return what is wanted, without what a shared policy decides."""
         if self._live.policy is None:
             return self._wanted
         sso = bool(self._live.flag(SSO))
-        return replace(self._wanted, sso=sso, rules=None, roles=None, users=None, emails=None)
+        own = replace(self._wanted, sso=sso, locks={})
+        return replace(own, rules=None, roles=None, users=None, emails=None)
 
     def _send(self, change: Steps) -> None:
         is_public, moves = bool(self._live.targets), bool(change.new or change.old)
@@ -138,19 +157,28 @@ class Update:
             self._is_unconfirmed = True
             pause = _cached(change.tighten) if is_public else 0.0
             self._access_pause = max(self._access_pause, pause)
+        wanted = replace(self._own(), block=True) if change.reopen else self._own()
         self._steps(change.tighten)
-        if self._is_unconfirmed or self._is_new:
-            self._confirm(is_final=not change.loosen)
-        self._is_closed = True
+        if self._is_unconfirmed or self._is_new or change.is_blocked:
+            self._confirm(wanted, is_final=not change.loosen)
+        self._is_closed, self._is_blocked = True, bool(change.reopen)
+        if change.is_blocked:
+            # A block that is there already may be as young as one of this run.
+            self._access_pause = self._pause(max(self._access_pause, lag.ACCESS))
         if moves:
             self._access_pause = self._pause(self._access_pause)
             self._route_pause = lag.ROUTES if is_public else 0.0
             self._move(change)
-        if change.loosen:
+        self._open(change.loosen, wanted)
+        self._open(change.reopen, self._own())
+
+    def _open(self, part: Sequence[Step], wanted: Wanted) -> None:
+        if part:
             self._route_pause = self._pause(self._route_pause)
             self._is_unconfirmed = True
-            self._steps(change.loosen)
-            self._confirm(is_final=True)
+            self._steps(part)
+            self._is_blocked &= wanted.block
+            self._confirm(wanted, is_final=True)
 
     def _pause(self, seconds: float) -> float:
         """Wait, and return what is left to wait."""
@@ -169,6 +197,9 @@ class Update:
             if step.action == "updateResource":
                 self._update(step.body or {})
                 continue
+            if step.lock:
+                self._lock(step)
+                continue
             is_target = step.path.startswith("/target/")
             path = step.path if is_target else f"{self._reader.path(self._live.id)}{step.path}"
             try:
@@ -177,6 +208,17 @@ class Update:
                 # A retry of a delete whose answer was lost, or someone else was faster.
                 if step.method != "DELETE":
                     raise
+
+    def _lock(self, step: Step) -> None:
+        name, path = step.lock, f"{self._reader.path(self._live.id)}{step.path}"
+        body = step.body or locks.body(name, self._credentials[name])
+        answer = self._reader.connection.send(step.method, path, body)
+        answers.data(answers.wordless(answer), f"{step.method} {path}", step.action)
+        if name in self._live.locks:
+            self._ended[name] = self._live.locks[name]
+        if step.body is None:
+            # Another attempt must not end the sessions once more.
+            self._wanted = replace(self._wanted, renewed=self._wanted.renewed - {name})
 
     def _update(self, fields: Raw) -> None:
         self._block_changes |= BLOCK in fields
@@ -192,17 +234,16 @@ class Update:
                 return
         self._reader.request("POST", path, "updateResource", fields)
 
-    def _confirm(self, *, is_final: bool) -> None:
+    def _confirm(self, wanted: Wanted, *, is_final: bool) -> None:
         """Read back what the proxy will use.
 
         Raises:
             NotInForceError: It differs. Where it is more open, the host is switched off.
         """
-        wanted = self._own()
         live = self._in_force(wanted)
         for error in live.unread.values():
             raise error
-        gaps = readback.gaps(live, wanted, is_final=is_final)
+        gaps = readback.gaps(live, wanted, self._ended, is_final=is_final)
         if gaps:
             raise self._not_in_force(gaps)
         self._is_unconfirmed = self._is_new = False
@@ -217,7 +258,7 @@ class Update:
         needs_more = wanted.block or self._block_changes or any(it is not None for it in parts)
         if row and not needs_more and row.sso is not None:
             fields = {SSO: row.sso, WHITELIST: row.whitelist, ENABLED: row.enabled}
-            return Live(number, row.host, fields)
+            return Live(number, row.host, fields, locks=row.lock_ids)
         live = reading.as_listed(self._reader.resource(number), rows)
         return self._reader.with_access(live, wanted)
 
@@ -249,7 +290,7 @@ class Update:
         """Send the block and the login by themselves, and say how that went; empty for none."""
         fields = steps.protection(self._live, self._wanted)
         if not fields:
-            return ""
+            return self._without_lock()
         what = "block" if BLOCK in fields or ENABLED in fields else "login"
         try:
             self._update(fields)
@@ -264,14 +305,24 @@ class Update:
             return f"Its {what} was sent"
         return f"Its {what} is not in force. {self._switch_off()}"
 
+    def _without_lock(self) -> str:
+        """Say that a host has not got its first login, if that is a lock; else nothing."""
+        live, wanted = self._live, self._wanted
+        if live.has_login or wanted.block or not wanted.enabled or not any(wanted.locks.values()):
+            return ""
+        with contextlib.suppress(PangolinError):
+            row = next((it for it in self._reader.at(wanted.host) if it.id == live.id), None)
+            if row and not (row.locks or row.sso or row.whitelist):
+                return "The host still has no login"
+        return ""
+
     def _wait_for_health(self, old: set[str]) -> None:
         """Wait until the new targets are in the pool, because the old ones are about to go."""
         waited = 0.0
         while True:
             live = self._reader.live(self._live.id)
-            targets = live.targets if live else ()
-            rows = [row.fields for row in targets if f"/target/{row.id}" not in old]
-            if all(row.get("hcHealth") != "unhealthy" for row in rows if row.get("hcEnabled")):
+            rows = live.targets if live else ()
+            if targets.are_in_pool(row.fields for row in rows if f"/target/{row.id}" not in old):
                 return
             if waited >= self._reader.connection.timeouts.health:
                 raise PangolinError(

@@ -1,0 +1,58 @@
+"""Decides which of password, PIN and basic login stay, go and come. No I/O.
+
+Pangolin replaces a lock by deleting it, hashing the value and storing it. A host whose only login
+that is, is open in between, and the proxy's cache keeps it so for seconds.
+"""
+
+from typing import NamedTuple
+
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw
+from pic.targets.pangolin_api.client.model import Credentials, Live, Wanted
+
+
+class Route(NamedTuple):
+    """Where a lock is set, the action of the key for that, and the field of its id in the list."""
+
+    path: str
+    action: str
+    listed: str
+
+
+ROUTES = {
+    "password": Route("/password", "setResourcePassword", "passwordId"),
+    "pincode": Route("/pincode", "setResourcePincode", "pincodeId"),
+    "basic_auth": Route("/header-auth", "setResourceHeaderAuth", "headerAuthId"),
+}
+
+
+@frozen
+class LockChange:
+    """The locks of a resource, by their names. One that gets another value goes and comes.
+
+    Attributes:
+        staying: Also those that others have set.
+    """
+
+    staying: frozenset[str]
+    going: frozenset[str]
+    coming: frozenset[str]
+
+
+def compare(live: Live, wanted: Wanted) -> LockChange:
+    """Return what happens to the locks."""
+    have = frozenset(live.locks)
+    asked = frozenset(name for name, stamp in wanted.locks.items() if stamp)
+    coming = (asked - have) | (asked & wanted.renewed)
+    going = have & ((wanted.locks.keys() - asked) | coming)
+    return LockChange(have - going, going, coming)
+
+
+def body(name: str, credentials: Credentials | None) -> Raw:
+    """Return the body that sets a lock, or without credentials removes it."""
+    value = credentials.value if credentials else None
+    if name != "basic_auth":
+        return {name: value}
+    user = credentials.user if credentials else None
+    # Without the flag, a browser is not asked for the login.
+    return {"user": user, "password": value, "extendedCompatibility": True if user else None}
