@@ -9,7 +9,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
 from pic.model import names
 from pic.model.names import BUCKET_TYPE
-from pic.model.plan import KIND, OBJECT, PUBLIC_TYPE, RECORD_TYPE
+from pic.model.plan import KIND, LOCK_IDS, OBJECT, PUBLIC_TYPE, RECORD_TYPE
 
 STACK_TYPE = obstacles.STACK_TYPE
 _UNFINISHED = frozenset({"initErrors", "pendingReplacement", "taint"})
@@ -24,8 +24,9 @@ class StateResource:
         urn: The name of the resource in the engine.
         key: Namespace and name of its object, or of what the register calls its host.
         inputs: The object as the last deployment declared it.
-        published: The id of a resource in Pangolin itself; 0 for an object in the cluster.
+        published: The id of a resource in Pangolin itself, as in `PublicResource`; else 0.
         imported: Whether it was declared as something that is live already.
+        lock_ids: The id that each lock had when pic wrote it.
     """
 
     urn: str
@@ -33,6 +34,7 @@ class StateResource:
     inputs: Raw
     published: int = 0
     imported: bool = field(default=False, compare=False)
+    lock_ids: Raw = field(default_factory=dict, compare=False)
 
     @property
     def identity(self) -> int | tuple[str, str]:
@@ -190,8 +192,11 @@ def _resource(entry: Raw) -> StateResource:
     inputs = mapping(entry.get("inputs") or {}, "inputs")
     is_public, number = entry.get("type") == PUBLIC_TYPE, text(entry.get("id"))
     name = text(inputs.get(OBJECT)) if is_public else number
-    published = int(number) if is_public and number.isdecimal() else 0
+    published = int(number) if is_public and number.removeprefix("-").isdecimal() else 0
     namespace, _, name = name.partition("/")
+    outputs = mapping(entry.get("outputs"), "outputs") if is_public else {}
     return StateResource(
-        text(entry.get("urn")), (namespace, name), inputs, published, bool(entry.get("importID"))
+        *(text(entry.get("urn")), (namespace, name), inputs, published),
+        imported=bool(entry.get("importID")),
+        lock_ids=mapping(outputs.get(LOCK_IDS), LOCK_IDS),
     )

@@ -17,6 +17,7 @@ from pic.component.program import Program
 from pic.core.json_values import Raw
 from pic.engine import declaring, registration, scope, selection, stack_outputs, withholding
 from pic.engine.registration import Place
+from pic.model.plan import READS_SECRETS
 from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
 from pic.report import hosts_output
@@ -136,7 +137,9 @@ class Children:
             "context": _input(cluster.context) or None,
         }
         prefix = f"{self._name}{components.SEPARATOR}"
-        return Place(self._component, prefix, {"kubernetes": inputs}, version)
+        readers = (it.provider.package for it in declared if READS_SECRETS in it.provider.inputs)
+        reaching = dict.fromkeys(("kubernetes", *readers), inputs)
+        return Place(self._component, prefix, reaching, version)
 
     def _report(self, changes: Changes) -> None:
         # The engine shows only the name of an input that changes.

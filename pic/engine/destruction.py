@@ -68,6 +68,7 @@ class Destruction:
     def passes(self, removal: Changes, state: StackState) -> Iterator[Outcome]:
         """Yield the outcome of each pass. The caller asks for no more after a failure."""
         engine, situation = self.engine, self.situation
+        unread.refuse_private(situation)
         if forgotten := dict(self._to_forget(state)):
             engine.forget([urn for urns in forgotten.values() for urn in urns])
             yield Outcome(warnings=[*forgotten])

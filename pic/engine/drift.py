@@ -9,7 +9,9 @@ from enum import StrEnum
 
 from pic.backend.state import StackState
 from pic.core.frozen import frozen
+from pic.engine import repair, unread
 from pic.engine.outcome import owner_of, target_of
+from pic.model.access import NAMES
 from pic.model.plan import Family, LiveRecord, LiveResource
 from pic.model.published import Published
 from pic.planning.changes import FieldChange, differences
@@ -85,8 +87,13 @@ class Drift:
 def find(state: StackState, situation: Situation) -> Drift:
     """Compare the objects and the records of the last deployment with what is live."""
     snapshot = situation.snapshot
-    unread = situation.unread_targets
-    compared = {name: it for name, it in state.resources.items() if target_of(it.urn) not in unread}
+    silent, is_blind = situation.unread_targets, bool(unread.private_hosts(situation))
+    compared = {
+        name: it
+        for name, it in state.resources.items()
+        if target_of(it.urn) not in silent and not (is_blind and it.published < 0)
+    }
+    objects = [it for it in snapshot.live if not (is_blind and it.spec.access.private)]
     records = None
     if snapshot.records is not None:
         own = (it.own_records(state, snapshot.records, situation.settings) for it in TARGETS)
@@ -94,12 +101,12 @@ def find(state: StackState, situation: Situation) -> Drift:
     return Drift(
         find_objects(
             replace(state, resources=compared),
-            snapshot.live,
+            objects,
             situation.memory,
             snapshot.published or NOTHING_PUBLISHED,
         ),
         find_records(state, records),
-        tuple(sorted(unread)),
+        (*sorted(silent), *["the list of private resources"] * is_blind),
     )
 
 
@@ -151,6 +158,7 @@ def _declared(
     by_identity: Mapping[int | tuple[str, str], LiveResource],
     published: Published,
 ) -> Iterator[DriftedObject]:
+    by_hand = repair.relocked(state, published)
     for host, resource in state.resources.items():
         live = by_identity.get(resource.identity)
         if live is None:
@@ -159,7 +167,13 @@ def _declared(
             yield DriftedObject(host, resource.key, Kind.GOING)
         else:
             declared = owner_of(resource.urn).decode(host, resource, published)
-            if fields := tuple(differences(declared, live)):
+            locks = (
+                FieldChange(
+                    f"spec.access.{NAMES[it]}", "set by others", declared.spec.access.locks.get(it)
+                )
+                for it in by_hand.get(host, ())
+            )
+            if fields := (*differences(declared, live), *locks):
                 yield DriftedObject(host, resource.key, Kind.CHANGED, fields)
 
 

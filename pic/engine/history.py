@@ -17,7 +17,7 @@ from pic.backend.stores import Store
 from pic.core.errors import EngineError
 from pic.core.json_values import Raw, mapping, text
 from pic.engine.outcome import host_of, owner_of
-from pic.model.plan import Spec
+from pic.model.plan import WAS_PRIVATE, Spec
 from pic.model.register import HostEntry
 from pic.planning import changes
 from pic.planning.explain.past import ADOPTED, AFTER_GAP, REASONS, Deployment, Happening, What
@@ -249,7 +249,8 @@ def _of_host(
 
 def _content(resource: StateResource) -> object:
     """Return what a deployment declared, without what belongs to Kubernetes only."""
-    return resource.inputs.get("spec", resource.inputs)
+    inputs = resource.inputs
+    return inputs.get("spec", {name: it for name, it in inputs.items() if name != WAS_PRIVATE})
 
 
 def _spec(resource: StateResource) -> Spec:

@@ -23,6 +23,7 @@ def needs_state(situation: Situation) -> bool:
         or bool(changes.going)
         or any(it.removals for it in changes.parts)
         or unread.lacks_hosts(situation)
+        or bool(unread.private_hosts(situation))
         or remembering.needs_state(situation, {})
     )
 

@@ -16,6 +16,11 @@ from pic.core.file_lock import try_lock
 _PREFIX = "pic-kubeconfig"
 
 
+def is_content(kubeconfig: str) -> bool:
+    """Say whether the input of a provider is the file itself, and not its path."""
+    return "\n" in kubeconfig or kubeconfig.lstrip().startswith("{")
+
+
 @contextlib.contextmanager
 def written(text: str, parent: Path | None = None) -> Iterator[Path]:
     """Write a kubeconfig for the time of a block.

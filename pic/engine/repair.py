@@ -8,11 +8,13 @@ both by comparing the state with the snapshot.
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from types import MappingProxyType
+from typing import Any
 
 from pic.backend.state import StackState, StateResource
 from pic.core.json_values import Raw
 from pic.engine.outcome import Outcome
 from pic.model import serialise
+from pic.model.access import LOCKS
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import (
     KIND,
@@ -24,6 +26,7 @@ from pic.model.plan import (
     Snapshot,
     record_id,
 )
+from pic.model.published import Published
 from pic.planning.changes import Changes, differences
 from pic.planning.ownership.inventory import live_form
 from pic.run.situation import Situation
@@ -73,18 +76,32 @@ def stale(
         declared: What this run declares in Pangolin itself, by Pulumi name.
     """
     by_identity = {live.identity: live for live in snapshot.live}
-    urns = []
+    urns, by_hand = [], relocked(state, snapshot.published)
     for resource in plan.resources:
         last = state.resources.get(resource.host)
-        if last is None:
-            continue
+        if last is None or (last.published < 0 and resource.host not in declared):
+            continue  # a private host is not declared while their list is unread
         live = by_identity.get(last.identity)
         if live and live.shallow and live.unread:
             continue  # its refresh would fail too, and end the run for all others
         wanted = resource if owner_references else replace(resource, owners=())
-        if live is None or (any(differences(wanted, live)) and _same(wanted, last, declared)):
+        differs = live and (resource.host in by_hand or any(differences(wanted, live)))
+        if live is None or (differs and _same(wanted, last, declared)):
             urns.append(last.urn)
     return (*urns, *_stale_records(snapshot, plan, state), *_lost_buckets(snapshot, plan, state))
+
+
+def relocked(state: StackState, published: Published | None) -> dict[str, list[str]]:
+    """Return the locks of pic to which others have given a value, by Pulumi name."""
+    live = {row.id: row.lock_ids for row in (published.resources if published else ())}
+    found = {
+        name: [
+            lock for lock, now in live[it.published].items() if it.lock_ids.get(lock, now) != now
+        ]
+        for name, it in state.resources.items()
+        if it.lock_ids and it.published in live
+    }
+    return {name: locks for name, locks in found.items() if locks}
 
 
 def _lost_buckets(snapshot: Snapshot, plan: Plan, state: StackState) -> Iterator[str]:
@@ -195,8 +212,15 @@ def adopting(plan: Plan, strays: Sequence[LiveResource], state: StackState) -> P
         if not name or name in taken:
             name = "/".join([live.host, *live.key])
         taken.add(name)
-        declared[name] = replace(live_form(live), host=name)
+        declared[name] = _without_locks(replace(live_form(live), host=name))
     return replace(plan, resources=tuple(resource for _, resource in sorted(declared.items())))
+
+
+def _without_locks(resource: Resource) -> Resource:
+    """Leave the locks of what only comes to be deleted: their Secrets may be gone already."""
+    unnamed: dict[str, Any] = dict.fromkeys(LOCKS)
+    access = replace(resource.spec.access, **unnamed)
+    return replace(resource, spec=replace(resource.spec, access=access))
 
 
 def as_live(removal: Changes, state: StackState) -> Plan:
@@ -220,5 +244,10 @@ def unplanned_removals(
 ) -> tuple[LiveResource, ...]:
     """Return the objects that the engine would delete although the plan keeps them."""
     hosts = set(outcome.hosts(*REMOVING_STEPS))
-    planned = {resource.key for resource in plan.resources}
-    return tuple(live for live in snapshot.live if live.host in hosts and live.key in planned)
+    # A change of visibility is a replacement that the plan has.
+    planned = {(it.key, bool(it.spec.access.private)) for it in plan.resources}
+    return tuple(
+        live
+        for live in snapshot.live
+        if live.host in hosts and (live.key, live.published < 0) in planned
+    )

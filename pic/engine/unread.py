@@ -42,6 +42,28 @@ def lacks_hosts(situation: Situation) -> bool:
     return any(it.name in unread for it in targets.TARGETS if it.token != RECORD_TYPE)
 
 
+def private_hosts(situation: Situation) -> str:
+    """Return why Pangolin did not list its private resources; empty if nothing is missing."""
+    published = situation.snapshot.published
+    return published.private_unread if published else ""
+
+
+def refuse_private(situation: Situation) -> None:
+    """Refuse a destroy that would leave private hosts, and delete the register that knows them.
+
+    Raises:
+        TargetError: There are some, and their list was not read.
+    """
+    entries = situation.memory.register.hosts.values()
+    why = private_hosts(situation)
+    if why and any(it.access.private and not it.gone for it in entries):
+        raise TargetError(
+            f"the private resources were not read: {why}\nNothing was deleted. Correct that, and"
+            " run again",
+            kind=FailureClass.AUTH,
+        )
+
+
 def unlisted(settings: Settings, state: StackState) -> dict[str, TargetError]:
     """Return the targets of which the state has resources, and that `pic:targets` lacks."""
     message = "the state has resources there, and pic:targets does not have it"

@@ -48,7 +48,7 @@ def shared_records(situation: Situation, state: StackState) -> dict[str, LiveRec
 
 
 def _with_hosts(situation: Situation, state: StackState) -> Situation:
-    situation = _without_silent(situation, state)
+    situation = _without_private(_without_silent(situation, state), state)
     disowned = _disowned(situation, state)
     waiting = _without_waiting(situation, state)
     if not disowned:
@@ -69,6 +69,19 @@ def _without_silent(situation: Situation, state: StackState) -> Situation:
         return situation
     last_hosts = state.outputs.get(hosts_output.NAME)
     return replace(situation, kept=_kept(state, _published(state)), last_hosts=last_hosts)
+
+
+def _without_private(situation: Situation, state: StackState) -> Situation:
+    """Keep the private hosts as the state has them, if Pangolin does not list those."""
+    if not unread.private_hosts(situation):
+        return situation
+    names = {name for name, resource in state.resources.items() if resource.published < 0}
+    # The declaration leaves out those that are planned as private. No other may take their place.
+    planned = (
+        it for it in situation.plan.resources if it.spec.access.private or it.host not in names
+    )
+    plan = replace(situation.plan, resources=tuple(planned))
+    return replace(situation, plan=plan, kept=_kept(state, names))
 
 
 def _published(state: StackState) -> set[str]:

@@ -130,6 +130,10 @@ PUBLIC_TYPE = "pangolin:index:PublicResource"
 OBJECT = "object"
 # Its property that counts the edits by hand which a component has undone.
 REPAIRS = "repairs"
+# Its output with the id of each lock that pic wrote, and its input while it stops being private.
+LOCK_IDS, WAS_PRIVATE = "lockIds", "wasPrivate"
+# The input of its provider without which that reaches no cluster.
+READS_SECRETS = "readsSecrets"
 
 
 def is_host(urn: str) -> bool:

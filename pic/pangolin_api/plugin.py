@@ -6,7 +6,8 @@ from collections.abc import Mapping
 
 from pic.targets.base import serving
 from pic.targets.pangolin_api.client.client import Client, Server, connect
-from pic.targets.pangolin_api.provider.provider import Connect, Pangolin
+from pic.targets.pangolin_api.provider.operations import ReadSecret
+from pic.targets.pangolin_api.provider.provider import Connect, OpenSecrets, Pangolin
 from pic.targets.pangolin_api.provider.seen import Seen
 
 
@@ -19,13 +20,26 @@ def connector(environment: Mapping[str, str]) -> Connect:
     return connect_to
 
 
+def opener(environment: Mapping[str, str]) -> OpenSecrets:
+    """Return a function that leads to the Secrets of a cluster."""
+
+    def open_secrets(kubeconfig: str, context: str) -> ReadSecret:
+        # Only a stack with pic:readSecrets needs the client of the cluster.
+        from pic.pangolin_api.secrets import Secrets  # noqa: PLC0415
+
+        return Secrets(kubeconfig, context, environment)
+
+    return open_secrets
+
+
 def main(environment: Mapping[str, str]) -> None:
     """Serve until the engine ends.
 
     The engine passes its own address as an argument, for log lines that this provider does not
     send.
     """
-    serving.run(Pangolin(connector(environment), Seen(environment, time.time)))
+    seen = Seen(environment, time.time)
+    serving.run(Pangolin(connector(environment), seen, secrets=opener(environment)))
 
 
 if __name__ == "__main__":

@@ -5,12 +5,13 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, TypedDict, TypeVar
 
-from pic.core.json_values import Raw, integer, text
-from pic.model.access import Access, AccessRule, Health, header_lines
+from pic.core.json_values import Raw, text
+from pic.model.access import LOCKS, Access, AccessRule, Health, header_lines
 from pic.model.plan import Target
 from pic.model.published import Detail, Members
 from pic.targets.pangolin_api import members as naming
 from pic.targets.pangolin_api.client import model, targets
+from pic.targets.pangolin_api.provider.access_inputs import RESPONSE_HEADERS, health_of
 
 Id = TypeVar("Id", int, str)
 # What Pangolin calls the actions; it writes what a rule looks at in capitals.
@@ -29,6 +30,7 @@ def of(live: model.Live, asked: Access, known: Members | None) -> Access:
     fields = live.fields
     unread: dict[str, Any] = dict.fromkeys(_unread(live))
     asked = replace(asked, **unread)
+    answered = header_lines(fields.get(RESPONSE_HEADERS))
     return Access(
         None if asked.roles is None else _sorted(naming.role_name(known, it) for it in live.roles),
         None if asked.users is None else _sorted(naming.user_name(known, it) for it in live.users),
@@ -38,6 +40,8 @@ def of(live: model.Live, asked: Access, known: Members | None) -> Access:
         None if asked.tls_server_name is None else text(fields.get("tlsServerName")),
         None if asked.sticky is None else fields.get("stickySession") is True,
         headers=None if asked.headers is None else header_lines(fields.get("headers")),
+        response_headers=None if asked.response_headers is None else answered,
+        private=live.id < 0 or None,
     )
 
 
@@ -82,6 +86,11 @@ def of_wanted(wanted: model.Wanted, known: Members | None) -> Access:
         wanted.sticky,
         any(target.health and target.health.enabled for target in wanted.targets) or None,
         wanted.headers,
+        wanted.response_headers,
+        password=wanted.locks.get("password"),
+        pincode=wanted.locks.get("pincode"),
+        basic_auth=wanted.locks.get("basic_auth"),
+        private=wanted.private or None,
     )
 
 
@@ -92,10 +101,12 @@ def health(row: Raw) -> Health | None:
     if not targets.is_checked(row):
         # It never succeeds, so it must equal no check that is asked for.
         return Health(path="")
-    port = integer(row.get("hcPort"))
-    is_own = port == integer(row.get("port"))
-    path = text(row.get("hcPath")) or "/"
-    return Health(path, integer(row.get("hcInterval")), None if is_own else port)
+    return planned_health(health_of(row))
+
+
+def planned_health(check: model.Health) -> Health:
+    """Return a health check of the client as planning has it."""
+    return Health(check.path, check.interval, check.port, check.enabled, check.mode, check.status)
 
 
 class Fields(TypedDict):
@@ -109,6 +120,9 @@ class Fields(TypedDict):
     tls_server_name: str | None
     sticky: bool | None
     headers: tuple[str, ...] | None
+    response_headers: tuple[str, ...] | None
+    locks: Mapping[str, str]
+    private: bool
 
 
 def wanted(access: Access, known: Members | None, live: Detail | None = None) -> Fields:
@@ -131,6 +145,9 @@ def wanted(access: Access, known: Members | None, live: Detail | None = None) ->
         "tls_server_name": access.tls_server_name,
         "sticky": access.sticky,
         "headers": access.headers,
+        "response_headers": access.response_headers,
+        "locks": {lock: it for lock in LOCKS if (it := getattr(access, lock)) is not None},
+        "private": bool(access.private),
     }
 
 
@@ -161,4 +178,6 @@ def health_check(target: Target) -> model.Health | None:
     check = target.health
     if check is None:
         return None
-    return model.Health(check.enabled, check.path, check.port, check.interval)
+    return model.Health(
+        check.enabled, check.path, check.port, check.interval, check.mode, check.status
+    )

@@ -5,14 +5,22 @@ from collections.abc import Mapping
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.model import names
-from pic.model.plan import OBJECT, PUBLIC_TYPE, LiveResource, Plan, Resource, Snapshot
+from pic.model.plan import (
+    OBJECT,
+    PUBLIC_TYPE,
+    READS_SECRETS,
+    WAS_PRIVATE,
+    LiveResource,
+    Plan,
+    Resource,
+    Snapshot,
+)
 from pic.model.published import Published
 from pic.planning.changes import differences
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 from pic.targets.base.interface import Declaration, Declarations, Provider
-from pic.targets.pangolin_api import access
-from pic.targets.pangolin_api import live as publishing
+from pic.targets.pangolin_api import access, sites
 from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.client.model import Target, Wanted
 from pic.targets.pangolin_api.provider import inputs
@@ -31,12 +39,15 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarat
     rows = _Rows.of(snapshot.published or Published())
     live = {it.key: it for it in snapshot.live if it.published}
     pausing = sum(_switches(it, live[it.key]) for it in plan.resources if it.key in live)
+    # While their list is unread, private hosts stay as the state has them.
+    is_blind = bool(rows.published.private_unread)
+    declared = (it for it in plan.resources if not (is_blind and it.spec.access.private))
     return Declarations(
         PUBLIC_TYPE,
         "",  # Pulumi.yaml names the plugin, so no version is needed.
         provider(settings),
         DELETE_TIMEOUT,
-        [_declaration(it, rows, live.get(it.key)) for it in plan.resources],
+        [_declaration(it, rows, live.get(it.key)) for it in declared],
         AT_ONCE + min(pausing, MOST_PAUSING),
     )
 
@@ -52,13 +63,16 @@ def _switches(resource: Resource, live: LiveResource) -> bool:
 def provider(settings: Settings) -> Provider:
     """Return the only provider, which is bound to this organisation.
 
-    It reads the key from its environment, so no key enters the state.
+    It reads the key from its environment, so no key enters the state. It finds the cluster with the
+    Secrets as the Kubernetes provider does.
     """
     configuration = {
         "url": settings.pangolin_url,
         "org": settings.pangolin_org,
         "ca": settings.pangolin_ca,
     }
+    if settings.read_secrets:
+        configuration |= {READS_SECRETS: "true", "context": settings.context}
     given = {key: value for key, value in configuration.items() if value}
     return Provider("pangolin", "pangolin", given)
 
@@ -68,13 +82,15 @@ class _Rows:
     """What an organisation has, and the niceIds of its resources in both directions."""
 
     published: Published
-    ids: Mapping[str, int]
+    ids: Mapping[tuple[str, bool], int]
     nice_ids: Mapping[int, str]
 
     @classmethod
     def of(cls, published: Published) -> "_Rows":
-        ids = {row.nice_id: row.id for row in published.resources}
-        return cls(published, ids, {number: nice for nice, number in ids.items()})
+        # Private resources may share a niceId. The oldest has it.
+        rows = sorted(published.resources, key=lambda row: -abs(row.id))
+        ids = {(row.nice_id, row.private): row.id for row in rows}
+        return cls(published, ids, {row.id: row.nice_id for row in rows})
 
 
 def _declaration(resource: Resource, rows: _Rows, live: LiveResource | None) -> Declaration:
@@ -90,7 +106,11 @@ def _declaration(resource: Resource, rows: _Rows, live: LiveResource | None) -> 
     properties = {**inputs.encode(wanted), OBJECT: "/".join(resource.key)}
     if unread:
         properties[UNREAD] = unread
-    import_id = str(live.published) if live and resource.adopts else ""
+    # Pangolin cannot turn the one kind into the other, so the engine replaces the resource.
+    is_replaced = live is not None and (live.published < 0) != wanted.private
+    if is_replaced and not wanted.private:
+        properties[WAS_PRIVATE] = True
+    import_id = str(live.published) if live and resource.adopts and not is_replaced else ""
     return Declaration(resource.host, properties, import_id)
 
 
@@ -104,14 +124,17 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
     base = http.domain_name or ""
     host = f"{http.subdomain}.{base}" if http.subdomain else base
     domain = http.domain_id or getattr(published.domain_named(base), "id", "")
+    # The name of a stray has its object after the host.
+    port = names.port_of(resource.host.partition("/")[0])
+    host = names.port_name(*port) if port else host
     number = live.published if live else 0
-    placed, detail = publishing.placed(published, resource, number), published.details.get(number)
+    placed, detail = sites.placed(published, resource, number), published.details.get(number)
     if resource.held and live and live.shallow:
         placed = []  # the provider leaves them
     # Only a move needs the id, so a host that has lost its base domain can still be closed.
-    domain = domain or (_NO_DOMAIN if live else "")
-    if not domain or placed is None:
-        missing = "site" if domain else "base domain"
+    domain = "" if port else domain or (_NO_DOMAIN if live else "")
+    if not (domain or port) or placed is None:
+        missing = "site" if domain or port else "base domain"
         raise PangolinError(
             f"host {host}: its {missing} is not in the organisation any more: run pic again",
             kind=FailureClass.INVALID,
@@ -120,7 +143,7 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
         host=host,
         nice_id=_nice_id(resource, host, rows, live),
         domain_id=domain,
-        subdomain=http.subdomain,
+        subdomain=None if port else http.subdomain,
         targets=tuple(
             Target(
                 site,
@@ -158,4 +181,6 @@ def _nice_id(resource: Resource, host: str, rows: _Rows, live: LiveResource | No
     nice = naming.nice_id(stack, resource.labels.get(names.STACK_ID_LABEL, ""), host)
     own = live.published if live else 0
     # A second resource of the host, which only waits for its deletion, keeps its own.
-    return rows.nice_ids[own] if own and rows.ids.get(nice, own) != own else nice
+    # A public and a private one may have the same.
+    is_second = own and rows.ids.get((nice, own < 0), own) != own
+    return rows.nice_ids.get(own, nice) if is_second else nice

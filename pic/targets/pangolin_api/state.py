@@ -1,12 +1,10 @@
 """Reads from the engine's state what a deployment declared in Pangolin itself. No I/O."""
 
 from pic.backend.state import StateResource
-from pic.model import serialise
-from pic.model.access import Health
-from pic.model.plan import HttpConfig, Resource, Spec, Target, TunnelRef
+from pic.model.names import port_of
+from pic.model.plan import HttpConfig, Resource, Spec, Target
 from pic.model.published import Published
-from pic.targets.pangolin_api import access
-from pic.targets.pangolin_api import live as publishing
+from pic.targets.pangolin_api import access, sites
 from pic.targets.pangolin_api.client import model
 from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.provider import inputs
@@ -23,36 +21,43 @@ def decode(host: str, entry: StateResource, published: Published | None) -> Reso
 
 
 def _outline(wanted: Wanted) -> Spec:
-    targets = (Target(it.ip, it.port, it.method, it.path, it.match) for it in wanted.targets)
+    # A backend on several sites is one.
+    targets = dict.fromkeys(
+        Target(it.ip, it.port, _method(wanted, it), it.path, it.match) for it in wanted.targets
+    )
     http = HttpConfig(sso=wanted.sso, block_access=wanted.block)
     parts = access.of_wanted(wanted, None)
     return Spec(enabled=wanted.enabled, http=http, targets=tuple(targets), access=parts)
 
 
 def _spec(wanted: Wanted, published: Published) -> Spec:
-    sites = {target.site_id for target in wanted.targets}
-    targets = map(_target, wanted.targets)
+    placed = ((it.site_id, _target(wanted, it)) for it in wanted.targets)
+    tunnel, targets = sites.folded(published, placed)
     return Spec(
         enabled=wanted.enabled,
         name=wanted.host,
-        tunnel=TunnelRef(publishing.site_name(published, sites.pop())) if sites else None,
+        tunnel=tunnel,
         http=HttpConfig(sso=wanted.sso, block_access=wanted.block),
-        targets=tuple(sorted(targets, key=serialise.order)),
+        targets=targets,
         # What that deployment ended is no longer pic's, and so is not read.
         access=access.of_wanted(wanted, published.members).kept,
     )
 
 
-def _target(target: model.Target) -> Target:
+def _method(wanted: Wanted, target: model.Target) -> str | None:
+    return None if port_of(wanted.host) else target.method
+
+
+def _target(wanted: Wanted, target: model.Target) -> Target:
     check = target.health
     return Target(
         target.ip,
         target.port,
-        target.method,
+        _method(wanted, target),
         target.path,
         target.match,
         target.priority,
         target.rewrite,
         target.rewrite_type,
-        Health(check.path, check.interval, check.port, check.enabled) if check else None,
+        access.planned_health(check) if check else None,
     )

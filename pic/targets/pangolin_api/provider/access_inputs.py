@@ -5,6 +5,7 @@ absent now, ends it.
 """
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from typing import Any, TypedDict
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
@@ -14,8 +15,8 @@ from pic.targets.pangolin_api.client.model import WHITELIST, Health, Live, Rule,
 
 RULES, ROLES, USERS, EMAILS = "rules", "roleIds", "userIds", "emails"
 HOST_HEADER, TLS_NAME, STICKY = "setHostHeader", "tlsServerName", "stickySession"
-HEADERS = "headers"
-LISTS = (RULES, ROLES, USERS, EMAILS, HEADERS)
+HEADERS, RESPONSE_HEADERS = "headers", "responseHeaders"
+LISTS = (RULES, ROLES, USERS, EMAILS, HEADERS, RESPONSE_HEADERS)
 NAMES = (*LISTS, HOST_HEADER, TLS_NAME, STICKY)
 HEALTH = "healthCheck"
 RULE_TYPE, HEALTH_TYPE = "pangolin:index:Rule", "pangolin:index:HealthCheck"
@@ -31,7 +32,11 @@ TYPES: Mapping[str, object] = {
     },
     HEALTH_TYPE: {
         "type": "object",
-        "properties": {"enabled": _FLAG, "path": _TEXT, "port": _NUMBER, "interval": _NUMBER},
+        "properties": {
+            "enabled": _FLAG,
+            **dict.fromkeys(("path", "mode"), _TEXT),
+            **dict.fromkeys(("port", "interval", "status"), _NUMBER),
+        },
     },
 }
 FIELDS: Mapping[str, Mapping[str, object]] = {
@@ -44,6 +49,7 @@ FIELDS: Mapping[str, Mapping[str, object]] = {
     USERS: {"type": "array", "items": _TEXT, "description": "The users that pass the login."},
     EMAILS: {"type": "array", "items": _TEXT, "description": "Who passes with a code by email."},
     HEADERS: {"type": "array", "items": _TEXT, "description": "Request headers, as Name: value."},
+    RESPONSE_HEADERS: {"type": "array", "items": _TEXT, "description": "The same for responses."},
     HOST_HEADER: {**_TEXT, "description": "The host that backends see."},
     TLS_NAME: {**_TEXT, "description": "The name in the certificate of the backends."},
     STICKY: {**_FLAG, "description": "Whether a visitor stays at one backend."},
@@ -58,6 +64,7 @@ class Parts(TypedDict):
     users: frozenset[str] | None
     emails: frozenset[str] | None
     headers: tuple[str, ...] | None
+    response_headers: tuple[str, ...] | None
     host_header: str | None
     tls_server_name: str | None
     sticky: bool | None
@@ -65,12 +72,14 @@ class Parts(TypedDict):
 
 def encode(wanted: Wanted) -> dict[str, Any]:
     """Return the properties; one that is None is absent."""
+    answered = wanted.response_headers
     return {
         RULES: None if wanted.rules is None else [*map(_rule, sorted(wanted.rules))],
         ROLES: None if wanted.roles is None else sorted(wanted.roles),
         USERS: None if wanted.users is None else sorted(wanted.users),
         EMAILS: None if wanted.emails is None else sorted(wanted.emails),
         HEADERS: None if wanted.headers is None else sorted(wanted.headers),
+        RESPONSE_HEADERS: None if answered is None else sorted(answered),
         HOST_HEADER: wanted.host_header,
         TLS_NAME: wanted.tls_server_name,
         STICKY: wanted.sticky,
@@ -89,13 +98,14 @@ def decode(properties: Raw) -> Parts:
     """
     rules, roles = _list(properties, RULES), _list(properties, ROLES)
     users, emails = _list(properties, USERS), _list(properties, EMAILS)
-    lines = _list(properties, HEADERS)
+    lines, answered = _list(properties, HEADERS), _list(properties, RESPONSE_HEADERS)
     return {
         "rules": None if rules is None else tuple(_decoded(*it) for it in enumerate(rules, 1)),
         "roles": None if roles is None else frozenset(map(_number, roles)),
         "users": None if users is None else frozenset(map(text, users)),
         "emails": None if emails is None else frozenset(map(text, emails)),
         "headers": None if lines is None else tuple(map(text, lines)),
+        "response_headers": None if answered is None else tuple(map(text, answered)),
         "host_header": _text(properties, HOST_HEADER),
         "tls_server_name": _text(properties, TLS_NAME),
         "sticky": None if properties.get(STICKY) is None else properties[STICKY] is True,
@@ -145,6 +155,7 @@ def normal(properties: Raw) -> dict[str, object]:
         USERS: sorted(parts["users"] or ()),
         EMAILS: sorted(parts["emails"] or ()),
         HEADERS: sorted(parts["headers"] or ()),
+        RESPONSE_HEADERS: sorted(parts["response_headers"] or ()),
         HOST_HEADER: parts["host_header"],
         TLS_NAME: parts["tls_server_name"],
         STICKY: parts["sticky"],
@@ -177,6 +188,7 @@ def of_live(live: Live, asked: Raw) -> dict[str, object]:
         USERS: sorted(users),
         EMAILS: sorted(emails),
         HEADERS: list(access.header_lines(fields.get(HEADERS))),
+        RESPONSE_HEADERS: list(access.header_lines(fields.get(RESPONSE_HEADERS))),
         HOST_HEADER: text(fields.get(HOST_HEADER)),
         TLS_NAME: text(fields.get(TLS_NAME)),
         STICKY: fields.get(STICKY) is True,
@@ -189,7 +201,13 @@ def encode_health(health: Health | None) -> Raw | None:
     """Return the property of a health check; None for none."""
     if health is None:
         return None
-    fields = {"path": health.path, "port": health.port, "interval": health.interval}
+    fields = {
+        "path": health.path,
+        "port": health.port,
+        "interval": health.interval,
+        "mode": None if health.mode == "http" else health.mode,
+        "status": health.status,
+    }
     present = {name: value for name, value in fields.items() if value is not None}
     return {"enabled": True, **present} if health.enabled else {"enabled": False}
 
@@ -207,7 +225,9 @@ def decode_health(value: object) -> Health | None:
     is_on = row.get("enabled") in (None, True)
     if not is_on:
         return Health(enabled=False)
-    return Health(True, path, integer(row.get("port")), integer(row.get("interval")))  # noqa: FBT003
+    port, interval, status = (integer(row.get(name)) for name in ("port", "interval", "status"))
+    mode = text(row.get("mode")) or "http"
+    return Health(path=path, port=port, interval=interval, mode=mode, status=status)
 
 
 def live_health(row: Raw, asked: Health) -> Raw:
@@ -219,8 +239,16 @@ def live_health(row: Raw, asked: Health) -> Raw:
     """
     if not targets.is_checked(row):
         return {"enabled": False}
+    check = health_of(row)
+    interval = None if asked.interval is None else check.interval
+    status = None if asked.status is None else check.status
+    return encode_health(replace(check, interval=interval, status=status)) or {}
+
+
+def health_of(row: Raw) -> Health:
+    """Return the health check of a live target that has one."""
     port, interval = integer(row.get("hcPort")), integer(row.get("hcInterval"))
-    is_own = port == integer(row.get("port"))
-    interval = None if asked.interval is None else interval
-    check = Health(True, text(row.get("hcPath")) or "/", None if is_own else port, interval)  # noqa: FBT003
-    return encode_health(check) or {}
+    check = Health(port=None if port == integer(row.get("port")) else port, interval=interval)
+    if row.get("hcMode") == "tcp":
+        return replace(check, mode="tcp")
+    return replace(check, path=text(row.get("hcPath")) or "/", status=integer(row.get("hcStatus")))

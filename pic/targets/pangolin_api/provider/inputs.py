@@ -7,8 +7,10 @@ from collections.abc import Mapping
 
 from pic.core.json_values import Raw, integer, mapping, sequence, text
 from pic.targets.pangolin_api.client.model import Target, Wanted
-from pic.targets.pangolin_api.provider import access_inputs
+from pic.targets.pangolin_api.provider import access_inputs, locks
 from pic.targets.pangolin_api.provider.access_inputs import HEALTH
+
+PRIVATE = "private"
 
 
 def encode(wanted: Wanted) -> dict[str, object]:
@@ -20,13 +22,14 @@ def encode(wanted: Wanted) -> dict[str, object]:
     properties = _present(
         host=wanted.host,
         niceId=wanted.nice_id,
-        domainId=wanted.domain_id,
+        domainId=wanted.domain_id or None,
         subdomain=wanted.subdomain,
         sso=wanted.sso,
         blockAccess=wanted.block,
         enabled=wanted.enabled,
         targets=[_target(target) for target in wanted.targets],
         **access_inputs.encode(wanted),
+        **{locks.STAMPS: dict(wanted.locks) or None, PRIVATE: wanted.private or None},
     )
     # What is lost on the way could be a restriction.
     if decode(properties) != wanted:
@@ -52,6 +55,8 @@ def decode(properties: Raw) -> Wanted:
         sso=properties.get("sso") is not False,
         block=properties.get("blockAccess") not in (None, False),
         enabled=properties.get("enabled") in (None, True),
+        locks=locks.stamps(properties),
+        private=properties.get(PRIVATE) not in (None, False),
         **access_inputs.decode(properties),
     )
 

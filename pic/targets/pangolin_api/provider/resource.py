@@ -9,12 +9,13 @@ from collections.abc import Iterable, Iterator, Mapping
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
 from pic.model import names
-from pic.model.plan import PUBLIC_TYPE, REPAIRS
+from pic.model.plan import LOCK_IDS, PUBLIC_TYPE, REPAIRS, WAS_PRIVATE
 from pic.targets.pangolin_api.client import lag, steps
 from pic.targets.pangolin_api.client.model import Live
 from pic.targets.pangolin_api.client.targets import DEFAULT_PRIORITY
-from pic.targets.pangolin_api.provider import access_inputs, inputs
+from pic.targets.pangolin_api.provider import access_inputs, inputs, locks
 from pic.targets.pangolin_api.provider.access_inputs import HEALTH, HEALTH_TYPE
+from pic.targets.pangolin_api.provider.inputs import PRIVATE
 
 HOST, TARGETS = "host", "targets"
 # pic's own note of whose the host is. Pangolin never sees it.
@@ -23,7 +24,7 @@ OBJECT = "object"
 UNREAD = "unread"
 _PLACE = ("domainId", "subdomain")
 _FLAGS = ("sso", "blockAccess", "enabled")
-_REQUIRED = (HOST, "niceId", "domainId", TARGETS)
+_REQUIRED = (HOST, "niceId", TARGETS)
 _NICE_ID = re.compile(r"[A-Za-z0-9-]{1,255}")
 _TEXT, _FLAG, _NUMBER = {"type": "string"}, {"type": "boolean"}, {"type": "integer"}
 _TARGET = {
@@ -42,9 +43,9 @@ _TARGET = {
 _PATHS = ("path", "pathMatchType", "rewritePath", "rewritePathType")
 _TARGET_TYPE = "pangolin:index:Target"
 _FIELDS: Mapping[str, Mapping[str, object]] = {
-    HOST: {**_TEXT, "description": "The public host."},
+    HOST: {**_TEXT, "description": "The public host, or a port such as tcp:5432."},
     "niceId": {**_TEXT, "description": "The marker that makes the resource pic's own."},
-    "domainId": {**_TEXT, "description": "The id of the base domain."},
+    "domainId": {**_TEXT, "description": "The id of the base domain; absent for a port."},
     "subdomain": {**_TEXT, "description": "The rest of the host; absent for the base domain."},
     "sso": {**_FLAG, "description": "Whether Pangolin asks for a login; true if absent."},
     "blockAccess": {**_FLAG, "description": "Whether Pangolin refuses all visitors."},
@@ -55,6 +56,13 @@ _FIELDS: Mapping[str, Mapping[str, object]] = {
         "description": "Where requests go.",
     },
     **access_inputs.FIELDS,
+    locks.STAMPS: {
+        "type": "object",
+        "additionalProperties": _TEXT,
+        "description": "The Secret of a password, a PIN or a basic login, with uid and version.",
+    },
+    PRIVATE: {**_FLAG, "description": "Whether only clients reach it; then its id is negative."},
+    WAS_PRIVATE: {**_FLAG, "description": "Whether a create removes the private resource first."},
     OBJECT: {**_TEXT, "description": "The object that declares the host; not sent."},
     UNREAD: {**_TEXT, "description": "Why pic has not read the host; then it is only protected."},
     REPAIRS: {**_TEXT, "description": "Changes to undo an edit without a refresh; not sent."},
@@ -76,7 +84,11 @@ SCHEMA = {
             "description": "A public host. Its id is the resourceId of Pangolin.",
             "inputProperties": _FIELDS,
             "requiredInputs": [*_REQUIRED],
-            "properties": {**_FIELDS, lag.ACCESS_SETTLES: _NUMBER, lag.ROUTES_SETTLE: _NUMBER},
+            "properties": {
+                **_FIELDS,
+                **dict.fromkeys((lag.ACCESS_SETTLES, lag.ROUTES_SETTLE), _NUMBER),
+                LOCK_IDS: {"type": "object", "additionalProperties": _NUMBER},
+            },
             "required": [*_REQUIRED],
         }
     },
@@ -89,7 +101,7 @@ def parse_id(identifier: str) -> int:
     Raises:
         PangolinError: The id is invalid.
     """
-    if identifier.isascii() and identifier.isdecimal():
+    if identifier.isascii() and identifier.removeprefix("-").isdecimal():
         return int(identifier)
     raise PangolinError(
         f"{identifier[:80]!r} is not the id of a resource: write the resourceId, such as 12",
@@ -101,11 +113,14 @@ def problems(properties: Raw) -> Iterator[tuple[str, str]]:
     """Yield each input that must not be sent, with what is wrong."""
     for name in sorted(properties.keys() - _FIELDS.keys()):
         yield name, "is not a property of a public host"
+    is_port = names.port_of(text(properties.get(HOST)))
     for name, schema in _FIELDS.items():
         value = properties.get(name)
         if value is None:
-            if name in _REQUIRED:
+            if name in _REQUIRED or (name == "domainId" and not is_port):
                 yield name, "is missing"
+        elif name == locks.STAMPS:
+            yield from ((name, problem) for problem in locks.problems(value))
         elif schema["type"] != "array" and not _has_type(value, schema):
             yield name, "must be text" if schema["type"] == "string" else "must be true or false"
         else:
@@ -114,7 +129,7 @@ def problems(properties: Raw) -> Iterator[tuple[str, str]]:
 
 def _value_problems(name: str, value: object, properties: Raw) -> Iterable[str]:
     match name:
-        case "host":
+        case "host" if not names.port_of(str(value)):
             return _host_problems(str(value))
         case "niceId" if not _NICE_ID.fullmatch(str(value)):
             return ["may have letters, digits and hyphens only"]
@@ -184,7 +199,7 @@ def differences(old: Raw, new: Raw) -> Iterator[tuple[str, bool]]:
     before, after = _normal(old), outputs(new)
     for name in _FIELDS:
         if before.get(name) != after.get(name):
-            yield name, name == HOST
+            yield name, name in (HOST, PRIVATE)
 
 
 def outputs(properties: Raw) -> dict[str, object]:
@@ -194,7 +209,7 @@ def outputs(properties: Raw) -> dict[str, object]:
     return {**normal, TARGETS: [*distinct.values()]}
 
 
-def unfinished(properties: Raw, before: Raw) -> dict[str, object]:
+def unfinished(properties: Raw, before: Raw, written: locks.Ids | None = None) -> dict[str, object]:
     """Return what the engine stores of one that is not yet as asked, so that the next run updates.
 
     It has no targets in the state, so it differs from whatever the next run declares. What should
@@ -203,8 +218,17 @@ def unfinished(properties: Raw, before: Raw) -> dict[str, object]:
     Args:
         properties: What was asked for.
         before: What the engine knew before; empty for a new one.
+        written: The locks that were seen to be written.
     """
-    return {**access_inputs.normal(before), **_normal(properties), TARGETS: []}
+    kept = locks.unfinished(before, properties, written or {})
+    left = {**access_inputs.normal(before), **_normal(properties), **kept, TARGETS: []}
+    return {**left, "niceId": before["niceId"]} if is_unmarked(before) else left
+
+
+def is_unmarked(state: Raw) -> bool:
+    """Say whether the engine has imported what others made, and pic has not yet marked it."""
+    nice_id = text(state.get("niceId"))
+    return bool(nice_id) and not nice_id.startswith("pic-")
 
 
 def live_outputs(live: Live, state: Raw) -> dict[str, object]:
@@ -218,10 +242,12 @@ def live_outputs(live: Live, state: Raw) -> dict[str, object]:
     # The host says where the resource is; a base domain matters only if it results in another host.
     is_moved = live.host != host
     place = {} if is_moved else {name: state.get(name, live.fields.get(name)) for name in _PLACE}
-    notes = {name: state.get(name) for name in (OBJECT, REPAIRS)}
-    own = {HOST: host, TARGETS: _live_targets(live, state), **notes}
+    notes = {name: state.get(name) for name in (OBJECT, REPAIRS, WAS_PRIVATE)}
+    own = {HOST: host, TARGETS: _live_targets(live, state), PRIVATE: live.id < 0, **notes}
+
     fields = {name: it for name, it in live.fields.items() if name not in access_inputs.NAMES}
-    return _normal({**fields, **place, **own, **access_inputs.of_live(live, state)})
+    found = _normal({**fields, **place, **own, **access_inputs.of_live(live, state)})
+    return {**found, **locks.refreshed(state, live.locks)}
 
 
 def _live_targets(live: Live, state: Raw) -> list[Raw]:
@@ -249,8 +275,9 @@ def live_inputs(found: Raw, given: Raw) -> dict[str, object]:
         found: What `live_outputs` returned.
         given: The inputs in the state; empty for an import.
     """
+    found = {name: it for name, it in found.items() if name != LOCK_IDS}
     if not given:
-        return {**found}
+        return found
     before = _normal(given)
     kept = {name: value for name, value in given.items() if before.get(name) == found.get(name)}
     return {**kept, **{name: it for name, it in found.items() if before.get(name) != it}}
@@ -280,6 +307,8 @@ def _normal(properties: Raw) -> dict[str, object]:
         "enabled": properties.get("enabled") is not False,
         TARGETS: _targets(properties),
         **access_inputs.normal(properties),
+        **{name: True for name in (PRIVATE, WAS_PRIVATE) if properties.get(name) is True},
+        **({locks.STAMPS: stamps} if (stamps := locks.stamps(properties)) else {}),
     }
 
 

@@ -9,6 +9,7 @@ import json
 from collections.abc import Callable, Mapping
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
+from pic.model.names import port_of
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
     ENABLED,
@@ -48,6 +49,9 @@ def encode(live: Live) -> Raw:
     """Return what the provider needs of a resource, as JSON; nothing if it needs a secret."""
     # An update of a target without its headers would remove them.
     if any(target.fields.get("hcHeaders") for target in live.targets):
+        return {}
+    # A lock of others, a port and a private resource each need more than these fields.
+    if live.locks or live.id < 0 or port_of(live.host):
         return {}
     targets = [{"id": it.id, "fields": _only(it.fields, _OF_TARGET)} for it in live.targets]
     return {"host": live.host, "fields": _only(live.fields, _OF_RESOURCE), "targets": targets}
@@ -90,10 +94,13 @@ class Seen:
         Args:
             url: The Integration API.
             number: The id of the resource.
-            wanted: Where it asks for rules, members or headers, it has to be read.
+            wanted: Where it asks for rules, members, headers or locks, it has to be read.
         """
         row = self._resources.pop(str(number), None)
-        members = (wanted.rules, wanted.roles, wanted.users, wanted.emails, wanted.headers)
+        members = (
+            *(wanted.rules, wanted.roles, wanted.users, wanted.emails),
+            *(wanted.headers, wanted.response_headers, wanted.locks or None),
+        )
         is_fresh = 0 <= self._clock() - self._time <= _FRESH
         if row is None or url != self._url or not is_fresh or any(it is not None for it in members):
             return None

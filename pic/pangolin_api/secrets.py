@@ -1,0 +1,50 @@
+"""Gives the provider the value of a lock, from the cluster that the Kubernetes plugin reaches."""
+
+import contextlib
+from collections.abc import Mapping
+from threading import Lock
+
+from pic.cluster import connection, secrets
+from pic.core.errors import FailureClass, PangolinError, PicError
+from pic.engine import private_kubeconfig
+from pic.model.secrets import Stamp
+from pic.settings.parse import Settings
+from pic.targets.pangolin_api.client.model import Credentials
+
+
+class Secrets:
+    """Connects when the first value is needed, so a refresh or a destroy needs no cluster.
+
+    Args:
+        kubeconfig: A path or the content of one; empty for the usual places.
+        context: Empty for the current one.
+        environment: Holds KUBECONFIG, or the address of the API server in a pod.
+    """
+
+    def __init__(self, kubeconfig: str, context: str, environment: Mapping[str, str]) -> None:
+        self._kubeconfig, self._context, self._environment = kubeconfig, context, environment
+        self._lock = Lock()
+        self._transport: connection.Transport | None = None
+
+    def __call__(self, lock: str, stamp: str) -> Credentials:
+        """Return the value of exactly this version. Its uid also proves the cluster.
+
+        Raises:
+            PangolinError: It cannot be read.
+        """
+        try:
+            login = secrets.login(self._connected(), Stamp.of(stamp), lock)
+        except PicError as error:
+            # The client would try a passing failure again, and a stamp never comes back.
+            raise PangolinError(str(error), kind=FailureClass.INVALID) from None
+        return Credentials(login.value, login.user)
+
+    def _connected(self) -> connection.Transport:
+        with self._lock, contextlib.ExitStack() as stack:
+            if self._transport is None:
+                path = self._kubeconfig
+                if private_kubeconfig.is_content(path):
+                    path = str(stack.enter_context(private_kubeconfig.written(path)))
+                settings = Settings(kubeconfig=path, context=self._context)
+                self._transport = connection.connect(settings, self._environment)
+            return self._transport

@@ -1,0 +1,127 @@
+"""Reads private resources, which only Pangolin's clients reach, in the shape of public ones.
+
+Their ids are negative here, since Pangolin counts them apart. Only the list has their sites. They
+have one switch for both a block and a disabled host, so the name says which of them is meant.
+"""
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from pic.core.json_values import Raw, integer, sequence, text
+from pic.model.access import Access, Asked
+from pic.model.published import Entrance, ListedSite, PublicResource, PublicTarget
+from pic.targets.pangolin_api.client import parse
+from pic.targets.pangolin_api.client.errors import GoneError, RejectedError
+from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, SSO, WHITELIST, Live, LiveTarget
+from pic.targets.pangolin_api.client.reading import Reader
+
+LIST, CREATE = "listSiteResources", "createSiteResource"
+UPDATE, DELETE = "updateSiteResource", "deleteSiteResource"
+ACTIONS = (LIST, CREATE, UPDATE, DELETE)
+# The site answers as a proxy on port 80. The other modes open addresses and their ports.
+MODE = "http"
+BLOCKED, BLOCKED_AND_DISABLED = " (blocked)", " (blocked, disabled)"
+
+
+def path(number: int) -> str:
+    """Return the path of a private resource, by the word that all versions know."""
+    return f"/site-resource/{-number}"
+
+
+def resources(reader: Reader) -> tuple[PublicResource, ...]:
+    """Return every private resource, by a request for each 1,000."""
+    return tuple(row for row, _ in listing(reader))
+
+
+def listing(reader: Reader) -> tuple[tuple[PublicResource, Live], ...]:
+    """Return the same, each also with all else that the list has: not who passes."""
+    return reader.pages(f"{reader.org_path}/site-resources", "siteResources", LIST, _parsed)
+
+
+def live(reader: Reader, number: int, wanted: Asked | None = None) -> Live | None:
+    """Read a private resource as `Reader.live` reads a public one; None if it is gone."""
+    found = next((it for _, it in listing(reader) if it.id == number), None)
+    if found is None or wanted is None:
+        return found
+    try:
+        for part, asked, read in (("roles", wanted.roles, _roles), ("users", wanted.users, _users)):
+            try:
+                found = found if asked is None else read(reader, found)
+            except RejectedError as error:
+                found = replace(found, unread={**found.unread, part: error})
+    except GoneError:
+        return None
+    return found
+
+
+def entrance(
+    reader: Reader, number: int, role_name: Callable[[int], str], user_name: Callable[[str], str]
+) -> Entrance | None:
+    """Read who reaches a private resource; None if it is gone."""
+    found = live(reader, number, Access(roles=(), users=()))
+    if found is None:
+        return None
+    unread, clients = {part: str(error) for part, error in found.unread.items()}, 0
+    try:
+        clients = len(reader.rows(f"{path(number)}/clients", "clients", "listResourceUsers", dict))
+    except RejectedError as error:
+        unread["clients"] = str(error)
+    except GoneError:
+        return None
+    access = Access(
+        None if "roles" in unread else tuple(sorted(map(role_name, found.roles))),
+        None if "users" in unread else tuple(sorted(map(user_name, found.users))),
+        private=True,
+    )
+    enabled, block = bool(found.flag(ENABLED)), bool(found.flag(BLOCK))
+    return Entrance(enabled, block, sso=True, access=access, clients=clients, unread=unread)
+
+
+def _roles(reader: Reader, found: Live) -> Live:
+    roles = reader.rows(f"{path(found.id)}/roles", "roles", "listResourceRoles", parse.role)
+    return replace(found, roles=frozenset(role.id for role in roles if not role.admin))
+
+
+def _users(reader: Reader, found: Live) -> Live:
+    users = reader.rows(f"{path(found.id)}/users", "users", "listResourceUsers", parse.user)
+    return replace(found, users=frozenset(user.id for user in users))
+
+
+def _parsed(row: Raw) -> tuple[PublicResource, Live]:
+    name, is_on = text(row.get("name")), parse.flag(row.get(ENABLED)) is not False
+    is_http, sites = row.get("mode") == MODE, _sites(row)
+    ip = text(row.get("destination"))
+    # In another mode it must equal no backend that is asked for.
+    port = (integer(row.get("destinationPort")) or 0) if is_http else 0
+    listed = PublicResource(
+        -parse.number(row, "siteResourceId"),
+        text(row.get("niceId")),
+        name.removesuffix(BLOCKED).removesuffix(BLOCKED_AND_DISABLED),
+        (text(row.get("alias")) or text(row.get("fullDomain"))).lower(),
+        enabled=is_on or name.endswith(BLOCKED),
+        targets=tuple(PublicTarget(ip, port, site.id) for site in sites),
+        domain_id=text(row.get("domainId")),
+        ssl=parse.flag(row.get("ssl")) is True,
+        http=is_http,
+        sites=sites,
+    )
+    fields = {
+        **{key: row.get(key) for key in ("niceId", "domainId", "subdomain")},
+        "name": listed.name,
+        SSO: True,
+        WHITELIST: False,
+        ENABLED: listed.enabled,
+        BLOCK: not is_on and name != listed.name,
+    }
+    backend = {"ip": ip, "port": port, "method": text(row.get("scheme")), ENABLED: True}
+    targets = tuple(LiveTarget(0, {**backend, "siteId": site.id}) for site in sites)
+    return listed, Live(listed.id, listed.host, fields, targets)
+
+
+def _sites(row: Raw) -> tuple[ListedSite, ...]:
+    ids = [integer(it) or 0 for it in sequence(row.get("siteIds"), "siteIds")]
+    names, onlines = (
+        dict(zip(ids, sequence(row.get(key), key), strict=False))
+        for key in ("siteNiceIds", "siteOnlines")
+    )
+    return tuple(ListedSite(it, text(names.get(it)), parse.flag(onlines.get(it))) for it in ids)

@@ -1,0 +1,170 @@
+"""Creates, updates and deletes private resources, and reads back what Pangolin has then.
+
+One request changes backend and members together, so there is no order to keep.
+"""
+
+import contextlib
+from collections.abc import Iterator
+
+from pic.core.errors import FailureClass, PangolinError
+from pic.core.json_values import MalformedError, Raw, integer, text
+from pic.targets.pangolin_api.client import answers, parse, private
+from pic.targets.pangolin_api.client.errors import ConflictError, GoneError, UnfinishedError
+from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, Live, Wanted
+from pic.targets.pangolin_api.client.reading import Reader
+
+# A create cannot switch a resource off, so one that has to be off leads nowhere until it is.
+_NOWHERE = "closed.invalid"
+
+
+def create(reader: Reader, wanted: Wanted) -> int:
+    """Publish a host to clients, or take what a killed run of ours has made; return its id.
+
+    Raises:
+        ConflictError: A private resource that is not ours has the host.
+        UnfinishedError: The host has a resource of ours, which is not yet as wanted.
+        PangolinError: The host is not published.
+    """
+    body = _body(wanted)
+    # Pangolin accepts a host and a niceId twice.
+    rows = [row for row in private.resources(reader) if row.host == wanted.host]
+    if others := sorted(row.nice_id for row in rows if row.nice_id != wanted.nice_id):
+        raise ConflictError(
+            f"host {wanted.host}: another private resource of Pangolin has it, {', '.join(others)}."
+            " pic leaves it as it is: run pic diff, which says what to do",
+            kind=FailureClass.INVALID,
+        )
+    number = max(row.id for row in rows) if rows else _create(reader, body)
+    try:
+        update(reader, _live(reader, number, wanted), wanted)
+    except UnfinishedError:
+        raise
+    except PangolinError as error:
+        raise UnfinishedError(number, error) from error
+    for row in rows:
+        if row.id != number:
+            delete(reader, row.id)
+    return number
+
+
+def _create(reader: Reader, body: Raw) -> int:
+    path = f"{reader.org_path}/site-resource"
+    # With TLS, it would answer no one until Pangolin has a certificate. The tunnel encrypts.
+    new = {"roleIds": [], "userIds": [], "clientIds": [], "ssl": False, **body}
+    if not new.pop(ENABLED):
+        new["destination"] = _NOWHERE
+    try:
+        return -parse.number(reader.request("PUT", path, private.CREATE, new), "siteResourceId")
+    except MalformedError as error:
+        raise answers.broken(f"PUT {path}", str(error)) from error
+
+
+def update(reader: Reader, live: Live, wanted: Wanted) -> None:
+    """Make a private resource the wanted one; send nothing if nothing differs.
+
+    Raises:
+        GoneError: Pangolin does not have it.
+        UnfinishedError: It is not as wanted, but perhaps changed.
+    """
+    if not any(_gaps(live, wanted)):
+        return
+    try:
+        reader.request("POST", private.path(live.id), private.UPDATE, _body(wanted))
+        gaps = ", ".join(_gaps(_live(reader, live.id, wanted), wanted))
+    except PangolinError as error:
+        problem = error
+    else:
+        if not gaps:
+            return
+        problem = PangolinError(
+            f"Pangolin has accepted the private resource of {wanted.host}, but {gaps}",
+            kind=FailureClass.INVALID,
+        )
+    close(reader, live.id, wanted)
+    raise UnfinishedError(live.id, problem) from problem
+
+
+def close(reader: Reader, number: int, wanted: Wanted) -> None:
+    """Try to switch a resource off by itself, if it should be: the rest may be what fails."""
+    switch = _switch(wanted)
+    if not switch[ENABLED]:
+        with contextlib.suppress(PangolinError):
+            reader.request("POST", private.path(number), private.UPDATE, switch)
+
+
+def delete(reader: Reader, number: int) -> None:
+    """Delete a private resource, if it exists, and look that it is gone.
+
+    Raises:
+        PangolinError: It still exists, as far as pic knows.
+    """
+    with contextlib.suppress(GoneError):
+        reader.request("DELETE", private.path(number), private.DELETE)
+    if private.live(reader, number):
+        raise PangolinError(
+            f"Pangolin still has private resource {-number}, although it has accepted its deletion:"
+            " run pic again"
+        )
+
+
+def _live(reader: Reader, number: int, wanted: Wanted) -> Live:
+    live = private.live(reader, number, wanted)
+    if live is None:
+        raise GoneError(
+            f"host {wanted.host}: its private resource was deleted meanwhile: run pic again",
+            kind=FailureClass.TEMPORARY,
+        )
+    return live
+
+
+def _switch(wanted: Wanted) -> Raw:
+    blocked = private.BLOCKED if wanted.enabled else private.BLOCKED_AND_DISABLED
+    name = wanted.host + blocked * wanted.block
+    return {"name": name, ENABLED: wanted.enabled and not wanted.block}
+
+
+def _body(wanted: Wanted) -> Raw:
+    backends = {(it.ip, it.port, it.method) for it in wanted.targets}
+    if len(backends) != 1 or any(it.path for it in wanted.targets):
+        raise PangolinError(
+            f"host {wanted.host}: a private resource has one backend, and no paths",
+            kind=FailureClass.INVALID,
+        )
+    ip, port, scheme = backends.pop()
+    body = {
+        **_switch(wanted),
+        "niceId": wanted.nice_id,
+        # In this mode Pangolin itself limits the ports to 80 and 443.
+        "mode": private.MODE,
+        "domainId": wanted.domain_id,
+        "subdomain": wanted.subdomain,
+        "siteIds": sorted({it.site_id for it in wanted.targets}),
+        "destination": ip,
+        "destinationPort": port,
+        "scheme": scheme,
+        "roleIds": None if wanted.roles is None else sorted(wanted.roles),
+        "userIds": None if wanted.users is None else sorted(wanted.users),
+    }
+    return {name: value for name, value in body.items() if value is not None}
+
+
+def _gaps(live: Live, wanted: Wanted) -> Iterator[str]:
+    backends = {
+        (integer(it.get("siteId")), text(it.get("ip")), integer(it.get("port")), it.get("method"))
+        for it in (target.fields for target in live.targets)
+    }
+    parts = {
+        "host": (live.host, wanted.host),
+        "name": (live.fields.get("name"), wanted.host),
+        "niceId": (live.fields.get("niceId"), wanted.nice_id),
+        "block": (live.flag(BLOCK), wanted.block),
+        "switch": (live.flag(ENABLED), wanted.enabled),
+        "backend": (backends, {(it.site_id, it.ip, it.port, it.method) for it in wanted.targets}),
+        "roles": (live.roles, wanted.roles),
+        "users": (live.users, wanted.users),
+    }
+    for part, (found, asked) in parts.items():
+        if part in live.unread:
+            yield f"pic cannot read its {part}: {live.unread[part]}"
+        elif asked is not None and found != asked:
+            yield f"it differs in its {part}"

@@ -1,0 +1,262 @@
+"""Creates, reads, updates and deletes one resource for the engine, and words its state."""
+
+import contextlib
+import time
+from collections.abc import Callable
+from dataclasses import replace
+from threading import Lock
+
+from pic.core.errors import FailureClass, PangolinError
+from pic.core.json_values import Raw, text
+from pic.model.access import LOCKS
+from pic.model.plan import WAS_PRIVATE
+from pic.model.secrets import Stamp
+from pic.targets.base.partial import Partial, PartialError
+from pic.targets.base.values import wrapped
+from pic.targets.pangolin_api.client import lag, naming, private, private_writing
+from pic.targets.pangolin_api.client.client import Client
+from pic.targets.pangolin_api.client.errors import (
+    ConflictError,
+    GoneError,
+    RejectedError,
+    UnfinishedError,
+)
+from pic.targets.pangolin_api.client.model import (
+    ENABLED,
+    SSO,
+    WHITELIST,
+    Credentials,
+    Live,
+    LiveTarget,
+    Wanted,
+)
+from pic.targets.pangolin_api.client.removing import Removals
+from pic.targets.pangolin_api.provider import access_inputs, inputs, locks, resource
+from pic.targets.pangolin_api.provider.seen import Seen
+
+# Returns the value of a lock and a stamp.
+ReadSecret = Callable[[str, str], Credentials]
+
+
+class Link:
+    """The only client of the process, from the first call that needs it.
+
+    A connection that failed is not tried again: each of many calls would wait as long.
+    """
+
+    def __init__(self, connect: Callable[[], Client], seen: Seen) -> None:
+        self.seen = seen
+        self.read_secret: ReadSecret = _no_secrets
+        self._connect = connect
+        self._lock = Lock()
+        self._client: Client | None = None
+        self._removals: Removals | None = None
+        self._failure: PangolinError | None = None
+
+    @property
+    def client(self) -> Client:
+        """The client.
+
+        Raises:
+            PangolinError: The key is malformed, or the server is unreachable, no Pangolin or old.
+        """
+        with self._lock:
+            if self._failure:
+                raise self._failure
+            if self._client is None:
+                try:
+                    self._client = self._connect()
+                except PangolinError as error:
+                    self._failure = error
+                    raise
+            return self._client
+
+    @property
+    def removals(self) -> Removals:
+        """What removes resources for all calls together."""
+        client = self.client
+        with self._lock:
+            self._removals = self._removals or Removals(client)
+            return self._removals
+
+
+def _no_secrets(lock: str, stamp: str) -> Credentials:
+    raise PangolinError(
+        f"the {LOCKS[lock]} has to be written from the Secret {Stamp.of(stamp).secret}, and"
+        " pic:readSecrets is off: set it to true",
+        kind=FailureClass.INVALID,
+    )
+
+
+def read(client: Client, number: int, asked: Wanted | None = None) -> Live | None:
+    """Read a public or a private resource; None if Pangolin does not have it."""
+    if number < 0:
+        return private.live(client.reader, number, asked)
+    return client.reader.live(number, asked)
+
+
+def create(link: Link, properties: Raw) -> tuple[int, Raw]:
+    """Publish a host, and return its id and its outputs.
+
+    Raises:
+        PartialError: The host has a resource, which the next run finishes.
+    """
+    wanted, client = inputs.decode(properties), link.client
+    # Nothing is made for a host whose Secret does not serve. What a killed run left is in doubt.
+    values = {lock: link.read_secret(lock, it) for lock, it in wanted.locks.items() if it}
+    wanted = replace(wanted, renewed=frozenset(values), credentials=lambda lock, _: values[lock])
+    if wanted.private or properties.get(WAS_PRIVATE):
+        _remove_twins(link, wanted)
+    try:
+        if wanted.private:
+            return private_writing.create(client.reader, wanted), resource.outputs(properties)
+        number = client.create(wanted)
+    except UnfinishedError as error:
+        raise _partial(error, properties, {}, {}) from error
+    return number, _outputs(client, number, properties)
+
+
+def _remove_twins(link: Link, wanted: Wanted) -> None:
+    """Delete what the host has of the other visibility, in case that the state has lost it."""
+    reader = link.client.reader
+    if not wanted.private:
+        for row in private.resources(reader):
+            if (row.host, row.nice_id) == (wanted.host, wanted.nice_id):
+                private_writing.delete(reader, row.id)
+        return
+    for row in reader.at(wanted.host):
+        if not naming.is_ours(row, wanted.nice_id):
+            raise ConflictError(
+                f"host {wanted.host} would stay public, by the resource {row.nice_id} ({row.name}),"
+                " which is not of this stack: delete that in the dashboard of Pangolin, or deploy"
+                " the host once as a public one with a login",
+                kind=FailureClass.INVALID,
+            )
+        link.removals.remove(row.id)
+
+
+def update(link: Link, number: int, state: Raw, properties: Raw) -> Raw:
+    """Change a resource, and return its outputs.
+
+    Raises:
+        PartialError: Perhaps some of it has changed.
+    """
+    wanted, client = inputs.decode(access_inputs.ending(state, properties)), link.client
+    ended = {lock: "" for lock, stamp in locks.stamps(state).items() if stamp}
+    wanted = replace(wanted, locks={**ended, **wanted.locks}, credentials=link.read_secret)
+    # The id of each lock that has to be written, before that; None if it is missing.
+    before: dict[str, int | None] = {}
+
+    def send(live: Live) -> lag.Lag:
+        _refuse_another(number, live.host, text(live.fields.get("niceId")), state)
+        if wanted.private:
+            private_writing.update(client.reader, live, wanted)
+            return lag.NO_LAG
+        before.update(
+            {it: live.locks.get(it) for it in locks.renewed(state, properties, live.locks)}
+        )
+        asked = inputs.decode(resource.outputs(properties))
+        earlier = lag.left(state, inputs.decode(state), asked, time.time())
+        return client.update(live, replace(wanted, renewed=frozenset(before)), earlier)
+
+    try:
+        if why := text(properties.get(resource.UNREAD)):
+            unread = PangolinError(why, kind=FailureClass.INVALID)
+            behind = _protect(client, number, state, wanted, unread)
+        else:
+            behind = _from_live(link, number, state, wanted, send)
+    except UnfinishedError as error:
+        now = _lock_ids(client, number, wanted.host) if before else {}
+        written = {lock: it for lock, it in now.items() if before.get(lock, it) != it}
+        raise _partial(error, properties, state, written) from error
+    return {**_outputs(client, number, properties), **lag.outputs(behind, time.time())}
+
+
+def _from_live(
+    link: Link, number: int, state: Raw, wanted: Wanted, send: Callable[[Live], lag.Lag]
+) -> lag.Lag:
+    """Send a change of the resource as it is now."""
+    client = link.client
+    live = link.seen.take(client.reader.connection.url, number, wanted)
+    if live is not None:
+        # Where it has changed since, what follows finds out.
+        with contextlib.suppress(GoneError):
+            return send(live)
+    try:
+        live = read(client, number, wanted)
+    except RejectedError as error:
+        return _protect(client, number, state, wanted, error)
+    if live is None:
+        raise GoneError(
+            f"host {wanted.host}: its resource {number} was deleted in Pangolin: run pic again",
+            kind=FailureClass.TEMPORARY,
+        )
+    return send(live)
+
+
+def _outputs(client: Client, number: int, properties: Raw) -> Raw:
+    has_locks = any(locks.stamps(properties).values())
+    ids = _lock_ids(client, number, text(properties.get(resource.HOST))) if has_locks else {}
+    return {**resource.outputs(properties), **locks.written(properties, ids)}
+
+
+def _lock_ids(client: Client, number: int, host: str) -> locks.Ids:
+    """Return the ids of the locks. Without an answer there are none, which leaves them in doubt."""
+    with contextlib.suppress(PangolinError):
+        return client.reader.locks(number, host)
+    return {}
+
+
+def _partial(
+    error: UnfinishedError, properties: Raw, before: Raw, written: locks.Ids
+) -> PartialError:
+    left = resource.unfinished(properties, before, written)
+    return PartialError(Partial(str(error.resource), wrapped(left)), error)
+
+
+def _protect(
+    client: Client, number: int, state: Raw, wanted: Wanted, why: PangolinError
+) -> lag.Lag:
+    """Fail the update of a resource that only the list shows, but send its block and its login."""
+    if number < 0:
+        if found := read(client, number):
+            _refuse_another(number, found.host, text(found.fields.get("niceId")), state)
+            private_writing.close(client.reader, number, wanted)
+        raise why
+    row = client.catalogue.row(number)
+    if row is None:
+        raise why
+    _refuse_another(number, row.host, row.nice_id, state)
+    fields = {SSO: row.sso, WHITELIST: row.whitelist, ENABLED: row.enabled}
+    targets = tuple(LiveTarget(target.id, {}) for target in row.targets)
+    live = Live(number, row.host, fields, targets, unread={"resource": why}, locks=row.lock_ids)
+    return client.update(live, wanted)
+
+
+def remove(link: Link, number: int, state: Raw) -> None:
+    """Unpublish a host, and look that it is gone. What others still have is only forgotten."""
+    client = link.client
+    if row := client.catalogue.row(number) if number > 0 else None:
+        host, nice_id, is_bare = row.host, row.nice_id, naming.is_unfinished(row)
+    # It may have come after the list.
+    elif live := read(client, number):
+        host, nice_id, is_bare = live.host, text(live.fields.get("niceId")), False
+    else:
+        return
+    _refuse_another(number, host, nice_id, state)
+    if resource.is_unmarked(state) and nice_id == state["niceId"] and not is_bare:
+        return
+    if number < 0:
+        private_writing.delete(client.reader, number)
+    else:
+        link.removals.remove(number)
+
+
+def _refuse_another(number: int, host: str, nice_id: str, state: Raw) -> None:
+    if not resource.is_same(host, nice_id, state):
+        raise PangolinError(
+            f"resource {number} of this Pangolin is not that of {text(state.get(resource.HOST))},"
+            f" but of {host} ({nice_id}), so pic leaves it. Check pic:pangolinUrl and"
+            " pic:pangolinOrg, or let pulumi refresh forget the resource",
+            kind=FailureClass.INVALID,
+        )
