@@ -56,7 +56,8 @@ def _annotations() -> str:
         " the right one. If it asks for `sso` or `block-access`, it protects all the same."
         " [Moving from another controller](moving-from-another-controller.md) says what becomes of"
         " the annotations of other controllers. [Access as code](access.md) explains those from"
-        " `sso-roles` on, and [what each target can do](capabilities.md) says where they work.\n\n"
+        " `sso-roles` on, [ports](ports.md) the two for a Service,"
+        " and [what each target can do](capabilities.md) says where they work.\n\n"
         + _keys(annotations.PREFIX, annotations.KEYS)
         + "\n## Pi-hole\n\nThey apply to an Ingress of any class, if `pic:targets` includes"
         " `pihole`: see [Pi-hole](pihole.md).\n\n" + _keys(dns_requests.PREFIX, dns_requests.KEYS),
@@ -232,6 +233,9 @@ def _permissions() -> str:
         "- The permissions on ConfigMaps are for the [ownership register](safety.md#the-register)."
         " pic needs them in `pic:registerNamespace`, else in `pic:tunnelNamespace`, and in no other"
         " namespace. Without them it remembers nothing (`RegisterMissing`).\n"
+        "- With `pic:readSecrets` and the target pangolin-api, *up* also needs `get` on"
+        " [Secrets](deploying.md#secrets-of-tenants) in the namespaces that pic reads. Verbs that"
+        " only read need no right to them.\n"
         "- With `pic:resourceSchema` other than `auto`, it does not read the CRD.\n"
         "- If it may not read the namespace kube-system, it takes the id of the cluster from"
         " `pic:clusterId`. It then cannot detect that it runs on the wrong cluster.\n"

@@ -58,7 +58,11 @@ def add_acknowledge(verb: argparse.ArgumentParser) -> None:
 
 
 def read_and_plan(
-    options: argparse.Namespace, environment: Mapping[str, str], *, everything: bool = False
+    options: argparse.Namespace,
+    environment: Mapping[str, str],
+    *,
+    everything: bool = False,
+    deploys: bool = True,
 ) -> tuple["Engine", Situation]:
     """Read the settings, the cluster and the targets, and plan; also return the engine.
 
@@ -66,6 +70,7 @@ def read_and_plan(
         options: The flags.
         environment: The environment of this process.
         everything: Whether to read all that is ours whole, also where nothing suggests a change.
+        deploys: False for a verb that only reviews, and so needs no right to Secrets.
 
     Raises:
         SettingsError: The settings are invalid.
@@ -90,7 +95,9 @@ def read_and_plan(
     engine.prefetch_outputs()
     common.progress(options, "reading the cluster")
     transport = listing.connect_to(access)
-    situation = situations.read_and_plan(run_config, transport, environment, everything=everything)
+    situation = situations.read_and_plan(
+        run_config, transport, environment, everything=everything, deploys=deploys
+    )
     guard.check_cluster(situation.snapshot.cluster_id, settings, access.pinned.place)
     progress.expect(situation.changes)
     engine.hosts = situation.size

@@ -48,6 +48,11 @@ class Stamp(NamedTuple):
         """Namespace and name."""
         return f"{self.namespace}/{self.name}"
 
+    @property
+    def title(self) -> str:
+        """What a report calls it."""
+        return f"Secret {self.secret}" + (f" version {self.version}" if self.version else "")
+
     @classmethod
     def of(cls, text: str) -> "Stamp":
         """Return the stamp that `str` has written."""

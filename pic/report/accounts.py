@@ -6,7 +6,7 @@ from types import MappingProxyType
 
 from pic.core.text import visible
 from pic.model import serialise
-from pic.model.names import HTTP_ROUTE, INGRESS
+from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
 from pic.model.notices import Ending, HostFate, Ignored, Reason, Source, Stop, counts
 from pic.model.plan import Plan
 from pic.model.serialise import Json
@@ -30,6 +30,7 @@ _STATES = (
     Ending.EXPOSED,
     Ending.IGNORED,
 )
+_PLURALS = {INGRESS: "Ingresses", HTTP_ROUTE: "HTTPRoutes", SERVICE: "Services"}
 _STOPS = {
     PLANNED: Stop("", "it is not deployed yet: run pic up"),
     UNKNOWN: Stop(Reason.PIHOLE_UNREADABLE, "Pi-hole was not read"),
@@ -75,7 +76,7 @@ def _kinds(sources: Sequence[Source]) -> str:
     tally = Counter(source.about.kind for source in sources)
     return " and ".join(
         f"{tally[kind]:,} {kind if tally[kind] == 1 else plural}"
-        for kind, plural in ((INGRESS, "Ingresses"), (HTTP_ROUTE, "HTTPRoutes"))
+        for kind, plural in _PLURALS.items()
         if tally[kind]
     )
 

@@ -14,6 +14,7 @@ from pic.model import names
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.access_values import HOST_NAME, REWRITES
+from pic.planning.sources.keys import SECRET_REFS
 from pic.report import cel
 from pic.settings.parse import Settings, TargetName
 
@@ -65,10 +66,16 @@ def policies(settings: Settings, stack: str, action: Action) -> list[Object]:
             name = names.name_of_stack(stack, part)
             made.append(_policy(name, variables(settings), rules(settings)))
             made.append(_binding(name, settings, action))
+    if settings.publishes and settings.port_policy:
+        name = names.name_of_stack(stack, "ports")
+        made.append(_policy(name, _port_variables(settings), [_PORT_RULE], "services"))
+        made.append(_binding(name, settings, action))
     return made
 
 
-def _policy(name: str, variables: Mapping[str, str], rules: Sequence[Rule]) -> Object:
+def _policy(
+    name: str, variables: Mapping[str, str], rules: Sequence[Rule], plural: str = "ingresses"
+) -> Object:
     return {
         "apiVersion": VERSION,
         "kind": "ValidatingAdmissionPolicy",
@@ -78,10 +85,10 @@ def _policy(name: str, variables: Mapping[str, str], rules: Sequence[Rule]) -> O
             "matchConstraints": {
                 "resourceRules": [
                     {
-                        "apiGroups": ["networking.k8s.io"],
+                        "apiGroups": ["networking.k8s.io" if plural == "ingresses" else ""],
                         "apiVersions": ["v1"],
                         "operations": ["CREATE", "UPDATE"],
-                        "resources": ["ingresses"],
+                        "resources": [plural],
                     }
                 ]
             },
@@ -200,6 +207,40 @@ def _record_variables(settings: Settings) -> dict[str, str]:
     }
 
 
+def _port_variables(settings: Settings) -> dict[str, str]:
+    """Return the ports that `pic:portPolicy` refuses, of a list with nothing but commas."""
+    keys = {protocol: f"{PREFIX}{protocol}-ports" for protocol in (names.TCP, names.UDP)}
+    spans = {
+        cel.text(namespace): "[" + ", ".join(map(_span, texts)) + "]"
+        for namespace, texts in sorted(settings.port_policy.items())
+    }
+    plain, entry = cel.whole("[-a-z0-9:, ]*"), cel.whole("[0-9]{1,5}(?::[-a-z0-9]+)?")
+    refused = (
+        f"(!{_value(key)}.matches({plain}) ? [] : {_value(key)}.split(',').map(it, it.trim())"
+        f".filter(it, it.matches({entry})).map(it, int(it.split(':')[0]))"
+        ".filter(port, !variables.spans[?request.namespace].orValue([]).exists(span,"
+        f" span[0] == {kind} && span[1] <= port && port <= span[2]))"
+        f".map(port, '{protocol}:' + string(port)))"
+        for kind, (protocol, key) in enumerate(keys.items())
+    )
+    read = cel.texts([*keys.values(), f"{PREFIX}enabled"])
+    return {
+        "annotations": _map_of("object", "annotations"),
+        "before": f"oldObject == null ? {{}} : {_map_of('oldObject', 'annotations')}",
+        "judged": f"{read}.exists(key, variables.annotations[?key] != variables.before[?key])"
+        f" && !({_is(f'{PREFIX}enabled', _FALSE)})",
+        "spans": _cel_map(spans),
+        "refused": " + ".join(refused),
+    }
+
+
+def _span(text: str) -> str:
+    """Return a range of `pic:portPolicy` as numbers: 0 for TCP or 1 for UDP, first and last."""
+    protocol, _, ports = text.partition(":")
+    first, _, last = ports.partition("-")
+    return f"[{int(protocol == names.UDP)}, {first}, {last or first}]"
+
+
 def _refused(settings: Settings) -> dict[str, str]:
     """Return the hosts that `pic:hostPolicy` refuses; no variable without the setting."""
     if settings.host_policy is None:
@@ -223,6 +264,13 @@ def _refused(settings: Settings) -> dict[str, str]:
 
 
 # Rules
+
+_PORT_RULE = Rule(
+    "size(variables.refused) == 0",
+    "pic:portPolicy does not allow a port in this namespace",
+    "variables.refused[0] + ' is not allowed in namespace ' + request.namespace"
+    " + ': a port has no login, so pic:portPolicy has to list it'",
+)
 
 
 def _host_rules(settings: Settings) -> list[Rule]:
@@ -284,6 +332,10 @@ def _matching(pattern: str) -> str:
 
 
 _SOME_NAME = "{}.matches('[^,[:space:]]')"
+_OWN_SECRET = (
+    f"({_matching(f'(?:[-a-z0-9.]+/)?{HOST_NAME}'.replace('A-Z', ''))}"
+    " && (!{}.contains('/') || {}.startsWith(request.namespace + '/')))"
+)
 _IS_SWITCH = f"{{}}.lowerAscii() in {cel.texts(sorted(_TRUE | _FALSE))}"
 _NO_ADDRESS = f"!{{}}.matches({cel.text(cel.LIKE_ADDRESS)})"
 
@@ -303,12 +355,19 @@ _GRAMMAR = (
     ("sso-users", _SOME_NAME, "names, separated by commas"),
     ("whitelist-emails", "{}.contains('@')", "email addresses, separated by commas"),
     ("rules", "{} != ''", "a list of rules"),
+    *(
+        (name, _OWN_SECRET, "the name of a Secret in the same namespace")
+        for name in SECRET_REFS.values()
+    ),
+    ("visibility", "{}.lowerAscii() in ['public', 'private']", "public or private"),
     ("host-header", _matching(HOST_NAME), "a host name"),
     ("tls-server-name", _matching(HOST_NAME), "a host name"),
     ("sticky-session", _IS_SWITCH, "true or false"),
     ("health-check-path", _matching("/[!-_a-~]*"), "a path that begins with /"),
     ("health-check-interval", _matching("[0-9]{1,5}s?"), "a number of seconds"),
     ("health-check-port", _matching("[0-9]{1,5}"), "a port"),
+    ("health-check-mode", "{}.lowerAscii() in ['http', 'tcp']", "http or tcp"),
+    ("health-check-status", _matching("[1-5][0-9][0-9]"), "one HTTP status"),
     ("rewrite-path", _matching("[!-_a-~]+"), "a path without spaces and backticks"),
     (
         "rewrite-type",

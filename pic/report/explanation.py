@@ -1,10 +1,13 @@
 """Prints the explanation of a host, the whole way from its Ingress to the operator."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from pic.core.text import visible
 from pic.model import serialise
+from pic.model.names import port_of
 from pic.model.notices import Ending, Source
+from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
 from pic.model.serialise import Json, notice, spec
 from pic.planning.explain.explanation import (
@@ -17,11 +20,13 @@ from pic.planning.explain.explanation import (
 )
 from pic.report import accounts, tables
 from pic.report.advice.reasons import advice_on
-from pic.report.review import access, held_json
+from pic.report.entrance import Ways, access_by
+from pic.report.review import Access, access, held_json, locks_left
 from pic.report.text import notice_line
 
 VERSION = 1
 _WIDTH = 12
+WHO = "who gets in"
 Entry = tuple[str, str]
 
 
@@ -58,13 +63,16 @@ def entries(explained: Explanation, operator: Sequence[str] = ()) -> Iterator[En
         explained: The explanation.
         operator: What the operator says about the object.
     """
+    if ways := Ways.of(explained):
+        yield WHO, ways.sentence
     yield from _plan(explained)
     yield from _stop(explained)
     for claimant in explained.claimants:
         yield "source", _source(claimant, explained)
         yield from map(_fact, claimant.facts)
     yield from map(_fact, explained.facts)
-    yield from (("path", _path(path)) for path in explained.paths)
+    way = "port" if port_of(explained.host) else "path"
+    yield from ((way, _path(path)) for path in explained.paths)
     yield from (("record", _record(record)) for record in explained.records)
     yield from _guard(explained)
     yield from _object(explained)
@@ -117,7 +125,29 @@ def _live_access(explained: Explanation) -> str:
     live = explained.live
     if live is None or live.is_bare or explained.change == CREATED:
         return ""
-    return "unknown" if live.unread else access(live.spec).value
+    return "unknown" if live.unread else access_now(explained, live).value
+
+
+def access_now(explained: Explanation, live: LiveResource) -> Access:
+    """Return who can open a live host, also by what others have set."""
+    entrance = explained.entrance
+    if entrance is None or port_of(live.host):
+        return access(live.spec, live.locks)
+    # What was not read is as pic has set it.
+    parts = entrance.access.over(live.spec.access) if entrance.unread else entrance.access
+    return access_by(replace(entrance, access=parts))
+
+
+def access_after(explained: Explanation, resource: Resource) -> Access:
+    """Return the same after a deployment, which leaves what others have set."""
+    live, spec = explained.live, resource.spec
+    if live is None:
+        return access(spec)
+    if not explained.change.word and explained.entrance:
+        return access_now(explained, live)
+    if explained.entrance and not live.spec.access.private:
+        spec = replace(spec, access=spec.access.over(explained.entrance.access))
+    return access(spec, locks_left(resource, live))
 
 
 def _plan(explained: Explanation) -> Iterator[Entry]:
@@ -126,8 +156,10 @@ def _plan(explained: Explanation) -> Iterator[Entry]:
     now, resource = _live_access(explained), explained.resource
     if resource is None and now:
         yield "plan", explained.change.text or "pic does not expose it"
-    elif resource and explained.observed and explained.change.word and access(resource.spec) != now:
-        yield "plan", f"{access(resource.spec)}, which is not deployed yet"
+    elif resource and explained.observed and explained.change.word:
+        after = access_after(explained, resource)
+        if after != now:
+            yield "plan", f"{after}, which is not deployed yet"
 
 
 def _stop(explained: Explanation | Source) -> Iterator[Entry]:
@@ -154,7 +186,8 @@ def _fact(fact: Fact) -> Entry:
 def _path(path: PathFact) -> str:
     if path.problem:
         return f"{path.problem} ({path.ingress.title})"
-    return f"{path.written} → {path.backend} (scheme: {path.scheme_origin})"
+    scheme = f" (scheme: {path.scheme_origin})" if path.scheme_origin else ""
+    return f"{path.written} → {path.backend}{scheme}"
 
 
 def _record(record: RecordFact) -> str:
@@ -186,12 +219,14 @@ def as_json(explained: Explanation, operator: Mapping[str, object] | None = None
     """Return the explanation of a host as JSON."""
     live, resource, entry = explained.live, explained.resource, explained.entry
     planned = access(resource.spec).value if resource else None
+    ways = Ways.of(explained)
     return {
         "host": explained.host,
         "ending": explained.ending,
         "stoppedBy": _json_stop(explained),
         "access": (_live_access(explained) or None) if explained.observed else planned,
         "plannedAccess": planned,
+        **({"whoGetsIn": ways.as_json()} if ways else {}),
         "failure": explained.failure or None,
         "sources": [
             {

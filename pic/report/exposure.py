@@ -18,11 +18,12 @@ from pic.model.register import moment
 from pic.planning.explain.explanation import CREATED, UNREAD, Claimant, Explainer, Explanation
 from pic.planning.explain.past import Past
 from pic.report import explanation, summary, tables
-from pic.report.explanation import Entry
-from pic.report.review import Access, access
+from pic.report.entrance import Ways
+from pic.report.explanation import Entry, access_after, access_now
+from pic.report.review import Access
 
 # A host name has at most 253 characters; what is refused may be longer.
-LONGEST_CELL, LONGEST_ENTRY = 253, 1000
+LONGEST_CELL, LONGEST_ENTRY, LONGEST_SENTENCE = 253, 1000, 4000
 MOST_IN_CELL = 3
 LATELY = timedelta(days=7)
 DNS_ONLY = "dns"
@@ -80,6 +81,7 @@ class HostRow:
         story: Its explanation.
         is_new: Whether it has no object yet.
         after: Who can open it after a deployment, where `access` is what is live and differs.
+        who: Who gets in, as a sentence; empty unless it is in Pangolin itself.
     """
 
     host: str
@@ -97,6 +99,7 @@ class HostRow:
     story: tuple[Entry, ...] = ()
     is_new: bool = field(default=False, compare=False)
     after: str = ""
+    who: str = ""
 
 
 @frozen
@@ -187,6 +190,7 @@ def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
         any(notice.level is Level.WARNING for notice in explained.notices),
         tuple(_story(explained, operator)),
         explained.change == CREATED,
+        who=_clipped(ways.sentence, LONGEST_SENTENCE) if (ways := Ways.of(explained)) else "",
     )
 
 
@@ -221,8 +225,10 @@ def _record_change(explained: Explanation) -> str:
 
 
 def _access(explained: Explanation, shown: Resource | LiveResource | None) -> str:
+    if isinstance(shown, Resource):
+        return access_after(explained, shown).value
     if shown:
-        return access(shown.spec).value
+        return access_now(explained, shown).value
     return DNS_ONLY if explained.records else ""
 
 
@@ -231,8 +237,8 @@ def _before(explained: Explanation) -> str:
     live, resource = explained.live, explained.resource
     if not (live and resource and explained.change.word):
         return ""
-    before = access(live.spec)
-    return "" if before is access(resource.spec) else before.value
+    before = access_now(explained, live)
+    return "" if before is access_after(explained, resource) else before.value
 
 
 def _change(explained: Explanation) -> str:
@@ -268,7 +274,9 @@ def _since(explained: Explanation) -> str:
 
 def _story(explained: Explanation, operator: Sequence[str]) -> Iterable[Entry]:
     for name, text in explanation.entries(explained, operator):
-        yield name, _clipped(text, LONGEST_ENTRY)
+        # The row shows that already.
+        if name != explanation.WHO:
+            yield name, _clipped(text, LONGEST_ENTRY)
 
 
 def _some(texts: Iterable[str]) -> tuple[str, ...]:

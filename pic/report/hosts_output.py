@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 
+from pic.model.names import port_of
 from pic.model.plan import LiveResource, Resource
 from pic.report.review import access
 
@@ -14,7 +15,7 @@ def of(resources: Iterable[Resource | LiveResource]) -> dict[str, dict[str, obje
     """Return URL, access, namespace and sources of each host, by its name."""
     return {
         it.host: {
-            "url": f"https://{it.host}",
+            **_address(it.host),
             "access": str(access(it.spec)),
             "namespace": it.namespace,
             "sources": [
@@ -24,3 +25,10 @@ def of(resources: Iterable[Resource | LiveResource]) -> dict[str, dict[str, obje
         }
         for it in resources
     }
+
+
+def _address(host: str) -> dict[str, object]:
+    # A port is at the address of Pangolin's server, which pic does not know.
+    if port := port_of(host):
+        return {"url": "", "protocol": port[0], "port": port[1]}
+    return {"url": f"https://{host}"}

@@ -51,6 +51,7 @@ _COLUMNS = (
     Column("notices", "Notices"),
 )
 _CHANGE = Column("change", "Change", filtered=True)
+_WHO = Column("who", "Who gets in")
 
 
 def render(shown: Exposure, review: Review | None = None) -> str:
@@ -61,6 +62,9 @@ def render(shown: Exposure, review: Review | None = None) -> str:
         review: The changes that it is about; None for a page of what is.
     """
     columns = _COLUMNS if review is None else (*_COLUMNS[:1], _CHANGE, *_COLUMNS[1:])
+    has_who = review is None and any(row.who for row in shown.rows)
+    if has_who:
+        columns = (*columns[:2], _WHO, *columns[2:])
     style, script = asset("page.css"), asset("page.js")
     return _template().render(
         policy=_policy(style, script),
@@ -70,6 +74,7 @@ def render(shown: Exposure, review: Review | None = None) -> str:
         review=review,
         counts=summary.counts(review) if review else exposure.counts(shown),
         columns=columns,
+        has_who=has_who,
         filters=list(_filters(columns, shown.rows)),
         sections=_sections(shown, review),
         accounts=accounts.line(shown.sources, shown.absent),

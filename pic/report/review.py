@@ -10,8 +10,8 @@ from dataclasses import field, replace
 from enum import StrEnum
 
 from pic.core.frozen import frozen
-from pic.model import serialise
-from pic.model.access import ALLOW
+from pic.model import names, serialise
+from pic.model.access import ALLOW, LOCKS
 from pic.model.notices import Held, Level, Notice, Reason, Ref, Source
 from pic.model.plan import (
     LiveRecord,
@@ -42,12 +42,14 @@ class Access(StrEnum):
 
     LOGIN_OR_RULE: It has a login, which visitors skip whom a rule allows.
     RULES_ONLY: It has no login, and its rules refuse every visitor whom they do not name.
+    PRIVATE: Only Pangolin's clients reach it.
     """
 
     PUBLIC = "public"
     RULES_ONLY = "rules-only"
     LOGIN = "login"
     LOGIN_OR_RULE = "login-or-rule"
+    PRIVATE = "private"
     BLOCKED = "blocked"
     OFF = "off"
 
@@ -73,6 +75,11 @@ class Opening:
         """Who can open it afterwards."""
         return access(self.resource.spec)
 
+    @property
+    def is_port(self) -> bool:
+        """Whether it is a TCP or UDP port, which nothing can protect."""
+        return names.port_of(self.resource.host) is not None
+
 
 @frozen
 class Loss:
@@ -97,7 +104,7 @@ class Review:
 
     Attributes:
         project: Names the report, together with `stack`, so that a later report can replace it.
-        openings: Hosts that become public, sorted by host.
+        openings: Ports and then hosts that become public, sorted by host.
         losses: Hosts that lose login or block, sorted by host.
         notices: The notices to show, warnings first.
         hidden_notices: How many notices are not shown because they exist without the branch too;
@@ -223,32 +230,66 @@ def _stale(acknowledgement: str, changes: Changes, refusals: Sequence[Refusal]) 
     return acknowledgement if helps and acknowledgement != changes.digest else ""
 
 
-def access(spec: Spec) -> Access:
-    """Say who can open the host of a spec."""
+def access(spec: Spec, locks: Collection[str] = ()) -> Access:
+    """Say who can open the host of a spec, which may have `locks` that others have set."""
     # In the CRD, an absent `enabled` means true.
     if spec.enabled is False:
         return Access.OFF
+    if spec.protocol in (names.TCP, names.UDP):
+        return Access.PUBLIC
     # A block comes before a login: it keeps out users who are logged in (docs/operator.md).
     if spec.http.block_access:
         return Access.BLOCKED
-    if not spec.has_login and spec.access.is_allow_list:
+    if spec.access.private:
+        return Access.PRIVATE
+    return _by_login(spec, has_login=spec.has_login or bool(locks))
+
+
+def _by_login(spec: Spec, *, has_login: bool) -> Access:
+    if not has_login and spec.access.is_allow_list:
         return Access.RULES_ONLY
     # A rule comes before the login.
     rules = spec.access.rules or ()
-    if not spec.has_login or any(rule.opens_to_everyone for rule in rules):
+    if not has_login or any(rule.opens_to_everyone for rule in rules):
         return Access.PUBLIC
     return Access.LOGIN_OR_RULE if any(rule.action == ALLOW for rule in rules) else Access.LOGIN
 
 
-def openings(changes: Changes) -> Iterator[Opening]:
-    """Yield the hosts that visitors can newly open without a login, be it by a rule."""
+def locks_left(resource: Resource, live: LiveResource) -> frozenset[str]:
+    """Return the locks of a live host that a deployment leaves as they are."""
+    asked = resource.spec.access
+    return frozenset(it for it in live.locks if getattr(asked, it) is None and not asked.private)
+
+
+def kept(update: Update) -> list[str]:
+    """Return what stays at a host that pic takes over."""
+    live, spec = update.live, update.resource.spec
+    left = locks_left(update.resource, live)
+    flags = {
+        "login": live.spec.http.sso and spec.http.sso,
+        "block": live.spec.http.block_access and spec.http.block_access,
+        **{word: lock in left for lock, word in LOCKS.items()},
+    }
+    parts = {"rules": "rules", "roles": "roles", "users": "users", "emails": "whitelist"}
+    unnamed = [word for part, word in parts.items() if getattr(spec.access, part) is None]
+    others = "" if names.port_of(live.host) else f"any {', '.join([*unnamed, 'share links'])}"
+    return [f"id {live.published}", *filter(flags.get, flags), *filter(None, [others])]
+
+
+def openings(changes: Changes) -> list[Opening]:
+    """Return what visitors can newly open without a login, be it by a rule; ports first."""
+    return sorted(_openings(changes), key=lambda it: not it.is_port)
+
+
+def _openings(changes: Changes) -> Iterator[Opening]:
     for resource in changes.created:
         if access(resource.spec) in WITHOUT_LOGIN:
             yield Opening(resource, None)
     existing: list[Update | Move] = [*changes.updated, *changes.moved]
     # A host that loses its block but keeps its login is no opening, only a loss.
     for change in existing:
-        before, after = access(change.live.spec), access(change.resource.spec)
+        before = access(change.live.spec, change.live.locks)
+        after = access(change.resource.spec, locks_left(change.resource, change.live))
         if before not in (Access.PUBLIC, after) and after in WITHOUT_LOGIN:
             yield Opening(change.resource, before)
 
@@ -256,7 +297,7 @@ def openings(changes: Changes) -> Iterator[Opening]:
 def _remarked(hosts: Iterable[Opening], notices: Iterable[Notice]) -> Iterator[Opening]:
     """Yield the openings by host, each with what notices say about its protection."""
     remarks = {it.host: it.message for it in notices if it.reason is Reason.FOREIGN_PROTECTION}
-    for opening in sorted(hosts, key=lambda opening: opening.resource.host):
+    for opening in sorted(hosts, key=lambda it: (not it.is_port, it.resource.host)):
         yield replace(opening, remark=remarks.get(opening.resource.host, ""))
 
 
@@ -266,10 +307,12 @@ def _losses(plan: Plan, changes: Changes) -> Iterator[Loss]:
     for weakening in changes.weakened:
         field = weakening.field
         lost.setdefault(weakening.host, []).append(_PROTECTION.get(field, field))
+    left = {it.resource.host: locks_left(it.resource, it.live) for it in changes.updated}
     for host in sorted(lost):
         resource = resources[host]
         why = changes.weakenings.get(host, "")
-        yield Loss(host, tuple(lost[host]), access(resource.spec), resource.namespace, why)
+        after = access(resource.spec, left.get(host, ()))
+        yield Loss(host, tuple(lost[host]), after, resource.namespace, why)
 
 
 def as_json(review: Review) -> Json:
@@ -428,6 +471,7 @@ def _json_update(update: Update) -> Json:
         "host": update.resource.host,
         **_json_place(update.resource.key),
         **({"sourceMoves": update.source_move} if update.source_move else {}),
+        **({"takenOver": {"stays": kept(update)}} if update.live.offered else {}),
         "fields": [
             {"path": field.path, "old": field.old, "new": field.new} for field in update.fields
         ],
@@ -442,5 +486,5 @@ def _json_place(key: tuple[str, str]) -> Json:
 def _unknown_counts(changes: Changes) -> dict[str, int | None]:
     """Return null for each count of hosts that would make an unread target look empty."""
     is_blank = bool(changes.unread) and not (changes.live_count or changes.planned_count)
-    names = ("live", "planned", "public", "weakened", "removed", "moved", "created", "updated")
-    return dict.fromkeys(names if is_blank or hosts_unread(changes.unread) else ())
+    counts = ("live", "planned", "public", "weakened", "removed", "moved", "created", "updated")
+    return dict.fromkeys(counts if is_blank or hosts_unread(changes.unread) else ())

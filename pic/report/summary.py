@@ -16,9 +16,11 @@ def counts(review: Review) -> str:
     changes, levels = review.changes, Counter(notice.level for notice in review.notices)
     # With a branch, the review has only the notices that the branch causes.
     new = "" if review.hidden_notices is None else "new "
-    opened = Counter(opening.after for opening in review.openings)
+    opened = Counter(it.after for it in review.openings if not it.is_port)
+    taken = sum(update.live.offered for update in changes.updated)
     parts = [
         *incomplete(changes.unread),
+        _many(len(review.openings) - opened.total(), "port becomes public", "ports become public"),
         _many(opened[Access.PUBLIC], "host becomes public", "hosts become public"),
         _many(opened[Access.RULES_ONLY], "host becomes rules-only", "hosts become rules-only"),
         _many(len(review.losses), "host loses protection", "hosts lose protection"),
@@ -27,7 +29,8 @@ def counts(review: Review) -> str:
         _many(len(changes.collected), "host gone", "hosts gone"),
         _many(len(changes.moved), "host moved", "hosts moved"),
         _many(len(changes.created), "new host", "new hosts"),
-        _many(len(changes.updated), "host changed", "hosts changed"),
+        _many(taken, "host taken over", "hosts taken over"),
+        _many(len(changes.updated) - taken, "host changed", "hosts changed"),
         *_record_counts(review),
         _many(len(changes.held), "change held", "changes held"),
         _many(levels[Level.WARNING], f"{new}warning", f"{new}warnings"),

@@ -7,6 +7,8 @@ import json
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 
+from pic.model.access import LOCKS, NAMES
+from pic.model.names import port_of
 from pic.model.notices import Notice
 from pic.model.plan import (
     LiveRecord,
@@ -20,10 +22,13 @@ from pic.model.plan import (
     record_id,
 )
 from pic.model.register import HostEntry
+from pic.model.secrets import Stamp
 from pic.planning.changes import Changes, FieldChange, Update
 from pic.report import groups
-from pic.report.review import WITHOUT_LOGIN, Opening, Review, access
+from pic.report.review import WITHOUT_LOGIN, Opening, Review, access, kept
 from pic.report.sections import Column, Row, Section
+
+_LOCK_FIELDS = {f"spec.access.{NAMES[lock]}": word for lock, word in LOCKS.items()}
 
 
 def waiting(plan: Plan) -> frozenset[str]:
@@ -47,6 +52,12 @@ def access_of(resource: Resource, waits: Collection[str] = ()) -> str:
 def _limits(resource: Resource) -> Iterator[str]:
     """Yield how many values of access as code a host has, as what it needs few words."""
     parts = resource.spec.access
+    if port_of(resource.host):
+        yield "a port has no login"
+    # Any one method lets a visitor in, so a lock must not look like the only one.
+    if parts.locks and resource.spec.http.sso:
+        yield "sso"
+    yield from map(LOCKS.__getitem__, parts.locks)
     counts = {
         "role": parts.roles,
         "user": parts.users,
@@ -60,6 +71,8 @@ def _limits(resource: Resource) -> Iterator[str]:
 
 def backends(resource: Resource | LiveResource) -> list[str]:
     """Return each path of a host with the backend that serves it."""
+    if port_of(resource.host):
+        return [f"{target.ip}:{target.port}" for target in resource.spec.targets]
     return [
         f"{target.path or '/'} → {scheme(target)}{target.ip}:{target.port}"
         for target in resource.spec.targets
@@ -76,7 +89,7 @@ def tunnel(resource: Resource | LiveResource) -> str:
     ref = resource.spec.tunnel
     if ref is None:
         return ""
-    return f"{ref.namespace}/{ref.name}" if ref.namespace else ref.name
+    return f"{ref.namespace}/{ref.name}" if ref.namespace else ", ".join(ref.sites)
 
 
 def _section(title: str, columns: tuple[Column, ...], rows: Iterable[tuple[str, Row]]) -> Section:
@@ -109,6 +122,7 @@ def review_sections(review: Review) -> list[Section]:
         *_exposure(review),
         *_removals(review.changes),
         _collected(review.changes),
+        _taken_over(review.changes),
         *map(folding, _additions(review.changes)),
         *_notices(title, review.notices),
     )
@@ -127,6 +141,15 @@ def _collected(changes: Changes) -> Section:
     return _section(
         "Gone, but Pangolin may still serve them", (Column("Host"), Column("Why")), rows
     )
+
+
+def _taken_over(changes: Changes) -> Section:
+    rows = (
+        (it.resource.namespace, (it.resource.host, ", ".join(kept(it))))
+        for it in changes.updated
+        if it.live.offered
+    )
+    return _section("Hosts taken over", (_HOST, Column("What stays")), rows)
 
 
 def plan_sections(plan: Plan) -> list[Section]:
@@ -192,8 +215,10 @@ def _openings(title: str, openings: Sequence[Opening]) -> Section:
 
 
 def _exposure(review: Review) -> Iterator[Section]:
+    ports = [it for it in review.openings if it.is_port]
+    yield _openings("Ports that become public, without any login", ports)
     for kind in WITHOUT_LOGIN:
-        hosts = [it for it in review.openings if it.after is kind]
+        hosts = [it for it in review.openings if it.after is kind and not it.is_port]
         yield _openings(f"Hosts that become {kind}", hosts)
     explained = any(loss.why for loss in review.losses)
     yield _section(
@@ -299,7 +324,7 @@ def _additions(changes: Changes) -> Iterator[Section]:
         (
             (
                 update.resource.namespace,
-                (update.resource.host, field.path, value(field.old), value(field.new)),
+                (update.resource.host, *worded(field)),
             )
             for update in changes.updated
             for field in changed_fields(update)
@@ -402,6 +427,18 @@ def _each_notice(title: str, notices: Sequence[Notice]) -> Section:
 def place(resource: Resource | LiveResource) -> str:
     """Return the namespace and the name of an object."""
     return "/".join(resource.key)
+
+
+def worded(field: FieldChange) -> tuple[str, str | None, str | None]:
+    """Return the name of a field and both of its values; a lock is shown by its Secret."""
+    if (word := _LOCK_FIELDS.get(field.path)) is None:
+        return field.path, value(field.old), value(field.new)
+    old, new = (Stamp.of(str(it)).title if it else None for it in (field.old, field.new))
+    if old and new:
+        # A basic login is sent with each request, and has no session.
+        ends = "the old one stops working" if word == LOCKS["basic_auth"] else "its sessions end"
+        new = f"{new} ({ends})"
+    return word, old, new
 
 
 def value(field: object) -> str | None:

@@ -11,7 +11,7 @@ from pic.planning.changes import Changes, FieldChange, RecordChanges, Update
 from pic.report import accounts, commands, groups, summary, tables
 from pic.report.advice import pages
 from pic.report.groups import Group
-from pic.report.review import Review, access, openings
+from pic.report.review import Review, access, kept, openings
 
 # An update is one line here. The other forms show all of its fields.
 MAX_FIELDS = 6
@@ -308,10 +308,13 @@ def _exposures(changes: Changes, remarks: Mapping[str, str]) -> Iterator[str]:
             yield f"! {host} becomes {opening.after} (was: {opening.before}){because}"
         else:
             yield f"{_creation(opening.resource)}{because}"
+    locks = {it.resource.host: it.live.spec.access.locks for it in changes.updated}
     for weakening in changes.weakened:
         why = changes.weakenings.get(weakening.host)
         field = visible(weakening.field)
         change = _WEAKENINGS.get(field, f"lets more visitors pass: {field}")
+        if field == "sso" and locks.get(weakening.host):
+            change = "no longer requires login"
         yield f"! {weakening.host} {change}{_because(why)}"
 
 
@@ -324,7 +327,12 @@ def _additions(changes: Changes) -> Iterator[str]:
     public = {opening.resource.host for opening in openings(changes)}
     yield from (_creation(it) for it in changes.created if it.host not in public)
     for update in changes.updated:
-        yield f"~ {update.resource.host}: {_fields(update)}"
+        if update.live.offered:
+            # Nothing else records how it was, so no field is left out.
+            changed, stays = "; ".join(map(field, update.fields)), ", ".join(kept(update))
+            yield f"~ {update.resource.host} is taken over: {changed}; stays: {stays}"
+        else:
+            yield f"~ {update.resource.host}: {_fields(update)}"
 
 
 def _record_additions(changes: RecordChanges) -> Iterator[str]:
@@ -350,7 +358,8 @@ def _fields(update: Update) -> str:
 
 def field(field: FieldChange) -> str:
     """Return a field that changed with both of its values."""
-    return f"{field.path}: {shown_value(field.old)} → {shown_value(field.new)}"
+    name, old, new = tables.worded(field)
+    return f"{name}: {shown_value(old)} → {shown_value(new)}"
 
 
 def shown_value(field: object) -> str:

@@ -1,14 +1,14 @@
 """Gathers what an explanation is about: a situation, and the state of each live host."""
 
-from collections.abc import Mapping
-from dataclasses import field
+from collections.abc import Iterable, Mapping
+from dataclasses import field, replace
 
 from pic.cluster.status import StatusRow
 from pic.core.frozen import frozen
 from pic.planning.explain.explanation import Explainer, Explanation
 from pic.planning.trail import FullTrail
 from pic.run import published_status
-from pic.run.situation import Situation, gather
+from pic.run.situation import Situation, gather, with_entrances
 from pic.run.sources import Sources
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import RESOURCE
@@ -41,6 +41,12 @@ def read(config: StackConfig, sources: Sources) -> World:
         gather(config, after, FullTrail), live.objects.get(RESOURCE, ()), by_plan=not sources.branch
     )
     return World(situation, {row.key: row for row in report.rows})
+
+
+def with_ways_in(world: World, explained: Iterable[Explanation]) -> World:
+    """Read every way into some hosts, by several requests for each that is in Pangolin itself."""
+    ids = frozenset(it.live.published for it in explained if it.live and it.live.published)
+    return replace(world, situation=with_entrances(world.situation, ids))
 
 
 def explainer(situation: Situation) -> Explainer:

@@ -18,11 +18,13 @@ from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core import http
 from pic.core.frozen import frozen
+from pic.model.names import port_of
 from pic.report.review import Access
 
 MOST_HOSTS, AT_ONCE = 100, 8
 TIMEOUTS = http.Timeouts(connect=5.0, read=5.0, total=10.0)
 NOT_ASKED = "not asked"
+NO_TRAFFIC = "not asked: pic sends nothing to a port"
 SENT = {"User-Agent": "pic-probe", "Accept": "*/*", "Connection": "close"}
 
 # Badger redirects to a page below this path of the dashboard (verifySession.ts of Pangolin), and
@@ -52,6 +54,7 @@ _EXPECTED: Mapping[str, frozenset[Kind]] = {
     Access.RULES_ONLY: frozenset({Kind.BACKEND}),
     Access.LOGIN: frozenset({Kind.LOGIN}),
     Access.LOGIN_OR_RULE: frozenset({Kind.LOGIN}),
+    Access.PRIVATE: frozenset({Kind.REFUSED, Kind.NOTHING}),
     Access.BLOCKED: frozenset({Kind.REFUSED, Kind.NOTHING}),
     Access.OFF: frozenset({Kind.REFUSED, Kind.NOTHING}),
 }
@@ -79,12 +82,20 @@ def probed(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
     """
     report = read()
     wanted = [row for row in report.rows if row.host and namespace in ("", row.namespace)]
-    rows = {row.key: replace(row, probe=NOT_ASKED) for row in wanted}
-    chosen = [row for row in wanted if row.path][:MOST_HOSTS]
+    rows = {
+        it.key: replace(it, probe=NO_TRAFFIC if port_of(it.host) else NOT_ASKED) for it in wanted
+    }
+    chosen = to_ask(report, namespace)
     with ThreadPoolExecutor(AT_ONCE) as pool:
         answers = pool.map(ask, [row.host for row in chosen], [row.path for row in chosen])
         rows |= {row.key: _judged(row, answer) for row, answer in zip(chosen, answers, strict=True)}
     return status.sort_rows(rows.get(row.key, row) for row in report.rows)
+
+
+def to_ask(report: StatusReport, namespace: str = "") -> list[StatusRow]:
+    """Return the rows whose hosts get a request."""
+    rows = (it for it in report.rows if it.host and it.path and not port_of(it.host))
+    return [row for row in rows if namespace in ("", row.namespace)][:MOST_HOSTS]
 
 
 def asking(pool: http.Pool | None = None, timeouts: http.Timeouts = TIMEOUTS) -> Ask:
@@ -150,5 +161,10 @@ def _problem(row: StatusRow, found: Found) -> str:
         return (
             f"the backend answers a request without a login ({found.detail}): its rules let this"
             " machine pass, or the login does not work"
+        )
+    if row.access == Access.PRIVATE:
+        return (
+            f"it is private, but a request over HTTPS finds {found}: this machine is a client of"
+            " Pangolin, or something else serves the host"
         )
     return f"a request over HTTPS finds {found}"

@@ -1,21 +1,31 @@
 """Asks the target of the hosts for their state, for `status`, `explain` and `up --wait`."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 
 from pic.cluster import status, wait
-from pic.cluster.status import StatusReport
+from pic.cluster.readiness import ReadyState
+from pic.cluster.status import StatusReport, StatusRow
 from pic.core.json_values import Raw
 from pic.model.plan import Plan, Snapshot
+from pic.model.published import Entrance
+from pic.report.entrance import access_by
+from pic.report.review import Access
 from pic.run.reading import Reading
-from pic.run.situation import Situation, gather, with_closer_look
+from pic.run.situation import Situation, gather, with_closer_look, with_entrances
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
 from pic.targets.base.interface import StatusRequest, Target
 
 
-def read_again(situation: Situation) -> StatusReport:
+def read_again(
+    situation: Situation, choose: Callable[[StatusReport], Sequence[StatusRow]] = lambda _: ()
+) -> StatusReport:
     """Read what the operator, or the target itself, says now, and report on our hosts.
+
+    Args:
+        situation: What was read and planned.
+        choose: Returns the rows whose access has to be that of every way into their host.
 
     Raises:
         ClusterError: Our objects could not be listed completely.
@@ -27,9 +37,34 @@ def read_again(situation: Situation) -> StatusReport:
     plain = replace(situation.closer, everything=False, also=frozenset())
     listed = Reading(_listed(situation, target), situation.transport, plain)
     now, report = inspected(gather(situation.config, listed))
+    now, report = _with_ways_in(now, report, {row.key for row in choose(report)})
     if why := now.snapshot.unread.get(target.name):
         raise why.error
     return report
+
+
+def _with_ways_in(
+    situation: Situation, report: StatusReport, keys: Collection[tuple[str, str]]
+) -> tuple[Situation, StatusReport]:
+    ids = {it.key: it.published for it in situation.snapshot.live if it.key in keys}
+    situation = with_entrances(situation, frozenset(ids.values()))
+    published = situation.snapshot.published
+    entrances = published.entrances if published else {}
+    rows = (by_entrance(row, entrances.get(ids.get(row.key, 0))) for row in report.rows)
+    return situation, status.sort_rows(rows)
+
+
+def by_entrance(row: StatusRow, entrance: Entrance | None) -> StatusRow:
+    """Return a row with the access that Pangolin holds, so that a probe checks that."""
+    if entrance is None or "rules" in entrance.unread:
+        return row
+    now = access_by(entrance)
+    changed = replace(row, access=now.value, ruled=row.ruled or bool(entrance.access.rules))
+    if now is not Access.PUBLIC or row.access in ("", now):
+        return changed
+    problem = f"what pic did not set lets anyone in: see pic explain {row.host}"
+    message = "; ".join(filter(None, (problem, row.message)))
+    return replace(changed, readiness=ReadyState.ERROR, message=message)
 
 
 def inspected(

@@ -70,6 +70,12 @@ def ingress(name: str, namespace: str, *hosts: str, **values: str) -> Object:
     }
 
 
+def service(namespace: str, **values: str) -> Object:
+    metadata = ingress("db", namespace, **values)["metadata"]
+    spec = {"clusterIP": "None", "ports": [{"port": 5432}]}
+    return {"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec}
+
+
 class Gate:
     """Asks an API server whether it would accept an Ingress; nothing is stored."""
 
@@ -86,6 +92,8 @@ class Gate:
         namespace = body["metadata"]["namespace"]
         self.add(namespace)
         path = f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses?dryRun=All"
+        if body.get("kind") == "Service":
+            path = f"/api/v1/namespaces/{namespace}/services?dryRun=All"
         try:
             self.api.request("POST", path, body)
         except RefusedError as error:
@@ -133,6 +141,10 @@ class Gate:
 
 def _probe(binding: Object, wanted: Settings, label: str) -> Object:
     """Return an Ingress that only the policy of one binding refuses."""
+    if binding["metadata"]["name"].endswith("ports"):
+        probe = service("web", tcp_ports="1")
+        probe["metadata"]["labels"] = {LABEL: label}
+        return probe
     probe = ingress("probe", "web", "www1.example.com")
     is_records = binding["metadata"]["name"].endswith("records")
     key = dns_requests.REGISTER if is_records else f"{PREFIX}sso"
@@ -230,6 +242,7 @@ ACCESS = (
     *("", " ", "a", "A Team, b", ",", "a@example.com", "@", "allow cidr 10.0.0.0/8", "- deny all"),
     *("30", "30s", "0", "x", "/up", "up", "/a b", "`", "/Ä", "prefix", "Strip-Prefix", "regex"),
     *("a.example.com", "a.example.com.", "A_b", "a:80", "true", "no", "99999", "100000", "\t/x "),
+    *("shop/a", "web/a", "a/b/c", "Private", "public", "TCP", "200", "600"),
 )
 values = {
     **{f"{PREFIX}{name}": st.sampled_from(ACCESS) for name in annotations.ACCESS_AS_CODE},
@@ -307,6 +320,34 @@ def test_the_refusal_says_what_is_wrong(gate: Gate) -> None:
         "www1.example.com is not allowed in namespace other: pic:hostPolicy allows no hosts there",
         "pangolin.ingress.k8s.io/sso must be true or false",
     ]
+
+
+def test_a_service_gets_only_the_ports_of_its_namespace(gate: Gate) -> None:
+    policy = {"shop": ("tcp:15432", "udp:5000-5010"), "web": ()}
+    bodies = {
+        "none": service("other"),
+        "listed": service("shop", tcp_ports="15432:5432", udp_ports="5000, 5010:dns"),
+        "off": service("web", tcp_ports="15432", enabled="false"),
+        "comment": service("shop", tcp_ports="15432 # not 1, 22"),
+        "tcp:22": service("shop", tcp_ports="15432:5432, 22:ssh"),
+        "udp:15432": service("shop", udp_ports="15432"),
+        "udp:5011": service("shop", udp_ports="5011:5000"),
+        "tcp:15432": service("other", tcp_ports="15432"),
+    }
+
+    with gate.enforcing(Settings(targets=(TargetName.PANGOLIN_API,), port_policy=policy)):
+        said = {name: gate.refusal(body) for name, body in bodies.items()}
+
+    assert {name: it.partition(" is not allowed")[0] for name, it in said.items() if it} == {
+        name: name for name in bodies if ":" in name
+    }
+
+
+def test_a_secret_of_another_namespace_is_refused(gate: Gate) -> None:
+    bodies = [ingress("a", "shop", password_secret_ref=it) for it in ("a", "shop/a", "web/a")]
+
+    with gate.enforcing(BOTH):
+        assert [bool(gate.refusal(body)) for body in bodies] == [False, False, True]
 
 
 def test_an_old_mistake_does_not_stop_a_controller(gate: Gate) -> None:

@@ -8,7 +8,7 @@ from fnmatch import fnmatchcase
 
 from pic.cluster import listing
 from pic.cluster.listing import Transport
-from pic.model.names import HTTP_ROUTE
+from pic.model.names import HTTP_ROUTE, SERVICE
 from pic.model.notices import Ending, Reason
 from pic.model.operators import Organization, Tunnel
 from pic.model.plan import Plan, Snapshot
@@ -65,9 +65,10 @@ def _examine(transport: Transport, config: StackConfig) -> Iterator[Finding]:
 
 
 def _ingresses(plan: Plan) -> Finding:
-    ours = sum(source.ending is not Ending.IGNORED for source in plan.sources)
-    count = f"{len(plan.sources)} in the cluster, {ours} of them for this stack"
-    is_odd = plan.sources and not ours
+    sources = [source for source in plan.sources if source.about.kind != SERVICE]
+    ours = sum(source.ending is not Ending.IGNORED for source in sources)
+    count = f"{len(sources)} in the cluster, {ours} of them for this stack"
+    is_odd = sources and not ours
     advice = "pic plan --all shows why none counts: usually its class is not in pic:ingressClasses"
     return passed(INGRESSES, count, advice if is_odd else "")
 

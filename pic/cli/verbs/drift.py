@@ -32,7 +32,9 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Print the drift."""
-    engine, situation = deploying.read_and_plan(options, environment, everything=True)
+    engine, situation = deploying.read_and_plan(
+        options, environment, everything=True, deploys=False
+    )
     drifted = drift.find(engine.state(), situation)
     if options.output == "json":
         print(json.dumps(drift.as_json(drifted), indent=2, ensure_ascii=False))

@@ -11,7 +11,15 @@ from pic.cli import common, exits, file_flags, file_summary, reporting
 from pic.cluster import status
 from pic.core.errors import SettingsError
 from pic.core.text import visible
-from pic.model.names import SOURCE_KINDS, UnusableHostError, normalise
+from pic.model.names import (
+    ASKING_KINDS,
+    INGRESS,
+    SERVICE,
+    UnusableHostError,
+    normalise,
+    port_name,
+    port_of,
+)
 from pic.model.notices import Ref, Source
 from pic.model.plan import gaps_json
 from pic.planning.explain.explanation import Explainer, Explanation
@@ -22,7 +30,7 @@ from pic.report.advice import pages
 from pic.run import explaining
 from pic.run.explaining import World
 
-KINDS = {kind.lower(): kind for kind in SOURCE_KINDS}
+KINDS = {kind.lower(): kind for kind in ASKING_KINDS}
 MOST_NEAR, LONGEST_SHOWN = 3, 100
 
 
@@ -31,14 +39,15 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "explain",
-        "Show what decides about a host, the whole way: the Ingress and its rule, the class, each"
-        " setting and where it came from, the tunnel, the domain, each path and its backend, login"
-        " and block, the verdict of the guard, the live object, what the operator says, and since"
-        " when. For a host that is not exposed, show the first rule that stopped it, and what would"
-        " change that. This changes nothing.",
+        "Show who gets into a host, and what decides about it: the Ingress, its rule and class,"
+        " each setting and where it came from, the tunnel, the domain, each path and its backend,"
+        " login and block, the verdict of the guard, the live object, what the operator says, and"
+        " since when. For a host that is not exposed, show the first rule that stopped it, and"
+        " what would change that. This changes nothing.",
         "  pic explain --stack prod app.example.com\n"
         "  pic explain --stack prod ingress apps/web\n"
         "  pic explain --stack prod httproute apps/web\n"
+        "  pic explain --stack prod tcp:15432\n"
         "  pic explain --stack prod --snapshot prod.json app.example.com --output json\n"
         "  pic explain app.example.com --offline --manifests deploy/",
     )
@@ -46,7 +55,7 @@ def add(verbs: common.Verbs) -> None:
         "what",
         nargs="+",
         metavar="HOST",
-        help="a host, or the word ingress or httproute and NAMESPACE/NAME",
+        help="a host, a port, or the word ingress, httproute or service and NAMESPACE/NAME",
     )
     file_flags.add_manifests(verb)
     reporting.add_offline(verb)
@@ -68,6 +77,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     file_summary.say_unselected(options, explainer.snapshot, explainer.plan, config.settings)
     whose = "" if config.sources is None else f" of pic.Exposure {options.component.name}"
     source, explanations = _explained(explainer, about, options.what[0], whose)
+    world = explaining.with_ways_in(world, explanations)
+    explainer = explaining.explainer(world.situation)
+    explanations = [explainer.explain(it.host) for it in explanations]
     as_json = options.output == "json"
     text = _text(explanations, source, world, explainer, as_json=as_json)
     sys.stdout.write(text if as_json else exits.worded(text, options))
@@ -111,6 +123,9 @@ def _explained(
 
 def _named(words: Sequence[str]) -> Ref | None:
     """Return the Ingress or the route that a user asks about; None for a host."""
+    if len(words) == 1 and words[0].count("/") == 2 and words[0].partition("/")[0].lower() in KINDS:
+        # As the output `hosts` names a source.
+        words = words[0].split("/", 1)
     kind = KINDS.get(words[0].lower())
     if kind is None:
         if len(words) > 1:
@@ -144,16 +159,17 @@ def _host(explainer: Explainer, text: str, whose: str) -> str:
     if text in known:
         return text
     try:
-        host = normalise(text)
+        host = port_name(*port) if (port := port_of(text.lower())) else normalise(text)
     except UnusableHostError as error:
         raise SettingsError([f"{shown} is not a host: {error}"]) from error
     if host not in known:
+        kind = SERVICE if port else INGRESS
         near = get_close_matches(host, sorted(known), n=MOST_NEAR)
         hint = f"; the nearest are {', '.join(map(visible, near))}" if near else ""
         raise SettingsError(
             [
-                f"no Ingress{whose} asks for {shown}, and pic does not remember it{hint}:"
-                " pic plan --all shows every Ingress and its hosts"
+                f"no {kind}{whose} asks for {shown}, and pic does not remember it{hint}:"
+                f" pic plan --all shows every {kind} and its hosts"
             ]
         )
     return host
@@ -162,16 +178,17 @@ def _host(explainer: Explainer, text: str, whose: str) -> str:
 def _source(explainer: Explainer, about: Ref) -> Source:
     if source := explainer.source(about.key):
         return source
-    if not explainer.settings.reads(about.kind):
+    if about.kind != SERVICE and not explainer.settings.reads(about.kind):
         kind = about.kind.lower()
         raise SettingsError([f"pic reads no {about.kind}: add {kind} to pic:sources"])
     names = [str(it.about) for it in explainer.plan.sources if it.about.kind == about.kind]
     wanted = str(about)
     near = get_close_matches(wanted, names, n=MOST_NEAR)
     hint = f"; the nearest are {', '.join(near)}" if near else ""
+    which = " with tcp-ports or udp-ports" if about.kind == SERVICE else ""
     raise SettingsError(
         [
-            f"there is no {about.kind} {visible(wanted[:LONGEST_SHOWN])}{hint}:"
+            f"there is no {about.kind} {visible(wanted[:LONGEST_SHOWN])}{which}{hint}:"
             f" pic plan --all shows every {about.kind}"
         ]
     )

@@ -48,6 +48,11 @@ def add(verbs: common.Verbs) -> None:
         help="show also hosts of Ingresses that pic ignores, and hosts that are gone",
     )
     verb.add_argument(
+        "--quick",
+        action="store_true",
+        help="do not ask Pangolin about each host: what others have set there may be missing",
+    )
+    verb.add_argument(
         "--last",
         type=history.count,
         default=USUAL,
@@ -70,6 +75,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     stack, config = common.load(options, environment, offline=options.offline)
     world = explaining.read(config, reporting.sources(options, environment))
     explainer = explaining.explainer(world.situation)
+    if config.settings.publishes and not options.quick:
+        world = explaining.with_ways_in(world, map(explainer.explain, explainer.hosts))
+        explainer = explaining.explainer(world.situation)
     file_summary.say_unselected(options, explainer.snapshot, explainer.plan, config.settings)
     rows = exposure.rows(explainer, lambda it: _says(it, world), everything=options.all)
     notices = [*explainer.plan.notices, *config.remarks]

@@ -77,6 +77,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     read = partial(wait.read_report, transport, config.ownership)
     if situation:
         read = partial(published_status.read_again, situation)
+    if situation and options.probe:
+        choose = partial(probing.to_ask, namespace=options.namespace)
+        read = partial(published_status.read_again, situation, choose)
     if options.probe:
         read = partial(probing.probed, read, probing.asking(), options.namespace)
     report = StatusReport() if situation and situation.snapshot.silent else read()

@@ -179,7 +179,7 @@ def _shared(options: argparse.Namespace) -> list[str]:
 def _page_command(options: argparse.Namespace, stack: str, file: Path) -> list[str]:
     """Return the command that writes the exposure page to a file."""
     words = ["page", "--stack", stack, "--last", PAGE_DEPLOYMENTS, "--out", str(file), "--quiet"]
-    return [sys.executable, "-m", "pic", *words, *_shared(options)]
+    return [sys.executable, "-m", "pic", *words, "--quick", *_shared(options)]
 
 
 def _is_elected(options: argparse.Namespace, environment: Mapping[str, str]) -> bool:

@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
 from pic.model.ingress import Ingress
-from pic.model.names import SOURCE_KINDS
+from pic.model.names import ASKING_KINDS
 from pic.model.notices import (
     NO_STOP,
     Ending,
@@ -38,7 +38,7 @@ def sources(snapshot: Snapshot, plan: Plan, trail: FullTrail) -> tuple[Source, .
         *(
             accountant.unreadable(ingress)
             for ingress in snapshot.unreadable
-            if ingress.kind in SOURCE_KINDS
+            if ingress.kind in ASKING_KINDS
         ),
     ]
     return tuple(sorted(rows, key=lambda row: row.about))

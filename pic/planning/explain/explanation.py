@@ -12,15 +12,18 @@ from typing import NamedTuple, TypeVar
 
 from pic.core.frozen import frozen
 from pic.model.ingress import Ingress
-from pic.model.names import normalised
+from pic.model.names import SERVICE, normalised, port_of
 from pic.model.notices import Ending, Held, HostFate, Notice, Ref, Source, Stop
 from pic.model.plan import Family, LiveResource, Plan, Resource, Snapshot, TunnelRef
+from pic.model.published import Entrance
 from pic.model.register import HostEntry
+from pic.model.secrets import Stamp
 from pic.planning.changes import Changes
 from pic.planning.hosts.claims import Basis, Claim
 from pic.planning.hosts.routes import BY_SETTING
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources import annotations, selection
+from pic.planning.sources.keys import SECRET_REFS
 from pic.planning.sources.selection import Selected
 from pic.planning.trail import FullTrail, Problem
 from pic.settings.parse import Settings
@@ -122,7 +125,7 @@ class Lookup:
 def _rules(ingress: Ingress) -> Mapping[str, str]:
     rules: dict[str, str] = {}
     for rule in ingress.hosts:
-        rules.setdefault(normalised(rule), rule)
+        rules.setdefault(rule if port_of(rule) else normalised(rule), rule)
     return rules
 
 
@@ -161,6 +164,7 @@ def _grouped(pairs: Iterable[tuple[str, T]]) -> Mapping[str, Sequence[T]]:
 
 _DEFAULTS = Settings()
 DEFAULT, LIVE = "default", "live object"
+_LOCKS = {name: lock for lock, name in SECRET_REFS.items()}
 
 
 @frozen
@@ -214,6 +218,7 @@ class Explanation:
         records: Its DNS records.
         failure: Why its last change failed; empty if it did not.
         observed: Whether pic has looked at a cluster, and not only at files.
+        entrance: Every way into its resource in Pangolin; None if that was not read.
     """
 
     host: str
@@ -232,6 +237,7 @@ class Explanation:
     records: tuple[RecordFact, ...] = ()
     failure: str = ""
     observed: bool = True
+    entrance: Entrance | None = None
 
     @property
     def is_kept(self) -> bool:
@@ -289,6 +295,8 @@ class Explainer:
         stop = first.stop if first else Stop()
         if removed and not first:
             stop = Stop("", self.plan.departures.get(removed.key, ""))
+        live = lookup.changing.get(host) or (contest.live if contest else None)
+        entrances = self.snapshot.published.entrances if self.snapshot.published else {}
         return Explanation(
             host,
             first.ending if first else (Ending.HELD if held else None),
@@ -298,7 +306,7 @@ class Explainer:
             tuple(self._paths(host)),
             resource,
             held,
-            lookup.changing.get(host) or (contest.live if contest else None),
+            live,
             lookup.changes.get(host, NO_CHANGE),
             self.register.get(host),
             tuple(lookup.notices.get(host, ())),
@@ -306,6 +314,7 @@ class Explainer:
             tuple(lookup.records.get(host, ())),
             lookup.failures.get(host, ""),
             bool(self.snapshot.cluster_id),
+            entrances.get(live.published) if live else None,
         )
 
     def _claimants(self, host: str) -> Iterator[Claimant]:
@@ -326,7 +335,7 @@ class Explainer:
         name = selected.class_name if selected else selection.class_of(ingress)
         if ingress.route:
             yield Fact("gateway", name or "none of pic:gateways", "spec.parentRefs")
-        else:
+        elif ingress.kind != SERVICE:
             yield Fact("class", name or "none", selection.class_origin(ingress))
         enabled = f"{annotations.PREFIX}enabled"
         if enabled in ingress.annotations:
@@ -338,9 +347,12 @@ class Explainer:
             return
         head = contest.claims[0]
         selected = self.trail.selected.get(head.ingress.key)
-        if selected is None or head.basis is None:
+        if selected is None:
             return
-        yield self._tunnel(head, selected)
+        if head.basis or port_of(host):
+            yield self._tunnel(head, selected)
+        if head.basis is None:
+            return
         yield Fact("domain", head.domain, _basis(head.basis))
         moved = f"annotation {annotations.PREFIX}subdomain"
         yield Fact(
@@ -349,7 +361,7 @@ class Explainer:
             moved if head.options.subdomain else f"host {head.rule_host}",
         )
         yield from self._access(contest.claims, resource)
-        yield from _access_as_code(contest.claims)
+        yield from _access_as_code(contest.claims, resource)
         if head.ingress.route:
             return
         regex = f"{annotations.PREFIX}path-regex"
@@ -368,11 +380,16 @@ class Explainer:
         state = f" (status: {head.tunnel.waiting})" if head.tunnel.waiting else ""
         ref = head.tunnel.ref
         # A site of Pangolin is in no namespace.
-        name = _ref(ref, head.ingress.home) if self.snapshot.schema.namespaced else ref.name
+        name = (
+            _ref(ref, head.ingress.home)
+            if self.snapshot.schema.namespaced
+            else ", ".join(ref.sites)
+        )
         return Fact("tunnel", f"{name}{state}", origin)
 
     def _access(self, claims: Sequence[Claim], resource: Resource | None) -> Iterator[Fact]:
         http = resource.spec.http if resource else None
+        by_default = self.settings.default_login and resource and not resource.held
         logins = [claim for claim in claims if claim.options.sso]
         blocks = [claim for claim in claims if claim.options.block_access]
         for name, asked, is_on in (
@@ -391,7 +408,7 @@ class Explainer:
             elif asked:
                 origin = f"another spelling of {key} at {asked[0].ingress.about.short}"
             elif is_on:
-                origin = LIVE
+                origin = "pic:defaultLogin" if name == "sso" and by_default else LIVE
             yield Fact(name, _word(bool(is_on or asked)), origin)
 
     def _of_gateway(self, claims: Sequence[Claim], key: str) -> str:
@@ -408,8 +425,11 @@ class Explainer:
             target, origin = route.target, route.scheme_origin
             if origin == BY_SETTING and self.settings.backend_scheme == _DEFAULTS.backend_scheme:
                 origin = DEFAULT
-            backend = f"{target.method}://{target.ip}:{target.port}"
-            yield PathFact(route.written, route.ingress.about, backend, origin)
+            address = f"{target.ip}:{target.port}"
+            backend = f"{target.method}://{address}" if target.method else address
+            yield PathFact(
+                route.written, route.ingress.about, backend, origin if target.method else ""
+            )
         for ingress, problem in routing.broken:
             yield _broken(ingress.about, problem)
 
@@ -426,15 +446,26 @@ def _naming_members(claims: Sequence[Claim]) -> str:
     return next(found, "")
 
 
-def _access_as_code(claims: Sequence[Claim]) -> Iterator[Fact]:
+def _access_as_code(claims: Sequence[Claim], resource: Resource | None) -> Iterator[Fact]:
     """Yield what Ingresses say about who may pass, and how requests go on, as they write it."""
     for name in annotations.ACCESS_AS_CODE:
         key = f"{annotations.PREFIX}{name}"
-        for ingress in (claim.ingress for claim in claims):
+        for claim in claims:
+            ingress = claim.ingress
             if key in ingress.annotations:
                 lines = (ingress.annotations[key] or "").splitlines()
                 value = ", ".join(filter(None, map(str.strip, lines)))[: annotations.MOST_SHOWN]
+                if name in _LOCKS:
+                    value = _secret(_LOCKS[name], claim, resource)
                 yield Fact(name, value, f"annotation {key} of {ingress.about.short}")
+
+
+def _secret(lock: str, claim: Claim, resource: Resource | None) -> str:
+    """Name the Secret of a lock. What names no Secret may be the password itself."""
+    if (asked := claim.options.access.locks.get(lock)) is None:
+        return "cannot be used"
+    planned = Stamp.of((resource.spec.access.locks if resource else {}).get(lock, asked))
+    return (planned if planned.secret == Stamp.of(asked).secret else Stamp.of(asked)).title
 
 
 def _broken(ingress: Ref, problem: Problem) -> PathFact:

@@ -188,6 +188,8 @@ def _access(entry: HostEntry) -> str:
         return ""
     if entry.block_access:
         return "blocked"
+    if entry.access.private:
+        return "private"
     rules = entry.access.rules or ()
     if not entry.has_login and entry.access.is_allow_list:
         return "rules-only"

@@ -202,9 +202,10 @@ ADVICE: Mapping[Reason, Advice] = {
     ),
     Reason.LEFT_BEHIND: Advice(
         "An object belongs to the stack in pic:adoptFrom, and no Ingress of this stack asks for "
-        "it.",
+        "it. Or pic:takeOver names a host that no Ingress gets.",
         "Nothing, if the earlier stack is still in use. Otherwise delete the object with kubectl."
-        " Until then it keeps its host exposed.",
+        " Until then it keeps its host exposed. A host of pic:takeOver stays as it is: add its"
+        " Ingress, or remove it from the setting.",
     ),
     Reason.LEFT_OUTSIDE: Advice(
         "pic:namespaces does not list the namespace of a host that pic exposes.",
@@ -361,9 +362,9 @@ ADVICE: Mapping[Reason, Advice] = {
     ),
     Reason.RESOURCE_TAKEN_OVER: Advice(
         "pic:targets has both pangolin and pangolin-api, so pic takes over what an operator made "
-        "in Pangolin for the object of this host.",
+        "in Pangolin for the object of this host. Or pic:takeOver names the host.",
         "Look at the changes of the host in the review. Once all hosts have moved, remove "
-        "pangolin from pic:targets (docs/migrating.md).",
+        "pangolin from pic:targets (docs/migrating.md), or the host from pic:takeOver.",
     ),
     Reason.SCHEME_GUESS: Advice(
         "The port of a Service is 443 or has the name https, but nothing says that it speaks "

@@ -3,6 +3,7 @@
 from typing import Any
 
 from pic.planning.sources import annotations
+from pic.planning.sources.keys import PORTS
 from pic.report.admission import Action, policies
 from pic.settings.parse import Settings, TargetName
 
@@ -64,8 +65,19 @@ def test_a_binding_has_the_action_and_the_namespaces() -> None:
     }
 
 
-def test_every_annotation_has_a_rule() -> None:
-    keys = [annotations.PREFIX + key.name for key in annotations.KEYS]
+def test_only_a_stack_with_a_port_policy_judges_services() -> None:
+    policy = {"db": ("tcp:15432", "udp:5000-5010")}
+
+    items = made(Settings(targets=(TargetName.PANGOLIN_API,), port_policy=policy))
+
+    [rule] = items[2]["spec"]["matchConstraints"]["resourceRules"]
+    assert [name for _, name in names(items)] == ["pic-prod-hosts"] * 2 + ["pic-prod-ports"] * 2
+    assert (rule["apiGroups"], rule["resources"]) == ([""], ["services"])
+    assert len(made(Settings(port_policy=policy))) == 2
+
+
+def test_every_annotation_of_an_ingress_has_a_rule() -> None:
+    keys = [annotations.PREFIX + name for name in annotations.NAMES if name not in PORTS]
 
     said = messages(made(Settings())[0])
 

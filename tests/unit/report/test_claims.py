@@ -67,7 +67,7 @@ def test_status_has_the_command_that_moves_a_host_in_one_piece(width):
     asked = {"state": "refused", "host": "a.org", "namespace": "b", "ingress": "web"}
     shown = _Shown(StatusReport(), asked=[{**asked, "reason": "HostConflict", "message": OFFER}])
 
-    out = shown.as_text("pic up --stack prod --acknowledge {}", "", text.View(width=width))
+    out = shown.as_text("pic up --stack prod --acknowledge {}", "", text.View(width=width), str)
 
     assert f"To move a.org to b: pic up --stack prod --acknowledge {DIGEST}" in out.splitlines()
     assert "…" not in out

@@ -222,7 +222,7 @@ def test_the_page_gets_the_settings_of_the_watcher(tmp_path: Path) -> None:
 
     assert watch._page_command(options, "prod", tmp_path / "new")[1:] == [  # noqa: SLF001
         *("-m", "pic", "page", "--stack", "prod", "--last", "10", "--out", str(tmp_path / "new")),
-        *("--quiet", "--config", "a=1", "--log-format", "json"),
+        *("--quiet", "--quick", "--config", "a=1", "--log-format", "json"),
     ]
 
 
