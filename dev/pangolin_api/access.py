@@ -8,6 +8,7 @@ from dev.pangolin_api.listing import offset_page
 from dev.pangolin_api.messages import Answer, Refusal, Request, Row, success
 from dev.pangolin_api.policies import Policy
 from dev.pangolin_api.profiles import V1_19, V1_22, V1_24
+from dev.pangolin_api.store import PORTS
 
 
 class Access:
@@ -36,6 +37,8 @@ class Access:
     def create_rule(self, name: str, request: Request) -> Answer:
         """Create a rule; it has no effect until applyRules is set."""
         body = schema.check(request.json, bodies.rule(self._version))
+        if self._store.resources[int(name)]["mode"] in PORTS:
+            raise Refusal(400, "Cannot create rule for non-http resource")
         rule_values.check(body["match"], body["value"], self._version)
         row = self._store.rule(self._store.written(int(name)), **rows.without(body, "enabled"))
         row.update(body)

@@ -8,6 +8,8 @@ from dataclasses import dataclass, replace
 
 from dev.pangolin_api.access import Access
 from dev.pangolin_api.installation import Installation
+from dev.pangolin_api.kinds.locks import Locks
+from dev.pangolin_api.kinds.private import Private
 from dev.pangolin_api.listing import Listing
 from dev.pangolin_api.messages import Answer, Refusal, Request, no_route, success
 from dev.pangolin_api.openapi import document
@@ -75,7 +77,8 @@ class Api:
         if applied is request and route.action not in self.ignored:
             return route.handler(name, request)
         # A copy answers, so that nothing in the answer betrays what was left out.
-        answer = Api(replace(self._installation, store=deepcopy(self._store))).answer(request)
+        copy = replace(self._installation, store=deepcopy(self._store), midway=lambda: None)
+        answer = Api(copy).answer(request)
         if route.action not in self.ignored:
             with suppress(Refusal):  # nothing may be left of the body
                 route.handler(name, applied)
@@ -100,6 +103,8 @@ class Api:
             return
         if kind in {"resource", "public-resource"}:
             org = self._org_of_resource(name)
+        if kind in {"site-resource", "private-resource"}:
+            org = self._org_of_private(name)
         if kind == "target":
             target = self._store.targets.get(_number(name))
             if target is None:
@@ -107,6 +112,12 @@ class Api:
             org = self._org_of_resource(str(target["resourceId"]))
         if key.org not in {None, org}:
             raise Refusal(403, "Key does not have access to this organization")
+
+    def _org_of_private(self, name: str) -> str:
+        row = self._store.private.get(_number(name))
+        if row is None:
+            raise Refusal(404, "Site resource not found")
+        return str(row["orgId"])
 
     def _org_of_resource(self, name: str) -> str:
         row = self._store.resources.get(_number(name))
@@ -122,17 +133,18 @@ def _number(text: str) -> int:
 
 
 def _pattern(path: str, version: Version) -> re.Pattern[str]:
-    word = "(?:public-)?resource" if version >= V1_22 else "resource"
+    if version >= V1_22:
+        path = re.sub("(?<!-)resource", "(?:public-)?resource", path)
+        path = path.replace("site-resource", "(?:site|private)-resource")
     kind, _, rest = path.partition("/")
-    first = f"({word})" if kind == "resource" else f"({kind})"
-    # `resourceX` in a path below an organisation is the word of the dialect, too.
-    tail = rest.replace("{}", "([^/]+)", 1).replace("{}", "[^/]+").replace("resource", word)
-    return re.compile(f"/v1/{first}/{tail}" if rest else f"/v1/{first}()")
+    tail = rest.replace("{}", "([^/]+)", 1).replace("{}", "[^/]+")
+    return re.compile(f"/v1/({kind})/{tail}" if rest else f"/v1/({kind})()")
 
 
 def _table(installation: Installation) -> list[tuple[str, str, str, Handler]]:
     store, listing, access = installation.store, Listing(installation), Access(installation)
     resources, targets = Resources(installation), Targets(installation)
+    locks, private = Locks(installation), Private(installation)
     policies = ("GET", "resource/{}/policies", "getResourcePolicy", access.policies)
     return [
         ("GET", "orgs", "listOrgs", lambda _, __: success({"orgs": sorted(store.orgs)}, "Orgs")),
@@ -159,5 +171,20 @@ def _table(installation: Installation) -> list[tuple[str, str, str, Handler]]:
         ("POST", "resource/{}/users", "setResourceUsers", access.set_users),
         ("GET", "resource/{}/whitelist", "getResourceWhitelist", access.whitelist),
         ("POST", "resource/{}/whitelist", "setResourceWhitelist", access.set_whitelist),
+        ("POST", "resource/{}/password", "setResourcePassword", locks.set),
+        ("POST", "resource/{}/pincode", "setResourcePincode", locks.set),
+        ("POST", "resource/{}/header-auth", "setResourceHeaderAuth", locks.set),
+        ("POST", "resource/{}/access-token", "generateAccessToken", locks.share),
+        ("GET", "resource/{}/access-tokens", "listAccessTokens", locks.links),
+        ("GET", "org/{}/access-tokens", "listAccessTokens", locks.all_links),
+        ("GET", "org/{}/site-resources", "listSiteResources", private.list),
+        ("PUT", "org/{}/site-resource", "createSiteResource", private.create),
+        ("GET", "site-resource/{}", "getSiteResource", private.get),
+        ("POST", "site-resource/{}", "updateSiteResource", private.update),
+        ("DELETE", "site-resource/{}", "deleteSiteResource", private.delete),
+        ("GET", "site-resource/{}/roles", "listResourceRoles", private.members),
+        ("POST", "site-resource/{}/roles", "setResourceRoles", private.set_members),
+        ("GET", "site-resource/{}/(?:users|clients)", "listResourceUsers", private.members),
+        ("POST", "site-resource/{}/(?:users|clients)", "setResourceUsers", private.set_members),
         *([policies] if installation.version >= V1_19 else []),
     ]

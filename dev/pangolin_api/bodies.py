@@ -17,7 +17,7 @@ _TEXT, _OPTIONAL = Field("string"), Field("string", nullable=True)
 _FLAG, _NUMBER = Field("boolean"), Field("number", nullable=True, least=1)
 _NAME, _LIST = Field("string", least=1, most=255), Field("array", nullable=True)
 _PORT = Field("number", least=1, most=65535)
-_NICE = Field("string", accepts=lambda it: re.fullmatch(r"[a-zA-Z0-9-]{1,255}", it))
+NICE = Field("string", accepts=lambda it: re.fullmatch(r"[a-zA-Z0-9-]{1,255}", it))
 _PROTOCOL = Field("string", choices=("tcp", "udp"))
 _MODES = ("http", "tcp", "udp", "ssh", "rdp", "vnc")
 _SSH: Fields = {
@@ -62,8 +62,13 @@ def create(version: Version) -> Fields:
 
 
 def create_raw(version: Version) -> Fields:
-    """Return the body that creates a port. It is only documented here."""
-    fields = {"name": _NAME, "http": _FLAG, "protocol": _PROTOCOL, "proxyPort": _PORT}
+    """Return the body that creates a port."""
+    fields = {
+        "name": replace(_NAME, required=True),
+        "http": _FLAG,
+        "protocol": replace(_PROTOCOL, required=version < V1_19),
+        "proxyPort": replace(_PORT, required=True),
+    }
     return {**fields, **_since(V1_19, version, {"mode": _PROTOCOL})}
 
 
@@ -75,7 +80,7 @@ def update(version: Version) -> Fields:
     }
     return {
         "name": _NAME,
-        "niceId": _NICE,
+        "niceId": NICE,
         "domainId": _TEXT,
         **dict.fromkeys(("ssl", "sso", "blockAccess", "enabled", "stickySession"), _FLAG),
         **dict.fromkeys(("emailWhitelistEnabled", "applyRules", "maintenanceModeEnabled"), _FLAG),
@@ -91,7 +96,7 @@ def update(version: Version) -> Fields:
 
 
 def update_raw(version: Version) -> Fields:
-    """Return the body that updates a port. It is only documented here."""
+    """Return the body that updates a port."""
     return {
         "name": _NAME,
         "niceId": _NAME,

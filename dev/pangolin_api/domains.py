@@ -61,5 +61,5 @@ def refuse_taken(installation: Installation, host: str, own: int | None) -> None
 
 
 def _is_at(row: Row, host: str) -> bool:
-    taken: str = row["fullDomain"]
+    taken: str = row["fullDomain"] or ""
     return taken == host or (taken.startswith("*.") and host.partition(".")[2] == taken[2:])

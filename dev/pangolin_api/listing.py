@@ -62,18 +62,32 @@ class Listing:
             for row in sorted(table, key=lambda row: row["name"] or "")
             if any(wanted in (row.get(name) or "").lower() for name in _SEARCHED)
         ]
-        size, page = _positive(query.get("pageSize", ""), 20), _positive(query.get("page", ""), 1)
-        data = {
-            kind: [shown(row) for row in found[size * (page - 1) : size * page]],
-            "pagination": {"total": len(found), "pageSize": size, "page": page},
-        }
-        return success(data, f"{kind.capitalize()} retrieved successfully")
+        return numbered_page(kind, found, request, kind.capitalize(), shown)
 
 
-def offset_page(kind: str, table: Sequence[Row], request: Request, title: str = "") -> Answer:
+def numbered_page(
+    kind: str,
+    table: Sequence[Row],
+    request: Request,
+    title: str,
+    shown: Callable[[Row], Row] = dict,
+) -> Answer:
+    """Return a page of the lists that have a page and a pageSize."""
+    query = request.query
+    size, page = _positive(query.get("pageSize", ""), 20), _positive(query.get("page", ""), 1)
+    data = {
+        kind: [shown(row) for row in table[size * (page - 1) : size * page]],
+        "pagination": {"total": len(table), "pageSize": size, "page": page},
+    }
+    return success(data, f"{title} retrieved successfully")
+
+
+def offset_page(
+    kind: str, table: Sequence[Row], request: Request, title: str = "", total: int = 0
+) -> Answer:
     """Return a page of the lists that have a limit and an offset."""
     limit, offset = _strict(request, "limit", "1000"), _strict(request, "offset", "0")
-    pagination = {"total": len(table), "limit": limit, "offset": offset}
+    pagination = {"total": total or len(table), "limit": limit, "offset": offset}
     data = {kind: table[offset : offset + limit], "pagination": pagination}
     return success(data, f"{title or kind.capitalize()} retrieved successfully")
 

@@ -10,8 +10,8 @@ Row = dict[str, Any]
 
 
 def plain(path: str) -> str:
-    """Return a path as all versions have it: with `resource` for `public-resource`."""
-    return path.replace("/public-resource", "/resource")
+    """Return a path as all versions have it: with `resource` and `site-resource`."""
+    return path.replace("/public-resource", "/resource").replace("/private-res", "/site-res")
 
 
 @dataclass(frozen=True)

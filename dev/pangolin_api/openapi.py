@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from dev.pangolin_api import bodies
+from dev.pangolin_api.kinds import locks, private
 from dev.pangolin_api.messages import Row
 from dev.pangolin_api.profiles import V1_19, V1_22, Version
 from dev.pangolin_api.schema import Fields
@@ -26,6 +27,11 @@ def _operations(version: Version) -> Iterator[tuple[str, str, Row]]:
         yield "get", f"/org/{{orgId}}/{kind}", _query(bodies.query(kind, version))
     yield "post", "/target/{targetId}", _body(_object(bodies.target(version, is_update=True)))
     yield "delete", "/target/{targetId}", {}
+    for word in ("site-resource", "private-resource") if version >= V1_22 else ("site-resource",):
+        yield "get", f"/org/{{orgId}}/{word}s", _query(private.QUERY)
+        yield "put", f"/org/{{orgId}}/{word}", _body(_object(private.CREATE))
+        yield "post", f"/{word}/{{siteResourceId}}", _body(_object(private.UPDATE))
+        yield "delete", f"/{word}/{{siteResourceId}}", {}
     creates = [_object(it(version)) for it in (bodies.create, bodies.create_raw)]
     for word in ("resource", "public-resource") if version >= V1_22 else ("resource",):
         yield "get", f"/org/{{orgId}}/{word}s", _query(bodies.query("resources", version))
@@ -41,6 +47,8 @@ def _of_one(version: Version) -> list[tuple[str, str, Row]]:
     return [
         *(("get", part, Row()) for part in parts),
         *(("get", part, _query(bodies.OFFSETS)) for part in ("/targets", "/rules")),
+        ("get", "/access-tokens", _query(bodies.OFFSETS)),
+        *(("post", f"/{kind}", _body(_object(it))) for kind, it in locks.BODIES.items()),
         *(("delete", part, Row()) for part in ("", "/rule/{ruleId}")),
         ("post", "", _body({"allOf": updates})),
         ("put", "/target", _body(_object(bodies.target(version, is_update=False)))),

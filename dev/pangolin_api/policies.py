@@ -18,6 +18,8 @@ class Policy:
     Attributes:
         flags: `FLAGS` and `LOCKS`; those of an inline policy are in the row of its resource.
         number: Its id; 0 for a resource's own columns and rows.
+        secrets: What opens each of `LOCKS`, while it has an id.
+        challenges: Whether the basic login asks a browser for its credentials.
     """
 
     flags: Row = field(default_factory=lambda: dict.fromkeys((*FLAGS, *LOCKS)))
@@ -26,6 +28,8 @@ class Policy:
     roles: list[int] = field(default_factory=list)
     users: list[str] = field(default_factory=list)
     emails: list[str] = field(default_factory=list)
+    secrets: dict[str, str] = field(default_factory=dict, repr=False)
+    challenges: bool = False
 
 
 def in_force(policy: Policy, own: Policy) -> Policy:
@@ -41,4 +45,5 @@ def in_force(policy: Policy, own: Policy) -> Policy:
         own.roles + policy.roles,
         own.users + policy.users,
         policy.emails,
+        own.secrets | {name: it for name, it in policy.secrets.items() if policy.flags[name]},
     )

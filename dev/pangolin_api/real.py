@@ -108,12 +108,17 @@ class Real:
     def clear(self) -> None:
         """Delete the resources that tests have made."""
         self.claim()
-        for row in self._resources():
-            self._ask("DELETE", f"/resource/{row['resourceId']}")
+        for path in self._resources():
+            self._ask("DELETE", path)
 
-    def _resources(self) -> list[Row]:
-        rows: list[Row] = self._ask("GET", listing(self.org, "resources"))["resources"]
-        return rows
+    def _resources(self) -> list[str]:
+        """Return the paths of the public and the private resources."""
+        public = self._ask("GET", listing(self.org, "resources"))["resources"]
+        private = self._ask("GET", listing(self.org, "site-resources"))["siteResources"]
+        return [
+            *(f"/resource/{row['resourceId']}" for row in public),
+            *(f"/site-resource/{row['siteResourceId']}" for row in private),
+        ]
 
     def _ask(self, method: str, path: str) -> Any:
         return data_of(self.send(Request(method, f"/v1{path}", f"Bearer {self.key}")))

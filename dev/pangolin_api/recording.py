@@ -1,6 +1,6 @@
 """Records what a real Pangolin answers to the script, and replays that against the simulator.
 
-python -m dev.pangolin_api.recording FILE
+python -m dev.pangolin_api.recording [--kinds] FILE
 
 It asks the Pangolin of PANGOLIN_TEST_URL through the relay, so names and ids are those of the
 simulator. A recording has one exchange a line.
@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from dev.pangolin_api import script
+from dev.pangolin_api.kinds import script as kinds
 from dev.pangolin_api.messages import Answer, Request, Row
 from dev.pangolin_api.outline import outline
 from dev.pangolin_api.profiles import Version
@@ -26,12 +27,13 @@ EMAIL, ROLE = "ann@example.com", "Devs"
 # Secrets, random values, and ids that the relay does not translate: only their type is kept.
 _RANDOM = re.compile(
     "resourceGuid|authToken|internalPort|(defaultR|r)esourcePolicyId|whiteListId|targetHealthCheckId"
+    "|accessToken(Id)?|tokenHash|createdAt|expiresAt|resourceNiceId|networkId|aliasAddress"
 )
 # These tell how one installation is set up, and may be null in another.
 _LOCAL = re.compile(
     "description|orgName|pubKey|subnet|address|megabytes.*|newt.*|(remoteE|e)xitNode.*|dateCreated"
     "|certResolver|preferWildcardCert|emailVerified|isOwner|twoFactorEnabled|ssh.*"
-    "|resourceCount"
+    "|resourceCount|siteAddresses"
 )
 
 
@@ -47,8 +49,8 @@ def exchange(answer: Callable[[Request], Answer], own_key: str, sent: Row) -> Ro
     return {**sent, "status": got.status, "answer": shown}
 
 
-def record(real: Real) -> list[Row]:
-    """Run the script against a real Pangolin, and leave no resource there."""
+def record(real: Real, run: Callable[[script.Send], None] = script.run) -> list[Row]:
+    """Run a script against a real Pangolin, and leave no resource there."""
     relay = Relay(real)
     relay.show(ROLE)
     relay.lend(EMAIL)
@@ -62,7 +64,7 @@ def record(real: Real) -> list[Row]:
         return answer.get("data") if isinstance(answer, dict) else None
 
     try:
-        script.run(send)
+        run(send)
     finally:
         real.clear()
     return exchanges
@@ -95,7 +97,8 @@ def _masked(value: object, name: str = "") -> object:
         return "<any>"
     if isinstance(value, Mapping):
         of_user = {"roles": "<any>"} if "isOwner" in value and "roles" in value else {}
-        return {key: _masked(part, key) for key, part in value.items()} | of_user
+        of_link = {"siteName": "<any>"} if "tokenHash" in value else {}  # joined by the wrong id
+        return {key: _masked(part, key) for key, part in value.items()} | of_user | of_link
     if name == "message" and re.match("Validation error: (?!Unrecognized)", str(value)):
         # No client reads the wording, but a person needs the field.
         return " at ".join(["Validation error", *re.findall(r' at "(\w+)', str(value))[:1]])
@@ -114,11 +117,13 @@ def main() -> None:
     """Write a recording."""
     parser = argparse.ArgumentParser(prog="python -m dev.pangolin_api.recording")
     parser.add_argument("file", type=Path)
-    file = parser.parse_args().file
+    parser.add_argument("--kinds", action="store_true", help="locks, ports and private resources")
+    arguments = parser.parse_args()
+    file, run = arguments.file, (kinds if arguments.kinds else script).run
     real = Real.of(os.environ)
     if real is None:
         parser.error("set PANGOLIN_TEST_URL: see CONTRIBUTING.md")
-    lines = [json.dumps(it, separators=(",", ":")) for it in record(real)]
+    lines = [json.dumps(it, separators=(",", ":")) for it in record(real, run)]
     file.write_text("".join(f"{line}\n" for line in lines))
     print(f"{file}: {len(lines)} exchanges")
 

@@ -13,6 +13,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from dev.pangolin_api.messages import Answer, Request
+from dev.pangolin_api.policies import LOCKS
 from dev.pangolin_api.real import Real, UnfitError
 from dev.pangolin_api.server import ORG
 from dev.pangolin_api.tampering import objects
@@ -26,11 +27,17 @@ _KINDS = {
     "resourceId": "resource",
     "targetId": "target",
     "ruleId": "rule",
+    "siteResourceId": "site-resource",
     "siteId": "site",
+    "siteIds": "site",
+    "clientId": "client",
+    "clientIds": "client",
+    **{lock: lock for lock in LOCKS},
     "roleId": "role",
     "roleIds": "role",
 }
-_ID = re.compile(r"/(resource|public-resource|target|rule)/(\d+)")
+_ID = re.compile(r"/(resource|public-resource|site-resource|private-resource|target|rule)/(\d+)")
+_ALIASES = {"public-resource": "resource", "private-resource": "site-resource"}
 _WORDS = re.compile(r"(Resource|Target|Site|rule) with ID (\d+)")
 
 
@@ -70,17 +77,17 @@ class Relay:
         self._people: dict[str, str] = {}
         self._checked: dict[int, bool] = {}
         self.health = ""
-        domains, sites = (
-            [row for row in real.rows("domains") if row["verified"]],
-            real.rows("sites"),
-        )
+        domains = [row for row in real.rows("domains") if row["verified"]]
+        sites = [row for row in real.rows("sites") if row["type"] == "newt" and row["online"]]
         if not (domains and sites):
-            raise UnfitError(f"organisation {real.org} needs a verified base domain and a site")
+            raise UnfitError(
+                f"organisation {real.org} needs a verified base domain and an online site"
+            )
         real.clear()
         self._base, self._domain = domains[0]["baseDomain"], domains[0]["domainId"]
-        self._site = sites[0]["siteId"]
-        self._names.seen["site"] = [self._site]
-        self._words = {sites[0]["niceId"]: "home", sites[0]["name"]: "Home"}
+        self._words: dict[str, str] = {}
+        self._sites: dict[tuple[str, str], str] = {}
+        self.site("Home")
         for name in ("Admin", "Member"):
             self.show(name)
 
@@ -93,6 +100,24 @@ class Relay:
         for row in self._real.rows("roles"):
             if row["name"] == role:
                 return self._names.shown("role", row["roleId"])
+        raise LookupError
+
+    def site(self, name: str, *, online: bool = True) -> int:
+        """Let tests see one more site of the kind newt under a name, and return its id for them.
+
+        Raises:
+            LookupError: The organisation has no other such site.
+        """
+        for row in self._real.rows("sites"):
+            is_free = row["siteId"] not in self._names.seen.get("site", ())
+            if is_free and (row["type"], row.get("online")) == ("newt", online):
+                # By field, since a site's name may equal its niceId.
+                nice_id = name.lower().replace(" ", "-")
+                for key in ("niceId", "siteNiceId", "siteNiceIds"):
+                    self._sites[key, row["niceId"]] = nice_id
+                for key in ("name", "siteName", "siteNames"):
+                    self._sites[key, row["name"]] = name
+                return self._names.shown("site", row["siteId"])
         raise LookupError
 
     def lend(self, email: str) -> str:
@@ -114,8 +139,8 @@ class Relay:
 
     def answer(self, request: Request) -> Answer:
         """Pass a request on, and translate it and its answer."""
-        target = _ID.sub(self._numbered, request.target).replace(BASE, self._base)
-        target = target.replace(f"/org/{ORG}/", f"/org/{self._real.org}/")
+        target = _ID.sub(lambda it: self._numbered(it, self._names.real), request.target)
+        target = target.replace(BASE, self._base).replace(f"/org/{ORG}/", f"/org/{self._real.org}/")
         body = request.body
         if body:
             body = json.dumps(_translated(json.loads(body), self._sent)).encode()
@@ -139,18 +164,19 @@ class Relay:
 
     def _told(self, text: str) -> str:
         """Translate the ids in a message."""
-        text = _ID.sub(lambda it: f"/{it[1]}/{self._names.shown(it[1], int(it[2]))}", text)
+        text = _ID.sub(lambda it: self._numbered(it, self._names.shown), text)
         return _WORDS.sub(
             lambda it: f"{it[1]} with ID {self._names.shown(it[1].lower(), int(it[2]))}", text
         )
 
-    def _numbered(self, match: re.Match[str]) -> str:
-        kind = match[1].removeprefix("public-")
-        return f"/{match[1]}/{self._names.real(kind, int(match[2]))}"
+    def _numbered(self, match: re.Match[str], translate: Callable[[str, int], int]) -> str:
+        return f"/{match[1]}/{translate(_ALIASES.get(match[1], match[1]), int(match[2]))}"
 
     def _sent(self, key: str, value: Any) -> Any:
         if key == "domainId":
             return self._domain if value == DOMAIN else value
+        if key in {"password", "user"}:
+            return value
         if isinstance(value, str):
             mine = {shown: real for real, shown in {**self._people, **self._words}.items()}
             is_user = key in {"userIds", "emails"}
@@ -163,21 +189,24 @@ class Relay:
                 return DOMAIN if value == self._domain else value
             case "orgId":
                 return ORG if value == self._real.org else value
+            case "id" if isinstance(value, int):  # only a policy's basic login has such an id
+                return self._names.shown("headerAuthId", value)
             case "id" | "userId":
                 return self._people.get(value, value)
             case _ if key in _KINDS:
                 return self._names.shown(_KINDS[key], value)
             case _:
-                return self._named(value) if isinstance(value, str) else value
+                return self._named(key, value) if isinstance(value, str) else value
 
-    def _named(self, text: str) -> str:
-        return self._words.get(text) or self._told(text.replace(self._base, BASE))
+    def _named(self, key: str, text: str) -> str:
+        known = self._sites.get((key, text)) or self._words.get(text)
+        return known or self._told(text.replace(self._base, BASE))
 
     def _own(self, path: str, body: Mapping[str, Any]) -> Mapping[str, Any]:
         """Leave out of a list what the simulated Pangolin does not have."""
         kind = path.removeprefix(f"/v1/org/{self._real.org}/")
         keep = {
-            "sites": lambda row: row["siteId"] == self._site,
+            "sites": lambda row: row["siteId"] in self._names.seen["site"],
             "domains": lambda row: row["domainId"] == self._domain,
             "roles": lambda row: row["roleId"] in self._names.seen["role"],
             "users": lambda row: row["id"] in self._people,

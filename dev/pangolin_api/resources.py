@@ -8,6 +8,8 @@ from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.messages import Answer, Refusal, Request, Row, success
 from dev.pangolin_api.policies import FLAGS
 from dev.pangolin_api.profiles import V1_19, V1_22, V1_24, V1_27
+from dev.pangolin_api.routes import routes_of
+from dev.pangolin_api.store import PORTS
 
 _HEADER = re.compile(r"[a-zA-Z0-9!#$%&'*+\-.^_`|~]+")
 _HEADER_VALUE = re.compile(r"(?!.*\{\{[^}]+\}\})[\t\x20-\x7E]*")
@@ -26,16 +28,31 @@ class Resources:
         if org not in self._store.orgs:
             raise Refusal(404, f"Organization with ID {org} not found")
         mode = self._mode(request.json)
+        if isinstance(request.json, dict) and isinstance(request.json.get("proxyPort"), int):
+            return self._create_port(org, request, mode)
         body = schema.check(request.json, bodies.create(self._version))
         check_subdomain(self._installation, body.get("subdomain"))
         host = full_domain(self._store, body["domainId"], body.get("subdomain"))
         refuse_taken(self._installation, host, None)
         columns = rows.without(body, "http", "protocol") | {"fullDomain": host, "mode": mode}
+        return success(self._insert(org, columns), "Http resource created successfully", 201)
+
+    def _create_port(self, org: str, request: Request, mode: str) -> Answer:
+        """Create a raw resource, also on a port that is taken. Its login is on, and idle."""
+        if not self._installation.raw:
+            raise Refusal(400, "Raw resources are not allowed")
+        body = schema.check(request.json, bodies.create_raw(self._version))
+        if mode not in PORTS:
+            raise schema.invalid(at="mode")
+        columns = rows.only(body, "name", "proxyPort") | {"mode": mode, "ssl": False}
+        return success(self._insert(org, columns), "Non-http resource created successfully", 201)
+
+    def _insert(self, org: str, columns: Row) -> Row:
         roles = self._store.roles.values()
         admins = [role["roleId"] for role in roles if role["orgId"] == org and role["isAdmin"]]
         number = self._store.resource(org, **columns)["resourceId"]
         self._store.inline[number].roles, self._store.own[number].roles = admins[:1], admins[:1]
-        return success(self._row(number, is_bare=True), "Http resource created successfully", 201)
+        return self._row(number, is_bare=True)
 
     def _mode(self, body: object) -> str:
         sent = body if isinstance(body, dict) else {}
@@ -43,9 +60,11 @@ class Resources:
             raise Refusal(400, "http field is required")
         if "mode" not in sent and not ("http" in sent and "protocol" in sent):
             raise Refusal(400, "mode is required when deprecated fields are not provided")
-        if sent.get("http") is False:
-            raise Refusal(400, "The simulator has no TCP and UDP resources")
-        return str(sent.get("mode", "http"))
+        if "mode" in sent:
+            return str(sent["mode"])
+        if sent["http"] and sent["protocol"] == "udp" and self._version >= V1_19:
+            raise Refusal(400, "Invalid deprecated http/protocol combination")
+        return "http" if sent["http"] else str(sent["protocol"])
 
     def get(self, name: str, _: Request) -> Answer:
         """Return all columns; under a shared policy, the flags are not those that count."""
@@ -62,6 +81,8 @@ class Resources:
     def update(self, name: str, request: Request) -> Answer:
         """Update the fields that are sent; a subdomain alone does not move the host."""
         number, row = int(name), self._store.resources[int(name)]
+        if row["mode"] in PORTS:
+            return self._update_port(row, request)
         body = schema.check(request.json, bodies.update(self._version))
         _check(body)
         check_subdomain(self._installation, body.get("subdomain"))
@@ -78,6 +99,19 @@ class Resources:
         row.update(self._columns(body))
         is_bare = self._version < V1_22 or not written.number
         return success(self._row(number, is_bare=is_bare), "HTTP resource updated successfully")
+
+    def _update_port(self, row: Row, request: Request) -> Answer:
+        body = schema.check(request.json, bodies.update_raw(self._version))
+        _check(body)
+        if "proxyPort" in body and not self._installation.raw:
+            raise schema.invalid("Cannot update proxyPort")
+        self._refuse_name(row, body.get("niceId"))
+        if body.get("stickySession"):
+            self._store.served = routes_of(self._store)
+        self._store.erase_own(row["resourceId"])
+        row.update(body)
+        shown = self._row(row["resourceId"], is_bare=True)
+        return success(shown, "Non-http Resource updated successfully")
 
     def _leave_policy(self, row: Row, body: Row) -> None:
         wanted = body.get("resourcePolicyId")

@@ -2,18 +2,21 @@
 
 Traefik gets one router for each resource, path, match and rewrite. A text in a rule is not escaped,
 so a backtick in a path can add another host. Badger then looks the access up by the host alone.
+A port is the host `tcp:15432` or `udp:15353`, and has no gate. A private resource has no router,
+but counts as one that only its members' clients find.
 """
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from urllib.parse import unquote
 
 from dev.pangolin_api.messages import Row
-from dev.pangolin_api.store import Store
+from dev.pangolin_api.store import PORTS, Store
 from dev.pangolin_api.visitors import Access, Gate, Reach, Visitor
 
 KEY_LENGTH = 50
+_PORT_NAMES = ("tcp:", "udp:")
 _MATCHERS = {"exact": "Path", "prefix": "PathPrefix", "regex": "PathRegexp"}
 _PRIORITIES = {"exact": 115, "prefix": 113, "regex": 112}
 _TERM = re.compile(r"(Host|PathRegexp|PathPrefix|Path)\(`([^`]*)`\)|(\|\|)")
@@ -30,7 +33,8 @@ class Route:
         rule: The rule of Traefik, such as ``Host(`a.example.com`) && PathPrefix(`/x`)``.
         backends: Method, address and port of each target in the pool, sorted; none is a 503.
         gate: The access of its host.
-        resource_id: The resource.
+        resource_id: The resource; private ones count separately.
+        is_private: Whether it is a private resource.
     """
 
     host: str
@@ -39,6 +43,7 @@ class Route:
     backends: tuple[str, ...]
     gate: Gate
     resource_id: int = 0
+    is_private: bool = False
 
     @property
     def access(self) -> Access:
@@ -54,17 +59,25 @@ class Route:
 
     def reach(self, path: str, visitor: Visitor) -> Reach:
         """Say how far a visitor of its host gets."""
+        if self.is_private:
+            names = {visitor.user, *visitor.roles, f"client-{visitor.client}"}
+            is_member = visitor.client and self.gate.members & names
+            return "open" if is_member and self.backends else "nothing"
         return self.gate.reach(path, visitor) if self.backends else "nothing"
 
 
 def reach(routes: Sequence[Route], host: str, path: str, visitor: Visitor | None) -> Reach:
     """Say how far a visitor gets at a host and a path."""
+    visitor = visitor or Visitor()
     matching = [route for route in routes if route.serves(host, path)]
+    if any(route.is_private and route.reach(path, visitor) == "open" for route in matching):
+        return "open"
+    matching = [route for route in matching if not route.is_private]
     first = max(matching, key=lambda route: (route.priority, len(route.rule)), default=None)
     if first is None or not first.backends:
         return "nothing"
-    gates = (route.gate for route in routes if route.host == host.lower())
-    return next(gates, Gate("blocked")).reach(path, visitor or Visitor())
+    gates = (route.gate for route in routes if route.host == host.lower() and not route.is_private)
+    return next(gates, Gate("blocked")).reach(path, visitor)
 
 
 def _alternatives(rule: str) -> Iterator[list[tuple[str, str]]]:
@@ -101,8 +114,12 @@ def routes_of(store: Store) -> tuple[Route, ...]:
     routers: list[Route] = []
     for number, resource in resources.items():
         host = resource["fullDomain"]
-        if host not in gates:  # of two resources of one host, Badger finds the older one
-            gates[host] = Gate.of(store.in_force(number), is_blocked=resource["blockAccess"])
+        if resource["mode"] in PORTS:
+            routers += _port(resource, pools.get(number, ()), sites)
+        elif host not in gates:  # of two resources of one host, Badger finds the older one
+            links = [row["accessToken"] for row in store.links_of(number)]
+            policy = store.in_force(number)
+            gates[host] = Gate.of(policy, is_blocked=resource["blockAccess"], links=links)
         if resource["enabled"] and host and resource["mode"] == "http":
             routers += [
                 Route(
@@ -115,7 +132,35 @@ def routes_of(store: Store) -> tuple[Route, ...]:
                 )
                 for it in _groups(number, pools.get(number, ()))
             ]
+    if any(row["mode"] == "tcp" and row["stickySession"] for row in resources.values()):
+        # Traefik cannot decode such a service, and keeps all that it had. Badger still asks.
+        gates |= {it.host: it.gate for it in store.served if it.host.startswith(_PORT_NAMES)}
+        routers = [
+            replace(it, gate=gates.get(it.host, Gate("blocked")))
+            for it in store.served
+            if not it.is_private
+        ]
+    routers += [_private(row, sites) for row in store.private.values() if row["enabled"]]
     return tuple(sorted(routers, key=lambda route: (route.host, -route.priority, route.rule)))
+
+
+def _port(resource: Row, targets: Sequence[Row], sites: Mapping[int, Row]) -> list[Route]:
+    """Return the router of a raw resource, which ignores health and every protection."""
+    mode, name = resource["mode"], f"{resource['mode']}:{resource['proxyPort']}"
+    pool = tuple(sorted(f"{mode}://{it['ip']}:{it['port']}" for it in _online(targets, sites)))
+    route = Route(name, f"Host(`{name}`)", 100, pool, Gate("open"), resource["resourceId"])
+    return [route] if resource["enabled"] and pool else []
+
+
+def _private(row: Row, sites: Mapping[int, Row]) -> Route:
+    host = row["fullDomain"] or row["alias"] or row["destination"]
+    backend = row["destination"]
+    if row["mode"] == "http":
+        backend = f"{row['scheme']}://{backend}:{row['destinationPort']}"
+    members = [*row["roleIds"], *row["userIds"], *(f"client-{it}" for it in row["clientIds"])]
+    pool = tuple(backend for site in row["siteIds"] if site in sites)
+    gate = Gate("login", members=frozenset(members))
+    return Route(host, f"Host(`{host}`)", 100, pool, gate, row["siteResourceId"], is_private=True)
 
 
 def _groups(resource: int, targets: Sequence[Row]) -> list[list[Row]]:
@@ -162,8 +207,12 @@ def _priority(target: Row) -> int:
     return 1 if path == "/" else _PRIORITIES[match]
 
 
-def _pool(group: Sequence[Row], sites: Mapping[int, Row]) -> tuple[str, ...]:
+def _online(group: Sequence[Row], sites: Mapping[int, Row]) -> Sequence[Row]:
     # Sites that are offline leave the pool only while another one is online.
-    online = [it for it in group if sites[it["siteId"]].get("online")] or group
+    return [it for it in group if sites[it["siteId"]].get("online")] or group
+
+
+def _pool(group: Sequence[Row], sites: Mapping[int, Row]) -> tuple[str, ...]:
+    online = _online(group, sites)
     serving = [it for it in online if it["hcHealth"] != "unhealthy" and it["method"]]
     return tuple(sorted(f"{it['method']}://{it['ip']}:{it['port']}" for it in serving))

@@ -7,6 +7,7 @@ from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.messages import Row
 from dev.pangolin_api.policies import LOCKS, Policy
 from dev.pangolin_api.profiles import V1_19, V1_22, V1_24, V1_27, Version
+from dev.pangolin_api.store import PORTS
 
 # Columns that nothing in the simulator reads, with their defaults, by their first version.
 _IDLE: dict[Version, Row] = {
@@ -18,7 +19,6 @@ _IDLE: dict[Version, Row] = {
     V1_27: {"matchBaseDomain": False, "mtlsEnabled": False, "loadBalancingStrategy": "wrr"},
 }
 _LISTED = ("resourceId", "niceId", "name", "fullDomain", "domainId", "ssl", "enabled")
-_OLD_MODE = {"http": True, "protocol": "tcp"}
 
 
 def only(row: Row, *names: str) -> Row:
@@ -47,7 +47,7 @@ def resource(installation: Installation, number: int, flags: Row, *, is_read: bo
     for name, column in (names if version >= V1_24 else {"headers": "headers"}).items():
         shown[name] = row[column] if is_read else as_text(row[column])
     if version < V1_19:
-        return without(shown, "mode", "resourcePolicyId") | _OLD_MODE
+        return without(shown, "mode", "resourcePolicyId") | _old_mode(row)
     return shown | {"defaultResourcePolicyId": store.inline[number].number}
 
 
@@ -68,9 +68,13 @@ def listed(installation: Installation, row: Row, targets: Sequence[Row]) -> Row:
         "health": _health(targets),
         "targets": [_listed_target(target, site) for target, site in placed],
         "sites": list({site["siteId"]: _listed_site(site) for _, site in placed}.values()),
-        **({"mode": row["mode"], "labels": []} if version >= V1_19 else _OLD_MODE),
+        **({"mode": row["mode"], "labels": []} if version >= V1_19 else _old_mode(row)),
         **({"mtls": False} if version >= V1_27 else {}),
     }
+
+
+def _old_mode(row: Row) -> Row:
+    return {"http": row["mode"] not in PORTS, "protocol": "udp" if row["mode"] == "udp" else "tcp"}
 
 
 def _site_of(row: Row) -> Row:
@@ -103,7 +107,7 @@ def policy(installation: Installation, it: Policy) -> Row:
         "niceId": f"policy-{it.number}",
         "name": f"Policy {it.number}" if it.number in store.shared else "default policy for it",
         "idpId": it.flags["skipToIdpId"],
-        "headerAuth": lock and {"id": lock},
+        "headerAuth": lock and {"id": lock, "extendedCompability": it.challenges},
         "roles": [only(row, "roleId", "name") for row in roles if not row["isAdmin"]],
         "users": [without(member(row), "idpId") | only(row, "name") for row in users],
         "emailWhiteList": [{"whiteListId": n, "email": e} for n, e in enumerate(it.emails, 1)],

@@ -78,10 +78,12 @@ class Pangolin:
         licensed: Whether its API lets a resource get a shared policy or a wildcard. `Store.attach`
             needs no licence, and a policy that is attached counts without one.
         postgres: Whether the flags of its list are booleans from 1.19 on too, and not 0 and 1.
+        raw: Whether it allows TCP and UDP resources, as `flags.allow_raw_resources` does.
         alter: Changes each answer before it is sent; see `each_row`.
         tls: Whether it serves HTTPS, with the certificate `ca`.
         pace: The seconds for which it verifies a key, one request at a time; 0 does not wait.
-        watch: Called after each request, before its answer is sent.
+        watch: Called after each request, before its answer is sent; and before that for
+            the moment in which a lock that is replaced is absent.
         dashboard: The host of the dashboard.
         key: The key of the organisation.
         busy: The seconds that it has worked so far, waiting for clients not included.
@@ -90,6 +92,7 @@ class Pangolin:
     version: Version = NEWEST
     licensed: bool = False
     postgres: bool = False
+    raw: bool = True
     alter: Alter | None = None
     tls: bool = False
     pace: float = 0.0
@@ -105,9 +108,9 @@ class Pangolin:
         self.domain_id = self.store.domain(ORG, "example.com")
         self.site_id = self.store.site(ORG, "Home")
         self.allow(self.key, ORG)
-        self._api = Api(
-            Installation(self.store, self.version, self.dashboard, self.licensed, self.postgres)
-        )
+        setup = (self.version, self.dashboard, self.licensed, self.postgres, self.raw)
+        self._api = Api(Installation(self.store, *setup, self._note_gap))
+        self._gaps: list[tuple[Route, ...]] = []
         self._faults = Faults()
         self._change = RLock()
         self._argon2 = Lock()
@@ -160,7 +163,7 @@ class Pangolin:
             return routes_of(self.store)
 
     def reach(self, host: str, path: str = "/", visitor: Visitor | None = None) -> Reach:
-        """Say how far a visitor gets at a host and a path now.
+        """Say how far a visitor gets at a host and a path now; a port is the host `tcp:15432`.
 
         Returns:
             "nothing" if no router with a backend matches, "blocked" if the resource blocks all,
@@ -236,6 +239,10 @@ class Pangolin:
             self._listener.close()
         self._start()
 
+    def _note_gap(self) -> None:
+        if self.watch is not None:
+            self._gaps.append(self.routes)
+
     def _start(self) -> None:
         context: ssl.SSLContext | None = tls.context(self._work.path) if self.tls else None
         self._listener = Listener(self._port.number, self._handle, context)
@@ -258,7 +265,7 @@ class Pangolin:
                 time.sleep(self.pace)
                 self.busy += self.pace
         with self._change:
-            started = time.perf_counter()
+            started, self._gaps = time.perf_counter(), []
             answer = self.answer(request) if fault is None or fault.effect else None
             if answer is not None and self.alter is not None:
                 answer = self.alter(request, answer)
@@ -271,7 +278,8 @@ class Pangolin:
             self.log.append(entry)
             self.busy += time.perf_counter() - started
             if self.watch is not None:
-                self.watch(Moment(entry, self.routes))
+                for routes in (*self._gaps, self.routes):
+                    self.watch(Moment(entry, routes))
         if fault is not None:
             self._spoil(fault, request)
         return answer

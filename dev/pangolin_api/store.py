@@ -1,12 +1,18 @@
 """Holds the rows of Pangolin's database. A failing call keeps what it has written, as on SQLite."""
 
 import random
+import time
 from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
 from uuid import UUID
 
 from dev.pangolin_api.messages import Row
 from dev.pangolin_api.policies import FLAGS, LOCKS, Policy, in_force
 
+if TYPE_CHECKING:
+    from dev.pangolin_api.routes import Route
+
+PORTS = ("tcp", "udp")  # the modes of raw resources
 ACTIONS = (
     "listOrgDomains",
     "listSites",
@@ -32,6 +38,16 @@ ACTIONS = (
     "getResourceWhitelist",
     "setResourceWhitelist",
     "getResourcePolicy",
+    "setResourcePassword",
+    "setResourcePincode",
+    "setResourceHeaderAuth",
+    "generateAccessToken",
+    "listAccessTokens",
+    "listSiteResources",
+    "getSiteResource",
+    "createSiteResource",
+    "updateSiteResource",
+    "deleteSiteResource",
 )
 
 
@@ -57,6 +73,9 @@ class Store:
         inline: The inline policy of each resource.
         own: The columns and rows of each resource that policies have replaced.
         shared: The shared policies, by their id.
+        private: The private resources, each with `siteIds`, `roleIds`, `userIds` and `clientIds`.
+        links: The share links.
+        served: What Traefik served before a sticky TCP port made its configuration unreadable.
     """
 
     def __init__(self) -> None:
@@ -71,6 +90,10 @@ class Store:
         self.inline: dict[int, Policy] = {}
         self.own: dict[int, Policy] = {}
         self.shared: dict[int, Policy] = {}
+        self.private: dict[int, Row] = {}
+        self.clients: dict[int, Row] = {}
+        self.links: dict[int, Row] = {}
+        self.served: tuple[Route, ...] = ()
         self._last: dict[str, int] = {}
         self._random = random.Random(7)  # noqa: S311 - names and ports, no secrets
 
@@ -172,6 +195,13 @@ class Store:
         self.users[user] = {"id": user, **row}
         return user
 
+    def client(self, org: str, name: str) -> int:
+        """Add a machine client and return its id."""
+        client = self.next_id("client")
+        row = {"orgId": org, "name": name, "subnet": f"100.90.128.{client}/24"}
+        self.clients[client] = {"clientId": client, **row}
+        return client
+
     def domain(self, org: str, base: str, kind: str = "wildcard", *, verified: bool = True) -> str:
         """Add a base domain and return its id."""
         domain = f"domain{self.next_id('domain')}"
@@ -246,6 +276,16 @@ class Store:
         """Delete a resource with all that belongs to it."""
         del self.resources[resource], self.inline[resource], self.own[resource]
         self.targets = {k: row for k, row in self.targets.items() if row["resourceId"] != resource}
+        self.links = {k: row for k, row in self.links.items() if row["resourceId"] != resource}
+
+    def links_of(self, resource: int | None) -> list[Row]:
+        """Return the share links that have not expired, of a resource or of all."""
+        return [
+            row
+            for row in self.links.values()
+            if resource in {None, row["resourceId"]}
+            and (row["expiresAt"] is None or row["expiresAt"] > time.time() * 1000)
+        ]
 
     def targets_of(self, resource: int) -> list[Row]:
         """Return the targets of a resource, oldest first."""

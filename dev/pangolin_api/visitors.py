@@ -1,8 +1,8 @@
 """Decides how far a visitor gets at a host: first the block, then the rules, then the login."""
 
 import re
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
 from ipaddress import ip_address, ip_network
 from typing import Literal, Self
 from urllib.parse import unquote
@@ -27,6 +27,11 @@ class Visitor:
         user: The id of the user who is signed in, if one is.
         roles: The ids of that user's roles.
         email: An address at which the visitor can read a mailed code.
+        password: The password that the visitor tries; `pincode` likewise.
+        basic: The basic login that the visitor tries, as `user:password`.
+        link: The token of a share link.
+        client: The id of the Pangolin client through which the visitor comes; 0 for none. Any id
+            serves for a user's device.
     """
 
     ip: str = "203.0.113.7"
@@ -35,6 +40,11 @@ class Visitor:
     user: str = ""
     roles: tuple[int, ...] = ()
     email: str = ""
+    password: str = ""
+    pincode: str = ""
+    basic: str = ""
+    link: str = ""
+    client: int = 0
 
 
 @dataclass(frozen=True)
@@ -46,26 +56,30 @@ class Gate:
         rules: Action, match and value of the rules that count, in their order.
         members: The roles and users that pass the login.
         emails: The addresses that pass it.
+        secrets: The kind and the value of each lock and share link.
     """
 
     access: Access
     rules: tuple[tuple[str, str, str], ...] = ()
     members: frozenset[int | str] = frozenset()
     emails: frozenset[str] = frozenset()
+    secrets: frozenset[tuple[str, str]] = field(default=frozenset(), repr=False)
 
     @classmethod
-    def of(cls, policy: Policy, *, is_blocked: bool) -> Self:
+    def of(cls, policy: Policy, *, is_blocked: bool, links: Iterable[str] = ()) -> Self:
         """Return the gate of the policy that is in force."""
         if is_blocked:
             return cls("blocked")
         flags = policy.flags
         has_login = any(flags[name] for name in ("sso", "emailWhitelistEnabled", *LOCKS))
         rules = [it for it in policy.rules.values() if it["enabled"] and flags["applyRules"]]
+        locks = [(name, secret) for name, secret in policy.secrets.items() if flags[name]]
         return cls(
             "login" if has_login else "open",
             tuple((rule["action"], rule["match"], rule["value"]) for rule in rules),
             frozenset([*policy.roles, *policy.users] if flags["sso"] else ()),
             frozenset(policy.emails if flags["emailWhitelistEnabled"] else ()),
+            frozenset([*locks, *(("link", token) for token in links)]),
         )
 
     def reach(self, path: str, visitor: Visitor) -> Reach:
@@ -77,7 +91,9 @@ class Gate:
                 return "open" if action == "ACCEPT" else "denied"
         addresses = {visitor.email, f"*@{visitor.email.partition('@')[2]}"}
         is_known = self.members & {visitor.user, *visitor.roles} or self.emails & addresses
-        return "open" if is_known else self.access
+        tried = (visitor.password, visitor.pincode, visitor.basic, visitor.link)
+        has_secret = self.secrets.intersection(zip((*LOCKS, "link"), tried, strict=True))
+        return "open" if is_known or has_secret else self.access
 
 
 def _concerns(match: str, value: str, path: str, visitor: Visitor) -> bool:

@@ -5,12 +5,14 @@ from pathlib import Path
 
 import pytest
 
-from dev.pangolin_api import PROFILES, V1_18, V1_22, Pangolin, Version, label
+from dev.pangolin_api import PROFILES, V1_18, Pangolin, Version, label, script
+from dev.pangolin_api.kinds import script as kinds
 from dev.pangolin_api.messages import Row
 from dev.pangolin_api.real import Real
 from dev.pangolin_api.recording import EMAIL, ROLE, differences, record
 
-RECORDINGS = sorted((Path(__file__).parent / "recordings").glob("pangolin-*.jsonl"))
+RECORDINGS = sorted((Path(__file__).parent / "recordings").glob("*.jsonl"))
+SCRIPTS = {"pangolin": script.run, "kinds": kinds.run}
 
 
 def read(file: Path) -> list[Row]:
@@ -18,7 +20,7 @@ def read(file: Path) -> list[Row]:
 
 
 def profile_of(file: Path) -> Version:
-    major, minor, *_ = file.stem.removeprefix("pangolin-").split(".")
+    major, minor, *_ = file.stem.partition("-")[2].split(".")
     return max(it for it in PROFILES if it <= (int(major), int(minor)))
 
 
@@ -28,7 +30,7 @@ def test_a_profile_gives_the_answers_of_its_real_pangolin(file: Path) -> None:
 
 
 def test_another_profile_does_not_pass_for_it() -> None:
-    [file] = [it for it in RECORDINGS if profile_of(it) == V1_22]
+    [file] = [it for it in RECORDINGS if it.stem == "pangolin-1.22.0"]
 
     told = {difference.partition(": ")[2] for difference in differences(read(file), V1_18)}
 
@@ -44,7 +46,10 @@ def test_a_recording_is_of_the_present_script_and_keeps_no_secret(file: Path) ->
     with Pangolin(version=profile_of(file)) as server:
         server.store.role("home", ROLE)
         server.store.user("home", EMAIL)
-        recorded = record(Real(server.url, "home", server.key))
+        recorded = record(
+            Real(server.url, "home", server.key), SCRIPTS[file.stem.partition("-")[0]]
+        )
 
     assert recorded == read(file), f"record {label(profile_of(file))} again"
-    assert (server.key in json.dumps(recorded), server.store.resources) == (False, {})
+    assert not any(it in json.dumps(recorded) for it in (server.key, "token-of"))
+    assert (server.store.resources, server.store.private) == ({}, {})

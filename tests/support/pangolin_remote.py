@@ -7,14 +7,15 @@ from typing import Any, NoReturn
 import pytest
 
 from dev.pangolin_api import V1_19, Policy, Version
-from dev.pangolin_api.messages import Answer, Request
+from dev.pangolin_api.kinds.locks import COLUMNS, secret_of
+from dev.pangolin_api.messages import Answer, Request, plain
 from dev.pangolin_api.policies import FLAGS, LOCKS
 from dev.pangolin_api.real import data_of, listing
 from dev.pangolin_api.relay import BASE, DOMAIN, Relay
 from dev.pangolin_api.server import ORG
 
 ALL = "limit=1000&offset=0"
-_WRITE = re.compile(r"/v1/(?:public-)?(resource|target)/(\d+)(/[a-z]+)?")
+_WRITE = re.compile(r"/v1/(resource|target)/(\d+)(/[a-z-]+)?")
 
 
 class Rows(dict[int, dict[str, Any]]):
@@ -53,11 +54,38 @@ class RemoteStore:
     def __init__(self, relay: Relay, key: str, version: Version) -> None:
         self._relay, self._key, self._version = relay, key, version
         self._kept: dict[str, Any] = {}
+        # No answer tells what opens a lock or a link, so it is noted on its way.
+        self._secrets: dict[int, dict[str, str]] = {}
+        self._links: list[dict[str, Any]] = []
+        self.served = ()
 
     def answer(self, request: Request) -> Answer:
-        if request.method != "GET":
-            self.forget(self._concerned(request.path))
-        return self._relay.answer(request)
+        if request.method == "GET":
+            return self._relay.answer(request)
+        self.forget(self._concerned(plain(request.path)))
+        answer = self._relay.answer(request)
+        *_, number, part = request.path.split("/")
+        if answer.status < 300 and part in COLUMNS:
+            self._secrets.setdefault(int(number), {})[COLUMNS[part]] = secret_of(request.json) or ""
+        if answer.status < 300 and part == "access-token":
+            self._links.append(data_of(answer))
+        return answer
+
+    def links_of(self, resource: int) -> list[dict[str, Any]]:
+        return [row for row in self._links if row["resourceId"] == resource]
+
+    @property
+    def private(self) -> Rows:
+        def members(number: int, kind: str) -> list[Any]:
+            rows = self._read(f"/site-resource/{number}/{kind}s")[f"{kind}s"]
+            return [row[f"{kind}Id"] for row in rows]
+
+        listed = self._read(listing(ORG, "site-resources"))["siteResources"]
+        kinds = ("role", "user", "client")
+        return Rows(
+            (number, Row(row | {f"{kind}Ids": members(number, kind) for kind in kinds}))
+            for number, row in sorted((row["siteResourceId"], row) for row in listed)
+        )
 
     def forget(self, paths: str) -> None:
         self._kept = {path: it for path, it in self._kept.items() if not re.search(paths, path)}
@@ -66,7 +94,7 @@ class RemoteStore:
         """Return a regular expression for the paths whose answers a write can change."""
         match = _WRITE.match(path)
         if match is None:
-            return "/resources"
+            return "/site-resource" if "/site-resource" in path else "/resources"
         if match[1] == "target":
             lists = {at: it["targets"] for at, it in self._kept.items() if "/targets" in at}
             own = [
@@ -74,6 +102,8 @@ class RemoteStore:
             ]
             return "|".join(["^$", *map(re.escape, own)])
         one = f"/resource/{match[2]}"
+        if (match[3] or "").removeprefix("/") in COLUMNS:
+            return f"{one}/policies|/resources"
         return f"{one}({match[3]}|/policies)" if match[3] else f"{one}$|/resources"
 
     def _send(self, method: str, path: str, body: object = None) -> Any:
@@ -110,7 +140,8 @@ class RemoteStore:
     def _resource(self, listed: dict[str, Any]) -> Row:
         whole = self._read(f"/resource/{listed['resourceId']}")
         return Row(
-            {"mode": "http", "headers": whole.get("requestHeaders"), **whole}
+            {"mode": "http" if whole.get("http", True) else whole["protocol"]}
+            | {"headers": whole.get("requestHeaders"), **whole}
             | {name: listed[name] for name in LOCKS}
             | {name: bool(whole[name]) for name in ("sso", "emailWhitelistEnabled", "applyRules")}
         )
@@ -128,6 +159,7 @@ class RemoteStore:
             roles=[it["roleId"] for it in part("roles", "sso")],
             users=[it["userId"] for it in part("users", "sso")],
             emails=[it["email"] for it in part("whitelist", "emailWhitelistEnabled")],
+            secrets=self._secrets.get(resource, {}),
         )
 
     @property
@@ -197,6 +229,16 @@ class RemoteStore:
         except LookupError:
             pytest.skip(f"the organisation for tests has no role {name}")
 
+    def site(self, org: str, name: str, kind: str = "newt", *, online: bool = True) -> int:
+        """Let tests see another site of the organisation under this name."""
+        if org != ORG or kind != "newt":
+            _no_database("site of another organisation or kind")
+        self.forget("/org/")
+        try:
+            return self._relay.site(name, online=online)
+        except LookupError:
+            pytest.skip("the organisation for tests has no other such site")
+
     def user(self, org: str, email: str) -> str:
         """Let a user of the organisation have this email."""
         if org != ORG:
@@ -214,7 +256,6 @@ class RemoteStore:
 _NEEDS = {
     "keys": "other key, or one with other actions",
     "org": "second organisation",
-    "site": "second site",
     "domain": "second base domain",
     "domains": "base domain to change",
     "policy": "shared policy",
