@@ -1,11 +1,12 @@
 """Creates, updates and deletes against the simulated server, with every moment watched."""
 
+import json
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
 import pytest
 
-from dev.pangolin_api import V1_22, Fault, Pangolin, Version
+from dev.pangolin_api import V1_22, V1_24, Fault, Pangolin, Version
 from pic.core.errors import FailureClass
 from pic.targets.pangolin_api.client.client import Client
 from pic.targets.pangolin_api.client.errors import ConflictError, GoneError, UnfinishedError
@@ -367,3 +368,76 @@ def test_a_create_whose_resource_is_deleted_meanwhile_leaves_none() -> None:
         server.inject(Fault("answer", method="POST", status=404, body={"message": "not found"}))
         with pytest.raises(GoneError, match="not found"):
             client.create(wanted())
+
+
+def test_a_site_that_never_reports_does_not_keep_the_old_target() -> None:
+    with Pangolin() as server:
+        client = client_of(server)
+        sites = (server.site_id, server.store.site("home", "Away", online=False))
+        resource = client.create(wanted())
+
+        def report(_: float) -> None:
+            for row in server.store.targets.values():
+                row["hcHealth"] = "healthy" if row["siteId"] == sites[0] else "unhealthy"
+
+        client.sleep = report
+        checked = (replace(TARGET, site_id=it, health=Health(mode="tcp")) for it in sites)
+        bring(client, resource, wanted(targets=tuple(checked)))
+
+        found = [(it["siteId"], it["hcMode"]) for it in server.store.targets_of(resource)]
+        assert found == [(sites[0], "tcp"), (sites[1], "tcp")]
+
+
+def test_the_healthy_status_comes_and_goes() -> None:
+    with pangolin() as (server, client):
+        resource = client.create(wanted(targets=(replace(TARGET, health=Health(status=401)),)))
+        statuses = [it["hcStatus"] for it in server.store.targets_of(resource)]
+        bring(client, resource, wanted(targets=(replace(TARGET, health=Health()),)))
+        statuses += [it["hcStatus"] for it in server.store.targets_of(resource)]
+
+        assert statuses == [401, None]
+
+
+@on_each_profile
+def test_headers_are_removed_and_those_of_responses_need_a_pangolin_that_has_them(
+    version: Version,
+) -> None:
+    with pangolin(version) as (server, client):
+        resource = client.create(wanted(headers=("X-Gone: ",), response_headers=()))
+        want = wanted(headers=("X-Gone: ",), response_headers=("X-Frame-Options: DENY",))
+        assert client.reader.resource(resource).fields["headers"] == [
+            {"name": "X-Gone", "value": ""}
+        ]
+        assert client.reader.dialect.response_headers == (version >= V1_24)
+        if version < V1_24:
+            with fails(FailureClass.INVALID, "does not have responseHeaders"):
+                bring(client, resource, want)
+            return
+        server.log.clear()
+        bring(client, resource, want)
+        bring(client, resource, want)
+
+        assert [json.loads(it.body) for it in server.log if it.method != "GET"] == [
+            {"responseHeaders": [{"name": "X-Frame-Options", "value": "DENY"}]}
+        ]
+
+
+@on_each_profile
+def test_a_resource_made_by_hand_keeps_all_that_is_not_asked_for(version: Version) -> None:
+    witness = Witness(closed={HOST: "/"}, reachable={HOST: "/"})
+    theirs = {"ssl": False, "stickySession": True, "headers": [{"name": "A", "value": "b"}]}
+    with pangolin(version) as (server, client):
+        call = Caller(server)
+        resource = call.create(name="By hand")
+        call("POST", f"/resource/{resource}", {**theirs, "sso": False})
+        call("POST", f"/resource/{resource}/password", {"password": "theirs"})
+        call.target(resource, ip=OTHER.ip)
+        locks, server.watch = client.reader.locks(resource, HOST), witness
+
+        bring(client, resource, wanted(sso=False))
+
+        ours = {**theirs, "name": HOST, "niceId": wanted().nice_id}
+        fields = client.reader.resource(resource).fields
+        assert {name: fields[name] for name in ours} == ours
+        assert (client.reader.locks(resource, HOST), witness.violations) == (locks, [])
+        assert [it["ip"] for it in server.store.targets_of(resource)] == [TARGET.ip]

@@ -1,0 +1,130 @@
+"""Publishes TCP and UDP ports, which have no login, no block and no rules."""
+
+import json
+from dataclasses import replace
+
+import pytest
+
+from dev.pangolin_api import Fault
+from pic.core.errors import FailureClass
+from pic.targets.pangolin_api.client import naming, parse
+from pic.targets.pangolin_api.client.model import Health, Rule, Wanted
+from tests.support.pangolin_api import Caller
+from tests.support.pangolin_client import OTHER, STACK, STACK_ID, TARGET, fails, pangolin
+from tests.support.pangolin_server import on_each_profile
+
+PORT = "tcp:15432"
+
+
+def port(host=PORT, **fields):
+    nice = naming.nice_id(STACK, STACK_ID, host)
+    return replace(Wanted(host, nice, "", None, (TARGET,), sso=False), **fields)
+
+
+def by_hand(server, name="theirs", protocol="tcp"):
+    body = {"name": name, "http": False, "protocol": protocol, "proxyPort": 15432}
+    return Caller(server)("PUT", "/org/home/resource", body)[1]["resourceId"]
+
+
+def bring(client, resource, want):
+    client.update(client.reader.live(resource, want), want)
+
+
+def listed(client):
+    return [(it.host, it.enabled, [t.ip for t in it.targets]) for it in client.reader.resources()]
+
+
+@on_each_profile
+@pytest.mark.parametrize("host", [PORT, "udp:15353"])
+def test_a_port_is_published_changed_and_then_left_alone(version, host):
+    with pangolin(version) as (server, client):
+        resource = client.create(port(host))
+        bring(client, resource, port(host, targets=(OTHER,)))
+        server.log.clear()
+        bring(client, resource, port(host, targets=(OTHER,)))
+
+        assert (listed(client), server.writes) == ([(host, True, [OTHER.ip])], [])
+        assert not client.reader.at(host)[0].sso
+
+
+def test_nothing_of_http_is_sent_and_a_block_disables():
+    target = replace(TARGET, health=Health(), path="/a", match="prefix")
+    want = port(sticky=True, ssl=True, block=True, headers=("A: b",), targets=(target,))
+    with pangolin() as (server, client):
+        client.create(want)
+
+        bodies = [json.loads(it.body) for it in server.log if it.method != "GET"]
+        assert {name for body in bodies for name, value in body.items() if value} <= {
+            *("name", "mode", "proxyPort", "niceId", "siteId", "ip", "port", "enabled", "priority")
+        }
+        assert listed(client) == [(PORT, False, [TARGET.ip])]
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [{"sso": True}, {"locks": {"password": "a/b"}}, {"rules": (Rule(1, "DROP", "PATH", "/*"),)}],
+)
+def test_a_port_that_should_be_protected_is_not_published(fields):
+    with pangolin() as (server, client):
+        with fails(FailureClass.INVALID, "a port has no login"):
+            client.create(port(**fields))
+
+        assert server.writes == []
+
+
+def test_what_a_killed_create_has_left_is_finished():
+    with pangolin() as (server, client):
+        left = by_hand(server, PORT)
+
+        assert (client.create(port()), listed(client)) == (left, [(PORT, True, [TARGET.ip])])
+
+
+@pytest.mark.parametrize("is_late", [False, True], ids=["listed", "after the list"])
+def test_a_port_of_others_stays_theirs(is_late):
+    with pangolin() as (server, client):
+        if is_late:
+            client.catalogue.may_have(PORT)
+        by_hand(server)
+        with fails(FailureClass.INVALID, "another resource of Pangolin has it", "theirs"):
+            client.create(port())
+
+        assert listed(client) == [(PORT, True, [])]
+
+
+def test_the_same_number_of_the_other_protocol_is_another_port():
+    with pangolin() as (server, client):
+        other = by_hand(server, protocol="udp")
+
+        assert client.create(port()) != other
+
+
+def test_a_port_that_was_moved_by_hand_comes_back():
+    with pangolin() as (server, client):
+        resource = client.create(port())
+        Caller(server)("POST", f"/resource/{resource}", {"proxyPort": 22})
+        bring(client, resource, port())
+
+        assert listed(client) == [(PORT, True, [TARGET.ip])]
+
+
+def test_a_pangolin_without_ports_is_told_its_flag():
+    with pangolin() as (server, client):
+        refusal = {"message": "Validation error: Raw resources are not allowed"}
+        server.inject(Fault("answer", method="PUT", status=400, body=refusal))
+        with fails(FailureClass.INVALID, "flags.allow_raw_resources"):
+            client.create(port())
+
+
+@pytest.mark.parametrize(
+    ("row", "host"),
+    [
+        ({"mode": "udp", "proxyPort": 53}, "udp:53"),
+        ({"http": False, "protocol": "tcp", "proxyPort": 22}, "tcp:22"),
+        ({"http": True, "protocol": "tcp", "fullDomain": "a.example.com"}, "a.example.com"),
+        ({"mode": "ssh", "proxyPort": 22, "fullDomain": "a.example.com"}, "a.example.com"),
+    ],
+)
+def test_a_row_has_its_port_as_its_host(row, host):
+    row = {"resourceId": 1, **row}
+
+    assert (parse.listed(row).host, parse.live(row).host) == (host, host)
