@@ -43,6 +43,7 @@ class StatusRow:
         path: A path that the host serves by its live object; empty if pic knows none.
         probe: What a request over HTTPS has found; empty without `--probe`.
         ruled: Whether rules decide by address or path, so that a visitor may be refused.
+        sites: Each site of a host that has several, with its state, such as `offline`.
     """
 
     host: str
@@ -57,6 +58,7 @@ class StatusRow:
     path: str = ""
     probe: str = ""
     ruled: bool = False
+    sites: tuple[tuple[str, str], ...] = ()
 
     @property
     def key(self) -> tuple[str, str]:
@@ -164,17 +166,20 @@ def as_text(report: StatusReport, width: int = 0, none: str = NONE_LIVE) -> str:
     if not report.rows:
         return none
     has_probes = any(row.probe for row in report.rows)
-    cells = [_cells(row, has_probes=has_probes) for row in report.rows]
+    has_sites = any(row.sites for row in report.rows)
+    cells = [_cells(row, has_probes=has_probes, has_sites=has_sites) for row in report.rows]
     return f"{table(cells, width)}\n\n{counts_line(report)}"
 
 
-def _cells(row: StatusRow, *, has_probes: bool) -> dict[str, str]:
+def _cells(row: StatusRow, *, has_probes: bool, has_sites: bool) -> dict[str, str]:
+    sites = short_line(", ".join(map(" ".join, row.sites))) or "-"
     probe = {"PROBE": short_line(row.probe) or "-"} if has_probes else {}
     return {
         "STATE": row.readiness.value,
         "HOST": row.host or "-",
         "ACCESS": row.access or "-",
         **probe,
+        **({"SITES": sites} if has_sites else {}),
         "OBJECT": "/".join(row.key),
         "PHASE": row.phase or "-",
         "BINDING": short_line(row.binding) or "-",
@@ -228,6 +233,7 @@ def as_json(
             "binding": row.binding,
             "access": row.access or None,
             **({"probe": row.probe} if row.probe else {}),
+            **({"sites": dict(row.sites)} if row.sites else {}),
         }
         for row in report.rows
     ]

@@ -1,12 +1,14 @@
 """Writes what Pangolin has to a snapshot file, and reads it from one.
 
 A file holds the resources that pic made, and those of others whose host a rule of an Ingress names.
+Of a password, a PIN or a basic login it says only that there is one.
 """
 
 from collections.abc import Sequence
 
 from pic.core.errors import PangolinError
-from pic.core.json_values import Raw, mapping, text
+from pic.core.json_values import Raw, mapping, sequence, text
+from pic.model.access import LOCKS
 from pic.model.plan import PANGOLIN_API, Unanswered
 from pic.model.published import Members, PublicResource, PublicTarget, Published, Role, User
 from pic.snapshot import organisation
@@ -30,6 +32,7 @@ def content(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
     rows = [
         row for row in published.resources if row.nice_id.startswith(_MARK) or row.host in hosts
     ]
+    headers = published.response_headers
     return {
         "silent": silent,
         "url": published.url,
@@ -38,6 +41,8 @@ def content(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
         "domains": organisation.domains(published.domains),
         "resources": [_resource(row) for row in sorted(rows, key=lambda it: (it.host, it.id))],
         **(_members(published.members) if published.members else {}),
+        **({"privateUnread": published.private_unread} if published.private_asked else {}),
+        **({} if headers is None else {"responseHeaders": headers}),
     }
 
 
@@ -58,6 +63,7 @@ def _resource(row: PublicResource) -> dict[str, object]:
         "enabled": row.enabled,
         "sso": row.sso,
         **({} if row.whitelist is False else {"whitelist": row.whitelist}),
+        **({"locks": sorted(row.locks)} if row.locks else {}),
         **({} if row.http else {"http": False}),
         "targets": [[it.ip, it.port, it.site, it.enabled, it.health] for it in row.targets],
     }
@@ -88,6 +94,9 @@ def _published(body: Raw) -> Published:
         organisation.read_domains(body),
         tuple(map(_read_resource, organisation.list_of(body, "resources"))),
         members=_read_members(body) if "roles" in body else None,
+        private_asked="privateUnread" in body,
+        private_unread=text(body.get("privateUnread")),
+        response_headers=_known(body.get("responseHeaders")),
     )
 
 
@@ -118,6 +127,7 @@ def _read_resource(value: object) -> PublicResource:
         _known(body.get("sso")),
         tuple(organisation.rows_of(body, "targets", _target)),
         _known(body.get("whitelist", False)),
+        locks=frozenset(it for it in LOCKS if it in sequence(body.get("locks"), "locks")),
         http=body.get("http") is not False,
     )
 

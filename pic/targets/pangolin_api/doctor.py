@@ -5,14 +5,16 @@ without content: Pangolin checks the key first, and then refuses the content. On
 self-test writes, to a resource of its own.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.model.published import BaseDomain, PublicResource, Site
 from pic.report.findings import UNREACHABLE, USAGE, Finding, failed, passed, run_check, skipped
 from pic.settings.parse import Settings
+from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base import plugin_check
 from pic.targets.base.doctor_context import DoctorContext
+from pic.targets.pangolin_api import doctor_features as features
 from pic.targets.pangolin_api.client import client, naming, self_test
 from pic.targets.pangolin_api.client.client import Client, Server
 from pic.targets.pangolin_api.client.connection import Timeouts
@@ -32,12 +34,15 @@ _MOST_NAMES = 5
 _NOT_TRIED = "updateResource, deleteResource, createTarget, updateTarget, deleteTarget, getResource"
 
 
-def examine(context: DoctorContext, settings: Settings) -> Iterator[Finding]:
+def examine(
+    context: DoctorContext, settings: Settings, raw: RawSnapshot | None = None
+) -> Iterator[Finding]:
     """Yield the findings on the Pangolin of a stack.
 
     Args:
         context: The environment with the key, and how long an answer may take.
         settings: Where Pangolin is.
+        raw: The objects of the cluster, whose features need more.
     """
     yield from run_check(PLUGIN, lambda: plugin_check.examine(context, "pangolin", PLUGIN))
     server = Server(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
@@ -51,7 +56,7 @@ def examine(context: DoctorContext, settings: Settings) -> Iterator[Finding]:
         return
     yield passed(REACHED, f"{settings.pangolin_url} is an Integration API that pic knows")
     yield _tls(settings)
-    yield from _organisation(connected.reader, settings)
+    yield from _organisation(connected.reader, settings, raw or RawSnapshot())
     if context.self_test:
         yield from _self_test(connected, settings)
 
@@ -85,7 +90,7 @@ def _tls(settings: Settings) -> Finding:
     return passed(TLS, "without TLS, pic sends the key as plain text", advice)
 
 
-def _organisation(reader: Reader, settings: Settings) -> Iterator[Finding]:
+def _organisation(reader: Reader, settings: Settings, raw: RawSnapshot) -> Iterator[Finding]:
     try:
         resources, sites, domains = reader.resources(), reader.sites(), reader.domains()
     except PangolinError as error:
@@ -104,6 +109,7 @@ def _organisation(reader: Reader, settings: Settings) -> Iterator[Finding]:
     yield passed(
         RESOURCES, f"{len(ours)} belong to this stack, {len(resources) - len(ours)} do not"
     )
+    yield from features.examine(reader, raw, ours, settings)
 
 
 def _is_ours(row: PublicResource, settings: Settings) -> bool:
@@ -126,24 +132,13 @@ def _rights(
             "updateResource": ("POST", path),
             "createTarget": ("PUT", f"{path}/target"),
         }
-    problems = [problem for it in tries.items() if (problem := _missing(reader, *it))]
+    problems = [problem for it in tries.items() if (problem := features.forbidden(reader, *it))]
     for problem in problems:
         yield failed(KEY, problem, exit_code=USAGE)
     if not problems:
         rest = "deleteResource, updateTarget, deleteTarget" if ours else _NOT_TRIED
         advice = f"only a change shows whether it may {rest}"
         yield passed(KEY, f"the key may {', '.join(tries)} and list everything", advice)
-
-
-def _missing(reader: Reader, action: str, request: tuple[str, str]) -> str:
-    """Return why the key may not do something; empty if it may."""
-    method, path = request
-    body: Mapping[str, object] | None = None if method == "GET" else {}
-    try:
-        reader.request(method, path, action, body)
-    except PangolinError as error:
-        return str(error) if error.kind is FailureClass.AUTH else ""
-    return ""
 
 
 def _members(reader: Reader) -> Finding:
@@ -163,7 +158,8 @@ def _sites(sites: Sequence[Site], settings: Settings) -> Finding:
         return failed(SITES, "the organisation has no site", remedy, USAGE)
     offline = sorted(it.nice_id for it in sites if not it.online)
     names = {it.nice_id for it in sites} | {it.name for it in sites}
-    if settings.default_tunnel not in names:
+    listed = {it.strip() for it in settings.default_tunnel.split(",")}
+    if settings.default_tunnel not in names and not listed <= names:
         known = ", ".join(sorted(it.nice_id for it in sites)[:_MOST_NAMES])
         remedy = f"set pic:defaultTunnel to one of {known}"
         message = f"pic:defaultTunnel is {settings.default_tunnel}, which is no site"

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from datetime import timedelta
 
+from pic.model.names import port_of
 from pic.model.notices import Reason
 from pic.model.plan import Plan, Resource
 from pic.model.published import Known, PublicResource, Published
@@ -39,8 +40,8 @@ def _unproven(published: Published, resources: tuple[Resource, ...]) -> Iterator
     bases = {domain.base for domain in published.domains if domain.id in domains}
     for resource in resources:
         spec = resource.spec
-        is_reached = spec.tunnel is None or spec.tunnel.name in names
-        if not is_reached or spec.http.domain_name not in bases:
+        is_reached = spec.tunnel is None or names.issuperset(spec.tunnel.sites)
+        if not is_reached or not (spec.http.domain_name in bases or port_of(resource.host)):
             yield resource
 
 

@@ -10,10 +10,12 @@ from functools import partial
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw, integer, text
 from pic.model.access import Access
+from pic.model.names import port_of
 from pic.model.published import (
     BaseDomain,
     Detail,
     DetailedTarget,
+    Entrance,
     Known,
     Members,
     PublicResource,
@@ -24,14 +26,16 @@ from pic.model.published import (
 )
 from pic.settings.parse import Settings
 from pic.targets.base.interface import Look, ReadTimeouts
-from pic.targets.pangolin_api import access
+from pic.targets.pangolin_api import access, members
 from pic.targets.pangolin_api.client import client, model, readback
 from pic.targets.pangolin_api.client.client import Client, Server
 from pic.targets.pangolin_api.client.connection import IN_FLIGHT, Timeouts
-from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
+from pic.targets.pangolin_api.client.errors import GoneError, NoRouteError, RejectedError
 from pic.targets.pangolin_api.client.openapi import Dialect
-from pic.targets.pangolin_api.client.reading import Reader
+from pic.targets.pangolin_api.client.reading import Reader, dialect
+from pic.targets.pangolin_api.needs import NOTHING, Needs
 from pic.targets.pangolin_api.provider import seen
+from pic.targets.pangolin_api.unclear import Questions
 
 _Lists = tuple[tuple[Site, ...], tuple[BaseDomain, ...]]
 
@@ -58,7 +62,7 @@ def read(
     timeouts: ReadTimeouts | None = None,
     known: Known | None = None,
     *,
-    members: bool = False,
+    needs: Needs = NOTHING,
 ) -> Published:
     """Return what the organisation has.
 
@@ -69,13 +73,92 @@ def read(
         environment: Holds the key.
         timeouts: How long to wait. None waits as long as a deployment may.
         known: What pic remembers of this organisation; None asks for everything.
-        members: Whether to read its roles and users too, by two more requests.
+        needs: What else to read, by two requests for the members and one for each other need.
 
     Raises:
         PangolinError: It cannot be read completely.
     """
     reader, published = _read(settings, environment, timeouts, known)
-    return replace(published, members=_members(reader)) if members else published
+    return _with_needs(reader, published, needs)
+
+
+def answered(
+    published: Published, questions: Questions, settings: Settings, look: Look
+) -> Published:
+    """Return the same with the answers to some questions.
+
+    Raises:
+        PangolinError: Pangolin does not answer, or the key may read no resource.
+    """
+    if questions.lists:
+        return with_lists(published, settings, look)
+    if questions.details:
+        return detailed(published, questions.details, settings, look)
+    reader = _reader(published, settings, look)
+    if questions.entrances:
+        return _with_entrances(reader, published, questions.entrances)
+    return _with_needs(reader, published, questions.needs)
+
+
+def _with_needs(reader: Reader, published: Published, needs: Needs) -> Published:
+    if needs.members:
+        published = replace(published, members=_members(reader))
+    if needs.response_headers:
+        # A dialect that pic remembers has only its word.
+        said = reader.dialect if reader.dialect.update else dialect(reader.connection)
+        published = replace(published, response_headers=said.response_headers)
+    return _with_private(reader, published) if needs.private else published
+
+
+def _with_private(reader: Reader, published: Published) -> Published:
+    """Add the private resources. Without them, only the private hosts have to wait."""
+    try:
+        rows = _private(reader)
+    except (RejectedError, NoRouteError) as error:
+        return replace(published, private_asked=True, private_unread=str(error))
+    published = replace(published, resources=(*published.resources, *rows), private_asked=True)
+    if not published.remembered:
+        return published
+    if sites := _proven_sites(published, rows):
+        return replace(published, sites=sites)
+    sites, domains = _lists(reader)
+    return replace(published, sites=sites, domains=domains, remembered=False)
+
+
+def _private(reader: Reader) -> tuple[PublicResource, ...]:
+    # Most stacks have no private host, and a run with nothing to do has to start quickly.
+    from pic.targets.pangolin_api.client import private  # noqa: PLC0415
+
+    return tuple(row for row in private.resources(reader) if row.host)
+
+
+def _with_entrances(reader: Reader, published: Published, ids: Sequence[int]) -> Published:
+    """Add every way into some resources. One that does not exist any more is left out."""
+    from pic.targets.pangolin_api.client import entrance, private  # noqa: PLC0415 - as above
+
+    who, rows = published.members or _members(reader), {it.id: it for it in published.resources}
+
+    def one(number: int) -> Entrance | None:
+        try:
+            if number > 0:
+                return entrance.read(reader, rows[number], who)
+            names = partial(members.role_name, who), partial(members.user_name, who)
+            return private.entrance(reader, number, *names)
+        except GoneError:
+            return None
+
+    with ThreadPoolExecutor(IN_FLIGHT) as pool:
+        found = {number: it for number, it in zip(ids, pool.map(one, ids), strict=True) if it}
+    gone = set(ids) - found.keys()
+    return replace(
+        published,
+        resources=tuple(row for row in published.resources if row.id not in gone),
+        entrances={**published.entrances, **found},
+    )
+
+
+def _reader(published: Published, settings: Settings, look: Look) -> Reader:
+    return connect(settings, look.environment, look.timeouts, Dialect(published.word)).reader
 
 
 def _read(
@@ -97,20 +180,22 @@ def _read(
     return reader, _published(reader, settings, reader.resources(), _lists(reader))
 
 
-def hosts(settings: Settings, environment: Mapping[str, str], word: str) -> frozenset[str]:
+def hosts(settings: Settings, environment: Mapping[str, str], before: Published) -> frozenset[str]:
     """Return the hosts that have a resource now, whoever made it.
 
     Args:
         settings: Say where Pangolin is.
         environment: Holds the key.
-        word: What this Pangolin calls a resource in paths; if empty, the server says so.
+        before: What the run has read; private resources count only if it had any.
 
     Raises:
         PangolinError: They cannot be read completely.
     """
-    dialect = Dialect(word) if word else None
-    reader = connect(settings, environment, None, dialect).reader
-    return frozenset(row.host for row in reader.resources())
+    reader = connect(
+        settings, environment, None, Dialect(before.word) if before.word else None
+    ).reader
+    more = _private(reader) if any(row.private for row in before.resources) else ()
+    return frozenset(row.host for row in (*reader.resources(), *more))
 
 
 def with_lists(published: Published, settings: Settings, look: Look) -> Published:
@@ -119,8 +204,7 @@ def with_lists(published: Published, settings: Settings, look: Look) -> Publishe
     Raises:
         PangolinError: They cannot be read.
     """
-    reader = connect(settings, look.environment, look.timeouts, Dialect(published.word)).reader
-    sites, domains = _lists(reader)
+    sites, domains = _lists(_reader(published, settings, look))
     _refuse_nothing(settings, published.resources or sites or domains)
     return replace(published, sites=sites, domains=domains, remembered=False)
 
@@ -158,7 +242,7 @@ def _refuse_nothing(settings: Settings, rows: Sequence[object]) -> None:
     )
 
 
-def _proven_sites(known: Known, rows: Sequence[PublicResource]) -> tuple[Site, ...]:
+def _proven_sites(known: Known | Published, rows: Sequence[PublicResource]) -> tuple[Site, ...]:
     """Return the sites as pic remembers them, and whether the list shows them as online.
 
     Returns:
@@ -171,7 +255,7 @@ def _proven_sites(known: Known, rows: Sequence[PublicResource]) -> tuple[Site, .
     is_proven = (
         used <= listed.keys()
         and all(it.online is not None and names.get(it.id) == it.nice_id for it in listed.values())
-        and {row.domain_id for row in rows if row.host} <= domains
+        and {row.domain_id for row in rows if _has_domain(row)} <= domains
     )
     if not is_proven:
         return ()
@@ -179,6 +263,11 @@ def _proven_sites(known: Known, rows: Sequence[PublicResource]) -> tuple[Site, .
         replace(site, online=listed[site.id].online is True) if site.id in listed else site
         for site in known.sites
     )
+
+
+def _has_domain(row: PublicResource) -> bool:
+    # Others reach a private resource by an alias, which needs none.
+    return bool(row.host) and not port_of(row.host) and (row.http or not row.private)
 
 
 def _members(reader: Reader) -> Members:
@@ -214,7 +303,7 @@ def detailed(
     Raises:
         PangolinError: Pangolin does not answer, or the key may read no resource.
     """
-    reader = connect(settings, look.environment, look.timeouts, Dialect(published.word)).reader
+    reader = _reader(published, settings, look)
     started = time.time()
     with ThreadPoolExecutor(IN_FLIGHT) as pool:
         answers = list(pool.map(partial(_live, reader), asked, asked.values()))
@@ -241,7 +330,11 @@ def detailed(
 def _live(reader: Reader, number: int, asked: Access) -> model.Live | str | None:
     """Return a resource, or why Pangolin rejects this one; None if it is gone."""
     try:
-        return reader.live(number, asked)
+        if number > 0:
+            return reader.live(number, asked)
+        from pic.targets.pangolin_api.client import private  # noqa: PLC0415 - as above
+
+        return private.live(reader, number, asked)
     except RejectedError as error:
         if error.kind is FailureClass.AUTH:
             raise

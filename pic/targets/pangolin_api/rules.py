@@ -4,9 +4,10 @@ An Ingress names a site by its niceId, or else by its name. Pangolin would take 
 domain of any organisation, so only those count that the organisation itself lists. No I/O.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from pic.model.access import Access
+from pic.model.names import port_of
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.operators import Organization
 from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef
@@ -22,46 +23,77 @@ _WAYS_OUT = {
     OwnerKind.OTHER_STACK: "another stack of pic made it: remove the host there",
     OwnerKind.EARLIER: "it belongs to the stack in pic:adoptFrom: remove the host there",
 }
-_WAY_OUT = "pic did not make it: delete it in the dashboard of Pangolin, or use another host"
+_WAY_OUT = "pic did not make it: delete it in the dashboard of Pangolin, or use another {}"
+_TAKE_OVER = ". To keep it with its protection, the platform team adds {} to pic:takeOver"
 
 
 class ApiRules(HostRules):
     """Answers from what the organisation has. A host keeps no site: settings and Ingress decide."""
 
-    def __init__(self, snapshot: Snapshot, unmoved: Mapping[str, LiveResource]) -> None:
-        """Take what was read, and our objects whose hosts an operator still publishes, by host."""
+    def __init__(
+        self,
+        snapshot: Snapshot,
+        unmoved: Mapping[str, LiveResource],
+        untaken: Mapping[int, str] | None = None,
+    ) -> None:
+        """Take what was read.
+
+        Args:
+            snapshot: With the live resources.
+            unmoved: Our objects whose hosts an operator still publishes, by host.
+            untaken: Why pic does not take what `pic:takeOver` names, by the id of the resource.
+        """
         super().__init__(snapshot)
         self._published = snapshot.published
         self._organization = organization(snapshot.published) if snapshot.published else None
         self._unmoved = unmoved
+        self._untaken = untaken or {}
 
     def find(self, reference: str, namespace: str) -> ResolvedTunnel | Problem:
-        """Find a site, whatever the namespace of the Ingress is, or say why there is none."""
+        """Find a site or a list of them, whatever the namespace is, or say which is missing."""
         del namespace
         if "/" in reference:
             return _problem(
                 f"tunnel {reference} names a namespace, but the sites of Pangolin are in none: name"
                 " the site alone"
             )
+        published = self._published
+        # The name of a site may have a comma.
+        is_one = "," not in reference or (published and published.site_named(reference))
+        names = [reference] if is_one else [it.strip() for it in reference.split(",")]
+        if not is_one and not all(names):
+            return _problem(f"the list of sites {reference[:80]!r} has an empty name: remove it")
         # A plan from files knows no site, so every name counts as correct.
-        if self._published is None:
-            return ResolvedTunnel(TunnelRef(reference))
-        matches = self._published.site_named(reference)
-        if len(matches) == 1:
-            return self._resolved(matches[0])
-        return _problem(_missing(reference, matches, self._published))
+        if published is None:
+            return ResolvedTunnel(TunnelRef.of_sites(names))
+        sites = []
+        for name in names:
+            matches = published.site_named(name)
+            if len(matches) != 1:
+                return _problem(_missing(name, matches, published))
+            sites += matches
+        waiting = "" if all(site.online for site in sites) else OFFLINE
+        ref = TunnelRef.of_sites(site.nice_id for site in sites)
+        return ResolvedTunnel(ref, self._organization, waiting)
 
     def not_ready(self, tunnel: ResolvedTunnel) -> str:
         """Return what it means that a site is offline."""
+        sites = self._sites(tunnel.ref)
+        offline = [site.nice_id for site in sites if not site.online]
+        if online := [site.nice_id for site in sites if site.online]:
+            return f"of its sites, only {', '.join(online)} can answer: {_are_offline(offline)}"
         return (
-            f"site {tunnel.ref.name} is offline: its hosts are published, but do not answer until"
-            " it is online"
+            f"{_are_offline(offline)}: its hosts are published, but do not answer until"
+            f" {'it' if len(offline) == 1 else 'one'} is online"
         )
 
     def checks_health(self, tunnel: TunnelRef) -> bool:
-        """Say whether a site is a newt, as far as pic knows."""
-        sites = self._published.site_named(tunnel.name) if self._published else ()
-        return all(site.checks for site in sites)
+        """Say whether each site is a newt, as far as pic knows."""
+        return all(site.checks for site in self._sites(tunnel))
+
+    def _sites(self, tunnel: TunnelRef) -> list[Site]:
+        published = self._published or Published()
+        return [site for name in tunnel.sites for site in published.site_named(name)]
 
     def uncovered(self, placement: Placement) -> Problem | None:
         """Return that the organisation does not cover a host, which Pangolin does not check."""
@@ -94,23 +126,36 @@ class ApiRules(HostRules):
         """Return that a resource in Pangolin has a host, which this stack did not make."""
         if not other.published:
             return None
+        is_private = other.published < 0
+        usual = _WAY_OUT.format("port" if port_of(host) else "host")
+        usual += "" if is_private else _TAKE_OVER.format(host)
+        way_out = way_out or self._untaken.get(other.published) or _WAYS_OUT.get(kind, usual)
         message = (
-            f"the resource {other.spec.name!r} ({other.name}) of Pangolin already exposes {host},"
-            f" and {way_out or _WAYS_OUT.get(kind, _WAY_OUT)}"
+            f"the {'private ' * is_private}resource {other.spec.name!r} ({other.name}) of Pangolin"
+            f" already exposes {host}, and {way_out}"
         )
         return Problem(Reason.HOST_CONFLICT, message, host)
 
     def unknown_member(self, access: Access, host: str) -> Problem | None:
-        """Return which role or user the organisation does not have."""
+        """Return which role or user the organisation does not have, or that pic cannot tell."""
+        if access.private and self._published and (why := self._published.private_unread):
+            message = (
+                f"{host} cannot be private, since pic cannot list the private resources: {why}"
+            )
+            return Problem(Reason.ACCESS_NOT_MANAGED, message, host)
         return members.problem(access, self._published, host)
 
     def canonical(self, access: Access) -> Access:
         """Return the same with the names that Pangolin's answers have."""
         return members.canonical(access, self._published)
 
-    def _resolved(self, site: Site) -> ResolvedTunnel:
-        waiting = "" if site.online else OFFLINE
-        return ResolvedTunnel(TunnelRef(site.nice_id), self._organization, waiting)
+
+def _are_offline(sites: Sequence[str]) -> str:
+    return (
+        f"site {sites[0]} is offline"
+        if len(sites) == 1
+        else f"sites {', '.join(sites)} are offline"
+    )
 
 
 def organization(published: Published) -> Organization:

@@ -84,7 +84,9 @@ def _sites(context: DoctorContext, settings: Settings) -> Sequence[Site]:
 
 def _choose(sites: Sequence[Site], settings: Settings, ask: Ask) -> str:
     # A stack that relies on the default of the setting keeps its site.
-    if not sites or any(settings.default_tunnel in (it.nice_id, it.name) for it in sites):
+    names = {name for it in sites for name in (it.nice_id, it.name)}
+    listed = {it.strip() for it in settings.default_tunnel.split(",")}
+    if not sites or settings.default_tunnel in names or listed <= names:
         return ""
     if len(sites) == 1:
         return sites[0].nice_id

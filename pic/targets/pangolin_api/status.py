@@ -5,6 +5,8 @@ from dataclasses import replace
 
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusRow
+from pic.model.access import LOCKS
+from pic.model.names import port_of
 from pic.model.plan import LiveResource, Spec
 from pic.model.published import PublicResource, Published
 from pic.planning.ownership.inventory import Inventory
@@ -12,8 +14,11 @@ from pic.planning.sources.paths import served_path
 from pic.report.review import access
 from pic.targets.base.interface import StatusRequest
 from pic.targets.pangolin_api import rules
+from pic.targets.pangolin_api.live import UNLISTED
+from pic.targets.pangolin_api.sites import site_name
 
 DISABLED, BLOCKED, PUBLISHED = "disabled", "blocked", "published"
+_ONLINE, _UNHEALTHY = "online", "unhealthy"
 
 
 def rows(request: StatusRequest) -> Iterator[StatusRow]:
@@ -22,7 +27,10 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
     listed = {row.id: row for row in published.resources}
     specs = {resource.key: resource.spec for resource in request.plan.resources}
     for live in Inventory(request.snapshot.live, request.memory).ours:
-        if live.published:
+        if live.published == UNLISTED:
+            message = f"pic cannot list the private resources: {live.unread}"
+            yield StatusRow(live.host, *live.key, ReadyState.ERROR, message=message)
+        elif live.published:
             planned = specs.get(live.key, Spec())
             yield _row(live, listed[live.published], published, planned, request.unseen)
 
@@ -35,7 +43,10 @@ def _row(
     unseen: Collection[int],
 ) -> StatusRow:
     repair = "pic up --full" if live.published in unseen else "pic up"
-    problems = [*_problems(row), *_offline(row, published), *_of_access(live, row, planned, repair)]
+    sites = _sites(row, published)
+    problems = [*_problems(row), *_offline(sites), *_of_access(live, row, planned, repair)]
+    # Only a host on the internet has an address that anyone can open.
+    has_url = not row.private and not port_of(row.host)
     blocked = bool(live.spec.http.block_access)
     phase = DISABLED if not row.enabled else BLOCKED if blocked else PUBLISHED
     readiness = min((it[0] for it in problems), key=_severity, default=ReadyState.READY)
@@ -46,10 +57,11 @@ def _row(
         readiness,
         phase,
         message,
-        url=f"{'https' if row.ssl else 'http'}://{live.host}",
+        url=f"{'https' if row.ssl else 'http'}://{live.host}" if has_url else "",
         access=_access(live, row),
         path=served_path((planned if live.shallow else live.spec).targets),
         ruled=bool(live.spec.access.rules or live.policy),
+        sites=tuple(sorted(sites.items())) if len(sites) > 1 else (),
     )
 
 
@@ -71,9 +83,9 @@ def _of_access(
         yield ReadyState.ERROR if is_short else ReadyState.READY, rules.shared_policy(live)
     elif lacking := _lacking(live, planned):
         yield ReadyState.ERROR, f"it lacks the {lacking} that is asked for: run {repair}"
-    if row.locks:
+    if row.locks - live.spec.access.locks.keys():
         yield ReadyState.READY, "it has a password, a PIN or a basic login that pic did not set"
-    if not row.ssl:
+    if not row.ssl and not row.private and not port_of(row.host):
         yield ReadyState.ERROR, "HTTPS is switched off in Pangolin: switch it on in the dashboard"
 
 
@@ -81,6 +93,8 @@ def _lacking(live: LiveResource, planned: Spec) -> str:
     has = live.spec
     lacks = {
         "block": planned.http.block_access and not has.http.block_access,
+        "private visibility": planned.access.private and not has.access.private,
+        **{LOCKS[it]: it not in live.locks for it in planned.access.locks},
         "login": planned.has_login and not has.has_login,
         "list of rules": planned.access.rules and planned.access.rules != has.access.rules,
     }
@@ -97,13 +111,29 @@ def _problems(row: PublicResource) -> Iterator[tuple[ReadyState, str]]:
     targets = [target for target in row.targets if target.enabled]
     if not targets:
         yield ReadyState.PENDING, "it has no target yet, so it is not public"
-    unhealthy = sorted(f"{it.ip}:{it.port}" for it in targets if it.health == "unhealthy")
+    unhealthy = sorted(f"{it.ip}:{it.port}" for it in targets if it.health == _UNHEALTHY)
     if unhealthy:
         state = ReadyState.ERROR if len(unhealthy) == len(targets) else ReadyState.PENDING
         yield state, f"unhealthy by the check of Pangolin: {', '.join(dict.fromkeys(unhealthy))}"
 
 
-def _offline(row: PublicResource, published: Published) -> Iterator[tuple[ReadyState, str]]:
-    sites: Mapping[int, str] = {it.id: it.nice_id for it in published.sites if not it.online}
-    for site in sorted({target.site for target in row.targets} & sites.keys()):
-        yield ReadyState.ERROR, f"site {sites[site]} is offline"
+def _sites(row: PublicResource, published: Published) -> Mapping[str, str]:
+    """Return the state of each site of a resource, by its niceId."""
+    offline = {it.id for it in published.sites if not it.online}
+    targets = [target for target in row.targets if target.enabled]
+    unhealthy = {it.site for it in targets if it.health == _UNHEALTHY}
+    states = {
+        it.site: rules.OFFLINE
+        if it.site in offline
+        else _UNHEALTHY
+        if it.site in unhealthy
+        else _ONLINE
+        for it in targets
+    }
+    return {site_name(published, site): states[site] for site in sorted(states)}
+
+
+def _offline(sites: Mapping[str, str]) -> Iterator[tuple[ReadyState, str]]:
+    offline = [name for name, state in sites.items() if state == rules.OFFLINE]
+    state = ReadyState.ERROR if len(offline) == len(sites) else ReadyState.PENDING
+    yield from ((state, f"site {name} is offline") for name in offline)

@@ -7,34 +7,29 @@ from typing import TYPE_CHECKING
 
 from pic.backend.state import StateResource
 from pic.core.errors import PangolinError
-from pic.model.access import NO_ACCESS
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import PUBLIC_TYPE, Plan, Resource, Snapshot, Unanswered
 from pic.model.published import Known, Published
 from pic.planning.changes import Changes
 from pic.planning.hosts import resources
 from pic.planning.ownership.memory import Memory, PlanRequest, fits
-from pic.planning.sources import annotations
 from pic.planning.trail import NoticeLog
 from pic.report.findings import Finding
 from pic.settings.kinds import (
     BY_NAME,
     CONFIG_MAP,
-    GATEWAY,
-    HTTP_ROUTE,
-    INGRESS,
     RESOURCE,
     register_namespace,
 )
 from pic.settings.parse import Settings, TargetName
 from pic.settings.permissions import Permission
 from pic.settings.stack_file import StackFile
-from pic.snapshot import failures, register
+from pic.snapshot import register
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.hooks import TargetHooks
 from pic.targets.base.interface import Declarations, Look, ReadTimeouts, StatusRequest, Target
 from pic.targets.base.setup import Ask, Review
-from pic.targets.pangolin_api import known, rules
+from pic.targets.pangolin_api import known, needs, rules, unclear
 from pic.targets.pangolin_api import live as publishing
 from pic.targets.pangolin_api.hooks import HOOKS
 
@@ -67,8 +62,7 @@ class PangolinApi(Target):
         is_due = remembered is not None and known.is_due(remembered, raw.now, _age(settings))
         memory = None if is_due else remembered
         try:
-            members = _names_members(raw)
-            published = reading.read(settings, environment, timeouts, memory, members=members)
+            published = reading.read(settings, environment, timeouts, memory, needs=needs.of(raw))
         except PangolinError as error:
             why = Unanswered(settings.pangolin_url, error)
             return replace(raw, unread={**raw.unread, self.name: why})
@@ -79,37 +73,13 @@ class PangolinApi(Target):
     ) -> Snapshot:
         """Read single resources where the list leaves open whether they are as planned."""
         published = snapshot.published
-        if published is None:
-            return snapshot
-        # The watcher must not wait for that: it starts a run, since the register gets a new time.
-        everything = look.everything or (published.due and look.timeouts is None)
-        # The lists may change the plan, so they come first.
-        lists = known.needs_lists(published, plan, everything=everything)
-        ids = publishing.unclear(snapshot, plan, look.memory, everything=everything)
-        # The register is written first, so it also vouches for a block that Pangolin then rejected.
-        noted = snapshot.failures.get(look.memory.ownership.stack, {})
-        doubted = {name.removesuffix(failures.UNCONFIRMED) for name in noted}
-        also = {
-            *look.also,
-            *(it.published for it in snapshot.live if it.labels and it.host in doubted),
-        }
-        ids += tuple(
-            it.published
-            for it in snapshot.live
-            if it.shallow and it.published in also and it.published not in published.unread
-        )
-        if not lists and not ids:
+        questions = published and unclear.questions(snapshot, published, plan, look)
+        if not published or not questions:
             return snapshot
         from pic.targets.pangolin_api import reading  # noqa: PLC0415 - as in read
 
         try:
-            asked = publishing.asked(snapshot, plan.resources, look.memory)
-            wanted = {number: asked.get(number, NO_ACCESS) for number in ids}
-            more = (
-                reading.with_lists(published, settings, look)
-                if lists
-                else reading.detailed(published, wanted, settings, look)
-            )
+            more = reading.answered(published, questions, settings, look)
         except PangolinError as error:
             why = Unanswered(settings.pangolin_url, error)
             return replace(snapshot, published=None, unread={**snapshot.unread, self.name: why})
@@ -121,7 +91,12 @@ class PangolinApi(Target):
             return snapshot
         from pic.targets.pangolin_api.declaration import marker  # noqa: PLC0415 - as in read
 
-        return publishing.observed(snapshot, memory, settings, marker)
+        snapshot = publishing.observed(snapshot, memory, settings, marker)
+        if not settings.take_over:
+            return snapshot
+        from pic.targets.pangolin_api import take_over  # noqa: PLC0415 - as in read
+
+        return take_over.offered(snapshot, memory, settings)
 
     def unseen(self, snapshot: Snapshot) -> frozenset[int]:
         """Return the resources with a block or with rules, which the list does not show."""
@@ -140,13 +115,15 @@ class PangolinApi(Target):
         """Return the hosts that have a resource in Pangolin."""
         from pic.targets.pangolin_api import reading  # noqa: PLC0415 - as in read
 
-        word = (snapshot.published or Published()).word
-        return frozenset(reading.hosts(settings, environment, word))
+        return reading.hosts(settings, environment, snapshot.published or Published())
 
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
         """Return one resource for each public host."""
         unmoved = publishing.unmoved(request.snapshot, request.memory, request.settings)
-        planned = resources.plan(request, rules.ApiRules(request.snapshot, unmoved), notices)
+        answers = rules.ApiRules(request.snapshot, unmoved, _untaken(request))
+        planned = publishing.with_unlisted(
+            request.snapshot, resources.plan(request, answers, notices)
+        )
         moving = publishing.taken_over(request.snapshot, planned)
         unmanaged = {it.key: it for it in request.snapshot.live if it.policy or it.unread}
         for resource in planned:
@@ -160,8 +137,12 @@ class PangolinApi(Target):
         return Plan(resources=planned)
 
     def finish(self, request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
-        """Add the sites and base domains of the organisation to the register."""
-        del notices
+        """Report what is taken over, and add sites and base domains to the register."""
+        if request.settings.take_over:
+            from pic.targets.pangolin_api import take_over  # noqa: PLC0415 - as in read
+
+            for notice in take_over.notices(request, plan, notices.sorted()):
+                notices.put(notice)
         if plan.register is None:
             return plan
         memory = request.memory
@@ -256,30 +237,17 @@ class PangolinApi(Target):
 
     def examine(self, context: "DoctorContext", settings: Settings) -> Iterator[Finding]:
         """Check the plugin, the URL, the key and its actions, sites and base domains."""
-        from pic.targets.pangolin_api import doctor  # noqa: PLC0415 - as in read
+        from pic.targets.pangolin_api import doctor, doctor_features  # noqa: PLC0415 - as in read
 
-        yield from doctor.examine(context, settings)
-
-
-def _names_members(raw: RawSnapshot) -> bool:
-    """Say whether an Ingress or the register names roles or users, so that pic has to know all."""
-    keys = {f"{annotations.PREFIX}{name}" for name in annotations.MEMBERS}
-    kinds = (INGRESS, HTTP_ROUTE, GATEWAY)
-    written = (it for kind in kinds for it in _texts(raw, kind, "metadata", "annotations"))
-    remembered = (text for data in _texts(raw, CONFIG_MAP, "data") for text in data.values())
-    return any(not keys.isdisjoint(it) for it in written) or any(
-        f'"{name}":' in str(text) for text in remembered for name in ("roles", "users")
-    )
+        yield from doctor.examine(context, settings, doctor_features.sources(context, settings))
 
 
-def _texts(raw: RawSnapshot, kind: str, *path: str) -> Iterator[Mapping[str, object]]:
-    """Yield a map of texts of each object of a kind, where it has one."""
-    for body in raw.objects.get(kind, ()):
-        value: object = body
-        for name in path:
-            value = value.get(name) if isinstance(value, Mapping) else None
-        if isinstance(value, Mapping):
-            yield value
+def _untaken(request: PlanRequest) -> Mapping[int, str]:
+    if not request.settings.take_over:
+        return {}
+    from pic.targets.pangolin_api import take_over  # noqa: PLC0415 - as in read
+
+    return take_over.ways_out(request.snapshot, request.memory, request.settings)
 
 
 def _remembered(raw: RawSnapshot, settings: Settings) -> Known | None:

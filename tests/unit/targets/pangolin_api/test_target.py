@@ -124,7 +124,7 @@ def test_a_pangolin_that_stops_to_answer_in_between_changes_nothing(publisher: P
 
     assert (snapshot.published, plan.resources) == (None, ())
     assert snapshot.silent is not None
-    assert str(closer) == "Closer(timeouts=None, everything=False, also=frozenset())"
+    assert publisher.server.key not in str(closer)
 
 
 def resource(**fields: Any) -> Resource:

@@ -1,0 +1,73 @@
+"""Finds the features that sources or the register use, before anything is planned. No I/O.
+
+Each of them costs a request or an action of the key, which no other stack has to pay.
+"""
+
+from collections.abc import Iterator, Mapping
+
+from pic.core.frozen import frozen
+from pic.model.access import NAMES
+from pic.planning.sources.annotations import MEMBERS, PREFIX
+from pic.settings.kinds import CONFIG_MAP, GATEWAY, HTTP_ROUTE, INGRESS
+from pic.snapshot.assemble import RawSnapshot
+
+_VISIBILITY = f"{PREFIX}visibility"
+_LOCKS = {
+    "password": "password-secret-ref",
+    "pincode": "pincode-secret-ref",
+    "basic_auth": "basic-auth-secret-ref",
+}
+
+
+@frozen
+class Needs:
+    """What a run has to know beyond the public resources.
+
+    Attributes:
+        members: The roles and users, since some are named.
+        private: The private resources.
+        response_headers: Whether Pangolin can set them.
+        locks: The names in `access.LOCKS` that are in use.
+    """
+
+    members: bool = False
+    private: bool = False
+    response_headers: bool = False
+    locks: frozenset[str] = frozenset()
+
+
+NOTHING = Needs()
+
+
+def of(raw: RawSnapshot) -> Needs:
+    """Return what the objects of a cluster need."""
+    bodies = (body for kind in (INGRESS, HTTP_ROUTE, GATEWAY) for body in raw.objects.get(kind, ()))
+    written = [_map(_map(body.get("metadata")).get("annotations")) for body in bodies]
+    keys = {key for annotations in written for key in annotations}
+    buckets = (_map(body.get("data")) for body in raw.objects.get(CONFIG_MAP, ()))
+    register = "".join(str(text) for data in buckets for text in data.values())
+
+    def remembers(part: str) -> bool:
+        return f'"{NAMES[part]}":' in register
+
+    return Needs(
+        any(PREFIX + it in keys for it in MEMBERS) or remembers("roles") or remembers("users"),
+        any(it.get(_VISIBILITY, "public") != "public" for it in written) or remembers("private"),
+        any(it.get("responseHeaderModifier") for it in _filters(raw)),
+        frozenset(it for it, name in _LOCKS.items() if PREFIX + name in keys or remembers(it)),
+    )
+
+
+def _filters(raw: RawSnapshot) -> Iterator[Mapping[str, object]]:
+    for body in raw.objects.get(HTTP_ROUTE, ()):
+        for rule in _maps(_map(body.get("spec")).get("rules")):
+            for part in (rule, *_maps(rule.get("backendRefs"))):
+                yield from _maps(part.get("filters"))
+
+
+def _map(value: object) -> Mapping[str, object]:
+    return value if isinstance(value, dict) else {}
+
+
+def _maps(value: object) -> Iterator[Mapping[str, object]]:
+    return map(_map, value if isinstance(value, list) else ())

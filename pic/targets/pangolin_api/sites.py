@@ -1,0 +1,96 @@
+"""Puts the targets of a host on its sites, and folds them back. No I/O.
+
+A plan names each backend once, beside a list of sites. Pangolin has one target for each pair.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterable
+from dataclasses import replace
+
+from pic.model import serialise
+from pic.model.access import Health
+from pic.model.plan import Resource, Target, TunnelRef
+from pic.model.published import DetailedTarget, PublicTarget, Published
+
+_UNKNOWN = "#"
+# It equals no check that is asked for.
+_MIXED = Health(path="")
+
+
+def site_name(published: Published, number: int) -> str:
+    """Return the niceId of a site; its number if it does not exist any more."""
+    known = (site.nice_id for site in published.sites if site.id == number)
+    return next(known, f"{_UNKNOWN}{number}")
+
+
+def site_id(published: Published, reference: str) -> int | None:
+    """Return the id of one site of a live or planned tunnel; None if it does not exist."""
+    if reference.startswith(_UNKNOWN):
+        return int(reference.removeprefix(_UNKNOWN))
+    return next((site.id for site in published.sites if site.nice_id == reference), None)
+
+
+def placed(
+    published: Published, resource: Resource, number: int
+) -> list[tuple[int, Target]] | None:
+    """Return the targets of a resource, each with the id of its site; None if a site is gone.
+
+    Args:
+        published: What the organisation has.
+        resource: What should exist.
+        number: The id of its live resource; 0 if it has none.
+    """
+    spec, detail = resource.spec, published.details.get(number)
+    if detail and (spec.tunnel is None or (resource.held and len(spec.tunnel.sites) > 1)):
+        # A killed run leaves a host without a target, or between two sites. It is held like that.
+        return in_force(detail.targets)
+    ids = [site_id(published, name) for name in spec.tunnel.sites] if spec.tunnel else [None]
+    found = [it for it in ids if it is not None]
+    return [(site, it) for site in found for it in spec.targets] if found == ids else None
+
+
+def folded(
+    published: Published, targets: Iterable[tuple[int, Target]]
+) -> tuple[TunnelRef | None, tuple[Target, ...]]:
+    """Return the sites of some targets, and each backend once: the reverse of `placed`.
+
+    If the sites differ in their backends, there is no tunnel, and all targets are returned.
+    """
+    by_site: dict[int, list[Target]] = defaultdict(list)
+    ordered = sorted(targets, key=lambda it: serialise.order(it[1]))
+    for site, target in ordered:
+        by_site[site].append(target)
+    if len(by_site) == 1:
+        return TunnelRef(site_name(published, ordered[0][0])), tuple(by_site[ordered[0][0]])
+    # A check that pic did not set is no difference, also where only one site has it.
+    backends = {tuple(replace(it, health=None) for it in own) for own in by_site.values()}
+    if len(backends) != 1:
+        return None, tuple(target for _, target in ordered)
+    return TunnelRef.of_sites(site_name(published, site) for site in by_site), tuple(
+        same[0] if len(set(same)) == 1 else replace(same[0], health=_MIXED)
+        for same in zip(*by_site.values(), strict=True)
+    )
+
+
+def in_force(targets: Iterable[PublicTarget | DetailedTarget]) -> list[tuple[int, Target]]:
+    """Return the enabled targets of a live resource, each with the id of its site."""
+    return [(it.site, _target(it)) for it in targets if it.enabled]
+
+
+def _target(target: PublicTarget | DetailedTarget) -> Target:
+    if isinstance(target, PublicTarget):
+        return Target(target.ip, target.port)
+    # A target of the whole host has a default priority, which the plan does not name.
+    paths = (target.path, target.match, target.priority) if target.path else (None, None, None)
+    path, match, priority = paths
+    return Target(
+        target.ip,
+        target.port,
+        target.method or None,
+        path,
+        match,
+        priority,
+        target.rewrite if path else None,
+        target.rewrite_type if path else None,
+        target.health,
+    )

@@ -1,0 +1,106 @@
+"""Says in the words of a plan what one resource of Pangolin is. No I/O.
+
+What the list does not show of a resource that was not read on its own is as the register has it.
+"""
+
+from dataclasses import replace
+from typing import Any
+
+from pic.model import names
+from pic.model.access import Access
+from pic.model.plan import HttpConfig, Spec
+from pic.model.published import Detail, Members, PublicResource, Published
+from pic.model.register import HostEntry
+from pic.targets.pangolin_api import sites
+from pic.targets.pangolin_api.client import naming
+
+_HTTP = "http"
+_NO_LOGIN = HttpConfig(sso=False, block_access=False)
+
+
+def spec(published: Published, row: PublicResource, entry: HostEntry, *, is_made: bool) -> Spec:
+    """Return what a resource is now.
+
+    Args:
+        published: What the organisation has.
+        row: The resource.
+        entry: What pic remembers of its host.
+        is_made: Whether its login is meant. Pangolin creates each resource with one.
+    """
+    detail = published.details.get(row.id)
+    tunnel, targets = sites.folded(published, sites.in_force((detail or row).targets))
+    enabled = (detail or row).enabled
+    if port := names.port_of(row.host):
+        return Spec(
+            enabled=enabled,
+            name=row.name,
+            protocol=port[0],
+            tunnel=tunnel,
+            http=_NO_LOGIN,
+            targets=targets,
+        )
+    access = _access(published, detail, entry) if detail else _remembered(row, entry)
+    http = _http(published, row, entry, is_made=is_made)
+    if row.name == naming.changing(row.host):
+        # A killed run left its own block. The guard must not take that for one that was asked for.
+        enabled, http = False, replace(http, block_access=entry.block_access)
+    return Spec(
+        enabled=enabled,
+        name=row.name,
+        protocol=_HTTP,
+        tunnel=tunnel,
+        http=http,
+        targets=targets,
+        access=_as_listed(access, row),
+    )
+
+
+def unlisted(row: PublicResource) -> str:
+    """Return why the list leaves open who passes; empty if it does not."""
+    is_silent = None in (row.sso, row.whitelist) and not names.port_of(row.host)
+    return "the list of Pangolin does not say whether it has a login" if is_silent else ""
+
+
+def _access(published: Published, detail: Detail, entry: HostEntry) -> Access:
+    """Return what was read, and what pic has set where Pangolin does not show it."""
+    access, unread = detail.access, (published.members or Members()).unread
+    if detail.policy:
+        return access
+    if detail.hides_users and access.users is not None:
+        users = {*access.users, *(entry.access.users or ())}
+        access = replace(access, users=tuple(sorted(users)))
+    # Without the lists of the organisation, its roles and users are only ids.
+    unnamed: dict[str, Any] = dict.fromkeys(unread)
+    return replace(access, **unnamed).over(replace(entry.access, checked=None))
+
+
+def _remembered(row: PublicResource, entry: HostEntry) -> Access:
+    return replace(entry.access, emails=()) if row.whitelist is False else entry.access
+
+
+def _as_listed(access: Access, row: PublicResource) -> Access:
+    """Correct what pic remembers by the locks and the visibility that a resource has."""
+    parts: dict[str, Any] = {lock: "" for lock in access.locks if lock not in row.locks}
+    if row.private or access.private:
+        parts["private"] = row.private
+    return replace(access, **parts) if parts else access
+
+
+def _http(
+    published: Published, row: PublicResource, entry: HostEntry, *, is_made: bool
+) -> HttpConfig:
+    detail = published.details.get(row.id)
+    domains = {domain.id: domain.base for domain in published.domains}
+    base = domains.get(detail.domain_id, "") if detail else ""
+    base = base or names.suffix_of(row.host, tuple(domains.values())) or row.host
+    # The list has the login that the proxy uses. What neither says is as pic has set it.
+    flags = (row.sso, detail.sso if detail else None, entry.sso or not entry.form)
+    sso = next(it for it in flags if it is not None) if is_made else entry.sso
+    block = detail.block if detail else None
+    return HttpConfig(
+        base,
+        names.subdomain(row.host, base),
+        sso=sso,
+        block_access=entry.block_access if block is None else block,
+        domain_id=detail.domain_id if detail else None,
+    )
