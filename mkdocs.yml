@@ -34,6 +34,7 @@ nav:
       - capabilities.md
   - Guides:
       - access.md
+      - ports.md
       - gateway-api.md
       - component.md
       - deploying.md

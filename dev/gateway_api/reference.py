@@ -36,18 +36,15 @@ FIELDS: Mapping[str, Object] = {
     "`URLRewrite` of the hostname, in all rules": filtered("URLRewrite", hostname="web.internal"),
     f"`{_HEADERS}`: `set` or `add`, in all rules": filtered(_HEADERS, set=[_TEAM]),
     f"`{_HEADERS}`: a credential": filtered(_HEADERS, set=[{**_TEAM, "name": "Authorization"}]),
-    f"`{_HEADERS}`: `remove`": filtered(_HEADERS, remove=["X-Team"]),
+    f"`{_HEADERS}`: `remove`, in all rules": filtered(_HEADERS, remove=["X-Team"]),
+    "`ResponseHeaderModifier`, in all rules, from Pangolin 1.24": filtered(
+        "ResponseHeaderModifier", set=[_TEAM], remove=["Server"]
+    ),
     "`RequestRedirect` to HTTPS": filtered("RequestRedirect", scheme="https"),
     "another `RequestRedirect`": filtered("RequestRedirect", hostname="example.org"),
     **{
         f"`{kind}`": filtered(kind)
-        for kind in (
-            "ResponseHeaderModifier",
-            "RequestMirror",
-            "CORS",
-            "ExtensionRef",
-            "ExternalAuth",
-        )
+        for kind in ("RequestMirror", "CORS", "ExtensionRef", "ExternalAuth")
     },
     "`timeouts`": rule(timeouts={"request": "1s"}),
     "`retry`": rule(retry={"attempts": 2}),

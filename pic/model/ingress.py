@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from pic.core.frozen import frozen
 from pic.model import names
-from pic.model.access import Rewrite
+from pic.model.access import Access, Rewrite
 from pic.model.notices import Reason, Ref
 
 # Kubernetes first deletes every object that names an object with this finalizer as its owner.
@@ -36,7 +36,7 @@ class Deletion:
 
 @frozen
 class Owner:
-    """An Ingress, an HTTPRoute or a Gateway that a resource or a record comes from.
+    """An Ingress, an HTTPRoute, a Gateway or a Service that a resource or a record comes from.
 
     A resource is in the namespace of its owners. A record may have owners in several namespaces.
     """
@@ -156,6 +156,8 @@ class Slips:
 @frozen
 class Ingress:
     """A source of hosts: an Ingress of any class, or an HTTPRoute in the same form.
+
+    So is a Service that lists public ports. Its rules have only their `names.port_name`.
 
     Attributes:
         uid: Derived from namespace and name for an Ingress that only a manifest file has.
@@ -455,7 +457,8 @@ class RouteRule(NamedTuple):
         filters: The filters that only Pangolin itself can express, each with its place.
         ignored: The fields without effect that protect nothing.
         host_header: The host that backends see; None for that of the request.
-        headers: The request headers that it sets, as sorted lines.
+        headers: The request headers that it sets, as sorted lines; one without a value is removed.
+        response_headers: The same for responses.
         mistakes: What the API server would refuse, each with its reason.
     """
 
@@ -467,6 +470,16 @@ class RouteRule(NamedTuple):
     host_header: str | None
     headers: tuple[str, ...] | None
     mistakes: tuple[tuple[Reason, str], ...] = ()
+    response_headers: tuple[str, ...] | None = None
+
+    @property
+    def for_host(self) -> Access:
+        """What its filters ask for that Pangolin does only for a whole host."""
+        return Access(
+            host_header=self.host_header,
+            headers=self.headers,
+            response_headers=self.response_headers,
+        )
 
 
 class HttpRoute(NamedTuple):

@@ -36,6 +36,8 @@ TCP, UDP = "tcp", "udp"
 GATEWAY_API = "gateway.networking.k8s.io"
 # The kinds that ask for hosts. Kubernetes deletes our objects together with them.
 SOURCE_KINDS = (INGRESS, HTTP_ROUTE)
+# With the kind of which only some objects are sources: a Service that lists ports.
+ASKING_KINDS = (*SOURCE_KINDS, SERVICE)
 
 LONGEST_NAME = 253
 LONGEST_LABEL = 63
@@ -44,6 +46,7 @@ HASH_LENGTH = 8
 
 _OBJECT_NAME = re.compile(r"[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*")
 _LABEL_NAME = re.compile(r"[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")
+_PORT_LIST = re.compile(r"(?i)pangolin\.ingress\.k8s\.io/(tcp|udp)[-_.]?ports?")
 _LABEL_VALUE = re.compile(r"([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?")
 
 
@@ -91,7 +94,9 @@ def labels(
 
 
 def api_version(kind: str) -> str:
-    """Return the apiVersion of an Ingress, an HTTPRoute or a Gateway."""
+    """Return the apiVersion of an Ingress, an HTTPRoute, a Gateway or a Service."""
+    if kind == SERVICE:
+        return "v1"
     return "networking.k8s.io/v1" if kind == INGRESS else f"{GATEWAY_API}/v1"
 
 
@@ -110,6 +115,11 @@ def port_of(host: str) -> tuple[str, int] | None:
     protocol, _, number = host.partition(":")
     is_port = protocol in (TCP, UDP) and number.isascii() and number.isdecimal()
     return (protocol, int(number)) if is_port else None
+
+
+def is_port_list(key: object) -> bool:
+    """Say whether a key is the annotation `tcp-ports` or `udp-ports`, or a slip of one."""
+    return isinstance(key, str) and _PORT_LIST.fullmatch(key) is not None
 
 
 def register_name(stack: str, bucket: str) -> str:
@@ -190,6 +200,8 @@ def public(text: str) -> str:
     Raises:
         UnusableHostError: The text is not a host name, or a single label.
     """
+    if text.startswith("*."):
+        raise UnusableHostError("wildcards are not supported, since they need Pangolin's licence")
     host = normalise(text)
     if "." not in host:
         raise UnusableHostError("a public host needs a domain, and this is a single label")
@@ -212,7 +224,6 @@ def _problem(host: str) -> str:
     # The first match is reported, so the likely cause comes before its consequences: an IPv6
     # address also contains a colon.
     for applies, problem in (
-        # Pangolin needs a licence for wildcards (docs/operator.md).
         ("*" in host, "wildcards are not supported"),
         (_is_address(host), "it is an IP address, not a host name"),
         (":" in host, "it contains a colon; write it without a port"),

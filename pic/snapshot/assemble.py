@@ -4,7 +4,7 @@ Both sources go through the same parsers, so a plan from files and a plan from t
 object that cannot be parsed becomes `Unreadable` and affects no other object. No I/O.
 """
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from typing import TYPE_CHECKING, TypeVar
 
@@ -121,13 +121,14 @@ class _Assembly:
         going = _deletions(namespaces or ())
         routed = self.gateway_api()
         sources = (*self.sources(INGRESS, parse.ingress), *routed.ingresses)
-        ingresses = misplaced.marked(sources, self.raw.objects)
+        services = self.read(SERVICE, parse.service)
+        ingresses = (*misplaced.marked(sources, self.raw.objects), *self.port_sources())
         live = self.read(RESOURCE, pangolin.live_resource) or ()
         return Snapshot(
             cluster_id=self.raw.cluster_id,
             ingresses=tuple(_with_namespace(ingress, going) for ingress in ingresses),
             classes=self.read(INGRESS_CLASS, parse.ingress_class),
-            services=self.read(SERVICE, parse.service),
+            services=services,
             tunnels=self.read(TUNNEL, parse.tunnel),
             organizations=self.read(ORGANIZATION, parse.organization),
             namespaces=namespaces,
@@ -159,23 +160,33 @@ class _Assembly:
             grants=self.read(GRANT, gateway.grant) or (),
         )
 
-    def sources(self, kind: str, reader: Callable[[Raw], Ingress]) -> tuple[Ingress, ...]:
+    def port_sources(self) -> Iterator[Ingress]:
+        listing = list(filter(parse.lists_ports, self.raw.objects.get(SERVICE, ())))
+        broken = {(it.namespace, it.name) for it in self.unreadable if it.kind == SERVICE}
+        sources = self.sources(SERVICE, parse.port_source, listing)
+        return (it for it in sources if (it.namespace, it.name) not in broken)
+
+    def sources(
+        self, kind: str, reader: Callable[[Raw], Ingress], bodies: Sequence[Raw] | None = None
+    ) -> tuple[Ingress, ...]:
         def with_origin(body: Raw) -> Ingress:
             origin = self.raw.origins.get(id(body))
             source = misplaced.with_stray(reader(body), body)
             return replace(source, origin=origin) if origin else source
 
-        return self.read(kind, with_origin) or ()
+        return self.read(kind, with_origin, bodies) or ()
 
     def registers(self) -> dict[str, Register] | None:
         config_maps = self.raw.objects.get(CONFIG_MAP)
         return None if config_maps is None else register.read(config_maps)
 
-    def read(self, kind: str, reader: Callable[[Raw], T]) -> tuple[T, ...] | None:
+    def read(
+        self, kind: str, reader: Callable[[Raw], T], bodies: Sequence[Raw] | None = None
+    ) -> tuple[T, ...] | None:
         if kind not in self.raw.objects:
             return None
         parsed: list[T] = []
-        for body in self.raw.objects[kind]:
+        for body in self.raw.objects[kind] if bodies is None else bodies:
             try:
                 parsed.append(reader(body))
             except MalformedError as error:

@@ -42,7 +42,10 @@ _OF_BACKEND = frozenset({"group", "kind", "namespace", "name", "port", "weight"}
 # Without `$`, which the proxy would take for a group of the expression.
 _NEW_PATH = re.compile(r"/[-A-Za-z0-9/._~!&'()*+,;=:@%]{0,1023}")
 # What Pangolin takes: a token, and printable ASCII that is no template.
-_HEADER = re.compile(r"(?!(?i:host):)[-A-Za-z0-9!#$%&'*+.^_|~]+: (?!.*\{\{)[ -~]+")
+_NAME = r"(?!(?i:host)(:|$))[-A-Za-z0-9!#$%&'*+.^_|~]+"
+_HEADER = re.compile(_NAME + r": (?!.*\{\{)[ -~]+")
+_OF_REQUEST, _OF_RESPONSE = "requestHeaderModifier", "responseHeaderModifier"
+_MODIFIERS = {"RequestHeaderModifier": _OF_REQUEST, "ResponseHeaderModifier": _OF_RESPONSE}
 
 
 def route(body: Raw) -> Ingress:
@@ -101,7 +104,7 @@ class _RuleReader:
         self.filters: list[str] = []
         self.rewrite: Rewrite | None = None
         self.host_header: str | None = None
-        self.headers: tuple[str, ...] = ()
+        self.headers: dict[str, tuple[str, ...]] = {}
 
     def read(self, body: Raw) -> RouteRule:
         self.only(body, _OF_RULE, self.where)
@@ -116,8 +119,9 @@ class _RuleReader:
             tuple(self.filters),
             tuple(f"{self.where}.{name}" for name in _IGNORED if body.get(name)),
             self.host_header,
-            self.headers or None,
+            self.headers.get(_OF_REQUEST) or None,
             tuple(self.mistakes),
+            self.headers.get(_OF_RESPONSE) or None,
         )
 
     def items(self, body: Raw, name: str) -> list[tuple[str, Raw]]:
@@ -179,9 +183,12 @@ class _RuleReader:
         kind = text(body.get("type"))[:80]
         if kind == "URLRewrite":
             self.url(mapping(body.get("urlRewrite"), where), f"{where}.urlRewrite")
-        elif kind == "RequestHeaderModifier":
-            name = "requestHeaderModifier"
-            self.modifier(mapping(body.get(name), where), f"{where}.{name}")
+        # Snapshot files of earlier releases have only the type of a ResponseHeaderModifier.
+        elif (name := _MODIFIERS.get(kind)) and (name in body or name == _OF_REQUEST):
+            lines = self.modifier(mapping(body.get(name), where), f"{where}.{name}")
+            # The API server refuses a second filter of a type, and it would replace the first.
+            if self.headers.setdefault(name, lines) != lines:
+                self.unsupported.append(f"{where} (a second {kind})")
         else:
             self.unsupported.append(f"{where} ({kind})")
             return
@@ -197,15 +204,21 @@ class _RuleReader:
             if not kind or not _NEW_PATH.fullmatch(self.rewrite.path):
                 self.unsupported.append(f"{where}.path")
 
-    def modifier(self, body: Raw, where: str) -> None:
-        self.only(body, ("set", "add"), where)
+    def modifier(self, body: Raw, where: str) -> tuple[str, ...]:
+        # And of `remove`, they have only whether it lists anything.
+        listed = None if isinstance(body.get("remove"), bool) else body.get("remove")
+        self.only(body, ("set", "add", "remove") if listed else ("set", "add"), where)
         rows = [*maps(body.get("set"), f"{where}.set"), *maps(body.get("add"), f"{where}.add")]
-        self.headers = access.header_lines(rows)
-        self.unsupported += (f"{where} ({problem})" for problem in _header_problems(self.headers))
+        removed = {text(it).lower(): text(it) for it in sequence(listed, f"{where}.remove")}
+        problems = _header_problems(lines := access.header_lines(rows), removed.values())
+        self.unsupported += (f"{where} ({problem})" for problem in problems)
+        # The proxy removes a header that has no value.
+        return tuple(sorted((*lines, *(f"{name}: " for name in removed.values()))))
 
 
-def _header_problems(lines: Sequence[str]) -> Iterator[str]:
-    counts = Counter(line.partition(": ")[0].lower() for line in lines)
+def _header_problems(lines: Sequence[str], removed: Collection[str]) -> Iterator[str]:
+    counts = Counter(line.partition(": ")[0].lower() for line in (*lines, *removed))
+    yield from (f"header {name[:80]}" for name in removed if not re.fullmatch(_NAME, name))
     for line in lines:
         name = line.partition(": ")[0]
         if access.is_secret_header(name):

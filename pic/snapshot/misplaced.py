@@ -11,8 +11,10 @@ from pic.model.ingress import Ingress, ServiceBackend
 from pic.planning.sources import annotations
 from pic.planning.sources.selection import class_of
 from pic.settings.kinds import BY_NAME, GATEWAY, INGRESS_CLASS, LISTENER_SET, NAMESPACE, SERVICE
+from pic.snapshot.parse import lists_ports
 
 _Key = tuple[str, str, str]
+_ENABLED = f"{annotations.PREFIX}enabled"
 # The maps and lists that a source or a Gateway rightly has, by the part that has them.
 _PROPER = {
     "": {"metadata", "spec", "status"},
@@ -25,6 +27,8 @@ def keys(body: object) -> dict[str, str]:
     """Return the annotations and labels that ask pic for protection, with a value that does."""
     metadata = _part(body, "metadata")
     values = {**_part(metadata, "labels"), **_part(metadata, "annotations")}
+    if _ENABLED in values and lists_ports(body):
+        del values[_ENABLED]  # it is about the ports there
     return {
         key: "true" if annotations.is_guard(key, "true") else "false"
         for key in sorted(_guards(values))

@@ -264,6 +264,26 @@ def service(body: Raw) -> Service:
     )
 
 
+def lists_ports(body: object) -> bool:
+    """Say whether a Service is a source. Few are, so this looks at nothing but keys."""
+    metadata = body.get("metadata") if isinstance(body, dict) else None
+    annotations = metadata.get("annotations") if isinstance(metadata, dict) else None
+    return isinstance(annotations, dict) and any(map(names.is_port_list, annotations))
+
+
+def port_source(body: Raw) -> Ingress:
+    """Parse such a Service into a source with a rule for each public port.
+
+    Raises:
+        MalformedError: A field has the wrong type, or a name is not legal.
+    """
+    from pic.planning.hosts import port_lists  # noqa: PLC0415 - few runs need it
+
+    head = source(body, names.SERVICE)
+    entries = port_lists.read(head.keywords["annotations"])
+    return head(rules=tuple(Rule(entry.host) for entry in entries if entry.host))
+
+
 def _service_port(value: object, where: str) -> ServicePort:
     body = mapping(value, where)
     port = integer(body.get("port"))

@@ -206,12 +206,14 @@ _PARENT = _map({**_REFERENCE, "sectionName": _scalar})
 _CONDITIONS = {"conditions": _list(_fields("type", "status", "reason", "observedGeneration"))}
 _NEW_PATH = _fields("type", "replaceFullPath", "replacePrefixMatch")
 _NEW_URL = _map({"scheme": _scalar, "hostname": _scalar, "port": _scalar, "path": _NEW_PATH})
+_MODIFIER = _with_others({"set": _list(_header), "add": _list(_header), "remove": _list(_scalar)})
 _FILTER = _map(
     {
         "type": _scalar,
         "urlRewrite": _NEW_URL,
         "requestRedirect": _NEW_URL,
-        "requestHeaderModifier": _with_others({"set": _list(_header), "add": _list(_header)}),
+        "requestHeaderModifier": _MODIFIER,
+        "responseHeaderModifier": _MODIFIER,
     }
 )
 _ROUTE_RULE = _with_others(
@@ -254,6 +256,27 @@ _GATEWAY = _object(
     },
     **_OF_ROUTED,
 )
+_SERVICE_PARTS = {
+    "spec": _map(
+        {
+            **dict.fromkeys(("type", "clusterIP", "externalName"), _scalar),
+            "ports": _list(_fields("name", "port", "targetPort", "appProtocol", "protocol")),
+        }
+    ),
+    "status": _BALANCER,
+}
+_SERVICE = _with_misplaced(_object(_SERVICE_PARTS, labels=_texts([parse.GATEWAY_LABEL])))
+_PORT_LISTS = [f"{annotations.PREFIX}{it}-ports" for it in (names.TCP, names.UDP)]
+_PORT_SOURCE = _object(
+    _SERVICE_PARTS,
+    labels=_texts([parse.GATEWAY_LABEL], _label),
+    annotations=_texts([*_INGRESS_ANNOTATIONS, *_PORT_LISTS], _annotation),
+)
+
+
+def _service(value: object) -> object:
+    return (_PORT_SOURCE if parse.lists_ports(value) else _SERVICE)(value)
+
 
 PROJECTIONS: Mapping[str, Projection] = {
     kinds.CONFIG_MAP: _object(
@@ -293,24 +316,7 @@ PROJECTIONS: Mapping[str, Projection] = {
     kinds.GRANT: _object({"spec": _map({"from": _list(_PARENT), "to": _list(_PARENT)})}),
     kinds.POLICY: _object({"spec": _POLICY}),
     kinds.INGRESS_CLASS: _with_misplaced(_object({}, annotations=_texts([parse.DEFAULT_CLASS]))),
-    kinds.SERVICE: _with_misplaced(
-        _object(
-            {
-                "spec": _map(
-                    {
-                        "type": _scalar,
-                        "clusterIP": _scalar,
-                        "externalName": _scalar,
-                        "ports": _list(
-                            _fields("name", "port", "targetPort", "appProtocol", "protocol")
-                        ),
-                    }
-                ),
-                "status": _BALANCER,
-            },
-            labels=_texts([parse.GATEWAY_LABEL]),
-        )
-    ),
+    kinds.SERVICE: _service,
     kinds.NAMESPACE: _with_misplaced(_object({"status": _fields("phase")}, labels=_keys(_scalar))),
     kinds.TUNNEL: _object(
         {

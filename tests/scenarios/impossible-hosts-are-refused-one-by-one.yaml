@@ -136,7 +136,7 @@ plan:
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: '*.example.net'
-    message: '*.example.net is not exposed: wildcards are not supported'
+    message: '*.example.net is not exposed: wildcards are not supported, since they need Pangolin''s licence'
   - level: Warning
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}

@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 
 from pic.core.frozen import frozen
 from pic.model.ingress import Ingress, Owner
-from pic.model.names import UnusableHostError, is_under, normalise
+from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise
 from pic.model.notices import Reason
 from pic.model.plan import LiveRecord
 from pic.planning.sources import annotations, selection
@@ -224,7 +224,8 @@ def requests_of_all(
     ingresses: Iterable[Ingress], settings: Settings, notices: NoticeLog
 ) -> Iterator[DnsRequest]:
     """Yield the requests of all Ingresses, the oldest Ingress first."""
-    for ingress in sorted(ingresses, key=lambda ingress: ingress.age):
+    of_hosts = (ingress for ingress in ingresses if ingress.kind in SOURCE_KINDS)
+    for ingress in sorted(of_hosts, key=lambda ingress: ingress.age):
         yield from _requests_of(ingress, settings, notices)
 
 
@@ -345,6 +346,7 @@ def _addresses(
 def hides_hosts(ingress: Ingress) -> bool:
     """Say whether an Ingress requests records for hosts that pic cannot read."""
     requests = annotations.switch(ingress.annotations, REGISTER) is Switch.ON
+    requests = requests and ingress.kind in SOURCE_KINDS
     return requests and "hosts" in report_look_alikes(ingress, NoticeLog(), registered=True)
 
 

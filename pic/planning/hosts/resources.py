@@ -2,10 +2,12 @@
 
 Each step is a module of this package. `selection` decides which Ingresses count. `claims` finds the
 public hosts that they claim, and decides who gets a contested one. `merge` combines all claims on a
-host into one resource. What differs between targets, they ask `rules`.
+host into one resource. What differs between targets, they ask `rules`. `ports` adds the
+public ports of Services.
 """
 
 from collections.abc import Iterable, Sequence
+from dataclasses import fields
 
 from pic.model import names
 from pic.model.plan import Resource
@@ -34,7 +36,8 @@ def plan(request: PlanRequest, rules: HostRules, notices: NoticeLog) -> tuple[Re
     inventory = Inventory(snapshot.live, request.memory)
     absences = rules.absences
     claims = Claims(rules, inventory, settings, notices)
-    selected = select(snapshot.ingresses, snapshot.classes, settings, notices, absences)
+    of_hosts = (it for it in snapshot.ingresses if it.kind != names.SERVICE)
+    selected = select(of_hosts, snapshot.classes, settings, notices, absences)
     claimed = [claim for ingress in selected for claim in claims.of(ingress)]
     # An Ingress with an error may still want its hosts, so its live hosts stay as they are.
     claimed += [claim for ingress in snapshot.unreadable for claim in claims.of_unreadable(ingress)]
@@ -54,6 +57,8 @@ def plan(request: PlanRequest, rules: HostRules, notices: NoticeLog) -> tuple[Re
     )
     contests = _contests(request, claimed, claims, inventory, notices)
     resources = tuple(filter(None, map(merger.resource, contests)))
+    if ports := _ports(request, merger):
+        resources = tuple(sorted((*resources, *ports), key=lambda it: it.host))
     for notice in (
         *repaired_label_notices(inventory, resources),
         *left_behind_notices(inventory, resources),
@@ -63,6 +68,17 @@ def plan(request: PlanRequest, rules: HostRules, notices: NoticeLog) -> tuple[Re
         notices.put(notice)
     departures.record(request, inventory, resources, notices.trail)
     return resources
+
+
+def _ports(request: PlanRequest, merger: merge.Merger) -> list[Resource]:
+    snapshot = request.snapshot
+    services = [it for it in snapshot.ingresses if it.kind == names.SERVICE]
+    if not services and not any(it.kind == names.SERVICE for it in snapshot.unreadable):
+        return []
+    from pic.planning.hosts.ports import PortMerger  # noqa: PLC0415 - few runs need it
+
+    shared = {it.name: getattr(merger, it.name) for it in fields(merger)}
+    return list(PortMerger(**shared).resources(request, services))
 
 
 def _contests(

@@ -50,6 +50,19 @@ def setting(*pairs: tuple[str, str]) -> Object:
         (setting(("Host", "a")), f"{MODIFIER} (header Host)"),
         (setting(("A", "{{x}}")), f"{MODIFIER} (header A)"),
         (setting(("A", "a\nb")), f"{MODIFIER} (header A)"),
+        (filtered(HEADERS, remove=["host"]), f"{MODIFIER} (header host)"),
+        (filtered(HEADERS, remove=["A: b"]), f"{MODIFIER} (header A: b)"),
+        (
+            filtered(HEADERS, set=[{"name": "A", "value": "b"}], remove=["a"]),
+            f"{MODIFIER} (header A)",
+        ),
+        (
+            rule(filters=[*setting(("A", "b"))["filters"], *setting(("B", "c"))["filters"]]),
+            f"filters[1] (a second {HEADERS})",
+        ),
+        # As snapshot files of earlier releases have them.
+        (filtered(HEADERS, remove=True), f"{MODIFIER}.remove"),
+        (rule(filters=[{"type": "ResponseHeaderModifier"}]), "filters[0] (ResponseHeaderModifier)"),
     ],
 )
 def test_a_field_that_does_not_fit_is_named(body: Object, field: str) -> None:

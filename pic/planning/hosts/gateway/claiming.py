@@ -11,6 +11,7 @@ from functools import cache, cached_property
 from typing import NamedTuple
 
 from pic.model import names
+from pic.model.access import NO_ACCESS, Access
 from pic.model.ingress import HttpRoute, Ingress, Owner, Rule
 from pic.model.notices import Ignored, Notice, Reason, Stop
 from pic.model.plan import LiveResource, Snapshot
@@ -56,15 +57,16 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
         inherited: What the Gateway alone asks for.
         settings: The settings of the stack.
     """
-    own = options_of(route, settings)
+    own = options_of(route, settings, inherited.access)
     if inherited is annotations.NO_OPTIONS:
         return own
     strict = replace(
         own,
-        sso=own.sso or inherited.sso,
+        sso=access_merge.has_sso((own, inherited)),
         block_access=own.block_access or inherited.block_access,
         access=access_merge.merged([Claim("", route, it) for it in (own, inherited)]),
         unusable=own.unusable or inherited.unusable,
+        unmet=own.unmet or inherited.unmet,
     )
     message = "its annotations would let more visitors pass than those of its Gateway, which win"
     conflict = [Problem(Reason.ANNOTATION_CONFLICT, message)] if strict != own else []
@@ -124,7 +126,10 @@ class RouteClaims:
         self._through = through.Through(snapshot)
         heads = (gateway.head for gateway in snapshot.gateways)
         self._defaults = {
-            it.key: (gateway_defaults(it), annotations.read(it.annotations, it.labels))
+            it.key: (
+                gateway_defaults(it),
+                annotations.read(it.annotations, it.labels, it.namespace),
+            )
             for it in heads
         }
         self._by_host: dict[str, list[tuple[Ingress, Attachment]]] = defaultdict(list)
@@ -338,7 +343,7 @@ class RouteClaims:
 
 def _protects(source: Ingress) -> bool:
     options = annotations.read(source.annotations, source.labels)
-    return bool(options.sso or options.block_access or options.access.protects)
+    return bool(options.sso or options.block_access or options.access.protects or options.unmet)
 
 
 def _may_be(exclusion: Exclusion, owner: Owner) -> bool:
@@ -417,7 +422,8 @@ def _veto(claims: Sequence[Claim]) -> Problem:
 def _differing_headers(contest: Contest) -> Problem | None:
     """Return a problem if rules set different headers: Pangolin sets them for a whole host."""
     routes = (it.ingress.route for it in contest.claims if not it.ingress.gateway)
-    if not any(rule.host_header or rule.headers for it in routes if it for rule in it.rules):
+    filtered = (rule for it in routes if it for rule in it.rules if rule.filters)
+    if all(rule.for_host == NO_ACCESS for rule in filtered):
         return None
     places = {headers: place for claim in contest.claims for headers, place in _headers(claim)}
     if len(places) == 1:
@@ -430,10 +436,10 @@ def _differing_headers(contest: Contest) -> Problem | None:
 def _headers(claim: Claim) -> Iterator[tuple[object, str]]:
     source = claim.ingress
     if source.route is None:
-        yield (claim.options.access.host_header, None), source.about.title
+        yield Access(host_header=claim.options.access.host_header), source.about.title
         return
     for rule in source.route.rules:
-        yield (rule.host_header, rule.headers), f"{rule.where}.filters of {source.about.title}"
+        yield rule.for_host, f"{rule.where}.filters of {source.about.title}"
 
 
 def _blocked(contest: Contest, problem: Problem, notices: NoticeLog) -> Contest:

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from pic.model.access import Access
+from pic.model.access import NO_ACCESS
 from pic.model.ingress import Grant, HttpRoute, PathType, ServiceBackend
 from pic.model.notices import Reason
 from pic.model.operators import Schema
@@ -25,6 +25,11 @@ def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | N
     if beyond := _beyond_operator(route, snapshot.schema):
         what = f"an operator of Pangolin cannot express {_listed(beyond)}"
         return unsupported(what, "use the target pangolin-api")
+    # A review may not have asked Pangolin, and must not hide a host.
+    is_unable = snapshot.published is not None and snapshot.published.response_headers is False
+    if is_unable and (places := [rule.where for rule in route.rules if rule.response_headers]):
+        what = f"this Pangolin cannot express the ResponseHeaderModifier of {_listed(places)}"
+        return unsupported(what, "upgrade it to 1.24 or later")
     for where, backend in backends(route):
         if not is_granted(backend, namespace, snapshot.grants):
             message = (
@@ -48,9 +53,8 @@ def options(
     if entry.scheme and not result.scheme:
         result = replace(result, scheme=entry.scheme.value)
     # `whole_hosts` checks that all rules have the same.
-    if schema.access and (first.host_header or first.headers):
-        filtered = Access(host_header=first.host_header, headers=first.headers)
-        result = replace(result, access=filtered.over(result.access))
+    if schema.access and first.filters and first.for_host != NO_ACCESS:
+        result = replace(result, access=first.for_host.over(result.access))
     if fields := [field for rule in route.rules for field in rule.ignored]:
         message = f"Pangolin cannot do {_listed(fields)}: the host goes without it"
         result = replace(

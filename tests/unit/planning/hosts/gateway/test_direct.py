@@ -13,8 +13,11 @@ from dev.gateway_api.objects import (
     route,
     rule,
 )
-from pic.model.plan import TunnelRef
+from pic.model.plan import Snapshot, TunnelRef
+from pic.model.published import Published
 from pic.planning.hosts.gateway import direct
+from pic.snapshot import http_route
+from pic.snapshot.pangolin import SCHEMA_API
 from tests.support.routes import (
     EXPOSED,
     World,
@@ -45,7 +48,28 @@ def test_only_these_fields_are_exposed_by_pangolin_itself() -> None:
         ("`URLRewrite` of the full path", False),
         ("`URLRewrite` of the hostname, in all rules", False),
         ("`RequestHeaderModifier`: `set` or `add`, in all rules", False),
+        ("`RequestHeaderModifier`: `remove`, in all rules", False),
+        ("`ResponseHeaderModifier`, in all rules, from Pangolin 1.24", False),
     ]
+
+
+def test_headers_are_set_and_removed_in_both_directions() -> None:
+    asked = filtered("RequestHeaderModifier", remove=["Range", "Cookie", "Range"])
+    answered = filtered("ResponseHeaderModifier", add=[{"name": "A", "value": "b"}], remove=["Via"])
+    world = World(targets="pangolin-api")
+
+    world.see(gateway(), route(rule(filters=[*asked["filters"], *answered["filters"]])))
+
+    access = world.plan.resources[0].spec.access
+    assert (access.headers, access.response_headers) == (("Cookie: ", "Range: "), ("A: b", "Via: "))
+
+
+@pytest.mark.parametrize(("can", "refused"), [(True, False), (None, False), (False, True)])
+def test_response_headers_need_a_server_that_has_them(*, can: bool | None, refused: bool) -> None:
+    parsed = http_route.route(route(filtered("ResponseHeaderModifier", remove=["Via"]))).route
+    snapshot = Snapshot(schema=SCHEMA_API, published=Published(response_headers=can))
+
+    assert ("upgrade it to 1.24" in str(direct.problem(parsed, "apps", snapshot))) == refused
 
 
 def test_exact_wins_then_the_longest_prefix_then_the_oldest_route() -> None:

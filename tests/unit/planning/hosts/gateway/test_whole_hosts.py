@@ -62,7 +62,15 @@ def test_a_rule_of_another_namespace_counts_only_with_a_grant() -> None:
     assert World().see(gateway(), route(), other, named("ReferenceGrant", "apps/g", spec)) == {}
 
 
-@pytest.mark.parametrize("sources", [[route(TEAM, rule())], [route(TEAM), ingress()]])
+@pytest.mark.parametrize(
+    "sources",
+    [
+        [route(TEAM, rule())],
+        [route(TEAM), ingress()],
+        [route(filtered("RequestHeaderModifier", "/a", remove=["Range"]), rule())],
+        [route(filtered("ResponseHeaderModifier", "/a", remove=["Via"])), ingress()],
+    ],
+)
 def test_headers_have_to_be_those_of_the_whole_host(sources: list[Object]) -> None:
     world = World(targets="pangolin-api")
 

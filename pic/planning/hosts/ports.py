@@ -1,0 +1,196 @@
+"""Plans the public TCP and UDP ports that Services ask for.
+
+A port is a host with the name `tcp:15432`, so contests, register and guard serve it as any other.
+It has no login. So only `pic:portPolicy` opens one, and no Service that asks for protection gets
+one. It has no paths either, so two Services cannot share it.
+"""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from pic.model import names
+from pic.model.access import NO_ACCESS
+from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
+from pic.model.notices import Reason
+from pic.model.plan import HttpConfig, Resource, Snapshot, Target
+from pic.planning.hosts import port_lists
+from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.hosts.contests import settle
+from pic.planning.hosts.merge import Merger
+from pic.planning.hosts.port_lists import Entry
+from pic.planning.hosts.routes import BackendError, Route, Routes
+from pic.planning.hosts.rules import ResolvedTunnel
+from pic.planning.ownership.memory import PlanRequest
+from pic.planning.sources import annotations, paths, selection
+from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
+from pic.planning.sources.selection import Selected
+from pic.planning.trail import Problem
+from pic.settings.ports import allows
+
+_READ = ("enabled", "tunnel-name")
+_OPEN = HttpConfig(sso=False, block_access=False)
+_OPERATOR = Problem(
+    Reason.TARGET_CANNOT,
+    "pic opens no TCP or UDP port through an operator of Pangolin: use the target pangolin-api",
+)
+
+
+class PortMerger(Merger):
+    """Finds the claims on ports, and builds their resources."""
+
+    def resources(self, request: PlanRequest, services: Sequence[Ingress]) -> Iterator[Resource]:
+        """Yield a resource for each port that some of these Services get, or that is held."""
+        claims = [claim for service in services for claim in self._claims(service)]
+        claims += self._of_unreadable(request.snapshot)
+        allowed = list(filter(self._keeps, claims))
+        for contest in settle(allowed, self.inventory, request.memory, self.notices):
+            if resource := self.resource(self._alone(contest)):
+                yield _bare(resource)
+
+    def _claims(self, service: Ingress) -> Iterator[Claim]:
+        options = _options(service)
+        if options.enabled is Switch.OFF:
+            self.notices.trail.ignored[service.key] = selection.DISABLED
+            return
+        selected = Selected(service, options, self.settings.default_tunnel, "", "pic:defaultTunnel")
+        self.notices.trail.select(selected)
+        refusal = _protected(service) if self.schema.access else _OPERATOR
+        if refusal:
+            self.notices.add(service, refusal)
+            for host in dict.fromkeys((*service.hosts, *self._owned(service))) or [""]:
+                self.notices.trail.refuse(service, host, refusal)
+            return
+        entries = port_lists.read(service.annotations)
+        broken = filter(None, (entry.problem for entry in entries))
+        for problem in (*options.problems, *annotations.slips(service), *broken):
+            self.notices.add(service, problem)
+        yield from (self._claim(selected, entry) for entry in entries if entry.host)
+        yield from self._perhaps_meant(service, [it for it in entries if not it.host])
+
+    def _claim(self, selected: Selected, entry: Entry) -> Claim:
+        service, options = selected.ingress, selected.options
+        tunnel = self.rules.find(selected.tunnel, service.namespace)
+        if isinstance(tunnel, ResolvedTunnel):
+            tunnel = replace(tunnel, organization=None)  # a port needs none of its domains
+        backend = ServiceBackend(service.name, entry.backend)
+        return Claim(
+            entry.host,
+            service,
+            options,
+            tunnel=tunnel,
+            paths=(IngressPath("/", PathType.PREFIX, backend),),
+            blocked=entry.problem or options.unusable,
+            rule_host=entry.host,
+        )
+
+    def _perhaps_meant(self, service: Ingress, unread: Sequence[Entry]) -> Iterator[Claim]:
+        """Hold each live port that the Service does not list, but that a broken entry may mean."""
+        problems = {it.protocol: it.problem for it in reversed(unread) if it.problem}
+        unlisted = (host for host in self._owned(service) if host not in service.hosts)
+        held = {host: problems.get(host.partition(":")[0]) for host in unlisted}
+        yield from (Claim(host, service, blocked=why) for host, why in held.items() if why)
+        for problem in () if any(held.values()) else problems.values():
+            self.notices.trail.refuse(service, "", problem)
+
+    def _of_unreadable(self, snapshot: Snapshot) -> Iterator[Claim]:
+        """Hold the live ports of Services that cannot be read."""
+        for it in snapshot.unreadable:
+            if it.kind == names.SERVICE:
+                service = Ingress(it.namespace, it.name, it.uid, it.created, kind=it.kind)
+                problem = Problem(Reason.INVALID_OBJECT, it.problem)
+                yield from (Claim(host, service, blocked=problem) for host in self._owned(service))
+
+    def _owned(self, service: Ingress) -> list[str]:
+        return [live.host for live in self.inventory.owned_by(service.key)]
+
+    def _keeps(self, claim: Claim) -> bool:
+        """Record a claim, and say whether `pic:portPolicy` allows it."""
+        self.notices.trail.claim(claim)
+        policy, namespace = self.settings.port_policy, claim.ingress.namespace
+        port = names.port_of(claim.host)
+        if port and allows(policy, namespace, *port):
+            return True
+        message = (
+            f"{claim.host} is not allowed in namespace {namespace}: pic:portPolicy allows"
+            f" {', '.join(policy.get(namespace, ())) or 'no ports'} there. A port has no login, so"
+            " the platform team has to list it"
+        )
+        problem = Problem(Reason.PORT_NOT_ALLOWED, message, claim.host)
+        self.notices.refuse(claim.ingress, claim.host, problem)
+        return False
+
+    def _alone(self, contest: Contest) -> Contest:
+        """Leave a port with the Service that has it, or else give it to the oldest."""
+        having = {owner.about for owner in contest.live.sources} if contest.live else set()
+        winner = min(
+            contest.claims,
+            key=lambda it: (it.ingress.going is not None, it.ingress.about not in having),
+        )
+        about, host = winner.ingress.about, contest.host
+        why = "already has it" if about in having else f"is {winner.ingress.precedence}"
+        message = f"{host} goes to {about.title}, which {why}: use another public port"
+        for claim in contest.claims:
+            if claim is not winner:
+                problem = Problem(Reason.HOST_CONFLICT, message, host)
+                self.notices.refuse(claim.ingress, host, problem)
+        return replace(contest, claims=(winner,))
+
+    def _routes(self, host: str, claims: Sequence[Claim]) -> Routes:
+        service, backend = claims[0].ingress, claims[0].paths[0].backend
+        resolver = replace(self.resolver, protocol=host.partition(":")[0].upper())
+        routing = Routes(host, resolver, self.notices)
+        self.notices.trail.route(routing)
+        try:
+            # With a scheme given, `appProtocol` says nothing: a port carries any protocol.
+            target = resolver.resolve(backend, service.namespace, "http").target
+        except BackendError as error:
+            problem = replace(error.problem, message=f"{host}: {error}", host=host)
+            routing.flaws.add(problem.reason)
+            routing.broken.append((service, problem))
+            self.notices.add(service, problem)
+        else:
+            routing.routes.append(Route(Target(target.ip, target.port), paths.ROOT, service, host))
+        return routing
+
+
+def _options(service: Ingress) -> IngressOptions:
+    """Return what a Service asks for besides its ports, as far as a port can do it."""
+    written = {key: it for key, it in service.annotations.items() if not names.is_port_list(key)}
+    known = (name for name in annotations.NAMES if name not in _READ)
+    idle = [name for name in known if f"{PREFIX}{name}" in written]
+    read = {key: it for key, it in written.items() if key.removeprefix(PREFIX) not in idle}
+    options = annotations.read(read, service.labels)
+    if stray := service.slips.stray:
+        options = annotations.with_misplaced(options, stray, "in metadata.annotations")
+    if not idle:
+        return options
+    cannot = Problem(Reason.TARGET_CANNOT, f"a port cannot do {', '.join(idle)}: it goes without")
+    return replace(options, problems=(*options.problems, cannot))
+
+
+def _protected(service: Ingress) -> Problem | None:
+    """Return a problem if a Service asks for protection."""
+    keys = [
+        key[: annotations.MOST_SHOWN]
+        for key, value in sorted({**service.labels, **service.annotations}.items())
+        if annotations.is_guard(key, value) and annotations.LOOK_ALIKES.labelled(key) != "enabled"
+    ]
+    if not keys:
+        return None
+    message = (
+        f"a port has no login, so {', '.join(keys[: annotations.MOST_KEYS])} cannot protect it,"
+        " and pic opens no port of this Service: remove the annotation if everyone may connect"
+    )
+    return Problem(Reason.PROTECTION_UNSUPPORTED, message)
+
+
+def _bare(resource: Resource) -> Resource:
+    """Return a port without what settings give each host, such as a login or a health check."""
+    spec = replace(
+        resource.spec,
+        protocol=resource.host.partition(":")[0],
+        http=_OPEN,
+        targets=tuple(Target(it.ip, it.port) for it in resource.spec.targets),
+        access=NO_ACCESS,
+    )
+    return replace(resource, spec=spec)

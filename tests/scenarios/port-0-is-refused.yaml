@@ -1,0 +1,79 @@
+what: An entry that is no port costs no other entry its port.
+area: ports
+settings: {targets: [pangolin-api], portPolicy: {shop: ['tcp:15432']}}
+schema: api
+manifests: |
+  apiVersion: v1
+  kind: Service
+  metadata:
+    name: db
+    namespace: shop
+    uid: uid-db
+    creationTimestamp: "2026-01-01T00:00:00Z"
+    annotations:
+      pangolin.ingress.k8s.io/tcp-ports: "0:22, 15432:5432, 65536:22, 5000-5010"
+  spec: {ports: [{name: sql, port: 5432}, {name: ssh, port: 22}]}
+plan:
+  version: 1
+  resources:
+  - host: tcp:15432
+    namespace: shop
+    name: pic-shop-db-5427a6af
+    owners:
+    - kind: Service
+      namespace: shop
+      name: db
+    held: false
+    labels:
+      pic.ingress.k8s.io/kind: Service
+      pic.ingress.k8s.io/name: db
+      pic.ingress.k8s.io/namespace: shop
+      pic.ingress.k8s.io/stack: pic.offline
+      pic.ingress.k8s.io/uid: uid-db
+    spec:
+      enabled: true
+      name: tcp:15432
+      protocol: tcp
+      tunnelRef:
+        name: default
+      httpConfig:
+        sso: false
+        blockAccess: false
+      targets:
+      - ip: db.shop.svc.cluster.local
+        port: 5432
+  records: []
+  notices:
+  - level: Warning
+    reason: InvalidAnnotation
+    object:
+      kind: Service
+      namespace: shop
+      name: db
+    host: null
+    hosts:
+    - tcp:15432
+    message: pangolin.ingress.k8s.io/tcp-ports has the entry '0:22', but a public port must be from 1 to 65535. Until then a live port
+      that it may mean stays as it is
+  - level: Warning
+    reason: InvalidAnnotation
+    object:
+      kind: Service
+      namespace: shop
+      name: db
+    host: null
+    hosts:
+    - tcp:15432
+    message: pangolin.ingress.k8s.io/tcp-ports has the entry '5000-5010', but each must be a public port and a port of the Service,
+      with commas between entries, such as 15432:5432, 2222:ssh. Until then a live port that it may mean stays as it is
+  - level: Warning
+    reason: InvalidAnnotation
+    object:
+      kind: Service
+      namespace: shop
+      name: db
+    host: null
+    hosts:
+    - tcp:15432
+    message: pangolin.ingress.k8s.io/tcp-ports has the entry '65536:22', but a public port must be from 1 to 65535. Until then a live
+      port that it may mean stays as it is

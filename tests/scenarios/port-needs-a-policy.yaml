@@ -1,0 +1,29 @@
+what: Without pic:portPolicy, no namespace gets a port.
+area: ports
+settings: {targets: [pangolin-api]}
+schema: api
+manifests: |
+  apiVersion: v1
+  kind: Service
+  metadata:
+    name: db
+    namespace: shop
+    uid: uid-db
+    creationTimestamp: "2026-01-01T00:00:00Z"
+    annotations:
+      pangolin.ingress.k8s.io/tcp-ports: "15432:5432"
+  spec: {ports: [{name: sql, port: 5432}, {name: ssh, port: 22}]}
+plan:
+  version: 1
+  resources: []
+  records: []
+  notices:
+  - level: Warning
+    reason: PortNotAllowed
+    object:
+      kind: Service
+      namespace: shop
+      name: db
+    host: tcp:15432
+    message: 'tcp:15432 is not allowed in namespace shop: pic:portPolicy allows no ports there. A port has no login, so the platform
+      team has to list it'

@@ -1,0 +1,141 @@
+"""Tests what becomes of live ports. The scenarios `port-*` show new ones."""
+
+import json
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from dev.gateway_api.objects import Object, named
+from pic.model.notices import Reason, Verdict
+from pic.model.plan import Plan
+from pic.planning.dns import requests
+from pic.snapshot import assemble, projection
+from pic.snapshot.assemble import RawSnapshot
+from tests.support import api
+from tests.support.publishing import Publisher, publishing
+from tests.support.routes import World, annotated, ingress, of_year, with_metadata
+
+PORT = "tcp:15432"
+POLICY = {"prod": (PORT, "udp:53"), "team": (PORT,)}
+
+
+def service(key: str = "prod/db", **options: str) -> Object:
+    ports = [{"port": 5432}, {"port": 53, "protocol": "UDP"}]
+    body = of_year(named("Service", key, {"ports": ports}), 2025)
+    return annotated(body, **{"tcp_ports": "15432:5432", **options})
+
+
+def have(publisher: Publisher, *services: Object) -> None:
+    publisher.api.set_objects(f"{api.CORE}/services", api.service("prod"), *services)
+
+
+def kept(plan: Plan) -> dict[str, bool]:
+    return {it.host: it.held for it in plan.resources if ":" in it.host}
+
+
+@pytest.fixture
+def live(tmp_path: Path) -> Iterator[Publisher]:
+    with publishing(tmp_path, port_policy=POLICY) as publisher:
+        publisher.ingresses(api.ingress("web", "web.example.com"))
+        have(publisher, service())
+        publisher.deploy()
+        yield publisher
+
+
+def test_a_live_port_is_remembered_and_needs_no_change(live: Publisher) -> None:
+    situation = live.situation()
+
+    assert situation.plan.register.hosts[PORT].source == "Service/db"
+    assert (kept(situation.plan), situation.plan.notices) == ({PORT: False}, ())
+    assert (situation.changes.updated, situation.changes.removed) == ((), ())
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        service(tcp_ports="15432;5432x"),
+        service(tcp_ports="15432=5432"),
+        service(tcp_ports="15432:5433"),
+        service(tcp_ports="15432:5432, 15432:53"),
+        service(tunnel_name="absent"),
+        service(enabled="perhaps"),
+        annotated(service(), tcp_port="15432:5432"),
+        {**service(), "spec": {"ports": 1}},
+    ],
+)
+def test_a_mistake_keeps_a_live_port_as_it_is(live: Publisher, body: Object) -> None:
+    have(live, body)
+
+    situation = live.situation()
+
+    assert kept(situation.plan) == {PORT: True}
+    assert (situation.changes.updated, situation.changes.removed) == ((), ())
+    assert {it.about.title for it in situation.plan.notices} == {"Service prod/db"}
+
+
+@pytest.mark.parametrize(
+    ("body", "why"),
+    [
+        (service(enabled="false"), "enabled is false"),
+        (service(block_access="true"), "a port has no login"),
+        (service(tcp_ports="", udp_ports="?"), "any more"),
+        (annotated(service()), "is gone"),
+    ],
+)
+def test_a_live_port_goes_when_its_service_says_so(live: Publisher, body: Object, why: str) -> None:
+    have(live, body)
+
+    situation = live.situation()
+
+    assert [it.host for it in situation.changes.removed] == [PORT]
+    assert why in "".join(situation.plan.departures.values())
+
+
+def test_a_port_that_the_policy_drops_goes_under_the_guard(live: Publisher) -> None:
+    gone, held = live.situation(port_policy={}), live.situation(port_policy={}, max_removals=0)
+
+    assert [it.host for it in gone.changes.removed] == [PORT]
+    assert [it.reason for it in gone.plan.notices] == [Reason.PORT_NOT_ALLOWED]
+    assert [(it.host, it.verdict) for it in held.plan.held] == [(PORT, Verdict.REMOVED)]
+
+
+@pytest.mark.parametrize("key", ["prod/older", "team/older"])
+def test_an_older_service_does_not_take_a_live_port(live: Publisher, key: str) -> None:
+    have(live, service(), of_year(service(key), 2020))
+
+    situation = live.situation()
+
+    assert [(it.reason, it.about.name) for it in situation.plan.notices] == [
+        (Reason.HOST_CONFLICT, "older")
+    ]
+    assert (situation.changes.updated, situation.changes.removed) == ((), ())
+
+
+def test_a_port_moves_to_another_namespace_only_with_an_acknowledgement(live: Publisher) -> None:
+    have(live, service("team/db"))
+
+    assert [(it.host, it.verdict) for it in live.situation().plan.held] == [(PORT, Verdict.MOVED)]
+
+
+def test_switching_ports_off_does_not_hold_the_hosts_of_the_service() -> None:
+    body = annotated(
+        named("Service", "apps/web", {"ports": [{"port": 80}]}), tcp_ports="80", enabled="false"
+    )
+
+    assert list(World().see(ingress(), body).values()) == ["public"]
+
+
+def test_a_service_gets_no_dns_record() -> None:
+    asking = {requests.REGISTER: "true", requests.HOSTS: "db.example.com"}
+    body = with_metadata(service(), annotations={**service()["metadata"]["annotations"], **asking})
+    (source,) = assemble.snapshot(RawSnapshot({"Service": [body]})).ingresses
+
+    assert requests.requested_hosts([source], World().config.settings) == frozenset()
+
+
+def test_a_service_without_ports_is_no_source_and_keeps_no_annotation() -> None:
+    body = annotated(service(), tunnel_name="edge")
+
+    assert assemble.snapshot(RawSnapshot({"Service": [body]})).ingresses == ()
+    assert "edge" not in json.dumps(projection.PROJECTIONS["Service"](body))
