@@ -18,15 +18,17 @@ from pic.report.review import Access, access
 MOST_NAMED = 10
 FOREIGN = " (not set by pic)"
 # What neither the list of Pangolin nor the register shows.
-_UNLISTED = "policy, block, rules, roles, users, whitelist and share links that others have set"
+_UNLISTED = "rules, members, share links and all else that others may have set"
 _SUBJECTS = {"cidr": "from", "ip": "from", "path": "for", "country": "from country"}
-_WORDS = {"emails": "whitelist"}
+WHITELIST = "whitelist"
+_WORDS = {"emails": WHITELIST}
 
 
-def access_by(entrance: Entrance) -> Access:
-    """Return the one word for who gets in."""
+def access_by(entrance: Entrance, *, whitelisted: bool) -> Access:
+    """Return the one word for who gets in; `whitelisted` is as in an `Explanation`."""
     http = HttpConfig(sso=entrance.sso, block_access=entrance.block)
-    return access(Spec(entrance.enabled, http=http, access=entrance.access), entrance.locks)
+    spec = Spec(entrance.enabled, http=http, access=entrance.access)
+    return access(spec, {*entrance.locks, *([WHITELIST] if whitelisted else [])})
 
 
 @frozen
@@ -42,6 +44,7 @@ class Ways:
     entrance: Entrance
     own: Spec
     is_read: bool
+    whitelisted: bool = False
 
     @classmethod
     def of(cls, explained: Explanation) -> "Ways | None":
@@ -55,11 +58,14 @@ class Ways:
             own = Spec(http=http, access=entry.access)
         elif explained.resource and not live.offered:
             own = explained.resource.spec
-        return cls(live, explained.entrance or _listed(live), own, bool(explained.entrance))
+        read = explained.entrance
+        return cls(live, read or _listed(live), own, read is not None, explained.whitelisted)
 
     @property
     def sentence(self) -> str:
         """Who gets in, and what pic has not read."""
+        if self.live.unread and not self.is_read:
+            return f"pic does not know who gets in: {self.live.unread}."
         text = self._closed() or self._open()
         return f"{text[0].upper()}{text[1:]}."
 
@@ -77,26 +83,23 @@ class Ways:
         return ""
 
     def _open(self) -> str:
-        if self.live.unread and not self.is_read:
-            return f"pic does not know who gets in: {self.live.unread}"
         if self.live.published < 0:
             text = f"only Pangolin's clients get in: those of {_joined([*self._members()])}"
         else:
             text = self._by_rules()
         if self.entrance.policy:
             text = f"by shared policy {self.entrance.policy}{FOREIGN}, {text}"
-        if unread := self._unread():
-            return f"as far as pic has read, {text}; not read: {unread}"
-        return text
-
-    def _unread(self) -> str:
         if not self.is_read:
-            return _UNLISTED
-        parts = self.entrance.unread
-        return "; ".join(f"{part} ({why})" for part, why in sorted(parts.items()))
+            return f"by Pangolin's list and what pic has set, {text}; not read: {_UNLISTED}"
+        unread = [f"{part} ({why})" for part, why in sorted(self.entrance.unread.items())]
+        return f"as far as pic has read, {text}; not read: {'; '.join(unread)}" if unread else text
 
     def _by_rules(self) -> str:
         methods = list(self._methods())
+        # Without a login, Pangolin does not look at a link.
+        if methods and (count := self.entrance.links):
+            links = "the share link" if count == 1 else f"one of {count} share links"
+            methods.append(f"whoever has {links}{self._mark(is_own=False)}")
         login = f"only {_joined(methods)} can log in" if methods else ""
         rules = _reached(self.entrance.access.rules or ())
         if not rules:
@@ -127,15 +130,13 @@ class Ways:
         if entrance.sso:
             yield from self._members()
         yield from self._named("whoever reads the mail of", "emails")
+        if self.whitelisted and not entrance.access.emails:
+            is_empty = self.is_read and WHITELIST not in entrance.unread
+            which = "empty whitelist" if is_empty else WHITELIST
+            yield f"whoever is on its {which}{self._mark(is_own=False)}"
         for lock, word in LOCKS.items():
             if lock in entrance.locks:
                 yield f"whoever has the {word}{self._mark(is_own=lock in self.own.access.locks)}"
-        # Without a login, Pangolin does not look at a link.
-        if entrance.links and (entrance.sso or entrance.access.emails or entrance.locks):
-            links = (
-                "the share link" if entrance.links == 1 else f"one of {entrance.links} share links"
-            )
-            yield f"whoever has {links}{self._mark(is_own=False)}"
 
     def _members(self) -> Iterator[str]:
         yield f"administrators{self._mark(is_own=bool(self.own.http.sso))}"

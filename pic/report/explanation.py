@@ -20,7 +20,7 @@ from pic.planning.explain.explanation import (
 )
 from pic.report import accounts, tables
 from pic.report.advice.reasons import advice_on
-from pic.report.entrance import Ways, access_by
+from pic.report.entrance import WHITELIST, Ways, access_by
 from pic.report.review import Access, access, held_json, locks_left
 from pic.report.text import notice_line
 
@@ -132,10 +132,10 @@ def access_now(explained: Explanation, live: LiveResource) -> Access:
     """Return who can open a live host, also by what others have set."""
     entrance = explained.entrance
     if entrance is None or port_of(live.host):
-        return access(live.spec, live.locks)
+        return access(live.spec, {*live.locks, *([WHITELIST] if explained.whitelisted else [])})
     # What was not read is as pic has set it.
     parts = entrance.access.over(live.spec.access) if entrance.unread else entrance.access
-    return access_by(replace(entrance, access=parts))
+    return access_by(replace(entrance, access=parts), whitelisted=explained.whitelisted)
 
 
 def access_after(explained: Explanation, resource: Resource) -> Access:
@@ -143,11 +143,12 @@ def access_after(explained: Explanation, resource: Resource) -> Access:
     live, spec = explained.live, resource.spec
     if live is None:
         return access(spec)
-    if not explained.change.word and explained.entrance:
+    if not explained.change.word and live.published:
         return access_now(explained, live)
     if explained.entrance and not live.spec.access.private:
         spec = replace(spec, access=spec.access.over(explained.entrance.access))
-    return access(spec, locks_left(resource, live))
+    stays = explained.whitelisted and resource.spec.access.emails is None
+    return access(spec, {*locks_left(resource, live), *([WHITELIST] if stays else [])})
 
 
 def _plan(explained: Explanation) -> Iterator[Entry]:

@@ -11,7 +11,7 @@ from enum import StrEnum
 
 from pic.core.frozen import frozen
 from pic.model import names, serialise
-from pic.model.access import ALLOW, LOCKS
+from pic.model.access import ALLOW
 from pic.model.notices import Held, Level, Notice, Reason, Ref, Source
 from pic.model.plan import (
     LiveRecord,
@@ -214,7 +214,9 @@ def _unresolved(plan: Plan) -> Iterator[Record]:
 
 def hide_notices(review: Review, base_notices: Collection[Notice]) -> Review:
     """Return the review without the notices that exist without the branch too."""
-    notices = tuple(notice for notice in review.notices if notice not in base_notices)
+    # Only its notice says what a host keeps that is taken over.
+    taken = {it.resource.host for it in review.changes.updated if it.live.offered}
+    notices = tuple(it for it in review.notices if it not in base_notices or it.host in taken)
     hidden = len(review.notices) - len(notices)
     return replace(review, notices=notices, hidden_notices=hidden)
 
@@ -231,7 +233,7 @@ def _stale(acknowledgement: str, changes: Changes, refusals: Sequence[Refusal]) 
 
 
 def access(spec: Spec, locks: Collection[str] = ()) -> Access:
-    """Say who can open the host of a spec, which may have `locks` that others have set."""
+    """Say who can open the host of a spec, which may have `locks` of others, or their whitelist."""
     # In the CRD, an absent `enabled` means true.
     if spec.enabled is False:
         return Access.OFF
@@ -259,21 +261,6 @@ def locks_left(resource: Resource, live: LiveResource) -> frozenset[str]:
     """Return the locks of a live host that a deployment leaves as they are."""
     asked = resource.spec.access
     return frozenset(it for it in live.locks if getattr(asked, it) is None and not asked.private)
-
-
-def kept(update: Update) -> list[str]:
-    """Return what stays at a host that pic takes over."""
-    live, spec = update.live, update.resource.spec
-    left = locks_left(update.resource, live)
-    flags = {
-        "login": live.spec.http.sso and spec.http.sso,
-        "block": live.spec.http.block_access and spec.http.block_access,
-        **{word: lock in left for lock, word in LOCKS.items()},
-    }
-    parts = {"rules": "rules", "roles": "roles", "users": "users", "emails": "whitelist"}
-    unnamed = [word for part, word in parts.items() if getattr(spec.access, part) is None]
-    others = "" if names.port_of(live.host) else f"any {', '.join([*unnamed, 'share links'])}"
-    return [f"id {live.published}", *filter(flags.get, flags), *filter(None, [others])]
 
 
 def openings(changes: Changes) -> list[Opening]:
@@ -471,7 +458,7 @@ def _json_update(update: Update) -> Json:
         "host": update.resource.host,
         **_json_place(update.resource.key),
         **({"sourceMoves": update.source_move} if update.source_move else {}),
-        **({"takenOver": {"stays": kept(update)}} if update.live.offered else {}),
+        **({"takenOver": update.live.published} if update.live.offered else {}),
         "fields": [
             {"path": field.path, "old": field.old, "new": field.new} for field in update.fields
         ],

@@ -25,7 +25,7 @@ from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
 from pic.planning.changes import Changes, FieldChange, Update
 from pic.report import groups
-from pic.report.review import WITHOUT_LOGIN, Opening, Review, access, kept
+from pic.report.review import WITHOUT_LOGIN, Opening, Review, access
 from pic.report.sections import Column, Row, Section
 
 _LOCK_FIELDS = {f"spec.access.{NAMES[lock]}": word for lock, word in LOCKS.items()}
@@ -145,11 +145,11 @@ def _collected(changes: Changes) -> Section:
 
 def _taken_over(changes: Changes) -> Section:
     rows = (
-        (it.resource.namespace, (it.resource.host, ", ".join(kept(it))))
+        (it.resource.namespace, (it.resource.host, str(it.live.published)))
         for it in changes.updated
         if it.live.offered
     )
-    return _section("Hosts taken over", (_HOST, Column("What stays")), rows)
+    return _section("Hosts taken over", (_HOST, Column("Id in Pangolin")), rows)
 
 
 def plan_sections(plan: Plan) -> list[Section]:

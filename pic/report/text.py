@@ -11,7 +11,7 @@ from pic.planning.changes import Changes, FieldChange, RecordChanges, Update
 from pic.report import accounts, commands, groups, summary, tables
 from pic.report.advice import pages
 from pic.report.groups import Group
-from pic.report.review import Review, access, kept, openings
+from pic.report.review import Review, access, openings
 
 # An update is one line here. The other forms show all of its fields.
 MAX_FIELDS = 6
@@ -329,8 +329,8 @@ def _additions(changes: Changes) -> Iterator[str]:
     for update in changes.updated:
         if update.live.offered:
             # Nothing else records how it was, so no field is left out.
-            changed, stays = "; ".join(map(field, update.fields)), ", ".join(kept(update))
-            yield f"~ {update.resource.host} is taken over: {changed}; stays: {stays}"
+            number, changed = update.live.published, "; ".join(map(field, update.fields))
+            yield f"~ {update.resource.host} is taken over with its id {number}: {changed}"
         else:
             yield f"~ {update.resource.host}: {_fields(update)}"
 

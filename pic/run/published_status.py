@@ -8,7 +8,7 @@ from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core.json_values import Raw
 from pic.model.plan import Plan, Snapshot
-from pic.model.published import Entrance
+from pic.model.published import Published
 from pic.report.entrance import access_by
 from pic.report.review import Access
 from pic.run.reading import Reading
@@ -48,17 +48,18 @@ def _with_ways_in(
 ) -> tuple[Situation, StatusReport]:
     ids = {it.key: it.published for it in situation.snapshot.live if it.key in keys}
     situation = with_entrances(situation, frozenset(ids.values()))
-    published = situation.snapshot.published
-    entrances = published.entrances if published else {}
-    rows = (by_entrance(row, entrances.get(ids.get(row.key, 0))) for row in report.rows)
+    published = situation.snapshot.published or Published()
+    rows = (_by_entrance(row, published, ids.get(row.key, 0)) for row in report.rows)
     return situation, status.sort_rows(rows)
 
 
-def by_entrance(row: StatusRow, entrance: Entrance | None) -> StatusRow:
+def _by_entrance(row: StatusRow, published: Published, number: int) -> StatusRow:
     """Return a row with the access that Pangolin holds, so that a probe checks that."""
-    if entrance is None or "rules" in entrance.unread:
+    entrance = published.entrances.get(number)
+    if entrance is None or not entrance.unread.keys().isdisjoint(("rules", "block")):
         return row
-    now = access_by(entrance)
+    whitelisted = any(it.whitelist for it in published.resources if it.id == number)
+    now = access_by(entrance, whitelisted=whitelisted)
     changed = replace(row, access=now.value, ruled=row.ruled or bool(entrance.access.rules))
     if now is not Access.PUBLIC or row.access in ("", now):
         return changed

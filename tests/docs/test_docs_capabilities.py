@@ -39,7 +39,7 @@ def test_a_cell_says_what_the_planner_does_and_why(feature: Feature, column: Col
 
 @pytest.mark.parametrize("name", annotations.ACCESS_AS_CODE)
 def test_only_pangolin_itself_knows_access_as_code(name: str) -> None:
-    [row] = [row for row in ROWS if row[0] == f"`{name}`"]
+    [row] = [row for row in ROWS if row[0] == capabilities.title(name)]
     word = "refused (`ProtectionUnsupported`)" if name in annotations.WHO_PASSES else None
 
     assert row[1:] == [word or "warned (`TargetCannot`)"] * len(OPERATORS) + [YES]

@@ -219,6 +219,7 @@ class Explanation:
         failure: Why its last change failed; empty if it did not.
         observed: Whether pic has looked at a cluster, and not only at files.
         entrance: Every way into its resource in Pangolin; None if that was not read.
+        whitelisted: Whether Pangolin lists it with a whitelist, which is a login even if empty.
     """
 
     host: str
@@ -238,6 +239,7 @@ class Explanation:
     failure: str = ""
     observed: bool = True
     entrance: Entrance | None = None
+    whitelisted: bool = False
 
     @property
     def is_kept(self) -> bool:
@@ -266,6 +268,11 @@ class Explainer:
     @cached_property
     def _lookup(self) -> Lookup:
         return Lookup(self.snapshot, self.plan, self.changes)
+
+    @cached_property
+    def _whitelisted(self) -> frozenset[int]:
+        rows = self.snapshot.published.resources if self.snapshot.published else ()
+        return frozenset(row.id for row in rows if row.whitelist)
 
     @cached_property
     def hosts(self) -> frozenset[str]:
@@ -315,6 +322,7 @@ class Explainer:
             lookup.failures.get(host, ""),
             bool(self.snapshot.cluster_id),
             entrances.get(live.published) if live else None,
+            live is not None and live.published in self._whitelisted,
         )
 
     def _claimants(self, host: str) -> Iterator[Claimant]:

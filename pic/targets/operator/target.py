@@ -5,6 +5,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pic.backend.state import StateResource
+from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan, Resource, Snapshot
 from pic.model.published import Published
 from pic.model.register import HostEntry
@@ -49,6 +50,9 @@ class Pangolin(Target):
         planned = resources.plan(request, rules.OperatorRules(snapshot, settings), notices)
         for notice in rules.too_many(snapshot, planned, settings.operator_limit):
             notices.put(notice)
+        if settings.take_over:
+            message = "an operator takes over nothing by this setting: use the target pangolin-api"
+            notices.put(Notice(Reason.TARGET_CANNOT, Ref("Setting", "", "takeOver"), message))
         return Plan(resources=planned)
 
     def finish(self, request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:

@@ -1,0 +1,186 @@
+"""Tests the sentence on who gets into a host."""
+
+from dataclasses import replace
+
+import pytest
+
+from pic.model.access import Access, rule
+from pic.model.notices import Ending, Stop
+from pic.model.plan import HttpConfig, LiveResource, Spec, Target
+from pic.model.published import Entrance
+from pic.model.register import HostEntry
+from pic.planning.explain.explanation import Explanation
+from pic.report import explanation, exposure
+from pic.report.entrance import Ways
+
+HOST, OTHERS = "web.example.com", "(not set by pic)"
+SPEC = Spec(targets=(Target("web", 80),))
+LIVE = LiveResource("apps", "web", "7", HOST, spec=SPEC, published=7)
+STAMP = "apps/door 1 1"
+PASSWORD = frozenset({"password"})
+
+
+def rules(*lines):
+    return Access(rules=tuple(map(rule, lines)))
+
+
+def explained(entrance, live=LIVE, *, whitelisted=False, **own):
+    entry = HostEntry(live.host, "apps", "web", **own)
+    return Explanation(
+        *(live.host, Ending.EXPOSED, Stop()),
+        live=live,
+        entry=entry,
+        entrance=entrance,
+        whitelisted=whitelisted,
+    )
+
+
+def sentence(*arguments, **own):
+    return Ways.of(explained(*arguments, **own)).sentence
+
+
+@pytest.mark.parametrize(
+    ("entrance", "said"),
+    [
+        (Entrance(), "Anyone gets in."),
+        (Entrance(links=2), "Anyone gets in."),
+        (Entrance(enabled=False, sso=True), "Nobody gets in: it is disabled in Pangolin."),
+        (
+            Entrance(block=True, access=rules("allow path /*")),
+            f"Nobody gets in: it is blocked {OTHERS}.",
+        ),
+        (
+            Entrance(locks=PASSWORD, access=Access(roles=("Devs",)), links=1),
+            f"Only whoever has the password {OTHERS} and whoever has the share link {OTHERS} can"
+            " get in.",
+        ),
+        (
+            Entrance(sso=True, access=Access(roles=("Devs",)), policy=3),
+            f"By shared policy 3 {OTHERS}, only administrators and role Devs can get in.",
+        ),
+        (
+            Entrance(access=rules("pass country DE")),
+            "The first rule that fits decides: requests from country DE get in"
+            f" {OTHERS}, all others get in.",
+        ),
+    ],
+)
+def test_all_that_others_have_set_is_named_as_far_as_it_counts(entrance, said) -> None:
+    assert sentence(entrance) == said
+
+
+def test_only_what_pic_did_not_set_is_marked() -> None:
+    has = Access(("Devs", "Ops"), ("ann@example.com",), ("*@example.org",))
+    own = replace(has, roles=("Devs",), password=STAMP)
+    entrance = Entrance(sso=True, access=has, locks=PASSWORD | {"pincode"})
+
+    assert sentence(entrance, sso=True, access=own) == (
+        f"Only administrators, role Ops {OTHERS}, role Devs, user ann@example.com, whoever reads"
+        f" the mail of *@example.org, whoever has the password and whoever has the PIN {OTHERS} can"
+        " get in."
+    )
+
+
+@pytest.mark.parametrize(
+    ("lines", "said"),
+    [
+        (
+            ("deny path /admin/*", "allow cidr 10.0.0.0/8"),
+            "requests for /admin/* are refused, requests from 10.0.0.0/8 get in without a login,"
+            " all others must log in; only administrators can log in",
+        ),
+        (
+            ("allow path /*", "deny ip 10.0.0.1"),
+            "all remaining requests get in without a login",
+        ),
+        (
+            ("pass asn AS1", "deny path /*"),
+            "requests from asn AS1 must log in, all remaining requests are refused; only"
+            " administrators can log in",
+        ),
+    ],
+)
+def test_rules_come_before_the_login_and_end_with_one_for_all(lines, said) -> None:
+    access = rules(*lines)
+
+    assert sentence(Entrance(sso=True, access=access), sso=True, access=access) == (
+        f"The first rule that fits decides: {said}."
+    )
+
+
+def test_a_long_list_hides_no_way_in() -> None:
+    lines = [f"{'allow' if n == 12 else 'deny'} ip 10.0.0.{n}" for n in range(20)]
+    own = tuple(f"a{n}" for n in range(11))
+    has = replace(rules(*lines), roles=(*own, "zed"))
+
+    said = sentence(Entrance(sso=True, access=has), sso=True, access=Access(roles=own))
+
+    assert "9 more rules follow, of which 1 allow" in said
+    assert f"role zed {OTHERS}" in said
+    assert "2 more of its roles" in said
+
+
+def test_a_whitelist_is_a_login_also_if_it_is_empty_or_unread() -> None:
+    unread = Entrance(unread={"whitelist": "403"})
+
+    assert sentence(Entrance(), whitelisted=True) == (
+        f"Only whoever is on its empty whitelist {OTHERS} can get in."
+    )
+    assert sentence(unread, whitelisted=True) == (
+        f"As far as pic has read, only whoever is on its whitelist {OTHERS} can get in; not read:"
+        " whitelist (403)."
+    )
+
+
+def test_what_was_not_read_is_null_and_not_empty() -> None:
+    entrance = Entrance(
+        sso=True, access=Access(roles=()), unread={"rules": "a", "share links": "b"}
+    )
+
+    parts = explanation.as_json(explained(entrance))["whoGetsIn"]
+
+    assert (parts["roles"], parts["rules"], parts["shareLinks"]) == ([], None, None)
+
+
+def test_without_a_reading_the_sentence_says_what_it_rests_on() -> None:
+    live = replace(LIVE, locks=PASSWORD)
+
+    assert sentence(None, live) == (
+        f"By Pangolin's list and what pic has set, only whoever has the password {OTHERS} can get"
+        " in; not read: rules, members, share links and all else that others may have set."
+    )
+    assert sentence(None, replace(LIVE, unread="403")) == "pic does not know who gets in: 403."
+
+
+def test_a_port_a_private_host_and_one_without_a_target() -> None:
+    members = Access(roles=("Devs",), private=True)
+    private = Entrance(sso=True, access=members, clients=2)
+
+    assert sentence(None, replace(LIVE, host="udp:53")) == (
+        "Anyone gets in: UDP port 53 has no login."
+    )
+    assert sentence(private, replace(LIVE, published=-7), sso=True, access=members) == (
+        "Only Pangolin's clients get in: those of administrators, role Devs and 2 machine clients"
+        f" {OTHERS}."
+    )
+    assert sentence(None, replace(LIVE, spec=Spec())) == "Nobody gets in: it has no target."
+
+
+def test_the_headline_and_the_page_agree_with_the_sentence() -> None:
+    live = replace(LIVE, spec=replace(SPEC, http=HttpConfig(sso=True)))
+    opened = explained(Entrance(sso=True, access=rules("allow path /*")), live, sso=True)
+
+    row = exposure.row(opened)
+
+    assert explanation.render(opened).splitlines()[:2] == [
+        f"{HOST} is exposed: public",
+        f"  who gets in  {row.who}",
+    ]
+    assert row.access == "public"
+
+
+def test_an_object_of_an_operator_has_no_sentence() -> None:
+    operated = explained(None, replace(LIVE, published=0))
+
+    assert "whoGetsIn" not in explanation.as_json(operated)
+    assert exposure.row(operated).who == ""

@@ -1,0 +1,123 @@
+"""Tests how a review shows locks, ports, private hosts, several sites and a take-over."""
+
+from dataclasses import replace
+
+import pytest
+
+from pic.model.access import Access
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Spec, Target, TunnelRef
+from pic.planning.changes import Changes, FieldChange, Update, Weakening
+from pic.report import hosts_output, markdown, review, summary, tables, text
+
+HOST, STAMP = "a.example.com", "apps/door uid-1 5"
+WEB = (Target("web", 80, "http"),)
+
+
+def resource(host=HOST, *, sso=False, **access):
+    spec = Spec(http=HttpConfig(sso=sso), targets=WEB, access=Access(**access))
+    return Resource(host, "apps", "web", (), {}, spec)
+
+
+def live(of, **others):
+    return LiveResource("apps", "web", "7", of.host, spec=of.spec, published=7, **others)
+
+
+def reviewed(*resources, notices=(), **changes):
+    plan = Plan(resources=resources, notices=notices)
+    return review.build(review.StackRef("pic", "prod"), plan, Changes("prod", "", **changes))
+
+
+PORT = Resource(
+    "tcp:15432", "db", "pg", (), {}, Spec(protocol="tcp", targets=(Target("pg", 5432),))
+)
+
+
+@pytest.mark.parametrize(
+    ("planned", "shown"),
+    [
+        (resource(password=STAMP), "login (password)"),
+        (resource(sso=True, pincode=STAMP, basic_auth=STAMP), "login (sso, PIN, basic login)"),
+        (resource(sso=True, roles=("Devs",), private=True), "private (1 role)"),
+        (PORT, "public (a port has no login)"),
+    ],
+)
+def test_the_access_names_each_method(planned, shown) -> None:
+    assert tables.access_of(planned) == shown
+
+
+def test_a_new_port_is_public_and_comes_before_public_hosts() -> None:
+    shown = reviewed(created=(resource(), PORT, resource("b.example.com", sso=True, private=True)))
+
+    headings = [it for it in markdown.render_review(shown).splitlines() if it.startswith("####")]
+    assert summary.counts(shown).startswith("1 port becomes public, 1 host becomes public, 3 new")
+    assert [it["host"] for it in review.as_json(shown)["public"]] == ["tcp:15432", HOST]
+    assert text.render_changes(shown.changes).startswith("+ tcp:15432 ")
+    assert headings[0] == "#### Ports that become public, without any login (1)"
+    assert tables.backends(PORT) == ["pg:5432"]
+
+
+@pytest.mark.parametrize(
+    ("name", "old", "new", "shown"),
+    [
+        ("password", None, "apps/door", "password: (absent) → Secret apps/door"),
+        ("pincode", STAMP, "", "PIN: Secret apps/door version 5 → (absent)"),
+        (
+            *("password", STAMP, "apps/door uid-1 6"),
+            "password: Secret apps/door version 5 → Secret apps/door version 6 (its sessions end)",
+        ),
+        (
+            *("basicAuth", STAMP, "apps/b"),
+            "basic login: Secret apps/door version 5 → Secret apps/b (the old one stops working)",
+        ),
+    ],
+)
+def test_a_lock_is_shown_by_its_secret(name, old, new, shown) -> None:
+    assert text.field(FieldChange(f"spec.access.{name}Secret", old, new)) == shown
+
+
+@pytest.mark.parametrize(("password", "after"), [(None, "login"), ("", "public")])
+def test_a_host_becomes_public_only_if_no_lock_stays(password, after) -> None:
+    planned = resource(password=password)
+    before = live(resource(sso=True), locks=frozenset({"password"}))
+
+    shown = reviewed(
+        planned, updated=(Update(planned, before, ()),), weakened=(Weakening(HOST, "sso"),)
+    )
+
+    assert [loss.after for loss in shown.losses] == [after]
+    assert len(shown.openings) == (after == "public")
+
+
+def test_a_take_over_shows_every_field_and_its_notice_also_with_a_branch() -> None:
+    planned = resource()
+    fields = tuple(FieldChange(f"spec.f{n}", 0, 1) for n in range(text.MAX_FIELDS + 1))
+    notice = Notice(Reason.RESOURCE_TAKEN_OVER, Ref("Ingress", "apps", "web"), "it keeps", HOST)
+    update = Update(planned, live(planned, offered=True), fields)
+
+    shown = review.hide_notices(reviewed(updated=(update,), notices=(notice,)), [notice])
+
+    [line] = text.render_changes(shown.changes).splitlines()
+    assert line.startswith(f"~ {HOST} is taken over with its id 7: spec.f0: 0 → 1;")
+    assert line.endswith(f"{fields[-1].path}: 0 → 1")
+    assert shown.notices == (notice,)
+    assert summary.counts(shown).startswith("1 host taken over, 1 new ")
+    assert review.as_json(shown)["updated"][0]["takenOver"] == 7
+    assert f"| `{HOST}` | `7` |" in markdown.render_review(shown)
+
+
+def test_each_site_is_named() -> None:
+    spec = Spec(tunnel=TunnelRef.of_sites(["b", "a"]))
+
+    assert tables.tunnel(replace(resource(), spec=spec)) == "a, b"
+
+
+def test_the_output_gives_a_port_no_url() -> None:
+    assert hosts_output.of([PORT])["tcp:15432"] == {
+        "url": "",
+        "protocol": "tcp",
+        "port": 15432,
+        "access": "public",
+        "namespace": "db",
+        "sources": [],
+    }
