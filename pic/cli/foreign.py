@@ -24,8 +24,8 @@ INSTEAD = {
 LINES = """\
 import pic
 
-exposure = pic.Exposure("public", ingresses=[shop], tunnel_namespace="pangolin",
-                        opts=pulumi.ResourceOptions(providers=[cluster]))
+options = pulumi.ResourceOptions(providers=[cluster])
+exposure = pic.Exposure("public", ingresses=[shop], tunnel_namespace="pangolin", opts=options)
 pulumi.export("hosts", exposure.hosts)"""
 
 
