@@ -40,7 +40,7 @@ def test_a_policy_holds_what_it_protects_unless_requests_pass_the_gateway(guard,
 @pytest.mark.parametrize(
     "keys",
     [
-        {f"{PREFIX}password-secret-ref": "a", f"{PREFIX}sso": "false"},
+        {f"{PREFIX}basic-auth": "true", f"{PREFIX}sso": "false"},
         {f"{PREFIX}basic-auth": "true"},
         {"pangolin.p3l1.de/roles": "Staff"},
         {"pangolin-operator/auth-secret": "a"},
