@@ -16,9 +16,11 @@ from pulumi.runtime.settings import get_monitor
 from pic.core.errors import EngineError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
+from pic.engine import private_kubeconfig
 from pic.model.names import GATEWAY_API, SERVICE, SOURCE_KINDS
 from pic.model.notices import Ref
 from pic.settings.kinds import BY_NAME, RESOURCE
+from pic.snapshot.parse import lists_ports
 
 # What the engine sends for a value that only a deployment will know.
 UNKNOWN = rpc.UNKNOWN
@@ -44,7 +46,7 @@ class Cluster:
     @property
     def has_content(self) -> bool:
         """Whether `kubeconfig` is the file itself."""
-        return "\n" in self.kubeconfig or self.kubeconfig.lstrip().startswith("{")
+        return private_kubeconfig.is_content(self.kubeconfig)
 
 
 @frozen
@@ -91,12 +93,7 @@ class Given:
         services = [it for it in self.objects if it.ref.kind == SERVICE]
         if every:
             return frozenset({*self.released, *(it.ref for it in services)})
-        return frozenset(it.ref for it in services if _lists_ports(it.body))
-
-
-def _lists_ports(body: Raw) -> bool:
-    annotations = _map(_map(body.get("metadata")).get("annotations"))
-    return any(key.endswith(("/tcp-ports", "/udp-ports")) for key in annotations)
+        return frozenset(it.ref for it in services if lists_ports(it.body))
 
 
 async def resolved(value: object) -> object:

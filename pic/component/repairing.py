@@ -10,6 +10,7 @@ from dataclasses import replace
 from pic.backend import components
 from pic.component.past import Past
 from pic.core.json_values import Raw, mapping, text
+from pic.engine import repair
 from pic.model.names import BUCKET_TYPE, REPAIRS_ANNOTATION
 from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE, REPAIRS, record_id
 from pic.run.situation import Situation
@@ -31,6 +32,7 @@ def counted(
     edited = {
         *(it.resource.host for it in changes.updated),
         *(record_id(it.record) for it in changes.records.updated),
+        *repair.relocked(past.state, situation.snapshot.published),
     }
     planned = {*map(record_id, situation.plan.records)}
 

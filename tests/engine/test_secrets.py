@@ -1,6 +1,9 @@
 """Tests that runs neither write nor print the secrets that the tests plant."""
 
+import base64
+import hashlib
 import json
+import re
 import secrets
 import threading
 from collections.abc import Iterator
@@ -12,12 +15,18 @@ import pytest
 import yaml
 
 from dev.controlplane import ControlPlane
+from dev.controlplane.api import APPLY
+from dev.pangolin_api import Fault, Pangolin
 from dev.pihole import PiHole
 from dev.toolchain import Toolchain
+from pic.model.secrets import LABEL
 from tests.engine.policies import denied
+from tests.engine.published import public_stage
 from tests.engine.stage import SECONDS, Stage, open_stage
+from tests.support.accounts import Grant, grants, open_account
 
 VERBOSE = ("--log-format", "json", "--config", "logLevel=debug")
+LOCKED = {"password": "password", "pin": "pincode", "basic": "basic-auth"}
 
 
 @dataclass
@@ -53,7 +62,7 @@ class Observer:
             (name, place)
             for name, secret in self.planted.items()
             for place, text in places.items()
-            if secret in text
+            if _has(text, secret)
         ]
 
     def _files(self) -> dict[str, str]:
@@ -64,6 +73,12 @@ class Observer:
 
     def _command_lines(self) -> str:
         return b"\n".join(self.commands).decode(errors="replace")
+
+
+def _has(text, secret):
+    # Six digits also occur within digests and times.
+    whole = rf"(?<![\w.]){secret}(?!\w)"
+    return secret in text and (not secret.isdigit() or re.search(whole, text))
 
 
 @contextmanager
@@ -135,3 +150,80 @@ def test_runs_neither_print_nor_write_secrets_nor_wrong_ones(observer: Observer)
     assert "Traceback" in observer.outputs["plan /dev/full"]
     assert "reconcile started" in observer.outputs["up --report done.json "]
     assert observer.leaks() == []
+
+
+def rotate(observer, round_name):
+    """Give the Secret `door` new values, and plant each in every form that would betray it."""
+    values = {
+        "username": f"user-{secrets.token_hex(6)}",
+        "password": f"word-{secrets.token_hex(8)}",
+        # No process id and no size begins with a zero.
+        "pincode": f"0{secrets.randbelow(10**5):05}",
+    }
+    for key, value in {**values, "login": "{username}:{password}".format(**values)}.items():
+        forms = {it: hashlib.new(it, value.encode()).hexdigest()[:16] for it in ("sha256", "md5")}
+        forms |= {"text": value, "base64": base64.b64encode(value.encode()).decode().rstrip("=")}
+        observer.planted |= {f"{round_name} {key} as {form}": it for form, it in forms.items()}
+    metadata = {"name": "door", "labels": {LABEL: "true"}}
+    body = {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": values}
+    path = f"/api/v1/namespaces/{observer.stage.name}/secrets/door?fieldManager=test"
+    observer.stage.cluster.api.request("PATCH", path, json.dumps(body), APPLY)
+    return values
+
+
+def test_no_value_of_a_lock_is_kept_or_shown_and_a_review_needs_none(plane, tools):
+    with Pangolin() as pangolin, public_stage(plane, tools, pangolin) as public:
+        stage, observer = public.stage, Observer(public.stage, {})
+        stage.settings(readSecrets=True)
+        for word, lock in LOCKED.items():
+            annotations = {f"pangolin.ingress.k8s.io/{lock}-secret-ref": "door"}
+            stage.ingress(word, word, annotations=annotations)
+        deploying = [*grants("up"), Grant("apps", "", "secrets", "get")]
+        with (
+            open_account(plane, stage.cluster.api, stage.name, deploying) as up,
+            open_account(plane, stage.cluster.api, stage.name, grants("preview")) as preview,
+            record_commands(observer),
+        ):
+
+            def deploy(report):
+                code = observer.run("up", "--report", report, **up.environment)
+                # The next run overwrites these.
+                observer.outputs[f"state for {report}"] = stage.state_file.read_text()
+                for kind in ("ConfigMap", "Event", "Ingress"):
+                    found = stage.cluster.all(kind, stage.name)
+                    observer.outputs[f"{kind} for {report}"] = json.dumps(found)
+                return code
+
+            rotate(observer, "first")
+            assert deploy("created.json") == 0, observer.outputs
+            values = rotate(observer, "second")
+            # A proxy in front of Pangolin may quote the request that it refuses.
+            for path, keys in (
+                ("password", ["password"]),
+                ("header-auth", ["username", "password"]),
+            ):
+                quote = {"message": f"refused: {[values[key] for key in keys]}"}
+                pangolin.inject(Fault("answer", path=f"/{path}$", status=400, body=quote))
+            assert deploy("failed.json") == 6, observer.outputs
+            assert not pangolin.faults_left
+            assert deploy("rotated.json") == 0, observer.outputs
+            reviews = [
+                observer.run(*words, **preview.environment)
+                for words in (("diff", "--output", "json"), ("drift",))
+            ]
+            reviews += [
+                observer.run(*words)
+                for words in (
+                    ("snapshot", "--out", "snapshot.json"),
+                    ("explain", stage.host("basic")),
+                    ("page", "--out", "page.html"),
+                    ("history", "--output", "json"),
+                )
+            ]
+
+        assert reviews == [0] * 6, observer.outputs
+        assert "SecretUnusable" not in observer.outputs["diff --output json "]
+        assert "SecretUnusable" not in observer.outputs["drift "]
+        assert {public.reach(word) for word in LOCKED} == {"login"}
+        assert f"{stage.name}/door" in observer.outputs["state for rotated.json"]
+        assert observer.leaks() == []

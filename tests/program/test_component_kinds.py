@@ -1,0 +1,80 @@
+"""Tests what `pic.Exposure` makes of the Services and Secrets of its program."""
+
+import pulumi
+import pytest
+
+import pic
+from dev.pangolin_api import Pangolin
+from pic.cluster.listing import CORE
+from tests.support import api as apis
+from tests.support.component_mocks import INGRESS, MockedStack
+
+HOST = "a.example.com"
+PORTS = {"pangolin.ingress.k8s.io/tcp-ports": "15432:80"}
+
+
+@pytest.fixture
+def server():
+    with Pangolin() as server:
+        yield server
+
+
+@pytest.fixture
+def stack(api, server, tmp_path):
+    apis.fill_cluster(api, [])
+    environment = {"KUBECONFIG": api.kubeconfig(tmp_path / "config")}
+    return MockedStack(api, {**environment, "PANGOLIN_API_KEY": server.key})
+
+
+def expose(server, token, body, **arguments):
+    pic.Exposure(
+        "public",
+        ingresses=[pulumi.CustomResource(token, "given", body)],
+        targets=["pangolin-api"],
+        pangolin_url=server.url,
+        pangolin_org="home",
+        default_tunnel="home",
+        register_namespace="pic",
+        **arguments,
+    )
+
+
+def service(name, annotations):
+    metadata = {"name": name, "namespace": "prod", "uid": name, "annotations": annotations}
+    return {**apis.service(), "metadata": metadata}
+
+
+def test_only_a_service_that_is_given_gets_its_ports(stack, api, server):
+    given = service("db", PORTS)
+    other = service("other", dict.fromkeys(PORTS, "15433:80"))
+    api.set_objects(f"{CORE}/services", given, other)
+    policy = {"prod": ["tcp:15432-15433"]}
+
+    outcome = stack.pulumi(
+        "preview", lambda: expose(server, "kubernetes:core/v1:Service", given, port_policy=policy)
+    )
+
+    assert (outcome.error, list(outcome.outputs["hosts"])) == ("", ["tcp:15432"])
+
+
+def test_a_given_service_learns_that_no_policy_allows_its_port(stack, api, server):
+    given = service("db", PORTS)
+    api.set_objects(f"{CORE}/services", given)
+
+    outcome = stack.pulumi("preview", lambda: expose(server, "kubernetes:core/v1:Service", given))
+
+    assert outcome.outputs["hosts"] == {}
+    assert "PortNotAllowed" in outcome.said("WARNING")
+
+
+def test_a_preview_shows_a_host_whose_secret_is_still_to_come_but_no_run_exposes_it(stack, server):
+    def program():
+        body = apis.ingress("web", HOST, pincode_secret_ref="door")  # noqa: S106 - a name
+        expose(server, INGRESS, body, read_secrets=True)
+
+    preview, run = stack.pulumi("preview", program), stack.pulumi("up", program)
+
+    assert (preview.error, preview.declared) == ("", [f"public/{HOST}"])
+    assert "cannot use the Secret prod/door yet" in preview.said("INFO")
+    assert (run.error, run.declared) == ("", [])
+    assert "SecretUnusable" in run.said("WARNING")
