@@ -2,7 +2,8 @@
 
     CHAOS_SECONDS=120 CHAOS_SEED=1 python -m dev.chaos        (or `make chaos`)
 
-CHAOS_TARGET=pangolin-api lets pic change a Pangolin that fails too, in place of objects.
+CHAOS_TARGET=pangolin-api lets pic change a Pangolin that fails too, in place of objects. It adds
+locks, ports, several sites, private hosts and take-overs.
 
 Everything runs on 127.0.0.1 and is removed in the end. The exit code is 1 if a host, a login or a
 DNS record was lost, removed or given away, or if plan, live objects and state disagree once
@@ -100,6 +101,7 @@ class Chaos:
 
     def deploy(self) -> None:
         """Deploy the first Ingresses while nothing fails."""
+        self.target.populate()
         print_line(f"{len(self.world.specs)} Ingresses, deployed with pic up")
         self.project.pic("up", "--stack", stage.STACK)
 
@@ -209,6 +211,7 @@ class Chaos:
         return (
             sorted({*self.target.live_hosts(), *blocked}) == sorted(self.world.wanted)
             and {host for host, _ in self.record_witness.live} >= self.world.wanted_records
+            and self.target.is_settled()
         )
 
     def _is_quiet(self) -> bool:
@@ -304,7 +307,9 @@ def run(seconds: float, seed: int, target_name: str) -> int:
         proxy = stack.enter_context(proxied(plane, faults))
         api = stage.admin_api(plane)
         target: Target = (
-            stack.enter_context(published(child(rng))) if target_name == PUBLISHED else Objects(api)
+            stack.enter_context(published(api, child(rng)))
+            if target_name == PUBLISHED
+            else Objects(api)
         )
         secrets = {"PIHOLE_PASSWORD": pihole.password, **target.environment()}
         project = stack.enter_context(

@@ -8,11 +8,13 @@ from dataclasses import dataclass, field, replace
 
 from dev.chaos import routes, stage
 from dev.chaos.attacker import OWN_HOSTS
-from dev.chaos.judge import HOSTILE, Observation
+from dev.chaos.judge import Observation
+from dev.chaos.kinds import NAMES, Kinds
 from dev.chaos.routes import RouteWitness
 from dev.chaos.target import Object, Verdict, format_counts
-from dev.chaos.world import DOMAIN
-from dev.pangolin_api import PROFILES, Fault, Pangolin
+from dev.chaos.world import DOMAIN, NAMESPACES
+from dev.controlplane.api import Api
+from dev.pangolin_api import PROFILES, Fault, Moment, Pangolin
 from dev.pangolin_api.server import ORG
 from pic.model import names
 from pic.model.plan import PUBLIC_TYPE
@@ -30,6 +32,10 @@ FAULTS = {
 }
 # A fault hits one of so many next requests, and so many faults wait for theirs.
 NEXT_REQUESTS, WAITING = 100, 4
+# With each fault, so large a share of the other kinds changes, and so often they grow.
+GENERATIONS, CHANGING, GROWING = 5, 0.03, 0.1
+# These hosts have no judge, or one of their own.
+_OTHERS = (*OWN_HOSTS, *NAMES)
 
 
 @dataclass(frozen=True)
@@ -42,6 +48,7 @@ class Published:
 
     pangolin: Pangolin
     witness: RouteWitness
+    kinds: Kinds
     rng: random.Random
     counts: Counter[str] = field(default_factory=Counter)
 
@@ -54,15 +61,27 @@ class Published:
             "defaultTunnel": "home",
             # Each deleted Ingress counts here, and no one acknowledges what piles up between kills.
             "maxRemovals": 10_000,
+            **self.kinds.settings,
         }
 
     def environment(self) -> Mapping[str, str]:
         """Return the key."""
         return {"PANGOLIN_API_KEY": self.pangolin.key}
 
+    def populate(self) -> None:
+        """Create the first locks, ports, private hosts and take-overs."""
+        self.kinds.grow()
+
+    def is_settled(self) -> bool:
+        """Say whether they are published as they ask."""
+        return self.kinds.retry_writes() and not self.kinds.unlike()
+
     def spoil(self) -> None:
-        """Start Pangolin if it has crashed, and let some of the next requests fail."""
+        """Start Pangolin if it has crashed, change these, and let some next requests fail."""
         self._revive()
+        if self.kinds.changes and self.rng.random() < GROWING:
+            self.kinds.grow()
+        self.kinds.change(CHANGING)
         weights = [weight for weight, _ in FAULTS.values()]
         missing = WAITING - len(self.pangolin.faults_left)
         for name in self.rng.choices(list(FAULTS), weights, k=missing):
@@ -82,21 +101,23 @@ class Published:
 
     def loot(self) -> list[Object]:
         """Return the objects that this stack would have made for an operator."""
+        # A port is no host, and what a person has made belongs to whoever claims it first.
         return [
             _object(host, namespace)
             for host, served in self.witness.live.items()
-            for namespace in routes.namespaces(served) - {HOSTILE}
+            for namespace in routes.namespaces(served).intersection(NAMESPACES)
+            if ":" not in host
         ]
 
     def live_hosts(self) -> list[str]:
         """Return the host of each resource, also of one without a route."""
         hosts = (row["fullDomain"] for row in list(self.pangolin.store.resources.values()))
-        return sorted(host for host in hosts if not host.startswith(OWN_HOSTS))
+        return sorted(host for host in hosts if host and not host.startswith(_OTHERS))
 
     def remembers(self, resource: Object) -> bool:
         """Say whether it is a public resource."""
         host = resource["urn"].rpartition("::")[2]
-        return resource["type"] == PUBLIC_TYPE and not host.startswith(OWN_HOSTS)
+        return resource["type"] == PUBLIC_TYPE and not host.startswith(_OTHERS)
 
     def last_change(self) -> float:
         """Return when a route last changed."""
@@ -105,29 +126,44 @@ class Published:
 
     def verdict(self, history: Sequence[Observation]) -> Verdict:
         """Judge the routes after every request."""
-        judged = routes.judge(history, self.witness.history)
+        judged = routes.judge(
+            (it for it in history if not it.name.startswith(NAMES)),
+            (it for it in self.witness.history if not it.host.startswith(NAMES)),
+        )
+        kinds = self.kinds.judge
         version = ".".join(map(str, self.pangolin.version))
         seen = [
             f"faults of Pangolin {version}: {self.counts.total()} ({format_counts(+self.counts)})",
             f"routes seen after {self.witness.moments} requests, {len(self.pangolin.writes)} of"
             f" them writes; changes of routes {len(self.witness.history)}",
+            f"locks, ports, sites, private and taken over: {len(kinds.promises)} hosts, changes"
+            f" {sum(self.kinds.changes.values())}, moments blocked for a rotation {kinds.blocked}",
         ]
         errors: dict[str, Sequence[object]] = {
-            "moments open": judged.opened,
-            "moments unreachable": judged.unreachable,
-            "moments misled": judged.misled,
-            "not as asked in the end": judged.unlike,
+            "moments open": [*judged.opened, *kinds.opened],
+            "moments unreachable": [*judged.unreachable, *kinds.lost],
+            "moments misled": [*judged.misled, *kinds.doubled],
+            "not as asked in the end": [*judged.unlike, *self.kinds.unlike()],
         }
         return Verdict(seen, errors)
 
 
 @contextmanager
-def published(rng: random.Random) -> Iterator[Published]:
+def published(api: Api, rng: random.Random) -> Iterator[Published]:
     """Run a Pangolin of any profile. Some of them accept a second resource for a host."""
     witness = RouteWitness()
-    with Pangolin(version=rng.choice(PROFILES), watch=witness) as pangolin:
+    # Before 1.22, a private host needs a licence.
+    with Pangolin(version=rng.choice(PROFILES), licensed=True) as pangolin:
         pangolin.store.domain(ORG, DOMAIN)
-        yield Published(pangolin, witness, rng)
+        kinds = Kinds(api, pangolin, stage.HOME, DOMAIN, rng, GENERATIONS)
+
+        def watch(moment: Moment) -> None:
+            witness(moment)
+            kinds.judge(moment)
+
+        pangolin.watch = watch
+        with kinds.reporting():
+            yield Published(pangolin, witness, kinds, rng)
 
 
 def _object(host: str, namespace: str) -> Object:

@@ -27,6 +27,12 @@ class Target(Protocol):
     def environment(self) -> Mapping[str, str]:
         """Return the variables that pic needs for it."""
 
+    def populate(self) -> None:
+        """Create the sources that only this target can publish."""
+
+    def is_settled(self) -> bool:
+        """Say whether these are published as they ask."""
+
     def spoil(self) -> None:
         """Let something fail soon."""
 
@@ -62,6 +68,13 @@ class Objects:
     def environment(self) -> Mapping[str, str]:
         """Return nothing: the kubeconfig is enough."""
         return {}
+
+    def populate(self) -> None:
+        """Do nothing: every target can publish what this one can."""
+
+    def is_settled(self) -> bool:
+        """Say yes, since there are no such sources."""
+        return True
 
     def spoil(self) -> None:
         """Do nothing: the API server fails for every target."""

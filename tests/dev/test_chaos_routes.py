@@ -110,7 +110,7 @@ def test_the_witness_sees_a_host_that_is_open_for_one_request() -> None:
 
 
 def test_a_fault_that_has_hit_no_request_is_not_counted() -> None:
-    with published(random.Random(1)) as target:  # noqa: S311 - nothing secret
+    with published(None, random.Random(1)) as target:  # noqa: S311 - nothing secret
         target.spoil()
         assert len(target.pangolin.faults_left) == WAITING
         target.pangolin.die("test")

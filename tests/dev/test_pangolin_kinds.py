@@ -1,5 +1,7 @@
 """Visitors of the simulated Pangolin meet its locks, links, ports and private resources."""
 
+# ruff: noqa: S106 - these passwords guard nothing
+
 import pytest
 
 from dev.pangolin_api import V1_19, V1_22, Pangolin, Visitor

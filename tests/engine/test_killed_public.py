@@ -6,6 +6,7 @@ from dataclasses import dataclass, field, replace
 
 import pytest
 
+from dev.chaos.kinds import SECRET, Kinds
 from dev.controlplane import ControlPlane
 from dev.pangolin_api import Fault, Moment, Pangolin, Route
 from dev.toolchain import Toolchain
@@ -29,6 +30,8 @@ FAULTS = (
     Fault("die", effect=True),
 )
 FAULTS_OF_A_TURN, FIRST_REQUESTS = 6, MAX_WRITES * 3 // 2
+# Of locks, ports and the other kinds: a turn adds a generation, which costs so many writes.
+KIND_TURNS, GENERATIONS, KIND_WRITES = (KILLS, 4, 30) if KILLS >= 20 else (3, 2, 30)
 
 
 @pytest.fixture
@@ -153,6 +156,42 @@ def test_one_run_heals_what_a_killed_run_leaves_and_no_host_is_open_or_lost(
     public.pangolin.log.clear()
     assert stage.pic("up").out == NOTHING
     assert public.pangolin.writes == []
+    assert hit, "at least one run was killed before it was done"
+
+
+def test_no_killed_run_opens_or_loses_a_lock_a_port_a_private_host_or_one_that_it_takes_over(
+    public: PublicStage,
+) -> None:
+    stage, pangolin, rng = public.stage, public.pangolin, random.Random(34)  # noqa: S311
+    kinds = Kinds(
+        stage.cluster.api, pangolin, stage.name, f"{stage.name}.example", rng, GENERATIONS
+    )
+    stage.settings(**kinds.settings)
+    judge = pangolin.watch = kinds.judge
+    hit = 0
+
+    with kinds.reporting():
+        for turn in range(KIND_TURNS):
+            kinds.change(share=1)
+            kinds.grow()
+            assert kinds.retry_writes()
+            moment = after_writes(public, rng.randint(1, KIND_WRITES))
+            if turn % 2:
+                spoil(pangolin, rng)
+            kill_run(stage, moment, rng.choice(VICTIMS))
+            until(lambda: stage.workspace.processes() == [], "what the killed run has left ends")
+            mend(pangolin)
+            hit += bool(kinds.unlike())
+
+            healed = stage.pic("up")
+            pangolin.report_health("healthy")
+
+            assert (turn, healed.code) == (turn, 0), healed
+            assert (turn, judge.opened, judge.lost, judge.doubled) == (turn, [], [], [])
+            assert (turn, kinds.unlike()) == (turn, []), healed
+            assert SECRET not in f"{healed}{stage.state_file.read_text()}"
+    pangolin.log.clear()
+    assert (stage.pic("up").out, pangolin.writes) == (NOTHING, [])
     assert hit, "at least one run was killed before it was done"
 
 

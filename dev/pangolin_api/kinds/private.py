@@ -55,6 +55,7 @@ _DEFAULTS: Row = {
     "pamMode": "passthrough",
 }
 _OF_HTTP: Row = {"tcpPortRangeString": "443,80", "udpPortRangeString": "", "disableIcmp": True}
+_UNLICENSED = "are not included in your current plan. Please upgrade."
 _SEARCHED = ("name", "niceId", "destination", "alias", "aliasAddress")  # not the host
 
 
@@ -109,7 +110,7 @@ class Private:
 
     def _columns(self, org: str, body: Row, own: Row | None) -> Row:
         if body.get("mode") == "http" and not self._has_http:
-            raise Refusal(403, "HTTP private resources are not available on your current plan.")
+            raise Refusal(403, f"HTTP private resources {_UNLICENSED}")
         columns = rows.without(body, *_MEMBERS, "siteId", "subdomain")
         if "siteId" in body and body["siteId"] not in body.get("siteIds", ()):
             columns["siteIds"] = [*body.get("siteIds", ()), body["siteId"]]

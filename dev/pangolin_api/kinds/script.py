@@ -108,6 +108,8 @@ def _private(send: Send) -> None:
     send("PUT", f"{_ORG}/resource", {"name": "in", "mode": "http", **_AT})
     send("PUT", path, {**web, "name": "web", "subdomain": "WEB", "userIds": ["user-1"]})
     send("PUT", path, {**_PRIVATE, **_WEB, "name": "zone", "domainId": "domain1"})
+    bad: Row
+    body: Row
     for bad in (
         {"siteIds": []},
         {"siteIds": [99]},
