@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 
+from pic.model import names
 from pic.model.notices import Held, Notice, Reason, Ref, Verdict, digest_of, digest_of_all
 from pic.model.plan import Plan, Record, Resource, record_id
 from pic.model.register import GoneBy, moment, timestamp
@@ -46,7 +47,7 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
     waiting = [it for it in found if _held(request, it).digest not in acknowledged]
 
     for change in sorted(waiting, key=_order):
-        _hold(change, resources, records)
+        _hold(change, resources, records, inventory)
     resources = protection.expressed(request, resources, notices)
     for change in waiting:
         notices.put(_notice(change))
@@ -56,7 +57,8 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
         **{it.subject.id: GoneBy.ACKNOWLEDGED for it in passing if it.verdict in _REMOVALS},
     }
     registrar = _registrar(request, inventory, _ids(waiting), _ids(passing))
-    register = replace(registrar, moved_from=notices.trail.moved_from).register(
+    unmade = _ids(it for it in waiting if it.replaces).difference(resources)
+    register = replace(registrar, moved_from=notices.trail.moved_from, unmade=unmade).register(
         resources, _registered(request, records), reasons
     )
     held = (_held(request, it) for it in waiting)
@@ -124,7 +126,7 @@ class _Verdicts:
     def _moved(self) -> Iterator[Change]:
         for subject in self._subjects.known.values():
             if claim := subject.claim():
-                if self._request.settings.host_policy is None:
+                if self._request.settings.host_policy is None or names.port_of(subject.id):
                     places, reason = claim
                     reason = reason if subject.live else f"it is gone, and {reason}"
                     vacates = self._subjects.may_vacate(subject.id)
@@ -216,18 +218,21 @@ def _order(change: Change) -> int:
     return 0 if change.vacates else 1
 
 
-def _hold(change: Change, resources: dict[str, Resource], records: dict[str, Record]) -> None:
+def _hold(
+    change: Change,
+    resources: dict[str, Resource],
+    records: dict[str, Record],
+    inventory: Inventory,
+) -> None:
     """Plan a subject as it is. One that is gone is not made again."""
     subject, name = change.subject, change.subject.id
     if isinstance(subject, Host):
-        if change.verdict is Verdict.WEAKENED and not protection.publishes(change):
-            if name in resources:
-                resources[name] = protection.unweakened(resources[name], change, subject.entry)
+        if change.verdict is Verdict.WEAKENED:
+            asked = resources.pop(name, None)
+            if kept := asked and protection.unweakened(asked, change, subject, inventory):
+                resources[name] = kept
         elif subject.live and not change.vacates:
-            kept = protection.as_it_is(subject.live, subject.entry)
-            # A live resource in Pangolin has no owners, and the register would forget its source.
-            is_asked = protection.publishes(change) and name in resources
-            resources[name] = replace(kept, owners=resources[name].owners) if is_asked else kept
+            resources[name] = protection.as_it_is(subject.live, subject.entry)
         else:
             resources.pop(name, None)
     elif subject.live and not change.vacates:

@@ -19,6 +19,7 @@ from pic.planning.ownership import departures
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.registering import entry_of_live
+from pic.planning.sources.keys import SECRET_REFS
 from pic.planning.trail import Key, NoticeLog
 
 _PARTS = {
@@ -41,8 +42,9 @@ def weakened(
         request: What the plan is made for.
         inventory: The live objects.
         hosts: The hosts of the plan.
-        moving: The hosts whose move to another namespace needs an acknowledgement. It names the
-            login and the block of both places, so it includes their loss, but not that of access.
+        moving: The hosts whose move to another namespace needs an acknowledgement. It names
+            login, block and visibility of both places, so it includes their loss, but not that of
+            access.
     """
     ingresses = {ingress.key: ingress for ingress in request.snapshot.ingresses}
     for name, resource in hosts.planned.items():
@@ -58,47 +60,72 @@ def weakened(
         if host is None:
             continue
         may_loosen = host.entry.access.private or weakening.may_loosen(resource, objects)
-        loosened = [*_loosened(host, resource, objects)] if may_loosen else []
+        is_moving = name in moving
+        loosened = [*_loosened(host, resource, objects, is_moving=is_moving)] if may_loosen else []
         # No acknowledgement decides about what the CRD cannot keep (`expressed`).
-        is_judged = name not in moving and request.snapshot.schema.protection
-        if is_judged and not any(map(publishes, loosened)):
+        is_judged = not is_moving and request.snapshot.schema.protection
+        if is_judged and not any(it.replaces for it in loosened):
             yield from _unprotected(host, resource, _lost(host.entry, objects, resource), ingresses)
         yield from loosened
-
-
-def publishes(change: Change) -> bool:
-    """Say whether a change makes a private host a public one, which is another resource."""
-    return change.before is not None and change.difference[0] == _PARTS[weakening.PRIVATE]
 
 
 def _unprotected(
     host: Host, resource: Resource, lost: str, ingresses: Mapping[Key, Ingress]
 ) -> Iterator[Change]:
     if lost:
+        locks = [SECRET_REFS[it] for it in host.entry.access.locks if LOGIN in lost]
         names = [_ANNOTATIONS[it] for it in (LOGIN, BLOCK) if it in lost]
+        names = [
+            *locks,
+            *(it for it in names if it != departures.SSO or host.entry.sso or not locks),
+        ]
         why = departures.unasked(resource, ingresses, names).text
         reason = f"no Ingress asks for its {lost} any more{why and ': '}{why}"
         reason = departures.of_login(reason, host.entry, host.live) if LOGIN in lost else reason
         yield Change(Verdict.WEAKENED, host, (lost, protection_of(resource)), reason)
 
 
-def _loosened(host: Host, resource: Resource, objects: Sequence[LiveResource]) -> Iterator[Change]:
+def _loosened(
+    host: Host, resource: Resource, objects: Sequence[LiveResource], *, is_moving: bool
+) -> Iterator[Change]:
     before = Posture.known(host.entry, host.live or next(iter(objects), None))
-    if found := dict(weakening.weakened(before, Posture.of(resource.spec))):
-        stays = " and ".join(dict.fromkeys(_PARTS[part] for part in found))
-        phrases = ", ".join(it for part in found.values() for it in part)
-        if weakening.PRIVATE in found:
-            # The digest must name what comes instead, since that is not judged again.
-            phrases = f"{phrases} (on the internet: {protection_of(resource)})"
-        reason = f"more visitors would pass: {phrases}"
-        yield Change(Verdict.WEAKENED, host, (stays, phrases), reason, before=before)
+    if is_moving:
+        before = replace(before, access=replace(before.access, private=None))
+    found = {part: it for part, it in weakening.weakened(before, Posture.of(resource.spec)) if it}
+    if not found:
+        return
+    stays = " and ".join(dict.fromkeys(_PARTS[part] for part in found))
+    phrases = ", ".join(it for part in found.values() for it in part)
+    replaces = not is_moving and bool(before.access.private) != bool(resource.spec.access.private)
+    # The digest must name what comes instead, since that is not judged again.
+    if weakening.PRIVATE in found:
+        phrases = f"{phrases} (on the internet: {protection_of(resource)})"
+    elif replaces:
+        stays, phrases = "login on the internet", f"{phrases} ({protection_of(resource)})"
+    reason = f"more visitors would pass: {phrases}"
+    yield Change(Verdict.WEAKENED, host, (stays, phrases), reason, before=before, replaces=replaces)
 
 
-def unweakened(resource: Resource, change: Change, entry: HostEntry) -> Resource:
-    """Return a host with the protection that a change would take from it."""
+def _unreplaced(resource: Resource, host: Host, inventory: Inventory) -> Resource | None:
+    """Return a host with the visibility that it has; None if its resource is gone."""
+    live = host.live or next(iter(inventory.taken_over(host.id, resource.key)), None)
+    if live is None:
+        return None
+    kept = as_it_is(live, host.entry)
+    # A live resource in Pangolin has no owners, and the register would forget its source.
+    is_own = resource.namespace == kept.namespace
+    return replace(kept, owners=resource.owners, labels=resource.labels) if is_own else kept
+
+
+def unweakened(
+    resource: Resource, change: Change, host: Host, inventory: Inventory
+) -> Resource | None:
+    """Return a host with the protection that a change would take from it; None for no host."""
+    if change.replaces:
+        return _unreplaced(resource, host, inventory)
     if change.before:
         return weakening.as_strict(resource, change.before)
-    return _protected(resource, change.difference[0], entry)
+    return _protected(resource, change.difference[0], host.entry)
 
 
 def as_it_is(live: LiveResource, entry: HostEntry) -> Resource:

@@ -139,6 +139,7 @@ class Change:
     Attributes:
         vacates: Whether the subject goes while the change is held, as its namespace gave it up.
         before: Who passes so far, where the change lets more visitors pass; else None.
+        replaces: Whether the visibility changes too, so that no part can be held on its own.
     """
 
     verdict: Verdict
@@ -147,6 +148,7 @@ class Change:
     reason: str
     vacates: bool = False
     before: Posture | None = None
+    replaces: bool = False
 
 
 class Hosts:
@@ -232,7 +234,7 @@ class Hosts:
     def _sees(self, kind: str) -> bool:
         """Say whether an owner of a kind would be in the snapshot if it existed."""
         # Without any Gateway, the API server may just not serve the Gateway API at the moment.
-        has_kind = kind == names.INGRESS or bool(self._snapshot.gateways)
+        has_kind = kind in (names.INGRESS, names.SERVICE) or bool(self._snapshot.gateways)
         return has_kind and self._settings.reads(kind)
 
 
@@ -296,8 +298,9 @@ def protection_of(protected: HostEntry | Resource) -> str:
     """Return the login and the block of a host, as a report shows them."""
     if isinstance(protected, Resource):
         spec = protected.spec
-        return contests.protection(login=spec.has_login, block=bool(spec.http.block_access))
-    return contests.protection(login=protected.has_login, block=protected.block_access)
+        block = bool(spec.http.block_access)
+        return contests.protection(login=spec.has_login, block=block, private=spec.access.private)
+    return contests.remembered(protected)
 
 
 def _place(namespace: str, protected: HostEntry | Resource) -> str:

@@ -9,40 +9,36 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, TypeVar
 
-from pic.core.frozen import frozen
-from pic.model.access import DENY, NO_ACCESS, Access, AccessRule, Health
-from pic.model.notices import Reason
-from pic.model.operators import Schema
+from pic.model.access import DENY, LOCKS, NO_ACCESS, Access, AccessRule, Health
 from pic.model.plan import Target
-from pic.planning.hosts.claims import Claim, Contest
-from pic.planning.hosts.rules import HostRules, ResolvedTunnel
-from pic.planning.sources import annotations
+from pic.planning.hosts.claims import Claim
+from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources.annotations import IngressOptions
-from pic.planning.trail import NoticeLog, Problem
+from pic.planning.sources.keys import SECRET_REFS, VISIBILITY
 
 T = TypeVar("T")
 # The annotation of each part, and what happens where Ingresses disagree on it.
 _SHARED = "only what all of them name counts"
+_COMMON = "only a method that each login has counts"
 _STRICTER = {
     "roles": ("sso-roles", _SHARED),
     "users": ("sso-users", _SHARED),
     "emails": ("whitelist-emails", _SHARED),
     "rules": ("rules", "every deny of them counts, and else only what all of them name"),
+    **{lock: (name, _COMMON) for lock, name in SECRET_REFS.items()},
 }
-_OLDEST = {
+OLDEST = {
     "host_header": "host-header",
     "tls_server_name": "tls-server-name",
     "sticky": "sticky-session",
 }
-# What an Ingress asks for each of its paths, and so never disagrees on.
-_PATHS = {
-    "health": ("health-check-path", "health-check-interval", "health-check-port"),
-    "rewrite": ("rewrite-path", "rewrite-type"),
-}
 
 
 def merged(claims: Sequence[Claim]) -> Access:
-    """Return what the claims on a host ask for together, the oldest first."""
+    """Return what the claims on a host ask for together, the oldest first.
+
+    A lock is empty if one claim names it, and the login of another does not have it.
+    """
     access = [claim.options.access for claim in claims]
     if all(it is NO_ACCESS for it in access):
         return NO_ACCESS
@@ -56,17 +52,46 @@ def merged(claims: Sequence[Claim]) -> Access:
         _first(it.tls_server_name for it in access),
         _first(it.sticky for it in access),
         headers=_first(it.headers for it in access),
+        response_headers=_first(it.response_headers for it in access),
+        password=_same(_opinions(claims, "password")),
+        pincode=_same(_opinions(claims, "pincode")),
+        basic_auth=_same(_opinions(claims, "basic_auth")),
+        private=_first(it.private for it in access),
     )
+
+
+def names_lock(options: IngressOptions) -> bool:
+    """Say whether a source asks for a lock, also for one that it does not get."""
+    access = options.access
+    return access is not NO_ACCESS and any(getattr(access, it) is not None for it in LOCKS)
+
+
+def has_other(options: IngressOptions) -> bool:
+    """Say whether a source asks for another login method than `sso`."""
+    return bool(options.access.emails) or names_lock(options)
+
+
+def has_sso(options: Sequence[IngressOptions]) -> bool:
+    """Say whether members can log in. Beside a lock they can only if each login lets them."""
+    if not any(it.sso for it in options):
+        return False
+    return not any(map(names_lock, options)) or all(it.sso or not has_other(it) for it in options)
+
+
+def _same(stamps: Sequence[str]) -> str | None:
+    return (stamps[0] if len(set(stamps)) == 1 else "") if stamps else None
 
 
 def _opinions(claims: Sequence[Claim], part: str) -> list[Any]:
     """Return the values that claims name for a part, and an empty one if another excludes them."""
     naming = [it for it in claims if getattr(it.options.access, part) is not None]
     named = [getattr(it.options.access, part) for it in naming]
+    if not named:
+        return named
     # Through a Gateway, namespaces share a host. None of them adds to the login of another.
-    logins = {it.ingress.namespace for it in claims if it.options.sso and part in _STRICTER}
-    is_foreign = not logins <= {it.ingress.namespace for it in naming}
-    excluded = named and (is_foreign or any(_excludes(it.options, part) for it in claims))
+    logins = {it.ingress.namespace for it in claims if it.options.sso or names_lock(it.options)}
+    is_foreign = part in _STRICTER and not logins <= {it.ingress.namespace for it in naming}
+    excluded = is_foreign or any(_excludes(it.options, part) for it in claims)
     return [*named, ()] if excluded else named
 
 
@@ -77,8 +102,9 @@ def _excludes(options: IngressOptions, part: str) -> bool:
         return False
     if part in ("roles", "users"):
         # `sso` alone leaves open which members of the organisation pass.
-        return bool(access.roles or access.users or access.emails)
-    return part in _STRICTER and bool(options.sso or access.emails)
+        is_locked = names_lock(options) and not options.sso
+        return bool(access.roles or access.users or access.emails or is_locked)
+    return part in _STRICTER and (options.sso or has_other(options))
 
 
 def _behind_login(rules: tuple[AccessRule, ...], claims: Sequence[Claim]) -> tuple[AccessRule, ...]:
@@ -111,8 +137,10 @@ def conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
     if len(claims) == 1:
         return
     first = claims[0].ingress.precedence
+    options = [claim.options for claim in claims]
     views: Mapping[str, tuple[set[object], str]] = {
-        "sso": ({claim.options.sso for claim in claims}, "true wins"),
+        "sso": ({it.sso for it in options}, "true wins" if has_sso(options) else _COMMON),
+        VISIBILITY: ({it.access.private for it in options}, "private wins"),
         "block-access": ({claim.options.block_access for claim in claims}, "true wins"),
         "tunnel": ({_tunnel(claim) for claim in claims}, f"{first} decides"),
         "domain": ({(it.domain, it.subdomain) for it in claims}, f"{first} decides"),
@@ -121,7 +149,7 @@ def conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
     for part, (name, rule) in _STRICTER.items():
         if _disagree(claims, part):
             yield name, rule
-    for part, name in _OLDEST.items():
+    for part, name in OLDEST.items():
         if _disagree(claims, part):
             yield name, f"{first} decides"
 
@@ -138,81 +166,10 @@ def _disagree(claims: Sequence[Claim], part: str) -> bool:
     return len(opinions) > 1
 
 
-def unsupported(claims: Sequence[Claim], schema: Schema) -> Iterator[tuple[Claim, str]]:
-    """Yield the claims that ask for protection that a target cannot express, with why."""
-    for claim in claims:
-        if not schema.access and claim.options.access.protects:
-            names = [name for name in annotations.WHO_PASSES if _names(claim, name)]
-            yield (
-                claim,
-                f"an operator of Pangolin cannot express {', '.join(names)}, so others could open"
-                " the host: use the target pangolin-api, or remove the annotation",
-            )
-
-
-def _names(claim: Claim, name: str) -> bool:
-    part = next(part for part, (it, _) in _STRICTER.items() if it == name)
-    return getattr(claim.options.access, part) is not None
-
-
-@frozen
-class Can:
-    """Leaves out what a target cannot do, where that is no protection, and reports it."""
-
-    schema: Schema
-    rules: HostRules
-    notices: NoticeLog
-
-    def say(self, contest: Contest) -> Contest:
-        """Return a contest with what the target can do."""
-        return Contest(contest.host, tuple(map(self._said, contest.claims)), contest.live)
-
-    def _said(self, claim: Claim) -> Claim:
-        cannot = [it for it in (*_OLDEST, *_PATHS) if _asks(claim.options, it)]
-        who = "an operator of Pangolin"
-        if self.schema.access:
-            who = "a site that is no newt"
-            cannot = [] if self._checks(claim) else [it for it in cannot if it == "health"]
-        if self.schema.access and (rule := _spares_private(claim.options.access.rules or ())):
-            message = (
-                f"{rule} does not refuse private addresses, such as that of a proxy before"
-                " Pangolin: to refuse everyone else, end the rules with deny path /*"
-            )
-            self.notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
-        if not cannot:
-            return claim
-        names = ", ".join(name for part in cannot for name in _written(claim, part))
-        message = f"{who} cannot do {names}: the host goes without it"
-        self.notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
-        return replace(claim, options=_without(claim.options, cannot))
-
-    def _checks(self, claim: Claim) -> bool:
-        tunnel = claim.tunnel
-        return not isinstance(tunnel, ResolvedTunnel) or self.rules.checks_health(tunnel.ref)
-
-
-def _spares_private(rules: Sequence[AccessRule]) -> AccessRule | None:
-    """Return a rule that reads as if it refused all others, unless another one does that."""
-    denied = [rule for rule in rules if rule.action == DENY]
-    if any(rule.value in ("/*", "0.0.0.0/0") for rule in denied):
-        return None
-    return next((rule for rule in denied if rule.value == "ALL"), None)
-
-
-def _asks(options: IngressOptions, part: str) -> bool:
-    return getattr(options if part in _PATHS else options.access, part) is not None
-
-
-def _written(claim: Claim, part: str) -> list[str]:
-    names = _PATHS.get(part) or (_OLDEST[part],)
-    written = claim.ingress.annotations
-    return [name for name in names if f"{annotations.PREFIX}{name}" in written]
-
-
-def _without(options: IngressOptions, parts: Sequence[str]) -> IngressOptions:
-    of_access: dict[str, Any] = {part: None for part in parts if part in _OLDEST}
-    of_paths: dict[str, Any] = {part: None for part in parts if part in _PATHS}
-    return replace(options, access=replace(options.access, **of_access), **of_paths)
+def without_unshared(access: Access) -> Access:
+    """Return the same without the locks that are empty, since pic may never have set them."""
+    unshared: dict[str, Any] = {it: None for it in LOCKS if getattr(access, it) == ""}
+    return replace(access, **unshared) if unshared else access
 
 
 def with_checks(

@@ -6,6 +6,7 @@ it. `pic.planning.hosts.contests` decides who gets a host that several Ingresses
 
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
 from enum import StrEnum
 from typing import NamedTuple
 
@@ -177,7 +178,15 @@ class Claims:
         self._trail.claim(claim)
         return self._allowed(claim)
 
+    def _with_one_tunnel(self, selected: Selected) -> Selected:
+        first = selected.tunnel.strip(", ").partition(",")[0].strip()
+        message = f"an operator of Pangolin cannot do several tunnels: the host gets only {first}"
+        self._notices.add(selected.ingress, Problem(Reason.TARGET_CANNOT, message))
+        return replace(selected, options=replace(selected.options, tunnel=first))
+
     def _of(self, selected: Selected) -> Iterator[Claim]:
+        if "," in selected.tunnel and not self._settings.publishes:
+            selected = self._with_one_tunnel(selected)
         by_host = self._paths_by_host(selected.ingress)
         problem = self._hosts_problem(selected, len(by_host))
         if problem is None:

@@ -10,6 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pic.core.frozen import frozen
+from pic.model import names
 from pic.model.notices import Reason, Verdict, digest_of
 from pic.model.plan import LiveResource
 from pic.model.register import HostEntry
@@ -22,7 +23,7 @@ from pic.planning.trail import NoticeLog, Problem
 # An offer is no held change: it is a digest in the notice of the claim that loses. So such a claim
 # changes nothing and lets no run end with 8, and a tenant gains nothing by it (docs/safety.md).
 
-LOGIN, BLOCK = "login", "access block"
+LOGIN, BLOCK, PRIVATE = "login", "access block", "private"
 # In place of an offer to move it back, which would read like a change that waits.
 FINISH = "It has moved there from this namespace: remove the host here to finish the move"
 
@@ -57,26 +58,38 @@ def offers_of(entry: HostEntry, claims: Sequence[Claim], memory: Memory) -> Iter
     if by_home.pop(entry.namespace, None) is None:
         # Its namespace has given the host up, so the guard holds the move.
         return
-    old = f"{entry.namespace} ({protection(login=entry.has_login, block=entry.block_access)})"
+    old = f"{entry.namespace} ({remembered(entry)})"
     stack = (memory.limits.settings.cluster_id, memory.ownership.stack, memory.ownership.stack_id)
+    by_default = memory.limits.settings.default_login and not names.port_of(entry.host)
     for home, own in by_home.items():
         if usable := [it for it in own if not it.blocked and it.ingress.going is None]:
-            change = f"from {old} to {home} ({_asked(usable)})"
+            change = f"from {old} to {home} ({_asked(usable, by_default=by_default)})"
             digest = digest_of(*stack, entry.host, Verdict.MOVED, change, entry.serial, entry.since)
             yield Offer(home, change, digest)
 
 
-def protection(*, login: bool, block: bool) -> str:
+def protection(*, login: bool, block: bool, private: bool | None = False) -> str:
     """Return the protection of a host, as a report shows it."""
-    words = [word for word, flag in ((LOGIN, login), (BLOCK, block)) if flag]
+    words = [
+        word for word, flag in ((PRIVATE if private else LOGIN, login), (BLOCK, block)) if flag
+    ]
     return " and ".join(words) or "public"
 
 
-def _asked(claims: Sequence[Claim]) -> str:
-    has_whitelist = access_merge.merged(claims).emails is not None
+def remembered(entry: HostEntry) -> str:
+    """Return the same for a host in the register."""
+    return protection(login=entry.has_login, block=entry.block_access, private=entry.access.private)
+
+
+def _asked(claims: Sequence[Claim], *, by_default: bool) -> str:
+    access, options = access_merge.merged(claims), [claim.options for claim in claims]
+    by_default = by_default and not any(it.no_sso for it in options)
     return protection(
-        login=has_whitelist or any(it.options.sso for it in claims),
-        block=any(it.options.block_access for it in claims),
+        login=by_default
+        or any(it.sso or access_merge.has_other(it) for it in options)
+        or access.emails is not None,
+        block=any(it.block_access for it in options),
+        private=access.private,
     )
 
 

@@ -9,14 +9,15 @@ Holding needs a declaration, because the engine deletes what a program leaves ou
 
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import Any
 
 from pic.core.frozen import frozen
 from pic.model import serialise
-from pic.model.access import Access
+from pic.model.access import NO_ACCESS, Access, Health
 from pic.model.notices import Reason
 from pic.model.operators import Schema
 from pic.model.plan import HttpConfig, LiveResource, Resource, Spec, Target, TunnelRef
-from pic.planning.hosts import access_merge, routes
+from pic.planning.hosts import abilities, access_merge, logins, private, routes
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.routes import Resolver, Route, Routes
 from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel, crd_name
@@ -33,6 +34,10 @@ DELETING = frozenset({Reason.EXTERNAL_NAME_REFUSED})
 # One path with such a backend holds the whole live host, so that the path is not lost while its
 # backend is broken. A new host is declared with its other paths.
 HOLDING = frozenset({Reason.BACKEND_NOT_FOUND, Reason.BACKEND_INVALID, Reason.UNSUPPORTED_PROTOCOL})
+
+# Takes a site that cannot reach the backend out within 30 s. It runs in the site, so it does not
+# notice that the site itself has died.
+_OF_SEVERAL_SITES = Health(interval=10, mode="tcp")
 
 # A live object of these kinds that has the wanted name is taken over.
 _TAKEN_OVER = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED, OwnerKind.EARLIER})
@@ -71,8 +76,15 @@ class Merger:
     def resource(self, contest: Contest) -> Resource | None:
         """Return what should exist for a host; None for nothing."""
         self.notices.trail.settle(contest)
-        can = access_merge.Can(self.schema, self.rules, self.notices)
-        resource = self._wanted(can.say(contest))
+        contest = abilities.Can(self.schema, self.rules, self.notices).say(contest)
+        if self.settings.default_login:
+            contest = logins.with_default(contest, self.inventory)
+        flaws: Sequence[logins.Flaw] = ()
+        if self.schema.access:
+            checker = logins.Logins(self.rules.secrets, self.inventory, self.settings)
+            contest, flaws = checker.checked(contest)
+        resource = self._wanted(contest)
+        logins.report(contest, flaws, resource, self.notices)
         return None if resource and self._is_withheld(contest, resource) else resource
 
     def _is_withheld(self, contest: Contest, resource: Resource) -> bool:
@@ -111,7 +123,12 @@ class Merger:
         if not routing.routes or routing.lacks_rule or (contest.live and routing.flaws & HOLDING):
             self._stop(contest, _decisive(routing))
             return None if routing.flaws <= DELETING else self._held(contest)
-        return self._resource(contest, claims, self._spec(contest, head, tunnel, routing), name)
+        spec = self._spec(contest, head, tunnel, routing)
+        if spec.access.private and (problem := private.beyond(spec.access, spec.targets)):
+            self.notices.add(head.ingress, replace(problem, host=contest.host))
+            self._stop(contest, problem)
+            return self._held(contest)
+        return self._resource(contest, claims, spec, name)
 
     def _stop(self, contest: Contest, problem: Problem) -> None:
         self.notices.trail.stop(contest, problem.reason, problem.message)
@@ -148,15 +165,32 @@ class Merger:
         if live is None:
             return None
         spec = held_spec(live)
-        if self.schema.access and not any(claim.blocked for claim in contest.claims):
-            access = self.rules.known(self._access(contest))
+        has_login = spec.has_login or bool(live.locks)
+        http = self._protected(spec.http, contest)
+        if self.schema.access:
+            access = self._held_access(contest, spec, has_login=has_login)
             spec = replace(spec, access=access.over(spec.access))
-        elif self.schema.access and not spec.has_login:
-            # A whitelist is a login too, and closes a public host whatever else is wrong.
-            emails = access_merge.merged(contest.claims).emails
-            spec = replace(spec, access=Access(emails=emails).over(spec.access))
-        spec = replace(spec, http=self._protected(spec.http, contest))
+            if has_login and any(claim.options.access.private for claim in contest.claims):
+                # Its members were to pass by their clients, and not from the internet.
+                http = replace(http, sso=bool(spec.http.sso))
+        spec = replace(spec, http=http)
         return replace(self._resource(contest, contest.claims, spec, live.name), held=True)
+
+    def _held_access(self, contest: Contest, live: Spec, *, has_login: bool) -> Access:
+        """Return what a held host gets of the access that is asked for. Its visibility stays."""
+        asked, options = self._access(contest), [claim.options for claim in contest.claims]
+        if any(claim.blocked for claim in contest.claims):
+            if has_login:
+                return NO_ACCESS
+            # Any login closes a public host, whatever else is wrong.
+            locks: dict[str, Any] = asked.locks
+            if not (asked.has_login or access_merge.has_sso(options)):
+                locks = next(filter(None, (it.access.locks for it in options)), {})
+            return Access(emails=asked.emails, **locks)
+        if asked.private or live.access.private:
+            is_same = asked.private == live.access.private
+            asked = Access(asked.roles, asked.users) if is_same or not has_login else NO_ACCESS
+        return self.rules.known(asked)
 
     def _protected(self, http: HttpConfig, contest: Contest) -> HttpConfig:
         """Add the protection that any claim asks for, blocked claims included."""
@@ -169,11 +203,14 @@ class Merger:
         return replace(
             http,
             sso=bool(http.sso)
-            or any(option.sso for option in options)
+            or access_merge.has_sso(options)
             # The login of a shared policy is not pic's to remove.
             or bool(contest.live and contest.live.policy and contest.live.spec.http.sso)
             # Of two whitelists without an address in common, neither opens the host.
-            or access_merge.merged(contest.claims).emails == (),
+            or (
+                access_merge.merged(contest.claims).emails == ()
+                and not any(map(access_merge.names_lock, options))
+            ),
             block_access=bool(http.block_access) or any(option.block_access for option in options),
         )
 
@@ -262,7 +299,7 @@ class Merger:
 
     def _unprotected(self, contest: Contest) -> bool:
         """Say whether claims ask for protection that cannot be expressed, and report them."""
-        asking = list(access_merge.unsupported(contest.claims, self.schema))
+        asking = list(abilities.unsupported(contest.claims, self.schema))
         if not self.schema.protection:
             message = (
                 f"{self._crd} has no sso and no blockAccess, so the host would be open to the"
@@ -316,9 +353,10 @@ class Merger:
         # In Pangolin itself pic finds it by its marker, so it is always named by its host.
         keeps_name = contest.live is not None and not contest.live.published
         live_name = contest.live.spec.name if contest.live and keeps_name else None
-        before = self.inventory.remembered_access(contest.host)
-        targets = self._targets(head, routing)
-        access, targets = access_merge.with_checks(self._access(contest), targets, before)
+        access, targets = self._access(contest), self._targets(head, routing)
+        if len(tunnel.sites) > 1 and not access.private and self.rules.checks_health(tunnel):
+            targets = tuple(replace(it, health=it.health or _OF_SEVERAL_SITES) for it in targets)
+        access, targets = access_merge.with_checks(access, targets, self._before(contest, access))
         return Spec(
             enabled=True,
             name=live_name or head.host,
@@ -330,8 +368,16 @@ class Merger:
             access=access,
         )
 
+    def _before(self, contest: Contest, asked: Access) -> Access:
+        """Return what pic has set at the resource that a host keeps."""
+        before, live = self.inventory.remembered_access(contest.host), contest.live
+        is_private = (live.spec.access if live else before).private
+        # With another visibility it is another resource, which has nothing else to end.
+        return before if bool(is_private) == bool(asked.private) else Access(private=is_private)
+
     def _access(self, contest: Contest) -> Access:
-        return self.rules.canonical(access_merge.merged(contest.claims))
+        access = access_merge.merged(contest.claims)
+        return self.rules.canonical(access_merge.without_unshared(access))
 
     def _http(self, head: Claim) -> HttpConfig:
         organization = head.organization

@@ -84,12 +84,14 @@ class Resolver:
         services: The Services by namespace and name; None if Services were not read.
         absences: Decides what it means that a Service was not read.
         h2c: As in `Schema`.
+        protocol: That of the ports which can be backends.
     """
 
     services: Services | None
     settings: Settings
     absences: Absences = field(default_factory=Absences)
     h2c: bool = False
+    protocol: str = _TCP
 
     def resolve(self, backend: Backend | None, namespace: str, scheme: str | None) -> Resolved:
         """Return the target of a backend, without a path.
@@ -137,7 +139,7 @@ class Resolver:
         return self._resolved(address, number, backend.service, ServicePort("", number), scheme)
 
     def _checked(self, service: Service, backend: ServiceBackend, scheme: str | None) -> Resolved:
-        port = _find(service, backend.port)
+        port = _find(service, backend.port, self.protocol)
         number = _pod_port(service, port) if service.headless else port.port
         address = self._address(service.name, service.namespace)
         number = _legal(number, service.name)
@@ -162,7 +164,7 @@ class Resolver:
         port = (
             ServicePort("", backend.port)
             if isinstance(backend.port, int) and not listed
-            else _find(service, backend.port)
+            else _find(service, backend.port, self.protocol)
         )
         number = _legal(port.port, service.name)
         return self._resolved(address, number, service.name, port, scheme)
@@ -223,11 +225,11 @@ def _matching(service: Service, wanted: int | str | None) -> list[ServicePort]:
     ]
 
 
-def _find(service: Service, wanted: int | str | None) -> ServicePort:
+def _find(service: Service, wanted: int | str | None, protocol: str) -> ServicePort:
     matching = _matching(service, wanted)
     # A Service may have one number for several protocols, such as 443 for HTTP/3 over UDP.
-    if tcp := next((port for port in matching if port.protocol == _TCP), None):
-        return tcp
+    if found := next((port for port in matching if port.protocol == protocol), None):
+        return found
     if wanted is None:
         raise BackendError(
             Reason.BACKEND_INVALID,
@@ -237,8 +239,8 @@ def _find(service: Service, wanted: int | str | None) -> ServicePort:
         protocols = " and ".join(sorted({port.protocol for port in matching}))
         raise BackendError(
             Reason.BACKEND_INVALID,
-            f"port {wanted} of Service {service.name} is a {protocols} port, but only TCP ports can"
-            " be exposed",
+            f"port {wanted} of Service {service.name} is a {protocols} port, but only {protocol}"
+            " ports can be exposed",
         )
     ports = ", ".join(map(_shown, service.ports)) or "none"
     raise BackendError(

@@ -55,12 +55,14 @@ class HostRules(ABC):
     Attributes:
         tries_uncovered: Whether a new host is declared in spite of `uncovered`.
         absences: Collects what manifest files lack, for the target and for planning alike.
+        secrets: As in `Snapshot`.
     """
 
     tries_uncovered: ClassVar[bool] = False
 
     def __init__(self, snapshot: Snapshot) -> None:
         self.absences = Absences(snapshot.files)
+        self.secrets = snapshot.secrets
 
     # Tunnels
 

@@ -97,9 +97,10 @@ def phrases(before: Posture, after: Posture) -> tuple[str, ...]:
 
 
 def weakened(before: Posture, after: Posture) -> Iterator[tuple[str, list[str]]]:
-    """Yield each part that weakens a host, with the phrases that say how."""
+    """Yield each part that weakens a host, with the phrases that say how, if no other says it."""
     if before.access.private and not after.access.private:
-        yield PRIVATE, ["no longer private"]
+        public = replace(before, access=replace(before.access, private=None))
+        yield PRIVATE, ["no longer private", *phrases(public, after)]
         return
     yield from _methods(before, after)
     for part, noun in _NOUNS.items():
@@ -121,8 +122,10 @@ def _methods(before: Posture, after: Posture) -> Iterator[tuple[str, list[str]]]
         if lock not in before.locks:
             yield lock, [f"{LOCKS[lock]} added"]
     # A private host has no lock, and its members come in by their clients alone.
-    if after.sso and not before.sso and before.locks and not after.access.private:
-        yield SSO, ["sso added"]
+    if after.sso and not before.sso and not after.access.private:
+        is_named = not before.locks and (after.access.roles or after.access.users)
+        # Digests are made of the phrases, and those of roles and users say it already.
+        yield SSO, [] if is_named else ["sso added"]
 
 
 def _passed(value: str, before: Collection[str]) -> bool:
@@ -193,7 +196,7 @@ def _with_methods(resource: Resource, before: Posture) -> Resource:
 
 
 def as_strict(resource: Resource, before: Posture) -> Resource:
-    """Return a resource that lets only those pass who passed before; it must not be `PRIVATE`.
+    """Return a resource of the same visibility that lets only those pass who passed before.
 
     Rules stay as they were, since a part of them may mean something else without the rest.
     """

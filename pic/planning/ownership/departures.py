@@ -86,7 +86,8 @@ class _Departures:
             return outside
         owners = [owner.about for owner in live.sources]
         reasons = [self._reason(it, partial(self._change, it.key, live.host)) for it in owners]
-        return join(reasons) if reasons else Why("no Ingress asks for it")
+        kind = names.SERVICE if names.port_of(live.host) else names.INGRESS
+        return join(reasons) if reasons else Why(f"no {kind} asks for it")
 
     def record_reason(self, host: str, entry: RecordEntry | None) -> Why:
         """Return why a DNS record is not planned, of which the register may know the Ingress."""
@@ -109,7 +110,8 @@ class _Departures:
             return Why(f"no route asks for it through {name} any more")
         if not self._reads(about.kind):
             return Why(f"pic:sources does not list the kind of {name}")
-        return Why(f"{name} {change()}", ingress.origin) if ingress else Why(f"{name} is gone")
+        gone = "is gone, or lists no ports any more" if about.kind == names.SERVICE else "is gone"
+        return Why(f"{name} {change()}", ingress.origin) if ingress else Why(f"{name} {gone}")
 
     def _change(self, key: Key, host: str) -> str:
         """Say what an Ingress has to do with a host that is not planned."""
@@ -117,7 +119,8 @@ class _Departures:
             before = OLD_CLASS if stop.reason in _BY_CLASS else ""
             return f"does not count: {stop.message}{before}"
         stop = self._trail.against(key, host)
-        return f"does not get it: {stop.message}" if stop else "has no rule for it any more"
+        lacks = "does not list it" if names.port_of(host) else "has no rule for it"
+        return f"does not get it: {stop.message}" if stop else f"{lacks} any more"
 
     def _record_change(self, key: Key, host: str) -> str:
         stop = self._trail.refused_records.get(key, {}).get(host)

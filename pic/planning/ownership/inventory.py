@@ -10,6 +10,7 @@ from pic.model.access import NO_ACCESS, Access
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Resource, Spec, Target, TunnelRef
+from pic.model.register import HostEntry
 from pic.planning.ownership.memory import USABLE, Memory, OwnerKind
 
 
@@ -86,6 +87,11 @@ class Inventory:
     def going_for(self, host: str) -> list[LiveResource]:
         """Return the objects of ours for a host that Kubernetes is deleting."""
         return self._going.get(host, [])
+
+    def remembered(self, host: str, namespace: str) -> HostEntry | None:
+        """Return the entry of a host that a namespace has by the register, unless it is gone."""
+        entry = self._memory.entry(host)
+        return entry if entry and entry.namespace == namespace and not entry.gone else None
 
     def remembered_tunnel(self, host: str, namespace: str) -> TunnelRef | None:
         """Return the tunnel that a host of a namespace has in the register, or None."""

@@ -47,6 +47,8 @@ class Registrar:
         keeps_protection: Whether to remember logins and blocks, since the CRD cannot keep them.
         pihole: The URL of the Pi-hole that this run has read; empty if it has read none.
         moved_from: As in `Trail`.
+        unmade: The hosts without a resource that wait for another visibility. Their entries must
+            not expire, or time alone would make a private host a public one.
     """
 
     memory: Memory
@@ -60,6 +62,7 @@ class Registrar:
     keeps_protection: bool = False
     pihole: str = ""
     moved_from: Mapping[str, str] = field(default_factory=dict)
+    unmade: Collection[str] = ()
 
     def register(
         self,
@@ -80,6 +83,8 @@ class Registrar:
             return None
         known = {**old.hosts, **dict(self._given_up(resources))}
         hosts = dict(self._after(known, dict(self._hosts(resources)), reasons))
+        for host in known.keys() & self.unmade:
+            hosts[host] = replace(known[host], gone="", gone_by=None)
         if self.keeps_hosts:
             hosts = dict(self.memory.stored.hosts)
         entries = dict(self._after(old.records, dict(self._records(records)), reasons))

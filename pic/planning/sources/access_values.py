@@ -46,6 +46,7 @@ _EMAIL = re.compile(
 _LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?"
 HOST_NAME = rf"(?:{_LABEL}\.)*{_LABEL}"
 _NAME = re.compile(HOST_NAME)
+_SECRET = re.compile(HOST_NAME.replace("A-Z", ""))
 _GLOB = re.compile(r"(?!.*//)/([-\w.~/*&=+!$'(),;:@]|%[0-9A-Fa-f]{2})*", re.ASCII)
 _ASN = re.compile(r"(?:AS)?(\d{1,10})")
 # ASCII without the space and the backtick, which would end the rule of the proxy.
@@ -201,6 +202,45 @@ def is_possible(rule: AccessRule) -> bool:
     if rule.match == "path":
         return not re.search(r"\?|//|%(?![0-9A-Fa-f]{2})", rule.value)
     return rule.value in COUNTRIES if rule.match == "country" else "%" not in rule.value
+
+
+def secret(text: str, namespace: str, inherited: str = "") -> str:
+    """Return the Secret that a lock names, as `namespace/name`.
+
+    Args:
+        text: `name` or `namespace/name`.
+        namespace: That of the object with the annotation; empty for any.
+        inherited: The Secret that the Gateway of a route names for the same lock.
+    """
+    if inherited and text in (inherited, inherited.partition("/")[2]):
+        return inherited
+    named, slash, name = text.rpartition("/")
+    if len(name) > 253 or not _SECRET.fullmatch(name) or (slash and not _SECRET.fullmatch(named)):
+        raise UnusableError("the name of a Secret")
+    if slash and namespace and named != namespace:
+        raise UnusableError(f"a Secret of namespace {namespace}, so copy it there")
+    return f"{namespace or named}/{name}"
+
+
+def is_private(text: str) -> bool:
+    """Say whether a visibility is private."""
+    if text.lower() not in ("public", "private"):
+        raise UnusableError("public or private")
+    return text.lower() == "private"
+
+
+def check_mode(text: str) -> str:
+    """Return the mode of a health check."""
+    if text.lower() not in ("http", "tcp"):
+        raise UnusableError("http or tcp")
+    return text.lower()
+
+
+def status(text: str) -> int:
+    """Return the status that a health check expects."""
+    if not re.fullmatch(r"[1-5][0-9][0-9]", text):
+        raise UnusableError("one HTTP status from 100 to 599")
+    return int(text)
 
 
 def host_name(text: str) -> str:

@@ -1,14 +1,14 @@
 """Reads the annotations by which an Ingress controls how pic exposes it.
 
 An unreadable value never makes a host more open. An unreadable sso or block-access protects the
-host. Any other unreadable value leaves the hosts of the Ingress as they are. docs/annotations.md is
-generated from the table `KEYS`.
+host. Any other unreadable value leaves the hosts of the Ingress as they are. `keys` lists them.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from difflib import get_close_matches
 from enum import StrEnum
+from functools import partial
 from typing import TypeVar
 
 from pic.core.frozen import frozen
@@ -19,16 +19,46 @@ from pic.model.ingress import Ingress
 from pic.model.notices import Reason
 from pic.planning.sources import access_values
 from pic.planning.sources.foreign import peers
-from pic.planning.sources.look_alikes import LookAlike, LookAlikes, is_one_edit, simplified
+from pic.planning.sources.keys import (
+    ACCESS_AS_CODE,
+    HOLDS,
+    KEYS,
+    LOOK_ALIKES,
+    MEMBERS,
+    NAMES,
+    PORTS,
+    PREFIX,
+    SECRET_REFS,
+    SENSITIVE,
+    VISIBILITY,
+    WHO_PASSES,
+    Key,
+)
+from pic.planning.sources.look_alikes import LookAlike
 from pic.planning.trail import Problem
 
+__all__ = [
+    "ACCESS_AS_CODE",
+    "HOLDS",
+    "KEYS",
+    "LOOK_ALIKES",
+    "MEMBERS",
+    "NAMES",
+    "PORTS",
+    "PREFIX",
+    "WHO_PASSES",
+    "Key",
+]
+
 T = TypeVar("T")
-PREFIX = "pangolin.ingress.k8s.io/"
 LEGACY_CLASS = "kubernetes.io/ingress.class"
 CANARY = "nginx.ingress.kubernetes.io/canary"
 
-# What an unreadable value does to the hosts of its Ingress, as messages and documentation say it.
-HOLDS = "live hosts stay unchanged, new hosts are not exposed"
+_PROTECTING = frozenset({"sso", "block-access"})
+# Keys that decide the public hosts.
+_MOVING = frozenset({"domain-name", "subdomain"})
+# Keys that close a host by something else than a login, so that pic has nothing to fall back on.
+_CLOSING = frozenset({*SECRET_REFS.values(), VISIBILITY})
 
 # How much of a key, and how many keys, a message shows.
 MOST_SHOWN = 120
@@ -53,92 +83,6 @@ class Switch(StrEnum):
 
 
 @frozen
-class Key:
-    """A known annotation, as the documentation shows it.
-
-    Attributes:
-        name: Without the prefix.
-        values: What is allowed.
-        meaning: What it does.
-        unreadable: What happens while the value cannot be read.
-    """
-
-    name: str
-    values: str
-    meaning: str
-    unreadable: str
-
-
-_ACCESS_KEYS = (
-    Key("sso-roles", "names of roles", "requires a login, which these roles pass", HOLDS),
-    Key("sso-users", "names of users", "requires a login, which these users pass", HOLDS),
-    Key(
-        "whitelist-emails",
-        "email addresses",
-        "lets these addresses pass with a code that Pangolin sends",
-        HOLDS,
-    ),
-    Key("rules", "a list in YAML", "opens, refuses or passes on before the login", HOLDS),
-    Key("host-header", "a host name", "sets the host that backends see", HOLDS),
-    Key("tls-server-name", "a host name", "sets the name in the backends' certificate", HOLDS),
-    Key("sticky-session", "true, false", "true keeps a visitor at one backend", HOLDS),
-    Key("health-check-path", "a path", "checks the backends there", HOLDS),
-    Key("health-check-interval", "seconds", "sets the time between two checks", HOLDS),
-    Key("health-check-port", "a port", "checks another port", HOLDS),
-    Key("rewrite-path", "a path", "replaces the path of an Ingress path", HOLDS),
-    Key("rewrite-type", ", ".join(access_values.REWRITES), "says what it replaces", HOLDS),
-)
-KEYS = (
-    Key("enabled", "true, false", "false makes pic ignore the Ingress", HOLDS),
-    Key("tunnel-name", "a PangolinTunnel", "sets the tunnel that exposes the hosts", HOLDS),
-    Key(
-        "domain-name",
-        "a domain",
-        "sets the base domain; a host outside of it moves below it",
-        HOLDS,
-    ),
-    Key("subdomain", "DNS labels", "replaces the subdomain of the only host", HOLDS),
-    Key("sso", "true, false", "true requires a login", "a login is required"),
-    Key("block-access", "true, false", "true blocks all access", "all access is blocked"),
-    Key(
-        "path-regex",
-        "true, false",
-        "true treats ImplementationSpecific paths as regular expressions",
-        HOLDS,
-    ),
-    Key("backend-scheme", "http, https", "sets the scheme of the backends", HOLDS),
-    *_ACCESS_KEYS,
-)
-NAMES = tuple(key.name for key in KEYS)
-
-# Those that name whom a login lets pass.
-MEMBERS = ("sso-roles", "sso-users")
-ACCESS_AS_CODE = tuple(key.name for key in _ACCESS_KEYS)
-# Those that say who may pass.
-WHO_PASSES = (*MEMBERS, "whitelist-emails", "rules")
-# Keys that may take protection away from a host if a file has them twice.
-_SENSITIVE = frozenset({"enabled", "sso", "block-access", *WHO_PASSES})
-_PROTECTING = frozenset({"sso", "block-access"})
-# Keys that decide the public hosts.
-_MOVING = frozenset({"domain-name", "subdomain"})
-_GUARDS = {simplified(name): name for name in ("enabled", "sso", "block-access", *WHO_PASSES)}
-# Pangolin's own words, which are no slips of the key that is one letter away.
-_WORDS = {"ssoenabled": "sso", "roles": "sso-roles", "users": "sso-users", "ssl": None}
-
-
-def _slip(word: str) -> str | None:
-    """Return the protecting annotation that a simplified name is one letter away from."""
-    if word in _WORDS:
-        return _WORDS[word]
-    return next((name for right, name in _GUARDS.items() if is_one_edit(word, right)), None)
-
-
-# Other prefixes that people write for ours. The last one is that of the labels of our objects.
-_NEIGHBOURS = ("pangolin.kubernetes.io", "pangolin.io", "pic.ingress.k8s.io")
-LOOK_ALIKES = LookAlikes(PREFIX, NAMES, _NEIGHBOURS, _slip, peers.KEYS)
-
-
-@frozen
 class IngressOptions:
     """What the annotations of one Ingress ask for.
 
@@ -149,7 +93,9 @@ class IngressOptions:
         unguarded: Annotations of another controller that limit who may open the hosts, if none of
             ours says it.
         unusable: The first value for which the hosts stay as they are; None if `holds` is false.
-        access: Access as code.
+        access: Access as code. A lock names its Secret, and `locks.stamped` adds the version.
+        no_sso: The annotation says plainly that there is no such login.
+        unmet: It asks for a lock or for privacy in a way that cannot be read.
     """
 
     enabled: Switch = Switch.ABSENT
@@ -166,6 +112,8 @@ class IngressOptions:
     access: Access = NO_ACCESS
     health: Health | None = None
     rewrite: Rewrite | None = None
+    no_sso: bool = field(default=False, compare=False)
+    unmet: bool = field(default=False, compare=False)
     problems: tuple[Problem, ...] = field(default=(), compare=False)
     unusable: Problem | None = field(default=None, compare=False)
 
@@ -199,19 +147,24 @@ def switch(values: Mapping[str, str | None], key: str, *, null: Switch = Switch.
 
 
 def read(
-    values: Mapping[str, str | None], labels: Mapping[str, str] | None = None
+    values: Mapping[str, str | None],
+    labels: Mapping[str, str] | None = None,
+    namespace: str = "",
+    inherited: Access = NO_ACCESS,
 ) -> IngressOptions:
     """Read all annotations with our prefix, and report the ones that cannot be used.
 
     Args:
         values: The annotations of an Ingress.
         labels: Its labels. An annotation of ours among them has no effect, but may protect.
+        namespace: Its namespace, which alone has Secrets for it; empty if they do not matter.
+        inherited: What the Gateway of a route asks for, whose annotations are among the values.
     """
     ours = {
         key.removeprefix(PREFIX): value for key, value in values.items() if key.startswith(PREFIX)
     }
     alikes = tuple(LOOK_ALIKES.of(values, labels or {}))
-    return _Reader(ours, alikes).options() if ours or alikes else NO_OPTIONS
+    return _Reader(ours, alikes).options(namespace, inherited) if ours or alikes else NO_OPTIONS
 
 
 def is_guard(key: str, value: str | None) -> bool:
@@ -230,7 +183,9 @@ def with_misplaced(options: IngressOptions, keys: Sequence[str], place: str) -> 
     )
     problem = Problem(Reason.UNKNOWN_ANNOTATION, message)
     problems = (*options.problems, problem)
-    return replace(options, holds=True, unusable=options.unusable or problem, problems=problems)
+    unmet = options.unmet or any(LOOK_ALIKES.labelled(it.split()[0]) in _CLOSING for it in keys)
+    unusable = options.unusable or problem
+    return replace(options, holds=True, unusable=unusable, problems=problems, unmet=unmet)
 
 
 def slips(ingress: Ingress) -> Iterator[Problem]:
@@ -243,7 +198,7 @@ def slips(ingress: Ingress) -> Iterator[Problem]:
         if key == "annotations":
             message = "annotations occurs twice: all annotations of the first one are lost"
             yield Problem(Reason.DUPLICATE_KEY, message)
-        elif LOOK_ALIKES.labelled(key) in _SENSITIVE:
+        elif LOOK_ALIKES.labelled(key) in SENSITIVE:
             message = f"{key} occurs twice: the last value counts"
             yield Problem(Reason.DUPLICATE_KEY, message)
 
@@ -257,7 +212,7 @@ class _Reader:
         self.problems: list[Problem] = []
         self.unreadable: dict[str, Problem] = {}
 
-    def options(self) -> IngressOptions:
+    def options(self, namespace: str, inherited: Access) -> IngressOptions:
         self.report_unknown()
         enabled = switch(self.values, "enabled")
         if enabled is Switch.UNREADABLE:
@@ -271,15 +226,17 @@ class _Reader:
             block_access=self.protection("block-access", "pic blocks all access"),
             path_regex=self.flag("path-regex"),
             scheme=self.value("backend-scheme", _scheme, "http or https"),
-            access=self.access(),
+            access=self.access(namespace, inherited),
             health=self.health(),
             rewrite=self.rewrite(),
+            no_sso=switch(self.values, "sso") is Switch.OFF,
         )
         moving = [it for name, it in self.unreadable.items() if name in _MOVING]
         return replace(
             options,
             holds=bool(self.unreadable),
             hosts_unknown=bool(moving),
+            unmet=not _CLOSING.isdisjoint(self.unreadable),
             unusable=next(iter([*moving, *self.unreadable.values()]), None),
             problems=tuple(self.problems),
         )
@@ -308,6 +265,9 @@ class _Reader:
         effect = effect or HOLDS
         value = self.values[name]
         shown = "null" if value is None else repr(value[:80])[:80]
+        if name in SECRET_REFS.values() and value and "/" not in value:
+            # Its author may have written the password itself.
+            shown = "no name"
         if variable := not_filled_in((value or "")[:1024]):
             shown = f"{shown} ({variable})"
         message = f"{PREFIX}{name} is {shown}, but must be {allowed}: {effect}"
@@ -332,9 +292,20 @@ class _Reader:
         if members and switch(self.values, "sso") is Switch.OFF:
             allowed = f"true or absent beside {members[0]}"
             self.report("sso", allowed, "pic requires a login")
-        return asked or bool(members) or any(alike.name in MEMBERS for alike in self.alikes)
+        is_private = (self.values.get(VISIBILITY) or "").strip().lower() == "private"
+        return (
+            asked
+            or is_private
+            or bool(members)
+            or any(alike.name in MEMBERS for alike in self.alikes)
+        )
 
-    def access(self) -> Access:
+    def access(self, namespace: str, inherited: Access) -> Access:
+        def secret(lock: str) -> str | None:
+            given = inherited.locks.get(lock, "")
+            parse = partial(access_values.secret, namespace=namespace, inherited=given)
+            return self.parsed(SECRET_REFS[lock], parse)
+
         return Access(
             self.parsed("sso-roles", access_values.names),
             self.parsed("sso-users", access_values.names),
@@ -343,15 +314,26 @@ class _Reader:
             self.parsed("host-header", access_values.host_name),
             self.parsed("tls-server-name", access_values.host_name),
             self.flag("sticky-session") if "sticky-session" in self.values else None,
+            password=secret("password"),
+            pincode=secret("pincode"),
+            basic_auth=secret("basic_auth"),
+            private=self.parsed(VISIBILITY, access_values.is_private) or None,
         )
 
     def health(self) -> Health | None:
         path = self.parsed("health-check-path", access_values.path)
         interval = self.parsed("health-check-interval", access_values.interval)
         port = self.parsed("health-check-port", access_values.port)
-        if path is None and interval is None and port is None:
+        mode = self.parsed("health-check-mode", access_values.check_mode)
+        status = self.parsed("health-check-status", access_values.status)
+        if mode == "tcp" and (path or status):
+            self.report(
+                "health-check-mode", f"http beside health-check-{'path' if path else 'status'}"
+            )
             return None
-        return Health(path or "/", interval, port)
+        if not (path or interval or port or mode or status):
+            return None
+        return Health(path or "/", interval, port, mode=mode or "http", status=status)
 
     def rewrite(self) -> Rewrite | None:
         path = self.parsed("rewrite-path", access_values.replacement)
@@ -411,6 +393,8 @@ def _holds(alike: LookAlike) -> bool:
     # To take it for `enabled: "false"` would delete a live host.
     if alike.name == "enabled":
         return switch({alike.key: alike.value}, alike.key) is not Switch.ON
+    if alike.name == VISIBILITY:
+        return (alike.value or "").strip().lower() not in ("public", *FALSE)
     return alike.name in WHO_PASSES
 
 

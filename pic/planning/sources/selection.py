@@ -10,6 +10,8 @@ from fnmatch import fnmatchcase
 from functools import cache, partial
 
 from pic.core.frozen import frozen
+from pic.model import names
+from pic.model.access import NO_ACCESS, Access
 from pic.model.files import FilesRead
 from pic.model.ingress import Ingress, IngressClass, IngressPath, ServiceBackend
 from pic.model.notices import Ignored, Reason, Stop
@@ -87,6 +89,7 @@ CHALLENGE = "/.well-known/acme-challenge/"
 DISABLED = Stop(Ignored.DISABLED, f"its annotation {annotations.PREFIX}enabled is false")
 
 _TUNNEL = f"{annotations.PREFIX}tunnel-name"
+_PORTS = tuple(f"{annotations.PREFIX}{name}" for name in annotations.PORTS)
 
 
 @frozen
@@ -162,9 +165,17 @@ def select(
         yield selected
 
 
-def options_of(ingress: Ingress, settings: Settings) -> IngressOptions:
-    """Return what the annotations of an Ingress ask for, those of other controllers included."""
-    options = annotations.read(ingress.annotations, ingress.labels)
+def options_of(
+    ingress: Ingress, settings: Settings, inherited: Access = NO_ACCESS
+) -> IngressOptions:
+    """Return what the annotations of an Ingress ask for, those of other controllers included.
+
+    Args:
+        ingress: A source; a route has the defaults of its Gateway among its annotations.
+        settings: The settings of the stack.
+        inherited: What the Gateway of a route asks for.
+    """
+    options = annotations.read(ingress.annotations, ingress.labels, ingress.namespace, inherited)
     if stray := ingress.slips.stray:
         options = annotations.with_misplaced(options, stray, "in metadata.annotations")
     if not (ingress.annotations or ingress.misplaced):
@@ -175,8 +186,15 @@ def options_of(ingress: Ingress, settings: Settings) -> IngressOptions:
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
     unguarded = () if ignoring else reading.protecting(others, options, ingress.annotations)
     problem = reading.without_effect(others, unguarded)
-    problems = (*options.problems, *([problem] if problem else []))
+    problems = (*options.problems, *([problem] if problem else []), *_stray_ports(ingress))
     return replace(options, unguarded=unguarded, problems=problems)
+
+
+def _stray_ports(source: Ingress) -> Iterator[Problem]:
+    for key in _PORTS if source.kind != names.SERVICE else ():
+        if key in source.annotations:
+            message = f"{key} has no effect on an {source.kind}: write it on the Service"
+            yield Problem(Reason.UNKNOWN_ANNOTATION, message, annotation=key)
 
 
 def class_of(ingress: Ingress) -> str:
@@ -197,7 +215,7 @@ def any_ours(
 ) -> bool:
     """Say whether an Ingress of files has a class that pic exposes."""
     default = cache(partial(_default_class, classes, settings, Absences(FilesRead(partial=True))))
-    return any(_our_class(ingress, default, settings) for ingress in ingresses)
+    return any(it.kind == names.SERVICE or _our_class(it, default, settings) for it in ingresses)
 
 
 def _our_class(ingress: Ingress, default: Callable[[], str], settings: Settings) -> str:

@@ -65,7 +65,7 @@ def moves(ingresses: Iterable[Ingress], name: str) -> Moves:
         name: The controller, as `pic plan --from` calls it.
     """
     controller = next(it for it in CONTROLLERS if it.name == name)
-    every = sorted((it for it in ingresses if not it.route), key=lambda it: it.key)
+    every = sorted((it for it in ingresses if it.kind == names.INGRESS), key=lambda it: it.key)
     found = [_move(ingress, controller) for ingress in every]
     ours = tuple(move for move in found if move)
     return Moves(controller, ours, len(every) - len(ours))

@@ -11,8 +11,6 @@ CORELYR = Controller(
     (),
     "",
     """
-    pangolin.ingress.k8s.io/password-secret-ref | login | asks for a password
-    pangolin.ingress.k8s.io/pincode-secret-ref | login | asks for a PIN
     pangolin.ingress.k8s.io/email-whitelist | login | lets these addresses pass
     pangolin.ingress.k8s.io/email-whitelist-enabled | login | asks for a code sent by email
     pangolin.ingress.k8s.io/role-ids | login | lets these roles pass

@@ -1,0 +1,100 @@
+"""Says what a target cannot do of what claims ask for: protection is refused, the rest left out."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Any
+
+from pic.core.frozen import frozen
+from pic.model.access import DENY, AccessRule
+from pic.model.notices import Reason
+from pic.model.operators import Schema
+from pic.planning.hosts.access_merge import OLDEST
+from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.hosts.rules import HostRules, ResolvedTunnel
+from pic.planning.sources.annotations import IngressOptions
+from pic.planning.sources.keys import NAMES, PASSING, PREFIX
+from pic.planning.trail import NoticeLog, Problem
+
+# What an Ingress asks for each of its paths, and so never disagrees on.
+_PATHS = {
+    "health": tuple(name for name in NAMES if name.startswith("health-check-")),
+    "rewrite": ("rewrite-path", "rewrite-type"),
+}
+
+
+def unsupported(claims: Sequence[Claim], schema: Schema) -> Iterator[tuple[Claim, str]]:
+    """Yield the claims that ask for protection that a target cannot express, with why."""
+    for claim in claims:
+        if not schema.access and claim.options.access.protects:
+            access = claim.options.access
+            names = [name for part, name in PASSING.items() if getattr(access, part) is not None]
+            yield (
+                claim,
+                f"an operator of Pangolin cannot express {', '.join(names)}, so others could open"
+                " the host: use the target pangolin-api, or remove the annotation",
+            )
+
+
+@frozen
+class Can:
+    """Leaves out what a target cannot do, where that is no protection, and reports it."""
+
+    schema: Schema
+    rules: HostRules
+    notices: NoticeLog
+
+    def say(self, contest: Contest) -> Contest:
+        """Return a contest with what the target can do."""
+        is_private = any(claim.options.access.private for claim in contest.claims)
+        claims = tuple(self._said(claim, is_private=is_private) for claim in contest.claims)
+        return Contest(contest.host, claims, contest.live)
+
+    def _said(self, claim: Claim, *, is_private: bool) -> Claim:
+        cannot = [it for it in (*OLDEST, *_PATHS) if _asks(claim.options, it)]
+        who = "an operator of Pangolin"
+        if self.schema.access and is_private:
+            # What a filter or a Gateway needs cannot be left out: `private.beyond` refuses it.
+            who, cannot = "a private host", [it for it in cannot if _written(claim, it)]
+        elif self.schema.access:
+            who = "a site that is no newt"
+            cannot = [] if self._checks(claim) else [it for it in cannot if it == "health"]
+        if self.schema.access and (rule := _spares_private(claim.options.access.rules or ())):
+            message = (
+                f"{rule} does not refuse private addresses, such as that of a proxy before"
+                " Pangolin: to refuse everyone else, end the rules with deny path /*"
+            )
+            self.notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
+        if not cannot:
+            return claim
+        names = ", ".join(name for part in cannot for name in _written(claim, part))
+        message = f"{who} cannot do {names}: the host goes without it"
+        self.notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
+        return replace(claim, options=_without(claim.options, cannot))
+
+    def _checks(self, claim: Claim) -> bool:
+        tunnel = claim.tunnel
+        return not isinstance(tunnel, ResolvedTunnel) or self.rules.checks_health(tunnel.ref)
+
+
+def _spares_private(rules: Sequence[AccessRule]) -> AccessRule | None:
+    """Return a rule that reads as if it refused all others, unless another one does that."""
+    denied = [rule for rule in rules if rule.action == DENY]
+    if any(rule.value in ("/*", "0.0.0.0/0") for rule in denied):
+        return None
+    return next((rule for rule in denied if rule.value == "ALL"), None)
+
+
+def _asks(options: IngressOptions, part: str) -> bool:
+    return getattr(options if part in _PATHS else options.access, part) is not None
+
+
+def _written(claim: Claim, part: str) -> list[str]:
+    names = _PATHS.get(part) or (OLDEST[part],)
+    written = claim.ingress.annotations
+    return [name for name in names if f"{PREFIX}{name}" in written]
+
+
+def _without(options: IngressOptions, parts: Sequence[str]) -> IngressOptions:
+    of_access: dict[str, Any] = {part: None for part in parts if part in OLDEST}
+    of_paths: dict[str, Any] = {part: None for part in parts if part in _PATHS}
+    return replace(options, access=replace(options.access, **of_access), **of_paths)

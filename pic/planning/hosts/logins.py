@@ -1,0 +1,121 @@
+"""Completes the login that the claims on a host ask for, or holds the host where it cannot be had.
+
+A lock gets the version of its Secret, and a host without a word on its login that of the settings.
+"""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Any
+
+from pic.core.frozen import frozen
+from pic.model import names
+from pic.model.notices import Reason
+from pic.model.plan import Resource
+from pic.planning.hosts import access_merge, private
+from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.sources import locks
+from pic.planning.sources.keys import PREFIX
+from pic.planning.trail import NoticeLog, Problem
+from pic.settings.parse import Settings
+
+# Why a host cannot get its protection, with the claim whose owner can mend that.
+Flaw = tuple[Claim, Problem]
+
+
+def with_default(contest: Contest, inventory: Inventory) -> Contest:
+    """Return a contest with the login of `pic:defaultLogin`, unless its host is public already."""
+    claims, live = contest.claims, contest.live
+    options = [claim.options for claim in claims]
+    is_said = any(it.sso or it.no_sso or it.unmet or access_merge.has_other(it) for it in options)
+    # A blocked claim may say something else, and its live host keeps what it has.
+    if is_said or names.port_of(contest.host) or (live and any(it.blocked for it in claims)):
+        return contest
+    entry = inventory.remembered(contest.host, claims[0].ingress.home)
+    logins = [it.has_login for it in (entry, live.spec if live else None) if it]
+    if logins and not any(logins):
+        return contest
+    asking = (replace(it, options=replace(it.options, sso=True)) for it in claims)
+    return replace(contest, claims=tuple(asking))
+
+
+@frozen
+class Logins:
+    """Checks the locks and the visibility that claims ask for."""
+
+    secrets: locks.Secrets
+    inventory: Inventory
+    settings: Settings
+
+    def checked(self, contest: Contest) -> tuple[Contest, Sequence[Flaw]]:
+        """Return a contest whose locks have stamps, and its flaws. One flaw blocks every claim."""
+        if not any(map(_closes, contest.claims)):
+            return contest, ()
+        flaws = [*private.flaws(contest.claims), *_conflicts(contest)]
+        claims = [self._stamped(claim, flaws) for claim in contest.claims]
+        # Without the claim that asks for protection, the others would expose a new host openly.
+        unread = [(it, it.blocked) for it in claims if it.blocked and it.options.unmet]
+        for cause, problem in (*flaws, *unread)[:1]:
+            for at, claim in enumerate(claims):
+                if not claim.blocked and all(it.ingress != claim.ingress for it, _ in flaws):
+                    message = f"it waits for the protection of {cause.ingress.about.title}"
+                    flaws.append((claim, Problem(problem.reason, message)))
+                own = (why for it, why in flaws if it.ingress == claim.ingress)
+                claims[at] = replace(claim, blocked=claim.blocked or next(own))
+        return replace(contest, claims=tuple(claims)), flaws
+
+    def _stamped(self, claim: Claim, flaws: list[Flaw]) -> Claim:
+        """Return a claim with a stamp for each lock, and an empty one for a lock with a flaw."""
+        access, before = claim.options.access, self.inventory.remembered_access(claim.host)
+        stamps: dict[str, Any] = {}
+        for lock, name in access.locks.items():
+            problem = locks.flaw(lock, name, self.secrets, self.settings)
+            flaws += [(claim, problem)] if problem else []
+            stamps[lock] = "" if problem else locks.stamp(lock, name, self.secrets, before)
+        return replace(claim, options=replace(claim.options, access=replace(access, **stamps)))
+
+
+def _closes(claim: Claim) -> bool:
+    options = claim.options
+    return options.unmet or bool(options.access.private) or access_merge.names_lock(options)
+
+
+def _conflicts(contest: Contest) -> Iterator[Flaw]:
+    claims = contest.claims
+    options = [claim.options for claim in claims]
+    if not any(map(access_merge.names_lock, options)) or any(it.access.private for it in options):
+        return
+    if not (access_merge.has_sso(options) or access_merge.merged(claims).has_login):
+        message = (
+            f"all that ask for {contest.host}, a Gateway included, share no login method, so no"
+            " visitor could pass: name the same Secret or the same other method in each"
+        )
+        yield from (
+            (it, Problem(Reason.ANNOTATION_CONFLICT, message, urgent=True)) for it in claims
+        )
+
+
+def report(
+    contest: Contest, flaws: Sequence[Flaw], resource: Resource | None, notices: NoticeLog
+) -> None:
+    """Report the flaws, and that a host is more open than its claims ask for."""
+    host = contest.host
+    still = _still(contest, resource) if resource and resource.held else ""
+    fate = still or ("stays as it is" if resource else "is not exposed")
+    for claim, problem in flaws:
+        message = f"{problem.message}. Until then {host} {fate}"
+        notices.add(claim.ingress, replace(problem, message=message, host=host))
+    for claim in filter(_closes, contest.claims) if still and not flaws else ():
+        message = f"its protection is not in force: until its problems are mended, {host} {still}"
+        notices.add(claim.ingress, Problem(Reason.PROTECTION_UNSUPPORTED, message, host))
+
+
+def _still(contest: Contest, resource: Resource) -> str:
+    """Say how a held host is open although it asks for a lock or privacy; empty if it is not."""
+    spec = resource.spec
+    if spec.http.block_access or not any(map(_closes, contest.claims)):
+        return ""
+    if not (spec.has_login or spec.access.restricts or (contest.live and contest.live.locks)):
+        return f"is still open to everyone; {PREFIX}block-access closes it at once"
+    is_asked = any(claim.options.access.private for claim in contest.claims)
+    return "is still on the internet, with a login" if is_asked and not spec.access.private else ""

@@ -1,0 +1,48 @@
+"""Says what a private host cannot have. Pangolin leads its clients to one backend, and no more."""
+
+from collections.abc import Iterator, Sequence
+
+from pic.model.access import LOCKS, Access
+from pic.model.notices import Reason
+from pic.model.plan import Target
+from pic.planning.hosts import access_merge
+from pic.planning.hosts.claims import Claim
+from pic.planning.sources.keys import PASSING, VISIBILITY
+from pic.planning.trail import Problem
+
+_PUBLIC_ONLY = ("emails", "rules", *LOCKS)
+
+
+def flaws(claims: Sequence[Claim]) -> Iterator[tuple[Claim, Problem]]:
+    """Yield what the annotations of a private host lack, or must not have."""
+    asking = [claim for claim in claims if claim.options.access.private]
+    if not asking:
+        return
+    access = access_merge.merged(claims)
+    if named := [PASSING[it] for it in _PUBLIC_ONLY if getattr(access, it) is not None]:
+        problem = _problem(f"cannot have {', '.join(named)}", "remove that")
+    # An annotation that cannot be read may be the one that names them.
+    elif not (access.roles or access.users or any(claim.blocked for claim in claims)):
+        problem = _problem("needs a role or a user", "name them in sso-roles or sso-users")
+    else:
+        return
+    yield from ((claim, problem) for claim in asking)
+
+
+def beyond(access: Access, targets: Sequence[Target]) -> Problem | None:
+    """Return why a private host cannot lead to its targets; None if it can."""
+    target = targets[0]
+    if len(targets) > 1 or target.path is not None:
+        return _problem("has one backend and no paths", "give it only the Prefix /")
+    if target.method == "h2c":
+        return _problem("cannot speak h2c", "set backend-scheme to http or https")
+    headers = access.host_header, access.headers, access.response_headers
+    if target.rewrite or any(headers):
+        what = "cannot rewrite, set headers or lead through a Gateway"
+        return _problem(what, "use a route without filters, with target: routes")
+    return None
+
+
+def _problem(what: str, remedy: str) -> Problem:
+    message = f"a private host {what}: {remedy}, or set {VISIBILITY} to public"
+    return Problem(Reason.PROTECTION_UNSUPPORTED, message)

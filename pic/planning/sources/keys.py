@@ -1,0 +1,163 @@
+"""Lists the annotations of pic. docs/annotations.md is generated from the table `KEYS`."""
+
+from pic.core.frozen import frozen
+from pic.model import names
+from pic.planning.sources import access_values
+from pic.planning.sources.foreign import peers
+from pic.planning.sources.look_alikes import LookAlikes, is_one_edit, simplified
+
+PREFIX = "pangolin.ingress.k8s.io/"
+# What an unreadable value does to the hosts of its Ingress, as messages and documentation say it.
+HOLDS = "live hosts stay unchanged, new hosts are not exposed"
+
+
+@frozen
+class Key:
+    """A known annotation, as the documentation shows it.
+
+    Attributes:
+        name: Without the prefix.
+        values: What is allowed.
+        meaning: What it does.
+        unreadable: What happens while the value cannot be read.
+    """
+
+    name: str
+    values: str
+    meaning: str
+    unreadable: str
+
+
+_ACCESS_KEYS = (
+    Key("sso-roles", "names of roles", "requires a login, which these roles pass", HOLDS),
+    Key("sso-users", "names of users", "requires a login, which these users pass", HOLDS),
+    Key(
+        "whitelist-emails",
+        "email addresses",
+        "lets these addresses pass with a code that Pangolin sends",
+        HOLDS,
+    ),
+    Key("rules", "a list in YAML", "opens, refuses or passes on before the login", HOLDS),
+    Key(
+        "password-secret-ref",
+        "a Secret with the key password",
+        "lets those pass who know the password",
+        HOLDS,
+    ),
+    Key(
+        "pincode-secret-ref",
+        "a Secret with the key pincode",
+        "lets those pass who know the PIN",
+        HOLDS,
+    ),
+    Key(
+        "basic-auth-secret-ref",
+        "a Secret with the keys username and password",
+        "lets those pass who send this basic login",
+        HOLDS,
+    ),
+    Key(
+        "visibility",
+        "public, private",
+        "private publishes only to Pangolin's clients, for sso-roles and sso-users",
+        HOLDS,
+    ),
+    Key("host-header", "a host name", "sets the host that backends see", HOLDS),
+    Key("tls-server-name", "a host name", "sets the name in the backends' certificate", HOLDS),
+    Key("sticky-session", "true, false", "true keeps a visitor at one backend", HOLDS),
+    Key("health-check-path", "a path", "checks the backends there", HOLDS),
+    Key("health-check-interval", "seconds", "sets the time between two checks", HOLDS),
+    Key("health-check-port", "a port", "checks another port", HOLDS),
+    Key("health-check-mode", "http, tcp", "tcp checks only that the port is open", HOLDS),
+    Key("health-check-status", "an HTTP status", "sets the only healthy status", HOLDS),
+    Key("rewrite-path", "a path", "replaces the path of an Ingress path", HOLDS),
+    Key("rewrite-type", ", ".join(access_values.REWRITES), "says what it replaces", HOLDS),
+)
+KEYS = (
+    Key("enabled", "true, false", "false makes pic ignore the Ingress", HOLDS),
+    Key(
+        "tunnel-name",
+        "a PangolinTunnel, or a list of sites",
+        "sets the tunnel that exposes the hosts",
+        HOLDS,
+    ),
+    Key(
+        "domain-name",
+        "a domain",
+        "sets the base domain; a host outside of it moves below it",
+        HOLDS,
+    ),
+    Key("subdomain", "DNS labels", "replaces the subdomain of the only host", HOLDS),
+    Key("sso", "true, false", "true requires a login", "a login is required"),
+    Key("block-access", "true, false", "true blocks all access", "all access is blocked"),
+    Key(
+        "path-regex",
+        "true, false",
+        "true treats ImplementationSpecific paths as regular expressions",
+        HOLDS,
+    ),
+    Key("backend-scheme", "http, https", "sets the scheme of the backends", HOLDS),
+    *_ACCESS_KEYS,
+    *(
+        Key(
+            f"{protocol}-ports",
+            "public port:port of the Service, …",
+            f"on a Service, publishes these {protocol.upper()} ports without a login",
+            "live ports stay unchanged, new ports are not published",
+        )
+        for protocol in (names.TCP, names.UDP)
+    ),
+)
+NAMES = tuple(key.name for key in KEYS)
+
+# Those that name whom a login lets pass.
+MEMBERS = ("sso-roles", "sso-users")
+ACCESS_AS_CODE = tuple(key.name for key in _ACCESS_KEYS)
+# The annotation of each of `access.LOCKS`.
+SECRET_REFS = {
+    "password": "password-secret-ref",
+    "pincode": "pincode-secret-ref",
+    "basic_auth": "basic-auth-secret-ref",
+}
+VISIBILITY = "visibility"
+# Those that only a Service can have.
+PORTS = ("tcp-ports", "udp-ports")
+# The annotation of each part of `Access` that says who may pass.
+PASSING = {
+    "roles": "sso-roles",
+    "users": "sso-users",
+    "emails": "whitelist-emails",
+    "rules": "rules",
+    **SECRET_REFS,
+    "private": VISIBILITY,
+}
+WHO_PASSES = tuple(PASSING.values())
+# Those that may take protection away from a host if they are misspelt, or a file has them twice.
+SENSITIVE = ("enabled", "sso", "block-access", *WHO_PASSES)
+_GUARDS = {simplified(name): name for name in SENSITIVE}
+# Pangolin's own words, which are no slips of the key that is one letter away, and short forms.
+_WORDS = {
+    "ssoenabled": "sso",
+    "roles": "sso-roles",
+    "users": "sso-users",
+    "ssl": None,
+    "private": VISIBILITY,
+    "pinsecretref": SECRET_REFS["pincode"],
+    **{
+        simplified(f"{lock}{end}"): name
+        for lock, name in SECRET_REFS.items()
+        for end in ("secret", "secret-name", "ref")
+    },
+}
+
+
+def _slip(word: str) -> str | None:
+    """Return the protecting annotation that a simplified name is one letter away from."""
+    if word in _WORDS:
+        return _WORDS[word]
+    return next((name for right, name in _GUARDS.items() if is_one_edit(word, right)), None)
+
+
+# Other prefixes that people write for ours. The last one is that of the labels of our objects.
+_NEIGHBOURS = ("pangolin.kubernetes.io", "pangolin.io", "pic.ingress.k8s.io")
+LOOK_ALIKES = LookAlikes(PREFIX, NAMES, _NEIGHBOURS, _slip, peers.KEYS)

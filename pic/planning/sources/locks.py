@@ -1,0 +1,69 @@
+"""Finds the Secrets that sources name for their locks, and says which version each lock has."""
+
+from collections.abc import Iterator, Mapping
+
+from pic.model.access import Access
+from pic.model.ingress import Ingress
+from pic.model.notices import Reason
+from pic.model.plan import Snapshot
+from pic.model.secrets import Secret, Stamp
+from pic.planning.sources import annotations, selection
+from pic.planning.sources.annotations import Switch
+from pic.planning.sources.keys import PREFIX, SECRET_REFS
+from pic.planning.trail import NoticeLog, Problem
+from pic.settings.parse import Settings
+
+Secrets = Mapping[tuple[str, str], Secret]
+_KEYS = frozenset(f"{PREFIX}{name}" for name in SECRET_REFS.values())
+
+
+def named(snapshot: Snapshot, settings: Settings) -> tuple[tuple[str, str], ...]:
+    """Return namespace and name of each Secret that a run has to get, sorted.
+
+    Each is in the namespace of the object that names it. Without `pic:readSecrets` there is none.
+    """
+    if not (settings.read_secrets and snapshot.schema.access):
+        return ()
+    found = set()
+    for source in _sources(snapshot, settings):
+        options = annotations.read(source.annotations, namespace=source.namespace)
+        found |= {Stamp.of(it)[:2] for it in options.access.locks.values()}
+    return tuple(sorted(found))
+
+
+def _sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]:
+    asking = [it for it in snapshot.ingresses if not _KEYS.isdisjoint(it.annotations)]
+    for selected in selection.select(asking, snapshot.classes, settings, NoticeLog()):
+        yield selected.ingress
+    for source in asking:
+        enabled = annotations.switch(source.annotations, f"{PREFIX}enabled")
+        if source.route and enabled is not Switch.OFF:
+            yield source
+    yield from (it.head for it in snapshot.gateways if not it.parent)
+
+
+def stamp(lock: str, name: str, secrets: Secrets, before: Access) -> str:
+    """Return the stamp of a lock. A Secret that the run has not read counts as unchanged.
+
+    Args:
+        lock: One of `LOCKS`.
+        name: Namespace and name of its Secret.
+        secrets: What the run has read.
+        before: What pic has set so far.
+    """
+    asked = Stamp.of(name)
+    if secret := secrets.get(asked[:2]):
+        return str(Stamp(asked.namespace, asked.name, secret.uid, secret.version))
+    last = before.locks.get(lock, name)
+    return last if Stamp.of(last).secret == asked.secret else name
+
+
+def flaw(lock: str, name: str, secrets: Secrets, settings: Settings) -> Problem | None:
+    """Return why a Secret does not serve a lock; None if it does, or if it was not read."""
+    key = f"{PREFIX}{SECRET_REFS[lock]}"
+    if not settings.read_secrets:
+        why = f"pic does not read the Secret {name}: the platform team has to set pic:readSecrets"
+    else:
+        secret = secrets.get(Stamp.of(name)[:2], Secret())
+        why = secret.problem or secret.flaws.get(lock, "")
+    return Problem(Reason.SECRET_UNUSABLE, f"{key}: {why}", annotation=key) if why else None
