@@ -27,7 +27,9 @@ _WORDS = {"emails": WHITELIST}
 def access_by(entrance: Entrance, *, whitelisted: bool) -> Access:
     """Return the one word for who gets in; `whitelisted` is as in an `Explanation`."""
     http = HttpConfig(sso=entrance.sso, block_access=entrance.block)
-    spec = Spec(entrance.enabled, http=http, access=entrance.access)
+    rules = _reached(entrance.access.rules or ())
+    normal = tuple(replace(it, value="/*") if _is_total(it) else it for it in rules)
+    spec = Spec(entrance.enabled, http=http, access=replace(entrance.access, rules=normal))
     return access(spec, {*entrance.locks, *([WHITELIST] if whitelisted else [])})
 
 
@@ -197,7 +199,7 @@ def _listed(live: LiveResource) -> Entrance:
 
 def _is_total(rule: AccessRule) -> bool:
     # A range is of one IP version, and the country `ALL` skips private addresses.
-    return (rule.match, rule.value) == ("path", "/*")
+    return rule.match == "path" and set(filter(None, rule.value.split("/"))) == {"*"}
 
 
 def _reached(rules: Sequence[AccessRule]) -> Sequence[AccessRule]:

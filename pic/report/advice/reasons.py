@@ -42,7 +42,8 @@ ADVICE: Mapping[Reason, Advice] = {
     Reason.ANNOTATION_CONFLICT: Advice(
         "Ingresses that share a host have different annotations.",
         "Give them the same values. Until then `true` wins for sso and block-access, only those "
-        "pass whom all let pass, and the oldest Ingress decides everything else.",
+        "pass whom all let pass, and the oldest Ingress decides everything else. A host whose "
+        "Ingresses share no login method stays as it is.",
     ),
     Reason.ANNOTATION_NOT_TEXT: Advice(
         "The value of an annotation in a file has no quotes, and YAML reads it as a number, a date "
@@ -296,9 +297,11 @@ ADVICE: Mapping[Reason, Advice] = {
         Fate.DELETED,
     ),
     Reason.PROTECTION_UNSUPPORTED: Advice(
-        "The Ingress asks for protection that the installed CRD or the target cannot express.",
-        "Upgrade the Pangolin operator, use the target pangolin-api, or remove the annotation. pic "
-        "does not expose a new host without its protection.",
+        "The Ingress asks for protection that the installed CRD or the target cannot express, or "
+        "that a port or a private host cannot have. Or a public host stays open, because its "
+        "protection cannot be set yet.",
+        "Do what the message says. With an operator: upgrade it, use the target pangolin-api, or "
+        "remove the annotation. pic does not expose a new host without its protection.",
         Fate.HELD,
     ),
     Reason.RECORD_CONFLICT: Advice(
@@ -410,8 +413,8 @@ ADVICE: Mapping[Reason, Advice] = {
         "set pic:operatorLimit to 0.",
     ),
     Reason.TUNNEL_NOT_FOUND: Advice(
-        "The tunnel does not exist, its name is ambiguous, or the namespace of the Ingress may "
-        "not use it.",
+        "The tunnel, or one of its sites, does not exist, its name is ambiguous, or the namespace "
+        "of the Ingress may not use it.",
         "Create the PangolinTunnel, correct its name, or set pic:tunnelNamespace with pic init, or "
         "pic:tunnelNamespaces.",
         Fate.HELD,

@@ -166,9 +166,11 @@ def test_a_port_a_private_host_and_one_without_a_target() -> None:
     assert sentence(None, replace(LIVE, spec=Spec())) == "Nobody gets in: it has no target."
 
 
-def test_the_headline_and_the_page_agree_with_the_sentence() -> None:
+@pytest.mark.parametrize("everything", ["/*", "*", "*/*/"])
+def test_the_headline_and_the_page_agree_with_the_sentence(everything) -> None:
     live = replace(LIVE, spec=replace(SPEC, http=HttpConfig(sso=True)))
-    opened = explained(Entrance(sso=True, access=rules("allow path /*")), live, sso=True)
+    access = rules(f"allow path {everything}")
+    opened = explained(Entrance(sso=True, access=access), live, sso=True)
 
     row = exposure.row(opened)
 

@@ -172,6 +172,13 @@ ANSWERS = {kind: Found(kind, "x") for kind in Kind}
         ("off", Kind.NOTHING, ""),
         ("blocked", Kind.BACKEND, "a request over HTTPS finds backend (x)"),
         ("", Kind.BACKEND, ""),
+        ("private", Kind.NOTHING, ""),
+        (
+            "private",
+            Kind.LOGIN,
+            "it is private, but a request over HTTPS finds login page (x): this machine is a client"
+            " of Pangolin, or something else serves the host",
+        ),
     ],
 )
 def test_a_host_that_answers_otherwise_than_its_object_says_is_in_error(
@@ -182,6 +189,14 @@ def test_a_host_that_answers_otherwise_than_its_object_says_is_in_error(
     [probed] = report.rows
     state = ReadyState.ERROR if message else ReadyState.READY
     assert (probed.probe, probed.readiness, probed.message) == (f"{kind} (x)", state, message)
+
+
+def test_a_port_gets_no_traffic() -> None:
+    ports = StatusReport((row("public", "tcp:15432"),))
+
+    [probed] = probing.probed(lambda: ports, lambda *_: pytest.fail("it was asked")).rows
+
+    assert (probed.probe, probed.readiness) == (probing.NO_TRAFFIC, ReadyState.READY)
 
 
 def test_what_was_wrong_before_is_still_said() -> None:

@@ -10,7 +10,7 @@ from pic.cluster.status import operator_line
 from pic.core.errors import TargetError
 from pic.model.plan import Snapshot
 from pic.report import explanation
-from pic.run import explaining, published_status
+from pic.run import explaining, probing, published_status
 from pic.run.reading import Reading
 from pic.run.situation import gather
 from pic.run.sources import Sources
@@ -38,6 +38,34 @@ def test_a_host_is_ready_once_it_is_published(publisher: Publisher) -> None:
     assert status(publisher) == [(HOST, "ready", "published", "")]
     [row] = published_status.read_again(publisher.situation()).rows
     assert (row.url, row.namespace) == (f"https://{HOST}", "prod")
+
+
+@pytest.mark.parametrize(
+    ("sso", "action", "found", "access", "message"),
+    [
+        ("false", "DROP", probing.Kind.REFUSED, "rules-only", ""),
+        (
+            *("true", "ACCEPT", probing.Kind.BACKEND, "public"),
+            f"what pic did not set lets anyone in: see pic explain {HOST}",
+        ),
+    ],
+)
+def test_a_probe_checks_the_rules_that_others_have_set(  # noqa: PLR0913, PLR0917 - a table
+    publisher, sso, action, found, access, message
+) -> None:
+    publisher.ingresses(ingress("web", HOST, sso=sso))
+    situation = publisher.deploy()
+    path, rule = f"/resource/{publisher.id_of()}", {"match": "PATH", "value": "*", "priority": 1}
+    publisher.server.ask("PUT", f"{path}/rule", {**rule, "action": action})
+    publisher.server.ask("POST", path, {"applyRules": True})
+
+    [row] = probing.probed(
+        lambda: published_status.read_again(situation, probing.to_ask),
+        lambda *_: probing.Found(found, "x"),
+    ).rows
+
+    assert (row.access, row.message) == (access, message)
+    assert (row.readiness is ReadyState.ERROR) == bool(message)
 
 
 def test_a_report_after_a_run_knows_the_hosts_that_the_run_has_added(publisher: Publisher) -> None:
