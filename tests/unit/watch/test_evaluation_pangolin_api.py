@@ -8,13 +8,13 @@ from pathlib import Path
 import pytest
 
 from pic.cluster import listing
-from pic.cluster.listing import PANGOLIN
+from pic.cluster.listing import CORE, PANGOLIN
 from pic.core.errors import ClusterError
 from pic.run import fingerprint
 from pic.targets.base.interface import ReadTimeouts
 from pic.watch.evaluation import Evaluator
 from pic.watch.store import Store
-from tests.support.api import SHORT_TIMEOUTS, ingress
+from tests.support.api import SHORT_TIMEOUTS, ingress, service
 from tests.support.evaluators import refill
 from tests.support.publishing import HOST, Publisher, publishing
 
@@ -117,3 +117,24 @@ def test_objects_of_an_operator_that_cannot_be_read_are_an_error(publisher: Publ
 
     with pytest.raises(ClusterError):
         listing.read_objects_of_operator(transport, settings)
+
+
+def test_the_ports_of_a_service_are_followed_and_then_in_sync(publisher):
+    publisher.others = {"port_policy": {"prod": ("tcp:15432",)}}
+    publisher.deploy()
+    evaluator = evaluator_of(publisher)
+    evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
+    assert evaluator.evaluate()[0].verdict.in_sync
+
+    body = service()
+    annotations = {"pangolin.ingress.k8s.io/tcp-ports": "15432:80, 15433:80"}
+    body["metadata"] |= {"uid": "uid-service", "annotations": annotations}
+    publisher.api.set_objects(f"{CORE}/services", body)
+    refill(evaluator)
+    assert not evaluator.evaluate()[0].verdict.in_sync
+
+    publisher.deploy()
+    evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
+    evaluation, _ = evaluator.evaluate()
+    assert evaluation.deployment == evaluator.deployed
+    assert evaluation.verdict.in_sync
