@@ -46,7 +46,9 @@ HASH_LENGTH = 8
 
 _OBJECT_NAME = re.compile(r"[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*")
 _LABEL_NAME = re.compile(r"[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")
-_PORT_LIST = re.compile(r"(?i)pangolin\.ingress\.k8s\.io/(tcp|udp)[-_.]?ports?")
+_PORT_LIST = re.compile(
+    r"(?ai)(pangolin|pic)\.(ingress\.)?((k8s|kubernetes)\.)?io/(tcp|udp)[-_.]?ports?"
+)
 _LABEL_VALUE = re.compile(r"([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?")
 
 

@@ -89,6 +89,11 @@ def _annotation(key: str, value: object) -> object:
     return foreign.kept(key, value)
 
 
+def _of_ports(key: str, value: object) -> object:
+    """Return the same for a Service, which a slip of a list of ports makes a source too."""
+    return "" if names.is_port_list(key) else _annotation(key, value)
+
+
 def _label(key: str, value: object) -> object:
     """Return what stays of a label that was meant as an annotation of ours."""
     if annotations.LOOK_ALIKES.labelled(key):
@@ -266,11 +271,10 @@ _SERVICE_PARTS = {
     "status": _BALANCER,
 }
 _SERVICE = _with_misplaced(_object(_SERVICE_PARTS, labels=_texts([parse.GATEWAY_LABEL])))
-_PORT_LISTS = [f"{annotations.PREFIX}{it}-ports" for it in (names.TCP, names.UDP)]
 _PORT_SOURCE = _object(
     _SERVICE_PARTS,
     labels=_texts([parse.GATEWAY_LABEL], _label),
-    annotations=_texts([*_INGRESS_ANNOTATIONS, *_PORT_LISTS], _annotation),
+    annotations=_texts(_INGRESS_ANNOTATIONS, _of_ports),
 )
 
 

@@ -48,7 +48,7 @@ def read(annotations: Mapping[str, str | None]) -> list[Entry]:
 
 
 def _entries(key: str, value: str) -> Iterator[Entry]:
-    protocol = key.partition("/")[2][:3].casefold()
+    protocol = key.partition("/")[2][:3].lower()
     if key != (right := f"{PREFIX}{protocol}-ports"):
         message = f"{key} is not a known annotation; did you mean {right}? Until then {_HOLDS}"
         yield Entry(protocol, problem=Problem(Reason.UNKNOWN_ANNOTATION, message))

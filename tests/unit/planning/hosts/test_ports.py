@@ -10,8 +10,10 @@ from dev.gateway_api.objects import Object, named
 from pic.model.notices import Reason, Verdict
 from pic.model.plan import Plan
 from pic.planning.dns import requests
+from pic.run import planning
 from pic.snapshot import assemble, projection
 from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.files import branch
 from tests.support import api
 from tests.support.publishing import Publisher, publishing
 from tests.support.routes import World, annotated, ingress, of_year, with_metadata
@@ -61,6 +63,7 @@ def test_a_live_port_is_remembered_and_needs_no_change(live: Publisher) -> None:
         service(tunnel_name="absent"),
         service(enabled="perhaps"),
         annotated(service(), tcp_port="15432:5432"),
+        with_metadata(service(), annotations={"pangolin.io/tcp-ports": "15432:5432"}),
         {**service(), "spec": {"ports": 1}},
     ],
 )
@@ -124,6 +127,17 @@ def test_switching_ports_off_does_not_hold_the_hosts_of_the_service() -> None:
     )
 
     assert list(World().see(ingress(), body).values()) == ["public"]
+
+
+def test_a_branch_that_adds_the_annotation_shows_the_port(tmp_path: Path) -> None:
+    world = World(targets="pangolin-api", portPolicy={"prod": [PORT]})
+    (tmp_path / "db.json").write_text(json.dumps({**service(), "apiVersion": "v1"}))
+    raw, config = world.raw(annotated(service())), world.config
+
+    proposed = branch.propose(raw, branch.Branch([str(tmp_path)]), config.settings)
+
+    plans = [planning.plan_for(config, assemble.snapshot(it)) for it in (raw, proposed.after)]
+    assert list(map(kept, plans)) == [{}, {PORT: False}]
 
 
 def test_a_service_gets_no_dns_record() -> None:
