@@ -64,6 +64,7 @@ class Kinds:
         span = f"{FIRST_PORT}-{FIRST_PORT + self.generations}"
         return {
             "readSecrets": True,
+            "maxRetargeted": 10_000,
             "portPolicy": {self.namespace: [f"tcp:{span}", f"udp:{span}"]},
             "takeOver": list(self.taken),
         }
