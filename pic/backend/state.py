@@ -9,7 +9,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
 from pic.model import names
 from pic.model.names import BUCKET_TYPE
-from pic.model.plan import KIND, LOCK_IDS, OBJECT, PUBLIC_TYPE, RECORD_TYPE
+from pic.model.plan import KIND, LOCK_IDS, OBJECT, PUBLIC_TYPE, RECORD_TYPE, UNCLAIMED
 
 STACK_TYPE = obstacles.STACK_TYPE
 _UNFINISHED = frozenset({"initErrors", "pendingReplacement", "taint"})
@@ -27,6 +27,7 @@ class StateResource:
         published: The id of a resource in Pangolin itself, as in `PublicResource`; else 0.
         imported: Whether it was declared as something that is live already.
         lock_ids: The id that each lock had when pic wrote it.
+        unclaimed: Whether others made it, and no update has succeeded since its import.
     """
 
     urn: str
@@ -35,6 +36,7 @@ class StateResource:
     published: int = 0
     imported: bool = field(default=False, compare=False)
     lock_ids: Raw = field(default_factory=dict, compare=False)
+    unclaimed: bool = field(default=False, compare=False)
 
     @property
     def identity(self) -> int | tuple[str, str]:
@@ -199,4 +201,5 @@ def _resource(entry: Raw) -> StateResource:
         *(text(entry.get("urn")), (namespace, name), inputs, published),
         imported=bool(entry.get("importID")),
         lock_ids=mapping(outputs.get(LOCK_IDS), LOCK_IDS),
+        unclaimed=bool(outputs.get(UNCLAIMED)),
     )

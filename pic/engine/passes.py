@@ -58,6 +58,9 @@ class Passes:
         return replace(result, full_at=full_at, unexpected=self._unexpected)
 
     def _passes(self, state: StackState, outputs: Raw) -> Iterator[Outcome]:
+        if untaken := withholding.untaken(self.situation, state):
+            self.engine.forget(untaken)
+            state = self.engine.state()
         moved = self._pihole_moved(outputs)
         # The state still has the provider of the former Pi-hole, which may not exist any more. So a
         # refresh of the records has to wait until the engine has the new provider.

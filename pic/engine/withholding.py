@@ -49,7 +49,11 @@ def shared_records(situation: Situation, state: StackState) -> dict[str, LiveRec
 
 def _with_hosts(situation: Situation, state: StackState) -> Situation:
     situation = _without_private(_without_silent(situation, state), state)
-    disowned = _disowned(situation, state)
+    disowned = {
+        name: live
+        for name, live in _disowned(situation, state).items()
+        if not state.resources[name].unclaimed
+    }
     waiting = _without_waiting(situation, state)
     if not disowned:
         return waiting
@@ -101,6 +105,15 @@ def _disowned(situation: Situation, state: StackState) -> Mapping[str, LiveResou
         for name, entry in state.resources.items()
         if entry.identity in others and name not in planned
     }
+
+
+def untaken(situation: Situation, state: StackState) -> list[str]:
+    """Return the URNs of what a take-over has imported and not finished, and no longer asks for.
+
+    They only have to leave the state. Where pic does not drive the engine, the provider sees to it.
+    """
+    entries = (state.resources[name] for name in _disowned(situation, state))
+    return [entry.urn for entry in entries if entry.unclaimed]
 
 
 def _disowned_notice(live: LiveResource) -> Notice:

@@ -132,6 +132,8 @@ OBJECT = "object"
 REPAIRS = "repairs"
 # Its output with the id of each lock that pic wrote, and its input while it stops being private.
 LOCK_IDS, WAS_PRIVATE = "lockIds", "wasPrivate"
+# Its output from the import of what others made until the first update that succeeds.
+UNCLAIMED = "unclaimed"
 # The input of its provider without which that reaches no cluster.
 READS_SECRETS = "readsSecrets"
 

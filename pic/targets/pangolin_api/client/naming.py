@@ -55,3 +55,8 @@ def changing(host: str) -> str:
     Name and block are sent together, so the run after a kill knows that this block is to be lifted.
     """
     return f"{host[:_LONGEST_HOST]} (pic changes its login)"
+
+
+def is_marker(nice: str) -> bool:
+    """Say whether a niceId is one that a stack of pic gives."""
+    return nice.startswith(_MARK)

@@ -1,6 +1,6 @@
 """Creates, updates and deletes private resources, and reads back what Pangolin has then.
 
-One request changes backend and members together, so there is no order to keep.
+A request that fails may have changed the backend and not the members, so members go first.
 """
 
 import contextlib
@@ -9,7 +9,12 @@ from collections.abc import Iterator
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, integer, text
 from pic.targets.pangolin_api.client import answers, parse, private
-from pic.targets.pangolin_api.client.errors import ConflictError, GoneError, UnfinishedError
+from pic.targets.pangolin_api.client.errors import (
+    ConflictError,
+    GoneError,
+    RejectedError,
+    UnfinishedError,
+)
 from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, Live, Wanted
 from pic.targets.pangolin_api.client.reading import Reader
 
@@ -57,6 +62,13 @@ def _create(reader: Reader, body: Raw) -> int:
         return -parse.number(reader.request("PUT", path, private.CREATE, new), "siteResourceId")
     except MalformedError as error:
         raise answers.broken(f"PUT {path}", str(error)) from error
+    except RejectedError as error:
+        if "refuses" not in str(error):
+            raise
+        raise RejectedError(
+            f"{error}. Without a licence, a private host needs Pangolin 1.22 or newer",
+            kind=error.kind,
+        ) from error
 
 
 def update(reader: Reader, live: Live, wanted: Wanted) -> None:
@@ -69,7 +81,8 @@ def update(reader: Reader, live: Live, wanted: Wanted) -> None:
     if not any(_gaps(live, wanted)):
         return
     try:
-        reader.request("POST", private.path(live.id), private.UPDATE, _body(wanted))
+        for body in (*_narrowing(live, wanted), _body(wanted)):
+            reader.request("POST", private.path(live.id), private.UPDATE, body)
         gaps = ", ".join(_gaps(_live(reader, live.id, wanted), wanted))
     except PangolinError as error:
         problem = error
@@ -82,6 +95,19 @@ def update(reader: Reader, live: Live, wanted: Wanted) -> None:
         )
     close(reader, live.id, wanted)
     raise UnfinishedError(live.id, problem) from problem
+
+
+def _narrowing(live: Live, wanted: Wanted) -> Iterator[Raw]:
+    """Yield the request that takes away the members who go, if there are any."""
+    parts = (("roleIds", live.roles, wanted.roles), ("userIds", live.users, wanted.users))
+    left = {
+        name: [it for it in have if it in asked]
+        for name, have, asked in parts
+        if asked is not None and not have <= asked
+    }
+    if left:
+        # Pangolin fails an update that has nothing but members.
+        yield {"niceId": wanted.nice_id, **left}
 
 
 def close(reader: Reader, number: int, wanted: Wanted) -> None:

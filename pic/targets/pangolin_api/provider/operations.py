@@ -9,7 +9,7 @@ from threading import Lock
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw, text
 from pic.model.access import LOCKS
-from pic.model.plan import WAS_PRIVATE
+from pic.model.plan import UNCLAIMED, WAS_PRIVATE
 from pic.model.secrets import Stamp
 from pic.targets.base.partial import Partial, PartialError
 from pic.targets.base.values import wrapped
@@ -141,6 +141,9 @@ def update(link: Link, number: int, state: Raw, properties: Raw) -> Raw:
     Raises:
         PartialError: Perhaps some of it has changed.
     """
+    if state.get(UNCLAIMED) and resource.OBJECT not in properties:
+        # These are the inputs of its import. No plan has asked for it, so it stays that of others.
+        return state
     wanted, client = inputs.decode(access_inputs.ending(state, properties)), link.client
     ended = {lock: "" for lock, stamp in locks.stamps(state).items() if stamp}
     wanted = replace(wanted, locks={**ended, **wanted.locks}, credentials=link.read_secret)
@@ -244,7 +247,7 @@ def remove(link: Link, number: int, state: Raw) -> None:
     else:
         return
     _refuse_another(number, host, nice_id, state)
-    if resource.is_unmarked(state) and nice_id == state["niceId"] and not is_bare:
+    if state.get(UNCLAIMED) and not naming.is_marker(nice_id) and not is_bare:
         return
     if number < 0:
         private_writing.delete(client.reader, number)

@@ -9,8 +9,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
 from pic.model import names
-from pic.model.plan import LOCK_IDS, PUBLIC_TYPE, REPAIRS, WAS_PRIVATE
-from pic.targets.pangolin_api.client import lag, steps
+from pic.model.plan import LOCK_IDS, PUBLIC_TYPE, REPAIRS, UNCLAIMED, WAS_PRIVATE
+from pic.targets.pangolin_api.client import lag, naming, steps
 from pic.targets.pangolin_api.client.model import Live
 from pic.targets.pangolin_api.client.targets import DEFAULT_PRIORITY
 from pic.targets.pangolin_api.provider import access_inputs, inputs, locks
@@ -87,6 +87,7 @@ SCHEMA = {
             "properties": {
                 **_FIELDS,
                 **dict.fromkeys((lag.ACCESS_SETTLES, lag.ROUTES_SETTLE), _NUMBER),
+                UNCLAIMED: _FLAG,
                 LOCK_IDS: {"type": "object", "additionalProperties": _NUMBER},
             },
             "required": [*_REQUIRED],
@@ -221,14 +222,9 @@ def unfinished(properties: Raw, before: Raw, written: locks.Ids | None = None) -
         written: The locks that were seen to be written.
     """
     kept = locks.unfinished(before, properties, written or {})
-    left = {**access_inputs.normal(before), **_normal(properties), **kept, TARGETS: []}
-    return {**left, "niceId": before["niceId"]} if is_unmarked(before) else left
-
-
-def is_unmarked(state: Raw) -> bool:
-    """Say whether the engine has imported what others made, and pic has not yet marked it."""
-    nice_id = text(state.get("niceId"))
-    return bool(nice_id) and not nice_id.startswith("pic-")
+    if before.get(UNCLAIMED):
+        kept[UNCLAIMED] = True
+    return {**access_inputs.normal(before), **_normal(properties), **kept, TARGETS: []}
 
 
 def live_outputs(live: Live, state: Raw) -> dict[str, object]:
@@ -247,6 +243,8 @@ def live_outputs(live: Live, state: Raw) -> dict[str, object]:
 
     fields = {name: it for name, it in live.fields.items() if name not in access_inputs.NAMES}
     found = _normal({**fields, **place, **own, **access_inputs.of_live(live, state)})
+    if (not state or state.get(UNCLAIMED)) and not naming.is_marker(text(found.get("niceId"))):
+        found[UNCLAIMED] = True
     return {**found, **locks.refreshed(state, live.locks)}
 
 
@@ -275,7 +273,7 @@ def live_inputs(found: Raw, given: Raw) -> dict[str, object]:
         found: What `live_outputs` returned.
         given: The inputs in the state; empty for an import.
     """
-    found = {name: it for name, it in found.items() if name != LOCK_IDS}
+    found = {name: it for name, it in found.items() if name not in (LOCK_IDS, UNCLAIMED)}
     if not given:
         return found
     before = _normal(given)

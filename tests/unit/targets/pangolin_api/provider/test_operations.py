@@ -1,0 +1,267 @@
+"""What the provider does for locks, ports and private hosts, and what the state keeps of it."""
+
+from dataclasses import replace
+
+import pytest
+
+from dev.pangolin_api import Fault
+from pic.core.errors import FailureClass, PangolinError
+from pic.targets.base.partial import PartialError
+from pic.targets.base.values import plain
+from pic.targets.pangolin_api.client import private
+from pic.targets.pangolin_api.client.model import Credentials, Health
+from pic.targets.pangolin_api.provider import inputs, operations, resource
+from pic.targets.pangolin_api.provider.operations import Link
+from pic.targets.pangolin_api.provider.seen import Seen
+from tests.support.pangolin_api import HOST, Caller
+from tests.support.pangolin_client import OTHER, TARGET, client_of, fails, wanted
+from tests.support.pangolin_provider import properties
+from tests.support.pangolin_server import serve
+
+FIRST, SECOND = "apps/door uid 1", "apps/door uid 2"
+PRIVATE = wanted(private=True, roles=frozenset([2]))
+
+
+@pytest.fixture
+def server():
+    with serve() as server:
+        yield server
+
+
+def link(server, *, readable=True):
+    """Return the link of a new run."""
+    made = Link(lambda: client_of(server), Seen({}, float))
+    if readable:
+        made.read_secret = lambda _, stamp: Credentials(f"word-{stamp[-1]}")
+    return made
+
+
+def locked(stamp, **fields):
+    return properties(wanted(locks={"password": stamp}, **fields))
+
+
+def writes(server, part=""):
+    """Return the writes since the last call."""
+    found = [str(it) for it in server.writes if part in str(it)]
+    server.log.clear()
+    return found
+
+
+def refreshed(server, number, state, given=None):
+    known = {**(given or {}), **state}
+    live = operations.read(client_of(server), number, inputs.decode(known))
+    return resource.live_outputs(live, known)
+
+
+def differing(state, asked):
+    return dict(resource.differences(state, asked))
+
+
+def left_by(work, *arguments):
+    with pytest.raises(PartialError) as caught:
+        work(*arguments)
+    return plain(caught.value.left.outputs), str(caught.value.reason)
+
+
+def test_a_lock_is_written_only_for_another_stamp(server):
+    number, state = operations.create(link(server), locked(FIRST))
+    assert writes(server, "/password")
+    assert differing(refreshed(server, number, state), locked(FIRST)) == {}
+
+    state = operations.update(link(server), number, state, locked(FIRST, targets=(OTHER,)))
+    assert writes(server, "/password") == []
+
+    after = operations.update(link(server), number, state, locked(SECOND))
+    assert writes(server, "/password")
+    assert (after["locks"], after["lockIds"] != state["lockIds"]) == ({"password": SECOND}, True)
+    assert "word-" not in repr(after)
+
+
+@pytest.mark.parametrize("value", ["by-hand", None])
+def test_a_lock_that_others_changed_shows_on_a_refresh_and_is_written_again(server, value):
+    number, state = operations.create(link(server), locked(FIRST))
+    Caller(server)("POST", f"/resource/{number}/password", {"password": value})
+    found = refreshed(server, number, state, locked(FIRST))
+    assert differing(found, locked(FIRST)) == {"locks": False}
+    for before in (found, state):
+        writes(server)
+        operations.update(link(server), number, before, locked(FIRST))
+        assert writes(server, "/password")
+
+
+def test_an_import_vouches_for_no_lock_and_leaves_one_that_is_not_asked_for(server):
+    number, _ = operations.create(link(server), locked(FIRST))
+    imported = refreshed(server, number, {})
+    writes(server)
+    operations.update(link(server), number, imported, properties(wanted(targets=(OTHER,))))
+    assert writes(server, "/password") == []
+    operations.update(link(server), number, imported, locked(FIRST))
+    assert writes(server, "/password")
+
+
+@pytest.mark.parametrize("asked", [properties(), locked("")])
+def test_a_lock_that_is_no_longer_declared_goes_without_its_secret(server, asked):
+    number, state = operations.create(link(server), locked(FIRST))
+    after = operations.update(link(server, readable=False), number, state, asked)
+    assert (client_of(server).reader.locks(number, HOST), differing(after, asked)) == ({}, {})
+
+
+def test_nothing_is_made_for_a_secret_that_cannot_be_read(server):
+    with fails(FailureClass.INVALID, "apps/door", "pic:readSecrets"):
+        operations.create(link(server, readable=False), locked(FIRST))
+    assert writes(server) == []
+
+
+def test_a_failed_write_is_not_recorded(server):
+    number, state = operations.create(link(server), locked(FIRST))
+    unreadable = link(server, readable=False)
+    left, _ = left_by(operations.update, unreadable, number, state, locked(SECOND))
+    assert (left["locks"], left["lockIds"]) == (state["locks"], state["lockIds"])
+
+
+def test_a_lock_that_was_written_before_a_failure_is_not_written_again(server):
+    number, state = operations.create(link(server), locked(FIRST, sso=False))
+    moved = locked(SECOND, sso=False)
+    # The first such request blocks the host, and the second one should lift that.
+    server.inject(Fault("answer", status=400, method="POST", path="/resource/1$", skip=1))
+    left, _ = left_by(operations.update, link(server), number, state, moved)
+    assert (left["locks"], bool(writes(server, "/password"))) == ({"password": SECOND}, True)
+    operations.update(link(server), number, left, moved)
+    assert (writes(server, "/password"), server.reach(HOST)) == ([], "login")
+
+
+def test_a_failed_create_leaves_its_lock_in_doubt(server):
+    server.inject(Fault("answer", status=400, method="PUT", path="/target"))
+    left, _ = left_by(operations.create, link(server), locked(FIRST))
+    assert (left["locks"], "lockIds" in left) == ({"password": "apps/door"}, False)
+
+
+@pytest.mark.parametrize(
+    "want",
+    [
+        wanted("udp:15353", domain_id="", subdomain=None, sso=False),
+        wanted(targets=(replace(TARGET, health=Health(mode="tcp")),)),
+        wanted(targets=(replace(TARGET, health=Health(status=401)),)),
+        PRIVATE,
+        replace(PRIVATE, block=True),
+        replace(PRIVATE, enabled=False),
+        replace(PRIVATE, block=True, enabled=False),
+    ],
+)
+def test_each_kind_is_valid_and_reads_back_as_it_was_declared(server, want):
+    asked = properties(want)
+    number, state = operations.create(link(server), asked)
+    found = refreshed(server, number, state, asked)
+    assert (list(resource.problems(asked)), differing(found, asked)) == ([], {})
+    assert resource.live_inputs(found, asked) == asked
+    assert resource.parse_id(str(number)) == number
+    writes(server)
+    operations.update(link(server), number, found, asked)
+    assert writes(server) == []
+    operations.remove(link(server), number, state)
+    assert operations.read(client_of(server), number) is None
+
+
+@pytest.mark.parametrize("value", [{"pin": FIRST}, {"password": 1}, "password"])
+def test_malformed_stamps_are_refused(value):
+    assert [name for name, _ in resource.problems({**properties(), "locks": value})] == ["locks"]
+
+
+def private_rows(server):
+    return Caller(server)("GET", "/org/home/site-resources")[1]["siteResources"]
+
+
+def test_a_block_switches_a_private_resource_off_even_if_the_rest_fails(server):
+    number, state = operations.create(link(server), properties(PRIVATE))
+    broken = replace(PRIVATE, block=True, targets=(replace(TARGET, site_id=99),))
+    left_by(operations.update, link(server), number, state, properties(broken))
+    assert [row["enabled"] for row in private_rows(server)] == [False]
+
+
+def test_members_go_before_a_private_resource_opens(server):
+    number, state = operations.create(link(server), properties(replace(PRIVATE, block=True)))
+    unknown = replace(PRIVATE, roles=frozenset(), users=frozenset(["nobody"]))
+    left_by(operations.update, link(server), number, state, properties(unknown))
+    assert operations.read(client_of(server), number, PRIVATE).roles == frozenset()
+
+
+def test_a_create_removes_our_twin_of_the_other_visibility(server):
+    _, state = operations.create(link(server), properties())
+    assert differing(state, properties(PRIVATE))["private"] is True
+    reader = client_of(server).reader
+
+    number, _ = operations.create(link(server), properties(PRIVATE))
+    assert operations.create(link(server), properties(PRIVATE))[0] == number
+    assert (reader.resources(), len(private.resources(reader))) == ((), 1)
+
+    operations.create(link(server), {**properties(), "wasPrivate": True})
+    assert (len(reader.resources()), private.resources(reader)) == (1, ())
+
+
+@pytest.mark.parametrize("theirs", [wanted(), PRIVATE])
+def test_a_private_host_is_refused_beside_a_resource_of_others(server, theirs):
+    operations.create(link(server), properties(replace(theirs, nice_id="theirs")))
+    writes(server)
+    with fails(FailureClass.INVALID, "theirs"):
+        operations.create(link(server), properties(PRIVATE))
+    assert writes(server) == []
+
+
+def test_a_private_host_has_one_backend(server):
+    with fails(FailureClass.INVALID, "one backend"):
+        operations.create(link(server), properties(replace(PRIVATE, targets=(TARGET, OTHER))))
+
+
+def test_a_private_resource_that_ignores_its_writes_is_reported(server):
+    number, state = operations.create(link(server), properties(PRIVATE))
+    server.ignore("destination", "deleteSiteResource")
+    moved = properties(replace(PRIVATE, targets=(OTHER,)))
+    assert (
+        "differs in its backend"
+        in left_by(operations.update, link(server), number, state, moved)[1]
+    )
+    with pytest.raises(PangolinError, match="still has private resource"):
+        operations.remove(link(server), number, state)
+
+
+def test_the_entrance_of_a_private_resource_names_who_passes(server):
+    number, _ = operations.create(link(server), properties(replace(PRIVATE, block=True)))
+    reader = client_of(server).reader
+    found = private.entrance(reader, number, str, str)
+    assert (found.block, found.access.roles, found.clients, found.unread) == (True, ("2",), 0, {})
+    assert private.entrance(reader, -99, str, str) is None
+
+
+def test_what_was_imported_from_others_is_deleted_only_once_it_is_marked(server):
+    number, _ = operations.create(link(server), properties(wanted(nice_id="theirs")))
+    imported = refreshed(server, number, {})
+    for state in (imported, resource.unfinished(properties(), imported)):
+        writes(server)
+        operations.update(link(server), number, state, resource.live_inputs(imported, {}))
+        operations.remove(link(server), number, state)
+        assert writes(server) == []
+    operations.remove(
+        link(server), number, operations.update(link(server), number, imported, properties())
+    )
+    assert operations.read(client_of(server), number) is None
+
+
+def test_an_older_pangolin_without_a_licence_says_what_a_private_host_needs():
+    with serve(version=(1, 19)) as server, fails(FailureClass.INVALID, "needs Pangolin 1.22"):
+        operations.create(link(server), properties(PRIVATE))
+
+
+def test_members_that_the_key_may_not_read_are_unread_and_never_confirmed(server):
+    server.forbid("listResourceRoles", "listResourceUsers")
+    _, why = left_by(operations.create, link(server), properties(PRIVATE))
+    found = private.entrance(client_of(server).reader, -1, str, str)
+    assert "cannot read its roles" in why
+    assert (found.access.roles, [*found.unread]) == (None, ["roles", "users", "clients"])
+
+
+def test_a_private_host_that_the_run_could_not_read_is_only_closed(server):
+    number, state = operations.create(link(server), properties(PRIVATE))
+    asked = {**properties(replace(PRIVATE, block=True, targets=())), "unread": "no answer"}
+    with fails(FailureClass.INVALID, "no answer"):
+        operations.update(link(server), number, state, asked)
+    assert [(it["enabled"], it["siteIds"]) for it in private_rows(server)] == [(False, [1])]

@@ -1,0 +1,138 @@
+"""What the engine makes of locks, ports and private hosts in its state."""
+
+from dataclasses import replace
+
+import pytest
+
+from pic.backend import state as states
+from pic.core.errors import PangolinError, TargetError
+from pic.engine import drift, prepare, repair, scope, unread, withholding
+from pic.engine.outcome import Outcome
+from pic.model.plan import PUBLIC_TYPE
+from pic.pangolin_api import plugin
+from pic.run.situation import with_details
+from pic.targets.pangolin_api import declaration
+from pic.targets.pangolin_api.client import private
+from pic.targets.pangolin_api.provider import operations
+from pic.targets.pangolin_api.provider.seen import Seen
+from tests.support import secrets
+from tests.support.api import ingress
+from tests.support.publishing import HOST, publishing, settings_for
+
+OTHER = "shop.example.com"
+PRIVATE = {"visibility": "private", "sso_roles": "Member"}
+DOOR, LOCKED = {"password": "open-sesame"}, {"password_secret_ref": "door"}
+URN = f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::"
+
+
+@pytest.fixture
+def publisher(tmp_path):
+    with publishing(tmp_path, read_secrets=True) as publisher:
+        yield publisher
+
+
+def deploy(publisher, *ingresses, kubeconfig=""):
+    """Create the hosts as the provider does, and return the state after that."""
+    publisher.ingresses(*ingresses)
+    secrets.put(publisher.api, secrets.secret(**DOOR))
+    situation, entries = publisher.situation(), []
+    link = operations.Link(lambda: publisher.client, Seen({}, float))
+    link.read_secret = plugin.opener({} if kubeconfig else publisher.environment)(kubeconfig, "")
+    for it in publisher.declarations(situation):
+        number, outputs = operations.create(link, it.inputs)
+        entry = {"urn": URN + it.name, "type": PUBLIC_TYPE, "id": str(number)}
+        entries.append({**entry, "inputs": it.inputs, "outputs": outputs})
+    publisher.remember(situation.plan.register)
+    return states.read({"deployment": {"resources": entries}})
+
+
+def drifted(publisher, state):
+    return drift.as_text(drift.find(state, publisher.situation(everything=True)))
+
+
+def stale(situation, state):
+    declared = repair.declared_in_pangolin(situation)
+    snapshot, plan = situation.snapshot, situation.plan
+    return repair.stale(snapshot, plan, state, owner_references=True, declared=declared)
+
+
+def test_only_a_provider_that_reads_secrets_knows_the_cluster():
+    settings = settings_for("https://api.example.com", context="prod")
+    assert [*declaration.provider(settings).inputs] == ["url", "org"]
+    assert declaration.provider(replace(settings, read_secrets=True)).inputs["context"] == "prod"
+
+
+def test_a_password_that_was_changed_by_hand_is_drift_and_is_refreshed(publisher):
+    content = (publisher.folder / "config").read_text()
+    state = deploy(publisher, ingress("web", HOST, **LOCKED), kubeconfig=content)
+    assert drifted(publisher, state) == "Nothing differs from the last deployment."
+    assert stale(publisher.situation(), state) == ()
+
+    publisher.server.ask("POST", f"/resource/{publisher.id_of()}/password", {"password": "mine"})
+
+    assert "passwordSecret" in drifted(publisher, state)
+    assert stale(publisher.situation(), state) == (URN + HOST,)
+
+
+def test_a_stray_is_imported_without_its_lock(publisher):
+    deploy(publisher, ingress("web", HOST, **LOCKED), ingress("shop", OTHER))
+    publisher.ingresses(ingress("shop", OTHER))
+    listed = publisher.situation()
+    situation = with_details(listed, listed.changes.removed)
+    plan = repair.adopting(situation.plan, situation.changes.removed, states.StackState())
+    declared = publisher.declarations(replace(situation, plan=plan))
+    assert {it.name: "locks" in it.inputs for it in declared} == {HOST: False, OTHER: False}
+
+
+def test_another_visibility_is_a_planned_replacement_without_an_import(publisher):
+    deploy(publisher, ingress("web", HOST, **PRIVATE))
+    assert [it.import_id for it in publisher.declarations(publisher.situation())] == ["-1"]
+    publisher.ingresses(ingress("web", HOST, sso="true"))
+    situation = publisher.situation(acknowledge=publisher.situation().changes.acknowledge_all)
+
+    (declared,) = publisher.declarations(situation)
+
+    assert (declared.import_id, declared.inputs["wasPrivate"]) == ("", True)
+    replaced = Outcome(steps={"replace": [URN + HOST]})
+    assert repair.unplanned_removals(situation.snapshot, situation.plan, replaced) == ()
+
+
+@pytest.mark.parametrize("asked", [[ingress("web", HOST, **PRIVATE)], [ingress("web", HOST)], []])
+def test_private_hosts_stay_as_the_state_has_them_while_their_list_is_forbidden(publisher, asked):
+    state = deploy(publisher, ingress("web", HOST, **PRIVATE), ingress("shop", OTHER))
+    assert drifted(publisher, state) == "Nothing differs from the last deployment."
+    publisher.server.forbid(private.LIST)
+    publisher.ingresses(*asked, ingress("shop", OTHER))
+    situation = publisher.situation()
+    assert prepare.needs_state(situation)
+
+    complete = prepare.complete(situation, state)
+
+    (hosts,) = (it.resources for it in scope.declarations(complete) if it.token == PUBLIC_TYPE)
+    assert [(it.name, it.inputs) for it in hosts] == [
+        (name, state.resources[name].inputs) for name in (OTHER, HOST)
+    ]
+    assert stale(complete, state) == ()
+    assert drifted(publisher, state).startswith("? the list of private resources was not compared")
+    with pytest.raises(TargetError, match=private.LIST):
+        unread.refuse_private(situation)
+
+
+def test_what_a_take_over_has_only_imported_is_forgotten_without_a_word(publisher):
+    state = deploy(publisher, ingress("web", HOST), ingress("shop", OTHER))
+    publisher.server.ask("POST", f"/resource/{publisher.id_of()}", {"niceId": "theirs"})
+    imported = replace(state.resources[HOST], unclaimed=True)
+    state = replace(state, resources={**state.resources, HOST: imported})
+
+    complete = prepare.complete(publisher.situation(), state)
+
+    assert (dict(complete.kept), complete.config.remarks) == ({}, ())
+    assert withholding.untaken(complete, state) == [URN + HOST]
+
+
+def test_the_provider_refuses_a_secret_that_changed_after_the_plan(publisher):
+    secrets.put(publisher.api, secrets.secret(version="2", **DOOR))
+    read = plugin.opener(publisher.environment)("", "")
+    assert read("password", "prod/door uid-door 2").value == DOOR["password"]
+    with pytest.raises(PangolinError, match="has changed since this run planned"):
+        read("password", "prod/door uid-door 1")
