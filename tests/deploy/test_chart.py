@@ -151,3 +151,16 @@ def test_the_page_stays_in_the_pod_and_metrics_can_be_kept_to_namespaces() -> No
     ]
     (rule,) = objects["NetworkPolicy/pic/pic-extra"]["spec"]["egress"]
     assert rule["ports"] == [{"protocol": "TCP", "port": 7443}]
+
+
+def test_secrets_are_granted_only_on_request_in_the_app_namespaces_and_not_to_previews():
+    rbac = {"extraAccounts": ["preview", "up"], "appNamespaces": ["shop"]}
+
+    without, granted = render({"rbac": rbac}), render({"rbac": {**rbac, "readSecrets": True}})
+
+    role, binding = "ClusterRole//pic-read-secrets", "RoleBinding/shop/pic-read-secrets"
+    assert granted.keys() - without.keys() == {role, binding}
+    assert granted[role]["rules"] == [
+        {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"]}
+    ]
+    assert [it["name"] for it in granted[binding]["subjects"]] == ["pic-up", "pic-watch"]
