@@ -17,11 +17,12 @@ from pic.targets.pangolin_api import access
 from pic.targets.pangolin_api.client import answers, parse, reading
 from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
 from pic.targets.pangolin_api.client.model import BLOCK, POLICY, RULED, SSO, WHITELIST, Live
-from pic.targets.pangolin_api.client.reading import POLICY_ACTION, Reader
+from pic.targets.pangolin_api.client.reading import PAGE, POLICY_ACTION, Reader
 
 LINKS, LINKS_ACTION = "share links", "listAccessTokens"
 _PARTS = ("roles", "users", "emails", "rules")
 _WORDS = {"emails": "whitelist"}
+_MOST_LINKS = 20 * PAGE
 _INLINE = "defaultResourcePolicyId"
 Row = TypeVar("Row")
 
@@ -113,9 +114,21 @@ def _rows(policy: Raw, name: str, make: Callable[[Raw], Row]) -> list[Row]:
 
 
 def _links(reader: Reader, resource: int) -> tuple[int, dict[str, str]]:
-    """Count the links that have not expired. The total of that list counts something else."""
-    path = f"{reader.path(resource)}/access-tokens"
+    """Count the links that have not expired.
+
+    To the key of an organisation, Pangolin lists those of all resources, with a wrong total.
+    """
+    path = f"{reader.path(resource)}/access-tokens?limit={PAGE}&offset="
+    owners: list[object] = []
     try:
-        return len(reader.rows(path, "accessTokens", LINKS_ACTION, lambda _: None)), {}
+        for offset in range(0, _MOST_LINKS, PAGE):
+            owners += reader.rows(f"{path}{offset}", "accessTokens", LINKS_ACTION, _owner)
+            if len(owners) < offset + PAGE:
+                return owners.count(resource), {}
     except (RejectedError, NoRouteError) as error:
         return 0, {LINKS: str(error)}
+    return 0, {LINKS: f"the organisation has {_MOST_LINKS} or more"}
+
+
+def _owner(link: Raw) -> int:
+    return parse.number(link, "resourceId")

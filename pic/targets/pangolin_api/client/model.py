@@ -21,7 +21,7 @@ class Health:
         port: None checks the port of the target.
         interval: Seconds; None keeps that of the live check, and else takes the default.
         mode: `http` or `tcp`.
-        status: The only healthy status; None for any from 200 to 299.
+        status: The only healthy status; 0 for any from 200 to 299; None keeps the live one.
     """
 
     enabled: bool = True

@@ -106,6 +106,7 @@ def _health(target: Target, health: Health) -> Raw:
     if not health.enabled:
         return {"hcEnabled": False}
     interval = {} if health.interval is None else {"hcInterval": health.interval}
+    status = {} if health.status is None else {"hcStatus": health.status or None}
     port = health.port or target.port
     mode = "tcp" if health.mode == "tcp" else _mode(target.method, is_own=port == target.port)
     return {
@@ -116,8 +117,8 @@ def _health(target: Target, health: Health) -> Raw:
         "hcScheme": "https" if target.method == "https" else "http",
         "hcMode": mode,
         "hcMethod": "GET",
-        "hcStatus": health.status,
         **interval,
+        **status,
     }
 
 

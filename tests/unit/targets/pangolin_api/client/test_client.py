@@ -388,14 +388,15 @@ def test_a_site_that_never_reports_does_not_keep_the_old_target() -> None:
         assert found == [(sites[0], "tcp"), (sites[1], "tcp")]
 
 
-def test_the_healthy_status_comes_and_goes() -> None:
+def test_the_healthy_status_stays_until_it_is_removed() -> None:
     with pangolin() as (server, client):
         resource = client.create(wanted(targets=(replace(TARGET, health=Health(status=401)),)))
         statuses = [it["hcStatus"] for it in server.store.targets_of(resource)]
-        bring(client, resource, wanted(targets=(replace(TARGET, health=Health()),)))
-        statuses += [it["hcStatus"] for it in server.store.targets_of(resource)]
+        for check in (Health(path="/up"), Health(status=0)):
+            bring(client, resource, wanted(targets=(replace(TARGET, health=check),)))
+            statuses += [it["hcStatus"] for it in server.store.targets_of(resource)]
 
-        assert statuses == [401, None]
+        assert statuses == [401, 401, None]
 
 
 @on_each_profile

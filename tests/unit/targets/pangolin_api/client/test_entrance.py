@@ -11,7 +11,7 @@ from pic.targets.pangolin_api.client import entrance
 from pic.targets.pangolin_api.client.model import Rule
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_client import client_of, pangolin, wanted
-from tests.support.pangolin_server import on_each_profile
+from tests.support.pangolin_server import on_each_profile, serve
 
 OPEN = Access(emails=(), rules=())
 
@@ -45,6 +45,19 @@ def test_each_way_in_is_read(version):
         expected = everything(server, client)
 
         assert read(client) == expected
+
+
+@pytest.mark.parametrize("others", [1, 1000])
+def test_the_links_of_other_hosts_do_not_count(others):
+    with serve() if others == 1 else Pangolin() as server:
+        client = client_of(server)
+        ids = [client.create(wanted(f"{word}.example.com")) for word in "ab"]
+        for resource in [ids[0]] * others + [ids[1]] * 2:
+            server.ask("POST", f"/resource/{resource}/access-token", {})
+
+        found = [entrance.read(client.reader, row, None) for row in client.reader.resources()]
+
+        assert [it.links for it in found] == [others, 2]
 
 
 def test_lists_that_are_switched_off_are_not_asked_for():
