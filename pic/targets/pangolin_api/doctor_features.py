@@ -30,9 +30,7 @@ def sources(context: DoctorContext, settings: Settings) -> RawSnapshot:
     """Return the objects of the cluster; none if it cannot be read, which other checks report."""
     try:
         access = listing.resolve(settings, context.environment)
-        transport = listing.connect_to(
-            access, Timeouts(read=context.seconds, retries=0)
-        )
+        transport = listing.connect_to(access, Timeouts(read=context.seconds, retries=0))
         return listing.read_snapshot(transport, settings)
     except ClusterError:
         return RawSnapshot()
@@ -80,13 +78,13 @@ def _locks(
 
 def _private(reader: Reader) -> Finding:
     try:
-        private.resources(reader)
+        count = len(private.resources(reader))
     except PangolinError as error:
         return failed(PRIVATE, str(error), exit_code=USAGE)
     if problem := forbidden(reader, private.CREATE, ("PUT", f"{reader.org_path}/site-resource")):
         return failed(PRIVATE, problem, exit_code=USAGE)
     advice = f"only a change shows whether it may {private.UPDATE}, {private.DELETE}"
-    return passed(PRIVATE, f"the key may {private.LIST}, {private.CREATE}", advice)
+    return passed(PRIVATE, f"the key may {private.CREATE}, and lists {count} of them", advice)
 
 
 def _ports(raw: RawSnapshot, settings: Settings) -> Iterator[Finding]:

@@ -259,6 +259,3 @@ def _claimants(ingresses: Collection[Ingress]) -> Mapping[str, Ingress]:
             except names.UnusableHostError:
                 continue
     return oldest
-
-
-from pic.targets.pangolin_api.sites import placed, site_name  # noqa: E402, F401

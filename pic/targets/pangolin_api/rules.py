@@ -66,7 +66,7 @@ class ApiRules(HostRules):
         # A plan from files knows no site, so every name counts as correct.
         if published is None:
             return ResolvedTunnel(TunnelRef.of_sites(names))
-        sites = []
+        sites: list[Site] = []
         for name in names:
             matches = published.site_named(name)
             if len(matches) != 1:

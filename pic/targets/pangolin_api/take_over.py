@@ -23,7 +23,7 @@ from pic.targets.pangolin_api import rules
 
 _SETTING = Ref("Setting", "", "takeOver")
 _PARTS = {"roles": "roles", "users": "users", "emails": "whitelist", "rules": "rules"}
-_LINKS = "share links"
+_WHITELIST = ". Beside its whitelist, another login needs whitelist-emails too"
 
 
 def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
@@ -45,7 +45,7 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     taken = {
         offers[it.host].published: offers[it.host]
         for it in planned(*offers.values())
-        if it.host in offers and _keeps(it, offers[it.host], memory)
+        if it.host in offers and _keeps(it, offers[it.host], rows[it.host], memory)
     }
     return replace(snapshot, live=tuple(taken.get(it.published, it) for it in snapshot.live))
 
@@ -69,11 +69,15 @@ def _offer(published: Published, row: PublicResource, resource: Resource) -> Liv
     return replace(live, spec=replace(live.spec, http=replace(live.spec.http, block_access=True)))
 
 
-def _keeps(resource: Resource, live: LiveResource, memory: Memory) -> bool:
+def _keeps(resource: Resource, live: LiveResource, row: PublicResource, memory: Memory) -> bool:
     """Say whether a resource would keep its id and its protection."""
     if resource.held or resource.key != live.key or resource.spec.access.private:
         return False
     has, asks = live.spec.http, resource.spec.http
+    is_joined = (asks.sso and not has.sso) or resource.spec.access.locks.keys() - row.locks
+    if row.whitelist and resource.spec.access.emails is None and is_joined:
+        # The guard sees only a whitelist that an annotation names, and so would let this through.
+        return False
     loses = (has.sso and not asks.sso) or (has.block_access and not asks.block_access)
     return not loses or _guard_holds(memory)
 
@@ -102,6 +106,7 @@ def ways_out(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[
     offers = {it.published for it in snapshot.live if it.offered}
     return {
         row.id: f"pic:takeOver names it, but {_hindrance(row, published) or waits}"
+        + (_WHITELIST if row.whitelist else "")
         for row in _named(snapshot, settings)
         if row.id not in offers
     }
@@ -137,7 +142,7 @@ def _staying(resource: Resource, live: LiveResource, entrance: Entrance | None) 
     if http.sso and spec.http.sso:
         yield "sso"
     if http.block_access and spec.http.block_access:
-        yield "its block" if live.spec.enabled else "its visitors out by a block"
+        yield "its block" if live.spec.enabled else "a block in place of being disabled"
     yield from (LOCKS[it] for it in LOCKS if it in live.locks and getattr(spec.access, it) is None)
     if entrance:
         yield from _counted(entrance, spec.access)
@@ -151,4 +156,4 @@ def _counted(entrance: Entrance, asked: Access) -> Iterator[str]:
         if (values := getattr(entrance.access, part)) and getattr(asked, part) is None:
             yield f"{word} ({len(values)})"
     if entrance.links:
-        yield f"{_LINKS} ({entrance.links})"
+        yield f"share links ({entrance.links})"

@@ -53,6 +53,16 @@ def read(text: str, settings: Settings = SETTINGS) -> RawSnapshot:
     return snapshot_file.read("-", settings, io.BytesIO(text.encode()))
 
 
+@pytest.mark.parametrize("why", ["", "the key may not listSiteResources"])
+def test_a_file_holds_locks_private_hosts_and_what_the_server_can(why: str) -> None:
+    rows = (replace(OURS, id=-7), replace(CLAIMED, locks=frozenset({"password", "pincode"})))
+    more = replace(
+        PUBLISHED, resources=rows, private_asked=True, private_unread=why, response_headers=False
+    )
+
+    assert read(snapshot_file.render(replace(RAW, published=more), SETTINGS)).published == more
+
+
 def test_a_file_holds_what_planning_needs_and_no_resource_of_others() -> None:
     private = PublicResource(9, "private", "Private", "c.example.com")
     more = replace(PUBLISHED, resources=(OURS, private, CLAIMED))

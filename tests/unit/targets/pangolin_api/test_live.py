@@ -2,13 +2,18 @@
 
 from dataclasses import replace
 
+import pytest
+
 from pic.model import serialise
+from pic.model.access import Health
 from pic.model.ingress import Ingress, Rule
 from pic.model.plan import Snapshot, Spec, Target, TunnelRef
-from pic.model.published import PublicResource, Published
+from pic.model.published import PublicResource, Published, Site
+from pic.planning.hosts.rules import ResolvedTunnel
 from pic.targets.pangolin_api import live as publishing
 from pic.targets.pangolin_api.live import Markers
 from pic.targets.pangolin_api.rules import ApiRules
+from pic.targets.pangolin_api.sites import folded
 from tests.support.memories import OURS, forgetful
 
 HOST = "a.example.com"
@@ -48,6 +53,28 @@ def test_the_form_of_targets_does_not_depend_on_their_order() -> None:
 
     assert serialise.form(Spec(targets=targets)) == serialise.form(Spec(targets=targets[::-1]))
     assert serialise.form(Spec(targets=targets)) != serialise.form(Spec(targets=changed))
+
+
+@pytest.mark.parametrize(
+    ("reference", "sites"),
+    [("b, Office", ("a", "b")), ("a,Office", ("a",)), ("Rome, Italy", ("b",)), ("a,", None)],
+)
+def test_a_list_names_sites_unless_it_is_the_name_of_one(reference, sites) -> None:
+    published = Published(sites=(Site(1, "a", "Office"), Site(2, "b", "Rome, Italy")))
+
+    found = ApiRules(Snapshot(published=published), {}).find(reference, "prod")
+
+    assert (found.ref.sites if isinstance(found, ResolvedTunnel) else None) == sites
+
+
+def test_a_check_on_one_site_alone_does_not_part_the_sites() -> None:
+    published = Published(sites=(Site(1, "a", "a"), Site(2, "b", "b")))
+    plain = Target("web", 80)
+
+    tunnel, [target] = folded(published, [(1, plain), (2, replace(plain, health=Health()))])
+
+    assert (tunnel, replace(target, health=None)) == (TunnelRef("a,b"), plain)
+    assert target.health not in (None, Health())
 
 
 def test_no_host_keeps_a_site() -> None:

@@ -202,7 +202,8 @@ def test_the_host_of_someone_else_is_refused_with_the_name_of_the_resource(
     assert situation.plan.resources == ()
     assert messages(situation, Reason.HOST_CONFLICT) == [
         f"the resource 'By hand' (by-hand) of Pangolin already exposes {HOST}, and pic did not make"
-        " it: delete it in the dashboard of Pangolin, or use another host"
+        " it: delete it in the dashboard of Pangolin, or use another host. To keep it with its"
+        f" protection, the platform team adds {HOST} to pic:takeOver"
     ]
 
 

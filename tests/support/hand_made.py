@@ -1,0 +1,55 @@
+"""Makes a resource over Pangolin's API, as a person or another controller would."""
+
+from dataclasses import dataclass
+from typing import Any, Self
+
+from dev.pangolin_api import Pangolin
+from pic.model.published import Entrance, Members, PublicResource
+from pic.targets.pangolin_api.client import entrance
+from pic.targets.pangolin_api.client.reading import Reader
+from tests.support.pangolin_client import client_of
+
+HOST = "web.example.com"
+
+
+@dataclass
+class HandMade:
+    reader: Reader
+    id: int
+    nice_id: str
+
+    @classmethod
+    def of(cls, pangolin: Pangolin, subdomain: str = "web", **switches: Any) -> Self:
+        """Make one with a target; it is public unless the switches say otherwise."""
+        reader = client_of(pangolin).reader
+        body = {"name": "Wiki", "http": True, "protocol": "tcp", "subdomain": subdomain}
+        body["domainId"] = reader.domains()[0].id
+        row: Any = reader.request("PUT", f"{reader.org_path}/resource", "", body)
+        made = cls(reader, row["resourceId"], row["niceId"])
+        made.send("POST", "", **{"sso": False, **switches})
+        site = reader.sites()[0].id
+        made.send("PUT", "/target", siteId=site, ip="192.0.2.7", port=8080, method="http")
+        return made
+
+    @classmethod
+    def protected(cls, pangolin: Pangolin) -> Self:
+        """Make one with sso, a role, a password, a rule and a share link."""
+        known = [it.id for it in client_of(pangolin).reader.roles() if it.name == "Devs"]
+        role = known[0] if known else pangolin.store.role("home", "Devs")
+        made = cls.of(pangolin, sso=True, applyRules=True)
+        made.send("POST", "/roles", roleIds=[role])
+        made.send("POST", "/password", password="made by hand")  # noqa: S106 - of a test
+        made.send("PUT", "/rule", action="DROP", match="PATH", value="/admin", priority=1)
+        made.send("POST", "/access-token")
+        return made
+
+    def send(self, verb: str, path: str, **body: Any) -> None:
+        self.reader.request(verb, f"{self.reader.path(self.id)}{path}", "", body)
+
+    def row(self) -> PublicResource:
+        [row] = (it for it in self.reader.resources() if it.id == self.id)
+        return row
+
+    def entrance(self) -> Entrance:
+        members = Members(self.reader.roles(), self.reader.users())
+        return entrance.read(self.reader, self.row(), members)

@@ -1,0 +1,344 @@
+"""Tests what runs, `status` and `doctor` see of locks, ports, several sites and private hosts."""
+
+from dataclasses import replace
+
+import pytest
+
+from dev.gateway_api import objects
+from pic.cluster import status
+from pic.model.notices import Reason
+from pic.model.register import Register
+from pic.planning.sources.annotations import PREFIX
+from pic.run import published_status
+from pic.run import situation as situations
+from pic.settings.fields import GatewayEntry
+from pic.targets.pangolin_api.client import naming, private, private_writing
+from pic.targets.pangolin_api.client.model import Credentials
+from pic.targets.pangolin_api.provider import inputs
+from pic.targets.pangolin_api.target import PangolinApi
+from tests.support import secrets
+from tests.support.api import CORE, GATEWAY_API, ingress, service
+from tests.support.doctor_contexts import FakeCheckout
+from tests.support.hand_made import HandMade
+from tests.support.publishing import HOST, Publisher, publishing
+
+PORT = "tcp:15432"
+PIN = {"pincode_secret_ref": "door"}
+PRIVATE = {"visibility": "private", "sso_roles": "Devs"}
+
+
+@pytest.fixture
+def publisher(tmp_path):
+    policy = {"prod": (PORT, "udp:15353")}
+    with publishing(tmp_path, read_secrets=True, port_policy=policy) as publisher:
+        publisher.server.store.role("home", "Devs")
+        publisher.ingresses()
+        yield publisher
+
+
+def deploy(publisher: Publisher, **settings):
+    """Deploy as `Publisher.deploy` does, with what only the provider knows."""
+    situation = publisher.situation(**settings)
+    live = {it.host: it.published for it in situation.snapshot.live if it.labels}
+    client = publisher.client
+    for declaration in publisher.declarations(situation):
+        wanted = inputs.decode(declaration.inputs)
+        wanted = replace(wanted, credentials=lambda *_: Credentials("123456"))
+        if wanted.private:
+            private_writing.create(client.reader, wanted)
+        elif number := live.get(declaration.name):
+            client.update(client.reader.live(number, wanted), wanted)
+        else:
+            client.create(wanted)
+    publisher.remember(situation.plan.register)
+    return situation
+
+
+def at_rest(publisher, **settings):
+    """Return how many requests a run sends that has nothing to do."""
+    assert not publisher.situation(everything=True, **settings).changes
+    publisher.server.log.clear()
+    situation = publisher.situation(**settings)
+    assert (bool(situation.changes), situation.plan.held) == (False, ())
+    assert situation.plan.register == situation.memory.stored
+    return len(publisher.server.log)
+
+
+def report(publisher):
+    return published_status.inspected(publisher.situation())[1]
+
+
+def said(situation, reason):
+    return "\n".join(it.message for it in situation.plan.notices if it.reason is reason)
+
+
+def doctor(publisher, tmp_path):
+    context = FakeCheckout(tmp_path).context(environment=publisher.environment)
+    return {it.name: it for it in PangolinApi().examine(context, publisher.config().settings)}
+
+
+def lock(publisher):
+    secrets.put(publisher.api, secrets.secret(password="open sesame"))  # noqa: S106 - of a test
+    publisher.ingresses(ingress("web", HOST, password_secret_ref="door"))  # noqa: S106 - a name
+    deploy(publisher)
+    return HandMade(publisher.client.reader, publisher.id_of(), "")
+
+
+def ports(publisher, **lists):
+    body = service()
+    body["metadata"] |= {"uid": "uid-db", "creationTimestamp": "2026-01-01T00:00:00Z"}
+    body["metadata"]["annotations"] = {f"{PREFIX}{it}-ports": lists[it] for it in lists}
+    body["spec"]["ports"].append({"port": 53, "protocol": "UDP"})
+    publisher.api.set_objects(f"{CORE}/services", body)
+
+
+def raw(publisher, name):
+    reader = publisher.client.reader
+    body = {"name": name, "mode": "tcp", "proxyPort": 15432}
+    row = reader.request("PUT", f"{reader.org_path}/resource", "", body)
+    return HandMade(reader, row["resourceId"], row["niceId"])
+
+
+def test_a_lock_is_ours_for_as_long_as_pangolin_has_it(publisher):
+    ours = lock(publisher)
+    [row] = report(publisher).rows
+    assert (at_rest(publisher), row.readiness.value, row.message) == (1, "ready", "")
+
+    ours.send("POST", "/password", password=None)
+    [row] = report(publisher).rows
+    assert (row.access, row.message) == (
+        "public",
+        "it lacks the password that is asked for: run pic up",
+    )
+    assert deploy(publisher).changes
+    assert (at_rest(publisher), ours.row().locks) == (1, {"password"})
+
+    ours.send("POST", "/pincode", pincode="654321")
+    assert at_rest(publisher) == 1
+    assert "that pic did not set" in report(publisher).rows[0].message
+
+
+def test_the_block_of_a_killed_rotation_is_lifted_without_an_acknowledgement(publisher):
+    ours = lock(publisher)
+    ours.send("POST", "", name=naming.changing(HOST), blockAccess=True)
+
+    assert deploy(publisher).plan.held == ()
+    assert (at_rest(publisher), ours.entrance().block) == (1, False)
+
+
+def test_ports_come_to_rest_also_after_a_lost_register(publisher):
+    ports(publisher, tcp="15432:80", udp="15353:53")
+    deploy(publisher)
+    rows = [(it.host, it.readiness.value, it.url, it.message) for it in report(publisher).rows]
+    assert (at_rest(publisher), rows) == (
+        1,
+        [(PORT, "ready", "", ""), ("udp:15353", "ready", "", "")],
+    )
+
+    publisher.remember(Register())
+    assert not publisher.situation().changes
+
+
+def test_a_port_that_a_killed_run_has_created_is_finished(publisher):
+    ports(publisher, tcp="15432:80")
+    publisher.remember(publisher.situation().plan.register)
+    bare = raw(publisher, PORT)
+
+    deploy(publisher)
+
+    assert (publisher.id_of(PORT), at_rest(publisher)) == (bare.id, 1)
+
+
+def test_a_second_resource_of_ours_on_a_port_goes(publisher):
+    ports(publisher, tcp="15432:80")
+    deploy(publisher)
+    twin = raw(publisher, PORT)
+
+    assert [it.published for it in publisher.situation().changes.removed] == [twin.id]
+
+
+def test_a_port_of_others_is_a_conflict_until_it_is_taken_over(publisher):
+    ports(publisher, tcp="15432:80")
+    made = raw(publisher, "Database")
+    assert "use another port" in said(publisher.situation(), Reason.HOST_CONFLICT)
+
+    made.send("POST", "", enabled=False)
+    disabled = publisher.situation(take_over=(PORT,))
+    assert "a port cannot be blocked" in said(disabled, Reason.HOST_CONFLICT)
+
+    made.send("POST", "", enabled=True)
+    deploy(publisher, take_over=(PORT,))
+    assert (publisher.id_of(PORT), at_rest(publisher)) == (made.id, 1)
+
+
+def two_sites(publisher):
+    other = publisher.server.store.site("home", "away")
+    publisher.ingresses(ingress("web", HOST, tunnel_name="home, away"))
+    deploy(publisher)
+    publisher.server.report_health("healthy")
+    return other
+
+
+def test_each_site_has_the_backend_and_is_repaired(publisher):
+    other = two_sites(publisher)
+    store = publisher.server.store
+    assert (at_rest(publisher), len(store.targets)) == (1, 2)
+
+    [lost] = (number for number, it in store.targets.items() if it["siteId"] == other)
+    publisher.client.reader.request(
+        "POST", f"/target/{lost}", "", {"siteId": other, "ip": "x", "hcEnabled": False}
+    )
+
+    [update] = publisher.situation().changes.updated
+    assert update.live.spec.tunnel is None
+
+    publisher.client.reader.request("DELETE", f"/target/{lost}", "")
+    assert deploy(publisher).changes
+    assert (at_rest(publisher), len(store.targets)) == (1, 2)
+
+
+def test_an_unknown_site_keeps_the_host_on_those_it_has(publisher):
+    two_sites(publisher)
+    publisher.ingresses(ingress("web", HOST, tunnel_name="home, awy"))
+    publisher.server.log.clear()
+
+    situation = deploy(publisher)
+
+    assert "has no site 'awy'" in said(situation, Reason.TUNNEL_NOT_FOUND)
+    assert (bool(situation.changes), len(publisher.server.store.targets)) == (False, 2)
+
+
+def test_status_shows_each_site(publisher):
+    other = two_sites(publisher)
+    publisher.server.store.sites[other]["online"] = False
+
+    found = report(publisher)
+
+    assert (found.rows[0].readiness.value, found.rows[0].message) == (
+        "pending",
+        "site away is offline",
+    )
+    assert "away offline, home online" in status.as_text(found)
+    assert '"away": "offline"' in status.as_json(found)
+    assert said(publisher.situation(), Reason.TUNNEL_NOT_READY) == (
+        "of its sites, only home can answer: site away is offline"
+    )
+
+
+def test_a_private_host_comes_to_rest(publisher):
+    publisher.ingresses(ingress("web", HOST, **PRIVATE))
+    situation = deploy(publisher)
+
+    # Both lists of resources, roles and users.
+    assert at_rest(publisher) == 4
+    [row] = published_status.read_again(situation).rows
+    assert (row.readiness.value, row.message, row.url, row.access) == ("ready", "", "", "private")
+    assert published_status.still_published(publisher.situation(), [HOST]) == (HOST,)
+
+
+@pytest.mark.parametrize("sources", [[PRIVATE], [{}], []], ids=["private", "public", "gone"])
+def test_without_their_list_private_hosts_stay_and_others_go_on(publisher, sources):
+    publisher.ingresses(ingress("web", HOST, **PRIVATE))
+    entry = deploy(publisher).plan.register.hosts[HOST]
+    publisher.server.forbid(private.LIST)
+    publisher.ingresses(
+        *(ingress("web", HOST, **it) for it in sources),
+        ingress("new", "new.example.com", **PRIVATE),
+        ingress("shop", "shop.example.com"),
+    )
+
+    situation = publisher.situation()
+
+    assert [it.name for it in publisher.declarations(situation)] == ["shop.example.com"]
+    assert (situation.changes.removed, situation.changes.updated) == ((), ())
+    after = situation.plan.register.hosts[HOST]
+    assert (after.key, after.access, after.gone) == (entry.key, entry.access, "")
+    assert private.LIST in str(situation.partly_unread["pangolin-api"])
+    assert report(publisher).rows[0].message.startswith("pic cannot list the private resources")
+
+
+def test_a_public_twin_of_a_private_host_goes(publisher):
+    publisher.ingresses(ingress("web", HOST, **PRIVATE))
+    deploy(publisher)
+    [ours] = private.resources(publisher.client.reader)
+    twin = HandMade.of(publisher.server, niceId=ours.nice_id)
+
+    assert [it.published for it in publisher.situation().changes.removed] == [twin.id]
+
+
+def test_a_public_resource_of_others_is_a_conflict_for_a_private_host(publisher):
+    HandMade.of(publisher.server)
+    publisher.ingresses(ingress("web", HOST, **PRIVATE))
+
+    situation = publisher.situation()
+
+    assert (
+        situation.plan.resources,
+        "already exposes" in said(situation, Reason.HOST_CONFLICT),
+    ) == ((), True)
+
+
+def test_entrances_are_read_when_a_report_asks(publisher):
+    made = HandMade.protected(publisher.server)
+    gone = HandMade.of(publisher.server, "gone")
+    publisher.ingresses(ingress("app", "app.example.com", **PRIVATE))
+    deploy(publisher)
+    situation = publisher.situation()
+    ids = frozenset(row.id for row in situation.snapshot.published.resources)
+    publisher.client.delete(gone.id)
+
+    entrances = situations.with_entrances(situation, ids).snapshot.published.entrances
+
+    assert {number: it.access.roles for number, it in entrances.items()} == {
+        made.id: ("Devs",),
+        -1: ("Devs",),
+    }
+
+
+def test_only_a_route_with_response_headers_asks_for_them(publisher):
+    routes = {"sources": ("httproute",), "gateways": (GatewayEntry("*/*"),)}
+    publisher.api.set_objects(f"{GATEWAY_API}/gateways", objects.gateway())
+    publisher.api.set_objects(f"{GATEWAY_API}/httproutes", objects.route(key="prod/web"))
+    deploy(publisher, **routes)
+    assert at_rest(publisher, **routes) == 1
+
+    rule = objects.filtered("ResponseHeaderModifier", set=[{"name": "X-A", "value": "b"}])
+    publisher.api.set_objects(f"{GATEWAY_API}/httproutes", objects.route(rule, key="prod/web"))
+    deploy(publisher, **routes)
+
+    assert at_rest(publisher, **routes) == 2
+    assert publisher.server.store.resources[publisher.id_of(objects.HOST)]["responseHeaders"]
+
+
+def test_the_doctor_checks_only_the_features_in_use(publisher, tmp_path):
+    publisher.server.forbid("setResourcePincode", private.LIST)
+    assert not {"pangolin locks", "pangolin private", "pangolin ports"} & {
+        *doctor(publisher, tmp_path)
+    }
+
+    ours = lock(publisher)
+    assert (
+        doctor(publisher, tmp_path)["pangolin locks"].message == "the key may setResourcePassword"
+    )
+    assert ours.row().locks == {"password"}
+
+    publisher.ingresses(ingress("a", HOST, **PIN), ingress("b", "b.example.com", **PRIVATE))
+    ports(publisher, tcp="15432:80, 22:80", udp="15353:53")
+    found = doctor(publisher, tmp_path)
+
+    assert "may not setResourcePincode" in found["pangolin locks"].message
+    assert f"may not {private.LIST}" in found["pangolin private"].message
+    assert "allow_raw_resources" in found["pangolin ports"].message
+    assert (
+        "points tcp-15432 at :15432/tcp, udp-15353 at :15353/udp ("
+        in found["pangolin ports"].message
+    )
+
+
+def test_the_doctor_tries_to_create_a_private_resource(publisher, tmp_path):
+    publisher.ingresses(ingress("web", HOST, **PRIVATE))
+    assert not doctor(publisher, tmp_path)["pangolin private"].is_failure
+    assert private.resources(publisher.client.reader) == ()
+
+    publisher.server.forbid(private.CREATE)
+    assert doctor(publisher, tmp_path)["pangolin private"].is_failure

@@ -1,0 +1,194 @@
+"""Tests which resources of others `pic:takeOver` takes, and what they keep."""
+
+import pytest
+
+from pic.model.notices import Reason
+from pic.settings.parse import Tenants
+from tests.support.api import ingress
+from tests.support.hand_made import HOST, HandMade
+from tests.support.publishing import publishing
+
+
+@pytest.fixture
+def publisher(tmp_path):
+    with publishing(tmp_path, take_over=(HOST,)) as publisher:
+        publisher.ingresses(ingress("web", HOST))
+        yield publisher
+
+
+def said(situation, reason):
+    return "\n".join(it.message for it in situation.plan.notices if it.reason is reason)
+
+
+def untouched(publisher, made, **settings):
+    """Deploy, and return the situation if the resource is as it was."""
+    before = made.row()
+    situation = publisher.deploy(**settings)
+    assert (situation.plan.resources, made.row()) == ((), before)
+    assert not said(situation, Reason.RESOURCE_TAKEN_OVER)
+    return situation
+
+
+def test_it_keeps_all_that_no_annotation_names(publisher):
+    made = HandMade.protected(publisher.server)
+    before = made.entrance()
+    publisher.ingresses(ingress("web", HOST, sso="true"))
+
+    situation = publisher.deploy()
+
+    assert [it.reason for it in situation.plan.notices] == [Reason.RESOURCE_TAKEN_OVER]
+    assert said(situation, Reason.RESOURCE_TAKEN_OVER).endswith(
+        "It keeps its id, sso, password, roles (1), rules (1), share links (1)"
+    )
+    assert (publisher.id_of(), made.entrance()) == (made.id, before)
+    for take_over in ((HOST,), ()):
+        publisher.server.log.clear()
+        after = publisher.situation(take_over=take_over)
+        assert (bool(after.changes), after.plan.notices) == (False, ())
+        assert len(publisher.server.log) == 1
+
+
+def test_what_the_key_may_not_read_is_not_said_to_be_absent(publisher):
+    HandMade.protected(publisher.server)
+    publisher.server.forbid("listAccessTokens", "listResourceRules")
+
+    message = said(publisher.situation(), Reason.RESOURCE_TAKEN_OVER)
+
+    assert message.endswith("has not read and no annotation names (rules, share links)")
+
+
+@pytest.mark.parametrize(
+    ("switches", "reach"),
+    [({"sso": True}, "login"), ({"blockAccess": True}, "blocked"), ({"enabled": False}, "blocked")],
+)
+def test_the_guard_holds_what_its_source_does_not_ask_for(publisher, switches, reach):
+    made = HandMade.of(publisher.server, **switches)
+
+    for _ in range(2):
+        [held] = publisher.deploy().plan.held
+        assert (publisher.id_of(), publisher.server.reach(HOST)) == (made.id, reach)
+
+    publisher.deploy(acknowledge=publisher.situation().plan.held[0].digest)
+    assert (held.host, publisher.server.reach(HOST)) == (HOST, "open")
+
+
+@pytest.mark.parametrize(
+    ("switches", "annotation"), [({"sso": True}, "sso"), ({"blockAccess": True}, "block_access")]
+)
+def test_without_that_hold_the_source_has_to_ask_for_it(publisher, switches, annotation):
+    made = HandMade.of(publisher.server, **switches)
+
+    situation = untouched(publisher, made, tenants=Tenants.ONE)
+    assert "asks for the sso and the block-access" in said(situation, Reason.HOST_CONFLICT)
+
+    publisher.ingresses(ingress("web", HOST, **{annotation: "true"}))
+    publisher.deploy(tenants=Tenants.ONE)
+    assert publisher.id_of() == made.id
+
+
+def test_a_role_that_it_did_not_have_waits(publisher):
+    made = HandMade.protected(publisher.server)
+    publisher.server.store.role("home", "Ops")
+    publisher.ingresses(ingress("web", HOST, sso_roles="Devs,Ops"))
+
+    [held] = publisher.deploy().plan.held
+
+    assert ("role Ops added" in held.reason, made.entrance().access.roles) == (True, ("Devs",))
+
+
+def test_no_login_joins_its_whitelist_unseen(publisher):
+    made = HandMade.of(publisher.server, emailWhitelistEnabled=True)
+    made.send("POST", "/whitelist", emails=["ann@example.com"])
+    publisher.ingresses(ingress("web", HOST, sso="true"))
+    assert "whitelist-emails" in said(untouched(publisher, made), Reason.HOST_CONFLICT)
+
+    publisher.ingresses(ingress("web", HOST))
+    assert said(publisher.deploy(), Reason.RESOURCE_TAKEN_OVER).endswith("its id, whitelist (1)")
+    assert publisher.server.reach(HOST) == "login"
+
+
+def test_a_conflict_names_the_setting(publisher):
+    situation = untouched(publisher, HandMade.of(publisher.server), take_over=())
+
+    assert said(situation, Reason.HOST_CONFLICT).endswith(f"adds {HOST} to pic:takeOver")
+
+
+def test_one_that_no_source_gets_is_left(publisher):
+    made = HandMade.of(publisher.server)
+    refused = untouched(publisher, made, host_policy={"prod": ("other.example.com",)})
+    publisher.ingresses()
+    unclaimed = untouched(publisher, made)
+
+    for situation in (refused, unclaimed):
+        assert said(situation, Reason.LEFT_BEHIND).startswith(f"no source gets {HOST}")
+
+
+def test_an_older_ingress_of_another_controller_does_not_get_it(publisher):
+    made = HandMade.of(publisher.server)
+    older = ingress("old", HOST, namespace="team")
+    older["metadata"]["creationTimestamp"] = "2020-01-01T00:00:00Z"
+    older["spec"]["ingressClassName"] = "nginx"
+    publisher.ingresses(older, ingress("web", HOST))
+
+    [resource] = publisher.deploy().plan.resources
+
+    assert (resource.namespace, publisher.id_of()) == ("prod", made.id)
+
+
+def test_a_source_with_a_problem_takes_nothing(publisher):
+    made = HandMade.of(publisher.server)
+    broken = ingress("more", HOST)
+    [path] = broken["spec"]["rules"][0]["http"]["paths"]
+    path |= {"path": "/api", "backend": {"service": {"name": "gone", "port": {"name": "x"}}}}
+    publisher.ingresses(ingress("web", HOST), broken)
+
+    assert "has no other problem" in said(untouched(publisher, made), Reason.HOST_CONFLICT)
+
+
+def test_it_is_not_replaced_by_a_private_one(publisher):
+    made = HandMade.protected(publisher.server)
+    publisher.ingresses(ingress("web", HOST, visibility="private", sso_roles="Devs"))
+
+    assert "only for a public host" in said(untouched(publisher, made), Reason.HOST_CONFLICT)
+
+
+def test_one_of_another_stack_is_not_taken(publisher):
+    made = HandMade.of(publisher.server, niceId="pic-other-12345678-0123456789ab")
+
+    assert "another stack of pic" in said(untouched(publisher, made), Reason.HOST_CONFLICT)
+
+
+def test_of_two_with_one_host_neither_is_taken(publisher):
+    made = HandMade.of(publisher.server)
+    publisher.server.store.resource("home", name="Twin", fullDomain=HOST)
+
+    assert "several resources" in said(untouched(publisher, made), Reason.HOST_CONFLICT)
+
+
+def test_one_that_is_no_http_is_not_taken(publisher):
+    made = HandMade.of(publisher.server)
+    publisher.server.store.resources[made.id]["mode"] = "ssh"
+
+    assert "only public HTTP" in said(untouched(publisher, made), Reason.HOST_CONFLICT)
+
+
+def test_a_shared_policy_stays(publisher):
+    made, store = HandMade.of(publisher.server), publisher.server.store
+    store.attach(made.id, store.policy(sso=True))
+
+    situation = publisher.deploy()
+
+    assert "its id, shared policy" in said(situation, Reason.RESOURCE_TAKEN_OVER)
+    assert (publisher.id_of(), publisher.server.reach(HOST)) == (made.id, "login")
+
+
+def test_a_run_that_wrote_only_the_register_is_finished_or_forgotten(publisher):
+    made = HandMade.of(publisher.server, sso=True)
+    register = publisher.situation().plan.register
+    publisher.remember(register)
+    untouched(publisher, made, take_over=())
+
+    publisher.remember(register)
+    publisher.deploy()
+
+    assert (publisher.id_of(), publisher.server.reach(HOST)) == (made.id, "login")
