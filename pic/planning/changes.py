@@ -7,7 +7,7 @@ part of the changes, so that an acknowledgement covers exactly that.
 
 import hashlib
 import json
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import field, fields, replace
 from operator import attrgetter
 from typing import NamedTuple, TypeGuard
@@ -424,10 +424,10 @@ def between(
     if not owner_references:
         resources = tuple(replace(resource, owners=()) for resource in plan.resources)
         plan = replace(plan, resources=resources)
-    changes = _Comparison(snapshot, plan, Inventory(snapshot.live, memory)).changes(
-        stack, snapshot.cluster_id
-    )
     failures = snapshot.failures.get(stack, {})
+    doubted = {name.partition("/")[0] for name in failures}
+    comparison = _Comparison(snapshot, plan, Inventory(snapshot.live, memory), doubted)
+    changes = comparison.changes(stack, snapshot.cluster_id)
     return replace(
         changes,
         no_host_survives=plan.no_host_survives,
@@ -453,8 +453,11 @@ def _given_up(changes: Changes, held: Sequence[Held]) -> dict[tuple[str, str], s
 class _Comparison:
     """Matches planned resources with live objects, first by name, then by host."""
 
-    def __init__(self, snapshot: Snapshot, plan: Plan, inventory: Inventory) -> None:
+    def __init__(
+        self, snapshot: Snapshot, plan: Plan, inventory: Inventory, doubted: Collection[str]
+    ) -> None:
         self.plan = plan
+        self.doubted = doubted
         self.inventory = inventory
         self.live_records = snapshot.records
         # What is going counts as gone.
@@ -514,7 +517,11 @@ class _Comparison:
     def updates(self) -> Iterator[Update]:
         for resource in self.plan.resources:
             live = self.ours_or_adopted.get(resource.key)
-            if live and (fields := tuple(differences(resource, live))):
+            fields = tuple(differences(resource, live)) if live else ()
+            # Only the register has the version of a lock, and it is written before a change fails.
+            if live and live.locks and not fields and resource.host in self.doubted:
+                fields = (FieldChange("spec.access", "unconfirmed", "as asked"),)
+            if live and fields:
                 yield Update(resource, live, fields)
 
     def weakened(self) -> Iterator[Weakening]:
@@ -566,7 +573,8 @@ def _published_differences(resource: Resource, live: LiveResource) -> Iterator[F
         yield FieldChange(path, found, planned)
     if live.offered:
         yield FieldChange("madeBy", "others", "pic")
-    if live.unread:
+    # A private host that pic cannot list is held without being declared.
+    if live.unread and (resource.adopts or not resource.held):
         yield FieldChange("spec.access", "unknown", "as asked")
 
 

@@ -16,7 +16,7 @@ from pic.settings.parse import parse
 from pic.snapshot import assemble
 from pic.snapshot.files.branch import offline_snapshot
 from pic.targets.registry import build_plan
-from tests.support.scenarios import SCENARIOS, Scenario, load, raw_snapshot
+from tests.support.scenarios import SCENARIOS, Scenario, load, raw_snapshot, with_secrets
 
 HERE = Path(__file__).parent
 EXAMPLES = HERE.parent.parent / "dev" / "examples"
@@ -33,7 +33,7 @@ def planned(scenario: Scenario) -> object:
         earlier=earlier,
         stack_id=settings.stack_id,
     )
-    snapshot = assemble.snapshot(raw_snapshot(scenario))
+    snapshot = with_secrets(assemble.snapshot(raw_snapshot(scenario)), scenario, settings)
     return json.loads(json.dumps(serialise.plan(build_plan(snapshot, settings, label, ownership))))
 
 

@@ -26,7 +26,8 @@ plan:
     namespace: shop
     name: pic-shop-web-6d208acc
     owners:
-    - {namespace: shop, name: web}
+    - namespace: shop
+      name: web
     held: false
     labels:
       pic.ingress.k8s.io/name: web
@@ -37,7 +38,8 @@ plan:
       enabled: true
       name: a.example.net
       protocol: http
-      tunnelRef: {name: default}
+      tunnelRef:
+        name: default
       httpConfig:
         domainName: example.net
         subdomain: a
@@ -51,16 +53,25 @@ plan:
   notices:
   - level: Warning
     reason: UnknownAnnotation
-    object: {kind: Ingress, namespace: shop, name: web}
+    object:
+      kind: Ingress
+      namespace: shop
+      name: web
     host: null
-    hosts: [a.example.net]
+    hosts:
+    - a.example.net
     message: pangolin.ingress.k8s.io/tunel-name is not a known annotation; did you mean pangolin.ingress.k8s.io/tunnel-name?
   - level: Warning
     reason: UnknownAnnotation
-    object: {kind: Ingress, namespace: shop, name: web}
+    object:
+      kind: Ingress
+      namespace: shop
+      name: web
     host: null
-    hosts: [a.example.net]
-    message: pangolin.ingress.k8s.io/zzz is not a known annotation; known are enabled, tunnel-name,
-      domain-name, subdomain, sso, block-access, path-regex, backend-scheme, sso-roles,
-      sso-users, whitelist-emails, rules, host-header, tls-server-name, sticky-session, health-check-path,
-      health-check-interval, health-check-port, rewrite-path, rewrite-type
+    hosts:
+    - a.example.net
+    message: pangolin.ingress.k8s.io/zzz is not a known annotation; known are enabled, tunnel-name, domain-name,
+      subdomain, sso, block-access, path-regex, backend-scheme, sso-roles, sso-users, whitelist-emails, rules, password-secret-ref,
+      pincode-secret-ref, basic-auth-secret-ref, visibility, host-header, tls-server-name, sticky-session, health-check-path,
+      health-check-interval, health-check-port, health-check-mode, health-check-status, rewrite-path, rewrite-type,
+      tcp-ports, udp-ports

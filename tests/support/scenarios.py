@@ -4,17 +4,22 @@ from collections.abc import Mapping
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any, TypedDict
 
 import yaml
 
+from pic.cluster import secrets
 from pic.core.errors import PiholeError
 from pic.model.files import FilesRead, SkippedFile
 from pic.model.operators import Schema
-from pic.model.plan import LiveRecord, Maker, Unanswered
+from pic.model.plan import LiveRecord, Maker, Snapshot, Unanswered
+from pic.planning.sources import locks
+from pic.settings.parse import Settings
 from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files import manifests, overlay
+from tests.support.secrets import path_of, secret
 
 FOLDER = Path(__file__).parents[1] / "scenarios"
 SCENARIOS = sorted(FOLDER.glob("*.yaml"))
@@ -39,6 +44,7 @@ class Scenario(TypedDict, total=False):
         piholeRecords: The records in Pi-hole.
         piholeShadows: What Pi-hole answers for a host in place of its record.
         piholeProblem: Why Pi-hole did not answer.
+        secrets: The Secrets that a run could get, each as the arguments of `secrets.secret`.
         now: The time of the reading.
         files: The fields of `FilesRead`, for an offline plan that says something about its files.
     """
@@ -53,6 +59,7 @@ class Scenario(TypedDict, total=False):
     piholeRecords: list[dict[str, object]]
     piholeShadows: dict[str, str]
     piholeProblem: str
+    secrets: list[dict[str, Any]]
     now: str
     files: dict[str, Any]
     plan: dict[str, object]
@@ -78,6 +85,15 @@ def raw_snapshot(scenario: Scenario) -> RawSnapshot:
         records = tuple(map(_live_record, scenario["piholeRecords"]))
         return replace(raw, records=records, shadows=scenario.get("piholeShadows", {}))
     return raw
+
+
+def with_secrets(snapshot: Snapshot, scenario: Scenario, settings: Settings) -> Snapshot:
+    """Return a snapshot with the verdicts on the Secrets that a run would get."""
+    if "secrets" not in scenario:
+        return snapshot
+    bodies = {path_of(it["name"], it["namespace"]): secret(**it) for it in scenario["secrets"]}
+    transport = SimpleNamespace(get=lambda path: bodies.get(path, {}))
+    return replace(snapshot, secrets=secrets.read_all(transport, locks.named(snapshot, settings)))
 
 
 def _files(scenario: Scenario) -> FilesRead | None:

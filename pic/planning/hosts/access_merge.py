@@ -138,8 +138,10 @@ def conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
         return
     first = claims[0].ingress.precedence
     options = [claim.options for claim in claims]
+    # Privacy implies it, and has a notice of its own.
+    ssos: set[object] = {it.sso for it in options if not it.access.private}
     views: Mapping[str, tuple[set[object], str]] = {
-        "sso": ({it.sso for it in options}, "true wins" if has_sso(options) else _COMMON),
+        "sso": (ssos, "true wins" if has_sso(options) else _COMMON),
         VISIBILITY: ({it.access.private for it in options}, "private wins"),
         "block-access": ({claim.options.block_access for claim in claims}, "true wins"),
         "tunnel": ({_tunnel(claim) for claim in claims}, f"{first} decides"),

@@ -87,8 +87,8 @@ def _conflicts(contest: Contest) -> Iterator[Flaw]:
         return
     if not (access_merge.has_sso(options) or access_merge.merged(claims).has_login):
         message = (
-            f"all that ask for {contest.host}, a Gateway included, share no login method, so no"
-            " visitor could pass: name the same Secret or the same other method in each"
+            "the sources of the host, their Gateway included, share no login method: name the same"
+            " Secret, or the same other method, in each"
         )
         yield from (
             (it, Problem(Reason.ANNOTATION_CONFLICT, message, urgent=True)) for it in claims

@@ -122,7 +122,9 @@ def _methods(before: Posture, after: Posture) -> Iterator[tuple[str, list[str]]]
         if lock not in before.locks:
             yield lock, [f"{LOCKS[lock]} added"]
     # A private host has no lock, and its members come in by their clients alone.
-    if after.sso and not before.sso and not after.access.private:
+    # In place of a whitelist, `sso` is what Ingresses fall back on that share no address.
+    is_added = after.sso and not before.sso and (before.locks or after.access.emails)
+    if is_added and not after.access.private:
         is_named = not before.locks and (after.access.roles or after.access.users)
         # Digests are made of the phrases, and those of roles and users say it already.
         yield SSO, [] if is_named else ["sso added"]

@@ -32,6 +32,7 @@ MOST_EMAILS = 50  # Pangolin takes no longer whitelist
 LONGEST_INTERVAL = 86400  # seconds
 REWRITES = ("prefix", "exact", "regex", "stripPrefix")
 STRIP = "stripPrefix"
+SECRET_NAME = "the name of a Secret"  # noqa: S105 - words
 _MOST_SHOWN = 60
 _LONGEST_EMAIL = 254
 _LONGEST_NUMBER = 20
@@ -216,7 +217,7 @@ def secret(text: str, namespace: str, inherited: str = "") -> str:
         return inherited
     named, slash, name = text.rpartition("/")
     if len(name) > 253 or not _SECRET.fullmatch(name) or (slash and not _SECRET.fullmatch(named)):
-        raise UnusableError("the name of a Secret")
+        raise UnusableError(SECRET_NAME)
     if slash and namespace and named != namespace:
         raise UnusableError(f"a Secret of namespace {namespace}, so copy it there")
     return f"{namespace or named}/{name}"

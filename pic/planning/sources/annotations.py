@@ -265,9 +265,9 @@ class _Reader:
         effect = effect or HOLDS
         value = self.values[name]
         shown = "null" if value is None else repr(value[:80])[:80]
-        if name in SECRET_REFS.values() and value and "/" not in value:
+        if value and allowed == access_values.SECRET_NAME:
             # Its author may have written the password itself.
-            shown = "no name"
+            shown = "another text"
         if variable := not_filled_in((value or "")[:1024]):
             shown = f"{shown} ({variable})"
         message = f"{PREFIX}{name} is {shown}, but must be {allowed}: {effect}"
@@ -287,6 +287,11 @@ class _Reader:
         )
 
     def login(self) -> bool:
+        is_locked = not self.values.keys().isdisjoint(SECRET_REFS.values())
+        if is_locked and switch(self.values, "sso", null=Switch.UNREADABLE) is Switch.UNREADABLE:
+            # Beside a lock, a login of members would be one more way in.
+            self.report("sso", "true or false")
+            return False
         asked = self.protection("sso", "pic requires a login")
         members = [name for name in MEMBERS if name in self.values]
         if members and switch(self.values, "sso") is Switch.OFF:

@@ -45,11 +45,12 @@ def test_annotations_with_other_prefixes_have_no_effect() -> None:
 
 def test_every_annotation_is_read() -> None:
     values = ("yes", " main ", "Example.COM.", "A.b", "1", "on", "true", "HTTPS")
-    access = ("Ops, Devs", "ann", "A@Example.com", "[]", "In.example.com", "b", "on")
-    others = ("/up", "30s", "8080", "/app", "strip-prefix")
-    written = (*values, *access, *others)
+    access = ("Ops, Devs", "ann", "A@Example.com", "[]", "a", "shop/b", "c.d", "Private")
+    requests = ("In.example.com", "b", "on", "/up", "30s", "8080", "HTTP", "204")
+    written = (*values, *access, *requests, "/app", "strip-prefix", "5432", "53")
 
-    options = read({f"{PREFIX}{name}": value for name, value in zip(NAMES, written, strict=True)})
+    keys = (f"{PREFIX}{name}" for name in NAMES)
+    options = read(dict(zip(keys, written, strict=True)), namespace="shop")
 
     assert options == IngressOptions(
         enabled=Switch.ON,
@@ -61,9 +62,19 @@ def test_every_annotation_is_read() -> None:
         path_regex=True,
         scheme="https",
         access=Access(
-            ("Devs", "Ops"), ("ann",), ("a@example.com",), (), "in.example.com", "b", sticky=True
+            ("Devs", "Ops"),
+            ("ann",),
+            ("a@example.com",),
+            (),
+            "in.example.com",
+            "b",
+            sticky=True,
+            password="shop/a",  # noqa: S106 - a name
+            pincode="shop/b",
+            basic_auth="shop/c.d",
+            private=True,
         ),
-        health=Health("/up", 30, 8080),
+        health=Health("/up", 30, 8080, status=204),
         rewrite=Rewrite("/app", "stripPrefix"),
     )
     assert options.problems == ()

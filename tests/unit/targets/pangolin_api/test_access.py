@@ -17,6 +17,7 @@ from pic.model.plan import Snapshot
 from pic.model.published import Published
 from pic.model.register import Register
 from pic.planning.sources import annotations
+from pic.planning.sources.keys import SECRET_REFS
 from pic.run.reading import Reading
 from pic.run.situation import Situation, gather
 from tests.support.api import ingress
@@ -39,6 +40,8 @@ ON_THE_SERVER: Mapping[str, tuple[str, Mapping[str, object]]] = {
     "health-check-path": ("/up", {"hcPath": "/up", "hcEnabled": True, "hcPort": 80}),
     "health-check-interval": ("30s", {"hcInterval": 30, "hcEnabled": True}),
     "health-check-port": ("8080", {"hcPort": 8080, "hcEnabled": True, "hcPath": "/"}),
+    "health-check-mode": ("tcp", {"hcMode": "tcp", "hcEnabled": True}),
+    "health-check-status": ("204", {"hcStatus": 204, "hcEnabled": True, "hcPath": "/"}),
     "rewrite-path": ("/app", {"rewritePath": "/app/", "rewritePathType": "prefix", "path": "/"}),
     "rewrite-type": ("stripPrefix", {"rewritePath": "/", "rewritePathType": "prefix"}),
 }
@@ -142,7 +145,7 @@ def test_each_annotation_is_added_to_a_live_host_and_taken_away(
     assert bool(waiting) == (name in annotations.WHO_PASSES)
     # Pangolin keeps the addresses of a whitelist that is off.
     changing = {"emails", "targetId", "internalPort", "hcPath", "hcPort", "hcHealth", "hcInterval"}
-    ignored = changing | {"hcHostname", "hcScheme", "hcMode", "hcMethod"}
+    ignored = changing | {"hcHostname", "hcScheme", "hcMode", "hcMethod", "hcStatus"}
     assert {k: it or None for k, it in after.items() if k not in ignored} == {
         k: it or None for k, it in before.items() if k not in ignored
     }
@@ -170,6 +173,8 @@ def test_each_annotation_is_refused_or_told_where_an_operator_is_the_target(name
 def test_every_annotation_of_access_as_code_is_in_these_tests() -> None:
     older = {"enabled", "tunnel-name", "domain-name", "subdomain", "sso", "block-access"}
     older |= {"path-regex", "backend-scheme"}
+    # These need a Secret, a Service or the private list: see test_features.py.
+    older |= {*SECRET_REFS.values(), "visibility", *annotations.PORTS}
 
     assert {key.name for key in annotations.KEYS} - older == ON_THE_SERVER.keys()
 

@@ -1,0 +1,37 @@
+what: A password with a final line end, which no visitor could type, exposes no host.
+area: annotations
+settings: {targets: [pangolin-api], readSecrets: true}
+schema: api
+secrets:
+- {name: door, namespace: shop, password: "open sesame\n"}
+manifests: |
+  apiVersion: networking.k8s.io/v1
+  kind: Ingress
+  metadata:
+    name: a
+    namespace: shop
+    uid: uid-a
+    annotations:
+      pangolin.ingress.k8s.io/password-secret-ref: door
+  spec:
+    ingressClassName: pangolin
+    rules:
+    - host: a.example.net
+      http:
+        paths:
+        - {path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}
+plan:
+  version: 1
+  resources: []
+  records: []
+  notices:
+  - level: Warning
+    reason: SecretUnusable
+    object:
+      kind: Ingress
+      namespace: shop
+      name: a
+    host: a.example.net
+    message: 'pangolin.ingress.k8s.io/password-secret-ref: the Secret shop/door has no usable password: its key
+      password ends with a line end, which no visitor can type, so write it again with printf %s or --from-literal.
+      Until then a.example.net is not exposed'

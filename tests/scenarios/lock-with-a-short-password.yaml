@@ -1,0 +1,36 @@
+what: A password that is too short for Pangolin exposes no host.
+area: annotations
+settings: {targets: [pangolin-api], readSecrets: true}
+schema: api
+secrets:
+- {name: door, namespace: shop, password: abc}
+manifests: |
+  apiVersion: networking.k8s.io/v1
+  kind: Ingress
+  metadata:
+    name: a
+    namespace: shop
+    uid: uid-a
+    annotations:
+      pangolin.ingress.k8s.io/password-secret-ref: door
+  spec:
+    ingressClassName: pangolin
+    rules:
+    - host: a.example.net
+      http:
+        paths:
+        - {path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}
+plan:
+  version: 1
+  resources: []
+  records: []
+  notices:
+  - level: Warning
+    reason: SecretUnusable
+    object:
+      kind: Ingress
+      namespace: shop
+      name: a
+    host: a.example.net
+    message: 'pangolin.ingress.k8s.io/password-secret-ref: the Secret shop/door has no usable password: its key
+      password must have 4 to 100 characters. Until then a.example.net is not exposed'
