@@ -7,7 +7,7 @@ of hosts and the time have a limit.
 import ssl
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing
+from contextlib import closing, suppress
 from dataclasses import replace
 from enum import StrEnum
 from functools import partial
@@ -33,6 +33,10 @@ _LOGIN_PATH = "/auth/resource/"
 _REFUSED = b"Unauthorized"
 _NO_ROUTE = b"404 page not found"
 _GATEWAY = (502, 503, 504)
+_CHALLENGE = 'Basic realm="pangolin"'
+# To get a certificate for a private host, the proxy serves a page with this title there
+# (siteResourceAlias.ts of Pangolin).
+_PLACEHOLDER, _PAGE_START = b">Private Placeholder", 256 * 1024
 
 Read = Callable[[], StatusReport]
 Ask = Callable[[str, str], "Found"]
@@ -109,10 +113,24 @@ def _ask(pool: http.Pool, policy: http.Policy, host: str, path: str) -> Found:
         # Without a slash in front, a path could name another host.
         request = http.Request("GET", f"https://{host}/{path.removeprefix('/')}", SENT)
         with closing(http.begin(pool, policy, request)) as answer:
+            if answer.status == 401 and answer.headers.get("WWW-Authenticate") == _CHALLENGE:
+                return Found(Kind.LOGIN, "401, basic login")
             start = http.next_bytes(answer, policy.largest)
+            if answer.status == 200 and _is_placeholder(answer, start):
+                return Found(Kind.NOTHING, "200, the placeholder of a private host")
             return judge(answer.status, answer.headers.get("Location", ""), start)
     except (http.NoAnswerError, ValueError) as error:
         return Found(Kind.NOTHING, _reason(error, policy.timeouts))
+
+
+def _is_placeholder(answer: http.OpenAnswer, start: bytes) -> bool:
+    if not answer.headers.get("Content-Type", "").startswith("text/html"):
+        return False
+    # A backend that is slow to finish its page has answered all the same.
+    with suppress(http.NoAnswerError):
+        while len(start) < _PAGE_START and (more := http.next_bytes(answer)):
+            start += more
+    return _PLACEHOLDER in start
 
 
 def judge(code: int, location: str, start: bytes) -> Found:

@@ -20,6 +20,7 @@ from pic.run import probing
 from pic.run.probing import Found, Kind
 
 HOST = "web.example.com"
+PAGE, HTML = f"<!DOCTYPE html>{' ' * 70_000}<title>", {"Content-Type": "text/html"}
 LOGIN = "https://pangolin.example.com/auth/resource/0-1?redirect=https%3A%2F%2Fweb.example.com%2F"
 
 
@@ -62,6 +63,16 @@ def serving(
         (Answer(404, "no such page"), Found(Kind.BACKEND, "404")),
         (Answer(302, "", {"Location": "/start"}), Found(Kind.BACKEND, "302")),
         (Answer(302, "", {"Location": LOGIN}), Found(Kind.LOGIN, "302")),
+        (
+            Answer(401, "<html>", {"WWW-Authenticate": 'Basic realm="pangolin"'}),
+            Found(Kind.LOGIN, "401, basic login"),
+        ),
+        (Answer(401, "", {"WWW-Authenticate": 'Basic realm="app"'}), Found(Kind.BACKEND, "401")),
+        (Answer(200, f"{PAGE}Shop</title>", HTML), Found(Kind.BACKEND, "200")),
+        (
+            Answer(200, f"{PAGE}Private Placeholder</title>", HTML),
+            Found(Kind.NOTHING, "200, the placeholder of a private host"),
+        ),
         (Answer(403, "Forbidden"), Found(Kind.REFUSED, "403")),
         (Answer(404, "404 page not found\n"), Found(Kind.NOTHING, "404, no route")),
         (Answer(502, "Bad Gateway"), Found(Kind.NOTHING, "502, no backend answers")),
