@@ -18,7 +18,8 @@ def add(verbs: common.Verbs) -> None:
         "admission",
         "Print a ValidatingAdmissionPolicy and its binding, made from pic:hostPolicy and from the"
         " grammar of the annotations. With them, kubectl apply fails at once for an Ingress whose"
-        " host its namespace may not use, or whose annotation pic cannot read.\n\n"
+        " host its namespace may not use, or whose annotation pic cannot read. With"
+        " pic:portPolicy, it also fails for a Service with a port outside that.\n\n"
         "The policy is a help for the people who write Ingresses. pic judges each of them itself in"
         " every run, with the policy and without it. Print it again after a change of the settings."
         " The cluster needs Kubernetes 1.30 or later.",

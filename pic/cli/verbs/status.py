@@ -52,7 +52,8 @@ def add(verbs: common.Verbs) -> None:
         "--access",
         choices=tuple(map(str, Access)),
         default="",
-        help="only the hosts that these visitors can open, by their live objects",
+        metavar="ACCESS",
+        help=f"only the hosts with this access, by their live objects: {', '.join(Access)}",
     )
     common.add_wait(verb, "wait at most this long until all objects are ready (default: 0)")
     common.add_probe(verb)
