@@ -6,6 +6,7 @@ from collections.abc import Mapping
 
 from pic.targets.base import serving
 from pic.targets.pangolin_api.client.client import Client, Server, connect
+from pic.targets.pangolin_api.client.model import Credentials
 from pic.targets.pangolin_api.provider.operations import ReadSecret
 from pic.targets.pangolin_api.provider.provider import Connect, OpenSecrets, Pangolin
 from pic.targets.pangolin_api.provider.seen import Seen
@@ -27,7 +28,13 @@ def opener(environment: Mapping[str, str]) -> OpenSecrets:
         # Only a stack with pic:readSecrets needs the client of the cluster.
         from pic.pangolin_api.secrets import Secrets  # noqa: PLC0415
 
-        return Secrets(kubeconfig, context, environment)
+        secrets = Secrets(kubeconfig, context, environment)
+
+        def read(lock: str, stamp: str) -> Credentials:
+            login = secrets(lock, stamp)
+            return Credentials(login.value, login.user)
+
+        return read
 
     return open_secrets
 

@@ -9,7 +9,6 @@ from pic.core.errors import FailureClass, PangolinError, PicError
 from pic.engine import private_kubeconfig
 from pic.model.secrets import Stamp
 from pic.settings.parse import Settings
-from pic.targets.pangolin_api.client.model import Credentials
 
 
 class Secrets:
@@ -26,18 +25,17 @@ class Secrets:
         self._lock = Lock()
         self._transport: connection.Transport | None = None
 
-    def __call__(self, lock: str, stamp: str) -> Credentials:
+    def __call__(self, lock: str, stamp: str) -> secrets.Login:
         """Return the value of exactly this version. Its uid also proves the cluster.
 
         Raises:
             PangolinError: It cannot be read.
         """
         try:
-            login = secrets.login(self._connected(), Stamp.of(stamp), lock)
+            return secrets.login(self._connected(), Stamp.of(stamp), lock)
         except PicError as error:
             # The client would try a passing failure again, and a stamp never comes back.
             raise PangolinError(str(error), kind=FailureClass.INVALID) from None
-        return Credentials(login.value, login.user)
 
     def _connected(self) -> connection.Transport:
         with self._lock, contextlib.ExitStack() as stack:

@@ -173,7 +173,23 @@ def ending(before: Raw, properties: Raw) -> dict[str, object]:
     set_before = normal(before)
     empty = {HOST_HEADER: "", TLS_NAME: "", STICKY: False}
     gone = [name for name in set_before if properties.get(name) is None]
-    return {**properties, **{name: empty.get(name, []) for name in gone}}
+    ended = {name: empty.get(name, []) for name in gone}
+    if any(check and check.status for check in map(_check, _targets(before))):
+        ended["targets"] = [*map(_with_any_status, _targets(properties))]
+    return {**properties, **ended}
+
+
+def _targets(properties: Raw) -> list[Raw]:
+    return [mapping(row, "a target") for row in sequence(properties.get("targets"), "targets")]
+
+
+def _check(target: Raw) -> Health | None:
+    return decode_health(target.get(HEALTH))
+
+
+def _with_any_status(target: Raw) -> Raw:
+    check = _check(target)
+    return {**target, HEALTH: check and encode_health(replace(check, status=check.status or 0))}
 
 
 def of_live(live: Live, asked: Raw) -> dict[str, object]:

@@ -252,7 +252,7 @@ def remove(link: Link, number: int, state: Raw) -> None:
     if number < 0:
         private_writing.delete(client.reader, number)
     else:
-        link.removals.remove(number)
+        link.removals.remove(number, host)
 
 
 def _refuse_another(number: int, host: str, nice_id: str, state: Raw) -> None:

@@ -265,3 +265,41 @@ def test_a_private_host_that_the_run_could_not_read_is_only_closed(server):
     with fails(FailureClass.INVALID, "no answer"):
         operations.update(link(server), number, state, asked)
     assert [(it["enabled"], it["siteIds"]) for it in private_rows(server)] == [(False, [1])]
+
+
+@pytest.mark.parametrize(("is_ours", "left"), [(True, None), (False, 401)])
+def test_only_a_healthy_status_that_pic_has_set_ends_with_its_annotation(server, is_ours, left):
+    def checked(**fields):
+        return properties(wanted(targets=(replace(TARGET, health=Health(**fields)),)))
+
+    number, state = operations.create(link(server), checked(status=401))
+    before = state if is_ours else resource.outputs(checked())
+    operations.update(link(server), number, before, checked(path="/up"))
+    (target,) = operations.read(client_of(server), number).targets
+    assert (target.fields["hcPath"], target.fields["hcStatus"]) == ("/up", left)
+
+
+def test_only_a_healthy_status_that_pic_has_set_ends_with_its_annotation(server):
+    def checked(**fields):
+        return properties(wanted(targets=(replace(TARGET, health=Health(**fields)),)))
+
+    def status():
+        return server.store.targets_of(number)[0]["hcStatus"]
+
+    number, state = operations.create(link(server), checked(status=401))
+    state = operations.update(link(server), number, state, checked())
+    assert status() is None
+
+    operations.update(link(server), number, state, checked(status=204))
+    operations.update(link(server), number, state, checked(path="/up"))
+    assert status() == 204
+
+
+def test_a_udp_port_leads_nowhere_before_it_goes(server):
+    port = replace(wanted(sso=False), host="udp:15353", domain_id="", subdomain=None)
+    number, state = operations.create(link(server), properties(port))
+    server.log.clear()
+
+    operations.remove(link(server), number, state)
+
+    assert writes(server) == ["POST /target/1", f"DELETE /resource/{number}"]
