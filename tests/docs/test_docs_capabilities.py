@@ -47,4 +47,4 @@ def test_only_pangolin_itself_knows_access_as_code(name: str) -> None:
 
 @pytest.mark.parametrize("name", annotations.ACCESS_AS_CODE)
 def test_the_guide_explains_every_annotation(name: str) -> None:
-    assert f"`{name}`" in GUIDE
+    assert re.search(f"`{name}[`:]", GUIDE)

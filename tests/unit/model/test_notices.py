@@ -23,6 +23,7 @@ def test_a_live_object_is_deleted_only_where_it_is_known_to_be_unwanted() -> Non
         Reason.EXTERNAL_NAME_REFUSED,
         Reason.HOST_NOT_ALLOWED,
         Reason.INVALID_HOST,
+        Reason.PORT_NOT_ALLOWED,
     }
 
 
