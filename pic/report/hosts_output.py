@@ -15,7 +15,7 @@ def of(resources: Iterable[Resource | LiveResource]) -> dict[str, dict[str, obje
     """Return URL, access, namespace and sources of each host, by its name."""
     return {
         it.host: {
-            **_address(it.host),
+            **_address(it),
             "access": str(access(it.spec)),
             "namespace": it.namespace,
             "sources": [
@@ -27,8 +27,9 @@ def of(resources: Iterable[Resource | LiveResource]) -> dict[str, dict[str, obje
     }
 
 
-def _address(host: str) -> dict[str, object]:
+def _address(resource: Resource | LiveResource) -> dict[str, object]:
     # A port is at the address of Pangolin's server, which pic does not know.
-    if port := port_of(host):
+    if port := port_of(resource.host):
         return {"url": "", "protocol": port[0], "port": port[1]}
-    return {"url": f"https://{host}"}
+    # A private host has no certificate: the tunnel of its client encrypts.
+    return {"url": f"{'http' if resource.spec.access.private else 'https'}://{resource.host}"}

@@ -112,6 +112,10 @@ def test_each_site_is_named() -> None:
     assert tables.tunnel(replace(resource(), spec=spec)) == "a, b"
 
 
+def test_the_output_gives_a_private_host_a_url_without_tls() -> None:
+    assert hosts_output.of([resource(sso=True, private=True)])[HOST]["url"] == f"http://{HOST}"
+
+
 def test_the_output_gives_a_port_no_url() -> None:
     assert hosts_output.of([PORT])["tcp:15432"] == {
         "url": "",
