@@ -25,9 +25,9 @@ from threading import Lock
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw
-from pic.model.names import port_of
+from pic.model.names import UDP, port_of
 from pic.model.published import PublicResource
-from pic.targets.pangolin_api.client import answers, naming, parse, reading, steps
+from pic.targets.pangolin_api.client import answers, naming, parse, reading, steps, targets
 from pic.targets.pangolin_api.client.connection import Timeouts, api_key, open_connection
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
@@ -36,8 +36,8 @@ from pic.targets.pangolin_api.client.errors import (
     UnfinishedError,
     is_passing,
 )
-from pic.targets.pangolin_api.client.lag import NO_LAG, Lag
-from pic.targets.pangolin_api.client.model import Live, Wanted
+from pic.targets.pangolin_api.client.lag import NO_LAG, ROUTES, Lag
+from pic.targets.pangolin_api.client.model import ENABLED, Live, Wanted
 from pic.targets.pangolin_api.client.openapi import Dialect
 from pic.targets.pangolin_api.client.reading import Reader
 from pic.targets.pangolin_api.client.updating import ATTEMPTS, Update, backoff
@@ -203,18 +203,49 @@ class Client:
             UnfinishedError: The resource is not as wanted, but perhaps changed.
             PangolinError: Nothing was sent.
         """
-        return self._finish(live, _possible(wanted), earlier)
+        wanted = _possible(wanted)
+        if _is_udp(live.host) and live.flag(ENABLED) and not wanted.enabled:
+            try:
+                self._lead_nowhere(live)
+            except PangolinError as error:
+                raise UnfinishedError(live.id, error) from error
+            live = self.reader.live(live.id) or live
+        return self._finish(live, wanted, earlier)
 
-    def delete(self, resource: int) -> None:
+    def delete(self, resource: int, host: str = "") -> None:
         """Unpublish a host: delete its resource with all that belongs to it, if it exists.
+
+        Args:
+            resource: Its id.
+            host: Its host; only a UDP port needs it.
 
         Raises:
             PangolinError: The resource still exists, as far as pic knows.
         """
+        if _is_udp(host) and (live := self.reader.live(resource)):
+            self._lead_nowhere(live)
         try:
             self.reader.request("DELETE", self.reader.path(resource), "deleteResource")
         except GoneError:
             return
+
+    def _lead_nowhere(self, live: Live) -> None:
+        """Give a UDP port a route that answers no one, and wait until the proxy has it.
+
+        Traefik keeps the last route of a UDP entry point when there is none any more, and newt
+        keeps deleted targets. So the backend would stay reachable until one of them restarts.
+        """
+        if not live.targets:
+            return
+        for target in live.targets:
+            body = {name: target.fields.get(name) for name in ("siteId", "port")}
+            body |= {"ip": targets.NOWHERE, ENABLED: True}
+            self.reader.request("POST", f"/target/{target.id}", "updateTarget", body)
+        if not live.flag(ENABLED):
+            self.reader.request(
+                "POST", self.reader.path(live.id), "updateResource", {ENABLED: True}
+            )
+        self.sleep(ROUTES)
 
     def _create(self, wanted: Wanted) -> Live:
         path = f"{self.reader.org_path}/{self.reader.dialect.word}"
@@ -293,6 +324,10 @@ class Client:
             raise
         except PangolinError as error:
             raise UnfinishedError(live.id, error) from error
+
+
+def _is_udp(host: str) -> bool:
+    return host.startswith(f"{UDP}:")
 
 
 def _refuse_others(others: Sequence[PublicResource], wanted: Wanted) -> None:

@@ -26,8 +26,8 @@ class Removals:
         self._sending = 0
         self._waiting: dict[int, Future[None]] = {}
 
-    def remove(self, resource: int) -> None:
-        """Delete a resource, if it exists, and look that it is gone.
+    def remove(self, resource: int, host: str = "") -> None:
+        """Delete a resource as `Client.delete` does, and look that it is gone.
 
         Raises:
             PangolinError: The resource still exists, as far as pic knows.
@@ -36,7 +36,7 @@ class Removals:
         with self._lock:
             self._sending += 1
         try:
-            self._client.delete(resource)
+            self._client.delete(resource, host)
             with self._lock:
                 self._waiting[resource] = look
         finally:

@@ -12,6 +12,7 @@ from pic.targets.pangolin_api.client.model import Health, LiveTarget, Target
 
 DEFAULT_PRIORITY = 100  # with it, Pangolin decides by the kind of the path
 DEFAULT_INTERVAL = 30  # seconds; Pangolin has no default, and runs no check without one
+NOWHERE = "closed.invalid"  # no DNS has this name
 _KEY = ("siteId", "ip", "port", "method", "path", "pathMatchType")
 
 

@@ -8,12 +8,14 @@ import pytest
 from dev.pangolin_api import Fault
 from pic.core.errors import FailureClass
 from pic.targets.pangolin_api.client import naming, parse
+from pic.targets.pangolin_api.client.lag import ROUTES
 from pic.targets.pangolin_api.client.model import Health, Rule, Wanted
+from pic.targets.pangolin_api.client.targets import NOWHERE
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_client import OTHER, STACK, STACK_ID, TARGET, fails, pangolin
 from tests.support.pangolin_server import on_each_profile
 
-PORT = "tcp:15432"
+PORT, UDP = "tcp:15432", "udp:15353"
 
 
 def port(host=PORT, **fields):
@@ -35,7 +37,7 @@ def listed(client):
 
 
 @on_each_profile
-@pytest.mark.parametrize("host", [PORT, "udp:15353"])
+@pytest.mark.parametrize("host", [PORT, UDP])
 def test_a_port_is_published_changed_and_then_left_alone(version, host):
     with pangolin(version) as (server, client):
         resource = client.create(port(host))
@@ -45,6 +47,28 @@ def test_a_port_is_published_changed_and_then_left_alone(version, host):
 
         assert (listed(client), server.writes) == ([(host, True, [OTHER.ip])], [])
         assert not client.reader.at(host)[0].sso
+
+
+@pytest.mark.parametrize("is_enabled", [True, False])
+def test_a_udp_port_leads_nowhere_until_the_proxy_knows_it_and_is_deleted_then(is_enabled):
+    with pangolin() as (_, client):
+        resource, seen = client.create(port(UDP, enabled=is_enabled)), []
+        client.sleep = lambda seconds: seen.append((seconds, listed(client)))
+
+        client.delete(resource, UDP)
+
+        assert (seen, listed(client)) == ([(ROUTES, [(UDP, True, [NOWHERE])])], [])
+
+
+def test_a_udp_port_leads_nowhere_before_it_is_disabled():
+    with pangolin() as (_, client):
+        resource, seen = client.create(port(UDP)), []
+        client.sleep = lambda seconds: seen.append((seconds, listed(client)))
+
+        bring(client, resource, port(UDP, enabled=False))
+
+        assert seen[0] == (ROUTES, [(UDP, True, [NOWHERE])])
+        assert listed(client) == [(UDP, False, [TARGET.ip])]
 
 
 def test_nothing_of_http_is_sent_and_a_block_disables():

@@ -279,22 +279,6 @@ def test_only_a_healthy_status_that_pic_has_set_ends_with_its_annotation(server,
     assert (target.fields["hcPath"], target.fields["hcStatus"]) == ("/up", left)
 
 
-def test_only_a_healthy_status_that_pic_has_set_ends_with_its_annotation(server):
-    def checked(**fields):
-        return properties(wanted(targets=(replace(TARGET, health=Health(**fields)),)))
-
-    def status():
-        return server.store.targets_of(number)[0]["hcStatus"]
-
-    number, state = operations.create(link(server), checked(status=401))
-    state = operations.update(link(server), number, state, checked())
-    assert status() is None
-
-    operations.update(link(server), number, state, checked(status=204))
-    operations.update(link(server), number, state, checked(path="/up"))
-    assert status() == 204
-
-
 def test_a_udp_port_leads_nowhere_before_it_goes(server):
     port = replace(wanted(sso=False), host="udp:15353", domain_id="", subdomain=None)
     number, state = operations.create(link(server), properties(port))
