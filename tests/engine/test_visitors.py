@@ -3,39 +3,24 @@
 CONTRIBUTING.md says what these tests need.
 """
 
-import json
-import os
-import re
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from dev.controlplane import ControlPlane
-from dev.controlplane.api import APPLY
-from dev.controlplane.crds import GATEWAY_API
 from dev.gateway_api.objects import gateway, route
-from dev.pangolin_api.messages import Request
-from dev.pangolin_api.real import URL, Real, data_of, listing
 from dev.toolchain import Toolchain
-from pic.planning.sources.annotations import PREFIX
 from pic.run import probing
-from tests.engine.stage import PicRun, Stage, open_stage
-from tests.engine.visiting import LOGIN, NO_ROUTE, PROXY, REFUSED, Member, Proxy, backend
-from tests.support.waiting import until
+from tests.engine.visited_site import ROOT, Paths, Site, needs_proxy, open_site
+from tests.engine.visiting import LOGIN, NO_ROUTE, REFUSED, Member
 
-pytestmark = pytest.mark.skipif(
-    not (os.environ.get(URL) and os.environ.get(PROXY)),
-    reason=f"only a real Pangolin has a proxy: set {URL} and {PROXY}",
-)
+pytestmark = needs_proxy
 
 LONG = "/" + "k" * 44
 REGEX = "ImplementationSpecific"
-Paths = tuple[tuple[str, str, str], ...]
-ROOT: Paths = (("/", "Prefix", "a"),)
 DOCS: Paths = (("/docs", "Prefix", "a"),)
 
 
@@ -130,89 +115,10 @@ ROUTES: Mapping[str, tuple[list[dict[str, Any]], str]] = {
 }
 
 
-@dataclass(frozen=True)
-class Site:
-    """A stack that publishes in the real Pangolin."""
-
-    stage: Stage
-    real: Real
-    proxy: Proxy
-    domain: str
-
-    def host(self, word: str) -> str:
-        return f"{word}.{self.domain}"
-
-    def ingress(self, word: str, options: Mapping[str, str], paths: Paths = ROOT) -> None:
-        rows = [
-            {"path": path, "pathType": kind, "backend": {"service": self._service(name)}}
-            for path, kind, name in paths
-        ]
-        rule = {"host": self.host(word), "http": {"paths": rows}}
-        annotations = {f"{PREFIX}{key}": value for key, value in options.items()}
-        spec = {"ingressClassName": "pangolin", "rules": [rule]}
-        self.stage.cluster.apply("Ingress", self.stage.name, word, spec, annotations)
-
-    def _service(self, name: str) -> dict[str, object]:
-        return {"name": name, "port": {"name": "web"}}
-
-    def gateway_api(self, body: dict[str, Any]) -> None:
-        kind, name = f"{body['kind'].lower()}s", body["metadata"]["name"]
-        path = f"{GATEWAY_API}/namespaces/{self.stage.name}/{kind}/{name}?fieldManager=test"
-        self.stage.cluster.api.request("PATCH", path, json.dumps(body), APPLY)
-
-    def up(self) -> PicRun:
-        """Deploy, and acknowledge at once what is held."""
-        run = self.stage.pic("up")
-        if run.code == 8:
-            digest = re.findall(r"--acknowledge ([0-9a-f]+)", run.out + run.err)[-1]
-            run = self.stage.pic("up", "--acknowledge", digest)
-        assert run.code == 0, run
-        return run
-
-    def finds(self, expected: Mapping[tuple[str, str], str]) -> None:
-        """Wait until each request finds what is expected."""
-        found: dict[tuple[str, str], str] = {}
-
-        def has_arrived() -> bool:
-            left = [it for it in expected if found.get(it) != expected[it]]
-            found.update({it: self.proxy.visit(self.host(it[0]), it[1]) for it in left})
-            return found == expected
-
-        try:
-            until(has_arrived, "the proxy serves what is asked for", 60, longest_pause=1)
-        finally:
-            assert found == expected
-
-    def id_of(self, word: str) -> int:
-        path = f"/v1{listing(self.real.org, 'resources')}"
-        rows = data_of(self.real.send(Request("GET", path, f"Bearer {self.real.key}")))["resources"]
-        return next(int(it["resourceId"]) for it in rows if it["fullDomain"] == self.host(word))
-
-
 @pytest.fixture
 def site(plane: ControlPlane, tools: Toolchain, tmp_path: Path) -> Iterator[Site]:
-    real = Real.of(os.environ)
-    assert real is not None
-    real.claim()
-    with ExitStack() as stack:
-        stack.callback(real.clear)
-        stage = stack.enter_context(open_stage(plane, tools, PANGOLIN_API_KEY=real.key))
-        stage.settings(
-            targets=["pangolin-api"],
-            pangolinUrl=real.url,
-            pangolinOrg=real.org,
-            defaultTunnel=real.rows("sites")[0]["niceId"],
-            allowExternalName=True,
-            maxRetargeted=100,
-            **({"pangolinCa": real.ca} if real.ca else {}),
-        )
-        for name in ("a", "b", "c", "tls", "h2c"):
-            port = {"name": "web", "port": stack.enter_context(backend(name, tmp_path))}
-            port |= {"appProtocol": "kubernetes.io/h2c"} if name == "h2c" else {}
-            spec = {"type": "ExternalName", "externalName": "localhost", "ports": [port]}
-            stage.cluster.apply("Service", stage.name, name, spec)
-        domain = next(it["baseDomain"] for it in real.rows("domains") if it["verified"])
-        yield Site(stage, real, Proxy.of(), domain)
+    with open_site(plane, tools, tmp_path) as site:
+        yield site
 
 
 def with_routes(site: Site) -> None:
@@ -222,8 +128,7 @@ def with_routes(site: Site) -> None:
     entry = {"gateway": f"{stage.name}/public", "status": "ignore"}
     stage.settings(sources=["ingress", "httproute"], gateways=[entry])
     site.gateway_api(gateway(key=f"{stage.name}/public"))
-    services = {it["metadata"]["name"]: it for it in stage.cluster.all("Service", stage.name)}
-    backends = [{"name": "a", "port": services["a"]["spec"]["ports"][0]["port"]}]
+    backends = [{"name": "a", "port": site.port_of("a")}]
     for word, (filters, _) in ROUTES.items():
         matches = [{"path": {"type": "PathPrefix", "value": "/docs"}}]
         rule = {"matches": matches, "filters": filters, "backendRefs": backends}

@@ -1,11 +1,13 @@
 """Backends on this machine, and visitors who reach them through the proxy of a real Pangolin."""
 
+import base64
 import http.client
 import json
 import os
 import socket
 import socketserver
 import ssl
+import subprocess
 from collections.abc import Iterator, Mapping
 from contextlib import closing, contextmanager
 from dataclasses import dataclass
@@ -77,16 +79,40 @@ def backend(name: str, folder: Path) -> Iterator[int]:
             server.shutdown()
 
 
+class _TcpEcho(socketserver.BaseRequestHandler):
+    def handle(self) -> None:
+        self.request.sendall(self.request.recv(99))
+
+
+class _UdpEcho(socketserver.BaseRequestHandler):
+    def handle(self) -> None:
+        self.request[1].sendto(self.request[0], self.client_address)
+
+
+@contextmanager
+def echoing(protocol: str) -> Iterator[int]:
+    """Send back what arrives at a free port of `tcp` or `udp`."""
+    kinds = {"tcp": (socketserver.TCPServer, _TcpEcho), "udp": (socketserver.UDPServer, _UdpEcho)}
+    kind, handler = kinds[protocol]
+    with kind(("127.0.0.1", 0), handler) as server:
+        Thread(target=server.serve_forever, daemon=True).start()
+        try:
+            yield server.server_address[1]
+        finally:
+            server.shutdown()
+
+
 @dataclass(frozen=True)
 class Proxy:
     """The HTTPS port of Pangolin's Traefik, which is asked whatever DNS says of a host."""
 
     address: tuple[str, int]
     context: ssl.SSLContext
+    patience: float = 10
 
     @classmethod
-    def of(cls, environment: Mapping[str, str] = os.environ) -> "Proxy":
-        host, _, port = environment[PROXY].rpartition(":")
+    def of(cls, environment: Mapping[str, str] = os.environ, name: str = PROXY) -> "Proxy":
+        host, _, port = environment[name].rpartition(":")
         return cls((host, int(port)), ssl.create_default_context(cafile=environment.get(PROXY_CA)))
 
     def pool(self) -> Pool:
@@ -94,21 +120,26 @@ class Proxy:
 
     def connect(self, host: str) -> http.client.HTTPConnection:
         def through_proxy(*_: object) -> socket.socket:
-            return socket.create_connection(self.address, timeout=10)
+            return socket.create_connection(self.address, timeout=self.patience)
 
         connection = http.client.HTTPSConnection(host, context=self.context)
         connection._create_connection = through_proxy  # type: ignore[attr-defined]  # noqa: SLF001
         return connection
 
-    def get(self, host: str, path: str, cookie: str = "") -> tuple[http.client.HTTPResponse, str]:
+    def get(
+        self, host: str, path: str, cookie: str = "", basic: str = ""
+    ) -> tuple[http.client.HTTPResponse, str]:
+        login = (
+            {"Authorization": f"Basic {base64.b64encode(basic.encode()).decode()}"} if basic else {}
+        )
         with closing(self.connect(host)) as connection:
-            connection.request("GET", path, headers={**_BROWSER, "Cookie": cookie})
+            connection.request("GET", path, headers={**_BROWSER, "Cookie": cookie, **login})
             response = connection.getresponse()
             return response, response.read().decode()
 
-    def visit(self, host: str, path: str = "/", cookie: str = "") -> str:
+    def visit(self, host: str, path: str = "/", cookie: str = "", basic: str = "") -> str:
         """Return what the backend has answered, or what stopped the visitor."""
-        response, body = self.get(host, path, cookie)
+        response, body = self.get(host, path, cookie, basic)
         if "/auth/resource/" in (response.getheader("Location") or ""):
             return LOGIN
         stopped = {401: REFUSED, 404: NO_ROUTE}
@@ -116,14 +147,31 @@ class Proxy:
             body if response.status == 200 else stopped.get(response.status, f"{response.status}")
         )
 
+    def session(self, host: str, token: str) -> str:
+        """Return the cookie that a browser gets for the token of a login."""
+        return _cookie(self.get(host, f"/?resource_session_request_param={token}")[0])
+
+    def echoes(self, port: str) -> bool:
+        """Say whether a port such as `udp:53` sends back what it gets."""
+        protocol, _, number = port.partition(":")
+        kind = socket.SOCK_STREAM if protocol == "tcp" else socket.SOCK_DGRAM
+        with socket.socket(type=kind) as visitor:
+            visitor.settimeout(1)
+            try:
+                visitor.connect((self.address[0], int(number)))
+                visitor.send(b"hello")
+                return visitor.recv(99) == b"hello"
+            except OSError:
+                return False
+
     @contextmanager
-    def visited(self, host: str) -> Iterator[list[str]]:
-        """Visit a host five times a second, and collect the answers."""
+    def visited(self, host: str, pause: float = 0.2) -> Iterator[list[str]]:
+        """Visit a host again and again, and collect the answers."""
         answers: list[str] = []
         done = Event()
 
         def visit() -> None:
-            while not done.wait(0.2):
+            while not done.wait(pause):
                 try:
                     answers.append(self.visit(host))
                 except OSError as error:
@@ -159,22 +207,57 @@ class Member:
     def visit(self, proxy: Proxy, host: str, resource: int) -> str:
         """Sign in afresh, and return what the host answers then."""
         login = {"email": self.email, "password": self.password}
-        session, _ = _post(self.dashboard, "/auth/login", login)
-        _, data = _post(self.internal, f"/resource/{resource}/get-exchange-token", {}, session)
+        session, _ = _ask(self.dashboard, "/auth/login", login)
+        _, data = _ask(self.internal, f"/resource/{resource}/get-exchange-token", {}, session)
         if not data:
             return REFUSED
-        response, _ = proxy.get(host, f"/?resource_session_request_param={data['requestToken']}")
-        return proxy.visit(host, cookie=_cookie(response))
+        return proxy.visit(host, cookie=proxy.session(host, data["requestToken"]))
+
+    @contextmanager
+    def connected(self, olm: str, org: str, folder: Path) -> Iterator[None]:
+        """Run Pangolin's client as a device of this user."""
+        login = {"email": self.email, "password": self.password}
+        session, _ = _ask(self.dashboard, "/auth/login", login)
+        _, user = _ask(self.dashboard, "/user", None, session, "GET")
+        devices = f"/user/{user['userId']}/olm"
+        _, device = _ask(self.dashboard, devices, {"name": "test"}, session, "PUT")
+        options = (f"--endpoint={self.dashboard}", f"--org={org}", f"--socket-path={folder}/olm")
+        # The machine keeps its DNS, and the client asks no other server.
+        dns = ("--override-dns=false", "--dns=127.0.0.1", "--upstream-dns=127.0.0.1:53")
+        environment = {
+            "PATH": os.environ["PATH"],
+            "HOME": str(folder),
+            "CONFIG_FILE": str(folder / "olm.json"),
+            "OLM_ID": device["olmId"],
+            "OLM_SECRET": device["secret"],
+            "USER_TOKEN": session.partition("=")[2],
+        }
+        with (
+            (folder / "olm.log").open("w") as log,
+            subprocess.Popen([olm, *options, *dns], env=environment, stdout=log, stderr=log) as it,
+        ):
+            try:
+                yield
+            finally:
+                it.terminate()
+                _ask(self.dashboard, f"{devices}/{device['olmId']}/archive", {}, session)
 
 
-def _post(url: str, path: str, body: object, cookie: str = "") -> tuple[str, Any]:
+def unlocked(dashboard: str, resource: int, lock: str, value: str) -> str:
+    """Enter a `password` or a `pincode` as the login page does; return a token, if it is right."""
+    _, data = _ask(dashboard, f"/auth/resource/{resource}/{lock}", {lock: value})
+    return data["session"] if data else ""
+
+
+def _ask(
+    url: str, path: str, body: object, cookie: str = "", method: str = "POST"
+) -> tuple[str, Any]:
     place = urlsplit(url)
     kind = http.client.HTTPSConnection if place.scheme == "https" else http.client.HTTPConnection
     headers = {"Content-Type": "application/json", "X-CSRF-Token": "x-csrf-protection"}
     with closing(kind(place.netloc, timeout=30)) as connection:
-        connection.request(
-            "POST", f"/api/v1{path}", json.dumps(body), {**headers, "Cookie": cookie}
-        )
+        content = None if body is None else json.dumps(body)
+        connection.request(method, f"/api/v1{path}", content, {**headers, "Cookie": cookie})
         response = connection.getresponse()
         return _cookie(response), json.load(response)["data"]
 
