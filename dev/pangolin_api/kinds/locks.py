@@ -79,16 +79,12 @@ class Locks:
         )
 
     def links(self, name: str, request: Request) -> Answer:
-        """List the links of a resource that have not expired."""
-        org = self._store.resources[int(name)]["orgId"]
-        return self._page(org, self._store.links_of(int(name)), request)
+        """List the links of the whole organisation: for a key, the resource is ignored."""
+        return self.all_links(self._store.resources[int(name)]["orgId"], request)
 
     def all_links(self, org: str, request: Request) -> Answer:
-        """List those of an organisation."""
+        """List the links of an organisation that have not expired."""
         links = [row for row in self._store.links_of(None) if row["orgId"] == org]
-        return self._page(org, links, request)
-
-    def _page(self, org: str, links: list[Row], request: Request) -> Answer:
         schema.check_keys(request.query, bodies.OFFSETS)
         # The total that Pangolin names is that of the resources, and not of the links.
         total = sum(row["orgId"] == org for row in self._store.resources.values())

@@ -95,6 +95,8 @@ def _ports(send: Send) -> None:
     send("PUT", f"{one}/rule", rule)
     send("POST", f"{one}/roles", {"roleIds": [3]})
     send("POST", f"{one}/password", {"password": "example"})
+    send("POST", "/resource/3/access-token", {"title": "of another resource"})
+    send("GET", f"{one}/access-tokens")
     for part in ("", "/targets", "/rules", "/roles", "/users", "/whitelist", "/policies"):
         send("GET", f"{one}{part}")
     send("GET", _LIST)
@@ -140,7 +142,7 @@ def _private(send: Send) -> None:
         send("POST", one, body)
     send("POST", one, {"userIds": []})
     send("POST", "/site-resource/2", {"niceId": "pic-in"})
-    for query in ("pic-in", "moved.example"):
+    for query in ("pic-in", "moved"):
         send("GET", f"{_PRIVATE_LIST}&query={query}")
 
 
