@@ -112,7 +112,7 @@ def _health(target: Target, health: Health) -> Raw:
     mode = "tcp" if health.mode == "tcp" else _mode(target.method, is_own=port == target.port)
     return {
         "hcEnabled": True,
-        "hcPath": health.path,
+        "hcPath": None if health.mode == "tcp" else health.path,
         "hcPort": port,
         "hcHostname": target.ip,
         "hcScheme": "https" if target.method == "https" else "http",
@@ -126,6 +126,15 @@ def _health(target: Target, health: Health) -> Raw:
 def _mode(method: object, *, is_own: bool) -> str:
     # newt asks by HTTP/1.1, which a backend of h2c need not speak.
     return "tcp" if method == "h2c" and is_own else "http"
+
+
+def is_tcp_check(fields: Raw) -> bool:
+    """Say whether a live check is one that asks for TCP.
+
+    One that asks a backend of h2c for a path only connects too, but it keeps its path.
+    """
+    mode = _mode(fields.get("method"), is_own=fields.get("hcPort") == fields.get("port"))
+    return fields.get("hcMode") == "tcp" and not (mode == "tcp" and fields.get("hcPath"))
 
 
 def are_in_pool(targets: Iterable[Raw]) -> bool:

@@ -265,6 +265,6 @@ def health_of(row: Raw) -> Health:
     """Return the health check of a live target that has one."""
     port, interval = integer(row.get("hcPort")), integer(row.get("hcInterval"))
     check = Health(port=None if port == integer(row.get("port")) else port, interval=interval)
-    if row.get("hcMode") == "tcp":
+    if targets.is_tcp_check(row):
         return replace(check, mode="tcp")
     return replace(check, path=text(row.get("hcPath")) or "/", status=integer(row.get("hcStatus")))

@@ -11,6 +11,7 @@ from pic.core.errors import FailureClass
 from pic.targets.pangolin_api.client.client import Client
 from pic.targets.pangolin_api.client.errors import ConflictError, GoneError, UnfinishedError
 from pic.targets.pangolin_api.client.model import Health, Rule, Target, Wanted
+from pic.targets.pangolin_api.provider.access_inputs import health_of
 from tests.support.pangolin_api import HOST, Caller, Witness
 from tests.support.pangolin_client import (
     IMPATIENT,
@@ -386,6 +387,17 @@ def test_a_site_that_never_reports_does_not_keep_the_old_target() -> None:
 
         found = [(it["siteId"], it["hcMode"]) for it in server.store.targets_of(resource)]
         assert found == [(sites[0], "tcp"), (sites[1], "tcp")]
+
+
+@pytest.mark.parametrize("method", ["http", "h2c"])
+def test_each_check_is_read_as_it_was_asked_for(method: str) -> None:
+    checks = (Health(path="/up", interval=5), Health(mode="tcp", interval=5), Health(interval=5))
+    with pangolin() as (_, client):
+        resource = client.create(wanted(targets=(replace(TARGET, method=method, health=Health()),)))
+        for check in checks:
+            bring(client, resource, wanted(targets=(replace(TARGET, method=method, health=check),)))
+
+            assert health_of(client.reader.live(resource).targets[0].fields) == check
 
 
 def test_the_healthy_status_stays_until_it_is_removed() -> None:
