@@ -7,9 +7,12 @@ from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusRow
 from pic.model.access import LOCKS
 from pic.model.names import port_of
+from pic.model.notices import Notice, Reason
 from pic.model.plan import LiveResource, Spec
 from pic.model.published import PublicResource, Published
 from pic.planning.ownership.inventory import Inventory
+from pic.planning.sources.annotations import PREFIX
+from pic.planning.sources.keys import SECRET_REFS
 from pic.planning.sources.paths import served_path
 from pic.report.review import access
 from pic.targets.base.interface import StatusRequest
@@ -26,13 +29,31 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
     published = request.snapshot.published or Published()
     listed = {row.id: row for row in published.resources}
     specs = {resource.key: resource.spec for resource in request.plan.resources}
+    notices: dict[str | None, list[Notice]] = {}
+    for notice in request.plan.notices:
+        notices.setdefault(notice.host, []).append(notice)
     for live in Inventory(request.snapshot.live, request.memory).ours:
         if live.published == UNLISTED:
             message = f"pic cannot list the private resources: {live.unread}"
             yield StatusRow(live.host, *live.key, ReadyState.ERROR, message=message)
         elif live.published:
             planned = specs.get(live.key, Spec())
-            yield _row(live, listed[live.published], published, planned, request.unseen)
+            row = _row(live, listed[live.published], published, planned, request.unseen)
+            if unmet := next(
+                (it for it in notices.get(live.host, ()) if _is_unmet(it, live)), None
+            ):
+                problem = f"it lacks a protection that its source asks for ({unmet.reason})"
+                message = "; ".join(filter(None, (problem, row.message)))
+                row = replace(row, readiness=ReadyState.ERROR, message=message)
+            yield row
+
+
+def _is_unmet(notice: Notice, live: LiveResource) -> bool:
+    """Whether a notice names a protection that a kept host lacks: its plan is what is live."""
+    absent = {f"{PREFIX}{SECRET_REFS[lock]}" for lock in LOCKS if lock not in live.locks}
+    is_lock = notice.reason is Reason.SECRET_UNUSABLE and notice.annotation in absent
+    # That is how `logins.report` speaks of a host that is more open than its sources ask.
+    return is_lock or f"{live.host} is still " in notice.message
 
 
 def _row(

@@ -182,3 +182,13 @@ def test_a_look_finds_the_hosts_that_are_still_there(publisher: Publisher) -> No
     situation = publisher.deploy()
 
     assert published_status.still_published(situation, [HOST, OTHER]) == (HOST,)
+
+
+@pytest.mark.parametrize("sso", ["false", "true"])
+def test_a_host_without_the_password_that_it_asks_for_is_not_ready(publisher, sso) -> None:
+    publisher.ingresses(ingress("web", HOST, sso=sso))
+    publisher.deploy()
+    publisher.ingresses(ingress("web", HOST, sso=sso, password_secret_ref="door"))  # noqa: S106
+
+    problem = "it lacks a protection that its source asks for (SecretUnusable)"
+    assert status(publisher) == [(HOST, "error", "published", problem)]
