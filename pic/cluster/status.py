@@ -155,23 +155,29 @@ def _readable(live: LiveResource, raw: Raw) -> StatusRow:
     )
 
 
-def as_text(report: StatusReport, width: int = 0, none: str = NONE_LIVE) -> str:
+def as_text(
+    report: StatusReport, width: int = 0, none: str = NONE_LIVE, *, whole: bool = False
+) -> str:
     """Return the rows as a table, followed by their counts.
 
     Args:
         report: The report.
         width: As `table` takes it.
         none: What to say without rows.
+        whole: Whether the messages are pic's own, which end in a remedy and are not cut.
     """
     if not report.rows:
         return none
     has_probes = any(row.probe for row in report.rows)
     has_sites = any(row.sites for row in report.rows)
-    cells = [_cells(row, has_probes=has_probes, has_sites=has_sites) for row in report.rows]
+    cells = [
+        _cells(row, has_probes=has_probes, has_sites=has_sites, whole=whole) for row in report.rows
+    ]
     return f"{table(cells, width)}\n\n{counts_line(report)}"
 
 
-def _cells(row: StatusRow, *, has_probes: bool, has_sites: bool) -> dict[str, str]:
+def _cells(row: StatusRow, *, has_probes: bool, has_sites: bool, whole: bool) -> dict[str, str]:
+    line = one_line if whole else short_line
     sites = short_line(", ".join(map(" ".join, row.sites))) or "-"
     probe = {"PROBE": short_line(row.probe) or "-"} if has_probes else {}
     return {
@@ -185,13 +191,18 @@ def _cells(row: StatusRow, *, has_probes: bool, has_sites: bool) -> dict[str, st
         "BINDING": short_line(row.binding) or "-",
         "URL": short_line(row.url) or "-",
         # The state `ready` says it all.
-        "MESSAGE": "" if row.readiness is ReadyState.READY else short_line(row.message),
+        "MESSAGE": "" if row.readiness is ReadyState.READY else line(row.message),
     }
 
 
+def one_line(message: str) -> str:
+    """Return a message as one line without characters that could control a terminal."""
+    return " ".join(blanked(message).split())
+
+
 def short_line(message: str) -> str:
-    """Return a message as one short line without characters that could control a terminal."""
-    line = " ".join(blanked(message).split())
+    """Return the same, cut to fit a table."""
+    line = one_line(message)
     longest = commands.room(line, LONGEST_MESSAGE)
     return line if len(line) <= longest else f"{line[: longest - 1]}…"
 

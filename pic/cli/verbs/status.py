@@ -24,6 +24,11 @@ from pic.run.reading import Closer, Cluster
 from pic.run.situation import gather
 from pic.targets import registry as targets
 
+ACCESS_READ = (
+    "ACCESS may leave out rules, members and share links that others have set in Pangolin:"
+    " pic explain HOST shows them."
+)
+
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
@@ -96,7 +101,10 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     )
     report = status.with_failures(report, changes.failed)
     everything = _Shown(report, planned.held, planned.sources, asked, absent, planned.unread)
-    shown = everything.only(options.namespace, options.access)
+    shown = replace(
+        everything.only(options.namespace, options.access),
+        is_direct=targets.of_hosts(config.settings).direct,
+    )
     _print(options, shown, f"pic up --stack {stack} --acknowledge {{}}")
     reporting.end_if_unread(planned.unread, is_shown=options.output != "json")
     return 0 if shown.is_well else FailedError.exit_code
@@ -109,6 +117,7 @@ class _Shown:
     Attributes:
         asked: The hosts that Ingresses ask for, and that are not exposed as asked.
         absent: The planned hosts that are not live, each with the word for it.
+        is_direct: Whether the rows are of Pangolin itself, and not of the operator.
     """
 
     report: StatusReport
@@ -117,6 +126,7 @@ class _Shown:
     asked: Sequence[Json] = ()
     absent: Mapping[str, str] = field(default_factory=dict)
     unread: Sequence[Gap] = ()
+    is_direct: bool = False
 
     @property
     def none_exposed(self) -> str:
@@ -164,12 +174,22 @@ class _Shown:
             worded: Changes advice. A table may wrap a message, so it gets them changed.
         """
         rows = tuple(replace(row, message=worded(row.message)) for row in self.report.rows)
-        asked = [{**it, "message": worded(str(it["message"]))} for it in self.asked]
+        # A hold has its own lines below, with its digest.
+        holds = {(Ending.HELD, it.host, it.verdict) for it in self.held}
+        asked = [
+            {**it, "message": worded(str(it["message"]))}
+            for it in self.asked
+            if (it["state"], it["host"], it["reason"]) not in holds
+        ]
         parts = (
             text.unread(self.unread),
             status.as_text(
-                replace(self.report, rows=rows), view.width, none="" if self.unread else none
+                replace(self.report, rows=rows),
+                view.width,
+                none="" if self.unread else none,
+                whole=self.is_direct,
             ),
+            ACCESS_READ if self.is_direct and rows else "",
             _asked(asked, self.sources, view.width),
             _offers(self.asked, command),
             text.sources(self.sources, view),
@@ -221,7 +241,7 @@ def _asked(hosts: Sequence[Json], sources: Sequence[Source], width: int) -> str:
             "HOST": status.short_line(str(host["host"] or "-")),
             "INGRESS": f"{host['namespace']}/{host['ingress']}",
             "REASON": str(host["reason"] or "-"),
-            "MESSAGE": status.short_line(str(host["message"])),
+            "MESSAGE": status.one_line(str(host["message"])),
         }
         for host in hosts
     ]

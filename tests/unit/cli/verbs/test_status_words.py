@@ -1,0 +1,45 @@
+"""Tests that a status says each thing once, whole, and no more than it has read."""
+
+from dataclasses import replace
+
+from pic.cli.verbs.status import ACCESS_READ, _Shown
+from pic.cluster.readiness import ReadyState
+from pic.cluster.status import StatusReport, StatusRow
+from pic.planning.trail import FullTrail
+from pic.report import accounts
+from pic.report.text import USUAL
+from pic.run.reading import Reading
+from pic.run.situation import gather
+from tests.support.api import ingress
+from tests.support.publishing import HOST, publishing
+
+LONG = f"{'why ' * 60}run kubectl label"
+
+
+def said(shown):
+    return shown.as_text("pic up {}", "", USUAL, str)
+
+
+def test_remedies_are_whole_and_access_says_what_it_leaves_out() -> None:
+    report = StatusReport((StatusRow(HOST, "prod", "web", ReadyState.ERROR, message=LONG),))
+    asked = {"state": "refused", "host": HOST, "namespace": "prod", "ingress": "web"}
+    shown = _Shown(report, asked=[{**asked, "reason": "", "message": LONG}], is_direct=True)
+
+    assert (said(shown).count(LONG), said(shown).count(ACCESS_READ)) == (2, 1)
+    assert ACCESS_READ not in said(replace(shown, is_direct=False))
+
+
+def test_a_hold_is_shown_once(tmp_path) -> None:
+    with publishing(tmp_path) as publisher:
+        publisher.ingresses(ingress("web", HOST, sso="true"))
+        publisher.deploy()
+        publisher.ingresses(ingress("web", HOST))
+        now = publisher.situation()
+        now = gather(now.config, Reading(now.snapshot, now.transport, now.closer), FullTrail)
+    asked = list(accounts.unexposed(now.plan, now.changes))
+
+    text = said(_Shown(StatusReport(), now.plan.held, now.plan.sources, asked))
+
+    assert [it["state"] for it in asked] == ["held"]
+    assert "1 change held" in text
+    assert "not as asked" not in text
