@@ -93,7 +93,10 @@ class Ways:
             text = f"by shared policy {self.entrance.policy}{FOREIGN}, {text}"
         if not self.is_read:
             return f"by Pangolin's list and what pic has set, {text}; not read: {_UNLISTED}"
-        unread = [f"{part} ({why})" for part, why in sorted(self.entrance.unread.items())]
+        parts: dict[str, list[str]] = {}
+        for part, why in sorted(self.entrance.unread.items()):
+            parts.setdefault(why, []).append(part)
+        unread = [f"{_joined(words)} ({why})" for why, words in parts.items()]
         return f"as far as pic has read, {text}; not read: {'; '.join(unread)}" if unread else text
 
     def _by_rules(self) -> str:

@@ -125,7 +125,10 @@ def _live_access(explained: Explanation) -> str:
     live = explained.live
     if live is None or live.is_bare or explained.change == CREATED:
         return ""
-    return "unknown" if live.unread else access_now(explained, live).value
+    now, entrance = access_now(explained, live), explained.entrance
+    # A rule comes before every login, so one that was not read may let anyone in.
+    is_unsure = entrance and "rules" in entrance.unread and entrance.enabled and not entrance.block
+    return "unknown" if live.unread or is_unsure else now.value
 
 
 def access_now(explained: Explanation, live: LiveResource) -> Access:

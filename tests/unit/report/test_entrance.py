@@ -186,3 +186,14 @@ def test_an_object_of_an_operator_has_no_sentence() -> None:
 
     assert "whoGetsIn" not in explanation.as_json(operated)
     assert exposure.row(operated).who == ""
+
+
+def test_unread_rules_make_the_access_unknown_and_a_cause_is_given_once() -> None:
+    unread = {"rules": "no action", "roles": "no action"}
+
+    text = explanation.render(explained(Entrance(sso=True, unread=unread)))
+    blocked = explanation.render(explained(Entrance(block=True, unread=unread)))
+
+    assert text.startswith(f"{HOST} is exposed: unknown\n")
+    assert text.count("no action") == 1
+    assert blocked.startswith(f"{HOST} is exposed: blocked\n")
