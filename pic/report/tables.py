@@ -28,6 +28,8 @@ from pic.report import groups
 from pic.report.review import WITHOUT_LOGIN, Opening, Review, access
 from pic.report.sections import Column, Row, Section
 
+BY_HAND = "(not set by pic)"
+UNREAD = FieldChange("spec.access", "unknown", "as asked")
 _LOCK_FIELDS = {f"spec.access.{NAMES[lock]}": word for lock, word in LOCKS.items()}
 
 
@@ -346,7 +348,15 @@ def _additions(changes: Changes) -> Iterator[Section]:
 
 def changed_fields(update: Update) -> Sequence[FieldChange]:
     """Return the fields to show: a source move stands for the labels and the owners."""
-    return [it for it in update.fields if it.path.startswith("spec") or not update.source_move]
+    return [it for it in all_fields(update) if it.path.startswith("spec") or not update.source_move]
+
+
+def all_fields(update: Update) -> Sequence[FieldChange]:
+    """Return the fields of an update, in which a lock that others have set is not absent."""
+    had = {f"spec.access.{NAMES[lock]}" for lock in update.live.locks}
+    return [
+        replace(it, old=BY_HAND) if it.path in had and not it.old else it for it in update.fields
+    ]
 
 
 def _records(title: str, records: Sequence[Record | LiveRecord]) -> Section:
@@ -431,9 +441,13 @@ def place(resource: Resource | LiveResource) -> str:
 
 def worded(field: FieldChange) -> tuple[str, str | None, str | None]:
     """Return the name of a field and both of its values; a lock is shown by its Secret."""
+    if field == UNREAD:
+        return field.path, "(not read)", "as asked; no difference is known"
     if (word := _LOCK_FIELDS.get(field.path)) is None:
         return field.path, value(field.old), value(field.new)
     old, new = (Stamp.of(str(it)).title if it else None for it in (field.old, field.new))
+    if field.old == BY_HAND:
+        old = BY_HAND
     if old and new:
         # A basic login is sent with each request, and has no session.
         ends = "the old one stops working" if word == LOCKS["basic_auth"] else "its sessions end"

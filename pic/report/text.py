@@ -22,6 +22,7 @@ STILL_SERVED = (
     "Pangolin may still serve the hosts that are no longer declared: see docs/operator.md"
 )
 
+_FIRST = "  the first: "
 _CHANGED = OutsideChange.CHANGED
 _WEAKENINGS = {
     "sso": "no longer requires login (sso)",
@@ -122,11 +123,13 @@ def _notices(notices: Sequence[Notice], view: View) -> str:
     lines = notice_lines(notices, verbose=view.verbose)
     # A notice of its own is long, because it says what to do: a terminal breaks it.
     are_grouped = not view.verbose and len(notices) > groups.FEW
-    return "\n".join(map(view.clip, lines) if are_grouped else lines)
+    return "\n".join(
+        view.clip(it) if are_grouped and not it.startswith(_FIRST) else it for it in lines
+    )
 
 
 def notice_lines(notices: Sequence[Notice], *, verbose: bool) -> list[str]:
-    """Return the notices, one line each with its level; of many, one line for each reason.
+    """Return the notices, one line each with its level; of many, each reason and its first.
 
     Args:
         notices: The notices, in their order.
@@ -136,15 +139,16 @@ def notice_lines(notices: Sequence[Notice], *, verbose: bool) -> list[str]:
         return [*map(notice_line, notices), *pages.lines(it.reason.value for it in notices)]
     if len(notices) <= groups.FEW:
         return list(map(notice_line, notices))
-    lines = map(_group_line, groups.grouped(notices))
+    lines = (line for group in groups.grouped(notices) for line in _group_lines(group))
     return [*lines, f"--verbose shows each of the {len(notices):,} notices."]
 
 
-def _group_line(group: Group) -> str:
+def _group_lines(group: Group) -> list[str]:
     if len(group.notices) == 1:
-        return notice_line(group.notices[0])
+        return [notice_line(group.notices[0])]
     count = f"{len(group.notices):,} notices"
-    return visible(f"{group.level.value}: {group.reason.value}: {count}: {group.objects}")
+    head = f"{group.level.value}: {group.reason.value}: {count}: {group.objects}"
+    return [visible(head), visible(f"{_FIRST}{group.notices[0].text}")]
 
 
 def more_notices(count: int) -> str:
@@ -329,7 +333,10 @@ def _additions(changes: Changes) -> Iterator[str]:
     for update in changes.updated:
         if update.live.offered:
             # Nothing else records how it was, so no field is left out.
-            number, changed = update.live.published, "; ".join(map(field, update.fields))
+            number, changed = (
+                update.live.published,
+                "; ".join(map(field, tables.all_fields(update))),
+            )
             yield f"~ {update.resource.host} is taken over with its id {number}: {changed}"
         else:
             yield f"~ {update.resource.host}: {_fields(update)}"
@@ -358,6 +365,8 @@ def _fields(update: Update) -> str:
 
 def field(field: FieldChange) -> str:
     """Return a field that changed with both of its values."""
+    if field == tables.UNREAD:
+        return "pic could not read who passes, so it cannot tell whether that differs"
     name, old, new = tables.worded(field)
     return f"{name}: {shown_value(old)} → {shown_value(new)}"
 

@@ -72,13 +72,16 @@ def test_one_change_among_500_hosts_with_200_standing_notices_fits_a_screen(
 
     report = screen.getvalue()
     assert rows(report) <= LINES
-    assert report.splitlines()[2:7] == [
+    assert report.splitlines()[2:8] == [
         "~ h007.example.com: spec.targets[0].path: (absent) → ^/shop(/|$);"
         " spec.targets[0].pathMatchType: (absent) → regex;"
         " spec.targets[0].priority: (absent) → 112",
         "",
         "Warning: TooManyHosts: Setting operatorLimit: there are 500 PangolinResources, …",
         "Warning: UnknownAnnotation: 200 notices: Ingress prod/web-000, Ingress prod/web…",
+        "  the first: pangolin.ingress.k8s.io/ssso is not a known annotation; did you mean"
+        " pangolin.ingress.k8s.io/sso? Until then it counts, and a login is required (its hosts:"
+        " h000.example.com)",
         "--verbose shows each of the 201 notices.",
     ]
 
@@ -122,7 +125,10 @@ def test_up_groups_notices_as_well(
 
     assert short == (
         "pic: Warning: UnknownAnnotation: 20 notices: Ingress prod/web-000, Ingress prod/web-001,"
-        " Ingress prod/web-002 and 17 more\npic: --verbose shows each of the 20 notices.\n"
+        " Ingress prod/web-002 and 17 more\npic: "
+        "  the first: pangolin.ingress.k8s.io/ssso is not a known annotation; did you mean"
+        " pangolin.ingress.k8s.io/sso? Until then it counts, and a login is required (its hosts:"
+        " h000.example.com)\npic: --verbose shows each of the 20 notices.\n"
     )
     assert whole.count("pic: Warning: UnknownAnnotation: Ingress prod/web-") == 20
 

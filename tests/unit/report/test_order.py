@@ -137,9 +137,10 @@ def test_few_notices_are_shown_one_by_one_in_each_form() -> None:
 def test_many_notices_are_a_line_for_each_reason_with_the_first_three() -> None:
     lines = text_report.render_review(noticed(groups.FEW)).splitlines()
 
-    assert lines[4:7] == [
+    assert lines[4:8] == [
         "Warning: NoRules: 12 notices: Ingress prod/i0, Ingress prod/i1, Ingress prod/i10"
         " and 9 more",
+        f"  the first: {groups.grouped(noticed(groups.FEW).notices)[0].notices[0].text}",
         "Normal: BlockAccess: Ingress prod/web: shut",
         "--verbose shows each of the 13 notices.",
     ]

@@ -7,7 +7,7 @@ from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Plan, Record, Resource, Spec, Target, TunnelRef
 from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening
-from pic.report import review, summary, tables
+from pic.report import review, summary, tables, text
 from pic.report.review import Loss, Review, StackRef, build, hide_notices
 
 PROD = StackRef("pic", "prod")
@@ -153,3 +153,13 @@ def test_what_loosens_a_host_counts_as_text_of_users() -> None:
     [section] = [it for it in sections if it.title == "Hosts that lose protection"]
     assert [column.literal for column in section.columns] == [True, True, False]
     assert section.rows == (("u", "login, role <b> added", "public"),)
+
+
+def test_a_lock_of_others_is_not_absent_and_unread_access_is_no_change() -> None:
+    live = LiveResource("apps", "web", "7", "web.example.com", locks=frozenset({"password"}))
+    fields = (FieldChange("spec.access.passwordSecret", None, "apps/door 1 1"), tables.UNREAD)
+
+    assert list(map(text.field, tables.all_fields(Update(None, live, fields)))) == [
+        "password: (not set by pic) → Secret apps/door version 1 (its sessions end)",
+        "pic could not read who passes, so it cannot tell whether that differs",
+    ]
