@@ -91,8 +91,9 @@ def _fetched(transport: Transport, namespace: str, name: str) -> tuple[Secret, R
     if _map(metadata.get("labels")).get(LABEL) != "true":
         # One text for both, or the right to write an Ingress would tell which Secrets exist.
         problem = (
-            f'{what} does not exist, or lacks the label {LABEL}: "true". Create it, and run'
-            f" kubectl label secret {name} --namespace {namespace} {LABEL}=true"
+            f'{what} does not exist, or lacks the label {LABEL}: "true". Create it if it is'
+            f" missing, and label it: kubectl label secret {name} --namespace {namespace}"
+            f" {LABEL}=true"
         )
         return Secret(problem=problem), {}
     data = _map(body.get("data"))

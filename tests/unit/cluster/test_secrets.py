@@ -47,8 +47,8 @@ def test_a_secret_without_the_label_looks_like_a_missing_one(api, transport, lab
     assert secrets.read(transport, "prod", "door") == missing
     assert missing == Secret(
         problem="the Secret prod/door does not exist, or lacks the label"
-        ' pic.ingress.k8s.io/secret: "true". Create it, and run kubectl label secret door'
-        " --namespace prod pic.ingress.k8s.io/secret=true"
+        ' pic.ingress.k8s.io/secret: "true". Create it if it is missing, and label it:'
+        " kubectl label secret door --namespace prod pic.ingress.k8s.io/secret=true"
     )
 
 
