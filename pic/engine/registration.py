@@ -190,8 +190,6 @@ async def _shared_request(batch: Batch, hooks: pulumi.ResourceHookBinding) -> Re
         hooks=await _prepare_resource_hooks(hooks, declarations.token),
         custom=True,
         customTimeouts=Request.CustomTimeouts(delete=declarations.delete_timeout),
-        # Two objects for one host, even for a moment, make their operator switch back and forth.
-        deleteBeforeReplace=True,
         deleteBeforeReplaceDefined=True,
         acceptSecrets=True,
         acceptResources=True,
@@ -204,6 +202,8 @@ def _call(monitor: Any, shared: Request, prefix: str, declaration: Declaration) 
     """Register a resource, and return whether it succeeded. The engine reports the reason."""
     request = Request()
     request.CopyFrom(shared)
+    # Two objects for one host, even for a moment, make their operator switch back and forth.
+    request.deleteBeforeReplace = not declaration.creates_first
     request.name, request.importId = prefix + declaration.name, declaration.import_id
     if declaration.trigger:
         request.replacement_trigger.string_value = declaration.trigger

@@ -100,6 +100,17 @@ def test_a_password_is_written_once_for_each_change(stage, pangolin):
     assert "-word" not in stage.state_file.read_text()
 
 
+def test_a_lost_state_and_a_deleted_secret_are_a_warning(stage, pangolin):
+    stage.settings(readSecrets=True)
+    secret(stage, "first-word")
+    ingress(stage, LOCKED)
+    pic(stage, "up")
+    stage.cluster.api.request("DELETE", f"/api/v1/namespaces/{stage.name}/secrets/door")
+    stage.lose_state()
+    assert "SecretUnusable" in pic(stage, "up")
+    assert passwords(pangolin) == 1
+
+
 def test_a_host_becomes_private_and_public_again_beside_a_port(stage, pangolin):
     host, port = f"www.{BASE}", "tcp:15432"
     stage.settings(portPolicy={stage.name: [port]})
@@ -130,6 +141,23 @@ def test_a_host_becomes_private_and_public_again_beside_a_port(stage, pangolin):
     refused = stage.pic("destroy")
     pic(stage, "destroy", "--acknowledge", digest(refused))
     assert names(pangolin) == ([], [])
+
+
+def test_a_host_whose_public_resource_cannot_be_deleted_fails_closed_and_may_stay_public(
+    stage, pangolin
+):
+    ingress(stage, {})
+    pic(stage, "up")
+    pangolin.forbid("deleteResource")
+    ingress(stage, PRIVATE)
+    failed = stage.pic("up")
+    assert (failed.code, "is not private yet" in failed.out + failed.err) == (6, True), failed
+    (row,), private = rows(pangolin)
+    assert (bool(row["enabled"]), private) == (False, [])
+
+    ingress(stage, {})
+    assert "private visibility" not in pic(stage, "up")
+    assert pangolin.reach(f"www.{BASE}") == "open"
 
 
 def test_the_provider_of_a_component_reaches_the_cluster_by_a_secret_kubeconfig(plane, tools):

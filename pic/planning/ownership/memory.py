@@ -263,7 +263,7 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
     registers = snapshot.registers
     register = _register(registers, ownership.stack, settings)
     earlier = (registers or {}).get(ownership.earlier)
-    complete = _with_state(register, snapshot)
+    complete = _with_visibility(_with_state(register, snapshot), snapshot, ownership)
     strict = register.status is RegisterStatus.READ or _bears_our_id(snapshot.live, ownership)
     return Memory(
         ownership,
@@ -326,6 +326,21 @@ def _with_state(register: Register, snapshot: Snapshot) -> Register:
         hosts[entry.host] = _protected(hosts.get(entry.host, entry), entry)
     records = {entry.record: entry for entry in state.records}
     return replace(register, hosts=hosts, records={**records, **register.records})
+
+
+def _with_visibility(register: Register, snapshot: Snapshot, ownership: Ownership) -> Register:
+    """Take what is live for each host that was only planned as private, and is still public."""
+    planned = {host for host, entry in register.hosts.items() if entry.access.private}
+    if not planned or snapshot.published is None or snapshot.published.private_unread:
+        return register
+    lives = [it for it in snapshot.live if it.host in planned]
+    planned -= {it.host for it in lives if it.published < 0}
+    hosts = dict(register.hosts)
+    for live in lives:
+        if live.host in planned and live.published and ownership.of(live) is OwnerKind.OURS:
+            sso, access = bool(live.spec.http.sso), live.spec.access.kept
+            hosts[live.host] = replace(hosts[live.host], sso=sso, access=access)
+    return replace(register, hosts=hosts)
 
 
 def _with_protection(register: Register, earlier: Register | None) -> Register:

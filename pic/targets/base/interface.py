@@ -116,6 +116,7 @@ class Declaration:
         import_id: The provider's id of the live object to import. If empty, the engine creates one.
         adopting: The live object belongs to the Go controller, and pic takes it over.
         trigger: The engine replaces the resource if this differs from the last one.
+        creates_first: Its create removes what it replaces, so the engine does not delete first.
     """
 
     name: str
@@ -123,6 +124,7 @@ class Declaration:
     import_id: str = ""
     adopting: bool = False
     trigger: str = ""
+    creates_first: bool = False
 
 
 @frozen

@@ -16,7 +16,9 @@ from pic.model.plan import (
     Snapshot,
 )
 from pic.model.published import Published
+from pic.model.secrets import Stamp
 from pic.planning.changes import differences
+from pic.planning.sources.locks import Secrets
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 from pic.targets.base.interface import Declaration, Declarations, Provider
@@ -24,7 +26,7 @@ from pic.targets.pangolin_api import access, sites
 from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.client.model import Target, Wanted
 from pic.targets.pangolin_api.provider import inputs
-from pic.targets.pangolin_api.provider.resource import UNREAD
+from pic.targets.pangolin_api.provider.resource import KEEPS_LOCKS, UNREAD
 
 DELETE_TIMEOUT = "5m"
 _NO_DOMAIN = "none"
@@ -47,7 +49,7 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarat
         "",  # Pulumi.yaml names the plugin, so no version is needed.
         provider(settings),
         DELETE_TIMEOUT,
-        [_declaration(it, rows, live.get(it.key)) for it in declared],
+        [_declaration(it, rows, live.get(it.key), snapshot.secrets) for it in declared],
         AT_ONCE + min(pausing, MOST_PAUSING),
     )
 
@@ -93,7 +95,17 @@ class _Rows:
         return cls(published, ids, {row.id: row.nice_id for row in rows})
 
 
-def _declaration(resource: Resource, rows: _Rows, live: LiveResource | None) -> Declaration:
+def _lacks_secret(resource: Resource, secrets: Secrets) -> bool:
+    """Say whether a lock of a host cannot be written from its Secret."""
+    found = (
+        (it, secrets.get(Stamp.of(name)[:2])) for it, name in resource.spec.access.locks.items()
+    )
+    return any(secret and (secret.problem or lock in secret.flaws) for lock, secret in found)
+
+
+def _declaration(
+    resource: Resource, rows: _Rows, live: LiveResource | None, secrets: Secrets
+) -> Declaration:
     unread = live.unread if resource.held and live and live.shallow else None
     if unread == "":
         # Its paths are unknown, so declaring it could open more than is open now.
@@ -106,12 +118,15 @@ def _declaration(resource: Resource, rows: _Rows, live: LiveResource | None) -> 
     properties = {**inputs.encode(wanted), OBJECT: "/".join(resource.key)}
     if unread:
         properties[UNREAD] = unread
+    if resource.held and _lacks_secret(resource, secrets):
+        properties[KEEPS_LOCKS] = True
     # Pangolin cannot turn the one kind into the other, so the engine replaces the resource.
     is_replaced = live is not None and (live.published < 0) != wanted.private
     if is_replaced and not wanted.private:
         properties[WAS_PRIVATE] = True
     import_id = str(live.published) if live and resource.adopts and not is_replaced else ""
-    return Declaration(resource.host, properties, import_id)
+    # The engine hangs if a delete fails that it has put first. A failed create is a plain failure.
+    return Declaration(resource.host, properties, import_id, creates_first=is_replaced)
 
 
 def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wanted:

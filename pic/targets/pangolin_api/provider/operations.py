@@ -117,7 +117,7 @@ def create(link: Link, properties: Raw) -> tuple[int, Raw]:
 
 
 def _remove_twins(link: Link, wanted: Wanted) -> None:
-    """Delete what the host has of the other visibility, in case that the state has lost it."""
+    """Delete what the host has of the other visibility, whether or not the state has it."""
     reader = link.client.reader
     if not wanted.private:
         for row in private.resources(reader):
@@ -132,7 +132,23 @@ def _remove_twins(link: Link, wanted: Wanted) -> None:
                 " the host once as a public one with a login",
                 kind=FailureClass.INVALID,
             )
-        link.removals.remove(row.id)
+        try:
+            link.removals.remove(row.id)
+        except PangolinError as error:
+            message = f"host {wanted.host} is not private yet: {error}. {_disable(link, row.id)}"
+            raise PangolinError(message, kind=error.kind, retry_after=error.retry_after) from error
+
+
+def _disable(link: Link, number: int) -> str:
+    """Take a public resource off the internet, and say how that went."""
+    reader = link.client.reader
+    with contextlib.suppress(PangolinError):
+        # An update would erase what the resource has beside a shared policy.
+        if reader.resource(number).policy is None:
+            reader.request("POST", reader.path(number), "updateResource", {ENABLED: False})
+        if reader.resource(number).flag(ENABLED) is False:
+            return "pic has disabled its public resource"
+    return "It may STILL BE PUBLIC, and pic cannot close it: do that in the dashboard"
 
 
 def update(link: Link, number: int, state: Raw, properties: Raw) -> Raw:
@@ -155,9 +171,10 @@ def update(link: Link, number: int, state: Raw, properties: Raw) -> Raw:
         if wanted.private:
             private_writing.update(client.reader, live, wanted)
             return lag.NO_LAG
-        before.update(
-            {it: live.locks.get(it) for it in locks.renewed(state, properties, live.locks)}
-        )
+        renewed = locks.renewed(state, properties, live.locks)
+        if properties.get(resource.KEEPS_LOCKS):
+            renewed -= live.locks.keys() - locks.stamps(state).keys()
+        before.update({it: live.locks.get(it) for it in renewed})
         asked = inputs.decode(resource.outputs(properties))
         earlier = lag.left(state, inputs.decode(state), asked, time.time())
         return client.update(live, replace(wanted, renewed=frozenset(before)), earlier)

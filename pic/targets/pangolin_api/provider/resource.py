@@ -22,6 +22,8 @@ HOST, TARGETS = "host", "targets"
 OBJECT = "object"
 # Why the run could not read a host that has to stay as it is. Then only its protection is sent.
 UNREAD = "unread"
+# No output, so that it causes no update by itself.
+KEEPS_LOCKS = "keepsLocks"
 _PLACE = ("domainId", "subdomain")
 _FLAGS = ("sso", "blockAccess", "enabled")
 _REQUIRED = (HOST, "niceId", TARGETS)
@@ -64,6 +66,7 @@ _FIELDS: Mapping[str, Mapping[str, object]] = {
     PRIVATE: {**_FLAG, "description": "Whether only clients reach it; then its id is negative."},
     WAS_PRIVATE: {**_FLAG, "description": "Whether a create removes the private resource first."},
     OBJECT: {**_TEXT, "description": "The object that declares the host; not sent."},
+    KEEPS_LOCKS: {**_FLAG, "description": "Whether an import takes the live locks as they are."},
     UNREAD: {**_TEXT, "description": "Why pic has not read the host; then it is only protected."},
     REPAIRS: {**_TEXT, "description": "Changes to undo an edit without a refresh; not sent."},
 }

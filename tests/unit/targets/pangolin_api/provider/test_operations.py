@@ -287,3 +287,23 @@ def test_a_udp_port_leads_nowhere_before_it_goes(server):
     operations.remove(link(server), number, state)
 
     assert writes(server) == ["POST /target/1", f"DELETE /resource/{number}"]
+
+
+@pytest.mark.parametrize("may_update", [True, False])
+def test_a_host_that_cannot_become_private_is_closed_if_possible(server, may_update):
+    number, _ = operations.create(link(server), properties())
+    server.forbid("deleteResource")
+    if not may_update:
+        server.forbid("updateResource")
+    with fails(FailureClass.AUTH, "has disabled" if may_update else "STILL BE PUBLIC"):
+        operations.create(link(server), properties(PRIVATE))
+    assert operations.read(client_of(server), number).flag("enabled") is not may_update
+    assert private_rows(server) == []
+
+
+def test_an_import_of_a_host_that_is_kept_without_its_secret_leaves_the_lock(server):
+    number, _ = operations.create(link(server), locked(FIRST))
+    imported, asked = refreshed(server, number, {}), {**locked(FIRST), "keepsLocks": True}
+    writes(server)
+    state = operations.update(link(server, readable=False), number, imported, asked)
+    assert (writes(server), differing(state, asked)) == ([], {})
