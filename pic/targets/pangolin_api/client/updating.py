@@ -81,7 +81,8 @@ class Update:
         self._access_pause = self._route_pause = 0.0
         self._credentials: dict[str, Credentials] = {}
         self._ended: dict[str, int] = {}
-        self._is_blocked = False
+        self._is_blocked = self._is_lock_refused = False
+        self._first, self._locks_sent = live, 0
 
     def run(self, earlier: Lag = NO_LAG) -> Lag:
         """Send what differs, and return how far the proxy lags behind then.
@@ -103,12 +104,29 @@ class Update:
         except PangolinError as error:
             protected = "" if self._is_closed or not self._live.targets else self._protect()
             if self._is_blocked:
-                protected = "The host stays blocked until a run has changed its login"
+                protected = self._after_block()
             if not protected:
                 raise
             message = f"{error}. {protected}".removesuffix(f": {error}")
             raise PangolinError(message, kind=error.kind, retry_after=error.retry_after) from error
         return Lag(self._access_pause, self._route_pause)
+
+    def _after_block(self) -> str:
+        """Lift the block if a new value of a lock was plainly refused, and say how it is."""
+        first, wanted = self._first, self._wanted
+        # A host that loses any other way in must not be opened with it again.
+        is_rotation = (
+            first.locks
+            and first.locks.keys() == {name for name, stamp in wanted.locks.items() if stamp}
+            and bool(first.flag(SSO)) == wanted.sso
+        )
+        if self._is_lock_refused and is_rotation and not first.flag(BLOCK):
+            with contextlib.suppress(PangolinError):
+                if self._reader.locks(first.id, wanted.host) == first.locks:
+                    self._update({BLOCK: False, "name": wanted.host})
+                    if self._reader.resource(first.id).flag(BLOCK) is False:
+                        return "The host keeps its old login"
+        return "The host stays blocked until a run has changed its login"
 
     def _attempts(self) -> None:
         attempt = 0
@@ -212,7 +230,10 @@ class Update:
     def _lock(self, step: Step) -> None:
         name, path = step.lock, f"{self._reader.path(self._live.id)}{step.path}"
         body = step.body or locks.body(name, self._credentials[name])
+        self._locks_sent += 1
         answer = self._reader.connection.send(step.method, path, body)
+        # After any other answer Pangolin may still be at work on the lock.
+        self._is_lock_refused = answer.status == 403 and self._locks_sent == 1
         answers.data(answers.wordless(answer), f"{step.method} {path}", step.action)
         if name in self._live.locks:
             self._ended[name] = self._live.locks[name]

@@ -273,3 +273,17 @@ def test_no_change_of_logins_lets_anyone_else_pass_even_if_pic_is_killed(target,
         assert table.plan(after) == ()
         allowed = start | table.passages()
         assert [it - allowed for it in moments if it - allowed] == [], (before, after)
+
+
+@pytest.mark.parametrize("status", [403, 400])
+def test_only_a_rotation_that_is_forbidden_lifts_its_block_again(status):
+    with pangolin() as (server, client):
+        resource = client.create(locked("password"))
+        before = server.reach(HOST), client.reader.locks(resource, HOST)
+        server.inject(Fault("answer", path="/password", status=status, body={"message": "no"}))
+        fate = "keeps its old login" if status == 403 else "stays blocked"
+        with pytest.raises(PangolinError, match=fate):
+            bring(server, client, resource, locked("password", renewed="password"))
+
+        assert server.reach(HOST) == (before[0] if status == 403 else "blocked")
+        assert client.reader.locks(resource, HOST) == before[1]
