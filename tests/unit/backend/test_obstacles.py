@@ -159,3 +159,8 @@ def test_every_step_of_the_engine_is_counted() -> None:
     outcome = Outcome({"delete": [it["urn"] for it in (stack(), *OF_PIC, NAMESPACE, same_name)]})
 
     assert (outcome.changed, outcome.bookkeeping) == ({"delete": 5}, {"delete": 6})
+
+
+def test_a_lost_folder_of_the_state_has_a_next_step():
+    complaint = 'error: unable to open state directory "file://state": no such file or directory'
+    assert "mkdir state" in obstacles.diagnosis("prod", complaint)[1]
