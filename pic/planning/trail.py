@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING, NamedTuple
 
 from pic.core.frozen import frozen
+from pic.model import names
 from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Notice, Reason, Stop
 
@@ -198,6 +199,8 @@ class NoticeLog:
 
     def add(self, ingress: Ingress, problem: Problem) -> None:
         """Add a notice about an Ingress, or about one host of it."""
+        # The hosts of a Service are the entries that could be read, which this is not about.
+        is_of_entry = names.is_port_list(problem.annotation or "")
         self.put(
             Notice(
                 problem.reason,
@@ -206,7 +209,7 @@ class NoticeLog:
                 problem.host,
                 problem.annotation,
                 problem.urgent,
-                hosts=() if problem.host else ingress.hosts,
+                hosts=() if problem.host or is_of_entry else ingress.hosts,
             )
         )
 

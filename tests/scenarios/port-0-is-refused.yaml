@@ -51,8 +51,6 @@ plan:
       namespace: shop
       name: db
     host: null
-    hosts:
-    - tcp:15432
     message: pangolin.ingress.k8s.io/tcp-ports has the entry '0:22', but a public port must be from 1 to 65535. Until then a live port
       that it may mean stays as it is
   - level: Warning
@@ -62,8 +60,6 @@ plan:
       namespace: shop
       name: db
     host: null
-    hosts:
-    - tcp:15432
     message: pangolin.ingress.k8s.io/tcp-ports has the entry '5000-5010', but each must be a public port and a port of the Service,
       with commas between entries, such as 15432:5432, 2222:ssh. Until then a live port that it may mean stays as it is
   - level: Warning
@@ -73,7 +69,5 @@ plan:
       namespace: shop
       name: db
     host: null
-    hosts:
-    - tcp:15432
     message: pangolin.ingress.k8s.io/tcp-ports has the entry '65536:22', but a public port must be from 1 to 65535. Until then a live
       port that it may mean stays as it is

@@ -101,13 +101,25 @@ def report(
     """Report the flaws, and that a host is more open than its claims ask for."""
     host = contest.host
     still = _still(contest, resource) if resource and resource.held else ""
-    fate = still or ("stays as it is" if resource else "is not exposed")
+    fate = still or (_kept(contest, resource) if resource else "is not exposed")
     for claim, problem in flaws:
         message = f"{problem.message}. Until then {host} {fate}"
         notices.add(claim.ingress, replace(problem, message=message, host=host))
     for claim in filter(_closes, contest.claims) if still and not flaws else ():
         message = f"its protection is not in force: until its problems are mended, {host} {still}"
         notices.add(claim.ingress, Problem(Reason.PROTECTION_UNSUPPORTED, message, host))
+
+
+def _kept(contest: Contest, resource: Resource) -> str:
+    """Say what becomes of a held host: protection that can be given comes at once."""
+    had, http = (contest.live or resource).spec, resource.spec.http
+    gains = {
+        "sso": http.sso and not had.http.sso,
+        "the block": http.block_access and not had.http.block_access,
+        "another login": resource.spec.access.has_login and not had.access.has_login,
+    }
+    gets = " and ".join(name for name, is_new in gains.items() if is_new)
+    return f"gets {gets}, and otherwise stays as it is" if gets else "stays as it is"
 
 
 def _still(contest: Contest, resource: Resource) -> str:

@@ -24,7 +24,7 @@ _WAYS_OUT = {
     OwnerKind.EARLIER: "it belongs to the stack in pic:adoptFrom: remove the host there",
 }
 _WAY_OUT = "pic did not make it: delete it in the dashboard of Pangolin, or use another {}"
-_TAKE_OVER = ". To keep it with its protection, the platform team adds {} to pic:takeOver"
+_TAKE_OVER = ". To keep it{}, the platform team adds {} to pic:takeOver"
 
 
 class ApiRules(HostRules):
@@ -128,7 +128,8 @@ class ApiRules(HostRules):
             return None
         is_private = other.published < 0
         usual = _WAY_OUT.format("port" if port_of(host) else "host")
-        usual += "" if is_private else _TAKE_OVER.format(host)
+        kept = "" if port_of(host) else " with its protection"
+        usual += "" if is_private else _TAKE_OVER.format(kept, host)
         way_out = way_out or self._untaken.get(other.published) or _WAYS_OUT.get(kind, usual)
         message = (
             f"the {'private ' * is_private}resource {other.spec.name!r} ({other.name}) of Pangolin"

@@ -426,3 +426,12 @@ def test_a_policy_for_hosts_permits_no_move_of_a_port(world):
     waiting = with_ports(world, "5000:80", "shop", port_policy=policy, host_policy={"prod": ("*",)})
 
     assert [it.verdict for it in waiting.plan.held] == ["moved"]
+
+
+def test_a_public_host_that_gets_sso_beside_a_missing_secret_is_told_so(world):
+    world.ask({})
+
+    situation = world.ask(MISSING | METHODS["sso"])
+
+    assert world.methods() == {"sso"}
+    assert f"Until then {HOST} gets sso, and" in said(situation, Reason.SECRET_UNUSABLE)

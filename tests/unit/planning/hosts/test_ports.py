@@ -153,3 +153,10 @@ def test_a_service_without_ports_is_no_source_and_keeps_no_annotation() -> None:
 
     assert assemble.snapshot(RawSnapshot({"Service": [body]})).ingresses == ()
     assert "edge" not in json.dumps(projection.PROJECTIONS["Service"](body))
+
+
+def test_a_broken_entry_does_not_name_the_good_one(live: Publisher) -> None:
+    have(live, service(tcp_ports="0:80, 15432:5432"))
+
+    (notice,) = (it for it in live.situation().plan.notices if "'0:80'" in it.message)
+    assert PORT not in notice.text
