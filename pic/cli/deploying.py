@@ -235,7 +235,9 @@ def _unpublished(situation: Situation, hosts: Sequence[str]) -> str:
         return f"pic could not look whether Pangolin still has them: {error}"
     if left:
         return f"Pangolin still has {', '.join(left)}: see the failures, and run pic up again"
-    return "Pangolin has no resource for the removed hosts any more."
+    # Hosts whose removal has failed are not among them.
+    removed = "the removed host" if len(hosts) == 1 else f"the {len(hosts)} removed hosts"
+    return f"Pangolin has no resource for {removed} any more."
 
 
 def _print_held(options: argparse.Namespace, result: DeployResult) -> None:

@@ -117,7 +117,7 @@ def test_a_run_looks_whether_removed_hosts_are_gone(capsys: Capture, publisher: 
 
     publisher.client.delete(publisher.id_of(OTHER))
     deploying.conclude(OPTIONS, situation, result)
-    assert "Pangolin has no resource for the removed hosts any more." in capsys.readouterr().out
+    assert "Pangolin has no resource for the removed host any more." in capsys.readouterr().out
 
     publisher.server.die("a test")
     deploying.conclude(OPTIONS, situation, result)
