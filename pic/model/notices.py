@@ -96,6 +96,7 @@ class Reason(StrEnum):
     ROUTE_NOT_ATTACHED = "RouteNotAttached"
     ROUTE_UNSUPPORTED = "RouteUnsupported"
     SCHEME_GUESS = "SchemeGuess"
+    SECRET_UNREAD = "SecretUnread"  # noqa: S105 - a word
     SECRET_UNUSABLE = "SecretUnusable"  # noqa: S105 - a word
     SETTING_DIFFERS = "SettingDiffers"
     SINGLE_TARGET_ONLY = "SingleTargetOnly"
@@ -131,6 +132,7 @@ NORMAL = frozenset(
         Reason.REGISTER_BEGUN,
         Reason.RESOURCE_TAKEN_OVER,
         Reason.SCHEME_GUESS,
+        Reason.SECRET_UNREAD,
         Reason.SOLVER_IGNORED,
         Reason.TUNNEL_NOT_READY,
     }

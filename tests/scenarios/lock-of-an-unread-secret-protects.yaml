@@ -51,4 +51,9 @@ plan:
       access:
         passwordSecret: shop/door
   records: []
-  notices: []
+  notices:
+  - level: Normal
+    reason: SecretUnread
+    object: {kind: Ingress, namespace: shop, name: a}
+    host: a.example.net
+    message: pic has not read Secret shop/door, and assumes that it is usable

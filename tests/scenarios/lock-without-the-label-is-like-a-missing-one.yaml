@@ -91,7 +91,7 @@ plan:
       name: a
     host: a.example.net
     message: 'pangolin.ingress.k8s.io/password-secret-ref: the Secret shop/door does not exist, or lacks the label
-      pic.ingress.k8s.io/secret: "true". Create it, and run kubectl label secret door --namespace shop pic.ingress.k8s.io/secret=true.
+      pic.ingress.k8s.io/secret: "true". Create it if it is missing, and label it: kubectl label secret door --namespace shop pic.ingress.k8s.io/secret=true.
       Until then a.example.net is not exposed'
   - level: Warning
     reason: SecretUnusable
@@ -101,5 +101,5 @@ plan:
       name: b
     host: b.example.net
     message: 'pangolin.ingress.k8s.io/password-secret-ref: the Secret shop/none does not exist, or lacks the label
-      pic.ingress.k8s.io/secret: "true". Create it, and run kubectl label secret none --namespace shop pic.ingress.k8s.io/secret=true.
+      pic.ingress.k8s.io/secret: "true". Create it if it is missing, and label it: kubectl label secret none --namespace shop pic.ingress.k8s.io/secret=true.
       Until then b.example.net is not exposed'

@@ -11,6 +11,7 @@ from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.notices import Reason
 from pic.model.plan import Resource
+from pic.model.secrets import Stamp
 from pic.planning.hosts import access_merge, private
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.ownership.inventory import Inventory
@@ -108,6 +109,16 @@ def report(
     for claim in filter(_closes, contest.claims) if still and not flaws else ():
         message = f"its protection is not in force: until its problems are mended, {host} {still}"
         notices.add(claim.ingress, Problem(Reason.PROTECTION_UNSUPPORTED, message, host))
+    for problem in _assumed(resource) if resource and resource.spec.access.has_login else ():
+        notices.add(contest.claims[0].ingress, problem)
+
+
+def _assumed(resource: Resource) -> Iterator[Problem]:
+    """Yield that a review has taken a Secret for usable which no run has read."""
+    for stamp in map(Stamp.of, resource.spec.access.locks.values()):
+        if not stamp.uid:
+            message = f"pic has not read {stamp.title}, and assumes that it is usable"
+            yield Problem(Reason.SECRET_UNREAD, message, resource.host)
 
 
 def _kept(contest: Contest, resource: Resource) -> str:

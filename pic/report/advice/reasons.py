@@ -375,6 +375,10 @@ ADVICE: Mapping[Reason, Advice] = {
         "If it speaks HTTPS, set the annotation backend-scheme, or appProtocol of the Service "
         "port, to https.",
     ),
+    Reason.SECRET_UNREAD: Advice(
+        "A review reads no Secret, or may not. It shows a new lock as if its Secret were usable.",
+        "Nothing. The deployment reads the Secret, and exposes no host without its lock.",
+    ),
     Reason.SECRET_UNUSABLE: Advice(
         "The Secret of a password, a PIN or a basic login is missing, lacks pic's label or its "
         "key, or has a value that Pangolin refuses. Or pic may not read it.",
