@@ -1,0 +1,47 @@
+"""Times the steps from a snapshot file to the digest, once, with whichever pic is on the path.
+
+    PYTHONPATH=TREE python bench/guard_round.py FILE KEY=VALUE...
+
+It uses only what the commit of `bench.guard.YARDSTICK` has too.
+"""
+
+import gc
+import json
+import sys
+import time
+from collections.abc import Sequence
+from pathlib import Path
+
+from pic.run import fingerprint, planning, stack_config
+from pic.snapshot import assemble, snapshot_file
+
+STACK = "bench"
+
+
+def measure(file: str, pairs: Sequence[str]) -> dict[str, float]:
+    """Return the CPU seconds of each step of a run with nothing to do."""
+    config = stack_config.load(Path(file).parent, STACK, pairs, {})
+    raw = snapshot_file.read(file, config.settings, sys.stdin.buffer)
+    gc.disable()  # as pic does
+    start = time.process_time()
+    snapshot = assemble.snapshot(raw)
+    parsed = time.process_time()
+    snapshot = planning.decided(config, snapshot)
+    plan = planning.plan_for(config, snapshot)
+    planned = time.process_time()
+    changes = planning.changes_for(config, snapshot, plan)
+    compared = time.process_time()
+    fingerprint.digest(plan, config.settings)
+    end = time.process_time()
+    if changes.needs_run or len(plan.resources) != len(snapshot.ingresses):
+        sys.exit(f"the hosts are not deployed and unchanged: {str(changes)[:500]}")
+    return {
+        "parse": parsed - start,
+        "plan": planned - parsed,
+        "compare": compared - planned,
+        "digest": end - compared,
+    }
+
+
+if __name__ == "__main__":
+    print(json.dumps(measure(sys.argv[1], sys.argv[2:])))
