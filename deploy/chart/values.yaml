@@ -12,6 +12,8 @@ image:
 
 # NAME, or ORG/NAME in Pulumi Cloud.
 stack: prod
+# For the mode operator: one Stack object for each of these names, in the place of `stack`.
+stacks: []
 # The text of the stack file: --set-file stackFile=stacks/Pulumi.prod.yaml. A change restarts the
 # watcher. Leave it empty if the Secret has the file.
 stackFile: ""

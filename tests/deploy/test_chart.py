@@ -45,6 +45,13 @@ def test_the_package_has_the_version_of_pic_and_the_linked_files(tmp_path: Path)
         ({"mode": "operator"}, "needs operator.repository"),
         ({**OPERATOR, "pod": {"user": "auto"}}, "give pod.user a number"),
         ({"pod": {"user": 0}}, "user"),
+        ({"stacks": ["shop"]}, "a list of stacks needs the mode operator"),
+        ({"mode": "cronjob", "stacks": ["shop"]}, "a list of stacks needs the mode operator"),
+        ({"mode": "pipeline", "stacks": ["shop"]}, "a list of stacks needs the mode operator"),
+        ({**OPERATOR, "stacks": ["../shop"]}, "stacks.0"),
+        ({**OPERATOR, "stacks": ["shop", "shop"]}, "shop and shop would both be"),
+        ({**OPERATOR, "stacks": ["a.b", "org/A_b"]}, "a.b and org/A_b would both be .* pic-a-b:"),
+        ({**OPERATOR, "stacks": ["x" * 38 + "1", "x" * 38 + "2"]}, "both be .* pic-x{38}:"),
     ],
 )
 def test_wrong_values_are_refused_with_the_reason(values: Object, message: str) -> None:
@@ -62,6 +69,18 @@ def test_values_can_hold_the_stack_and_a_change_restarts_the_watcher() -> None:
     assert first["ConfigMap/pic/pic-backend"]["data"] == {"PULUMI_BACKEND_URL": "s3://states"}
     assert first[WATCHER]["spec"]["template"] != second[WATCHER]["spec"]["template"]
     assert set(second) - set(first) == {"NetworkPolicy/pic/pic-postgres"}
+
+
+def test_each_entry_of_a_list_gets_the_stack_object_that_it_would_get_alone() -> None:
+    shop, office = (render({**OPERATOR, "stack": name}) for name in ("shop", "acme/office"))
+
+    both = render({**OPERATOR, "stacks": ["shop", "acme/office"]})
+
+    assert both == shop | office
+    assert {name: it["spec"]["stack"] for name, it in both.items() if it["kind"] == "Stack"} == {
+        "Stack/pic/pic-shop": "shop",
+        "Stack/pic/pic-office": "acme/office",
+    }
 
 
 def test_values_reach_the_pod() -> None:

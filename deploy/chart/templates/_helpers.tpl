@@ -23,6 +23,15 @@ namespace: {{ (first .).Release.Namespace | quote }}
 Pulumi.{{ base .Values.stack }}.yaml
 {{- end }}
 
+{{/*
+The name of a Stack object. Takes the root and the stack. The operator adds -workspace, for a Service
+and for a StatefulSet of at most 52 characters.
+*/}}
+{{- define "pic.stackObject" -}}
+{{- $name := printf "%s-%s" (first .).Release.Name (base (last .)) | lower -}}
+{{ regexReplaceAll "-+$" (regexReplaceAll "[_.]" $name "-" | trunc 42) "" }}
+{{- end }}
+
 {{/* The variables of the targets, which must come from Secrets. */}}
 {{- define "pic.secrets" -}}
 {{- if .Values.pihole.enabled }}

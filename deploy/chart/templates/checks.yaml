@@ -18,3 +18,14 @@
 {{- if regexMatch "://[^/@]*:[^/@]*@|[?&]password=" (print .Values.state.url " " .Values.operator.repository) }}
 {{- fail "state.url or operator.repository contains a password: move it to a Secret" }}
 {{- end }}
+{{- if and .Values.stacks (ne .Values.mode "operator") }}
+{{- fail "a list of stacks needs the mode operator: in another mode, install one release for each stack, and set stack" }}
+{{- end }}
+{{- $named := dict }}
+{{- range $stack := .Values.stacks }}
+{{- $name := include "pic.stackObject" (list $ $stack) }}
+{{- with get $named $name }}
+{{- fail (printf "the stacks %s and %s would both be the Stack object %s: rename one. The name has at most 42 characters, with that of the release" . $stack $name) }}
+{{- end }}
+{{- $_ := set $named $name $stack }}
+{{- end }}

@@ -15,20 +15,20 @@ data:
   PULUMI_CONFIG_PASSPHRASE: ""
   # Each pod has a new clone. If its stack file has no salt, keep the one of the state.
   PULUMI_FALLBACK_TO_STATE_SECRETS_MANAGER: "true"
+{{- range $stack := .Values.stacks | default (list .Values.stack) }}
+{{- with $ }}
 ---
 apiVersion: pulumi.com/v1
 kind: Stack
 metadata:
-  {{- /* The operator adds -workspace, for a Service and for a StatefulSet of at most 52 characters. */}}
-  {{- $name := printf "%s-%s" .Release.Name (base .Values.stack) | lower }}
-  name: {{ regexReplaceAll "-+$" (regexReplaceAll "[_.]" $name "-" | trunc 42) "" | quote }}
+  name: {{ include "pic.stackObject" (list $ $stack) | quote }}
   namespace: {{ quote .Release.Namespace }}
 spec:
   serviceAccountName: {{ .Release.Name }}-up
   projectRepo: {{ required "the mode operator needs operator.repository" .Values.operator.repository | quote }}
   branch: {{ quote .Values.operator.branch }}
   shallow: true
-  stack: {{ quote .Values.stack }}
+  stack: {{ quote $stack }}
   backend: {{ required "the mode operator needs state.url" .Values.state.url | quote }}
   envRefs:
     {{- range $name, $source := include "pic.secrets" . | fromYaml }}
@@ -79,4 +79,6 @@ spec:
                 - configMapRef: {name: {{ .Release.Name }}-workspace}
                 - secretRef: {name: {{ quote .Values.state.credentialsSecret }}, optional: true}
               resources: {{ toJson .Values.operator.resources }}
+{{- end }}
+{{- end }}
 {{- end }}
