@@ -8,6 +8,7 @@ The main thread must start the child. The supervisor asks the kernel for a signa
 ends, and for Linux the parent is the thread that started it.
 """
 
+import contextlib
 import os
 import subprocess
 import sys
@@ -27,6 +28,7 @@ class ChildProcess:
         environment: The environment of the child.
         log: Logs the standard output of the child.
         wake: Called once the child has ended.
+        listens: Whether its standard input stays open for `tell`.
     """
 
     def __init__(
@@ -35,13 +37,15 @@ class ChildProcess:
         environment: Mapping[str, str],
         log: Log,
         wake: Callable[[], None],
+        *,
+        listens: bool = False,
     ) -> None:
         self._log, self._wake = log, wake
         self._process = subprocess.Popen(
             # The supervisor needs no packages, so Python starts without them.
             [sys.executable, "-I", "-S", process_group.SUPERVISOR, str(os.getpid()), *command],
             env=dict(environment),
-            stdin=subprocess.DEVNULL,
+            stdin=subprocess.PIPE if listens else subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             encoding="utf-8",
             errors="replace",
@@ -58,6 +62,13 @@ class ChildProcess:
         """The exit code; None while the child runs."""
         return self._exit_code
 
+    def tell(self, text: str) -> None:
+        """Write a short text to the standard input of a child that listens, and close that."""
+        # The exit code reports a child that has ended.
+        if (pipe := self._process.stdin) and not pipe.closed:
+            with contextlib.suppress(BrokenPipeError), pipe:
+                pipe.write(text)
+
     def interrupt(self) -> None:
         """Ask the child to stop; an engine then saves what it has done so far."""
         # The signal goes to the whole group, because the supervisor does not pass SIGINT on.
@@ -70,6 +81,7 @@ class ChildProcess:
 
     def wait(self) -> int:
         """Wait until the child has ended, and return its exit code."""
+        self.tell("")
         self._reader.join()
         return self._process.wait()
 

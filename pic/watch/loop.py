@@ -17,6 +17,7 @@ from pic.watch import memory, schedule
 from pic.watch.evaluation import Evaluator
 from pic.watch.health import Health
 from pic.watch.leader import Leader
+from pic.watch.lookout import Lookout
 from pic.watch.run_report import RunReport
 from pic.watch.runs import Runs
 from pic.watch.schedule import Action, Intervals, ScheduleState
@@ -57,12 +58,17 @@ class Loop:
     intervals: Intervals = field(default_factory=Intervals)
     settings_changed: Callable[[], bool] = lambda: False
     state: ScheduleState = field(default_factory=ScheduleState)
+    _lookout: Lookout = field(init=False)
     _leading: bool | None = field(default=None, init=False)
     _lease_problem: str = field(default="", init=False)
     _has_planned: bool = field(default=False, init=False)
     _last_problem: str = field(default="", init=False)
     _reported_held: frozenset[str] = field(default=frozenset(), init=False)
     _due_at: dict[str, float] = field(default_factory=dict, init=False)
+
+    def __post_init__(self) -> None:
+        """Begin to look out for changes that make a run due."""
+        self._lookout = Lookout(self.store, self.evaluator.config.settings)
 
     def run(self) -> StopReason:
         """Loop until a stop is requested, or the settings have changed.
@@ -72,11 +78,15 @@ class Loop:
         reason = "the watcher was asked to stop"
         if self.leader is None:
             self.health.leading(yes=True)
-        while not self.wakeup.stop_requested:
-            if self._settings_differ():
-                reason = "the settings have changed"
-                break
-            self.wakeup.wait(self._round() - self.clock())
+        try:
+            while not self.wakeup.stop_requested:
+                if self._settings_differ():
+                    reason = "the settings have changed"
+                    break
+                self.wakeup.wait(self._round() - self.clock())
+        finally:
+            # Also after an error: Python would wait for the thread that reads its output.
+            self.runs.dismiss()
         self._finish(reason)
         return StopReason.STOPPED if self.wakeup.stop_requested else StopReason.SETTINGS
 
@@ -151,6 +161,7 @@ class Loop:
             self.state = schedule.after_changes(
                 self.state, updates.first_change, updates.last_change
             )
+            self.state = schedule.with_outlook(self.state, self._lookout.look())
         for kind, is_synced in sorted(updates.synced.items()):
             self.health.synced(kind, ok=is_synced)
         if updates.contact_at is not None:
@@ -169,17 +180,24 @@ class Loop:
     def _act(self) -> float:
         """Do what the schedule decides, and return when to decide again."""
         while True:
-            decision = schedule.decide(self.state, self.clock(), self.intervals)
+            now = self.clock()
+            if schedule.wants_standby(self.state, now):
+                self.runs.stand_by()
+            else:
+                self.runs.dismiss()
+            decision = schedule.decide(self.state, now, self.intervals)
             if decision.action is Action.WAIT:
                 return decision.until
-            if decision.action is Action.EVALUATE:
+            if decision.action is not Action.EVALUATE:
+                self._start_run()
+            # Also beside a run: the metrics need the plan, and the schedule needs the run's work.
+            if decision.action is not Action.RUN:
                 with memory.uncollected():
                     self._evaluate()
-            else:
-                self._start_run()
 
     def _evaluate(self) -> None:
         now = self.clock()
+        self._lookout.mark()
         try:
             if schedule.is_resync(self.state, now, self.intervals):
                 self.evaluator.refresh()
@@ -199,7 +217,7 @@ class Loop:
         if (seconds := self.evaluator.next_change) is not None:
             self.state = schedule.with_wake(self.state, now + seconds)
         # For metrics and health, a check that finds nothing to do is a run without changes.
-        if verdict.in_sync:
+        if verdict.in_sync and not self.state.running:
             self.health.run_ended(now, {"version": 1, "exitCode": 0})
 
     def _report(self, plan: Plan, removals: int) -> None:

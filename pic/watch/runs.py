@@ -1,5 +1,6 @@
 """Starts runs, one at a time, limits their duration, stops them, and reads their reports."""
 
+import math
 import tempfile
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -8,7 +9,7 @@ from pathlib import Path
 from pic.core import logs
 from pic.core.frozen import frozen
 from pic.core.logs import Log
-from pic.watch import run_report
+from pic.watch import run_report, standby
 from pic.watch.child_process import ChildProcess
 from pic.watch.run_report import RunReport
 
@@ -31,7 +32,7 @@ class RunLimits:
 
 @dataclass
 class _Run:
-    """The current run.
+    """The current run, or the process that stands by for the next one.
 
     Attributes:
         folder: The folder of its report.
@@ -41,7 +42,7 @@ class _Run:
 
     process: ChildProcess
     folder: "tempfile.TemporaryDirectory[str]"
-    deadline: float
+    deadline: float = math.inf
     interrupted: bool = False
 
 
@@ -61,18 +62,37 @@ class Runs:
     wake: Callable[[], None]
     limits: RunLimits = field(default_factory=RunLimits)
     _run: _Run | None = field(default=None, init=False)
+    _standby: _Run | None = field(default=None, init=False)
 
     @property
     def running(self) -> bool:
         """A run has started, and `check` has not returned its report yet."""
         return self._run is not None
 
+    def stand_by(self) -> None:
+        """Start the process of the next run, unless there is one. It only loads its modules."""
+        self._standby = self._standby or self._spawn()
+
+    def dismiss(self) -> None:
+        """End the process that stands by, if there is one."""
+        if run := self._standby:
+            self._standby = None
+            run.process.terminate()
+            run.folder.cleanup()
+
     def start(self, now: float) -> None:
         """Start a run."""
+        if self._standby and self._standby.process.exit_code is not None:
+            self.dismiss()
+        self._run, self._standby = self._standby or self._spawn(), None
+        self._run.deadline = now + self.limits.run
+        self._run.process.tell(standby.GO)
+
+    def _spawn(self) -> _Run:
         folder = tempfile.TemporaryDirectory(prefix="pic-run-")
         command = self.command(Path(folder.name) / REPORT_FILE)
-        process = ChildProcess(command, self.environment, self.log, self.wake)
-        self._run = _Run(process, folder, now + self.limits.run)
+        environment = {**self.environment, standby.VARIABLE: "1"}
+        return _Run(ChildProcess(command, environment, self.log, self.wake, listens=True), folder)
 
     def stop(self, now: float, reason: str) -> None:
         """Ask the run to stop, unless it was asked before."""

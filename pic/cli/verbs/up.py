@@ -1,6 +1,7 @@
 """Implements `pic up`: deploys what the Ingresses want."""
 
 import argparse
+import sys
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from functools import partial
@@ -12,6 +13,7 @@ from pic.engine.outcome import DeployResult
 from pic.planning.guard import refusals as guard
 from pic.run import probing, published_status, settling
 from pic.run.situation import Situation
+from pic.watch import standby
 
 
 @dataclass
@@ -69,6 +71,8 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Deploy, and write the file of `--report` however that ends."""
+    if environment.get(standby.VARIABLE) and not _stand_by():
+        return 0
     deploying.check_report(options.report)
     if options.probe and not options.wait:
         raise SettingsError(
@@ -85,6 +89,15 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     finally:
         deploying.write_report(options.report, record.result, error, record.situation, code)
     return code
+
+
+def _stand_by() -> bool:
+    """Load what a deployment needs, and say whether the watcher wants this run."""
+    # They need Unix. The driver comes first, so that one thread alone imports at a time.
+    from pic.engine import driver, passes  # noqa: F401, PLC0415
+
+    passes.import_ahead()
+    return sys.stdin.readline() == standby.GO
 
 
 def up(options: argparse.Namespace, environment: Mapping[str, str], record: _Record) -> int:

@@ -1,13 +1,19 @@
 """Tests that runs are started one at a time, stopped, killed, and that their reports are read."""
 
 import os
+import signal
+import subprocess
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
+import pytest
+
 from pic.core import logs
+from pic.core.errors import SettingsError
+from pic.watch import standby
 from pic.watch.run_report import RunReport
 from pic.watch.runs import RunLimits, Runs
 from pic.watch.wakeup import Wakeup
@@ -134,3 +140,56 @@ def test_a_wakeup_ends_the_next_wait() -> None:
         wakeup.wait(1000.0)
         wakeup.wait(0.01)
         wakeup.wait(-1.0)
+
+
+LISTENS = """
+import os, pathlib, sys
+pathlib.Path(sys.argv[2]).write_text(f"{os.getpid()}\\n")
+print(os.getpid(), os.environ["PIC_STANDBY"], repr(sys.stdin.read()))
+"""
+
+
+def test_the_process_that_stands_by_becomes_the_run(tmp_path: Path) -> None:
+    with runs(LISTENS, tmp_path / "pid") as watched:
+        watched.runs.stand_by()
+        pid = pid_in(tmp_path / "pid")
+        watched.runs.stand_by()
+        was_running = watched.runs.running
+        watched.runs.start(500.0)
+        watched.report(501.0)
+
+    assert not was_running
+    assert watched.lines == [(logs.INFO, f"{pid} 1 'go\\n'")]
+
+
+def test_a_dismissed_process_is_gone_and_was_no_run(tmp_path: Path) -> None:
+    with runs(LISTENS, tmp_path / "pid") as watched:
+        watched.runs.stand_by()
+        pid = pid_in(tmp_path / "pid")
+        watched.runs.dismiss()
+
+        assert is_gone(pid)
+        assert watched.runs.check(1.0) == (None, 1.0)
+    assert not any("go" in line for _, line in watched.lines)
+
+
+def test_a_process_that_died_on_standby_is_replaced(tmp_path: Path) -> None:
+    with runs(LISTENS, tmp_path / "pid") as watched:
+        watched.runs.stand_by()
+        os.kill(pid_in(tmp_path / "pid"), signal.SIGKILL)
+        watched.wakeup.wait(60.0)
+        watched.runs.start(0.0)
+
+        assert watched.report(1.0).exit_code == 0
+
+
+@pytest.mark.parametrize(("word", "code"), [("", 0), (standby.GO, SettingsError.exit_code)])
+def test_pic_up_on_standby_does_nothing_without_the_word(tmp_path: Path, word, code) -> None:
+    command = [sys.executable, "-m", "pic", "up", "--stack", "none", "--report", "run.json"]
+    variables = {standby.VARIABLE: "1", "PYTHONPATH": str(Path(standby.__file__).parents[2])}
+
+    ended = subprocess.run(
+        command, input=word, text=True, cwd=tmp_path, env=os.environ | variables, check=False
+    )
+
+    assert (ended.returncode, (tmp_path / "run.json").exists()) == (code, bool(word))
