@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
-from pic.cli.doctor import contents
+from pic.cli.doctor import contents, stacks
 from pic.cli.doctor.project import Stack
 from pic.cli.setup import register
 from pic.cluster import listing, review_access
@@ -77,6 +77,10 @@ def _depending(
         reason = "the check of the permissions failed"
     yield from run_check(register.NAME, lambda: _register(transport, stack, settings))
     yield from contents.examine(transport, stack_config.of(stack, settings), reason)
+    if stack and not reason:
+        yield from run_check(
+            stacks.NAME, lambda: stacks.examine(context, transport, stack, settings)
+        )
 
 
 def _register(transport: Transport, stack: str | None, settings: Settings) -> Iterator[Finding]:
