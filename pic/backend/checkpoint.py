@@ -1,12 +1,13 @@
 """Reads the state of a stack straight from its backend, without a start of the CLI.
 
 The meaning stays Pulumi's. Whatever is not the plain case gives None, and the CLI is asked: a
-service, a compressed or newer format, a missing file, or a backend that pic does not reach.
+service, a compressed or newer format, or a backend that pic does not reach.
 """
 
 import json
 import re
 from collections.abc import Mapping
+from pathlib import Path
 
 from pic.backend import stores
 from pic.backend.state import STACK_TYPE
@@ -39,6 +40,19 @@ def read(url: str, stack: str, environment: Mapping[str, str]) -> bytes | None:
     except EngineError:
         return None
     return content if content and _KNOWN.match(content) else None
+
+
+def is_absent(url: str, stack: str) -> bool:
+    """Say whether a backend is a folder without any file of a stack; False to ask the CLI."""
+    try:
+        store = stores.folder(url, Path.cwd())
+        if store is None or "/" in stack or not store.root.parent.is_dir():
+            return False
+        # The older layout has no folder for each project.
+        names = [*store.names("stacks"), *store.names(f"stacks/{PROJECT}")]
+    except (EngineError, OSError):
+        return False
+    return not any(name.casefold().startswith(f"{stack.casefold()}.") for name in names)
 
 
 def export(content: bytes) -> Raw | None:

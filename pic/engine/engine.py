@@ -99,6 +99,8 @@ class Engine:
         return (self._prefetched.result() if self._prefetched else self._summary())[1]
 
     def _summary(self) -> _Summary:
+        if checkpoint.is_absent(self._backend, self.stack):
+            return None, Obstacles()
         content = self._checkpoint()
         outputs = checkpoint.outputs(content)
         if outputs is not None and obstacles.is_plain(content, outputs):
@@ -222,7 +224,7 @@ class Engine:
     def _told(self) -> dict[str, str]:
         return {"message": self.message} if self.message else {}
 
-    @property
+    @cached_property
     def _backend(self) -> str:
         return history.backend_url(self.root, self.environment)
 

@@ -43,7 +43,8 @@ def test_the_outputs_of_many_hosts_are_read_without_the_resources() -> None:
 @pytest.mark.parametrize(
     "files",
     [
-        {},
+        {"prod.json.gz": ""},
+        {"../prod.json": PLAIN},
         {"prod.json": PLAIN, "prod.json.gz": ""},
         {"prod.json": PLAIN.replace("3", "5")},
         {"prod.json": PLAIN[:-3]},
@@ -66,3 +67,16 @@ def test_the_cli_reports_a_state_that_cannot_be_read(tmp_path: Path) -> None:
     (tmp_path / ".pulumi" / "stacks" / "pic" / "prod.json").mkdir(parents=True)
 
     assert checkpoint.read(f"file://{tmp_path}", "prod", {}) is None
+
+
+def test_a_new_stack_in_a_folder_takes_no_cli(tmp_path: Path) -> None:
+    assert engine_with(tmp_path, {"prod-2.json": PLAIN}).outputs() is None
+
+
+def test_only_a_folder_that_pic_can_list_shows_that_a_stack_is_absent(tmp_path: Path) -> None:
+    assert checkpoint.is_absent(f"file://{tmp_path}", "prod")
+    assert not checkpoint.is_absent(f"file://{tmp_path}", "acme/prod")
+    assert not checkpoint.is_absent(f"file://{tmp_path}/gone", "prod")
+    assert not checkpoint.is_absent("https://pulumi.example", "prod")
+    (tmp_path / ".pulumi").touch()
+    assert not checkpoint.is_absent(f"file://{tmp_path}", "prod")
