@@ -12,8 +12,6 @@ from datetime import UTC, datetime
 from enum import StrEnum
 from typing import TextIO, TypeAlias
 
-from pythonjsonlogger.json import JsonFormatter
-
 from pic.core.text import visible
 
 DEBUG, INFO, WARN, ERROR = logging.DEBUG, logging.INFO, logging.WARNING, logging.ERROR
@@ -82,18 +80,13 @@ class _Handler(logging.StreamHandler[TextIO]):
         """Drop the line instead of printing a traceback."""
 
 
-class _Json(JsonFormatter):
+class _Json(logging.Formatter):
     """Formats a line as one JSON object."""
 
-    def add_fields(
-        self,
-        log_data: dict[str, object],
-        record: logging.LogRecord,
-        message_dict: dict[str, object],  # noqa: ARG002 - what the base class passes
-    ) -> None:
-        """Name time, level and message as slog in Go does."""
-        log_data.update(time=_time(record), level=_level(record), msg=record.getMessage())
-        log_data.update(_fields(record))
+    def format(self, record: logging.LogRecord) -> str:
+        """Return the line; time, level and message have the names that slog in Go gives them."""
+        line = {"time": _time(record), "level": _level(record), "msg": record.getMessage()}
+        return json.dumps({**line, **_fields(record)}, ensure_ascii=False, default=str)
 
 
 class _Text(logging.Formatter):
@@ -116,7 +109,7 @@ class _Plain(logging.Formatter):
 def _formatter(form: LogFormat | None) -> logging.Formatter:
     match form:
         case LogFormat.JSON:
-            return _Json(json_ensure_ascii=False)
+            return _Json()
         case LogFormat.TEXT:
             return _Text()
         case _:
