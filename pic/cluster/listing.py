@@ -4,10 +4,11 @@ A plan from half a cluster would remove the other half. So a listing is read to 
 resource version, and anything less raises an error that names the scope and a remedy.
 """
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from typing import TypeVar
 from urllib.parse import urlencode
 
@@ -41,7 +42,7 @@ from pic.settings.kinds import (
     register_namespace,
 )
 from pic.settings.parse import Settings
-from pic.snapshot import pangolin, parse
+from pic.snapshot import neighbours, pangolin, parse
 from pic.snapshot.assemble import RawSnapshot
 
 # Other packages import the connection from here, so the Kubernetes API has one entry point.
@@ -59,6 +60,7 @@ __all__ = [
 ]
 
 T = TypeVar("T")
+Item = TypeVar("Item")
 # Objects in a page, as kubectl requests them.
 PAGE_SIZE = 500
 # How often to try a listing. A continue token expires when etcd compacts the version of the
@@ -83,7 +85,7 @@ class Listing:
 
     Attributes:
         namespace: The namespace to list; empty for all namespaces.
-        label: The label that the objects must have; empty lists all.
+        label: The label selector that the objects must match; empty lists all.
     """
 
     kind: Kind
@@ -131,16 +133,25 @@ def read_snapshot(transport: Transport, settings: Settings) -> RawSnapshot:
         ClusterError: A part could not be read completely.
     """
     with ThreadPoolExecutor(READERS) as pool:
+        # First, since jobs wait for it.
+        register = pool.submit(read_register, transport, settings)
+
+        def known_register() -> Mapping[str, list[Raw]]:
+            return register.result() if neighbours.are_possible(settings) else {}
+
+        def read_listing(listing: Listing) -> list[Raw]:
+            if listing.kind.name == RESOURCE:
+                return _resources(transport, settings, known_register())
+            return list_objects(transport, listing)
+
         cluster_id = pool.submit(read_cluster_id, transport, settings)
         schema = pool.submit(read_schema, transport, settings)
-        register = pool.submit(read_register, transport, settings)
         namespaces = pool.submit(read_namespaces, transport, settings)
-        of_operator = pool.submit(read_objects_of_operator, transport, settings)
         policies = pool.submit(read_policies, transport, settings)
-        jobs = [
-            (listing.kind.name, pool.submit(list_objects, transport, listing))
-            for listing in listings(settings)
-        ]
+        jobs = [(it.kind.name, pool.submit(read_listing, it)) for it in listings(settings)]
+        of_operator = pool.submit(
+            lambda: read_objects_of_operator(transport, settings, known_register())
+        )
         try:
             # In this order, so that the most basic error is raised first: a wrong cluster, then
             # missing CRDs.
@@ -162,7 +173,34 @@ def read_snapshot(transport: Transport, settings: Settings) -> RawSnapshot:
         finally:
             # After an error, the results of the other requests are not needed.
             pool.shutdown(wait=False, cancel_futures=True)
-    return replace(raw, objects=objects, now=transport.now())
+    return neighbours.marked(replace(raw, objects=objects, now=transport.now()), settings)
+
+
+def _resources(
+    transport: Transport, settings: Settings, register: Mapping[str, list[Raw]]
+) -> list[Raw]:
+    """Return the PangolinResources, but for those of neighbours outside `pic:namespaces`."""
+    kind = BY_NAME[RESOURCE]
+    others = neighbours.find(register.get(CONFIG_MAP, ()), settings)
+    if not others:
+        return list_objects(transport, Listing(kind))
+    parts = [Listing(kind, label=selector) for selector in neighbours.selectors(others)]
+    # All of ours come with the first part, at one resource version, and need not come twice.
+    theirs = f"{names.STACK_LABEL} in ({','.join(others)})"
+    parts += [Listing(kind, namespace, theirs) for namespace in settings.namespaces]
+    found = (body for part in _each(partial(list_objects, transport), parts) for body in part)
+    return list({_key(body): body for body in found}.values())
+
+
+def _key(body: Raw) -> tuple[str, str]:
+    metadata = mapping(body.get("metadata"), "metadata")
+    return text(metadata.get("namespace")), text(metadata.get("name"))
+
+
+def _each(read: Callable[[Item], T], items: Iterable[Item]) -> list[T]:
+    """Read several things at the same time, and return them in their order."""
+    with ThreadPoolExecutor(READERS) as pool:
+        return list(pool.map(read, items))
 
 
 def read_register(transport: Transport, settings: Settings) -> dict[str, list[Raw]]:
@@ -176,10 +214,18 @@ def read_register(transport: Transport, settings: Settings) -> dict[str, list[Ra
         return {}
     listing = Listing(_REGISTER, namespace, names.BUCKET_LABEL)
     try:
-        return {CONFIG_MAP: list_objects(transport, listing)}
+        return {CONFIG_MAP: list(map(_unmanaged, list_objects(transport, listing)))}
     except ForbiddenError:
         # Until the platform team grants it, pic plans without a register.
         return {}
+
+
+def _unmanaged(body: Raw) -> Raw:
+    """Return a ConfigMap without its managedFields, which name every host again."""
+    metadata = body.get("metadata")
+    if not isinstance(metadata, dict):
+        return body
+    return {**body, "metadata": {key: it for key, it in metadata.items() if key != "managedFields"}}
 
 
 def _missing_register_namespace(
@@ -203,19 +249,23 @@ def _not_found(name: str) -> Raw:
     return {"metadata": {"name": name}, "status": {"phase": parse.NOT_FOUND}}
 
 
-def read_objects_of_operator(transport: Transport, settings: Settings) -> dict[str, list[Raw]]:
+def read_objects_of_operator(
+    transport: Transport, settings: Settings, register: Mapping[str, list[Raw]] | None = None
+) -> dict[str, list[Raw]]:
     """Return the PangolinResources by their kind, where pic changes Pangolin itself.
 
     An operator may expose a host with them. Without their CRD, or without the permission to read
-    them, there is none that pic knows.
+    them, there is none that pic knows. `register` saves a call of `read_register`.
 
     Raises:
         ClusterError: They could not be read completely.
     """
     if not settings.publishes:
         return {}
+    if register is None and neighbours.are_possible(settings):
+        register = read_register(transport, settings)
     try:
-        return {RESOURCE: list_objects(transport, Listing(BY_NAME[RESOURCE]))}
+        return {RESOURCE: _resources(transport, settings, register or {})}
     except ClusterError as error:
         cause = error.__cause__
         if isinstance(cause, StatusError) and cause.status in (403, 404):
@@ -332,7 +382,7 @@ def read_namespaces(transport: Transport, settings: Settings) -> list[Raw] | Non
     """
     if not settings.namespaces:
         return _all_namespaces(transport)
-    read = [_namespace(transport, name) for name in settings.namespaces]
+    read = _each(partial(_namespace, transport), settings.namespaces)
     if all(body is not None and not parse.namespace(body).exists for body in read):
         listed = ", ".join(settings.namespaces)
         raise ClusterError(

@@ -59,6 +59,7 @@ class RawSnapshot:
         files: What pic read from the files of `--manifests`; None without such files.
         origins: The file and the line of objects that come from files, by `id`.
         published: What Pangolin has; None if it is no target itself, or did not answer.
+        neighbours: The labels of the stacks that `pic.snapshot.neighbours` has found.
     """
 
     objects: Mapping[str, Sequence[Raw]] = field(default_factory=dict)
@@ -71,6 +72,7 @@ class RawSnapshot:
     origins: Mapping[int, str] = field(default_factory=dict, compare=False)
     shadows: Mapping[str, str] = field(default_factory=dict)
     published: Published | None = None
+    neighbours: frozenset[str] = frozenset()
 
 
 def from_manifests(read: "Manifests", schema: Schema) -> RawSnapshot:
@@ -178,7 +180,7 @@ class _Assembly:
 
     def registers(self) -> dict[str, Register] | None:
         config_maps = self.raw.objects.get(CONFIG_MAP)
-        return None if config_maps is None else register.read(config_maps)
+        return None if config_maps is None else register.read(config_maps, self.raw.neighbours)
 
     def read(
         self, kind: str, reader: Callable[[Raw], T], bodies: Sequence[Raw] | None = None

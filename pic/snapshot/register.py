@@ -4,8 +4,11 @@ Each of the sixteen buckets is a ConfigMap; `pic.model.bucket_data` describes it
 """
 
 import json
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import replace
+from functools import cached_property
+from typing import Any, TypeVar
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, text
 from pic.model import access, bucket_data, names
@@ -25,37 +28,144 @@ from pic.model.register import (
 )
 from pic.snapshot import organisation
 
+T = TypeVar("T")
 KNOWN = "_organisation"
 _FAMILIES = tuple(map(str, Family))
 
 
-def read(config_maps: Iterable[Raw]) -> dict[str, Register]:
+def read(config_maps: Iterable[Raw], lazy: Collection[str] = ()) -> dict[str, Register]:
     """Return the register of each stack, by the value of the stack label.
 
     Args:
         config_maps: The ConfigMaps with a stack label in the namespace of the registers.
+        lazy: Stacks of `whole` whose entries are decoded only when they are looked up.
     """
     registers: dict[str, Register] = {}
+    undecoded: dict[str, dict[str, Raw]] = {}
+    for stack, digit, body in _labelled(config_maps):
+        register = registers.get(stack, Register(RegisterStatus.READ))
+        if digit == ORGANISATION:
+            registers[stack] = _with_known(register, body)
+        elif digit in tuple(BUCKETS) and stack in lazy:
+            registers[stack] = register
+            undecoded.setdefault(stack, {})[digit] = mapping(body.get("data"), "data")
+        elif digit in tuple(BUCKETS):
+            registers[stack] = _with_bucket(register, digit, body)
+    return registers | {it: _Undecoded(undecoded[it]).added_to(registers[it]) for it in undecoded}
+
+
+def whole(config_maps: Iterable[Raw]) -> dict[str, str]:
+    """Return the stack id of each register that has all its buckets, all written with that id.
+
+    An empty bucket is not written, so nothing tells a small register from one that has lost a part.
+    """
+    heads: dict[str, list[tuple[str, str]]] = {}
+    for stack, digit, body in _labelled(config_maps):
+        if digit in tuple(BUCKETS):
+            stack_id = ""
+            with suppress(MalformedError, ValueError):
+                stack_id = _bucket(_decoded(mapping(body.get("data"), "data").get(HEAD))).stack_id
+            heads.setdefault(stack, []).append((digit, stack_id))
+    return {
+        stack: found[0][1]
+        for stack, found in heads.items()
+        if sorted(found) == [(digit, found[0][1]) for digit in BUCKETS]
+    }
+
+
+def exposed(config_maps: Iterable[Raw], stacks: Collection[str]) -> int:
+    """Count the hosts of some stacks that have a tunnel and are not gone, without decoding them."""
+    return sum(
+        '"tunnel":' in value and '"gone":' not in value
+        for stack, digit, body in _labelled(config_maps)
+        if stack in stacks and digit in tuple(BUCKETS)
+        for value in map(text, mapping(body.get("data"), "data").values())
+    )
+
+
+def _labelled(config_maps: Iterable[Raw]) -> Iterator[tuple[str, str, Raw]]:
     for body in config_maps:
         labels = mapping(mapping(body.get("metadata"), "metadata").get("labels"), "labels")
-        stack, digit = text(labels.get(names.STACK_LABEL)), text(labels.get(names.BUCKET_LABEL))
-        register = registers.get(stack, Register(RegisterStatus.READ))
-        if stack and digit in tuple(BUCKETS):
-            registers[stack] = _with_bucket(register, digit, body)
-        if stack and digit == ORGANISATION:
-            registers[stack] = _with_known(register, body)
-    return registers
+        if stack := text(labels.get(names.STACK_LABEL)):
+            yield stack, text(labels.get(names.BUCKET_LABEL)), body
+
+
+class _Entries(Mapping[str, T]):
+    """Entries that are decoded one by one. To iterate or to count them decodes all."""
+
+    def __init__(self, find: Callable[[str], T | None], keys: Callable[[], Iterable[str]]) -> None:
+        self._find, self._keys = find, keys
+
+    def get(self, key: str, default: Any = None) -> Any:
+        # Nearly every lookup misses, and an exception for each would take time.
+        return self._find(key) or default
+
+    def __contains__(self, key: object) -> bool:
+        return isinstance(key, str) and self._find(key) is not None
+
+    def __getitem__(self, key: str) -> T:
+        if (entry := self._find(key)) is None:
+            raise KeyError(key)
+        return entry
+
+    def __iter__(self) -> Iterator[str]:
+        return filter(self._find, self._keys())
+
+    def __len__(self) -> int:
+        return sum(1 for _ in self)
+
+
+class _Undecoded:
+    """The buckets of another stack. A damaged entry is taken, by a namespace without a name."""
+
+    def __init__(self, buckets: Mapping[str, Raw]) -> None:
+        self._buckets = buckets
+        self._heads = {digit: _decoded(data.get(HEAD)) for digit, data in buckets.items()}
+        self._packed: dict[str, Raw] = {}
+
+    def added_to(self, register: Register) -> Register:
+        return replace(
+            register,
+            hosts=_Entries(self._host, lambda: self._keys),
+            records=_Entries(
+                self._record, lambda: (f"{it}/{kind}" for it in self._keys for kind in _FAMILIES)
+            ),
+            buckets={digit: _bucket(head) for digit, head in self._heads.items()},
+        )
+
+    @cached_property
+    def _keys(self) -> dict[str, str]:
+        keys = (key for data in self._buckets.values() for key in data if key != HEAD)
+        return {bucket_data.host_of(key) if "_" in key else key: key for key in keys}
+
+    def _value(self, host: str) -> Raw:
+        return _decoded(self._buckets[bucket_of(host)].get(self._keys[host]))
+
+    def _host(self, host: str) -> HostEntry | None:
+        if host not in self._keys:
+            return None
+        try:
+            if (digit := bucket_of(host)) not in self._packed:
+                self._packed[digit] = bucket_data.unpacked(self._heads[digit])
+            return next(_host(host, self._value(host), self._packed[digit].get(host)), None)
+        except (MalformedError, ValueError):
+            return HostEntry(host, "", "", sso=True)
+
+    def _record(self, record: str) -> RecordEntry | None:
+        host, _, family = record.rpartition("/")
+        if host not in self._keys or family not in _FAMILIES:
+            return None
+        try:
+            entries = _records(host, self._value(host))
+            return next((it for it in entries if it.record == record), None)
+        except (MalformedError, ValueError):
+            return RecordEntry(record, "", "")
 
 
 def organisations(config_maps: Iterable[Raw]) -> tuple[Known, ...]:
     """Return what the registers of all stacks say of organisations; arguments as in `read`."""
-    bodies = (body for body in config_maps if _is_of_organisation(body))
+    bodies = (body for _, digit, body in _labelled(config_maps) if digit == ORGANISATION)
     return tuple(filter(None, (register.known for register in read(bodies).values())))
-
-
-def _is_of_organisation(body: Raw) -> bool:
-    labels = mapping(mapping(body.get("metadata"), "metadata").get("labels"), "labels")
-    return labels.get(names.BUCKET_LABEL) == ORGANISATION
 
 
 def _with_known(register: Register, body: Raw) -> Register:

@@ -22,7 +22,7 @@ from pic.planning.dns import requests as dns_requests
 from pic.settings import permissions
 from pic.settings.kinds import BY_NAME, CONFIG_MAP, POLICY
 from pic.settings.parse import Settings, TargetName
-from pic.snapshot import assemble, pangolin, privacy, projection, published_file
+from pic.snapshot import assemble, neighbours, pangolin, privacy, projection, published_file
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files.bounded_reading import MIB, read_file, read_stream
 
@@ -166,7 +166,7 @@ def read(path: str, settings: Settings, stdin: BinaryIO) -> RawSnapshot:
     unread = {PANGOLIN_API: silent, PIHOLE: _unanswered(where, content.get("unanswered"))}
     # Earlier releases read no policies. Those of a branch count all the same.
     policies: dict[str, list[Raw]] = {POLICY: []} if BY_NAME[POLICY].needed(settings) else {}
-    return RawSnapshot(
+    raw = RawSnapshot(
         {**policies, **_objects(where, content.get("objects"))},
         cluster_id,
         fixed or _schema(where, content.get("schema")),
@@ -176,6 +176,7 @@ def read(path: str, settings: Settings, stdin: BinaryIO) -> RawSnapshot:
         shadows=_shadows(where, content.get("shadows")),
         published=published,
     )
+    return neighbours.marked(raw, settings)
 
 
 def _published(where: str, content: Raw) -> tuple[Published | None, Unanswered | None]:

@@ -19,6 +19,7 @@ from pic.cluster.listing import (
     StatusError,
     list_pages,
     listing_error,
+    read_register,
     read_served,
 )
 from pic.core import logs
@@ -26,6 +27,9 @@ from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, integer, mapping, text
 from pic.core.logs import Log
+from pic.settings.kinds import CONFIG_MAP, RESOURCE
+from pic.settings.parse import Settings
+from pic.snapshot import neighbours
 from pic.watch.store import Objects, Store, object_key, pack
 
 GONE = 410
@@ -92,17 +96,24 @@ class FollowerTimes:
 
 
 @contextmanager
-def following(
+def following(  # noqa: PLR0913
     listings: Sequence[Listing],
     transport: ApiTransport,
     store: Store,
     log: Log,
     times: FollowerTimes | None = None,
+    *,
+    settings: Settings | None = None,
 ) -> Iterator[None]:
-    """Follow collections until the block ends; no thread outlives the block."""
+    """Follow collections until the block ends; no thread outlives the block.
+
+    With the settings of the stack, the store does not get what a run leaves out of its neighbours.
+    """
     times = times or FollowerTimes(random.SystemRandom().random)
     problems = ProblemLog(log)
     followers = [Follower(listing, transport, store, problems, times) for listing in listings]
+    for follower in followers:
+        follower.settings = settings if follower.listing.kind.name == RESOURCE else None
     threads = [
         threading.Thread(target=follower.run, name=str(follower.listing)) for follower in followers
     ]
@@ -118,7 +129,12 @@ def following(
 
 
 class Follower:
-    """Keeps one collection in the store up to date."""
+    """Keeps one collection in the store up to date.
+
+    Attributes:
+        settings: If set, the objects of neighbours are dropped. No one selector leaves out just
+            these, and a watch for each part would cost more than to drop their events.
+    """
 
     def __init__(
         self,
@@ -131,6 +147,8 @@ class Follower:
         self.listing = self._served = listing
         self._transport, self._store, self._times = transport, store, times
         self._problems = problems
+        self.settings: Settings | None = None
+        self._neighbours: dict[str, str] = {}
         self._version = ""
         self._failures = self._silent_watches = 0
         self._stopping = threading.Event()
@@ -181,7 +199,17 @@ class Follower:
             return str(listing_error(self.listing, verb, error))
         return str(error)
 
+    def _read_neighbours(self) -> dict[str, str]:
+        if self.settings is None or not neighbours.are_possible(self.settings):
+            return {}
+        config_maps = read_register(self._transport, self.settings).get(CONFIG_MAP, ())
+        return neighbours.find(config_maps, self.settings)
+
+    def _is_kept(self, raw: Raw) -> bool:
+        return not (self.settings and neighbours.is_left_out(raw, self._neighbours, self.settings))
+
     def _list(self) -> None:
+        self._neighbours = self._read_neighbours()
         objects = read_served(self.listing, self._read)
         self._store.replace(self.listing, objects or {})
         self._problems.clear(self.listing)
@@ -193,7 +221,8 @@ class Follower:
         objects: Objects = {}
         version = ""
         for page in list_pages(self._transport, served, PAGE_SIZE):
-            objects.update((object_key(raw), self._pack(raw)) for raw in page.items)
+            kept = filter(self._is_kept, page.items)
+            objects.update((object_key(raw), self._pack(raw)) for raw in kept)
             version = page.resource_version
         # Without a version, a watch would start at any later state and miss changes.
         if not version:
@@ -224,6 +253,9 @@ class Follower:
             with self._lock:
                 self._stream = None
             stream.close()
+        # A stack may have come, or lost its register.
+        if not self._stopping.is_set() and self._read_neighbours() != self._neighbours:
+            self._version = ""
 
     def _consume(self, stream: Stream) -> None:
         # `stop` may have been called before `_stream` was set, when it could not end the stream.
@@ -242,7 +274,8 @@ class Follower:
         raw = mapping(event.get("object"), "object")
         match event.get("type"):
             case "ADDED" | "MODIFIED":
-                self._store.put(self.listing, object_key(raw), self._pack(raw))
+                packed = self._pack(raw) if self._is_kept(raw) else None
+                self._store.put(self.listing, object_key(raw), packed)
             case "DELETED":
                 self._store.put(self.listing, object_key(raw), None)
             case "BOOKMARK":
