@@ -111,21 +111,23 @@ def parser(words: Sequence[str]) -> Parser:
 
     Only the verb that it names is loaded: the others would take most of the time of `pic --help`.
     """
+    chosen = next((word for word in words if not word.startswith("-")), "")
+    # After a verb, every word is for that verb: nothing can show the others.
+    alone = chosen in SUMMARIES and chosen == words[0] and chosen != "completion"
     top = Parser(
         prog="pic",
         usage="%(prog)s [-h] [--version] VERB ...",
-        description="\n\n".join([DESCRIPTION, *map(_group, GROUPS)]),
+        description=None if alone else "\n\n".join([DESCRIPTION, *map(_group, GROUPS)]),
         epilog=EPILOG,
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
-    chosen = next((word for word in words if not word.startswith("-")), "")
     # argparse cannot group verbs, so its own list is hidden. But shtab completes nothing hidden.
     listed = None if chosen == "completion" else argparse.SUPPRESS
     verbs = top.add_subparsers(prog="pic", dest="verb", required=True, metavar="VERB", help=listed)
     for name, summary in SUMMARIES.items():
         if chosen in (name, "completion"):
             import_module(f"pic.cli.verbs.{name}").add(verbs)
-        else:
+        elif not alone:
             verbs.add_parser(name, help=summary)
     top.add_argument("--version", action=_Version, nargs=0, help="print the version of pic")
     top.set_defaults(parser=top)

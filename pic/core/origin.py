@@ -6,12 +6,12 @@ No package index has pic. Installers record the source in direct_url.json (PEP 6
 import json
 import re
 import subprocess
-from dataclasses import dataclass
 from importlib import metadata
 from pathlib import Path
 from typing import Literal
 from urllib.parse import urlsplit, urlunsplit
-from urllib.request import url2pathname
+
+from pic.core.frozen import frozen
 
 DISTRIBUTION = "pangolin-ingress-controller"
 # The web address of the repository, without a closing slash. dev/release.py sets it.
@@ -21,7 +21,7 @@ _ROOT = Path(__file__).parents[2]
 _SCP_LIKE = re.compile(r"(?P<host>[^/]+?):(?!//)(?P<path>.+)")
 
 
-@dataclass(frozen=True)
+@frozen
 class Origin:
     """The source of an installation. What is not known is empty."""
 
@@ -64,6 +64,8 @@ def of_record(text: str) -> Origin:
         return Origin("unknown")
     if not url.endswith(".whl"):
         return Origin("unknown")
+    from urllib.request import url2pathname  # noqa: PLC0415 - every start would pay for it
+
     parts = urlsplit(url)
     path = Path(url2pathname(parts.path)) if parts.scheme == "file" else None
     return Origin("wheel", url, path=path)

@@ -7,6 +7,8 @@ the line, and some name the word at which they stop. So only the fixed words of 
 import codecs
 import re
 import unicodedata
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import yaml
@@ -46,8 +48,15 @@ def parse(text: str, loader: type[Loader] = Loader) -> object:
     Raises:
         YamlError: The text is not YAML.
     """
-    try:
+    with _worded(text):
         document: object = yaml.load(text, Loader=loader)  # noqa: S506 - it is a SafeLoader
+    return document
+
+
+@contextmanager
+def _worded(text: str) -> Iterator[None]:
+    try:
+        yield
     except RecursionError:
         raise YamlError("it is nested too deeply") from None
     except yaml.reader.ReaderError as error:
@@ -56,7 +65,6 @@ def parse(text: str, loader: type[Loader] = Loader) -> object:
         mark = mark_of(error)
         place = f"line {mark.line + 1}, column {mark.column + 1}: " if mark else ""
         raise YamlError(f"{place}{problem_of(error, text)}") from None
-    return document
 
 
 def read(path: Path) -> object:
@@ -77,9 +85,18 @@ def read_with_lines(path: Path, loader: type[Loader] = Loader) -> tuple[object, 
         YamlError: It is not YAML, or not UTF-8, or a map has a key twice.
     """
     text = _text(path)
-    document = parse(text, loader)
+    with _worded(text):
+        reader = loader(text)
+        root = reader.get_single_node()
+        # The lines come first, because making the values rewrites the maps that have `<<`.
+        lines = _lines(root)
+        document: object = None if root is None else reader.construct_document(root)
+    return document, lines
+
+
+def _lines(root: yaml.Node | None) -> dict[KeyPath, int]:
     lines: dict[KeyPath, int] = {}
-    waiting: list[tuple[KeyPath, object]] = [((), yaml.compose(text, Loader=loader))]
+    waiting: list[tuple[KeyPath, object]] = [((), root)]
     seen: set[int] = set()
     while waiting:
         above, node = waiting.pop()
@@ -94,7 +111,7 @@ def read_with_lines(path: Path, loader: type[Loader] = Loader) -> tuple[object, 
                 raise YamlError(f"line {line}: the key of line {lines[keys]} is given twice")
             lines[keys] = line
             waiting.append((keys, value))
-    return document, lines
+    return lines
 
 
 def _text(path: Path) -> str:

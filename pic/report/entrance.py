@@ -5,6 +5,7 @@ It follows Pangolin's own order: switch, block, rules, and then any one login me
 
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from pic.core.frozen import frozen
 from pic.model import names
@@ -12,8 +13,10 @@ from pic.model.access import ALLOW, DENY, LOCKS, AccessRule
 from pic.model.plan import HttpConfig, LiveResource, Spec
 from pic.model.published import Entrance
 from pic.model.serialise import Json
-from pic.planning.explain.explanation import Explanation
 from pic.report.review import Access, access
+
+if TYPE_CHECKING:
+    from pic.planning.explain.explanation import Explanation
 
 MOST_NAMED = 10
 FOREIGN = " (not set by pic)"
@@ -49,7 +52,7 @@ class Ways:
     whitelisted: bool = False
 
     @classmethod
-    def of(cls, explained: Explanation) -> "Ways | None":
+    def of(cls, explained: "Explanation") -> "Ways | None":
         """Return those of a host; None unless it is in Pangolin itself."""
         live, entry = explained.live, explained.entry
         if live is None or not live.published:

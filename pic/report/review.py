@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from enum import StrEnum
+from typing import TYPE_CHECKING
 
 from pic.core.frozen import frozen
 from pic.model import names, serialise
@@ -27,9 +28,11 @@ from pic.model.plan import (
 )
 from pic.model.serialise import Json
 from pic.planning.changes import Changes, Move, RecordChanges, Update
-from pic.planning.explain.explanation import Explainer
 from pic.planning.guard.refusals import Refusal
 from pic.report import groups
+
+if TYPE_CHECKING:
+    from pic.planning.explain.explanation import Explainer
 
 VERSION = 1
 
@@ -132,7 +135,7 @@ class Review:
     outside: tuple[OutsideExposure, ...] = ()
     sources: tuple[Source, ...] = ()
     all_sources: bool = False
-    explainer: Explainer | None = field(default=None, repr=False, compare=False)
+    explainer: "Explainer | None" = field(default=None, repr=False, compare=False)
     partial: bool = False
 
     @property

@@ -287,13 +287,12 @@ class _Parsing:
 
 def setting_named(key: str) -> str:
     """Return the setting that a key is a spelling of; an empty text if there is none."""
-    return next((row.key for row in FIELDS if _simplified(row.key) == _simplified(key)), "")
+    return _SPELLINGS.get(_simplified(key), "")
 
 
 def unknown_key(key: str) -> str:
     """Return what to say about a key that is no setting; an empty text for a setting."""
-    keys = {_simplified(row.key): row.key for row in FIELDS}
-    if key in keys.values():
+    if key in _SPELLINGS.values():
         return ""
     if variable := _CREDENTIALS.get(_simplified(key)):
         # The value is not repeated.
@@ -301,11 +300,14 @@ def unknown_key(key: str) -> str:
             f"pic:{key} is no setting, since the stack file would show the secret to everyone:"
             f" remove it, create another secret, and set {variable} in the environment"
         )
-    near = difflib.get_close_matches(_simplified(key), keys, n=1, cutoff=_CLOSE_ENOUGH)
-    hint = f"; did you mean pic:{keys[near[0]]}?" if near else ""
+    near = difflib.get_close_matches(_simplified(key), _SPELLINGS, n=1, cutoff=_CLOSE_ENOUGH)
+    hint = f"; did you mean pic:{_SPELLINGS[near[0]]}?" if near else ""
     return f"unknown setting pic:{key}{hint}"
 
 
 def _simplified(key: str) -> str:
     """Return a key in lower case and without separators, so that spellings compare equal."""
     return key.replace("_", "").replace("-", "").lower()
+
+
+_SPELLINGS = {_simplified(row.key): row.key for row in FIELDS}

@@ -30,17 +30,31 @@ def test_the_error_of_the_program_replaces_the_error_of_the_engine(
         Program(broken).run(engine.up)
 
 
-def test_only_a_pass_of_the_engine_imports_pulumi() -> None:
+# Imports are two thirds of a small run that has nothing to do.
+NOT_NEEDED = {
+    # For a pass of the engine.
+    *("pulumi", "pulumi_kubernetes", "grpc", "asyncio", "semver"),
+    # For some backends and clusters.
+    *("kubernetes", "obstore", "psycopg"),
+    # For other verbs.
+    *("jinja2", "tabulate", "shtab", "prometheus_client", "urllib.request"),
+    *("pic.cli.verbs.diff", "pic.cli.doctor", "pic.component", "pic.forge", "pic.watch.loop"),
+    *("pic.planning.explain.explanation", "pic.report.advice.reasons", "pic.snapshot.files"),
+    # For targets that a stack may not have.
+    *("pic.targets.pangolin_api.client.client", "pic.targets.pihole.client"),
+}
+
+
+def test_up_starts_without_what_only_some_runs_need() -> None:
     code = (
-        "import sys; from pic.cli import main; from pic.engine import driver, engine;"
-        " print('pulumi' in sys.modules)"
+        "import sys, pic.cli.main, pic.engine.driver;"
+        " pic.cli.main.parser(['up']); print(*sys.modules)"
     )
 
-    process = subprocess.run(
-        [sys.executable, "-c", code], capture_output=True, text=True, check=True
-    )
+    loaded = set(subprocess.check_output([sys.executable, "-c", code], text=True).split())
 
-    assert process.stdout == "False\n"
+    assert "pic.cli.verbs.up" in loaded
+    assert loaded & NOT_NEEDED == set()
 
 
 def test_the_command_line_starts_without_any_client() -> None:
