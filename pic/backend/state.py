@@ -12,7 +12,7 @@ from pic.model.names import BUCKET_TYPE
 from pic.model.plan import KIND, LOCK_IDS, OBJECT, PUBLIC_TYPE, RECORD_TYPE, UNCLAIMED
 
 STACK_TYPE = obstacles.STACK_TYPE
-_UNFINISHED = frozenset({"initErrors", "pendingReplacement", "taint"})
+_REPLACING = frozenset({"pendingReplacement", "taint"})
 PROVIDER_TYPE = "pulumi:providers:kubernetes"
 
 
@@ -70,7 +70,9 @@ class StackState:
         contexts: The contexts of a kubeconfig that the Kubernetes providers name.
         inputs: What the last deployment declared, of all resources, by URN.
         engine: The version of the CLI that wrote it.
-        is_settled: Whether the engine has nothing left to finish, such as a replacement.
+        is_settled: Whether the engine has no replacement or operation left to finish.
+        unfinished: The URNs whose last change failed half way. The engine updates them again,
+            even with the same inputs.
         pending: How many operations a killed run has begun, and not ended; 0 if one of them is
             about a resource of others, which only the user can judge.
         obstacles: What keeps pic from running the engine on it. Resources of others are in
@@ -87,11 +89,17 @@ class StackState:
     is_settled: bool = field(default=False, compare=False)
     obstacles: Obstacles = field(default=Obstacles(), compare=False)
     pending: int = field(default=0, compare=False)
+    unfinished: frozenset[str] = field(default=frozenset(), compare=False)
 
     @property
     def config_maps(self) -> list[Raw]:
         """The ConfigMaps of the register, as the last deployment declared them."""
         return [mapping(self.inputs.get(urn), "inputs") for urn in self.buckets.values()]
+
+    def label_of(self, bucket: str) -> str:
+        """Return the stack label of the ConfigMap with this URN."""
+        metadata = mapping(mapping(self.inputs.get(bucket), "inputs").get("metadata"), "metadata")
+        return text(mapping(metadata.get("labels"), "labels").get(names.STACK_LABEL))
 
     def former_label(self, *own: str) -> str:
         """Return the stack label that the register in this state has, unless it is one of these.
@@ -99,11 +107,7 @@ class StackState:
         `pulumi stack rename` keeps the state, so that is the label from before a rename. Only
         hosts bear it: DNS records are known by the id of the stack.
         """
-        metadata = (mapping(it.get("metadata"), "metadata") for it in self.config_maps)
-        labels = {
-            text(mapping(it.get("labels"), "labels").get(names.STACK_LABEL)) for it in metadata
-        }
-        labels.discard("")
+        labels = set(map(self.label_of, self.buckets.values())) - {""}
         return min(labels, default="") if self.resources and labels.isdisjoint(own) else ""
 
     @property
@@ -150,9 +154,10 @@ def read(export: Raw) -> StackState:
         engine=text(mapping(deployment.get("manifest"), "manifest").get("version")).lstrip("v"),
         is_settled=len(entries) == len(listed)
         and not deployment.get("pending_operations")
-        and all(map(_UNFINISHED.isdisjoint, entries)),
+        and all(map(_REPLACING.isdisjoint, entries)),
         obstacles=found,
         pending=_pending(deployment, entries),
+        unfinished=frozenset(text(it.get("urn")) for it in entries if it.get("initErrors")),
     )
 
 

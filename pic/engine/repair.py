@@ -108,14 +108,11 @@ def _lost_buckets(snapshot: Snapshot, plan: Plan, state: StackState) -> Iterator
     """Yield the ConfigMaps of the register that someone deleted."""
     if snapshot.registers is None or plan.register is None:
         return
-    live = {
-        digit
-        for register in snapshot.registers.values()
-        for digit in (*register.parts, *register.unreadable)
-    }
     for digit in plan.register.parts:
-        if digit in state.buckets and digit not in live:
-            yield state.buckets[digit]
+        if urn := state.buckets.get(digit):
+            live = snapshot.registers.get(state.label_of(urn))
+            if live is None or digit not in (*live.parts, *live.unreadable):
+                yield urn
 
 
 def _stale_records(snapshot: Snapshot, plan: Plan, state: StackState) -> Iterator[str]:

@@ -109,6 +109,7 @@ def of(situation: Situation, state: StackState, refreshed: Collection[str]) -> S
     differing = {
         urn for urn, it in inputs.items() if it != state.inputs.get(urn) or host_of(urn) in named
     }
+    differing |= state.unfinished & inputs.keys()
     # The engine takes a target for one that may go, with all that depends on it. So neither the
     # stack nor a provider can be one.
     urns = frozenset(differing | (state.inputs.keys() - {stack, *providers, *inputs}))

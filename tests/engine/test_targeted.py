@@ -61,11 +61,22 @@ def the_next_pass_finishes_one_that_failed_half_way(large, proxy, tmp_path):
     assert stored["outputs"]["hosts"].keys() == large.identities().keys() - {large.host("c")}
     assert "initErrors" in large.state_file.read_text()
     # The outputs have the digest of the whole plan by now, as if the pass had succeeded.
+    what_keeps_failing_costs_only_itself(large, proxy, recorder, path)
+
+
+def what_keeps_failing_costs_only_itself(large, proxy, recorder, path):
+    recorder.steps()
+    large.ingress("a", "a", paths=["/newer"])
+    assert large.pic("up", PATH=path).code == 6
+
+    assert recorder.targets == list(map(large.host, ("a", "b", "c", "standing-0")))
+    assert path_of(large, "a") == "^/newer(/|$)"
+
     proxy.rule = forward
     recorder.steps()
     assert large.pic("up", PATH=path).code == 0
 
-    assert recorder.targets == [], "an unfinished update takes a full pass"
+    assert recorder.targets == list(map(large.host, ("b", "c", "standing-0")))
     assert (path_of(large, "b"), large.object("standing-0")["spec"]["enabled"]) == (NEW, True)
     assert large.remembered == sorted(large.identities())
     assert large.host("c") not in large.remembered

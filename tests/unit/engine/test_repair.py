@@ -69,11 +69,12 @@ def test_only_a_bucket_of_the_register_that_someone_deleted_is_refreshed() -> No
     planned = register([entry(A), entry(B), entry(C)])
     one, two, three = planned.buckets
     urns = {one: "urn-1", two: "urn-2", "f": "urn-f"}
-    state = StackState(buckets=urns)
+    labelled = {"metadata": {"labels": {STACK_LABEL: "pic.prod"}}}
+    state = StackState(buckets=urns, inputs=dict.fromkeys(urns.values(), labelled))
     unreadable = Register(unreadable=(one, two, three))
 
     def refreshed(stored: Register | None, plan: Plan) -> tuple[str, ...]:
-        registers = None if stored is None else {"pic.prod": stored}
+        registers = None if stored is None else {"pic.prod": stored, "pic.other": planned}
         snapshot = Snapshot("cluster-1", registers=registers)
         return repair.stale(snapshot, plan, state, owner_references=True)
 
@@ -83,6 +84,8 @@ def test_only_a_bucket_of_the_register_that_someone_deleted_is_refreshed() -> No
     assert refreshed(Register(), plan) == ("urn-1", "urn-2")
     assert refreshed(Register(buckets={two: Bucket()}), plan) == ("urn-1",)
     assert refreshed(None, plan) == ()
+    only_others = Snapshot("cluster-1", registers={"pic.other": planned})
+    assert repair.stale(only_others, plan, state, owner_references=True) == ("urn-1", "urn-2")
     assert refreshed(Register(), Plan()) == ()
 
 

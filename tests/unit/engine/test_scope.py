@@ -74,7 +74,16 @@ def test_what_was_refreshed_is_a_target() -> None:
     assert targets(planning(*BEFORE), deployment(), f"{URN}{TYPE}::{B}") == [B]
 
 
-@pytest.mark.parametrize("mark", ["initErrors", "pendingReplacement", "taint", "delete"])
+def test_an_update_that_failed_half_way_is_one_more_target() -> None:
+    stored = deployment()
+    stored["resources"][3]["initErrors"] = ["it is invalid"]
+
+    assert targets(planning(*BEFORE), stored) == [B]
+    assert targets(planning(*BEFORE, wanted(C)), stored) == [B, C]
+    assert targets(planning(wanted(A)), stored) == [B]
+
+
+@pytest.mark.parametrize("mark", ["pendingReplacement", "taint", "delete"])
 def test_unfinished_work_of_the_engine_takes_a_full_pass(mark: str) -> None:
     stored = deployment()
     stored["resources"][-1][mark] = True
