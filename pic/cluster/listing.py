@@ -141,7 +141,7 @@ def read_snapshot(transport: Transport, settings: Settings) -> RawSnapshot:
 
         def read_listing(listing: Listing) -> list[Raw]:
             if listing.kind.name == RESOURCE:
-                return _resources(transport, settings, known_register())
+                return read_resources(transport, settings, known_register())
             return list_objects(transport, listing)
 
         cluster_id = pool.submit(read_cluster_id, transport, settings)
@@ -176,12 +176,20 @@ def read_snapshot(transport: Transport, settings: Settings) -> RawSnapshot:
     return neighbours.marked(replace(raw, objects=objects, now=transport.now()), settings)
 
 
-def _resources(
-    transport: Transport, settings: Settings, register: Mapping[str, list[Raw]]
+def read_resources(
+    transport: Transport, settings: Settings, register: Mapping[str, list[Raw]] | None = None
 ) -> list[Raw]:
-    """Return the PangolinResources, but for those of neighbours outside `pic:namespaces`."""
+    """Return the PangolinResources, but for those of neighbours outside `pic:namespaces`.
+
+    `register` saves a call of `read_register`.
+
+    Raises:
+        ClusterError: They could not be read completely.
+    """
     kind = BY_NAME[RESOURCE]
-    others = neighbours.find(register.get(CONFIG_MAP, ()), settings)
+    if register is None and neighbours.are_possible(settings):
+        register = read_register(transport, settings)
+    others = neighbours.find((register or {}).get(CONFIG_MAP, ()), settings)
     if not others:
         return list_objects(transport, Listing(kind))
     parts = [Listing(kind, label=selector) for selector in neighbours.selectors(others)]
@@ -262,10 +270,8 @@ def read_objects_of_operator(
     """
     if not settings.publishes:
         return {}
-    if register is None and neighbours.are_possible(settings):
-        register = read_register(transport, settings)
     try:
-        return {RESOURCE: _resources(transport, settings, register or {})}
+        return {RESOURCE: read_resources(transport, settings, register)}
     except ClusterError as error:
         cause = error.__cause__
         if isinstance(cause, StatusError) and cause.status in (403, 404):

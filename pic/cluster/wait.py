@@ -15,6 +15,7 @@ from pic.core.json_values import mapping, sequence
 from pic.model.plan import LiveResource
 from pic.planning.ownership.memory import Ownership
 from pic.settings.kinds import BY_NAME, RESOURCE
+from pic.settings.parse import Settings
 
 RESOURCES = Listing(BY_NAME[RESOURCE])
 # The seconds between two listings grow, because a few objects are ready soon and many take longer.
@@ -38,13 +39,15 @@ class Clock:
     sleep: Callable[[float], None] = time.sleep
 
 
-def read_report(transport: Transport, ownership: Ownership) -> StatusReport:
-    """Return the present state of our objects.
+def read_report(
+    transport: Transport, ownership: Ownership, settings: Settings | None = None
+) -> StatusReport:
+    """Return the present state of our objects; with settings, those of neighbours are not read.
 
     Raises:
         ClusterError: The objects could not be listed completely.
     """
-    return status.build_report(listing.list_objects(transport, RESOURCES), ownership)
+    return status.build_report(listing.read_resources(transport, settings or Settings()), ownership)
 
 
 def wait_for(

@@ -33,7 +33,7 @@ def read_again(
     """
     target = targets.of_hosts(situation.settings)
     if not target.direct:
-        return wait.read_report(situation.transport, situation.config.ownership)
+        return wait.read_report(situation.transport, situation.config.ownership, situation.settings)
     plain = replace(situation.closer, everything=False, also=frozenset())
     listed = Reading(_listed(situation, target), situation.transport, plain)
     now, report = inspected(gather(situation.config, listed))

@@ -126,6 +126,7 @@ class _Assembly:
         services = self.read(SERVICE, parse.service)
         ingresses = (*misplaced.marked(sources, self.raw.objects), *self.port_sources())
         live = self.read(RESOURCE, pangolin.live_resource) or ()
+        registers = self.registers()
         return Snapshot(
             cluster_id=self.raw.cluster_id,
             ingresses=tuple(_with_namespace(ingress, going) for ingress in ingresses),
@@ -144,7 +145,8 @@ class _Assembly:
             unread=self.raw.unread,
             shadows=self.raw.shadows,
             published=self.raw.published,
-            registers=self.registers(),
+            registers=registers,
+            unlisted=self.unlisted(registers or {}, live),
             now=parse.timestamp(self.raw.now),
             files=self.raw.files,
         )
@@ -181,6 +183,14 @@ class _Assembly:
     def registers(self) -> dict[str, Register] | None:
         config_maps = self.raw.objects.get(CONFIG_MAP)
         return None if config_maps is None else register.read(config_maps, self.raw.neighbours)
+
+    def unlisted(self, registers: Mapping[str, Register], live: Iterable[LiveResource]) -> int:
+        # A stack that knows an organisation changes Pangolin itself, and has no objects.
+        stacks = {it for it in self.raw.neighbours if it in registers and not registers[it].known}
+        if not stacks:
+            return 0
+        listed = sum(it.labels.get(names.STACK_LABEL) in stacks for it in live)
+        return max(0, register.exposed(self.raw.objects[CONFIG_MAP], stacks) - listed)
 
     def read(
         self, kind: str, reader: Callable[[Raw], T], bodies: Sequence[Raw] | None = None

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from pic.model.register import bucket_of
-from pic.settings.kinds import CONFIG_MAP
+from pic.settings.kinds import CONFIG_MAP, RESOURCE
 from pic.snapshot import assemble, neighbours, register
 from pic.snapshot.assemble import RawSnapshot
 from tests.support.neighbours import HOSTS, ID, LABEL, OURS, resource, whole_register
@@ -86,3 +86,12 @@ def test_only_label_and_id_together_leave_an_object_out(namespace, label, stack_
     body = resource("web", namespace, label, stack_id)
 
     assert neighbours.is_left_out(body, {LABEL: ID}, OURS) is is_left_out
+
+
+def test_the_objects_that_were_not_listed_are_counted_by_the_register():
+    inside = resource("web", "prod", LABEL, ID)
+    raw = RawSnapshot({CONFIG_MAP: whole_register(), RESOURCE: [inside]})
+
+    assert assemble.snapshot(raw).unlisted == 0
+    # The register has a port besides the hosts.
+    assert assemble.snapshot(neighbours.marked(raw, OURS)).unlisted == len(HOSTS)
