@@ -28,6 +28,7 @@ from pic.run.reading import Closer, Reading
 from pic.run.situation import Situation, gather
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import NAMESPACE
+from pic.snapshot import neighbours
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.interface import ReadTimeouts
 from pic.watch.schedule import Verdict
@@ -126,6 +127,10 @@ class Evaluator:
         # Planning depends on all of it, so a change needs a new plan.
         if (cluster, of_operator) != (self._cluster, self._of_operator):
             self._cluster, self._of_operator, self._evaluation = cluster, of_operator, None
+        # The store lacks the objects of neighbours, so only their registers show what they change.
+        has_neighbours = neighbours.are_possible(settings)
+        if has_neighbours and listing.read_register(self.transport, settings) != self._register:
+            self._evaluation = None
         self._read_again(list(self._secrets))
 
     @property
@@ -167,6 +172,7 @@ class Evaluator:
         self._register = listing.read_register(self.transport, self.config.settings)
         objects = {**raw.objects, **self._register, **self._of_operator}
         raw = replace(raw, objects=objects, now=self.transport.now())
+        raw = neighbours.marked(raw, self.config.settings)
         closer = Closer(self.environment, self.timeouts, deploys=True)
         situation = gather(self.config, Reading(reading.assembled(raw), self.transport, closer))
         self._evaluation, self._version = _evaluation(situation), version

@@ -88,7 +88,9 @@ def watch(
             intervals=watch_config.intervals,
             settings_changed=dependencies.settings_changed,
         )
-        stack.enter_context(follower.following(listings, transport, store, log))
+        stack.enter_context(
+            follower.following(listings, transport, store, log, settings=config.settings)
+        )
         # By now all modules are loaded and all long-lived objects exist.
         memory.freeze()
         return loop.run()

@@ -246,3 +246,24 @@ def test_a_full_pass_that_is_due_is_work(
     evaluator.full_at = f"{year}-01-01T00:00:00Z"
 
     assert [evaluator.evaluate()[0].verdict.in_sync] == verdicts
+
+
+def test_a_resync_of_a_stack_by_namespaces_sees_a_changed_register(
+    api: Api, evaluator: Evaluator
+) -> None:
+    api.set_objects(REGISTER)
+    api.set_objects(RESOURCES, live_object(evaluator))
+    refill(evaluator)
+    settings = replace(
+        SETTINGS, stack_id=STACK_ID, register_namespace=REGISTER_NAMESPACE, namespaces=("prod",)
+    )
+    evaluator.config = replace(evaluator.config, settings=settings)
+    evaluator.evaluate()
+    evaluator.refresh()
+    kept = evaluator._evaluation  # noqa: SLF001 - only a plan in sync shows it otherwise
+
+    api.set_objects(REGISTER, *config_maps_of(register([entry(HOST, "team")], stack_id=STACK_ID)))
+    evaluator.refresh()
+
+    assert kept is not None
+    assert evaluator._evaluation is None  # noqa: SLF001
