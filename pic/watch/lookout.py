@@ -6,6 +6,7 @@ A wrong answer costs time, or a run that finds nothing to do: each run reads and
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from typing import cast
 
 from pic.core.json_values import MalformedError
 from pic.model.ingress import Ingress
@@ -42,7 +43,8 @@ class Lookout:
         return outlook(self._marked, self._packed(), self.settings)
 
     def _packed(self) -> Packed:
-        return {kind: objects.packed for kind, objects in self.store.objects()[1].items()}
+        kinds = cast("Mapping[str, UnpackedObjects]", self.store.objects()[1])
+        return {kind: objects.packed for kind, objects in kinds.items()}
 
 
 def outlook(before: Packed, after: Packed, settings: Settings) -> Outlook:

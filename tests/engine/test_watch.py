@@ -67,7 +67,7 @@ def until_idle(watcher: Watcher) -> None:
 
 def test_an_elected_watcher_follows_each_change_with_one_run(stage: Stage) -> None:
     stage.ingress("web", "www")
-    stage.locks.mkdir(parents=True)
+    stage.locks.mkdir(parents=True, exist_ok=True)
     lock = {"pid": 1, "username": "me", "hostname": "lost", "timestamp": "2000-01-01T00:00:00Z"}
     (stage.locks / "one.json").write_text(json.dumps(lock))
     election = ("--leader-elect", "--lease-namespace", stage.name)
