@@ -146,7 +146,7 @@ chaos: setup toolchain ## Runs the watcher for two minutes among random failures
 fuzz: setup ## Plans 20,000 mutated manifests, or the files of a folder, without a traceback; ARGS="--corpus FOLDER"
 	@$(PY) -m dev.fuzz $(ARGS)
 
-bench: setup ## Times pic against kubectl and a naive program, in 45 minutes; BENCH_HOSTS=1000 BENCH_ROUNDS=3 BENCH_LARGE=10000
+bench: setup ## Times pic against its yardsticks and goals, in ten minutes; BENCH_HOSTS=50,500,1000 BENCH_ROWS=first,change BENCH_ROUNDS=3
 	@$(PY) -m bench
 
 bench-register: setup ## Measures the size of the register and what it adds to a run; BENCH_HOSTS=10000 BENCH_ROUNDS=5
@@ -172,7 +172,7 @@ bench-pangolin: setup ## Times Pangolin itself as a target against the server al
 	@$(PY) -m bench.pangolin
 
 bench-watch: setup ## Times the watcher from Ingress to object, and measures it when idle; BENCH_HOSTS=1000 BENCH_ROUNDS=30
-	@$(PY) -m bench.watch
+	@BENCH_ROWS=watcher BENCH_HOSTS=$${BENCH_HOSTS:-1000} BENCH_WATCH_ROUNDS=$${BENCH_ROUNDS:-30} BENCH_ROUNDS=3 $(PY) -m bench
 
 docs: setup ## Writes the pages of docs/ that are generated from code
 	@$(PY) -m dev.docs

@@ -6,114 +6,130 @@ bench.
 
 import json
 import os
-import subprocess
 import sys
-from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
+from collections.abc import Callable, Mapping
+from dataclasses import asdict, dataclass, field
+from functools import cached_property, partial
 from pathlib import Path
 from time import monotonic
 
-from bench import commands, figures, tables
+from bench import guard, stacks, table, watch
 from bench.errors import BenchError
-from bench.figures import Observed, Row, Samples
-from bench.options import Options, read_options
+from bench.options import ROWS, Options, read_options
 from bench.rounds import Rounds
-from bench.stage import Stage, open_stage
+from bench.stage import open_stage
+from bench.table import Sample
 from dev import standalone, toolchain
 from dev.controlplane import ControlPlaneError
-from dev.toolchain import Toolchain
 from dev.workspace import ROOT
-from pic.core.json_values import mapping
+from pic.core.errors import PicError
 
 OUT = ROOT / "bench" / "out"
-EXPECTED_ERRORS = (AssertionError, BenchError, ControlPlaneError, toolchain.ToolchainError)
+EXPECTED_ERRORS = (
+    AssertionError,
+    BenchError,
+    ControlPlaneError,
+    PicError,
+    toolchain.ToolchainError,
+)
 
 
-@dataclass(frozen=True)
+@dataclass
 class Bench:
     """Represents one run of the measurements."""
 
     options: Options
-    tools: Toolchain
+    out: Path = OUT
+    samples: dict[int, dict[str, list[Sample]]] = field(default_factory=dict)
+    failed: list[str] = field(default_factory=list)
     began: float = field(default_factory=monotonic)
 
-    def main(self) -> tuple[Samples, dict[Row, Observed]]:
-        """Measure everything with the configured number of hosts."""
-        samples = Samples(self.options.hosts)
-        with open_stage(self.tools, self.options.hosts) as stage:
-            for number in self._numbers():
-                naive = number <= self.options.naive_rounds
-                self._rounds(stage, samples, number).whole(number, naive=naive)
-            return samples, self._rounds(stage, samples, 0).observe()
+    @cached_property
+    def tools(self) -> toolchain.Toolchain:
+        """The engine and the control plane, which plan and guard do not need."""
+        return toolchain.resolve_optimised()
 
-    def growing(self, hosts: int) -> Samples:
-        """Measure pic alone with a number of hosts."""
-        samples = Samples(hosts)
+    @property
+    def file(self) -> Path:
+        """Where the samples go. A run of some rows leaves those of the whole table alone."""
+        options = self.options
+        parts = () if options.rows == ROWS else (*options.rows, *map(str, options.hosts))
+        return self.out / f"{'-'.join(('results', *parts))}.json"
+
+    def record(self, hosts: int, name: str, sample: Sample) -> None:
+        """Print a sample, and write all so far, so that a stopped run leaves what it has."""
+        self.samples.setdefault(hosts, {}).setdefault(name, []).append(sample)
+        head = f"[{monotonic() - self.began:6.0f} s] {hosts:>6,} hosts"
+        print(f"{head}: {name:<32}{sample.seconds:7.2f} s", flush=True)
+        self.out.mkdir(parents=True, exist_ok=True)
+        self.file.write_text(json.dumps(self.samples, indent=1, default=asdict) + "\n")
+        self.file.with_suffix(".txt").write_text(table.report(self.samples) + "\n")
+
+    def attempt(self, what: str, measure: Callable[[], None]) -> None:
+        """Measure one part; its failure does not cost the others."""
+        try:
+            measure()
+        except EXPECTED_ERRORS as error:
+            self.failed.append(what)
+            print(f"{what} failed: {error}", file=sys.stderr, flush=True)
+
+    def measure(self) -> None:
+        """Measure the chosen rows at each size."""
+        options = self.options
+        if "plan" in options.rows:
+            for hosts in sorted({options.plan_hosts} | {*options.hosts} & {table.FEW, table.MANY}):
+                self.attempt(f"plan at {hosts} hosts", partial(self._plan, hosts))
+        for hosts in options.hosts:
+            if set(options.rows) - {"plan", "stacks"}:
+                self.attempt(f"the stack of {hosts} hosts", partial(self._one_stack, hosts))
+            if "stacks" in options.rows:
+                self.attempt(f"ten stacks of {hosts} hosts", partial(self._ten_stacks, hosts))
+
+    def _plan(self, hosts: int) -> None:
+        result = guard.measure(hosts, self.options.rounds)
+        for name, tree in ((table.PLAN, "now"), (table.BASE, "then")):
+            self.record(hosts, name, Sample(result["pangolin"][tree]["plan"]))
+        # The other steps, and the other target, are the profile of this row.
+        (self.out / f"guard-{hosts}.json").write_text(json.dumps(result, indent=1) + "\n")
+
+    def _one_stack(self, hosts: int) -> None:
+        options = self.options
+        ingresses = options.watch_rounds if hosts == max(options.hosts) else options.rounds
         with open_stage(self.tools, hosts) as stage:
-            for number in self._numbers():
-                self._rounds(stage, samples, number).growing(number)
-        return samples
+            rounds = Rounds(stage, options, partial(self.record, hosts))
+            if "first" in options.rows:
+                rounds.first()
+            deployed: dict[str, Callable[[], None]] = {
+                "nothing": rounds.nothing,
+                "change": rounds.change,
+                "watcher": partial(watch.measure, rounds, ingresses),
+            }
+            if rows := [row for row in options.rows if row in deployed]:
+                rounds.deploy()
+            for row in rows:
+                self.attempt(f"{row} at {hosts} hosts", deployed[row])
 
-    def large(self) -> Samples:
-        """Measure a large stack, as far as its time allows."""
-        samples = Samples(self.options.large)
-        with open_stage(self.tools, samples.hosts) as stage:
-            runner = replace(stage.runner, ends_at=monotonic() + self.options.large_seconds)
-            try:
-                self._rounds(replace(stage, runner=runner), samples, 1).large(self.options.rounds)
-            except subprocess.TimeoutExpired:
-                print("not measured: BENCH_LARGE_SECONDS have passed", flush=True)
-        return samples
-
-    def _numbers(self) -> range:
-        return range(1, self.options.rounds + 1)
-
-    def _rounds(self, stage: Stage, samples: Samples, number: int) -> Rounds:
-        """Return a round; number 0 is the one that is observed instead of timed."""
-        which = f"round {number} of {self.options.rounds}" if number else "observed"
-        context = f"{samples.hosts:,} hosts, {which}"
-
-        def tell(text: str) -> None:
-            ends = text.endswith("\n")
-            head = "" if ends else f"[{monotonic() - self.began:7.1f} s] {context}: "
-            print(head + text, end="", flush=True)
-
-        driver = commands.driver(plain=self.options.plain)
-        return Rounds(stage, driver, samples, tell)
-
-
-def write(name: str, content: object) -> Path:
-    """Write JSON into bench/out, and return the path relative to the checkout."""
-    OUT.mkdir(parents=True, exist_ok=True)
-    path = OUT / name
-    path.write_text(json.dumps(content, indent=1) + "\n")
-    return path.relative_to(ROOT)
-
-
-def watcher(hosts: int) -> Mapping[str, object]:
-    """Return the memory of the watcher, if `make bench-watch` has measured this many hosts."""
-    file = OUT / f"watch-{hosts}.json"
-    results = mapping(json.loads(file.read_text()), file.name) if file.exists() else {}
-    return mapping(results.get("rss_mb"), "rss_mb")
+    def _ten_stacks(self, hosts: int) -> None:
+        with open_stage(self.tools, hosts) as stage:
+            stacks.measure(Rounds(stage, self.options, partial(self.record, hosts)))
 
 
 def run(options: Options) -> None:
-    """Measure, print tables, and write the results."""
-    tools = toolchain.resolve_optimised()
-    bench = Bench(options, tools)
-    samples, observed = bench.main()
-    growth = [bench.growing(hosts) for hosts in options.growth]
-    results = figures.results(samples, growth, observed)
-    results["rss_mb"] = {**mapping(results["rss_mb"], "rss_mb"), **watcher(options.hosts)}
-    if options.large:
-        growth.append(bench.large())
-        results["large"] = figures.large(samples, growth[-1]) | {"rss_mb": watcher(options.large)}
-    for table in (tables.figures, tables.large, tables.growth, tables.memory, tables.goals):
-        if text := table(results):
-            print("", text, sep="\n")
-    rounds = [figures.all_rounds(sample) for sample in (samples, *growth)]
-    medians, single = write("results.json", results), write("rounds.json", rounds)
-    print(f"\nThe medians are in {medians}, the figures of every round in {single}.")
+    """Measure, and print the tables.
+
+    Raises:
+        BenchError: A part could not be measured.
+    """
+    bench = Bench(options)
+    try:
+        bench.measure()
+    finally:
+        if bench.samples:
+            file = bench.file.relative_to(ROOT)
+            print(f"\n{table.report(bench.samples)}\n")
+            print(f"The tables are in {file.with_suffix('.txt')}, every round is in {file}.")
+    if bench.failed:
+        raise BenchError(f"not measured to the end: {'; '.join(bench.failed)}")
 
 
 def main(environment: Mapping[str, str] = os.environ) -> int:

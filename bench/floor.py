@@ -10,11 +10,10 @@ import os
 import sys
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import pulumi
 
-from bench import commands
-from bench.stage import Object
 from pic.engine import registration
 from pic.engine.engine import Engine
 from pic.engine.hooks import Bindings
@@ -23,6 +22,10 @@ from pic.model.plan import Plan
 from pic.settings.parse import Settings
 from pic.targets.base.interface import Declaration
 from pic.targets.operator import declaration
+
+# It imports nothing of the bench, since that would add to the time of the yardstick.
+STACK = "dev"
+Object = dict[str, Any]
 
 
 def declare(objects: list[Object]) -> None:
@@ -45,7 +48,7 @@ def declare(objects: list[Object]) -> None:
 def main(file: str) -> int:
     """Create the objects of a file, and return the exit code."""
     objects: list[Object] = json.loads(Path(file).read_text())["items"]
-    engine = Engine(Path.cwd(), commands.STACK, os.environ, hosts=len(objects))
+    engine = Engine(Path.cwd(), STACK, os.environ, hosts=len(objects))
     outcome = engine.up(lambda: declare(objects))
     print(f"{outcome.changed.get('create', 0)} created, {len(outcome.failures)} failed")
     return 1 if outcome.failures else 0

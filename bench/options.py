@@ -5,28 +5,29 @@ from dataclasses import dataclass
 
 from bench.errors import BenchError
 
+ROWS = ("plan", "first", "nothing", "change", "watcher", "stacks")
+
 
 @dataclass(frozen=True, slots=True)
 class Options:
     """Says how much to measure.
 
     Attributes:
-        hosts: The number of hosts.
+        hosts: The sizes, in the order in which they are measured.
         rounds: The number of rounds; a figure is the median of them.
-        naive_rounds: The rounds of the naive program, which takes minutes; 0 skips it.
-        growth: The two numbers of hosts to compare, or nothing.
+        naive_rounds: The rounds of the naive program; 0 skips it.
+        watch_rounds: The Ingresses that the watcher gets at the largest size.
+        plan_hosts: The size at which plan and guard are measured.
         plain: Whether to use plain `pulumi up` instead of `pic up`.
-        large: The number of hosts of the large stack; 0 skips it.
-        large_seconds: The time for the large stack; what does not fit is not measured.
     """
 
-    hosts: int = 1_000
+    rows: tuple[str, ...] = ROWS
+    hosts: tuple[int, ...] = (50, 500)
     rounds: int = 3
-    naive_rounds: int = 1
-    growth: tuple[int, ...] = (500, 4_000)
+    naive_rounds: int = 3
+    watch_rounds: int = 9
+    plan_hosts: int = 5_000
     plain: bool = False
-    large: int = 10_000
-    large_seconds: int = 900
 
 
 def read_options(environment: Mapping[str, str]) -> Options:
@@ -35,23 +36,32 @@ def read_options(environment: Mapping[str, str]) -> Options:
     Raises:
         BenchError: One of them has a value that is not allowed.
     """
-    growth = environment.get("BENCH_GROWTH", "500,4000")
+
+    def number(name: str, default: int, least: int = 1) -> int:
+        return _number(name, environment.get(name) or str(default), least)
+
+    def words(name: str, default: tuple[object, ...]) -> list[str]:
+        text = environment.get(name) or ",".join(map(str, default))
+        return [*dict.fromkeys(word.strip() for word in text.split(","))]
+
+    for name in ("BENCH_GROWTH", "BENCH_LARGE"):
+        if environment.get(name, "") not in ("", "0"):
+            raise BenchError(f"{name} is not read: add its sizes to BENCH_HOSTS, with commas")
     driver = environment.get("BENCH_PIC") or "pic"
     if driver not in ("pic", "pulumi"):
         raise BenchError(f"BENCH_PIC is {driver}; allowed: pic, pulumi")
-    sizes = tuple(_number("BENCH_GROWTH", size, 1) for size in growth.split(",") if size.strip())
-    if len(sizes) not in (0, 2) or sorted(set(sizes)) != [*sizes]:
-        raise BenchError(f"BENCH_GROWTH is {growth}; allowed: two increasing numbers, or nothing")
+    rows, usual = words("BENCH_ROWS", ROWS), Options()
+    if not set(rows) <= set(ROWS):
+        raise BenchError(f"BENCH_ROWS is {environment['BENCH_ROWS']}; allowed: {', '.join(ROWS)}")
+    rounds = number("BENCH_ROUNDS", usual.rounds)
     return Options(
-        hosts=_number("BENCH_HOSTS", environment.get("BENCH_HOSTS", "1000"), 1),
-        rounds=_number("BENCH_ROUNDS", environment.get("BENCH_ROUNDS", "3"), 1),
-        naive_rounds=_number("BENCH_NAIVE_ROUNDS", environment.get("BENCH_NAIVE_ROUNDS", "1"), 0),
-        growth=sizes,
+        rows=tuple(row for row in ROWS if row in rows),
+        hosts=tuple(_number("BENCH_HOSTS", it, 1) for it in words("BENCH_HOSTS", usual.hosts)),
+        rounds=rounds,
+        naive_rounds=min(rounds, number("BENCH_NAIVE_ROUNDS", rounds, 0)),
+        watch_rounds=number("BENCH_WATCH_ROUNDS", usual.watch_rounds),
+        plan_hosts=number("BENCH_GUARD_HOSTS", usual.plan_hosts),
         plain=driver == "pulumi",
-        large=_number("BENCH_LARGE", environment.get("BENCH_LARGE", "10000"), 0),
-        large_seconds=_number(
-            "BENCH_LARGE_SECONDS", environment.get("BENCH_LARGE_SECONDS", "900"), 1
-        ),
     )
 
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from statistics import median
 
 from bench import commands
-from bench.__main__ import EXPECTED_ERRORS, write
+from bench.__main__ import EXPECTED_ERRORS, OUT
 from bench.errors import BenchError
 from bench.running import run as run_command
 from bench.stage import Stage, open_stage
@@ -55,7 +55,7 @@ def measure(stage: Stage, rounds: int) -> Figures:
 
 def _unchanged(stage: Stage, rounds: int) -> float:
     """Deploy, and return the median of the seconds of runs with nothing to do."""
-    up = commands.driver(plain=False).up(stage.project)
+    up = commands.pic_up(stage.project)
     run_command(stage.project, up)
     stage.expect(stage.hosts)
     before = stage.identities()
@@ -92,7 +92,10 @@ def run() -> None:
         f"nothing to do: {figures.with_register:.2f} s with it, {figures.without:.2f} s without:"
         f" {figures.ratio:.2f} x (goal: {RATIO_GOAL} x)"
     )
-    print(f"written: {write('register.json', vars(figures))}")
+    OUT.mkdir(parents=True, exist_ok=True)
+    file = OUT / "register.json"
+    file.write_text(json.dumps(vars(figures), indent=1) + "\n")
+    print(f"written: {file.relative_to(ROOT)}")
 
 
 if __name__ == "__main__":

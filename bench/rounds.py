@@ -1,175 +1,110 @@
-"""Runs the measurements in order, and checks what each command has done."""
+"""Measures deployments in turns with their yardsticks, and checks what each command has done."""
 
-from collections.abc import Callable
-from dataclasses import dataclass
+import shutil
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass, replace
 
-from bench import commands
-from bench.commands import Driver
-from bench.figures import Observed, Row, Samples
-from bench.running import Command
-from bench.stage import Stage, moved
-from dev.workspace import Workspace
+from bench import commands, table
+from bench.options import Options
+from bench.running import Command, run
+from bench.stage import Stage, open_stage
+from bench.table import Record, Sample
+from dev.workspace import ROOT
 
-Tell = Callable[[str], None]
+# Beyond that, a run of the naive program takes minutes.
+NAIVE_HOSTS = 50
 
 
 @dataclass(frozen=True)
 class Rounds:
-    """Measures on one stage; every round begins and ends without objects and without state.
-
-    Attributes:
-        stage: The control plane and the projects.
-        driver: How to deploy and destroy.
-        samples: Where the times go.
-        tell: Prints part of a progress line.
-    """
+    """Measures on one stage. Each row leaves the stack deployed, for the next one."""
 
     stage: Stage
-    driver: Driver
-    samples: Samples
-    tell: Tell
+    options: Options
+    record: Record
 
-    def whole(self, number: int, *, naive: bool) -> None:
-        """Measure pic and its yardsticks."""
-        self.first(events=False, row=Row.COLD)
-        self.stage.save_objects()
-        self.stage.wipe()
-        self.kubectl()
-        self.engine()
-        self.stage.wipe()
-        if naive:
-            self.naive(number)
-        self.ours(number, yardstick=True)
-
-    def growing(self, number: int) -> None:
-        """Measure pic without yardsticks."""
-        self.first(events=False, row=Row.COLD)
-        self.stage.wipe()
-        self.ours(number, yardstick=False)
-
-    def large(self, rounds: int) -> None:
-        """Measure the rows that have a goal first, and only the quick ones more than once."""
-        stage, project = self.stage, self.stage.project
-        self.first(events=False, row=Row.COLD)
-        for number in range(rounds):
-            self._up(Row.NOOP)
-            self.change(f"/round-{number}")
-        stage.save_objects()
-        self._time(Row.KUBECTL_DIFF, commands.kubectl_diff(project, stage.objects))
-        # The first run after a deployment is as quick as a later one, if it writes the state once.
-        self._time(Row.ENGINE_NOOP, commands.first_engine_up(project))
-        self._time(Row.DESTROY, self.driver.destroy(project))
-        stage.expect(0)
-        stage.lose_state()
-        self.engine()
-        self._time(Row.KUBECTL_DELETE, commands.kubectl_delete(project, stage.objects))
-        self._time(Row.KUBECTL_APPLY, commands.kubectl_apply(project, stage.objects))
-
-    def first(self, *, events: bool, row: Row) -> None:
-        """Measure a first deployment."""
-        self.stage.set_events(on=events)
-        self.driver.prepare(self.stage.project)
-        self._up(row)
-        self.stage.expect(self.stage.hosts)
-
-    def kubectl(self) -> None:
-        """Measure how kubectl creates and deletes the same objects."""
-        project, objects = self.stage.project, self.stage.objects
-        self._time(Row.KUBECTL_APPLY, commands.kubectl_apply(project, objects))
-        self.stage.expect(self.stage.hosts)
-        self._time(Row.KUBECTL_DELETE, commands.kubectl_delete(project, objects))
-        self.stage.expect(0)
-
-    def engine(self) -> None:
-        """Measure the least that the engine needs for the same objects."""
+    @property
+    def up(self) -> Command:
+        """The command that deploys."""
         project = self.stage.project
-        commands.make_stack(project)
-        self._time(Row.ENGINE_COLD, commands.engine_alone(project, self.stage.objects))
+        return commands.plain_up(project) if self.options.plain else commands.pic_up(project)
+
+    def first(self) -> None:
+        """Measure first deployments; without Events, as the engine alone posts none."""
+        stage, project = self.stage, self.stage.project
+        stage.configure(events=False)
+        stage.save(stage.declared())
+        turns = (
+            (table.ENGINE, commands.engine_alone(project, stage.objects)),
+            (table.FIRST, self.up),
+        )
+        for number, (name, command) in enumerate(turns * self.options.rounds):
+            if number:
+                stage.wipe()
+            if name == table.ENGINE or self.options.plain:
+                commands.make_stack(project)
+            sample = stage.runner.sampled(project, command)
+            stage.expect(stage.hosts)
+            self.record(name, sample)
+
+    def deploy(self) -> None:
+        """Bring the stack to its default settings with a full pass, which is not measured."""
+        self.stage.configure(events=True)
+        run(self.stage.project, commands.pic_up(self.stage.project, "--full"))
         self.stage.expect(self.stage.hosts)
 
-    def naive(self, number: int) -> None:
-        """Measure the naive program."""
-        self.stage.set_naive()
-        for row, change in (Row.NAIVE, 0), (Row.NAIVE_NOOP, 0), (Row.NAIVE_ONE_CHANGE, number):
-            self.stage.write_naive(change=change)
-            self._time(row, commands.naive_up(self.stage.naive), self.stage.naive)
-            self.stage.expect(self.stage.hosts)
-        self.stage.drop_naive()
-        self.stage.wipe()
-
-    def ours(self, number: int, *, yardstick: bool) -> None:
-        """Measure a stack from its first deployment to its end, with the default Events."""
-        self.first(events=True, row=Row.COLD_EVENTS)
-        before = self.stage.identities()
-        self.unchanged(yardstick=yardstick)
-        self.stage.expect_moved(0, before)
-        self.change(f"/round-{number}")
-        self.heal()
-        self._time(Row.DESTROY, self.driver.destroy(self.stage.project))
-        self.stage.expect(0)
-        self.stage.wipe()
-
-    def unchanged(self, *, yardstick: bool) -> None:
+    def nothing(self) -> None:
         """Measure runs that have nothing to do."""
-        project = self.stage.project
-        self._up(Row.NOOP)
-        if yardstick:
-            self._time(Row.KUBECTL_DIFF, commands.kubectl_diff(project, self.stage.objects))
-        self._time(Row.ENGINE_FIRST, commands.first_engine_up(project))
-        self._time(Row.ENGINE_NOOP, commands.engine_up(project, refresh=False))
-        self._time(Row.ENGINE_NOOP_REFRESH, commands.engine_up(project, refresh=True))
+        stage = self.stage
+        diff = commands.kubectl_diff(stage.project, stage.objects)
+        # Without the defaults that the API server has added, kubectl would report conflicts.
+        specs = {live["metadata"]["name"]: live["spec"] for live in stage.live()}
+        stage.save([{**it, "spec": specs[it["metadata"]["name"]]} for it in stage.declared()])
+        # This fills kubectl's cache of the API, so that the first timed command finds it too.
+        run(stage.project, commands.kubectl(stage.project, "get", "pangolintunnels"))
+        for _ in range(self.options.rounds):
+            self.record(table.NOTHING, stage.moving(0, self.up))
+            self.record(table.DIFF, stage.moving(0, diff))
 
-    def change(self, path: str) -> None:
-        """Measure the deployment of one changed Ingress."""
-        before = self.stage.identities()
-        self.stage.change_ingress(path)
-        self._up(Row.ONE_CHANGE)
-        self.stage.expect_moved(1, before)
+    def change(self) -> None:
+        """Measure the deployment of one changed Ingress, against both of its yardsticks."""
+        stage = self.stage
+        naive_rounds = self.options.naive_rounds if stage.hosts <= NAIVE_HOSTS else 0
+        with ExitStack() as stack:
+            naive = stack.enter_context(_naive(stage)) if naive_rounds else None
+            for number in range(self.options.rounds):
+                self.record(table.CHANGE, stage.one_change(self.up))
+                if naive and number < naive_rounds:
+                    self.record(table.NAIVE, naive(f"/round-{number}"))
+                self.record(table.PULUMI, stage.moving(0, commands.first_engine_up(stage.project)))
 
-    def heal(self) -> None:
-        """Measure the deployment after the state is lost, and count the objects that it changes."""
-        before = self.stage.identities()
-        self.stage.lose_state()
-        self.driver.prepare(self.stage.project)
-        self._up(Row.STATE_LOST)
-        self.samples.moved.append(moved(before, self.stage.identities()))
 
-    def observe(self) -> dict[Row, Observed]:
-        """Run the main commands once more, observed instead of timed."""
-        stage, project = self.stage, self.stage.project
-        up = self.driver.up(project)
-        observed: dict[Row, Observed] = {}
-        stage.set_events(on=True)
-        self.driver.prepare(project)
-        observed[Row.COLD] = self._observe(Row.COLD, up)
-        stage.save_objects()
-        observed[Row.NOOP] = self._observe(Row.NOOP, up)
-        self.stage.runner.timed(project, commands.first_engine_up(project))
-        plain = commands.engine_up(project, refresh=False)
-        observed[Row.ENGINE_NOOP] = self._observe(Row.ENGINE_NOOP, plain)
-        refreshing = commands.engine_up(project, refresh=True)
-        observed[Row.ENGINE_NOOP_REFRESH] = self._observe(Row.ENGINE_NOOP_REFRESH, refreshing)
-        diff = commands.kubectl_diff(project, stage.objects)
-        observed[Row.KUBECTL_DIFF] = self._observe(Row.KUBECTL_DIFF, diff)
-        stage.change_ingress("/observed")
-        observed[Row.ONE_CHANGE] = self._observe(Row.ONE_CHANGE, up)
-        stage.lose_state()
-        self.driver.prepare(project)
-        observed[Row.STATE_LOST] = self._observe(Row.STATE_LOST, up)
-        stage.wipe()
-        return observed
+@contextmanager
+def _naive(like: Stage) -> Iterator[Callable[[str], Sample]]:
+    """Deploy the naive program, and yield a function that measures the change of one path.
 
-    def _up(self, row: Row) -> None:
-        self._time(row, self.driver.up(self.stage.project))
+    It has a control plane of its own, where its objects are not in pic's way.
+    """
+    with open_stage(like.project.tools, like.hosts) as stage:
+        items = stage.declared()
+        for item in items:
+            # All of them control the Pulumi plugin, and a naive program would not have them.
+            del item["metadata"]["annotations"]
+        project = replace(stage.project, path=stage.project.path / "naive")
+        shutil.copytree(ROOT / "bench" / "naive", project.path)
+        project.state.mkdir()
+        (project.path / ".venv").symlink_to(ROOT / ".venv")
+        naive, up = replace(stage, project=project), commands.naive_up(project)
+        naive.save(items)
+        commands.make_stack(project)
+        for _ in range(2):  # the second run may still change the state
+            run(project, up)
+        naive.expect(stage.hosts)
 
-    def _time(self, row: Row, command: Command, project: Workspace | None = None) -> None:
-        self.tell(f"{row.value:<26}")
-        seconds = self.stage.runner.timed(project or self.stage.project, command)
-        self.tell(f"{seconds:8.2f} s\n")
-        self.samples.add(row, seconds)
+        def change(path: str) -> Sample:
+            items[0]["spec"]["targets"][0]["path"] = path
+            naive.save(items)
+            return naive.moving(1, up)
 
-    def _observe(self, row: Row, command: Command) -> Observed:
-        self.tell(f"{row.value:<26}")
-        observed = self.stage.runner.observed(self.stage.project, command)
-        self.tell(f"{observed.tree_mb:8.0f} MiB\n")
-        return observed
+        yield change

@@ -1,30 +1,40 @@
-"""Prepares a measurement: a control plane with Ingresses, pic's project, and the naive one."""
+"""Prepares a measurement: a control plane with Ingresses, and pic's project."""
 
 import json
 import shutil
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
+from time import monotonic_ns
 from typing import Any
 
 from bench import commands
 from bench.errors import BenchError
-from bench.running import Runner, run
+from bench.running import Command, Runner
+from bench.table import Sample
 from dev.controlplane import ControlPlane
 from dev.controlplane.processes import Deadline
 from dev.pangolin import verified_domain
 from dev.toolchain import Toolchain
-from dev.workspace import ROOT, Workspace, workspace
+from dev.workspace import Workspace, workspace
+from pic.cluster import listing
+from pic.cluster.listing import ApiTransport
+from pic.engine import scope
 from pic.model.names import BUCKET_LABEL
+from pic.model.plan import KIND
+from pic.run import stack_config
+from pic.run.situation import Situation, read_and_plan
+from pic.run.stack_config import StackConfig
+from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 
 NAMESPACE, DOMAIN = "bench", "example.com"
-NAIVE = ROOT / "bench" / "naive"
 RESOURCES = f"/apis/tunnel.pangolin.io/v1alpha1/namespaces/{NAMESPACE}/pangolinresources"
 REGISTER = f"/api/v1/namespaces/kube-system/configmaps?labelSelector={BUCKET_LABEL}"
-EVENTS = f"/api/v1/namespaces/{NAMESPACE}/events"
 ENOUGH_SECONDS = 120
+AT_ONCE = 8
 
 Object = dict[str, Any]
 
@@ -37,14 +47,14 @@ class Stage:
         hosts: The number of hosts.
         plane: The control plane.
         project: A project of this checkout, with a stack bound to the control plane.
-        naive: The project of the naive program, which is empty until `set_naive`.
+        transport: Sends requests to the control plane.
         runner: Runs commands against the control plane.
     """
 
     hosts: int
     plane: ControlPlane
     project: Workspace
-    naive: Workspace
+    transport: ApiTransport
     runner: Runner
 
     @property
@@ -52,57 +62,53 @@ class Stage:
         """The file with the objects that pic deploys."""
         return self.project.path / "objects.json"
 
-    def save_objects(self) -> None:
-        """Write the live objects into a file, without the fields that the API server adds."""
-        items = [_declared(live) for live in self.live()]
-        self.objects.write_text(json.dumps(_list(items)))
+    def situation(self, config: StackConfig) -> Situation:
+        """Read the cluster and plan, as a run of a stack would."""
+        return read_and_plan(config, self.transport, {})
 
-    def set_naive(self) -> None:
-        """Create the naive project and its empty stack, with the same objects."""
-        self.naive.state.mkdir(parents=True)
-        for name in ("Pulumi.yaml", "__main__.py"):
-            shutil.copy(NAIVE / name, self.naive.path)
-        (self.naive.path / ".venv").symlink_to(ROOT / ".venv")
-        self.write_naive(change=0)
-        commands.make_stack(self.naive)
+    def declared(self) -> list[Object]:
+        """Return the objects that pic would deploy now, without the register."""
+        config = stack_config.load(self.project.path, commands.STACK, (), {})
+        return [body for body in declared(self.situation(config)) if body["kind"] == KIND]
 
-    def write_naive(self, *, change: int) -> None:
-        """Write the objects of the naive program; a change other than 0 modifies one of them."""
-        items = json.loads(self.objects.read_text())["items"]
-        for item in items:
-            # All of them control the Pulumi plugin, and a naive program would not have them. An
-            # empty map would cause an update in every run, and the naive program would look worse
-            # than it is.
-            del item["metadata"]["annotations"]
-        if change:
-            items[0]["spec"]["targets"][0]["path"] = f"/changed-{change}"
-        (self.naive.path / "objects.json").write_text(json.dumps(_list(items)))
+    def save(self, objects: list[Object]) -> None:
+        """Write objects into the file that the yardsticks read."""
+        self.objects.write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
 
-    def drop_naive(self) -> None:
-        """Remove the naive project."""
-        shutil.rmtree(self.naive.path)
+    def apply_all(self, bodies: Iterable[Object], manager: str = "bench") -> None:
+        """Apply objects under the name of a field manager, several at once."""
+
+        def apply(body: Object) -> None:
+            self.transport.request("APPLY", f"{_path(body)}?fieldManager={manager}", body)
+
+        with ThreadPoolExecutor(AT_ONCE) as pool:
+            list(pool.map(apply, bodies))
 
     def wipe(self) -> None:
         """Remove every object, the register and the whole state, without the engine."""
-        for path in (RESOURCES, EVENTS, REGISTER):
+        for path in (RESOURCES, REGISTER):
             self.plane.kubectl("delete", "--raw", path)
         Deadline(ENOUGH_SECONDS).until(lambda: not self.live(), "deletion of all objects")
-        self.lose_state()
-
-    def lose_state(self) -> None:
-        """Remove the whole state."""
         shutil.rmtree(self.project.state)
         self.project.state.mkdir()
 
-    def set_events(self, *, on: bool) -> None:
-        """Turn Events on or off for the stack."""
-        StackFile(self.project.path, commands.STACK).merge({"events": on})
+    def configure(self, **settings: object) -> None:
+        """Change settings of the stack."""
+        StackFile(self.project.path, commands.STACK).merge(settings)
 
-    def change_ingress(self, path: str) -> None:
-        """Give the first Ingress another path."""
-        patch = [{"op": "replace", "path": "/spec/rules/0/http/paths/0/path", "value": path}]
-        words = ("ingress", "app-0", "--namespace", NAMESPACE, "--type=json")
-        self.plane.kubectl("patch", *words, "--patch", json.dumps(patch))
+    def one_change(self, command: Command) -> Sample:
+        """Give the first Ingress a new path, and measure the command that deploys it."""
+        body = ingress(0)
+        body["spec"]["rules"][0]["http"]["paths"][0]["path"] = f"/{monotonic_ns()}"
+        self.apply_all([body])
+        return self.moving(1, command)
+
+    def moving(self, count: int, command: Command) -> Sample:
+        """Measure a command that has to change so many objects."""
+        before = self.identities()
+        sample = self.runner.sampled(self.project, command)
+        self.expect_moved(count, before)
+        return sample
 
     def live(self) -> list[Object]:
         """Return the live objects."""
@@ -140,30 +146,37 @@ def open_stage(tools: Toolchain, hosts: int) -> Iterator[Stage]:
         ControlPlane(crds="targets", binaries=tools.controlplane) as plane,
         workspace(tools, plane.kubeconfig) as project,
     ):
-        naive = replace(project, path=project.path / "naive")
-        fill(plane, hosts)
+        transport = listing.connect(Settings(), {"KUBECONFIG": str(plane.kubeconfig)})
+        stage = Stage(hosts, plane, project, transport, Runner(plane))
+        namespace, web = tenant(NAMESPACE)
+        stage.apply_all([namespace])
+        stage.apply_all([web, *_tunnel(), *map(ingress, range(hosts))])
+        for body in statuses():
+            transport.request("APPLY", f"{_path(body)}/status?fieldManager=operator", body)
         namespaces = ("--register-namespace", "kube-system", "--tunnel-namespace", NAMESPACE)
         project.pic("init", "--stack", commands.STACK, *namespaces)
-        # This fills kubectl's cache of the API, so that the first timed command finds it too.
-        run(project, commands.kubectl(project, "get", "pangolinresources", "--all-namespaces"))
-        yield Stage(hosts, plane, project, naive, Runner(plane))
+        yield stage
 
 
-def fill(plane: ControlPlane, hosts: int) -> None:
-    """Create Ingresses with one host each, and a tunnel that is ready."""
-    items = [*dependencies(), *map(ingress, range(hosts))]
-    plane.kubectl("apply", "--server-side", "--filename=-", input=json.dumps(_list(items)))
-    plane.kubectl(
-        *("apply", "--server-side", "--subresource=status", "--filename=-"),
-        input=json.dumps(_list([*statuses()])),
+def declared(situation: Situation) -> list[Object]:
+    """Return all that a run would give the engine: the register and the objects."""
+    return [dict(it.inputs) for batch in scope.declarations(situation) for it in batch.resources]
+
+
+def tenant(name: str) -> tuple[Object, Object]:
+    """Return a namespace, and the Service of its Ingresses."""
+    return {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}}, service(
+        name, "web"
     )
 
 
-def dependencies() -> Iterator[Object]:
-    """Yield the objects that the Ingresses need."""
+def service(namespace: str, name: str) -> Object:
+    """Return a Service with one port."""
+    return _object("v1", "Service", name, {"spec": {"ports": [{"port": 80}]}}, namespace)
+
+
+def _tunnel() -> Iterator[Object]:
     key = {"name": "api", "key": "token"}
-    yield {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NAMESPACE}}
-    yield _object("v1", "Service", "web", {"spec": {"ports": [{"port": 80}]}})
     organization = {"apiEndpoint": "https://pangolin.example/api/v1", "apiKeyRef": key}
     yield _pangolin("PangolinOrganization", "home", {"spec": organization})
     yield _pangolin("PangolinTunnel", "default", {"spec": {"organizationRef": {"name": "home"}}})
@@ -177,13 +190,14 @@ def statuses() -> Iterator[Object]:
     yield _pangolin("PangolinTunnel", "default", {"status": ready})
 
 
-def ingress(number: int) -> Object:
+def ingress(number: int, namespace: str = NAMESPACE) -> Object:
     """Return an Ingress with one host."""
     backend = {"service": {"name": "web", "port": {"number": 80}}}
     path = {"path": "/", "pathType": "Prefix", "backend": backend}
-    rule = {"host": f"app-{number}.{DOMAIN}", "http": {"paths": [path]}}
+    name = f"{'app' if namespace == NAMESPACE else namespace}-{number}"
+    rule = {"host": f"{name}.{DOMAIN}", "http": {"paths": [path]}}
     spec = {"ingressClassName": "pangolin", "rules": [rule]}
-    return _object("networking.k8s.io/v1", "Ingress", f"app-{number}", {"spec": spec})
+    return _object("networking.k8s.io/v1", "Ingress", name, {"spec": spec}, namespace)
 
 
 def moved(before: Mapping[str, object], after: Mapping[str, object]) -> int:
@@ -195,17 +209,15 @@ def _pangolin(kind: str, name: str, rest: Mapping[str, object]) -> Object:
     return _object("tunnel.pangolin.io/v1alpha1", kind, name, rest)
 
 
-def _object(version: str, kind: str, name: str, rest: Mapping[str, object]) -> Object:
-    metadata = {"name": name, "namespace": NAMESPACE}
+def _object(
+    version: str, kind: str, name: str, rest: Mapping[str, object], namespace: str = NAMESPACE
+) -> Object:
+    metadata = {"name": name, "namespace": namespace}
     return {"apiVersion": version, "kind": kind, "metadata": metadata, **rest}
 
 
-def _declared(live: Object) -> Object:
-    keys = ("name", "namespace", "labels", "annotations", "ownerReferences")
-    metadata = {key: live["metadata"][key] for key in keys if key in live["metadata"]}
-    kind = {key: live[key] for key in ("apiVersion", "kind")}
-    return {**kind, "metadata": metadata, "spec": live["spec"]}
-
-
-def _list(items: list[Object]) -> Object:
-    return {"apiVersion": "v1", "kind": "List", "items": items}
+def _path(body: Object) -> str:
+    version, kind, metadata = body["apiVersion"], body["kind"].lower(), body["metadata"]
+    group = "/api/v1" if version == "v1" else f"/apis/{version}"
+    place = f"/namespaces/{metadata['namespace']}" if "namespace" in metadata else ""
+    return f"{group}{place}/{kind}{'es' if kind.endswith('s') else 's'}/{metadata['name']}"
