@@ -25,7 +25,9 @@ from pic.targets.base.interface import Declarations
 
 # Outputs of a stack: when the first targeted pass since the last full one was, and `means`.
 SINCE, MEANS = "targetedSince", "means"
-# A full pass of so few resources is as quick. So many may always differ, or else this share.
+# Up to this size, a full pass is about as quick: it need not ask the CLI for its version.
+SMALL = 40
+# So many may always differ, or else this share.
 FEW, SHARE = 50, 0.1
 # Each target is an argument of the CLI, and the system limits their length.
 MOST = 1000
@@ -67,7 +69,7 @@ def means(situation: Situation) -> str:
 
 def is_large(situation: Situation) -> bool:
     """Say whether a stack has enough resources for a targeted pass to save time."""
-    return len(situation.plan.resources) + len(situation.plan.records) > FEW
+    return len(situation.plan.resources) + len(situation.plan.records) > SMALL
 
 
 def full_at(since: object, settings: Settings) -> str:

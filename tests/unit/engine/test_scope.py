@@ -18,7 +18,7 @@ from tests.support.fakes import FakeEngine
 from tests.support.states import provider
 
 NOW, TOMORROW = "2026-11-28T12:00:00Z", "2026-11-29T12:00:00Z"
-STANDING = tuple(wanted(f"h{number}.example.com") for number in range(scope.FEW))
+STANDING = tuple(wanted(f"h{number}.example.com") for number in range(scope.SMALL))
 BEFORE = wanted(A), wanted(B)
 
 
