@@ -86,11 +86,15 @@ class Listing:
     Attributes:
         namespace: The namespace to list; empty for all namespaces.
         label: The label selector that the objects must match; empty lists all.
+        fields: The same for a field selector.
+        cached: Whether the API server may answer from its watch cache, which lags by a moment.
     """
 
     kind: Kind
     namespace: str = ""
     label: str = ""
+    fields: str = ""
+    cached: bool = False
 
     @property
     def path(self) -> str:
@@ -192,17 +196,26 @@ def read_resources(
     others = neighbours.find((register or {}).get(CONFIG_MAP, ()), settings)
     if not others:
         return list_objects(transport, Listing(kind))
-    parts = [Listing(kind, label=selector) for selector in neighbours.selectors(others)]
-    # All of ours come with the first part, at one resource version, and need not come twice.
-    theirs = f"{names.STACK_LABEL} in ({','.join(others)})"
-    parts += [Listing(kind, namespace, theirs) for namespace in settings.namespaces]
-    found = (body for part in _each(partial(list_objects, transport), parts) for body in part)
-    return list({_key(body): body for body in found}.values())
+    # With a selector, a read from etcd decodes the objects of all stacks, and takes seconds.
+    elsewhere = ",".join(f"metadata.namespace!={it}" for it in settings.namespaces)
+    cached = [Listing(kind, "", it, elsewhere, cached=True) for it in neighbours.selectors(others)]
+    read = partial(list_objects, transport)
+    first, second, *inside = _each(
+        read, [*cached, *(Listing(kind, it) for it in settings.namespaces)]
+    )
+    # What a run may change must be current, and ours remain where it read Ingresses before.
+    outside = [(*_place(body), body) for body in (*first, *second)]
+    former = sorted({place for place, stack_id, _ in outside if stack_id == settings.stack_id})
+    inside += _each(read, [Listing(kind, it) for it in former])
+    rest = (body for place, _, body in outside if place not in former)
+    return [*(body for part in inside for body in part), *rest]
 
 
-def _key(body: Raw) -> tuple[str, str]:
+def _place(body: Raw) -> tuple[str, str]:
+    """Return the namespace and the stack id of an object."""
     metadata = mapping(body.get("metadata"), "metadata")
-    return text(metadata.get("namespace")), text(metadata.get("name"))
+    labels = mapping(metadata.get("labels"), "labels")
+    return text(metadata.get("namespace")), text(labels.get(names.STACK_ID_LABEL))
 
 
 def _each(read: Callable[[Item], T], items: Iterable[Item]) -> list[T]:
@@ -490,6 +503,8 @@ def list_pages(transport: Transport, listing: Listing, size: int = PAGE_SIZE) ->
         query = {
             "limit": size,
             **({"labelSelector": listing.label} if listing.label else {}),
+            **({"fieldSelector": listing.fields} if listing.fields else {}),
+            **({"resourceVersion": "0"} if listing.cached and not token else {}),
             **({"continue": token} if token else {}),
         }
         page = _page(transport.get(f"{listing.path}?{urlencode(query)}"), listing)

@@ -31,8 +31,8 @@ def find(config_maps: Iterable[Raw], settings: Settings) -> dict[str, str]:
     earlier = names.label_value(f"{PROJECT}.{short_name(settings.adopt_from)}")
     return {
         stack: stack_id
-        for stack, stack_id in sorted(register.whole(config_maps).items())
-        if stack != earlier and stack_id not in ("", settings.stack_id)
+        for stack, stack_id in sorted(register.whole(config_maps, settings.cluster_id).items())
+        if stack != earlier and stack_id != settings.stack_id
         # It becomes a part of a selector, and someone may have edited it.
         if names.label_value(stack_id) == stack_id
     }

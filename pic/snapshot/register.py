@@ -54,22 +54,23 @@ def read(config_maps: Iterable[Raw], lazy: Collection[str] = ()) -> dict[str, Re
     return registers | {it: _Undecoded(undecoded[it]).added_to(registers[it]) for it in undecoded}
 
 
-def whole(config_maps: Iterable[Raw]) -> dict[str, str]:
-    """Return the stack id of each register that has all its buckets, all written with that id.
+def whole(config_maps: Iterable[Raw], cluster_id: str) -> dict[str, str]:
+    """Return the stack id of each register that has all its buckets, of one id and this cluster.
 
     An empty bucket is not written, so nothing tells a small register from one that has lost a part.
     """
     heads: dict[str, list[tuple[str, str]]] = {}
     for stack, digit, body in _labelled(config_maps):
         if digit in tuple(BUCKETS):
-            stack_id = ""
+            bucket = Bucket()
             with suppress(MalformedError, ValueError):
-                stack_id = _bucket(_decoded(mapping(body.get("data"), "data").get(HEAD))).stack_id
+                bucket = _bucket(_decoded(mapping(body.get("data"), "data").get(HEAD)))
+            stack_id = bucket.stack_id if bucket.cluster_id in ("", cluster_id) else ""
             heads.setdefault(stack, []).append((digit, stack_id))
     return {
         stack: found[0][1]
         for stack, found in heads.items()
-        if sorted(found) == [(digit, found[0][1]) for digit in BUCKETS]
+        if found[0][1] and sorted(found) == [(digit, found[0][1]) for digit in BUCKETS]
     }
 
 

@@ -15,7 +15,7 @@ from tests.support.neighbours import ID, LABEL, OURS, resource, whole_register
 from tests.support.waiting import until
 
 RESOURCES = Listing(BY_NAME[RESOURCE])
-SEEN = {"inside", "ours", "no-id", "namesake", "copy", "by-hand"}
+SEEN = {"inside", "no-id", "namesake", "copy", "by-hand"}
 
 
 class Stacks:
@@ -49,7 +49,6 @@ def stacks(control_plane, namespace):
         it.api.request("POST", it.register, body)
     it.create("theirs", it.other, LABEL, ID)
     it.create("inside", it.own, LABEL, ID)
-    it.create("ours", it.other, "pic.prod", OURS.stack_id)
     it.create("no-id", it.other, LABEL)
     it.create("namesake", it.other, LABEL, "0c0c0c0c")
     it.create("copy", it.other, "pic.copy", ID)
@@ -64,12 +63,25 @@ def stacks(control_plane, namespace):
 def test_a_run_leaves_out_only_what_a_whole_register_stands_for(stacks, target):
     settings = replace(stacks.settings, targets=(target,))
 
-    raw = listing.read_snapshot(stacks.transport, settings)
-    assert (stacks.names(raw.objects), raw.neighbours) == (sorted(SEEN), {LABEL})
+    def read():
+        return listing.read_snapshot(stacks.transport, settings)
+
+    until(lambda: stacks.names(read().objects) == sorted(SEEN), "the watch cache has them")
+    assert read().neighbours == {LABEL}
 
     stacks.lose_a_bucket()
-    raw = listing.read_snapshot(stacks.transport, settings)
+    raw = read()
     assert (stacks.names(raw.objects), raw.neighbours) == (sorted({*SEEN, "theirs"}), set())
+
+
+def test_a_namespace_in_which_objects_of_ours_remain_is_read_whole(stacks):
+    stacks.create("ours", stacks.other, "pic.prod", OURS.stack_id)
+
+    def names():
+        return stacks.names({RESOURCE: listing.read_resources(stacks.transport, stacks.settings)})
+
+    until(lambda: "ours" in names(), "the watch cache has it")
+    assert names() == sorted({*SEEN, "ours", "theirs"})
 
 
 def test_the_watcher_stores_what_a_run_reads(stacks):

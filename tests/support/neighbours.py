@@ -13,11 +13,13 @@ LABEL, ID = "pic.team", "0b0b0b0b"
 HOSTS = tuple(f"h{number}.example.com" for number in range(120))
 
 
-def whole_register(label: str = LABEL, stack_id: str = ID) -> list[dict[str, Any]]:
+def whole_register(
+    label: str = LABEL, stack_id: str = ID, cluster: str = ""
+) -> list[dict[str, Any]]:
     """Return the sixteen ConfigMaps of a stack with `HOSTS`, a port and a record."""
     hosts = {it: HostEntry(it, "team", "web", tunnel="pic/default") for it in (*HOSTS, "tcp:5432")}
     record = RecordEntry(f"{HOSTS[0]}/A", "192.0.2.1", "team")
-    buckets = dict.fromkeys(BUCKETS, Bucket(stack_id))
+    buckets = dict.fromkeys(BUCKETS, Bucket(stack_id, cluster))
     content = Register(RegisterStatus.READ, hosts, {record.record: record}, buckets)
     return [
         {

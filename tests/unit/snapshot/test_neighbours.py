@@ -37,6 +37,13 @@ def test_a_stack_without_a_usable_id_is_no_neighbour(stack_id):
     assert neighbours.find(whole_register(stack_id=stack_id), OURS) == {}
 
 
+def test_a_register_from_another_cluster_makes_no_neighbour():
+    settings = replace(OURS, cluster_id="here")
+
+    assert neighbours.find(whole_register(cluster="here"), settings) == {LABEL: ID}
+    assert neighbours.find(whole_register(cluster="there"), settings) == {}
+
+
 def test_a_register_that_is_not_whole_makes_no_neighbour():
     first, *rest = whole_register()
     of_another_id = whole_register(stack_id="0c0c0c0c")[0]
