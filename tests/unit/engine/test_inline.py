@@ -36,6 +36,8 @@ NOT_NEEDED = {
     *("pulumi", "pulumi_kubernetes", "grpc", "asyncio", "semver"),
     # For some backends and clusters.
     *("kubernetes", "obstore", "psycopg"),
+    # For some hosts and paths.
+    *("idna", "publicsuffixlist", "re2"),
     # For other verbs.
     *("jinja2", "tabulate", "shtab", "prometheus_client", "urllib.request"),
     *("pic.cli.verbs.diff", "pic.cli.doctor", "pic.component", "pic.forge", "pic.watch.loop"),
