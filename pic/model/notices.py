@@ -50,6 +50,7 @@ class Reason(StrEnum):
     HELD = "Held"
     HELD_BY_FINALIZER = "HeldByFinalizer"
     HOST_CONFLICT = "HostConflict"
+    CREATED_TWICE = "CreatedTwice"
     HOST_FAILED = "HostFailed"
     HOST_NOT_ALLOWED = "HostNotAllowed"
     INVALID_ANNOTATION = "InvalidAnnotation"

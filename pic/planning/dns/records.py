@@ -6,6 +6,7 @@ record goes to the oldest Ingress. A record that another client made stays untou
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import NamedTuple, assert_never
 
 from pic.model.ingress import Ingress
@@ -13,6 +14,7 @@ from pic.model.names import SOURCE_KINDS
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Family, LiveRecord, Maker, Record, Snapshot, record_id
 from pic.model.register import RegisterStatus
+from pic.planning.dns import rivals
 from pic.planning.dns.requests import DnsRequest, hides_hosts, report_misplaced, requests_of_all
 from pic.planning.ownership import twins
 from pic.planning.ownership.memory import Memory, PlanRequest
@@ -109,6 +111,7 @@ class _Context(NamedTuple):
     shadows: Mapping[str, str]
     settings: Settings
     notices: NoticeLog
+    memory: Memory | None
 
 
 def plan(
@@ -127,7 +130,7 @@ def plan(
     for request in requests_of_all(snapshot.ingresses, settings, notices):
         by_host.setdefault(request.host, []).append(request)
     is_read = snapshot.records is not None
-    context = _Context(live, is_read, snapshot.shadows, settings, notices)
+    context = _Context(live, is_read, snapshot.shadows, settings, notices, memory)
     records = [
         record
         for requests in by_host.values()
@@ -157,7 +160,9 @@ def perhaps_wanted(
 
 def _incumbents_first(requests: Sequence[DnsRequest], memory: Memory | None) -> list[DnsRequest]:
     """Sort the requests for a host: those of the namespace that has it, then by age."""
-    entries = [memory.record(f"{requests[0].host}/{family}") for family in Family] if memory else []
+    entries = (
+        [memory.last_record(f"{requests[0].host}/{family}") for family in Family] if memory else []
+    )
     owners = {entry.namespace for entry in entries if entry}
     # The sort is stable, so within each group the requests stay in the order of their age.
     return sorted(requests, key=lambda request: request.ingress.namespace not in owners)
@@ -224,7 +229,7 @@ def _records(requests: Sequence[DnsRequest], context: _Context) -> Iterator[Reco
         context.notices.add(first.ingress, problem)
     for address in addresses:
         record = Record(first.host, address, owners, held=held)
-        if held or _may_declare(record, first.ingress, context):
+        if _may_declare(record, first.ingress, context):
             yield record
 
 
@@ -258,11 +263,22 @@ def _conflict(request: DnsRequest, older: Ingress) -> Problem:
 def _may_declare(record: Record, ingress: Ingress, context: _Context) -> bool:
     """Say whether a record can be declared, and report the records that other clients made."""
     others = context.live.others(record.key)
-    if not others:
+    ours, memory = context.live.is_ours(record.key), context.memory
+    if memory and memory.neighbours and context.is_read:
+        of_stack = rivals.problem(record, others, memory, is_live=ours)
+        if of_stack and of_stack.reason is Reason.HOST_CONFLICT:
+            context.notices.refuse_record(ingress, record.host, of_stack)
+            return False
+        if of_stack:
+            context.notices.add(ingress, of_stack)
+            return True
+    if record.held or not others:
         return True
-    ours = context.live.is_ours(record.key)
     shadowed = record.host in context.shadows
     problem = foreign_problem(record, others, context.settings, ours=ours, shadowed=shadowed)
+    if memory and (holder := rivals.holder(record_id(record), memory)):
+        named = problem.message.replace("another stack of this cluster", f"stack {holder.stack}")
+        problem = replace(problem, message=named)
     may = ours or problem.reason is Reason.RECORD_TAKEN_OVER
     context.notices.add(ingress, problem)
     if not may:

@@ -34,7 +34,8 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
     resources |= _unmoved(trail.handovers, resources, inventory, notices)
     records = {record_id(record): record for record in plan.records}
     hosts = Hosts(request, inventory, dict(resources))
-    kinds: list[Hosts | Records] = [hosts, Records(request, dict(records))]
+    of_pihole = Records(request, dict(records))
+    kinds: list[Hosts | Records] = [hosts, of_pihole]
 
     of_hosts, of_records = (_Verdicts(request, inventory, it, trail) for it in kinds)
     found = [*of_hosts.changes(), *of_records.changes()]
@@ -52,12 +53,15 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
     for change in waiting:
         notices.put(_notice(change))
     reasons = {
-        **dict.fromkeys(hosts.collected(), GoneBy.KUBERNETES),
+        **dict.fromkeys(hosts.collected(resources), GoneBy.KUBERNETES),
         **{it.id: GoneBy.OWNER for it in of_hosts.gone if of_hosts.is_free(it)},
+        **{it.id: GoneBy.OWNER for it in of_records.gone if of_pihole.yields(it)},
         **{it.subject.id: GoneBy.ACKNOWLEDGED for it in passing if it.verdict in _REMOVALS},
     }
-    registrar = _registrar(request, inventory, _ids(waiting), _ids(passing))
     unmade = _ids(it for it in waiting if it.replaces).difference(resources)
+    yielded = [it.id for it in of_hosts.gone if hosts.yields(it)]
+    memory = request.memory.continuing(resources.keys() | unmade, yielded)
+    registrar = _registrar(replace(request, memory=memory), inventory, _ids(waiting), _ids(passing))
     register = replace(registrar, moved_from=notices.trail.moved_from, unmade=unmade).register(
         resources, _registered(request, records), reasons
     )
@@ -119,9 +123,9 @@ class _Verdicts:
         ]
 
     def is_free(self, subject: Subject) -> bool:
-        """Say whether the owner of a subject wants its removal, so that no limit counts it."""
+        """Say whether no limit counts a removal: its owner wants it, or another stack has it."""
         is_ephemeral = self._limits.is_ephemeral(subject.namespace or "")
-        return is_ephemeral or self._subjects.is_disabled(subject)
+        return is_ephemeral or self._subjects.is_disabled(subject) or self._subjects.yields(subject)
 
     def _moved(self) -> Iterator[Change]:
         for subject in self._subjects.known.values():
@@ -316,7 +320,7 @@ def _moments(request: PlanRequest, waiting: Sequence[Change]) -> Iterator[dateti
     memory = request.memory
     hosts, records = memory.register.hosts, memory.register.records
     for name in _ids(it for it in waiting if it.verdict is Verdict.MOVED):
-        entry = hosts.get(name) or records.get(name)
+        entry = memory.entry(name) or memory.last_record(name)
         if entry and entry.gone:
             yield moment(entry.gone) + memory.limits.move_after
     if any(it.verdict is Verdict.REMOVED for it in waiting):

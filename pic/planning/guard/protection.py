@@ -12,8 +12,8 @@ from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import KIND, LiveResource, Resource
 from pic.model.register import HostEntry
 from pic.planning.guard.subjects import Change, Host, Hosts, protection_of
-from pic.planning.hosts import contests, weakening
-from pic.planning.hosts.contests import BLOCK, LOGIN
+from pic.planning.hosts import protections, weakening
+from pic.planning.hosts.protections import BLOCK, LOGIN
 from pic.planning.hosts.weakening import Posture
 from pic.planning.ownership import departures
 from pic.planning.ownership.inventory import Inventory, live_form
@@ -64,8 +64,9 @@ def weakened(
         loosened = [*_loosened(host, resource, objects, is_moving=is_moving)] if may_loosen else []
         # No acknowledgement decides about what the CRD cannot keep (`expressed`).
         is_judged = not is_moving and request.snapshot.schema.protection
-        if is_judged and not any(it.replaces for it in loosened):
-            yield from _unprotected(host, resource, _lost(host.entry, objects, resource), ingresses)
+        lost = _lost(host.entry, objects, resource)
+        if lost and is_judged and not any(it.replaces for it in loosened):
+            yield from _unprotected(host, resource, lost, ingresses)
         yield from loosened
 
 
@@ -145,14 +146,11 @@ def _protected(resource: Resource, protection: str, entry: HostEntry) -> Resourc
 
 def _lost(entry: HostEntry, objects: Sequence[LiveResource], resource: Resource) -> str:
     """Return what the host loses, as a report shows it; an empty text for nothing."""
-    http = resource.spec.http
-    login = entry.has_login or any(live.spec.has_login for live in objects)
-    block = entry.block_access or any(live.spec.http.block_access for live in objects)
-    lost = [
-        *([LOGIN] if login and not resource.spec.has_login else []),
-        *([BLOCK] if block and not http.block_access else []),
-    ]
-    return " and ".join(lost)
+    spec, login, block = resource.spec, entry.has_login, entry.block_access
+    for live in objects:
+        login, block = login or live.spec.has_login, block or bool(live.spec.http.block_access)
+    lost = [LOGIN] if login and not spec.has_login else []
+    return " and ".join([*lost, BLOCK] if block and not spec.http.block_access else lost)
 
 
 def expressed(
@@ -168,7 +166,7 @@ def expressed(
     for host, resource in resources.items():
         entry = request.memory.entry(host)
         if entry and entry.namespace == resource.namespace and (entry.sso or entry.block_access):
-            lost = contests.protection(login=entry.sso, block=entry.block_access)
+            lost = protections.protection(login=entry.sso, block=entry.block_access)
             message = (
                 f"{host} has lost its {lost}, because the CRD has no sso and no blockAccess any"
                 " more: restore the CRD and run pic up, or remove the host"

@@ -83,19 +83,20 @@ def _explain(notices: NoticeLog, host: str, problem: Problem) -> None:
 def _may_be_full(request: PlanRequest, plan: Plan) -> bool:
     """Say whether a bucket is worth measuring; most runs need not plan the register twice."""
     old = request.memory.register
-    longest: Counter[tuple[str, str]] = Counter()
+    hosts = Counter(map(bucket_of, {*old.hosts, *(it.host for it in plan.resources)}))
+    buckets = Counter({digit: count * _LONGEST_PLAIN for digit, count in hosts.items()})
+    longer: Counter[str] = Counter()
     for host, access, tenants in (
-        *((it.host, it.access, it.tenants) for it in old.hosts.values()),
-        *((it.host, it.spec.access, it.tenants) for it in plan.resources),
+        *[(it.host, it.access, it.tenants) for it in old.hosts.values()],
+        *[(it.host, it.spec.access, it.tenants) for it in plan.resources],
     ):
-        more = 0 if access is NO_ACCESS else len(bucket_data.encoded(as_json(access)))
-        more += 64 * len(tenants)
-        longest[host, ""] = max(longest[host, ""], _LONGEST_PLAIN + more)
-    for name in (*old.records, *map(record_id, plan.records)):
-        longest[name.rpartition("/")[0], name] = _LONGEST_PLAIN // 2
-    buckets: Counter[str] = Counter()
-    for (host, _), size in longest.items():
-        buckets[bucket_of(host)] += size
+        if access is not NO_ACCESS or tenants:
+            more = len(bucket_data.encoded(as_json(access))) + 64 * len(tenants)
+            longer[host] = max(longer[host], more)
+    for host, more in longer.items():
+        buckets[bucket_of(host)] += more
+    for name in {*old.records, *map(record_id, plan.records)}:
+        buckets[bucket_of(name.rpartition("/")[0])] += _LONGEST_PLAIN // 2
     return any(size > _SHARED for size in buckets.values())
 
 

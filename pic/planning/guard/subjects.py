@@ -7,14 +7,17 @@ forms of each kind differ, and in which words. Digests are made of these words, 
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping
 from functools import cached_property
+from operator import attrgetter
 
 from pic.core.frozen import frozen
 from pic.model import names
+from pic.model.ingress import Ingress
 from pic.model.notices import Ref, Verdict
 from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, Target, record_id
 from pic.model.register import HostEntry, RecordEntry
+from pic.planning.dns import rivals
 from pic.planning.dns.records import perhaps_wanted
-from pic.planning.hosts import contests
+from pic.planning.hosts import protections
 from pic.planning.hosts.weakening import Posture
 from pic.planning.ownership import departures
 from pic.planning.ownership.inventory import Inventory
@@ -26,16 +29,22 @@ from pic.settings.parse import Settings
 
 # What stays and what would come in its place, as a report shows them.
 Difference = tuple[str, str]
+_ADDRESS = attrgetter("ip", "port")
 
 
 @frozen
 class Host:
-    """A host that pic remembers or has live."""
+    """A host that pic remembers or has live.
+
+    Attributes:
+        stack: The other stack whose register has the entry; empty for ours.
+    """
 
     id: str
     entry: HostEntry
     live: LiveResource | None
     planned: Resource | None
+    stack: str = ""
 
     @property
     def namespace(self) -> str:
@@ -60,7 +69,8 @@ class Host:
         entry, planned = self.entry, self.planned
         if planned is None or entry.namespace == planned.namespace:
             return None
-        places = (_place(entry.namespace, entry), _place(planned.namespace, planned))
+        old = _place(_within(entry.namespace, self.stack), entry)
+        places = (old, _place(planned.namespace, planned))
         return places, f"{planned.owners[0].about.title} of another namespace claims it"
 
     def other_tunnel(self) -> Difference | None:
@@ -68,19 +78,19 @@ class Host:
         if self.planned is None or self.planned.held:
             return None
         old, new = self.entry.tunnel, tunnel_of(self.planned)
-        return (
-            (old, new) if old and new and old.partition("/")[0] != new.partition("/")[0] else None
-        )
+        if old == new or not (old and new):
+            return None
+        return (old, new) if old.partition("/")[0] != new.partition("/")[0] else None
 
     def other_address(self) -> Difference | None:
         """Return the addresses if a live one is gone, or the tunnel has another name."""
         if self.live is None or self.planned is None or self.planned.held:
             return None
         old, new = self.live.spec, self.planned.spec
-        renamed = old.tunnel and new.tunnel and not {*old.tunnel.sites} <= {*new.tunnel.sites}
-        before, after = _addresses(old.targets), _addresses(new.targets)
-        if renamed or not before <= after:
-            return ", ".join(sorted(before)), ", ".join(sorted(after))
+        was, will = old.tunnel, new.tunnel
+        renamed = was and will and was.name != will.name and not {*was.sites} <= {*will.sites}
+        if renamed or not {*map(_ADDRESS, old.targets)} <= {*map(_ADDRESS, new.targets)}:
+            return _addresses(old.targets), _addresses(new.targets)
         return None
 
 
@@ -92,6 +102,7 @@ class DnsRecord:
     entry: RecordEntry
     live: LiveRecord | None
     planned: Record | None
+    stack: str = ""
 
     @property
     def namespace(self) -> str | None:
@@ -116,7 +127,8 @@ class DnsRecord:
         owner = planned.owners[0]
         if owner.namespace in ("", entry.namespace):
             return None
-        places = (f"{entry.namespace} ({entry.ip})", f"{owner.namespace} ({planned.ip})")
+        old = _within(entry.namespace, self.stack)
+        places = (f"{old} ({entry.ip})", f"{owner.namespace} ({planned.ip})")
         return places, f"{owner.about.title} requests it"
 
     def other_tunnel(self) -> Difference | None:
@@ -171,9 +183,6 @@ class Hosts:
     ) -> None:
         self._settings, self._snapshot = request.settings, request.snapshot
         self._memory, self._inventory = request.memory, inventory
-        self._ingresses = {names.label_value(it.uid): it for it in request.snapshot.ingresses}
-        unreadable = (names.label_value(it.uid) for it in request.snapshot.unreadable)
-        self._existing = frozenset((*self._ingresses, *unreadable))
         self._ours = inventory.ours
         self.planned = planned
         self.known = {it.id: it for it in filter(None, map(self._subject, planned.values()))}
@@ -181,6 +190,15 @@ class Hosts:
         self.live_ids = {live.host for live in self._ours}
         self.live_counts = Counter(live.namespace for live in self._ours)
         self.count = max(sum(not it.gone for it in self.entries), len(self._ours))
+
+    @cached_property
+    def _ingresses(self) -> Mapping[str, Ingress]:
+        return {names.label_value(it.uid): it for it in self._snapshot.ingresses}
+
+    @cached_property
+    def _existing(self) -> frozenset[str]:
+        unreadable = (names.label_value(it.uid) for it in self._snapshot.unreadable)
+        return frozenset((*self._ingresses, *unreadable))
 
     def gone(self, staying: Collection[str]) -> Iterator[Host]:
         """Yield each live object that pic would delete: Kubernetes deletes the others itself."""
@@ -205,24 +223,28 @@ class Hosts:
         owners = [self._ingresses[uid] for uid in uids & self._ingresses.keys()]
         return {annotations.read(it.annotations).enabled for it in owners} == {Switch.OFF}
 
-    def collected(self) -> Iterator[str]:
-        """Yield the remembered hosts of which Kubernetes leaves no object."""
-        for host in self._memory.register.hosts:
+    def yields(self, subject: Subject) -> bool:
+        """Say whether a live host goes because another stack had it first."""
+        return self._inventory.yields(subject.id)
+
+    def collected(self, staying: Collection[str]) -> Iterator[str]:
+        """Yield the other remembered hosts, of which Kubernetes leaves no object."""
+        for host in self._memory.register.hosts.keys() - staying:
             if all(map(self._is_collected, self._inventory.ours_for(host))):
                 yield host
 
     def _subject(self, resource: Resource) -> Host | None:
-        entry = self._memory.entry(resource.host)
-        preferred = (entry.key if entry else None, resource.key)
-        # Of several objects, the remembered one counts, else the one that stays.
-        live = min(
-            self._inventory.ours_for(resource.host),
-            key=lambda live: preferred.index(live.key) if live.key in preferred else 2,
-            default=None,
-        )
+        entry, lives = self._memory.entry(resource.host), self._inventory.ours_for(resource.host)
+        live = lives[0] if lives else None
+        if len(lives) > 1:
+            # Of several objects, the remembered one counts, else the one that stays.
+            preferred = (entry.key if entry else None, resource.key)
+            live = min(lives, key=lambda it: preferred.index(it.key) if it.key in preferred else 2)
         if live and (entry is None or entry.namespace != live.namespace):
             entry = entry_of_live(live)
-        return Host(resource.host, entry, live, resource) if entry else None
+        theirs = None if live else self._memory.inherited(resource.host)
+        stack = theirs.stack if theirs else ""
+        return Host(resource.host, entry, live, resource, stack) if entry else None
 
     def _is_collected(self, live: LiveResource) -> bool:
         """Say whether Kubernetes deletes an object, since every Ingress that owns it is gone."""
@@ -275,6 +297,19 @@ class Records:
         """Return False: a record that its Ingress switches off counts like any other removal."""
         return False
 
+    def yields(self, subject: Subject) -> bool:
+        """Say whether a live record goes because another stack had it first."""
+        return rivals.yields(subject.id, self._foreign.get(subject.id, ()), self._memory)
+
+    @cached_property
+    def _foreign(self) -> Mapping[str, list[LiveRecord]]:
+        """The records of others that have the id of one of ours."""
+        found: dict[str, list[LiveRecord]] = {}
+        for record in (self._snapshot.records or ()) if self._memory.neighbours else ():
+            if not record.ours and record_id(record) in self._live:
+                found.setdefault(record_id(record), []).append(record)
+        return found
+
     @cached_property
     def _never_removed(self) -> Collection[str]:
         """The records that may not be ours, or that an Ingress may want which pic cannot read."""
@@ -284,6 +319,8 @@ class Records:
         return (self.live_ids - sure) | wanted
 
     def _subject(self, name: str) -> DnsRecord:
+        if name not in self._live and (theirs := self._memory.inherited_record(name)):
+            return DnsRecord(name, theirs.entry, None, self.planned.get(name), theirs.stack)
         entry = self._memory.record(name) or RecordEntry(name, "", "")
         return DnsRecord(name, entry, self._live.get(name), self.planned.get(name))
 
@@ -299,8 +336,14 @@ def protection_of(protected: HostEntry | Resource) -> str:
     if isinstance(protected, Resource):
         spec = protected.spec
         block = bool(spec.http.block_access)
-        return contests.protection(login=spec.has_login, block=block, private=spec.access.private)
-    return contests.remembered(protected)
+        return protections.protection(
+            login=spec.has_login, block=block, private=spec.access.private
+        )
+    return protections.remembered(protected)
+
+
+def _within(namespace: str, stack: str) -> str:
+    return f"{namespace} of stack {stack}" if stack else namespace
 
 
 def _place(namespace: str, protected: HostEntry | Resource) -> str:
@@ -312,5 +355,5 @@ def _owner_uids(live: LiveResource) -> set[str]:
     return {names.label_value(owner.uid) for owner in live.sources} - {""}
 
 
-def _addresses(targets: Collection[Target]) -> set[str]:
-    return {f"{target.ip}:{target.port}" for target in targets}
+def _addresses(targets: Collection[Target]) -> str:
+    return ", ".join(sorted({f"{target.ip}:{target.port}" for target in targets}))

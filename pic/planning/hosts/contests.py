@@ -14,8 +14,9 @@ from pic.model import names
 from pic.model.notices import Reason, Verdict, digest_of
 from pic.model.plan import LiveResource
 from pic.model.register import HostEntry
-from pic.planning.hosts import access_merge
+from pic.planning.hosts import access_merge, rivals
 from pic.planning.hosts.claims import Claim, Contest
+from pic.planning.hosts.protections import protection, remembered
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 from pic.planning.trail import NoticeLog, Problem
@@ -23,7 +24,6 @@ from pic.planning.trail import NoticeLog, Problem
 # An offer is no held change: it is a digest in the notice of the claim that loses. So such a claim
 # changes nothing and lets no run end with 8, and a tenant gains nothing by it (docs/safety.md).
 
-LOGIN, BLOCK, PRIVATE = "login", "access block", "private"
 # In place of an offer to move it back, which would read like a change that waits.
 FINISH = "It has moved there from this namespace: remove the host here to finish the move"
 
@@ -68,19 +68,6 @@ def offers_of(entry: HostEntry, claims: Sequence[Claim], memory: Memory) -> Iter
             yield Offer(home, change, digest)
 
 
-def protection(*, login: bool, block: bool, private: bool | None = False) -> str:
-    """Return the protection of a host, as a report shows it."""
-    words = [
-        word for word, flag in ((PRIVATE if private else LOGIN, login), (BLOCK, block)) if flag
-    ]
-    return " and ".join(words) or "public"
-
-
-def remembered(entry: HostEntry) -> str:
-    """Return the same for a host in the register."""
-    return protection(login=entry.has_login, block=entry.block_access, private=entry.access.private)
-
-
 def _asked(claims: Sequence[Claim], *, by_default: bool) -> str:
     access, options = access_merge.merged(claims), [claim.options for claim in claims]
     by_default = by_default and not any(it.no_sso for it in options)
@@ -101,10 +88,11 @@ def settle(
     for claim in claims:
         by_host[claim.host].append(claim)
     made_for = {_wanted_key(claim): host for host in by_host for claim in by_host[host]}
-    given = memory.limits.settings.acknowledge.split(",")
     for host in sorted(by_host):
-        contenders = sorted(by_host[host], key=lambda claim: claim.ingress.age)
-        contenders = list(_without_intruders(contenders, notices))
+        contenders = by_host[host]
+        if is_shared := len(contenders) > 1:
+            contenders.sort(key=lambda claim: claim.ingress.age)
+            contenders = list(_without_intruders(contenders, notices))
         claimants = [claim.ingress for claim in contenders]
         # Reversed, so that of several objects in a namespace the first one stays: ours come before
         # those to adopt, and both before those that are going.
@@ -115,33 +103,41 @@ def settle(
             # has edited its host, and it is no incumbent here.
             if made_for.get(live.key, host) == host
         }
-        entry = memory.entry(host)
-        if host in memory.unseen and not incumbents:
-            _refuse_unseen(contenders, memory.unseen[host], notices)
-            continue
-        # Where the register and the live objects contradict each other, the live ones count: an
-        # entry that someone has edited gains nothing.
-        known = entry and (entry.namespace in incumbents or not inventory.ours_for(host))
-        first = entry.namespace if entry and known else ""
-        offers = list(offers_of(entry, contenders, memory)) if entry and known else []
-        left = entry.moved_from if entry else ""
-        advice = {it.namespace: it.advice for it in offers}
-        if taken := next((it for it in offers if it.digest in given), None):
-            notices.trail.handovers[host] = taken.digest
-            notices.trail.moved_from[host] = first
-            yield _hand_over(contenders, incumbents, taken, notices)
-            continue
-        if advice and any(claim.ingress.home == left for claim in contenders):
-            notices.trail.moved_from[host] = left
-            advice[left] = FINISH
-        yield _decide(contenders, incumbents, first, advice, notices)
+        if memory.neighbours and contenders:
+            is_live = any(not live.going for live in incumbents.values())
+            contenders = rivals.remaining(contenders, inventory, memory, notices, is_live=is_live)
+            if not contenders:
+                continue
+        if is_shared:
+            yield _of_several(contenders, incumbents, inventory, memory, notices)
+        else:
+            yield _contest(contenders, claimants[0].home, incumbents)
 
 
-def _refuse_unseen(claims: Sequence[Claim], stack: str, notices: NoticeLog) -> None:
-    host = claims[0].host
-    message = f"stack {stack} exposes {host}, by its register: remove it there, or use another host"
-    for claim in claims:
-        _refuse(claim, message, notices)
+def _of_several(
+    contenders: Sequence[Claim],
+    incumbents: Mapping[str, LiveResource],
+    inventory: Inventory,
+    memory: Memory,
+    notices: NoticeLog,
+) -> Contest:
+    host = contenders[0].host
+    entry, given = memory.entry(host), memory.limits.settings.acknowledge.split(",")
+    # Where the register and the live objects contradict each other, the live ones count: an
+    # entry that someone has edited gains nothing.
+    known = entry and (entry.namespace in incumbents or not inventory.ours_for(host))
+    first = entry.namespace if entry and known else ""
+    offers = list(offers_of(entry, contenders, memory)) if entry and known else []
+    left = entry.moved_from if entry else ""
+    advice = {it.namespace: it.advice for it in offers}
+    if taken := next((it for it in offers if it.digest in given), None):
+        notices.trail.handovers[host] = taken.digest
+        notices.trail.moved_from[host] = first
+        return _hand_over(contenders, incumbents, taken, notices)
+    if advice and any(claim.ingress.home == left for claim in contenders):
+        notices.trail.moved_from[host] = left
+        advice[left] = FINISH
+    return _decide(contenders, incumbents, first, advice, notices)
 
 
 def _without_intruders(claims: Sequence[Claim], notices: NoticeLog) -> Iterator[Claim]:
@@ -224,6 +220,6 @@ def _refuse(claim: Claim, message: str, notices: NoticeLog) -> None:
 
 
 def _contest(claims: Sequence[Claim], home: str, incumbents: Mapping[str, LiveResource]) -> Contest:
-    winners = tuple(claim for claim in claims if claim.ingress.home == home)
+    winners = tuple([claim for claim in claims if claim.ingress.home == home])
     live = incumbents.get(home)
     return Contest(claims[0].host, winners, None if live is None or live.going else live)

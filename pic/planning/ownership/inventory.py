@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
+from operator import attrgetter
 
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
@@ -12,6 +13,10 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Resource, Spec, Target, TunnelRef
 from pic.model.register import HostEntry
 from pic.planning.ownership.memory import USABLE, Memory, OwnerKind
+from pic.planning.ownership.neighbours import Theirs, has_yielded
+
+_KEY = attrgetter("namespace", "name")
+_OURS = (OwnerKind.OURS, OwnerKind.STRIPPED)
 
 
 class Inventory:
@@ -26,48 +31,48 @@ class Inventory:
         self.adopt = memory.ownership.adopt
         self.owner_kinds: dict[tuple[str, str], OwnerKind] = {}
         self._ours: dict[str, list[LiveResource]] = defaultdict(list)
-        self._owned: dict[tuple[str, str], list[LiveResource]] = defaultdict(list)
+        self._with_owners: list[LiveResource] = []
         self._earlier: dict[str, list[LiveResource]] = defaultdict(list)
         self._predecessors: dict[str, list[LiveResource]] = defaultdict(list)
         self._foreign: dict[str, list[LiveResource]] = defaultdict(list)
-        self._stacks: dict[tuple[str, str], str] = {}
-        self._earlier_names: dict[tuple[str, str], str] = {}
+        self._foreign_by_key: dict[tuple[str, str], LiveResource] = {}
         self._going: dict[str, list[LiveResource]] = defaultdict(list)
-        for resource in sorted(live, key=lambda resource: resource.key):
+        for resource in sorted(live, key=_KEY):
             kind = memory.kind_of(resource)
             self._add(memory.as_made(resource) if kind in USABLE else resource, kind)
 
     def _add(self, live: LiveResource, kind: OwnerKind) -> None:
         if live.going and (kind in USABLE or (self.adopt and kind is OwnerKind.PREDECESSOR)):
             self._going[live.host].append(live)
-            self._add_owners(live)
+            self._with_owners.append(live)
             return
         self.owner_kinds[live.key] = kind
-        if kind in (OwnerKind.OURS, OwnerKind.STRIPPED):
+        if kind in _OURS:
             self._ours[live.host].append(live)
-            self._add_owners(live)
+            self._with_owners.append(live)
         elif kind is OwnerKind.EARLIER:
             self._earlier[live.host].append(live)
-            self._add_owners(live)
+            self._with_owners.append(live)
         elif kind is OwnerKind.PREDECESSOR:
             self._predecessors[live.host].append(live)
         else:
             self._foreign[live.host].append(live)
-            self._stacks[live.key] = _stack(live, self._memory.ownership.stack)
-            if kind is OwnerKind.OTHER_STACK:
-                self._earlier_names[live.key] = self._memory.earlier_name(live)
+            self._foreign_by_key[live.key] = live
 
-    def _add_owners(self, live: LiveResource) -> None:
-        if not live.host:
-            return
-        # With pic:ownerReferences false, only the label names an owner: the oldest Ingress.
-        labelled = (
-            live.labels.get(names.KIND_LABEL, names.INGRESS),
-            live.labels.get(names.NAME_LABEL, ""),
-        )
-        owners = {(owner.kind, names.label_value(owner.name)) for owner in live.owners}
-        for kind, name in owners | {labelled}:
-            self._owned[names.source_key(kind, live.namespace, name)].append(live)
+    @cached_property
+    def _owned(self) -> Mapping[tuple[str, str], list[LiveResource]]:
+        """The objects by the keys of their owners, which few plans ask for."""
+        owned = defaultdict(list)
+        for live in (it for it in self._with_owners if it.host):
+            # With pic:ownerReferences false, only the label names an owner: the oldest Ingress.
+            labelled = (
+                live.labels.get(names.KIND_LABEL, names.INGRESS),
+                live.labels.get(names.NAME_LABEL, ""),
+            )
+            owners = {(owner.kind, names.label_value(owner.name)) for owner in live.owners}
+            for kind, name in owners | {labelled}:
+                owned[names.source_key(kind, live.namespace, name)].append(live)
+        return owned
 
     @cached_property
     def ours(self) -> tuple[LiveResource, ...]:
@@ -103,7 +108,7 @@ class Inventory:
 
     def remembered_access(self, host: str) -> Access:
         """Return what pic has set of access as code for a host, as far as it remembers."""
-        entry = self._memory.register.hosts.get(host)
+        entry = self._memory.entry(host) or self._memory.register.hosts.get(host)
         return entry.access if entry else NO_ACCESS
 
     def remembered_tenants(self, host: str) -> tuple[str, ...]:
@@ -131,17 +136,51 @@ class Inventory:
             host: The public host.
             adopted: The object that the plan takes over for this host, if any.
         """
+        if not (host in self._foreign or host in self._predecessors or host in self._earlier):
+            return None
         predecessors = () if self.adopt else self.predecessors_for(host)
         foreign = [*self._foreign.get(host, ()), *predecessors]
         return next(iter(foreign), None) or self.unadopted_for(host, adopted)
 
     def stack_of(self, key: tuple[str, str]) -> str:
         """Return how a message names the stack of a foreign object, as far as its labels tell."""
-        return self._stacks.get(key) or "another stack"
+        live = self._foreign_by_key.get(key)
+        return (live and _stack(live, self._memory.ownership.stack)) or "another stack"
 
     def earlier_name(self, key: tuple[str, str]) -> str:
         """Return the name of the stack of a foreign object, if ours may have had that name."""
-        return self._earlier_names.get(key, "")
+        is_of_stack = self.owner_kinds.get(key) is OwnerKind.OTHER_STACK
+        live = self._foreign_by_key.get(key) if is_of_stack else None
+        return self._memory.earlier_name(live) if live else ""
+
+    def of_other_stacks(self, host: str) -> list[LiveResource]:
+        """Return the objects for a host that bear the label of another stack."""
+        lives = self._foreign.get(host, ())
+        return [it for it in lives if self.owner_kinds[it.key] is OwnerKind.OTHER_STACK]
+
+    def rival(self, host: str) -> Theirs[HostEntry] | None:
+        """Return the first other stack that exposes a host which this one exposes too."""
+        neighbours, own = self._memory.neighbours, self._memory.stored.hosts.get(host)
+        # Only what both can read may decide, so our entry must be stored.
+        if neighbours is None or own is None or not self.ours_for(host):
+            return None
+        # An entry goes before its object does, whose deletion may have failed.
+        if own.gone and not has_yielded(own):
+            return None
+        for it in neighbours.hosts(host):
+            # A damaged entry has no time, and displaces nothing.
+            if it.alike and it.entry.since and not it.entry.gone:
+                # One object may be in both registers, if one stack has taken the other over.
+                is_unseen = not neighbours.lists(it) and it.entry.key != own.key
+                lives = self.of_other_stacks(host)
+                if is_unseen or any(live.published or live.key == it.entry.key for live in lives):
+                    return it
+        return None
+
+    def yields(self, host: str) -> bool:
+        """Say whether our object for a host has to go, since another stack had the host first."""
+        rival, memory = self.rival(host), self._memory
+        return bool(rival and rival.precedes(memory.stored.hosts[host], memory.ownership.stack))
 
     def predecessors_for(self, host: str) -> list[LiveResource]:
         """Return the objects of the predecessor for a host."""
@@ -153,6 +192,8 @@ class Inventory:
         An object of the earlier stack need only be in a claimant's namespace, like our own. The
         labels of the predecessor prove less, so its object must name a claimant as its owner.
         """
+        if host not in self._earlier and host not in self._predecessors:
+            return []
         owners = {(ingress.home, ingress.uid) for ingress in claimants}
         namespaces = {namespace for namespace, _ in owners}
         earlier = [live for live in self._earlier.get(host, ()) if live.namespace in namespaces]
@@ -178,7 +219,7 @@ class Inventory:
             key: Namespace and name of the planned object.
         """
         candidates = [*self._earlier.get(host, ()), *self.predecessors_for(host)]
-        return [live for live in candidates if live.key == key]
+        return candidates and [live for live in candidates if live.key == key]
 
     def unadopted_for(self, host: str, adopted: LiveResource | None) -> LiveResource | None:
         """Return an object for a host that should be taken over but is not the adopted one."""
@@ -196,7 +237,7 @@ def _stack(live: LiveResource, ours: str) -> str:
 
 def _by_key(by_host: Mapping[str, list[LiveResource]]) -> tuple[LiveResource, ...]:
     lives = (live for same_host in by_host.values() for live in same_host)
-    return tuple(sorted(lives, key=lambda live: live.key))
+    return tuple(sorted(lives, key=_KEY))
 
 
 def declared_tunnel(live: LiveResource) -> TunnelRef | None:

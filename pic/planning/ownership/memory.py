@@ -8,7 +8,7 @@ of an object decide (docs/safety.md).
 import math
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import field, replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 from enum import StrEnum
 from fnmatch import fnmatchcase
 from typing import Protocol
@@ -26,6 +26,7 @@ from pic.model.register import (
     moment,
     timestamp,
 )
+from pic.planning.ownership.neighbours import Neighbours, Theirs, has_yielded, neighbours_of
 from pic.planning.trail import NoticeLog
 from pic.settings.kinds import register_namespace
 from pic.settings.parse import Settings, Tenants
@@ -183,8 +184,7 @@ class Memory:
         hosts: The host of each object that pic remembers, by the object's namespace and name.
         earlier_keys: Those of the stack in `pic:adoptFrom`; None if it has no register.
         now: The time of the API server; empty if it is unknown.
-        unseen: The stack of each host that another one exposes outside of `pic:namespaces`.
-        same_id: The stack of each host in the register of another stack that has our id.
+        neighbours: The other stacks, but for that in `pic:adoptFrom`; None if there is none.
         keeps_forms: Whether an entry has the form of its targets, as `Schema.shallow` asks.
     """
 
@@ -196,8 +196,7 @@ class Memory:
     hosts: Mapping[tuple[str, str], str] = field(default_factory=dict)
     earlier_keys: frozenset[tuple[str, str]] | None = None
     now: str = ""
-    unseen: Mapping[str, str] = field(default_factory=dict)
-    same_id: Mapping[str, str] = field(default_factory=dict)
+    neighbours: Neighbours | None = None
     keeps_forms: bool = False
 
     @property
@@ -208,16 +207,70 @@ class Memory:
         return next(iter(sorted(others)), "")
 
     def entry(self, host: str) -> HostEntry | None:
-        """Return the entry of a host, unless the host has been gone for long enough."""
-        entry = self.register.hosts.get(host)
-        if entry and entry.gone and expired(entry.gone, self.now, self.limits.move_after):
+        """Return the entry of a host, unless the host has been gone for long enough.
+
+        That is the entry of another stack, if that one had the host last.
+        """
+        own = self.register.hosts.get(host)
+        if own and not own.gone:
+            return own
+        if theirs := self.inherited(host):
+            # Each stack has its own tunnels.
+            return replace(theirs.entry, tunnel="", form="", moved_from="")
+        return own if own and self._counts(own) else None
+
+    def inherited(self, host: str) -> Theirs[HostEntry] | None:
+        """Return the entry of another stack, if it has a host or had it after this one."""
+        own = self.register.hosts.get(host)
+        if self.neighbours is None or (own and not own.gone):
             return None
-        return entry
+        own = own if own and self._counts(own) else None
+        others = [it for it in self.others(host) if not has_yielded(it.entry)]
+        last = max(others, key=lambda it: _recency(it.entry), default=None)
+        return last if last and (own is None or _recency(last.entry) > _recency(own)) else None
+
+    def others(self, host: str) -> list[Theirs[HostEntry]]:
+        """Return what other stacks remember of a host, the one that had it first at the front."""
+        if self.neighbours is None:
+            return []
+        own, lists = self.register.hosts.get(host), self.neighbours.lists
+        return [
+            it
+            for it in self.neighbours.hosts(host)
+            if (self._counts(it.entry) or has_yielded(it.entry))
+            and not (own and self._counts(own) and lists(it) and _continues(own, it.entry))
+        ]
+
+    def continuing(self, kept: Iterable[str], yielded: Iterable[str]) -> "Memory":
+        """Return the memory from which the next register continues.
+
+        Args:
+            kept: The hosts of the plan. One that comes from another stack brings its time and its
+                serial, since the digest of a held change names them.
+            yielded: The hosts that go because another stack had them first (`has_yielded`).
+        """
+        if self.neighbours is None:
+            return self
+        hosts = dict(self.register.hosts)
+        for host in kept:
+            if self.inherited(host) and (entry := self.entry(host)):
+                hosts[host] = entry
+        for host in yielded:
+            hosts[host] = replace(hosts[host], moved_from=hosts[host].namespace)
+        return replace(self, register=replace(self.register, hosts=hosts))
+
+    def _counts(self, entry: HostEntry | RecordEntry) -> bool:
+        return not expired(entry.gone, self.now, self.limits.move_after)
+
+    def is_recent(self, gone: str) -> bool:
+        """Say whether something went so lately that its register is sure to have it still."""
+        age = max(self.limits.move_after, self.limits.settings.removal_window)
+        return bool(gone) and not expired(gone, self.now, age)
 
     def earlier_name(self, live: LiveResource) -> str:
         """Return the name of the stack of a foreign object, if ours may be that one, renamed."""
         ours = self.ownership
-        label = self.same_id.get(live.host, "")
+        label = self.neighbours.with_id(ours.stack_id, live.host) if self.neighbours else ""
         if ours.stack_id and live.labels.get(names.STACK_ID_LABEL) == ours.stack_id:
             label = live.labels.get(names.STACK_LABEL, "")
         # A stack that remembers the host is the earlier one itself, and was replaced.
@@ -231,6 +284,22 @@ class Memory:
         if entry is None or expired(entry.gone, self.now, self.limits.move_after):
             return None
         return entry
+
+    def inherited_record(self, record: str) -> Theirs[RecordEntry] | None:
+        """Return the entry of another stack that was the last to give a record up, and lately."""
+        own = self.record(record)
+        if self.neighbours is None or (own and not own.gone):
+            return None
+        others = [it for it in self.neighbours.records(record) if self._counts(it.entry)]
+        if not others or not all(it.entry.gone for it in others):
+            return None
+        last = max(others, key=lambda it: moment(it.entry.gone))
+        return last if own is None or moment(last.entry.gone) > moment(own.gone) else None
+
+    def last_record(self, record: str) -> RecordEntry | None:
+        """Return the entry of a DNS record in the stack that had it last."""
+        theirs = self.inherited_record(record)
+        return theirs.entry if theirs else self.record(record)
 
     def as_made(self, live: LiveResource) -> LiveResource:
         """Return an object with the host that pic gave it.
@@ -258,6 +327,18 @@ class Memory:
         return OwnerKind.OURS if is_new else OwnerKind.STRANGER
 
 
+def _recency(entry: HostEntry) -> tuple[bool, bool, datetime, bool, bool]:
+    """Order entries by who had the host last. Within one second, protection decides."""
+    gone = moment(entry.gone)
+    return not entry.gone, not has_yielded(entry), gone, entry.has_login, entry.block_access
+
+
+def _continues(own: HostEntry, other: HostEntry) -> bool:
+    """Say whether ours is a later state of an entry, which a stack that was taken over keeps."""
+    is_later = own.serial > other.serial or (own.serial == other.serial and not other.gone)
+    return bool(own.gone) and is_later and (own.key, own.since) == (other.key, other.since)
+
+
 def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memory:
     """Return what pic remembers in this run."""
     registers = snapshot.registers
@@ -274,8 +355,7 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
         hosts=dict(_hosts(complete, snapshot)),
         earlier_keys=frozenset(entry.key for entry in earlier.hosts.values()) if earlier else None,
         now=timestamp(moment(snapshot.now)) if snapshot.now else "",
-        unseen=_unseen(snapshot, ownership, settings),
-        same_id=_same_id(registers or {}, ownership),
+        neighbours=neighbours_of(snapshot, (ownership.stack, ownership.earlier), settings),
         keeps_forms=snapshot.schema.shallow,
     )
 
@@ -284,29 +364,6 @@ def fits(known: Known | None, settings: Settings) -> bool:
     """Say whether what pic remembers is of the organisation and the stack in the settings."""
     place = settings.pangolin_url, settings.pangolin_org, settings.stack_id
     return known is not None and (known.url, known.org, known.stack_id) == place
-
-
-def _same_id(registers: Mapping[str, Register], ownership: Ownership) -> dict[str, str]:
-    return {
-        host: stack
-        for stack in sorted(registers.keys() - {ownership.stack})
-        if ownership.stack_id
-        and any(it.stack_id == ownership.stack_id for it in registers[stack].buckets.values())
-        for host, entry in registers[stack].hosts.items()
-        if not entry.gone
-    }
-
-
-def _unseen(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> dict[str, str]:
-    """Return the hosts whose objects this stack does not list, so that only a register tells."""
-    registers = snapshot.registers or {}
-    return {
-        host: stack
-        for stack in sorted(registers.keys() - {ownership.stack, ownership.earlier})
-        if settings.namespaces and settings.exposes and snapshot.schema.namespaced
-        for host, entry in registers[stack].hosts.items()
-        if not entry.gone and entry.namespace not in settings.namespaces
-    }
 
 
 def _register(registers: Mapping[str, Register] | None, stack: str, settings: Settings) -> Register:

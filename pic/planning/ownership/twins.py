@@ -56,13 +56,16 @@ def records_of_twins(
 
     The stack in `pic:adoptFrom` counts too: it keeps what this one does not ask for.
     """
+    marked = settings.stack_id[:_IN_MARKER]
     return {
         name: stack
         for stack, register in _others(registers, ownership.stack)
+        # The entries of a stack that is no twin are not even parsed.
+        if any(it.stack_id[:_IN_MARKER] == marked for it in register.buckets.values())
         for name, entry in register.records.items()
         if not entry.gone
         and (bucket := register.buckets.get(bucket_of(entry.host)))
-        and bucket.stack_id[:_IN_MARKER] == settings.stack_id[:_IN_MARKER]
+        and bucket.stack_id[:_IN_MARKER] == marked
         # Earlier releases did not say which Pi-hole.
         and bucket.pihole in ("", settings.pihole_url)
     }

@@ -153,11 +153,17 @@ ADVICE: Mapping[Reason, Advice] = {
         "with exit code 6 until the object is gone.",
     ),
     Reason.HOST_CONFLICT: Advice(
-        "The host belongs to another namespace, or to an object that this stack does not own.",
+        "The host belongs to another namespace or stack, or to an object that this stack does not "
+        "own.",
         "Remove the host from one of the two. The message names the other one. If the current "
         "owner gives the host up, the next Ingress gets it. To move a host between namespaces, "
-        "acknowledge the digest in the message.",
+        "acknowledge the digest in the message. Another stack gives a host up only when it runs.",
         Fate.HELD,
+    ),
+    Reason.CREATED_TWICE: Advice(
+        "Two stacks have created one host or DNS record at the same moment. This one keeps it.",
+        "Run the other stack, which removes its own. Then check that the right namespace has the "
+        "host, and remove it from the other Ingress. pic:hostPolicy prevents such a race.",
     ),
     Reason.HOST_NOT_ALLOWED: Advice(
         "The setting pic:hostPolicy does not allow the host in this namespace.",

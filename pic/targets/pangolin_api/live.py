@@ -7,6 +7,7 @@ paths, so a resource that was not read on its own is *shallow*. No I/O.
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
+from functools import cache, partial
 
 from pic.core.frozen import frozen
 from pic.model import names
@@ -16,6 +17,7 @@ from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.planning.ownership.inventory import live_form
 from pic.planning.ownership.memory import Memory, OwnerKind
+from pic.planning.sources import annotations
 from pic.settings.parse import Settings
 from pic.targets.pangolin_api import specs
 
@@ -150,9 +152,9 @@ class _Conversion:
 
     def live(self) -> Iterator[LiveResource]:
         ingresses = {ingress.key: ingress for ingress in self.snapshot.ingresses}
-        claimants = _claimants(self.snapshot.ingresses)
+        claimants = cache(partial(_claimants, self.snapshot.ingresses))
         taken: set[tuple[str, str]] = set()
-        for row in sorted(self.published.resources, key=self._order):
+        for row in sorted(self._relevant(claimants), key=self._order):
             stack = self._stack(row)
             if not stack:
                 yield self._foreign(row)
@@ -166,6 +168,20 @@ class _Conversion:
             yield live
         if self.published.private_unread:
             yield from self._unlisted(ingresses, taken)
+
+    def _relevant(self, claimants: Callable[[], Collection[str]]) -> Iterable[PublicResource]:
+        """Return the rows, without those of other stacks that this one cannot ask for."""
+        rows, markers = self.published.resources, self.markers
+        is_needed = self.memory.neighbours is None or self.memory.limits.settings.take_over
+        if is_needed or any(map(_may_rename, self.snapshot.ingresses)):
+            return rows
+        ours = tuple(filter(None, (markers.own, markers.earlier)))
+        asked = {*claimants(), *self.memory.register.hosts}
+        return (
+            row
+            for row in rows
+            if row.host in asked or row.nice_id.startswith(ours) or not row.nice_id.startswith(MARK)
+        )
 
     def _unlisted(
         self, ingresses: Mapping[tuple[str, str], Ingress], listed: Collection[tuple[str, str]]
@@ -207,11 +223,11 @@ class _Conversion:
         is_marked = row.nice_id.startswith(self.markers.any)
         return is_bare and not is_marked and row.host in self.memory.register.hosts
 
-    def _entry(self, host: str, claimants: Mapping[str, Ingress]) -> HostEntry:
+    def _entry(self, host: str, claimants: Callable[[], Mapping[str, Ingress]]) -> HostEntry:
         entry = self.memory.register.hosts.get(host)
         if entry is not None and entry.namespace:
             return entry
-        ingress = claimants.get(host)
+        ingress = claimants().get(host)
         namespace, name = (ingress.namespace, ingress.name) if ingress else ("", "")
         made = names.object_name(namespace, name, host)
         return HostEntry(host, namespace, made, ingress.owner.entry if ingress else "")
@@ -246,6 +262,11 @@ class _Conversion:
             published=row.id,
             shallow=True,
         )
+
+
+def _may_rename(source: Ingress) -> bool:
+    """Say whether a source may ask for a host that none of its rules names."""
+    return bool(source.route) or annotations.read(source.annotations).moves
 
 
 def _claimants(ingresses: Collection[Ingress]) -> Mapping[str, Ingress]:

@@ -13,7 +13,7 @@ from pic.model.operators import Organization
 from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef
 from pic.model.published import PublicResource, Published, Site
 from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel
-from pic.planning.ownership.memory import OwnerKind
+from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.planning.trail import Problem
 from pic.targets.pangolin_api import members
 
@@ -35,6 +35,7 @@ class ApiRules(HostRules):
         snapshot: Snapshot,
         unmoved: Mapping[str, LiveResource],
         untaken: Mapping[int, str] | None = None,
+        memory: Memory | None = None,
     ) -> None:
         """Take what was read.
 
@@ -42,16 +43,24 @@ class ApiRules(HostRules):
             snapshot: With the live resources.
             unmoved: Our objects whose hosts an operator still publishes, by host.
             untaken: Why pic does not take what `pic:takeOver` names, by the id of the resource.
+            memory: Says which other stack has a host.
         """
         super().__init__(snapshot)
         self._published = snapshot.published
         self._organization = organization(snapshot.published) if snapshot.published else None
         self._unmoved = unmoved
         self._untaken = untaken or {}
+        self._found: dict[str, ResolvedTunnel | Problem] = {}
+        self._memory = memory
 
     def find(self, reference: str, namespace: str) -> ResolvedTunnel | Problem:
         """Find a site or a list of them, whatever the namespace is, or say which is missing."""
         del namespace
+        if reference not in self._found:
+            self._found[reference] = self._find(reference)
+        return self._found[reference]
+
+    def _find(self, reference: str) -> ResolvedTunnel | Problem:
         if "/" in reference:
             return _problem(
                 f"tunnel {reference} names a namespace, but the sites of Pangolin are in none: name"
@@ -130,7 +139,11 @@ class ApiRules(HostRules):
         usual = _WAY_OUT.format("port" if port_of(host) else "host")
         kept = "" if port_of(host) else " with its protection"
         usual += "" if is_private else _TAKE_OVER.format(kept, host)
-        way_out = way_out or self._untaken.get(other.published) or _WAYS_OUT.get(kind, usual)
+        usual = _WAYS_OUT.get(kind, usual)
+        others = self._memory.others(host) if self._memory and kind is OwnerKind.OTHER_STACK else ()
+        if stack := next((it.stack for it in others if it.alike and not it.entry.gone), ""):
+            usual = f"stack {stack} made it: remove the host there"
+        way_out = way_out or self._untaken.get(other.published) or usual
         message = (
             f"the {'private ' * is_private}resource {other.spec.name!r} ({other.name}) of Pangolin"
             f" already exposes {host}, and {way_out}"

@@ -19,8 +19,10 @@ _MIXED = Health(path="")
 
 def site_name(published: Published, number: int) -> str:
     """Return the niceId of a site; its number if it does not exist any more."""
-    known = (site.nice_id for site in published.sites if site.id == number)
-    return next(known, f"{_UNKNOWN}{number}")
+    for site in published.sites:
+        if site.id == number:
+            return site.nice_id
+    return f"{_UNKNOWN}{number}"
 
 
 def site_id(published: Published, reference: str) -> int | None:
@@ -57,7 +59,9 @@ def folded(
     If the sites differ in their backends, there is no tunnel, and all targets are returned.
     """
     by_site: dict[int, list[Target]] = defaultdict(list)
-    ordered = sorted(targets, key=lambda it: serialise.order(it[1]))
+    ordered = list(targets)
+    if len(ordered) > 1:
+        ordered.sort(key=lambda it: serialise.order(it[1]))
     for site, target in ordered:
         by_site[site].append(target)
     if len(by_site) == 1:

@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from pic.model import names
-from pic.model.access import Access
+from pic.model.access import NO_ACCESS, Access
 from pic.model.plan import HttpConfig, Spec
 from pic.model.published import Detail, Members, PublicResource, Published
 from pic.model.register import HostEntry
@@ -15,6 +15,7 @@ from pic.targets.pangolin_api import sites
 from pic.targets.pangolin_api.client import naming
 
 _HTTP = "http"
+_NO_WHITELIST = Access(emails=())
 _NO_LOGIN = HttpConfig(sso=False, block_access=False)
 
 
@@ -75,11 +76,15 @@ def _access(published: Published, detail: Detail, entry: HostEntry) -> Access:
 
 
 def _remembered(row: PublicResource, entry: HostEntry) -> Access:
-    return replace(entry.access, emails=()) if row.whitelist is False else entry.access
+    if row.whitelist is not False:
+        return entry.access
+    return _NO_WHITELIST if entry.access is NO_ACCESS else replace(entry.access, emails=())
 
 
 def _as_listed(access: Access, row: PublicResource) -> Access:
     """Correct what pic remembers by the locks and the visibility that a resource has."""
+    if access is _NO_WHITELIST and not row.private:
+        return access
     parts: dict[str, Any] = {lock: "" for lock in access.locks if lock not in row.locks}
     if row.private or access.private:
         parts["private"] = row.private
@@ -94,13 +99,13 @@ def _http(
     base = domains.get(detail.domain_id, "") if detail else ""
     base = base or names.suffix_of(row.host, tuple(domains.values())) or row.host
     # The list has the login that the proxy uses. What neither says is as pic has set it.
-    flags = (row.sso, detail.sso if detail else None, entry.sso or not entry.form)
-    sso = next(it for it in flags if it is not None) if is_made else entry.sso
+    sso = detail.sso if detail and row.sso is None else row.sso
+    sso = (entry.sso or not entry.form) if sso is None else sso
     block = detail.block if detail else None
     return HttpConfig(
         base,
         names.subdomain(row.host, base),
-        sso=sso,
+        sso=sso if is_made else entry.sso,
         block_access=entry.block_access if block is None else block,
         domain_id=detail.domain_id if detail else None,
     )

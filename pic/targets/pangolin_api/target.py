@@ -120,7 +120,7 @@ class PangolinApi(Target):
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
         """Return one resource for each public host."""
         unmoved = publishing.unmoved(request.snapshot, request.memory, request.settings)
-        answers = rules.ApiRules(request.snapshot, unmoved, _untaken(request))
+        answers = rules.ApiRules(request.snapshot, unmoved, _untaken(request), request.memory)
         planned = publishing.with_unlisted(
             request.snapshot, resources.plan(request, answers, notices)
         )

@@ -29,5 +29,5 @@ def test_a_live_host_stays() -> None:
     )
 
 
-def test_the_objects_decide_where_a_stack_lists_them() -> None:
-    assert beside_another_stack(World(namespaces="apps,shop")).see(ingress()) == EXPOSED
+def test_a_host_whose_object_is_gone_stays_with_its_stack_until_that_one_runs() -> None:
+    assert beside_another_stack(World(namespaces="apps,shop")).see(ingress()) == {}

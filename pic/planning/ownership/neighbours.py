@@ -1,0 +1,106 @@
+"""Looks up what the other stacks of a cluster remember of a host or a DNS record.
+
+Their registers may be large, and are parsed only as far as they are asked. So nothing here iterates
+over entries (docs/safety.md#several-stacks).
+"""
+
+from collections.abc import Collection
+from datetime import datetime
+from typing import Generic, TypeVar
+
+from pic.core.frozen import frozen
+from pic.model.plan import Snapshot
+from pic.model.register import Bucket, HostEntry, RecordEntry, Register, bucket_of, moment
+from pic.settings.parse import Settings
+
+Entry = TypeVar("Entry", HostEntry, RecordEntry)
+
+
+@frozen
+class Theirs(Generic[Entry]):
+    """An entry in the register of another stack.
+
+    Attributes:
+        stack: The label of that stack.
+        alike: Whether it surely is in the same system as ours. Nothing says which Pangolin an
+            operator serves, so beside the Integration API its hosts count, but displace none.
+    """
+
+    stack: str
+    entry: Entry
+    alike: bool = True
+
+    @property
+    def rank(self) -> tuple[datetime, str]:
+        """Of two stacks that both have a host, the lower one keeps it."""
+        return moment(self.entry.since), self.stack
+
+    def precedes(self, own: Entry, stack: str) -> bool:
+        """Say whether it wins against the entry of a stack. That stack computes the opposite."""
+        return self.rank < (moment(own.since), stack)
+
+
+@frozen
+class Neighbours:
+    """The registers of the other stacks, by their labels."""
+
+    registers: tuple[tuple[str, Register], ...]
+    cluster_id: str
+    settings: Settings
+
+    def hosts(self, host: str) -> list[Theirs[HostEntry]]:
+        """Return the entries of a host, but for those in another Pangolin, by their rank."""
+        found, settings = [], self.settings
+        for stack, register in self.registers:
+            if (entry := register.hosts.get(host)) and self._bucket(register, host):
+                known, own = register.known, (settings.pangolin_url, settings.pangolin_org)
+                if not (known and settings.publishes) or (known.url, known.org) == own:
+                    alike = bool(known or entry.form) == settings.publishes
+                    found.append(Theirs(stack, entry, alike))
+        return sorted(found, key=lambda it: it.rank)
+
+    def records(self, record: str) -> list[Theirs[RecordEntry]]:
+        """Return the entries of a record in our Pi-hole, by their rank."""
+        found = [
+            Theirs(stack, entry)
+            for stack, register in self.registers
+            if (entry := register.records.get(record))
+            and (bucket := self._bucket(register, entry.host))
+            # Earlier releases did not say which Pi-hole.
+            and bucket.pihole in ("", self.settings.pihole_url)
+        ]
+        return sorted(found, key=lambda it: it.rank)
+
+    def with_id(self, stack_id: str, host: str) -> str:
+        """Return the stack with an id that has a host; empty if there is none."""
+        for stack, register in reversed(self.registers):
+            entry = register.hosts.get(host)
+            bucket = register.buckets.get(bucket_of(host)) if entry and not entry.gone else None
+            if stack_id and bucket and bucket.stack_id == stack_id:
+                return stack
+        return ""
+
+    def lists(self, theirs: Theirs[HostEntry]) -> bool:
+        """Say whether this stack reads the place where the resource of an entry would be."""
+        listed = self.settings.namespaces
+        in_pangolin = theirs.alike and self.settings.publishes
+        return in_pangolin or not listed or theirs.entry.namespace in listed
+
+    def _bucket(self, register: Register, host: str) -> Bucket | None:
+        """Return the bucket of a host, unless it is from another cluster, as by a backup."""
+        bucket = register.buckets.get(bucket_of(host))
+        return bucket if bucket and bucket.cluster_id in ("", self.cluster_id) else None
+
+
+def neighbours_of(
+    snapshot: Snapshot, own: Collection[str], settings: Settings
+) -> Neighbours | None:
+    """Return the stacks besides those with some labels; None if there is none."""
+    registers = snapshot.registers or {}
+    others = tuple((stack, registers[stack]) for stack in sorted(registers) if stack not in own)
+    return Neighbours(others, snapshot.cluster_id, settings) if others else None
+
+
+def has_yielded(entry: HostEntry) -> bool:
+    """Say whether a host went since another stack had it first: it moved from its own namespace."""
+    return bool(entry.gone) and entry.moved_from == entry.namespace
