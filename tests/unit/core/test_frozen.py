@@ -44,3 +44,24 @@ def test_a_value_takes_no_other_attribute() -> None:
 
     with pytest.raises(AttributeError):
         login.other = 1  # type: ignore[attr-defined]
+
+
+def test_the_first_value_takes_its_arguments_as_a_dataclass_does() -> None:
+    @frozen
+    class Route:
+        host: str
+        paths: list[str] = field(default_factory=list)
+        port: int = field(default=80, kw_only=True)
+        tries: int = field(default=0, init=False)
+        url: str = field(init=False)
+
+        def __post_init__(self) -> None:
+            self.url = f"{self.host}:{self.port}"  # type: ignore[misc]
+
+    first, second = Route("a"), Route("b", ["/"], port=81)
+
+    assert (first.paths, first.tries, first.url) == ([], 0, "a:80")
+    assert (second.paths, second.url) == (["/"], "b:81")
+    assert first.paths is not Route("a").paths
+    with pytest.raises(TypeError, match=r"Route.__init__\(\) takes"):
+        Route("a", [], 81)  # type: ignore[call-arg]
