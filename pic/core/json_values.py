@@ -12,6 +12,7 @@ _NOTHING: Raw = {}
 _INT32 = 2**31
 # Nearly every map is a dict, and the check for an abstract class takes five times as long.
 _MAPS = (dict, Mapping)
+_NUMBERS = (int, float)
 
 
 class Unquoted(str):
@@ -95,13 +96,20 @@ def text(value: object) -> str:
 
 def string_map(value: object, where: str) -> dict[str, str]:
     """Return a map of texts; a null becomes an empty text."""
+    if value is None:
+        return {}
     return {text(key): text(item) for key, item in mapping(value, where).items()}
 
 
 def integer(value: object) -> int | None:
     """Return a whole number of 32 bits, the type of ports and priorities; None for others."""
     # A bool is an int in Python. NaN and infinity are not equal to `value // 1`.
-    if isinstance(value, bool) or not isinstance(value, int | float) or value != value // 1:
+    if (
+        value is None
+        or isinstance(value, bool)
+        or not isinstance(value, _NUMBERS)
+        or value != value // 1
+    ):
         return None
     return int(value) if -_INT32 <= value < _INT32 else None
 

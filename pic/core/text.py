@@ -44,7 +44,8 @@ _LONGEST = 80
 
 def variable_in(text: str) -> str:
     """Return the first variable in a text as it is written; an empty text if there is none."""
-    match = _VARIABLE.search(text)
+    # The expression is tried at each character, and few texts have one that begins a variable.
+    match = ("$" in text or "{" in text or "<" in text) and _VARIABLE.search(text)
     return match.group()[:_LONGEST] if match else ""
 
 

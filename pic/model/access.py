@@ -147,6 +147,8 @@ class Access:
     @property
     def locks(self) -> dict[str, str]:
         """The stamp of each lock that is set, by its name in `LOCKS`."""
+        if self is NO_ACCESS:
+            return {}
         return {name: stamp for name in LOCKS if (stamp := getattr(self, name))}
 
     @property
@@ -176,7 +178,7 @@ class Access:
     @property
     def opens_to_everyone(self) -> bool:
         """Whether a rule lets every visitor pass, whatever login there is."""
-        return any(rule.opens_to_everyone for rule in self.rules or ())
+        return self.rules is not None and any(rule.opens_to_everyone for rule in self.rules)
 
     @property
     def is_allow_list(self) -> bool:
@@ -195,10 +197,14 @@ class Access:
     @property
     def kept(self) -> "Access":
         """What is in force: the same without what is empty."""
+        if self is NO_ACCESS:
+            return self
         return _with(self, {name: None for name, value in _parts(self) if not value})
 
     def ending(self, before: "Access") -> "Access":
         """Return the same, and an empty value for what only `before` has."""
+        if before is NO_ACCESS:
+            return self
         ended = {
             name: type(value)()
             for name, value in _parts(before)
@@ -255,7 +261,7 @@ def _parts(access: Access) -> Iterable[tuple[str, Any]]:
 
 def as_json(access: Access) -> dict[str, object]:
     """Return what an access says, as JSON; a part that is None is absent."""
-    return {NAMES[name]: _json(value) for name, value in _parts(access)}
+    return {} if access is NO_ACCESS else {NAMES[name]: _json(it) for name, it in _parts(access)}
 
 
 def _json(value: object) -> object:

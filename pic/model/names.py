@@ -7,12 +7,13 @@ import hashlib
 import ipaddress
 import re
 from functools import lru_cache
+from typing import TYPE_CHECKING
 from uuid import NAMESPACE_URL, uuid5
 
-import idna
-from publicsuffixlist import PublicSuffixList
-
 from pic.core.text import not_filled_in, visible
+
+if TYPE_CHECKING:
+    from publicsuffixlist import PublicSuffixList
 
 STACK_LABEL = "pic.ingress.k8s.io/stack"
 # Stacks with the same name have different ids. Objects of earlier releases do not have this label.
@@ -82,14 +83,17 @@ def label_value(text: str) -> str:
     return f"{prefix.strip('-_.') or 'x'}-{_short_hash(text)}"
 
 
+_common_value = lru_cache(maxsize=256)(label_value)
+
+
 def labels(
     stack: str, namespace: str, ingress: str, uid: str, stack_id: str = ""
 ) -> dict[str, str]:
     """Return the labels of an object of ours; the one of the stack id only if there is an id."""
     return {
         NAME_LABEL: label_value(ingress),
-        NAMESPACE_LABEL: label_value(namespace),
-        STACK_LABEL: label_value(stack),
+        NAMESPACE_LABEL: _common_value(namespace),
+        STACK_LABEL: _common_value(stack),
         **({STACK_ID_LABEL: stack_id} if stack_id else {}),
         UID_LABEL: label_value(uid),
     }
@@ -211,6 +215,8 @@ def public(text: str) -> str:
 
 
 def _to_ascii(host: str) -> str:
+    import idna  # noqa: PLC0415 - few hosts need it
+
     try:
         return idna.encode(host, uts46=True, transitional=False, std3_rules=True).decode("ascii")
     except idna.IDNAError as error:
@@ -267,8 +273,10 @@ def _label_problem(host: str) -> str:
 
 def suffix_of(host: str, domains: tuple[str, ...]) -> str | None:
     """Return the longest of `domains` that the host is or is below; None if no domain fits."""
-    fitting = [domain for domain in domains if is_under(host, domain)]
-    return max(fitting, key=len, default=None)
+    suffix = host
+    while suffix and suffix not in domains:
+        suffix = suffix.partition(".")[2]
+    return suffix or None
 
 
 def is_under(host: str, domain: str) -> bool:
@@ -287,8 +295,10 @@ def registrable(host: str) -> str:
 
 
 @lru_cache(maxsize=1)
-def _suffixes() -> PublicSuffixList:
+def _suffixes() -> "PublicSuffixList":
     # The list is parsed only if a host needs it: one below a verified domain does not.
+    from publicsuffixlist import PublicSuffixList  # noqa: PLC0415
+
     return PublicSuffixList()
 
 

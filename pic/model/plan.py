@@ -379,6 +379,7 @@ class Snapshot:
         published: What Pangolin has; None if the run did not read it, or could not.
         operated: Our PangolinResources, where pic changes Pangolin itself and no longer needs them.
         failures: Why changes have failed, by the label of the stack and by host or record.
+        unlisted: How many PangolinResources of other stacks were not listed, by their registers.
         is_chosen: Whether a program has named the sources, so that one that is absent was dropped.
         secrets: The Secrets that sources name, by namespace and name, as far as the run has asked.
     """
@@ -407,6 +408,7 @@ class Snapshot:
     failures: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     is_chosen: bool = False
     secrets: Mapping[tuple[str, str], Secret] = field(default_factory=dict)
+    unlisted: int = 0
 
     @property
     def silent(self) -> Unanswered | None:

@@ -12,6 +12,7 @@ from collections.abc import Mapping
 from dataclasses import field
 from datetime import UTC, datetime, timedelta
 from enum import StrEnum
+from functools import lru_cache
 
 from pic.core.frozen import frozen
 from pic.model.access import NO_ACCESS, Access
@@ -185,6 +186,7 @@ class StateMemory:
     serials: Mapping[str, int] = field(default_factory=dict)
 
 
+@lru_cache(maxsize=16384)  # a run asks several times for each host
 def bucket_of(host: str) -> str:
     """Return the hexadecimal digit of the bucket that remembers a host and its records."""
     return hashlib.sha256(host.encode()).hexdigest()[0]

@@ -13,6 +13,8 @@ Json = dict[str, object]
 
 PLAN_VERSION = 1
 _ABSENT: tuple[object, ...] = (None, {}, [])
+# As `json.dumps` with sorted keys, which makes a new encoder for each call.
+canonical = json.JSONEncoder(sort_keys=True, check_circular=False).encode
 
 
 def spec(value: Spec) -> Json:
@@ -46,19 +48,19 @@ def spec(value: Spec) -> Json:
 
 def target(value: Target) -> Json:
     """Return one target."""
-    return present(
-        {
-            "ip": value.ip,
-            "port": value.port,
-            "method": value.method,
-            "path": value.path,
-            "pathMatchType": value.match,
-            "priority": value.priority,
-            "rewritePath": value.rewrite,
-            "rewritePathType": value.rewrite_type,
-            "healthCheck": access.health_json(value.health),
-        }
-    )
+    result: Json = {"ip": value.ip, "port": value.port}
+    for key, part in (
+        ("method", value.method),
+        ("path", value.path),
+        ("pathMatchType", value.match),
+        ("priority", value.priority),
+        ("rewritePath", value.rewrite),
+        ("rewritePathType", value.rewrite_type),
+        ("healthCheck", value.health and access.health_json(value.health)),
+    ):
+        if part is not None:
+            result[key] = part
+    return result
 
 
 def as_text(value: object) -> str:
@@ -69,7 +71,7 @@ def as_text(value: object) -> str:
 def present(fields: Mapping[str, object]) -> Json:
     """Return the fields without those that are None, an empty map or an empty list."""
     # An empty field that the API server drops would differ from the live object in every run.
-    return {key: value for key, value in fields.items() if value not in _ABSENT}
+    return {key: value for key, value in fields.items() if value or value not in _ABSENT}
 
 
 def referenced(owners: Sequence[Owner]) -> list[Owner]:
@@ -170,7 +172,7 @@ def form(spec: Spec) -> str:
     """Return a text that is the same only for the same targets and the same access."""
     content: list[object] = [target(it) for it in sorted(spec.targets, key=order)]
     content += filter(None, [access.as_json(spec.access.kept)])
-    digest = hashlib.sha256(json.dumps(content, sort_keys=True).encode()).hexdigest()
+    digest = hashlib.sha256(canonical(content).encode()).hexdigest()
     return f"{_PREFIX}{digest[:_LENGTH]}"
 
 

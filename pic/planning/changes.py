@@ -10,16 +10,17 @@ import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import field, fields, replace
 from operator import attrgetter
-from typing import NamedTuple, TypeGuard
+from typing import Any, NamedTuple, TypeGuard
 
 from pic.core.frozen import frozen
 from pic.model import serialise
-from pic.model.access import as_json
+from pic.model.access import NO_ACCESS, as_json
 from pic.model.ingress import Owner
 from pic.model.notices import Held, acknowledging
 from pic.model.plan import (
     Family,
     Gap,
+    HttpConfig,
     LiveRecord,
     LiveResource,
     Plan,
@@ -112,6 +113,12 @@ def _record_order(record: Record | LiveRecord) -> tuple[str, Family, str]:
 
 _BUT_TARGETS = attrgetter(*(it.name for it in fields(Spec) if it.name != "targets"))
 _OF_TARGET = attrgetter(*(it.name for it in fields(Target)))
+_ADDRESS = attrgetter("ip", "port")
+_BASE_DOMAIN: dict[str, Any] = dict.fromkeys(("domain_name", "domain_id", "subdomain"))
+_LISTED = attrgetter(
+    *(it.name for it in fields(Spec) if it.name not in ("protocol", "http", "targets", "access")),
+    *(f"http.{it.name}" for it in fields(HttpConfig) if it.name not in _BASE_DOMAIN),
+)
 
 
 def view_of(spec: Spec) -> Json:
@@ -137,8 +144,10 @@ def agree(planned: Spec, live: Spec) -> bool:
 
 def _target_agrees(planned: Target, live: Target) -> bool:
     # The CRD fills in defaults, such as the priority of a target of the whole host.
-    pairs = zip(_OF_TARGET(planned), _OF_TARGET(live), strict=True)
-    return planned.path == live.path and all(new is None or new == old for new, old in pairs)
+    for new, old in zip(_OF_TARGET(planned), _OF_TARGET(live), strict=True):
+        if new is not None and new != old:
+            return False
+    return planned.path == live.path
 
 
 def in_pangolin(planned: Spec, live: Spec, *, shallow: bool) -> tuple[Json, Json]:
@@ -154,16 +163,24 @@ def in_pangolin(planned: Spec, live: Spec, *, shallow: bool) -> tuple[Json, Json
     return _with_parts(new, absent), _with_parts(old, absent)
 
 
+def _agrees_with_list(planned: Spec, live: Spec) -> bool:
+    """Say quickly whether a shallow resource is as planned; False leaves it to `in_pangolin`."""
+    return (
+        _LISTED(planned) == _LISTED(live)
+        and planned.access in (NO_ACCESS, live.access)
+        and sorted(map(_ADDRESS, planned.targets)) == sorted(map(_ADDRESS, live.targets))
+    )
+
+
 def _comparable(spec: Spec, *, shallow: bool) -> Spec:
     """Return what to compare: the base domain is part of the host, which is the same."""
     targets, access = spec.targets, spec.access
     if shallow:
         # The list of Pangolin shows the addresses alone. The register knows the rest.
-        addresses = sorted((target.ip, target.port) for target in targets)
-        targets = tuple(Target(ip, port) for ip, port in addresses)
+        targets = tuple(Target(ip, port) for ip, port in sorted(map(_ADDRESS, targets)))
     else:
         access = replace(access, checked=None)  # the targets say it
-    http = replace(spec.http, domain_name=None, domain_id=None, subdomain=None)
+    http = replace(spec.http, **_BASE_DOMAIN)
     return replace(spec, protocol=None, http=http, targets=targets, access=access)
 
 
@@ -421,12 +438,10 @@ def between(
         memory: What pic remembers, and so which live objects are ours.
         owner_references: Whether pic declares objects with ownerReferences.
     """
-    if not owner_references:
-        resources = tuple(replace(resource, owners=()) for resource in plan.resources)
-        plan = replace(plan, resources=resources)
     failures = snapshot.failures.get(stack, {})
     doubted = {name.partition("/")[0] for name in failures}
-    comparison = _Comparison(snapshot, plan, Inventory(snapshot.live, memory), doubted)
+    inventory = Inventory(snapshot.live, memory)
+    comparison = _Comparison(snapshot, plan, inventory, doubted, has_owners=owner_references)
     changes = comparison.changes(stack, snapshot.cluster_id)
     return replace(
         changes,
@@ -454,24 +469,32 @@ class _Comparison:
     """Matches planned resources with live objects, first by name, then by host."""
 
     def __init__(
-        self, snapshot: Snapshot, plan: Plan, inventory: Inventory, doubted: Collection[str]
+        self,
+        snapshot: Snapshot,
+        plan: Plan,
+        inventory: Inventory,
+        doubted: Collection[str],
+        *,
+        has_owners: bool,
     ) -> None:
+        self.has_owners = has_owners
         self.plan = plan
         self.doubted = doubted
         self.inventory = inventory
         self.live_records = snapshot.records
         # What is going counts as gone.
-        self.by_key = {
-            live.key: live for live in snapshot.live if live.key in inventory.owner_kinds
-        }
         self.ours = {live.key: live for live in inventory.ours}
-        adopting = {resource.key for resource in plan.resources if resource.adopts}
+        others = [it for it in plan.resources if it.key not in self.ours]
         # If the object to adopt does not exist, the resource is created.
-        self.adopted = {
-            key: self.by_key[key] for key in adopting & set(self.by_key) - set(self.ours)
-        }
+        adopting = inventory.owner_kinds.keys() & {it.key for it in others if it.adopts}
+        lives = snapshot.live if adopting else ()
+        self.adopted = {live.key: live for live in lives if live.key in adopting}
         self.ours_or_adopted = {**self.ours, **self.adopted}
         self.planned = {resource.key for resource in plan.resources}
+        self.new = [self.declared(it) for it in others if it.key not in adopting]
+
+    def declared(self, resource: Resource) -> Resource:
+        return resource if self.has_owners else replace(resource, owners=())
 
     def changes(self, stack: str, cluster_id: str) -> Changes:
         moved = tuple(self.moves())
@@ -497,32 +520,29 @@ class _Comparison:
         return self.inventory.owner_kinds[key] is OwnerKind.EARLIER
 
     def moves(self) -> Iterator[Move]:
-        for resource in self.plan.resources:
-            if resource.key not in self.ours_or_adopted:
-                # An object that is planned under its own name stays, even if a user edited its host
-                # to this one.
-                unplanned = [
-                    live
-                    for live in self.inventory.ours_for(resource.host)
-                    if live.key not in self.planned
-                ]
-                if unplanned:
-                    yield Move(resource, unplanned[0])
+        for resource in self.new:
+            # An object that is planned under its own name stays, even if a user edited its host to
+            # this one.
+            lives = self.inventory.ours_for(resource.host)
+            if unplanned := [live for live in lives if live.key not in self.planned]:
+                yield Move(resource, unplanned[0])
 
     def created(self, moved: set[str]) -> Iterator[Resource]:
-        for resource in self.plan.resources:
-            if resource.key not in self.ours_or_adopted and resource.host not in moved:
-                yield resource
+        return (resource for resource in self.new if resource.host not in moved)
 
     def updates(self) -> Iterator[Update]:
         for resource in self.plan.resources:
             live = self.ours_or_adopted.get(resource.key)
-            fields = tuple(differences(resource, live)) if live else ()
+            if live is None:
+                continue
+            # Pangolin itself has no owners to compare.
+            compared = resource if live.published else self.declared(resource)
+            fields = tuple(differences(compared, live))
             # Only the register has the version of a lock, and it is written before a change fails.
-            if live and live.locks and not fields and resource.host in self.doubted:
+            if live.locks and not fields and resource.host in self.doubted:
                 fields = (FieldChange("spec.access", "unconfirmed", "as asked"),)
-            if live and fields:
-                yield Update(resource, live, fields)
+            if fields:
+                yield Update(self.declared(resource), live, fields)
 
     def weakened(self) -> Iterator[Weakening]:
         for resource in self.plan.resources:
@@ -533,14 +553,14 @@ class _Comparison:
                 # A host that loses its object for a moment must not lose its login with it.
                 *self.inventory.going_for(resource.host),
             ]
-            objects += filter(None, [self.adopted.get(resource.key)])
-            yield from (Weakening(resource.host, field) for field in lost(resource, objects))
+            if adopted := self.adopted.get(resource.key):
+                objects.append(adopted)
+            for what in lost(resource, objects):
+                yield Weakening(resource.host, what)
 
     def waiting(self) -> Iterator[Waiting]:
         by_key = {live.key: live for live in self.inventory.going}
-        for resource in self.plan.resources:
-            if resource.key in self.ours_or_adopted:
-                continue
+        for resource in self.new:
             # The operator knows a host once. What it does when the old object goes would undo what
             # it did for a new one of another name.
             same_host = self.inventory.going_for(resource.host)
@@ -558,9 +578,11 @@ def differences(resource: Resource, live: LiveResource) -> Iterator[FieldChange]
         yield from _published_differences(resource, live)
         return
     yield from spec_changes(resource.spec, live.spec)
-    for label, value in sorted(resource.labels.items()):
+    for label, value in sorted(resource.labels.items()) if resource.labels != live.labels else ():
         if live.labels.get(label) != value:
             yield FieldChange(f"metadata.labels.{label}", live.labels.get(label), value)
+    if resource.owners == live.owners:
+        return
     planned_owners, live_owners = _owner_view(resource), _owner_view(live)
     if planned_owners != live_owners:
         yield FieldChange("metadata.ownerReferences", live_owners, planned_owners)
@@ -568,9 +590,10 @@ def differences(resource: Resource, live: LiveResource) -> Iterator[FieldChange]
 
 def _published_differences(resource: Resource, live: LiveResource) -> Iterator[FieldChange]:
     """Yield what differs in Pangolin itself, which has no labels and no owners."""
-    new, old = in_pangolin(resource.spec, live.spec, shallow=live.shallow)
-    for path, (planned, found) in unequal(new, old, "spec"):
-        yield FieldChange(path, found, planned)
+    if not (live.shallow and _agrees_with_list(resource.spec, live.spec)):
+        new, old = in_pangolin(resource.spec, live.spec, shallow=live.shallow)
+        for path, (planned, found) in unequal(new, old, "spec"):
+            yield FieldChange(path, found, planned)
     if live.offered:
         yield FieldChange("madeBy", "others", "pic")
     # A private host that pic cannot list is held without being declared.

@@ -5,7 +5,6 @@ equal and nothing has changed in the cluster. It never imports Pulumi.
 """
 
 import hashlib
-import json
 from collections.abc import Iterable
 from dataclasses import replace
 from importlib.metadata import version
@@ -71,7 +70,7 @@ def digest(plan: Plan, settings: Settings, going: Iterable[LiveResource] = ()) -
     declared: list[object] = [_declared(resource, direct=direct) for resource in plan.resources]
     declared += [[record.host, record.ip] for record in plan.records]
     declared += [["going", *live.key] for live in going]
-    text = json.dumps([installed_version(), settings.owner_references, declared], sort_keys=True)
+    text = serialise.canonical([installed_version(), settings.owner_references, declared])
     return hashlib.sha256(text.encode()).hexdigest()
 
 

@@ -14,6 +14,7 @@ from pic.settings.kinds import BY_NAME, GATEWAY, INGRESS_CLASS, LISTENER_SET, NA
 from pic.snapshot.parse import lists_ports
 
 _Key = tuple[str, str, str]
+_NESTED = (dict, list)
 _ENABLED = f"{annotations.PREFIX}enabled"
 # The maps and lists that a source or a Gateway rightly has, by the part that has them.
 _PROPER = {
@@ -27,6 +28,8 @@ def keys(body: object) -> dict[str, str]:
     """Return the annotations and labels that ask pic for protection, with a value that does."""
     metadata = _part(body, "metadata")
     values = {**_part(metadata, "labels"), **_part(metadata, "annotations")}
+    if not values:
+        return {}
     if _ENABLED in values and lists_ports(body):
         del values[_ENABLED]  # it is about the ports there
     return {
@@ -48,7 +51,7 @@ def _stray(body: Raw) -> Iterator[str]:
         for key in _guards(part):
             yield f"{key[: annotations.MOST_SHOWN]} in {name or 'the top level'}"
         for field, value in part.items():
-            if isinstance(value, dict | list) and field not in proper:
+            if field not in proper and isinstance(value, _NESTED):
                 place = f"{name}{name and '.'}{field}"[: annotations.MOST_SHOWN]
                 for item in value if isinstance(value, list) else [value]:
                     for key in _guards(item if isinstance(item, dict) else {}):
@@ -57,8 +60,10 @@ def _stray(body: Raw) -> Iterator[str]:
 
 def _guards(values: Raw) -> Iterator[str]:
     # Each key of ours has a prefix, so the fields of Kubernetes need no closer look.
-    prefixed = (key for key in values if "." in str(key) or "/" in str(key))
-    return (key for key in prefixed if annotations.is_guard(str(key), text(values[key])))
+    for key in values:
+        name = str(key)
+        if ("." in name or "/" in name) and annotations.is_guard(name, text(values[key])):
+            yield key
 
 
 def marked(sources: Sequence[Ingress], objects: Mapping[str, Sequence[Raw]]) -> Sequence[Ingress]:

@@ -28,6 +28,7 @@ from pic.model.plan import (
 from pic.settings.parse import ResourceSchema
 from pic.snapshot.parse import deletion, identity
 
+_LEAF: Raw = {}
 SCHEMA_TARGETS = Schema()
 # Pangolin itself has no CRD that could lack something.
 SCHEMA_API = Schema(
@@ -78,7 +79,7 @@ def live_resource(body: Raw) -> LiveResource:
         # Without managedFields nothing says which fields are ours, which differs from owning none.
         owned=frozenset(chain(*map(_owned, ours))) if managers else None,
         managed=bool(ours),
-        edits=_edits(managers),
+        edits=_edits(managers) if len(ours) < len(managers) else {},
         generation=integer(metadata.get("generation")) or 0,
         status=text(status.get("status")),
         going=deletion(metadata),
@@ -104,7 +105,7 @@ def _spec(body: Raw) -> Spec:
             block_access=_flag(http.get("blockAccess")),
             domain_id=_optional(http.get("domainId")),
         ),
-        targets=tuple(_target(item) for item in targets),
+        targets=tuple(map(_target, targets)),
         single=single is not None,
     )
 
@@ -112,12 +113,12 @@ def _spec(body: Raw) -> Spec:
 def _target(value: object) -> Target:
     body = mapping(value, "spec.targets[]")
     return Target(
-        ip=text(body.get("ip")),
-        port=integer(body.get("port")) or 0,
-        method=_optional(body.get("method")),
-        path=_optional(body.get("path")),
-        match=_optional(body.get("pathMatchType")),
-        priority=integer(body.get("priority")),
+        text(body.get("ip")),
+        integer(body.get("port")) or 0,
+        _optional(body.get("method")),
+        _optional(body.get("path")),
+        _optional(body.get("pathMatchType")),
+        integer(body.get("priority")),
     )
 
 
@@ -165,15 +166,15 @@ def _owned(entry: object) -> Iterator[str]:
     """
     fields = mapping(mapping(entry, "entry").get("fieldsV1"), "fieldsV1")
     spec = mapping(fields.get("f:spec"), "fieldsV1.f:spec")
-    for key in spec:
+    for key, value in spec.items():
         name = key.removeprefix("f:")
         yield name
-        for field in mapping(spec[key], f"fieldsV1.f:spec.{key}"):
+        for field in () if value == _LEAF else mapping(value, f"fieldsV1.f:spec.{key}"):
             yield f"{name}.{field.removeprefix('f:')}"
 
 
 def _optional(value: object) -> str | None:
-    return None if value is None else text(value)
+    return value if value is None or isinstance(value, str) else text(value)
 
 
 def _flag(value: object) -> bool | None:

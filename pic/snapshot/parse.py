@@ -45,7 +45,9 @@ PROPOSED = "proposed by a branch"
 # pic writes this phase for a namespace that does not exist. Kubernetes has no such phase.
 NOT_FOUND = "NotFound"
 _NOT_IN_V1 = "which networking.k8s.io/v1 does not have"
-_PATH_TYPES = frozenset(kind.value for kind in PathType)
+_PATH_TYPES = {kind.value: kind for kind in PathType}
+_NO_SLIPS = Slips()
+_OLD_BACKEND = ("serviceName", "servicePort")
 
 
 def identity(body: Raw, *, namespaced: bool = True) -> tuple[str, str]:
@@ -96,9 +98,7 @@ def ingress(body: Raw) -> Ingress:
         default_backend = _backend(default, "spec.defaultBackend", strict=strict)
     return head(
         class_name=text(spec.get("ingressClassName")),
-        rules=tuple(
-            _rule(item, f"spec.rules[{at}]", strict=strict) for at, item in enumerate(rules)
-        ),
+        rules=tuple([_rule(it, f"spec.rules[{at}]", strict=strict) for at, it in enumerate(rules)]),
         default_backend=default_backend,
         addresses=_addresses(body),
     )
@@ -128,6 +128,8 @@ def source(body: Raw, kind: str) -> partial[Ingress]:
 
 def _addresses(body: Raw) -> tuple[str, ...]:
     balancer = mapping(mapping(body.get("status"), "status").get("loadBalancer"), "loadBalancer")
+    if not balancer:
+        return ()
     items = [mapping(it, "an address") for it in sequence(balancer.get("ingress"), "ingress")]
     return tuple(text(item.get("hostname") or item.get("ip")) for item in items)
 
@@ -155,6 +157,8 @@ def _annotations(value: object) -> dict[str, str | None]:
 def _slips(value: object) -> Slips:
     """Return what is wrong with the annotations of a file, which are a map by now."""
     annotations = mapping(value, "metadata.annotations")
+    if not annotations:
+        return Slips(repeated=value.repeated) if isinstance(value, RepeatedKeys) else _NO_SLIPS
     return Slips(
         tuple(text(key) for key, item in annotations.items() if _is_no_text(item)),
         value.repeated if isinstance(value, RepeatedKeys) else (),
@@ -163,7 +167,7 @@ def _slips(value: object) -> Slips:
 
 def _is_no_text(value: object) -> bool:
     # A file in JSON has numbers and booleans where a file in YAML has `Unquoted`.
-    return isinstance(value, Unquoted | bool | int | float)
+    return isinstance(value, (Unquoted, bool, int, float))
 
 
 def deletion(metadata: Raw) -> Deletion | None:
@@ -181,9 +185,7 @@ def _rule(value: object, where: str, *, strict: bool) -> Rule:
     body = mapping(value, where)
     http = mapping(body.get("http"), f"{where}.http")
     paths = sequence(http.get("paths"), f"{where}.http.paths")
-    parsed = (
-        _path(item, f"{where}.http.paths[{at}]", strict=strict) for at, item in enumerate(paths)
-    )
+    parsed = [_path(it, f"{where}.http.paths[{at}]", strict=strict) for at, it in enumerate(paths)]
     return Rule(text(body.get("host")), tuple(parsed))
 
 
@@ -196,17 +198,16 @@ def _path(value: object, where: str, *, strict: bool) -> IngressPath:
             f"{where}.pathType {kind!r} is not one of {', '.join(sorted(_PATH_TYPES))}"
         )
     backend = _backend(body.get("backend"), f"{where}.backend", strict=strict)
-    return IngressPath(text(body.get("path")), PathType(kind), backend, where)
+    return IngressPath(text(body.get("path")), _PATH_TYPES[kind], backend, where)
 
 
 def _backend(value: object, where: str, *, strict: bool) -> Backend | None:
     body = mapping(value, where)
     if resource := mapping(body.get("resource"), f"{where}.resource"):
         return ResourceBackend(f"{text(resource.get('kind'))}/{text(resource.get('name'))}")
-    old = next((key for key in ("serviceName", "servicePort") if key in body), None)
-    if old and strict and "service" not in body:
+    if strict and "service" not in body and (old := sorted(body.keys() & _OLD_BACKEND)):
         remedy = "write service.name and service.port.number"
-        raise MalformedError(f"{where} has {old}, {_NOT_IN_V1}: {remedy}")
+        raise MalformedError(f"{where} has {old[0]}, {_NOT_IN_V1}: {remedy}")
     if "serviceName" in body and not strict:
         return ServiceBackend(text(body.get("serviceName")), _int_or_name(body.get("servicePort")))
     ref = mapping(body.get("service"), f"{where}.service")
@@ -253,14 +254,14 @@ def service(body: Raw) -> Service:
     labels = mapping(mapping(body.get("metadata"), "metadata").get("labels"), "metadata.labels")
     addresses = (text(spec.get("clusterIP")), *_addresses(body))
     return Service(
-        namespace=namespace,
-        name=name,
-        ports=tuple(_service_port(item, f"spec.ports[{at}]") for at, item in enumerate(ports)),
+        namespace,
+        name,
+        tuple([_service_port(item, f"spec.ports[{at}]") for at, item in enumerate(ports)]),
         headless=spec.get("clusterIP") == "None",
         external=spec.get("type") == "ExternalName",
         external_name=text(spec.get("externalName")),
         gateway=text(labels.get(GATEWAY_LABEL)),
-        addresses=tuple(it for it in addresses if it not in ("", "None")),
+        addresses=tuple([it for it in addresses if it not in ("", "None")]),
     )
 
 
@@ -291,11 +292,11 @@ def _service_port(value: object, where: str) -> ServicePort:
         quoted = ": remove the quotes" if isinstance(body.get("port"), str) else ""
         raise MalformedError(f"{where}.port {text(body.get('port'))!r} is not a number{quoted}")
     return ServicePort(
-        name=text(body.get("name")),
-        port=port,
-        target=_int_or_name(body.get("targetPort")),
-        app_protocol=text(body.get("appProtocol")),
-        protocol=text(body.get("protocol")).upper() or "TCP",
+        text(body.get("name")),
+        port,
+        _int_or_name(body.get("targetPort")),
+        text(body.get("appProtocol")),
+        text(body.get("protocol")).upper() or "TCP",
     )
 
 

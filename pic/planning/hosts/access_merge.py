@@ -7,6 +7,7 @@ opinion on a part that it does not name. About the parts that concern requests, 
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from operator import attrgetter
 from typing import Any, TypeVar
 
 from pic.model.access import DENY, LOCKS, NO_ACCESS, Access, AccessRule, Health
@@ -17,6 +18,7 @@ from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import SECRET_REFS, VISIBILITY
 
 T = TypeVar("T")
+_HEALTH = attrgetter("health")
 # The annotation of each part, and what happens where Ingresses disagree on it.
 _SHARED = "only what all of them name counts"
 _COMMON = "only a method that each login has counts"
@@ -73,6 +75,8 @@ def has_other(options: IngressOptions) -> bool:
 
 def has_sso(options: Sequence[IngressOptions]) -> bool:
     """Say whether members can log in. Beside a lock they can only if each login lets them."""
+    if len(options) == 1:
+        return options[0].sso
     if not any(it.sso for it in options):
         return False
     return not any(map(names_lock, options)) or all(it.sso or not has_other(it) for it in options)
@@ -134,8 +138,6 @@ def _rules(lists: Sequence[tuple[AccessRule, ...]]) -> tuple[AccessRule, ...] | 
 
 def conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
     """Yield the annotations on which claims disagree, each with what happens."""
-    if len(claims) == 1:
-        return
     first = claims[0].ingress.precedence
     options = [claim.options for claim in claims]
     # Privacy implies it, and has a notice of its own.
@@ -184,7 +186,7 @@ def with_checks(
         targets: The targets of the host.
         before: What pic has set so far.
     """
-    if any(target.health for target in targets):
+    if any(map(_HEALTH, targets)):
         access = replace(access, checked=True)
     if before.checked:
         ended = Health(enabled=False)

@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 from pic.core.frozen import frozen
 from pic.model import names
+from pic.model.access import NO_ACCESS
 from pic.model.ingress import Ingress, IngressPath, Rule
 from pic.model.notices import Reason
 from pic.model.operators import Organization
@@ -68,7 +69,7 @@ def split_host(
     domain, basis = options.domain or base, Basis.ANNOTATION if options.domain else basis
     # A host below the domain of the annotation is split there. Any other host keeps its subdomain
     # and moves below that domain.
-    stem = domain if names.is_under(host, domain) else base
+    stem = domain if options.domain and names.is_under(host, domain) else base
     subdomain = options.subdomain or names.subdomain(host, stem)
     by_annotation = options.domain is not None and stem == options.domain
     unverified = organization is not None and verified is None and not by_annotation
@@ -76,6 +77,8 @@ def split_host(
 
 
 def _covering(host: str, organization: Organization) -> tuple[str, ...]:
+    if not organization.exact:
+        return organization.verified
     exact = {domain for domain in organization.exact if domain != host}
     return tuple(domain for domain in organization.verified if domain not in exact)
 
@@ -130,6 +133,15 @@ class Contest:
     live: LiveResource | None
 
     @property
+    def is_plain(self) -> bool:
+        """Whether no claim asks for more than paths, `sso` and a block, as is usual."""
+        for claim in self.claims:
+            it = claim.options
+            if it.access is not NO_ACCESS or it.health or it.rewrite or it.unmet or it.unguarded:
+                return False
+        return True
+
+    @property
     def tenants(self) -> tuple[str, ...]:
         """The namespaces that claim it through a Gateway."""
         return tuple(sorted({it.ingress.namespace for it in self.claims if it.ingress.gateway}))
@@ -145,7 +157,7 @@ class Claims:
         settings: Settings,
         notices: NoticeLog,
     ) -> None:
-        self._rules = rules
+        self._rules, self._live_keep = rules, rules.live_keep
         self._inventory = inventory
         self._settings = settings
         self._notices, self._trail = notices, notices.trail
@@ -176,7 +188,7 @@ class Claims:
     def _keeps(self, claim: Claim) -> bool:
         """Record a claim, and say whether it is allowed."""
         self._trail.claim(claim)
-        return self._allowed(claim)
+        return self._settings.host_policy is None or self._allowed(claim)
 
     def _with_one_tunnel(self, selected: Selected) -> Selected:
         first = selected.tunnel.strip(", ").partition(",")[0].strip()
@@ -249,21 +261,24 @@ class Claims:
             return None
 
     def _without_solvers(self, ingress: Ingress, host: str, rule: Rule) -> list[IngressPath]:
-        for path in filter(is_solver_path, rule.paths):
-            written = shown_path(path)
-            message = f"{written} serves a challenge of cert-manager, so pic leaves it out"
-            self._notices.add(ingress, Problem(Reason.SOLVER_IGNORED, message, host))
-        return [path for path in rule.paths if not is_solver_path(path)]
+        others = []
+        for path in rule.paths:
+            if is_solver_path(path):
+                written = shown_path(path)
+                message = f"{written} serves a challenge of cert-manager, so pic leaves it out"
+                self._notices.add(ingress, Problem(Reason.SOLVER_IGNORED, message, host))
+            else:
+                others.append(path)
+        return others
 
     def _claim(
         self, selected: Selected, host: str, paths: tuple[IngressPath, ...]
     ) -> Iterator[Claim]:
         ingress, options = selected.ingress, selected.options
         tunnel = self._tunnel(selected, host)
-        split = self._split(host, options, tunnel)
-        domain, subdomain, unverified = split.domain, split.subdomain, split.unverified
+        domain, subdomain, unverified, basis = self._split(host, options, tunnel)
         try:
-            public = public_host(domain, subdomain)
+            public = public_host(domain, subdomain) if options.moves else host
         except names.UnusableHostError as error:
             self._notices.refuse(ingress, host, _not_exposed(host, error))
             return
@@ -285,17 +300,17 @@ class Claims:
             tunnel,
             paths,
             options.unusable or selected.blocked.get(host),
-            rule_host=host,
-            basis=split.basis,
+            host,
+            basis,
         )
 
     def _tunnel(self, selected: Selected, host: str) -> ResolvedTunnel | Problem:
         """Return the tunnel that the live object of a host keeps, else the one of the settings."""
-        ingress = selected.ingress
-        if self._rules.live_keep:
+        ingress, stays = selected.ingress, not selected.options.moves
+        if self._live_keep:
             for ref, live_hosts in self._live_tunnels(selected, host).items():
                 tunnel = self._rules.keep(selected.tunnel, ingress.home, ref)
-                if tunnel and self._leads_to(live_hosts, selected, host, tunnel):
+                if tunnel and (stays or self._leads_to(live_hosts, selected, host, tunnel)):
                     return tunnel
         return self._rules.find(selected.tunnel, ingress.home)
 
@@ -307,17 +322,16 @@ class Claims:
         ingress, options = selected.ingress, selected.options
         candidates = self._inventory.candidates(host, [ingress])
         # An annotation may move the host. Then its object is one of those of the Ingress.
-        if options.domain or options.subdomain:
+        if options.moves:
             candidates += self._owned(ingress)
-        by_tunnel: dict[TunnelRef, set[str]] = defaultdict(set)
+        by_tunnel: dict[TunnelRef, set[str]] = {}
         for live in candidates:
             tunnel = declared_tunnel(live)
             if tunnel and live.namespace == ingress.home:
-                by_tunnel[tunnel].add(live.host)
+                by_tunnel.setdefault(tunnel, set()).add(live.host)
         # Its owner may just have deleted the Ingress and created it again.
-        remembered = self._inventory.remembered_tunnel(host, ingress.home)
-        if remembered and not by_tunnel:
-            by_tunnel[remembered].add(host)
+        if not by_tunnel and (remembered := self._inventory.remembered_tunnel(host, ingress.home)):
+            return {remembered: {host}}
         return by_tunnel
 
     def _leads_to(

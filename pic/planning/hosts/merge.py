@@ -9,6 +9,7 @@ Holding needs a declaration, because the engine deletes what a program leaves ou
 
 from collections.abc import Sequence
 from dataclasses import replace
+from operator import attrgetter
 from typing import Any
 
 from pic.core.frozen import frozen
@@ -27,6 +28,8 @@ from pic.planning.sources import deletions
 from pic.planning.sources.foreign import reading
 from pic.planning.trail import NoticeLog, Problem
 from pic.settings.parse import ForeignProtection, PathRouting, Settings
+
+_BLOCKS = attrgetter("block_access")
 
 # A host that loses its last path for one of these is deleted; for any other reason it is held.
 DELETING = frozenset({Reason.EXTERNAL_NAME_REFUSED})
@@ -76,14 +79,22 @@ class Merger:
     def resource(self, contest: Contest) -> Resource | None:
         """Return what should exist for a host; None for nothing."""
         self.notices.trail.settle(contest)
-        contest = abilities.Can(self.schema, self.rules, self.notices).say(contest)
+        is_plain = contest.is_plain
+        if not is_plain:
+            contest = abilities.Can(self.schema, self.rules, self.notices).say(contest)
         if self.settings.default_login:
             contest = logins.with_default(contest, self.inventory)
+        if is_plain:
+            resource = self._wanted(contest, NO_ACCESS)
+            # What is held may have a lock from before.
+            if resource and resource.held:
+                logins.report(contest, (), resource, self.notices)
+            return resource
         flaws: Sequence[logins.Flaw] = ()
         if self.schema.access:
             checker = logins.Logins(self.rules.secrets, self.inventory, self.settings)
             contest, flaws = checker.checked(contest)
-        resource = self._wanted(contest)
+        resource = self._wanted(contest, self._access(contest))
         logins.report(contest, flaws, resource, self.notices)
         return None if resource and self._is_withheld(contest, resource) else resource
 
@@ -101,14 +112,16 @@ class Merger:
                 self._stop(contest, problem)
         return hold and bool(claims)
 
-    def _wanted(self, contest: Contest) -> Resource | None:
+    def _wanted(self, contest: Contest, access: Access) -> Resource | None:
         # This check comes first, so that it is reported even where something else holds the host.
-        unprotected = self._unprotected(contest)
+        is_expressible = access is NO_ACCESS and self.schema.protection
+        unprotected = not is_expressible and self._unprotected(contest)
         self._report_going(contest)
         claims = [claim for claim in contest.claims if not _waits(claim, contest.live)]
         # One blocked claim holds a live host, even if other Ingresses of the host can be read. A
         # resource without that claim would lose its paths.
-        if not claims or (contest.live and any(claim.blocked for claim in contest.claims)):
+        waits = len(claims) < len(contest.claims)
+        if not claims or (waits and contest.live and any(it.blocked for it in contest.claims)):
             for claim in contest.claims:
                 if claim.blocked:
                     self._stop(contest, claim.blocked)
@@ -118,12 +131,12 @@ class Merger:
         tunnel = self._tunnel(contest, head)
         routing = self._routes(contest.host, claims)
         name = contest.live.name if contest.live else head.object_name
-        if tunnel is None or self._obstructed(contest, claims, name) or unprotected:
+        if tunnel is None or self._obstructed(contest, head, name, access) or unprotected:
             return self._held(contest)
         if not routing.routes or routing.lacks_rule or (contest.live and routing.flaws & HOLDING):
             self._stop(contest, _decisive(routing))
             return None if routing.flaws <= DELETING else self._held(contest)
-        spec = self._spec(contest, head, tunnel, routing)
+        spec = self._spec(contest, head, tunnel, routing, access)
         if spec.access.private and (problem := private.beyond(spec.access, spec.targets)):
             self.notices.add(head.ingress, replace(problem, host=contest.host))
             self._stop(contest, problem)
@@ -141,7 +154,9 @@ class Merger:
         self, contest: Contest, claims: Sequence[Claim], spec: Spec, name: str
     ) -> Resource:
         # Two hosts of one Ingress may become the same public host.
-        owners = tuple(dict.fromkeys(claim.ingress.owner for claim in claims))
+        owners = tuple([claim.ingress.owner for claim in claims])
+        if len(owners) > 1:
+            owners = tuple(dict.fromkeys(owners))
         head = owners[0]
         kind = self.inventory.owner_kinds.get((head.namespace, name))
         return Resource(
@@ -166,7 +181,11 @@ class Merger:
             return None
         spec = held_spec(live)
         has_login = spec.has_login or bool(live.locks)
-        http = self._protected(spec.http, contest)
+        http = spec.http
+        sso, block = self._protection(contest, self._access(contest))
+        if self.schema.protection:
+            sso, block = bool(http.sso) or sso, bool(http.block_access) or block
+        http = replace(http, sso=sso, block_access=block)
         if self.schema.access:
             access = self._held_access(contest, spec, has_login=has_login)
             spec = replace(spec, access=access.over(spec.access))
@@ -192,38 +211,33 @@ class Merger:
             asked = Access(asked.roles, asked.users) if is_same or not has_login else NO_ACCESS
         return self.rules.known(asked)
 
-    def _protected(self, http: HttpConfig, contest: Contest) -> HttpConfig:
-        """Add the protection that any claim asks for, blocked claims included."""
+    def _protection(self, contest: Contest, access: Access) -> tuple[bool | None, bool | None]:
+        """Return the `sso` and the block that any claim asks for, blocked claims included."""
         # The API server drops fields that the CRD does not have, so they would differ in every run.
         if not self.schema.protection:
-            return replace(http, sso=None, block_access=None)
+            return None, None
         options = [claim.options for claim in contest.claims]
         # Both fields are always declared, also as false. Otherwise the operator writes and owns
         # them, and a later apply of true is a conflict.
-        return replace(
-            http,
-            sso=bool(http.sso)
-            or access_merge.has_sso(options)
+        sso = (
+            access_merge.has_sso(options)
             # The login of a shared policy is not pic's to remove.
             or bool(contest.live and contest.live.policy and contest.live.spec.http.sso)
             # Of two whitelists without an address in common, neither opens the host.
-            or (
-                access_merge.merged(contest.claims).emails == ()
-                and not any(map(access_merge.names_lock, options))
-            ),
-            block_access=bool(http.block_access) or any(option.block_access for option in options),
+            or (access.emails == () and not any(map(access_merge.names_lock, options)))
         )
+        return sso, any(map(_BLOCKS, options))
 
-    def _obstructed(self, contest: Contest, claims: Sequence[Claim], name: str) -> bool:
+    def _obstructed(self, contest: Contest, head: Claim, name: str, access: Access) -> bool:
         """Say whether the host cannot be declared now, and report why."""
         problems = (
-            self._claimed_elsewhere(contest, claims[0], name),
-            self._unverified(contest, claims[0]),
-            self.rules.unknown_member(self._access(contest), contest.host),
-            self._apex(claims[0]),
+            self._claimed_elsewhere(contest, head, name),
+            self._unverified(contest, head),
+            None if access is NO_ACCESS else self.rules.unknown_member(access, contest.host),
+            self._apex(head),
         )
         for problem in filter(None, problems):
-            self.notices.add(claims[0].ingress, problem)
+            self.notices.add(head.ingress, problem)
             self._stop(contest, problem)
         return any(problems)
 
@@ -283,15 +297,13 @@ class Merger:
 
     def _report_going(self, contest: Contest) -> None:
         """Report the Ingresses of a host that Kubernetes is deleting."""
-        effect, now = f"nothing new is made for {contest.host}", ""
-        if contest.live:
-            effect, now = (
-                f"{contest.host} stays until the {contest.claims[0].ingress.kind} is gone",
-                self.now,
-            )
         for claim in contest.claims:
             ingress = claim.ingress
             if going := ingress.going:
+                effect, now = f"nothing new is made for {contest.host}", ""
+                if contest.live:
+                    kind = contest.claims[0].ingress.kind
+                    effect, now = f"{contest.host} stays until the {kind} is gone", self.now
                 notice = deletions.source_notice(ingress, going, contest.host, effect, now)
                 self.notices.put(notice)
                 if _waits(claim, contest.live):
@@ -315,7 +327,7 @@ class Merger:
 
     def _report_options(self, host: str, claims: Sequence[Claim]) -> None:
         """Report where the Ingresses of a host disagree, and which of them block all access."""
-        for option, rule in access_merge.conflicts(claims):
+        for option, rule in access_merge.conflicts(claims) if len(claims) > 1 else ():
             message = f"the Ingresses of {host} disagree on {option}: {rule}"
             for claim in claims:
                 self.notices.add(claim.ingress, Problem(Reason.ANNOTATION_CONFLICT, message, host))
@@ -347,13 +359,15 @@ class Merger:
             routing.add_default(claim)
         return routing
 
-    def _spec(self, contest: Contest, head: Claim, tunnel: TunnelRef, routing: Routes) -> Spec:
+    def _spec(
+        self, contest: Contest, head: Claim, tunnel: TunnelRef, routing: Routes, access: Access
+    ) -> Spec:
         # The operator finds the resource in Pangolin by `spec.name`. So the name is the host, which
         # is stable and unique, and an adopted object keeps its own (docs/operator.md).
         # In Pangolin itself pic finds it by its marker, so it is always named by its host.
         keeps_name = contest.live is not None and not contest.live.published
         live_name = contest.live.spec.name if contest.live and keeps_name else None
-        access, targets = self._access(contest), self._targets(head, routing)
+        http, targets = self._http(contest, head, access), self._targets(head, routing)
         if len(tunnel.sites) > 1 and not access.private and self.rules.checks_health(tunnel):
             targets = tuple(replace(it, health=it.health or _OF_SEVERAL_SITES) for it in targets)
         access, targets = access_merge.with_checks(access, targets, self._before(contest, access))
@@ -362,7 +376,7 @@ class Merger:
             name=live_name or head.host,
             protocol="http",
             tunnel=tunnel,
-            http=self._protected(self._http(head), contest),
+            http=http,
             targets=targets,
             single=self.schema.single_target,
             access=access,
@@ -379,19 +393,21 @@ class Merger:
         access = access_merge.merged(contest.claims)
         return self.rules.canonical(access_merge.without_unshared(access))
 
-    def _http(self, head: Claim) -> HttpConfig:
+    def _http(self, contest: Contest, head: Claim, access: Access) -> HttpConfig:
         organization = head.organization
         # The API server drops a field that the CRD does not have.
         known = organization.domain_ids if organization and self.schema.domain_id else {}
-        return HttpConfig(head.domain, head.subdomain, domain_id=known.get(head.domain))
+        sso, block = self._protection(contest, access)
+        return HttpConfig(head.domain, head.subdomain, sso, block, known.get(head.domain))
 
     def _targets(self, head: Claim, routing: Routes) -> tuple[Target, ...]:
         if self.schema.single_target:
             return (self._single(routing),)
         targets = routes.targets(routing, by_path=self.schema.routes_by_path)
+        if len(targets) == 1 or self.schema.routes_by_path:
+            return targets
         backends = {(target.ip, target.port, target.method) for target in targets}
-        mixes = self.settings.path_routing is PathRouting.WARN and not self.schema.routes_by_path
-        if len(backends) > 1 and mixes:
+        if len(backends) > 1 and self.settings.path_routing is PathRouting.WARN:
             message = (
                 f"{head.host} has {len(backends)} backends on different paths, which operators that"
                 " ignore paths would mix: if yours routes by path, set pic:pathRouting to trusted"
@@ -435,5 +451,5 @@ def _single_order(route: Route) -> tuple[bool, int, serialise.Order]:
 def _waits(claim: Claim, live: LiveResource | None) -> bool:
     # If an Ingress is deleted in the foreground, Kubernetes first deletes every object that it
     # owns. A new object would only delay that.
-    going = claim.ingress.foreground or (claim.ingress.going is not None and live is None)
+    going = claim.ingress.going is not None and (claim.ingress.foreground or live is None)
     return going or claim.blocked is not None

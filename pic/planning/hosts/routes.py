@@ -178,7 +178,7 @@ class Resolver:
         """Return a target with the scheme of the annotation, of the port or of the settings."""
         if scheme:
             return Resolved(Target(address, number, scheme))
-        by_port, remark = self._scheme_of(service, port)
+        by_port, remark = self._scheme_of(service, port) if port.app_protocol else (None, None)
         method = by_port or self.settings.backend_scheme
         if by_port is None and remark is None and method == "http":
             remark = _guess(service, port)
@@ -201,6 +201,8 @@ def _usable(backend: Backend | None) -> ServiceBackend:
             f"the backend is {backend.description}, but must be a Service",
         )
     port = backend.port if isinstance(backend.port, str) else ""
+    if not port and names.is_label_name(backend.service):
+        return backend
     if variable := not_filled_in(backend.service) or not_filled_in(port):
         raise BackendError(Reason.BACKEND_INVALID, f"the backend has a {variable}")
     # Objects in manifest files have not passed the API server, and the name becomes part of a
@@ -226,16 +228,16 @@ def _matching(service: Service, wanted: int | str | None) -> list[ServicePort]:
 
 
 def _find(service: Service, wanted: int | str | None, protocol: str) -> ServicePort:
-    matching = _matching(service, wanted)
     # A Service may have one number for several protocols, such as 443 for HTTP/3 over UDP.
-    if found := next((port for port in matching if port.protocol == protocol), None):
-        return found
+    for port in service.ports:
+        if wanted in (port.port, port.name) and port.protocol == protocol:
+            return port
     if wanted is None:
         raise BackendError(
             Reason.BACKEND_INVALID,
             f"the backend must name one port of Service {service.name}, by number or by name",
         )
-    if matching:
+    if matching := _matching(service, wanted):
         protocols = " and ".join(sorted({port.protocol for port in matching}))
         raise BackendError(
             Reason.BACKEND_INVALID,
@@ -432,18 +434,27 @@ class Routes:
         except BackendError as error:
             self._flaw(claim, self._located(error.problem, where))
             return
-        if (path.rewrite or options.rewrite) and (why := paths.unrewritable(match)):
+        rewrite = path.rewrite or options.rewrite
+        if rewrite and (why := paths.unrewritable(match)):
             self._flaw(claim, Problem(Reason.INVALID_PATH, f"{where} {why}", self.host))
             return
         for bare, remark, origin in resolved:
             if remark:
                 self.notices.add(claim.ingress, self._located(remark, where))
-            matching = match.path, match.match, match.priority
             check = options.health
             if check and check.port == bare.port:
                 check = replace(check, port=None)  # as a live check is read
-            target = Target(bare.ip, bare.port, bare.method, *matching, health=check)
-            target = paths.rewritten(target, match, path.rewrite or options.rewrite)
+            target = Target(
+                bare.ip,
+                bare.port,
+                bare.method,
+                match.path,
+                match.match,
+                match.priority,
+                health=check,
+            )
+            if rewrite:
+                target = paths.rewritten(target, match, rewrite)
             self.routes.append(Route(target, match, claim.ingress, where, origin))
 
     def _located(self, problem: Problem, where: str) -> Problem:
@@ -487,14 +498,17 @@ def targets(routes: Routes, *, by_path: bool) -> tuple[Target, ...]:
         routes: The routes of a host.
         by_path: Whether the target is known to route by path, so that pic knows what it serves.
     """
-    _report_ties(routes)
     found = [route.target for route in routes.routes]
+    # Only paths can get in each other's way, and most hosts have one at most beside the root.
+    has_several = len(found) > 1 and len([it for it in found if it.path is not None]) > 1
+    if has_several:
+        _report_ties(routes)
     if by_path:
         _report_tcp_checks(routes)
         found = paths.served(found)
-    else:
+    elif has_several:
         _report_collisions(routes)
-    return tuple(sorted(found, key=order))
+    return tuple(sorted(found, key=order) if len(found) > 1 else found)
 
 
 def _report_tcp_checks(routes: Routes) -> None:

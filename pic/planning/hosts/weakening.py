@@ -75,7 +75,7 @@ class Posture:
 def lost(resource: Resource, objects: Sequence[LiveResource]) -> Iterator[str]:
     """Yield what a resource loses or loosens, compared with the live objects of its host."""
     spec = resource.spec
-    if any(live.spec.has_login for live in objects) and not spec.has_login:
+    if not spec.has_login and any(live.spec.has_login for live in objects):
         yield "sso"
     if any(live.spec.http.block_access for live in objects) and not spec.http.block_access:
         yield "blockAccess"
@@ -86,9 +86,10 @@ def lost(resource: Resource, objects: Sequence[LiveResource]) -> Iterator[str]:
 
 def may_loosen(resource: Resource, objects: Sequence[LiveResource]) -> bool:
     """Say whether `weakened` can find anything; for most hosts it cannot."""
-    return resource.spec.access.protects or any(
-        live.locks or live.spec.access.private for live in objects
-    )
+    for live in objects:
+        if live.locks or live.spec.access.private:
+            return True
+    return resource.spec.access.protects
 
 
 def phrases(before: Posture, after: Posture) -> tuple[str, ...]:

@@ -35,8 +35,9 @@ def record(
         trail.departures.update((live.key, departures.reason(live)) for live in gone)
     lost: dict[str, set[str]] = defaultdict(set)
     for live in (*ours, *inventory.going):
-        if resource := hosts.get(live.host):
-            for name in _lost(live.spec.http, resource.spec.http):
+        http = live.spec.http
+        if (http.sso or http.block_access) and (resource := hosts.get(live.host)):
+            for name in _lost(http, resource.spec.http):
                 lost[live.host].add(name)
     by_key = {ingress.key: ingress for ingress in request.snapshot.ingresses} if lost else {}
     for host, names_ in lost.items():

@@ -6,7 +6,8 @@ counts it (`pic.planning.guard.removals`).
 """
 
 from collections.abc import Collection, Iterator, Mapping
-from dataclasses import field, replace
+from dataclasses import field, fields, replace
+from operator import attrgetter
 from typing import TypeVar
 
 from pic.core.frozen import frozen
@@ -33,6 +34,11 @@ from pic.settings.parse import Settings
 
 Entry = TypeVar("Entry", HostEntry, RecordEntry)
 _UNREAD = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
+# What an entry says, without its time and its serial.
+_CONTENT = {
+    kind: attrgetter(*(it.name for it in fields(kind) if it.name not in ("since", "serial")))
+    for kind in (HostEntry, RecordEntry)
+}
 
 
 @frozen
@@ -95,18 +101,21 @@ class Registrar:
 
         The register may not know them, and without it the other namespace would get them next.
         """
-        for live in self.inventory.ours:
+        for live in self.inventory.ours if self.waiting else ():
             old = self._known(self.memory.register.hosts.get(live.host))
             if old is None and live.host in self.waiting and live.host not in resources:
                 yield live.host, entry_of_live(live)
 
     def _hosts(self, resources: Mapping[str, Resource]) -> Iterator[tuple[str, HostEntry]]:
         for host, resource in resources.items():
-            lives = self.inventory.ours_for(host) if resource.held else ()
             old = self.memory.register.hosts.get(host) if resource.held else None
-            http = [resource.spec.http, *(live.spec.http for live in lives)]
+            sso, block = bool(resource.spec.http.sso), bool(resource.spec.http.block_access)
+            for live in self.inventory.ours_for(host) if resource.held else ():
+                sso |= bool(live.spec.http.sso)
+                block |= bool(live.spec.http.block_access)
             had = self.memory.entry(host) if self.keeps_protection else None
-            had = had if had and had.namespace == resource.namespace else None
+            if had and had.namespace == resource.namespace:
+                sso, block = sso or had.sso, block or had.block_access
             left = self.moved_from.get(host, "")
             yield (
                 host,
@@ -117,9 +126,8 @@ class Registrar:
                     _source(resource),
                     # A held host declares only the fields that pic owns, but keeps its tunnel.
                     old.tunnel if old else tunnel_of(resource),
-                    sso=any(it.sso for it in http) or bool(had and had.sso),
-                    block_access=any(it.block_access for it in http)
-                    or bool(had and had.block_access),
+                    sso,
+                    block,
                     form=self._form(resource) if self.memory.keeps_forms else "",
                     access=resource.spec.access.kept,
                     tenants=resource.tenants or (old.tenants if old else ()),
@@ -164,7 +172,11 @@ class Registrar:
 
     def _known(self, entry: Entry | None) -> Entry | None:
         """Return an entry that counts: an expired one counts as absent."""
-        is_gone = entry and expired(entry.gone, self.memory.now, self.memory.limits.move_after)
+        is_gone = (
+            entry
+            and entry.gone
+            and expired(entry.gone, self.memory.now, self.memory.limits.move_after)
+        )
         return None if is_gone else entry
 
     def _continued(self, old: Entry | None, new: Entry) -> Entry:
@@ -173,9 +185,12 @@ class Registrar:
             return replace(new, since=self.memory.now, serial=serial)
         # What only the state knows has no time and no serial yet.
         since, serial = old.since or self.memory.now, old.serial or 1
-        same = replace(new, since=since, serial=serial)
-        is_same = same == old or same == replace(old, since=since, serial=serial)
-        return same if is_same else self._next(same, same)
+        content = _CONTENT[type(new)]
+        is_same = content(new) == content(old)
+        if is_same and old.since and old.serial:
+            return old
+        dated = replace(new, since=since, serial=serial)
+        return dated if is_same else self._next(dated, dated)
 
     @staticmethod
     def _next(entry: Entry, before: Entry | None) -> Entry:

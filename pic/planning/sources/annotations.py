@@ -118,6 +118,11 @@ class IngressOptions:
     unusable: Problem | None = field(default=None, compare=False)
 
     @property
+    def moves(self) -> bool:
+        """Whether the public hosts may differ from those of the rules."""
+        return bool(self.domain or self.subdomain)
+
+    @property
     def restricts(self) -> bool:
         """Whether only those pass whom the annotations name."""
         has_login = self.sso and not self.access.opens_to_everyone
@@ -160,6 +165,8 @@ def read(
         namespace: Its namespace, which alone has Secrets for it; empty if they do not matter.
         inherited: What the Gateway of a route asks for, whose annotations are among the values.
     """
+    if not values and not labels:
+        return NO_OPTIONS
     ours = {
         key.removeprefix(PREFIX): value for key, value in values.items() if key.startswith(PREFIX)
     }
@@ -311,7 +318,7 @@ class _Reader:
             parse = partial(access_values.secret, namespace=namespace, inherited=given)
             return self.parsed(SECRET_REFS[lock], parse)
 
-        return Access(
+        access = Access(
             self.parsed("sso-roles", access_values.names),
             self.parsed("sso-users", access_values.names),
             self.parsed("whitelist-emails", access_values.emails),
@@ -324,6 +331,8 @@ class _Reader:
             basic_auth=secret("basic_auth"),
             private=self.parsed(VISIBILITY, access_values.is_private) or None,
         )
+        # Later steps know this one value at a glance.
+        return NO_ACCESS if access == NO_ACCESS else access
 
     def health(self) -> Health | None:
         path = self.parsed("health-check-path", access_values.path)

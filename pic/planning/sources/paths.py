@@ -18,8 +18,6 @@ from enum import Enum, auto
 from functools import lru_cache
 from urllib.parse import unquote
 
-import re2
-
 from pic.core.frozen import frozen
 from pic.model.access import Rewrite
 from pic.model.ingress import IngressPath, PathType
@@ -190,6 +188,8 @@ def whole_expression(text: str, rank: int) -> PathMatch:
 
 
 def _check_syntax(expression: str) -> None:
+    import re2  # noqa: PLC0415 - few paths are expressions
+
     # RE2 has the syntax of Go, in which the proxy is written.
     options = re2.Options()
     # Without this, RE2 also writes each error to standard error.
@@ -307,6 +307,9 @@ def unrewritable(match: PathMatch) -> str:
 def served(targets: Sequence[Target]) -> list[Target]:
     """Return targets for the same requests, of which the proxy serves each."""
     readable = [*map(_readable, targets)]
+    # The key of the whole host is empty, unlike that of any path.
+    if sum(it.path is not None for it in readable) < 2:
+        return readable
     paths: defaultdict[str, set[str | None]] = defaultdict(set)
     for target in readable:
         paths[router_key(target)].add(target.path)

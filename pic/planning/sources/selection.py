@@ -144,12 +144,15 @@ def select(
     # Only an Ingress without a class needs the default class, so only that one misses it.
     default = cache(partial(_default_class, classes, settings, absences or Absences()))
     trail, foreign_classes = notices.trail, ForeignClasses(classes, settings)
+    our_class = cache(partial(_our_class, default=default, settings=settings))
+    known: dict[object, IngressOptions] = {}
     for ingress in (it for it in ingresses if not it.route):
-        name = _our_class(ingress, default, settings)
+        name = our_class(class_of(ingress))
         if not name:
             trail.ignored[ingress.key] = foreign_classes.stop(class_of(ingress))
             continue
-        options = options_of(ingress, settings)
+        words = _words(ingress)
+        options = known.get(words) or known.setdefault(words, options_of(ingress, settings))
         if options.enabled is Switch.OFF:
             trail.ignored[ingress.key] = DISABLED
             continue
@@ -163,6 +166,12 @@ def select(
         selected = Selected(ingress, options, tunnel, name, origin)
         trail.select(selected)
         yield selected
+
+
+def _words(ingress: Ingress) -> object:
+    """Return all that `options_of` reads. Many Ingresses of a namespace say the same."""
+    written = tuple(ingress.annotations.items()), tuple(ingress.labels.items())
+    return ingress.kind, ingress.namespace, written, ingress.slips.stray, ingress.misplaced
 
 
 def options_of(
@@ -215,12 +224,13 @@ def any_ours(
 ) -> bool:
     """Say whether an Ingress of files has a class that pic exposes."""
     default = cache(partial(_default_class, classes, settings, Absences(FilesRead(partial=True))))
-    return any(it.kind == names.SERVICE or _our_class(it, default, settings) for it in ingresses)
+    return any(
+        it.kind == names.SERVICE or _our_class(class_of(it), default, settings) for it in ingresses
+    )
 
 
-def _our_class(ingress: Ingress, default: Callable[[], str], settings: Settings) -> str:
+def _our_class(name: str, default: Callable[[], str], settings: Settings) -> str:
     """Return the class that makes an Ingress ours; an empty string if it is not ours."""
-    name = class_of(ingress)
     if not name:
         return default()
     return name if is_ours(name, settings) else ""
@@ -263,7 +273,10 @@ def ignored(ingress: Ingress) -> Reason | None:
     if _is_solver(ingress):
         return Reason.SOLVER_IGNORED
     # As in ingress-nginx, an unreadable value does not make a canary.
-    if annotations.switch(ingress.annotations, annotations.CANARY) is Switch.ON:
+    if (
+        ingress.annotations
+        and annotations.switch(ingress.annotations, annotations.CANARY) is Switch.ON
+    ):
         return Reason.CANARY_IGNORED
     return None
 
@@ -278,9 +291,11 @@ def _is_solver(ingress: Ingress) -> bool:
     if ingress.labels.get(SOLVER_LABEL) == "true":
         return True
     # cert-manager may also edit an existing Ingress, which then has other paths as well.
-    paths = [path for rule in ingress.rules for path in rule.paths]
-    solving = all(is_solver_path(path) or path.path.startswith(CHALLENGE) for path in paths)
-    return bool(paths) and solving and ingress.default_backend is None
+    for rule in ingress.rules:
+        for path in rule.paths:
+            if not (is_solver_path(path) or path.path.startswith(CHALLENGE)):
+                return False
+    return any(rule.paths for rule in ingress.rules) and ingress.default_backend is None
 
 
 def policy_refusal(host: str, namespace: str, settings: Settings) -> Problem | None:

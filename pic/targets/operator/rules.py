@@ -56,6 +56,7 @@ class OperatorRules(HostRules):
             }
         )
         self._answers: dict[tuple[str, str], ResolvedTunnel | Problem] = {}
+        self._kept: dict[tuple[str, str, str | None], ResolvedTunnel | Problem] = {}
 
     def find(self, reference: str, namespace: str) -> ResolvedTunnel | Problem:
         """Find a PangolinTunnel, or say why it cannot be used."""
@@ -73,7 +74,12 @@ class OperatorRules(HostRules):
         self, reference: str, namespace: str, live: TunnelRef
     ) -> ResolvedTunnel | Problem | None:
         """Return the tunnel of a live host, if the Ingress calls it by its name alone."""
-        return _answer(partial(self._keep, live, namespace)) if live.name == reference else None
+        if live.name != reference:
+            return None
+        key = (namespace, reference, live.namespace)
+        if key not in self._kept:
+            self._kept[key] = _answer(partial(self._keep, live, namespace))
+        return self._kept[key]
 
     def not_ready(self, tunnel: ResolvedTunnel) -> str:
         """Return the status of a tunnel that is not ready."""
@@ -200,7 +206,7 @@ class OperatorRules(HostRules):
 def too_many(snapshot: Snapshot, planned: Sequence[Resource], limit: int) -> Sequence[Notice]:
     """Report that the cluster has more objects than the operator can find in Pangolin."""
     # What pic gives up stays in Pangolin, so live objects count that the plan does not have.
-    count = len({it.key for it in snapshot.live} | {it.key for it in planned})
+    count = len({it.key for it in snapshot.live} | {it.key for it in planned}) + snapshot.unlisted
     if not limit or count <= limit:
         return ()
     message = (
