@@ -207,11 +207,12 @@ class Chaos:
     def _is_settled(self) -> bool:
         if not self.world.retry_writes() or self._changed_since(HOSTILE) < QUIET_SECONDS:
             return False
-        blocked = stage.blocked_hosts(self.api) & self.world.wanted
+        planted = stage.blocked_hosts(self.api)
+        blocked = planted & self.world.wanted
         return (
             sorted({*self.target.live_hosts(), *blocked}) == sorted(self.world.wanted)
             and {host for host, _ in self.record_witness.live} >= self.world.wanted_records
-            and self.target.is_settled()
+            and self.target.is_settled(planted)
         )
 
     def _is_quiet(self) -> bool:

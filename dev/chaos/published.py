@@ -72,9 +72,9 @@ class Published:
         """Create the first locks, ports, private hosts and take-overs."""
         self.kinds.grow()
 
-    def is_settled(self) -> bool:
-        """Say whether they are published as they ask."""
-        return self.kinds.retry_writes() and not self.kinds.unlike()
+    def is_settled(self, blocked: set[str]) -> bool:
+        """Say whether they are published as they ask, but for these hosts."""
+        return self.kinds.retry_writes() and blocked.issuperset(self.kinds.unlike())
 
     def spoil(self) -> None:
         """Start Pangolin if it has crashed, change these, and let some next requests fail."""

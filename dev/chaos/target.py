@@ -30,8 +30,8 @@ class Target(Protocol):
     def populate(self) -> None:
         """Create the sources that only this target can publish."""
 
-    def is_settled(self) -> bool:
-        """Say whether these are published as they ask."""
+    def is_settled(self, blocked: set[str]) -> bool:
+        """Say whether these are published as they ask, but for hosts with an attacker's object."""
 
     def spoil(self) -> None:
         """Let something fail soon."""
@@ -72,8 +72,9 @@ class Objects:
     def populate(self) -> None:
         """Do nothing: every target can publish what this one can."""
 
-    def is_settled(self) -> bool:
+    def is_settled(self, blocked: set[str]) -> bool:
         """Say yes, since there are no such sources."""
+        del blocked
         return True
 
     def spoil(self) -> None:
