@@ -96,7 +96,7 @@ def _undeployed(hosts: int, config: StackConfig) -> RawSnapshot:
 def _live(resource: Resource, config: StackConfig) -> Object:
     """Return an object as the API server has it after a server-side apply."""
     body: Object = dict(declaration(resource, config.settings).inputs)
-    owned = {
+    owned: Object = {
         f"f:{key}": {f"f:{it}": {} for it in value} if isinstance(value, dict) else {}
         for key, value in body["spec"].items()
     }
@@ -157,7 +157,7 @@ def _compared(old: Path, file: Path, pairs: Sequence[str], rounds: int) -> Objec
     for number in range(rounds):
         for name in sorted(trees, reverse=number % 2 == 0):
             tree, snapshot = trees[name]
-            command = (sys.executable, "-P", guard_round.__file__, snapshot, *pairs)
+            command = (sys.executable, "-P", guard_round.__file__, str(snapshot), *pairs)
             environment = {**os.environ, "PYTHONPATH": str(tree)}
             seconds[name].append(json.loads(_output(*command, environment=environment)))
     then, now = (

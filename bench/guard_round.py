@@ -22,7 +22,6 @@ def measure(file: str, pairs: Sequence[str]) -> dict[str, float]:
     """Return the CPU seconds of each step of a run with nothing to do."""
     config = stack_config.load(Path(file).parent, STACK, pairs, {})
     raw = snapshot_file.read(file, config.settings, sys.stdin.buffer)
-    gc.disable()  # as pic does
     start = time.process_time()
     snapshot = assemble.snapshot(raw)
     parsed = time.process_time()
@@ -44,4 +43,5 @@ def measure(file: str, pairs: Sequence[str]) -> dict[str, float]:
 
 
 if __name__ == "__main__":
+    gc.disable()  # as pic does
     print(json.dumps(measure(sys.argv[1], sys.argv[2:])))
