@@ -200,7 +200,7 @@ class NoticeLog:
     def add(self, ingress: Ingress, problem: Problem) -> None:
         """Add a notice about an Ingress, or about one host of it."""
         # The hosts of a Service are the entries that could be read, which this is not about.
-        is_of_entry = names.is_port_list(problem.annotation or "")
+        is_of_entry = ingress.kind == names.SERVICE and names.is_port_list(problem.annotation)
         self.put(
             Notice(
                 problem.reason,
