@@ -170,8 +170,9 @@ UNSETTLED = f"{_PREFIX}unsettled"
 
 def form(spec: Spec) -> str:
     """Return a text that is the same only for the same targets and the same access."""
-    content: list[object] = [target(it) for it in sorted(spec.targets, key=order)]
-    content += filter(None, [access.as_json(spec.access.kept)])
+    content = list(map(target, sorted(spec.targets, key=order)))
+    if kept := access.as_json(spec.access.kept):
+        content.append(kept)
     digest = hashlib.sha256(canonical(content).encode()).hexdigest()
     return f"{_PREFIX}{digest[:_LENGTH]}"
 

@@ -3,7 +3,7 @@
 Whoever writes one there means the hosts that the object serves, so their sources get to know it.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pic.core.json_values import Raw, text
@@ -22,6 +22,9 @@ _PROPER = {
     "metadata": {"annotations", "labels", "managedFields", "ownerReferences"},
     "spec": {"rules", "tls", "parentRefs", "listeners"},
 }
+_SCALARS = frozenset(
+    {"apiVersion", "kind", "name", "namespace", "uid", "creationTimestamp", "ingressClassName"}
+)
 
 
 def keys(body: object) -> dict[str, str]:
@@ -48,6 +51,8 @@ def _stray(body: Raw) -> Iterator[str]:
     """Yield the protecting keys below a misspelt `annotations`, or at a wrong indentation."""
     for name, proper in _PROPER.items():
         part = _part(body, name) if name else body
+        if _is_usual(part, proper):
+            continue
         for key in _guards(part):
             yield f"{key[: annotations.MOST_SHOWN]} in {name or 'the top level'}"
         for field, value in part.items():
@@ -56,6 +61,14 @@ def _stray(body: Raw) -> Iterator[str]:
                 for item in value if isinstance(value, list) else [value]:
                     for key in _guards(item if isinstance(item, dict) else {}):
                         yield f"{key[: annotations.MOST_SHOWN]} in {place}"
+
+
+def _is_usual(part: Raw, proper: Collection[str]) -> bool:
+    """Say quickly whether a part has only the fields of Kubernetes, as nearly all have."""
+    for field, value in part.items():
+        if field not in proper and (field not in _SCALARS or isinstance(value, _NESTED)):
+            return False
+    return True
 
 
 def _guards(values: Raw) -> Iterator[str]:

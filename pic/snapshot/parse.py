@@ -112,6 +112,7 @@ def source(body: Raw, kind: str) -> partial[Ingress]:
     """
     namespace, name = identity(body)
     metadata = mapping(body.get("metadata"), "metadata")
+    written = metadata.get("annotations")
     return partial(
         Ingress,
         kind=kind,
@@ -120,14 +121,15 @@ def source(body: Raw, kind: str) -> partial[Ingress]:
         uid=text(metadata.get("uid")) or names.derived_uid(kind, namespace, name),
         created=timestamp(metadata.get("creationTimestamp")),
         labels=string_map(metadata.get("labels"), "metadata.labels"),
-        annotations=_annotations(metadata.get("annotations")),
+        annotations={} if written is None else _annotations(written),
         going=deletion(metadata),
-        slips=_slips(metadata.get("annotations")),
+        slips=_NO_SLIPS if written is None else _slips(written),
     )
 
 
 def _addresses(body: Raw) -> tuple[str, ...]:
-    balancer = mapping(mapping(body.get("status"), "status").get("loadBalancer"), "loadBalancer")
+    status = mapping(body.get("status"), "status")
+    balancer = status and mapping(status.get("loadBalancer"), "loadBalancer")
     if not balancer:
         return ()
     items = [mapping(it, "an address") for it in sequence(balancer.get("ingress"), "ingress")]
@@ -157,8 +159,6 @@ def _annotations(value: object) -> dict[str, str | None]:
 def _slips(value: object) -> Slips:
     """Return what is wrong with the annotations of a file, which are a map by now."""
     annotations = mapping(value, "metadata.annotations")
-    if not annotations:
-        return Slips(repeated=value.repeated) if isinstance(value, RepeatedKeys) else _NO_SLIPS
     return Slips(
         tuple(text(key) for key, item in annotations.items() if _is_no_text(item)),
         value.repeated if isinstance(value, RepeatedKeys) else (),
@@ -203,7 +203,7 @@ def _path(value: object, where: str, *, strict: bool) -> IngressPath:
 
 def _backend(value: object, where: str, *, strict: bool) -> Backend | None:
     body = mapping(value, where)
-    if resource := mapping(body.get("resource"), f"{where}.resource"):
+    if "resource" in body and (resource := mapping(body["resource"], f"{where}.resource")):
         return ResourceBackend(f"{text(resource.get('kind'))}/{text(resource.get('name'))}")
     if strict and "service" not in body and (old := sorted(body.keys() & _OLD_BACKEND)):
         remedy = "write service.name and service.port.number"
