@@ -97,6 +97,19 @@ def test_two_components_coexist_and_the_first_keeps_a_host_that_both_want(public
     assert public.records == ["www"]
 
 
+def test_an_ingress_that_moves_to_another_component_keeps_its_login(public):
+    wiki, shop = 'ingress("wiki", "wiki")', 'ingress("shop", "shop")'
+    protected, opened = 'ingress("web", "www", login=True)', 'ingress("web", "www")'
+    public.write(f"expose(ingresses=[{shop}, {protected}])", f'expose("staff", ingresses=[{wiki}])')
+    deploy(public, shop="open", www="login", wiki="open")
+
+    public.write(f"expose(ingresses=[{shop}])", f'expose("staff", ingresses=[{wiki}, {opened}])')
+    assert (public.up().code, "www" in public.published) == (0, False)
+    done = deploy(public, shop="open", www="login", wiki="open")
+
+    assert any("keeps its login" in it for it in done.warnings)
+
+
 def manifests(project, word, service="", kinds=("Service", "Ingress", "HTTPRoute")):
     """Return a Service, and an Ingress and an HTTPRoute that lead to it."""
     stage, port = project.stage, {"port": 80}
