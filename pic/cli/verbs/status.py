@@ -80,7 +80,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     plan = partial(gather, config, Cluster(transport, Closer(environment)), FullTrail)
     # Objects show their state without a plan, which is then made last, to be fresh after a wait.
     situation = plan() if targets.of_hosts(config.settings).direct else None
-    read = partial(wait.read_report, transport, config.ownership)
+    read = partial(wait.read_report, transport, config.ownership, config.settings)
     if situation:
         read = partial(published_status.read_again, situation)
     if situation and options.probe:
