@@ -14,7 +14,7 @@ from pic.model.plan import LiveResource, Plan, Resource, Snapshot
 from pic.model.published import Published
 from pic.model.serialise import form
 from pic.planning.changes import differences
-from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.memory import USABLE, Memory
 from pic.snapshot import failures
 from pic.targets.base.interface import Look
 from pic.targets.pangolin_api import known
@@ -48,7 +48,9 @@ def questions(snapshot: Snapshot, published: Published, plan: Plan, look: Look) 
     if known.needs_lists(published, plan, everything=everything):
         return Questions(lists=True)
     ids = (*_unclear(snapshot, plan, look.memory, everything=everything), *_doubted(snapshot, look))
-    if ids := tuple(it for it in ids if it not in published.unread and it != UNLISTED):
+    # Each resource is asked about once, so that planning ends whatever becomes of the answer.
+    answered = {UNLISTED, *published.unread, *published.details}
+    if ids := tuple(it for it in ids if it not in answered):
         asked = _asked(snapshot, plan.resources, look.memory)
         return Questions(details={number: asked.get(number, NO_ACCESS) for number in ids})
     # A take-over says what stays.
@@ -71,7 +73,7 @@ def _doubted(snapshot: Snapshot, look: Look) -> Iterator[int]:
     noted = snapshot.failures.get(look.memory.ownership.stack, {})
     hosts = {name.removesuffix(failures.UNCONFIRMED) for name in noted}
     for live in snapshot.live:
-        is_doubted = live.offered or (live.labels and live.host in hosts)
+        is_doubted = live.offered or (live.host in hosts and look.memory.kind_of(live) in USABLE)
         if live.shallow and (is_doubted or live.published in look.also):
             yield live.published
 

@@ -5,6 +5,8 @@ from dataclasses import replace
 import pytest
 
 from pic.model.notices import Reason, Verdict
+from pic.targets.base.interface import Look
+from pic.targets.pangolin_api import unclear
 from tests.support import api
 from tests.support.publishing import HOST, publishing
 
@@ -84,3 +86,15 @@ def test_of_two_resources_that_of_the_earlier_entry_stays(publisher, year, keeps
     assert [it.published for it in situation.changes.removed] == ([] if keeps else [number])
     assert (plan.held, plan.no_host_survives) == ((), False)
     assert "stack pic.shop" in said(plan, Reason.CREATED_TWICE if keeps else Reason.HOST_CONFLICT)
+
+
+def test_a_create_that_failed_since_another_stack_was_first_leaves_no_question_open(publisher):
+    as_theirs(publisher, publisher.deploy().plan.register)
+    give_away(publisher)
+    publisher.remember(None)
+    situation = publisher.situation()
+    noted = {situation.config.label: {HOST: "another resource has it"}}
+    snapshot, look = replace(situation.snapshot, failures=noted), Look(situation.memory)
+
+    assert [it.host for it in snapshot.live] == [HOST]
+    assert unclear.questions(snapshot, snapshot.published, situation.plan, look) is None
