@@ -98,7 +98,7 @@ class Demo(PublicSteps):
         self.expect({OPEN: "nothing"}, f"nobody reaches {OPEN} any more")
         self.check("open" not in seen, "on the way out it was never open")
         self.check(
-            "Pangolin has no resource for the removed hosts any more." in printed,
+            "Pangolin has no resource for the removed host any more." in printed,
             "pic has looked, and says so",
         )
         self.expect(

@@ -138,9 +138,9 @@ def diagnosis(stack: str, complaint: str) -> tuple[str, str] | None:
             " any more, remove the line encryptionsalt from the stack file, and deploy with a new"
             " one (docs/state.md)",
         )
-    if "unable to open state directory" in complaint and "no such file" in complaint:
+    if missing := re.search(r"unable to open state directory.*no such file.*", complaint):
         return (
-            "the folder of the state does not exist",
+            f"the folder of the state does not exist ({missing[0].strip()})",
             "check the backend in Pulumi.yaml or PULUMI_BACKEND_URL. If the state is lost, make the"
             " folder again (mkdir state, by default), and run pic up, which finds what is live"
             " (docs/state.md)",
