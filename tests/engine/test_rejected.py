@@ -81,14 +81,14 @@ def test_what_pangolin_rejects_is_failed_until_it_succeeds(plane, tools):
 
         assert (up.code, up.err.count("not today")) == (6, 2), up.err
         assert (status.code, status.out.count("HostFailed")) == (6, 2), status.out
+        head = " is exposed: public\n  who gets in  Anyone gets in."
         for word in wishes:
-            head = f"{stage.host(word)} is exposed: public\n  who gets in  Anyone gets in."
-            assert f"{head}\n  failed" in explained(stage, word)
+            assert f"{stage.host(word)}{head}\n  failed" in explained(stage, word)
         assert ["not today" in it for it in warned(stage)] == [True, True]
 
         # The engine ends this program at the failure, and the register has the block.
         assert stage.up().code != 0
-        assert " is exposed: public\n  plan" in explained(stage, "shop")
+        assert f"{head}\n  plan" in explained(stage, "shop")
 
         pangolin.heal()
         assert stage.up().code == 0
