@@ -78,3 +78,21 @@ def test_a_preview_shows_a_host_whose_secret_is_still_to_come_but_no_run_exposes
     assert "cannot use the Secret prod/door yet" in preview.said("INFO")
     assert (run.error, run.declared) == ("", [])
     assert "SecretUnusable" in run.said("WARNING")
+
+
+def test_after_a_lost_state_the_refusal_names_the_id_that_finds_the_hosts_again(stack, api, server):
+    given = service("db", PORTS)
+    api.set_objects(f"{CORE}/services", given)
+
+    def program(**arguments):
+        policy = {"prod": ["tcp:15432"]}
+        expose(server, "kubernetes:core/v1:Service", given, port_policy=policy, **arguments)
+
+    stack_id = stack.pulumi("up", program).outputs["pic"]["settings"]["stackId"]
+    register = [it["inputs"] for it in stack.state if it["type"].endswith(":ConfigMap")]
+    api.set_objects(apis.REGISTER, *register)
+    stack.state = []
+
+    refusal = stack.pulumi("up", program).error
+    assert (stack_id in refusal, "set stack_id to this id" in refusal) == (True, True), refusal
+    assert stack.pulumi("up", lambda: program(stack_id=stack_id)).error == ""
