@@ -120,11 +120,11 @@ class Reader:
         else:
             situation = situations.gather(config, reading.Cluster(transport, closer))
             situation = settling.settle(situation, self.environment, Clock(self.info))
-        _refuse_unread(situation.unread_targets)
         # The list of Pangolin shows neither a block nor rules, and a program has no `pic drift`.
         unseen = targets.of_hosts(config.settings).unseen(situation.snapshot)
         situation = situations.with_closer_look(situation, unseen)
         situation = prepare.complete(situation, past.state)
+        # Not earlier, since only the state may know why Pangolin does not answer.
         _refuse_unread(situation.unread_targets)
         return situation
 

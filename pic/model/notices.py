@@ -31,6 +31,7 @@ class Reason(StrEnum):
     ANNOTATION_CONFLICT = "AnnotationConflict"
     ANNOTATION_NOT_TEXT = "AnnotationNotText"
     APEX_UNSUPPORTED = "ApexUnsupported"
+    API_HOST_PUBLISHED = "ApiHostPublished"
     APP_PROTOCOL_IGNORED = "AppProtocolIgnored"
     BACKEND_INVALID = "BackendInvalid"
     BACKEND_NOT_FOUND = "BackendNotFound"
@@ -319,6 +320,7 @@ class Verdict(StrEnum):
     REMOVED: The host would be removed, and pic has removed too many within the window.
     OUTSIDE: The host would be removed because pic:namespaces does not list its namespace any more.
     RETARGETED: The host would lead to another tunnel, address or port, together with many others.
+    SHADOWING: A new host or record would take the name of a server that pic depends on.
     """
 
     WEAKENED = "weakened"
@@ -326,6 +328,7 @@ class Verdict(StrEnum):
     REMOVED = "removed"
     OUTSIDE = "outside"
     RETARGETED = "retargeted"
+    SHADOWING = "shadowing"
 
 
 @frozen

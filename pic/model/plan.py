@@ -35,6 +35,7 @@ from pic.model.operators import CURRENT_CRD, Organization, Schema, Tunnel
 from pic.model.published import Published
 from pic.model.register import Register, StateMemory
 from pic.model.secrets import Secret
+from pic.model.servers import Server
 
 # As in `pic:targets`: the targets whose contents a snapshot has fields for.
 PANGOLIN_API, PIHOLE = "pangolin-api", "pihole"
@@ -382,6 +383,7 @@ class Snapshot:
         unlisted: How many PangolinResources of other stacks were not listed, by their registers.
         is_chosen: Whether a program has named the sources, so that one that is absent was dropped.
         secrets: The Secrets that sources name, by namespace and name, as far as the run has asked.
+        servers: What pic depends on and no setting names, by `servers.key_of` of each name.
     """
 
     cluster_id: str = ""
@@ -409,6 +411,7 @@ class Snapshot:
     is_chosen: bool = False
     secrets: Mapping[tuple[str, str], Secret] = field(default_factory=dict)
     unlisted: int = 0
+    servers: Mapping[str, Server] = field(default_factory=dict)
 
     @property
     def silent(self) -> Unanswered | None:

@@ -12,6 +12,7 @@ from pic.model.plan import Plan
 from pic.planning import gaps
 from pic.planning.explain import accounting
 from pic.planning.guard import judge, register_room
+from pic.planning.hosts import api_host
 from pic.planning.ownership import registering
 from pic.planning.ownership.memory import Planner, PlanRequest
 from pic.planning.sources import files, unreadable
@@ -35,7 +36,7 @@ def build(request: PlanRequest, planners: Sequence[Planner], trail: Trail | None
             about = Ref("Namespace", "", namespace.name)
             message = "pic:namespaces lists it, but the cluster does not have it"
             notices.put(Notice(Reason.NAMESPACE_NOT_FOUND, about, message))
-    for notice in files.notices(request.snapshot.files):
+    for notice in (*files.notices(request.snapshot.files), *api_host.notices(request)):
         notices.put(notice)
     parts = [planner.plan(request, notices) for planner in planners]
     plan = Plan(

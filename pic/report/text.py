@@ -235,6 +235,8 @@ def render_held(held: Sequence[Held], command: str) -> str:
 def _held_line(held: Held) -> str:
     # A host that loses its login may keep its block, so what comes instead says too little.
     instead = f", not {held.new}" if held.new and held.verdict is not Verdict.WEAKENED else ""
+    if held.verdict is Verdict.SHADOWING:
+        instead = f", not in {held.new}"
     return f"{held.host} {_kept(held)}{instead}: {held.reason} ({held.verdict} {held.digest})"
 
 
@@ -247,6 +249,8 @@ def _kept(held: Held) -> str:
             # Its namespace may give the host up: then it goes, but to no other namespace.
             to_namespace = held.old.startswith(f"{held.namespace} (")
             return f"{'belongs to' if to_namespace else 'stays with'} {held.old}"
+        case Verdict.SHADOWING:
+            return f"stays {held.old}"
         case Verdict.RETARGETED:
             return f"stays at {held.old}"
         case Verdict.REMOVED | Verdict.OUTSIDE:

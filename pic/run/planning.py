@@ -6,6 +6,7 @@ from pic.model.notices import Ref
 from pic.model.plan import Plan, Snapshot
 from pic.planning import changes as comparing
 from pic.planning.changes import Changes
+from pic.planning.hosts import api_host
 from pic.planning.ownership import twins
 from pic.planning.ownership.memory import Memory, recall
 from pic.planning.trail import Trail
@@ -23,6 +24,7 @@ def decided(config: StackConfig, snapshot: Snapshot) -> Snapshot:
     """Return a snapshot in which the register decides whose hosts and DNS records are."""
     if config.sources is not None:
         snapshot = _restricted(snapshot, config.sources)
+    snapshot = api_host.explained(snapshot, config.settings)
     return targets.observe(snapshot, memory_of(config, snapshot), config.settings)
 
 

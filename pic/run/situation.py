@@ -14,11 +14,12 @@ from pic.core.frozen import frozen
 from pic.model.plan import LiveResource, Plan, Snapshot
 from pic.model.register import StateMemory
 from pic.planning.changes import Changes
+from pic.planning.hosts import api_host
 from pic.planning.ownership.memory import Memory
 from pic.planning.trail import Trail
 from pic.report import event_texts
 from pic.report.event_texts import EventText
-from pic.run import planning, reading
+from pic.run import planning, reading, servers
 from pic.run.reading import Closer, Cluster, Reading, Source
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
@@ -121,6 +122,8 @@ def gather(
     read = source.read(config.settings)
     snapshot = read.snapshot
     if not read.observed:
+        reached = servers.of(read.transport, read.closer.environment)
+        snapshot = replace(snapshot, servers={**snapshot.servers, **reached})
         snapshot = read.with_secrets(planning.decided(config, snapshot), config.settings)
     while True:
         trail = new_trail()
@@ -128,7 +131,7 @@ def gather(
         closer = read.closer.look(config, snapshot, plan)
         if closer is snapshot:
             break
-        snapshot = closer
+        snapshot = api_host.explained(closer, config.settings)
     changes = planning.changes_for(config, snapshot, plan)
     return Situation(
         config, read.transport, snapshot, plan, changes, closer=read.closer, trail=trail

@@ -2,11 +2,11 @@
 
 import sys
 from collections.abc import Mapping
-from dataclasses import field
+from dataclasses import field, replace
 
 from pic.cluster import listing
 from pic.core.frozen import frozen
-from pic.run import reading
+from pic.run import reading, servers
 from pic.run.reading import Closer, Reading
 from pic.settings.parse import Settings
 from pic.snapshot import snapshot_file
@@ -49,6 +49,10 @@ class Sources:
         if self.snapshot:
             transport, closer = reading.NO_CLUSTER, reading.BLIND
             live = snapshot_file.read(self.snapshot, settings, sys.stdin.buffer)
+            # The job that wrote the file needs no backend, and so may not have known it.
+            live = replace(
+                live, servers={**servers.of(transport, self.environment), **live.servers}
+            )
         else:
             transport = listing.connect(settings, self.environment)
             closer = Closer(self.environment)

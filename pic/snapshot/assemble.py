@@ -17,6 +17,7 @@ from pic.model.operators import Schema
 from pic.model.plan import LiveRecord, LiveResource, Snapshot, Unanswered, Unreadable
 from pic.model.published import Published
 from pic.model.register import Register
+from pic.model.servers import Server
 from pic.settings.kinds import (
     BY_NAME,
     CONFIG_MAP,
@@ -60,6 +61,7 @@ class RawSnapshot:
         origins: The file and the line of objects that come from files, by `id`.
         published: What Pangolin has; None if it is no target itself, or did not answer.
         neighbours: The labels of the stacks that `pic.snapshot.neighbours` has found.
+        servers: As in `Snapshot`.
     """
 
     objects: Mapping[str, Sequence[Raw]] = field(default_factory=dict)
@@ -73,6 +75,7 @@ class RawSnapshot:
     shadows: Mapping[str, str] = field(default_factory=dict)
     published: Published | None = None
     neighbours: frozenset[str] = frozenset()
+    servers: Mapping[str, Server] = field(default_factory=dict)
 
 
 def from_manifests(read: "Manifests", schema: Schema) -> RawSnapshot:
@@ -149,6 +152,7 @@ class _Assembly:
             unlisted=self.unlisted(registers or {}, live),
             now=parse.timestamp(self.raw.now),
             files=self.raw.files,
+            servers=self.raw.servers,
         )
 
     def gateway_api(self) -> Snapshot:

@@ -18,6 +18,7 @@ from pic.core.json_values import MalformedError, Raw, text
 from pic.model.operators import Schema
 from pic.model.plan import PANGOLIN_API, PIHOLE, LiveRecord, Maker, Unanswered
 from pic.model.published import Published
+from pic.model.servers import Server
 from pic.planning.dns import requests as dns_requests
 from pic.settings import permissions
 from pic.settings.kinds import BY_NAME, CONFIG_MAP, POLICY
@@ -64,6 +65,7 @@ def render(raw: RawSnapshot, settings: Settings) -> str:
             key: getattr(raw.schema, name) for key, name in {**_SCHEMA, **_LATER_SCHEMA}.items()
         },
         "listings": listing_names(settings),
+        **({"servers": dict(sorted(raw.servers.items()))} if raw.servers else {}),
     }
     objects = privacy.needed(raw.objects)
     kinds = ",\n".join(_section(kind, objects[kind]) for kind in sorted(objects))
@@ -175,6 +177,7 @@ def read(path: str, settings: Settings, stdin: BinaryIO) -> RawSnapshot:
         text(content.get("now")),
         shadows=_shadows(where, content.get("shadows")),
         published=published,
+        servers=_servers(where, content.get("servers", {})),
     )
     return neighbours.marked(raw, settings)
 
@@ -270,6 +273,12 @@ def _shadows(where: str, value: object) -> Mapping[str, str]:
     if not isinstance(value, dict) or not all(isinstance(item, str) for item in value.values()):
         _refuse(where, "shadows is not a map of texts")
     return value
+
+
+def _servers(where: str, value: object) -> Mapping[str, Server]:
+    if not isinstance(value, dict) or not all(it in tuple(Server) for it in value.values()):
+        _refuse(where, f"servers is not a map of {', '.join(Server)}")
+    return {key: Server(it) for key, it in value.items()}
 
 
 def _unanswered(where: str, value: object) -> Unanswered | None:

@@ -7,6 +7,7 @@ import pic
 from dev.pangolin_api import Pangolin
 from pic.cluster.listing import CORE
 from tests.support import api as apis
+from tests.support import loopback_names
 from tests.support.component_mocks import INGRESS, MockedStack
 
 HOST = "a.example.com"
@@ -31,11 +32,10 @@ def expose(server, token, body, **arguments):
         "public",
         ingresses=[pulumi.CustomResource(token, "given", body)],
         targets=["pangolin-api"],
-        pangolin_url=server.url,
         pangolin_org="home",
         default_tunnel="home",
         register_namespace="pic",
-        **arguments,
+        **{"pangolin_url": server.url, **arguments},
     )
 
 
@@ -96,3 +96,22 @@ def test_after_a_lost_state_the_refusal_names_the_id_that_finds_the_hosts_again(
     refusal = stack.pulumi("up", program).error
     assert (stack_id in refusal, "set stack_id to this id" in refusal) == (True, True), refusal
     assert stack.pulumi("up", lambda: program(stack_id=stack_id)).error == ""
+
+
+def test_the_host_of_the_api_is_not_exposed_and_the_state_explains_a_silent_api(
+    stack, api, server, monkeypatch
+):
+    loopback_names.resolve_all(monkeypatch)
+    given = apis.ingress("web", "api.example.com", HOST)
+    apis.fill_cluster(api, [given])
+    url = loopback_names.named(server.url, "api.example.com")
+
+    outcome = stack.pulumi("preview", lambda: expose(server, INGRESS, given, pangolin_url=url))
+    assert (outcome.error, list(outcome.outputs["hosts"])) == ("", [HOST])
+
+    assert stack.pulumi("up", lambda: expose(server, INGRESS, given)).error == ""
+    api.set_objects(apis.REGISTER)
+    with apis.serving() as backend:
+        url = loopback_names.named(backend.server, "api.example.com")
+        outcome = stack.pulumi("up", lambda: expose(server, INGRESS, given, pangolin_url=url))
+    assert "Delete the resource api.example.com in the dashboard" in outcome.error

@@ -8,6 +8,7 @@ import pytest
 from dev.pangolin_api import Pangolin
 from pic.model.plan import PUBLIC_TYPE
 from pic.targets.pangolin_api.client import naming
+from tests.support import loopback_names
 from tests.support.api import STACK_ID, Api, fill_cluster, ingress
 from tests.support.engine import ProgramRun
 from tests.support.programs import RunProgram
@@ -99,3 +100,15 @@ def test_a_host_of_the_register_is_reported_at_its_ingress(
     fill_cluster(api, [ingress("web", HOST)])
 
     assert [it["name"] for it in ours(up())] == ["pangolin", HOST]
+
+
+def test_the_host_of_the_api_is_not_registered_and_that_of_the_pihole_waits(
+    api: Api, up: RunProgram, server: Pangolin, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    loopback_names.resolve_all(monkeypatch)
+    fill_cluster(api, [ingress("web", HOST, "api.example.com", "dns.example.com")])
+    url = loopback_names.named(server.url, "api.example.com")
+
+    result = up({"pic:pangolinUrl": url, "pic:piholeUrl": "https://dns.example.com"})
+
+    assert [it["name"] for it in ours(result)] == ["pangolin", HOST]

@@ -3,13 +3,15 @@
 import argparse
 import sys
 from collections.abc import Mapping
+from dataclasses import replace
 from pathlib import Path
 
 from pic.cli import common
 from pic.cluster import listing
 from pic.model.plan import require_read
 from pic.planning import gaps
-from pic.run import reading
+from pic.planning.hosts import api_host
+from pic.run import reading, servers
 from pic.snapshot import snapshot_file
 
 STDOUT = "-"
@@ -42,11 +44,13 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Write the snapshot."""
     _, config = common.load(options, environment)
     common.progress(options, "reading the cluster")
-    raw = reading.read(listing.connect(config.settings, environment), config.settings, environment)
+    transport = listing.connect(config.settings, environment)
+    raw = reading.read(transport, config.settings, environment)
+    raw = replace(raw, servers=servers.of(transport, environment))
     text = snapshot_file.render(raw, config.settings)
     if options.out == STDOUT:
         sys.stdout.write(text)
     else:
         snapshot_file.write(text, Path(options.out))
-    require_read(gaps.of(reading.assembled(raw)))
+    require_read(gaps.of(api_host.explained(reading.assembled(raw), config.settings)))
     return 0

@@ -10,13 +10,13 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from difflib import get_close_matches
 from functools import lru_cache
 from typing import NamedTuple
-from urllib.parse import urlsplit
 
 from pic.core.frozen import frozen
 from pic.model.ingress import Ingress, Owner
 from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise
 from pic.model.notices import Reason
 from pic.model.plan import LiveRecord
+from pic.model.servers import name_in
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import MOST_SHOWN, Key, Switch
 from pic.planning.sources.look_alikes import LookAlikes, simplified
@@ -354,7 +354,7 @@ def host_problem(host: str, settings: Settings) -> str:
     """Return why a host gets no record; empty if it may have one."""
     if is_under(host, "localhost") or host == "localhost.localdomain":
         return "every machine uses this name for itself"
-    if host in ("pi.hole", settings.pihole_server_name, urlsplit(settings.pihole_url).hostname):
+    if host in ("pi.hole", name_in(settings.pihole_server_name), name_in(settings.pihole_url)):
         return "it is the name of the Pi-hole itself"
     return ""
 

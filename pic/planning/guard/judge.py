@@ -15,9 +15,10 @@ from pic.model.notices import Held, Notice, Reason, Ref, Verdict, digest_of, dig
 from pic.model.plan import Plan, Record, Resource, record_id
 from pic.model.register import GoneBy, moment, timestamp
 from pic.planning.changes import between
-from pic.planning.guard import protection, removals
+from pic.planning.guard import protection, removals, shadowing
 from pic.planning.guard.removals import Removal
 from pic.planning.guard.subjects import Change, DnsRecord, Host, Hosts, Records, Subject, is_outside
+from pic.planning.hosts import api_host
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.registering import Registrar
@@ -116,6 +117,7 @@ class _Verdicts:
         """Return every change that a limit does not let through."""
         return [
             *self._moves,
+            *shadowing.changes(self._request, self._subjects, _ids(self._moves)),
             *self._weakened(),
             *_beyond(self._retargeted(), self._limits.retargeted(self._subjects.count)),
             # `pic.planning.guard.refusals` stops such a run as a whole.
@@ -124,8 +126,14 @@ class _Verdicts:
 
     def is_free(self, subject: Subject) -> bool:
         """Say whether no limit counts a removal: its owner wants it, or another stack has it."""
+        if self._is_api(subject):
+            return True
         is_ephemeral = self._limits.is_ephemeral(subject.namespace or "")
         return is_ephemeral or self._subjects.is_disabled(subject) or self._subjects.yields(subject)
+
+    def _is_api(self, subject: Subject) -> bool:
+        """Say whether it is the host of Pangolin's API, which no hold may keep published."""
+        return subject.id == api_host.of(self._request.settings)
 
     def _moved(self) -> Iterator[Change]:
         for subject in self._subjects.known.values():
@@ -157,7 +165,7 @@ class _Verdicts:
     def _removed(self) -> Iterator[Change]:
         subjects, counted = self._subjects, {}
         for subject in self.gone:
-            if is_outside(subject.namespace, self._request.settings):
+            if is_outside(subject.namespace, self._request.settings) and not self._is_api(subject):
                 reason = f"pic:namespaces does not list {subject.namespace}"
                 yield Change(Verdict.OUTSIDE, subject, (subject.place, ""), reason)
             elif not self.is_free(subject):
@@ -304,6 +312,8 @@ def _notice(change: Change) -> Notice:
 def _kept(change: Change) -> str:
     if change.verdict is Verdict.WEAKENED:
         return "keeps its"
+    if change.verdict is Verdict.SHADOWING:
+        return "stays"
     if change.vacates or change.subject.live is None:
         return "is kept for"
     is_address = isinstance(change.subject, DnsRecord) and change.verdict is not Verdict.MOVED

@@ -17,6 +17,7 @@ from pic.model.ingress import Ingress, IngressPath, Rule
 from pic.model.notices import Reason
 from pic.model.operators import Organization
 from pic.model.plan import LiveResource, TunnelRef, Unreadable
+from pic.planning.hosts import api_host
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.ownership.inventory import Inventory, declared_tunnel
 from pic.planning.sources import annotations, selection
@@ -159,7 +160,7 @@ class Claims:
     ) -> None:
         self._rules, self._live_keep = rules, rules.live_keep
         self._inventory = inventory
-        self._settings = settings
+        self._settings, self._api_host = settings, api_host.of(settings)
         self._notices, self._trail = notices, notices.trail
 
     def of(self, selected: Selected) -> Iterator[Claim]:
@@ -188,6 +189,9 @@ class Claims:
     def _keeps(self, claim: Claim) -> bool:
         """Record a claim, and say whether it is allowed."""
         self._trail.claim(claim)
+        if self._api_host and claim.host == self._api_host:
+            self._notices.refuse(claim.ingress, claim.host, api_host.refusal(claim.host))
+            return False
         return self._settings.host_policy is None or self._allowed(claim)
 
     def _with_one_tunnel(self, selected: Selected) -> Selected:

@@ -56,6 +56,13 @@ ADVICE: Mapping[Reason, Advice] = {
         "Pangolin operator.",
         Fate.HELD,
     ),
+    Reason.API_HOST_PUBLISHED: Advice(
+        "An earlier run has published the host of pic:pangolinUrl, so the backend of that host may "
+        "have received the API key. The warning ends when the register forgets the host.",
+        "Delete the resource in the dashboard of Pangolin if it is still there. Then create a new "
+        "API key, and delete the old one.",
+        Fate.DELETED,
+    ),
     Reason.APP_PROTOCOL_IGNORED: Advice(
         "The field appProtocol of a Service port has a word that says nothing about HTTP.",
         "Nothing, if the port speaks the protocol in pic:backendScheme. Otherwise set the "
@@ -140,7 +147,8 @@ ADVICE: Mapping[Reason, Advice] = {
     ),
     Reason.HELD: Advice(
         "The change needs an acknowledgement: the host would lose its login or its block, move to "
-        "another namespace, or go together with too many others.",
+        "another namespace, go together with too many others, or take the name of a server that "
+        "pic depends on.",
         "If the change is intended, let the platform team acknowledge it: pic status shows the "
         "command. Otherwise change the Ingress back.",
         Fate.HELD,
@@ -166,8 +174,9 @@ ADVICE: Mapping[Reason, Advice] = {
         "host, and remove it from the other Ingress. pic:hostPolicy prevents such a race.",
     ),
     Reason.HOST_NOT_ALLOWED: Advice(
-        "The setting pic:hostPolicy does not allow the host in this namespace.",
-        "Use a host that the policy allows, or ask the platform team to extend the policy.",
+        "The setting pic:hostPolicy does not allow the host in this namespace, or it is the host "
+        "of Pangolin's API, which pic never publishes.",
+        "Use another host, or ask the platform team to extend the policy.",
         Fate.DELETED,
     ),
     Reason.INVALID_ANNOTATION: Advice(

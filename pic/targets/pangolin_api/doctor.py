@@ -7,10 +7,12 @@ self-test writes, to a resource of its own.
 
 from collections.abc import Iterator, Sequence
 
-from pic.core.errors import FailureClass, PangolinError
+from pic.core.errors import FailureClass, PangolinError, TargetError
 from pic.model.published import BaseDomain, PublicResource, Site
+from pic.planning.hosts import api_host
 from pic.report.findings import UNREACHABLE, USAGE, Finding, failed, passed, run_check, skipped
 from pic.settings.parse import Settings
+from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base import plugin_check
 from pic.targets.base.doctor_context import DoctorContext
@@ -50,7 +52,8 @@ def examine(
     try:
         connected = client.connect(server, context.environment, timeouts)
     except PangolinError as error:
-        yield _failed(REACHED, error)
+        snapshot = assemble.snapshot(raw or RawSnapshot())
+        yield _failed(REACHED, api_host.blamed(error, snapshot, settings))
         names = (TLS, *AFTER, *[SELF_TEST] * context.self_test)
         yield from (skipped(name, "Pangolin does not answer") for name in names)
         return
@@ -77,7 +80,7 @@ def _self_test(connected: Client, settings: Settings) -> Iterator[Finding]:
             yield passed(name, "works, as read back")
 
 
-def _failed(name: str, error: PangolinError) -> Finding:
+def _failed(name: str, error: TargetError) -> Finding:
     """Return the finding for an error. Its message names the remedy."""
     is_usage = error.kind in (FailureClass.AUTH, FailureClass.INVALID)
     return failed(name, str(error), exit_code=USAGE if is_usage else UNREACHABLE)

@@ -20,6 +20,7 @@ def test_a_live_object_is_deleted_only_where_it_is_known_to_be_unwanted() -> Non
     deleting = {reason for reason, advice in ADVICE.items() if advice.fate is Fate.DELETED}
 
     assert deleting == {
+        Reason.API_HOST_PUBLISHED,
         Reason.EXTERNAL_NAME_REFUSED,
         Reason.HOST_NOT_ALLOWED,
         Reason.INVALID_HOST,

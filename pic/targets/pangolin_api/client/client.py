@@ -27,6 +27,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw
 from pic.model.names import UDP, port_of
 from pic.model.published import PublicResource
+from pic.model.servers import name_in
 from pic.targets.pangolin_api.client import answers, naming, parse, reading, steps, targets
 from pic.targets.pangolin_api.client.connection import Timeouts, api_key, open_connection
 from pic.targets.pangolin_api.client.errors import (
@@ -153,6 +154,13 @@ class Client:
             UnfinishedError: The host has a resource of ours, which is not yet as wanted.
             PangolinError: The host is not published.
         """
+        # No plan has this host, but a run that has not read Pangolin declares what the state has.
+        if wanted.host == name_in(self.reader.connection.url):
+            raise PangolinError(
+                f"{wanted.host} is the host of Pangolin's API, which pic never publishes. Run pic"
+                " again once the API answers",
+                kind=FailureClass.INVALID,
+            )
         wanted = _possible(wanted)
         is_listed = self.catalogue.may_have(wanted.host)
         self.catalogue.add(wanted.host)

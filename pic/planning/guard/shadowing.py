@@ -1,0 +1,69 @@
+"""Finds new hosts and DNS records that would take the name of a server that pic depends on.
+
+Publishing such a name may be intended, as for the web interface of the Pi-hole. So it waits for an
+acknowledgement, and what exists already stays. `hosts.api_host` has the one host that no
+acknowledgement publishes.
+"""
+
+from collections.abc import Collection, Iterator
+
+from pic.model import servers
+from pic.model.notices import Verdict
+from pic.model.register import HostEntry, RecordEntry
+from pic.model.servers import Server
+from pic.planning.guard.subjects import Change, DnsRecord, Host, Hosts, Records, protection_of
+from pic.planning.ownership.memory import PlanRequest
+
+# Digests are made of it.
+_STAYS = "unpublished"
+
+
+def changes(
+    request: PlanRequest, subjects: Hosts | Records, moving: Collection[str]
+) -> Iterator[Change]:
+    """Yield what would be new under such a name, unless it waits to move anyway."""
+    # Files alone do not show what is new.
+    if not request.snapshot.cluster_id:
+        return
+    settings = request.settings
+    addresses = (
+        (settings.pihole_url, Server.PIHOLE),
+        (settings.pihole_server_name, Server.PIHOLE),
+        (settings.pangolin_url, Server.PANGOLIN),
+    )
+    named = {servers.key_of(name): it for url, it in addresses if (name := servers.name_in(url))}
+    named |= request.snapshot.servers
+    if not named:
+        return
+    new = _hosts(subjects) if isinstance(subjects, Hosts) else _records(request, subjects)
+    for subject, place, asking in new:
+        server = named.get(servers.key_of(subject.id.partition("/")[0]))
+        if server and subject.id not in moving:
+            reason = (
+                f"{asking} asks for the name of {server.words}, so it could receive pic's requests"
+                " and credentials"
+            )
+            yield Change(Verdict.SHADOWING, subject, (_STAYS, place), reason)
+
+
+def _hosts(hosts: Hosts) -> Iterator[tuple[Host, str, str]]:
+    for host, planned in hosts.planned.items():
+        known = hosts.known.get(host)
+        is_kept = known and (known.live or known.entry.namespace == planned.namespace)
+        if not is_kept and not planned.adopts and planned.owners:
+            subject = known or Host(host, HostEntry(host, *planned.key), None, planned)
+            place = f"{planned.namespace} ({protection_of(planned)})"
+            yield subject, place, planned.owners[0].about.title
+
+
+def _records(request: PlanRequest, records: Records) -> Iterator[tuple[DnsRecord, str, str]]:
+    # `known` is empty without an answer of Pi-hole, and the provider may get one all the same.
+    for name, planned in records.planned.items():
+        if name in records.live_ids or not planned.owners:
+            continue
+        owner, entry = planned.owners[0], request.memory.last_record(name)
+        if entry is None or entry.namespace not in ("", owner.namespace):
+            subject = DnsRecord(
+                name, entry or RecordEntry(name, "", owner.namespace), None, planned
+            )
+            yield subject, f"{owner.namespace} ({planned.ip})", owner.about.title

@@ -1,0 +1,86 @@
+"""Keeps the host of `pic:pangolinUrl` unpublished, and reports one that was published. No I/O.
+
+Pangolin's route for a resource outranks the route to its own API. So the backend of that host
+would get every request of pic, with the key, and pic could not take the resource back.
+"""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from pic.core.errors import PangolinError, TargetError
+from pic.model import servers
+from pic.model.notices import Notice, Reason, Ref
+from pic.model.plan import PANGOLIN_API, Snapshot
+from pic.planning.ownership.memory import OwnerKind, PlanRequest
+from pic.planning.trail import Problem
+from pic.settings.parse import Settings
+
+_SETTING = Ref("Setting", "", "pangolinUrl")
+_OURS = (OwnerKind.OURS, OwnerKind.STRIPPED)
+
+
+def of(settings: Settings) -> str:
+    """Return the host of Pangolin's API; empty if the settings name none."""
+    return servers.name_in(settings.pangolin_url)
+
+
+def refusal(host: str) -> Problem:
+    """Return why a source does not get the host of the API."""
+    message = (
+        f"{host} is the host of Pangolin's API (pic:pangolinUrl), and its backend would receive"
+        " the API key. pic never publishes it. Use another host"
+    )
+    return Problem(Reason.HOST_NOT_ALLOWED, message, host)
+
+
+def notices(request: PlanRequest) -> Iterator[Notice]:
+    """Yield that this stack has published the host, for as long as its register is sure of it."""
+    host, memory = of(request.settings), request.memory
+    if not host:
+        return
+    entry = memory.register.hosts.get(host)
+    lives = (it for it in request.snapshot.live if it.host == host)
+    if any(memory.kind_of(live) in _OURS for live in lives):
+        step = (
+            "pic up deletes the resource. Check in the dashboard of Pangolin that it is gone, or"
+            " delete it there. Then replace the key"
+        )
+    elif entry and (not entry.gone or memory.is_recent(entry.gone)):
+        step = (
+            "If you have not done so yet, delete the resource in the dashboard of Pangolin, and"
+            " then replace the key"
+        )
+    else:
+        return
+    yield Notice(Reason.API_HOST_PUBLISHED, _SETTING, f"{_published(host)}. {step}", host)
+
+
+def explained(snapshot: Snapshot, settings: Settings) -> Snapshot:
+    """Return a snapshot that says why Pangolin did not answer, if its host was published."""
+    silent = snapshot.unread.get(PANGOLIN_API)
+    if silent is None or (error := blamed(silent.error, snapshot, settings)) is silent.error:
+        return snapshot
+    return replace(snapshot, unread={**snapshot.unread, PANGOLIN_API: replace(silent, error=error)})
+
+
+def blamed(error: TargetError, snapshot: Snapshot, settings: Settings) -> TargetError:
+    """Return an error with its likely cause, if the state or any stack's register has the host."""
+    host = of(settings)
+    entries = [it.hosts.get(host) for it in (snapshot.registers or {}).values()]
+    entries += [it for it in snapshot.state.hosts if it.host == host] if snapshot.state else []
+    # A run may plan several times, and a snapshot file may have the cause already.
+    if not any(it and not it.gone for it in entries) or _published(host) in str(error):
+        return error
+    return PangolinError(
+        f"{_published(host)}. Delete the resource {host} in the dashboard of Pangolin. Then replace"
+        f" the key, and run pic again. The request failed with: {error}",
+        kind=error.kind,
+        retry_after=error.retry_after,
+    )
+
+
+def _published(host: str) -> str:
+    return (
+        f"an earlier run has published {host}, the host of Pangolin's API, so the backend of that"
+        " host may have received the API key"
+    )

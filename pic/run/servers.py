@@ -1,0 +1,46 @@
+"""Finds the names by which a run reaches the Kubernetes API server and the state backend."""
+
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from urllib.parse import parse_qsl, urlsplit
+
+from pic.backend import history
+from pic.cluster.listing import ApiTransport, Transport
+from pic.model.servers import Server, key_of, name_in
+from pic.settings.other_sources import PROJECT_FILES
+
+# Where the CLI keeps the state if it has a token and no other backend.
+_PULUMI_CLOUD = "https://api.pulumi.com"
+_S3_ENDPOINTS = ("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
+
+
+def of(transport: Transport, environment: Mapping[str, str] | None) -> dict[str, Server]:
+    """Return the servers as `Snapshot.servers` has them; without an environment, no backend."""
+    addresses = dict.fromkeys(() if environment is None else _backend(environment), Server.BACKEND)
+    if isinstance(transport, ApiTransport):
+        addresses[transport.server] = Server.KUBERNETES
+    return {key_of(name): it for address, it in addresses.items() if (name := name_in(address))}
+
+
+def _backend(environment: Mapping[str, str]) -> Iterator[str]:
+    # A program runs in the folder that `main` names, which may be below its project file.
+    folders = Path.cwd(), *Path.cwd().parents
+    projects = (it for it in folders if any((it / name).is_file() for name in PROJECT_FILES))
+    url = history.backend_url(next(projects, folders[0]), environment)
+    try:
+        parts = urlsplit(url or _PULUMI_CLOUD * bool(environment.get("PULUMI_ACCESS_TOKEN")))
+    except ValueError:
+        return  # whatever opens the backend reports it
+    query = dict(parse_qsl(parts.query))
+    if parts.scheme in ("http", "https"):
+        yield parts.netloc
+    elif parts.scheme == "postgres":
+        hosts = (
+            query.get("host") or parts.netloc.rpartition("@")[2] or environment.get("PGHOST", "")
+        )
+        yield from hosts.split(",")
+    elif parts.scheme == "s3":
+        endpoints = (query.get("endpoint"), *map(environment.get, _S3_ENDPOINTS))
+        if name := name_in(next(filter(None, endpoints), "")):
+            # A client names the bucket in the path, or in front of the host.
+            yield from (name, f"{parts.netloc}.{name}")
