@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from dev.gateway_api import objects
+from dev.pangolin_api import V1_24
 from pic.cluster import status
 from pic.model.notices import Reason
 from pic.model.register import Register
@@ -296,6 +297,8 @@ def test_entrances_are_read_when_a_report_asks(publisher):
 
 
 def test_only_a_route_with_response_headers_asks_for_them(publisher):
+    if publisher.server.version < V1_24:
+        pytest.skip("resources have response headers from Pangolin 1.24 on")
     routes = {"sources": ("httproute",), "gateways": (GatewayEntry("*/*"),)}
     publisher.api.set_objects(f"{GATEWAY_API}/gateways", objects.gateway())
     publisher.api.set_objects(f"{GATEWAY_API}/httproutes", objects.route(key="prod/web"))

@@ -22,7 +22,7 @@ from tests.support.pangolin_client import (
     pangolin,
     wanted,
 )
-from tests.support.pangolin_server import on_each_profile
+from tests.support.pangolin_server import REAL, on_each_profile
 
 BOTH = (TARGET, replace(TARGET, port=81, path="/api", match="prefix"))
 
@@ -204,7 +204,8 @@ def test_a_create_of_ours_that_was_killed_is_taken_over(version: Version) -> Non
 @pytest.mark.parametrize("kind", ["drop", "hang"])
 def test_a_create_whose_answer_is_lost_is_not_sent_again(kind: str, version: Version) -> None:
     with pangolin(version) as (server, _):
-        client = client_of(server, IMPATIENT)
+        # Only the request that hangs may time out, and a real server needs longer for the others.
+        client = client_of(server, replace(IMPATIENT, read=5.0) if REAL else IMPATIENT)
         server.inject(Fault(kind, effect=True, method="PUT", path="resource$"))  # type: ignore[arg-type]
         client.create(wanted())
         assert rows(server) == [(wanted().nice_id, True, 1)]
