@@ -15,6 +15,7 @@ from dev.pangolin_api.profiles import V1_18, V1_19, V1_22, V1_24, V1_27, Version
 
 URL, ORG, KEY, CA = (f"PANGOLIN_TEST_{name}" for name in ("URL", "ORG", "KEY", "CA"))
 SECONDS = 30
+OPENAPI = "/v1/openapi.json"
 _PASSED_ON = ("Retry-After", "Location")
 # openapi.json names no version, but each profile has a word that the ones before it lack.
 _WORDS = {
@@ -83,16 +84,26 @@ class Real:
             kept = {it: response.headers[it] for it in _PASSED_ON if it in response.headers}
         return Answer(response.status, json.loads(text) if is_json else text, kept)
 
+    def ask(self, method: str, path: str, body: object = None) -> Any:
+        """Send a request with the key, and return the data of its answer."""
+        content = b"" if body is None else json.dumps(body).encode()
+        return data_of(self.send(Request(method, f"/v1{path}", f"Bearer {self.key}", content)))
+
+    @cached_property
+    def openapi(self) -> Answer:
+        """Its openapi.json, which is asked for once: it is large, and every client reads it."""
+        return self.send(Request("GET", OPENAPI))
+
     @cached_property
     def version(self) -> Version:
         """The profile that is nearest to it."""
-        document = json.dumps(self.send(Request("GET", "/v1/openapi.json")).body)
+        document = json.dumps(self.openapi.body)
         return max((it for it, word in _WORDS.items() if word in document), default=V1_18)
 
     def rows(self, kind: str) -> list[Row]:
         """List its sites, domains, roles or users; once, because no test changes them."""
         if kind not in self._settled:
-            self._settled[kind] = self._ask("GET", listing(self.org, kind))[kind]
+            self._settled[kind] = self.ask("GET", listing(self.org, kind))[kind]
         return self._settled[kind]
 
     def claim(self) -> None:
@@ -109,19 +120,16 @@ class Real:
         """Delete the resources that tests have made."""
         self.claim()
         for path in self._resources():
-            self._ask("DELETE", path)
+            self.ask("DELETE", path)
 
     def _resources(self) -> list[str]:
         """Return the paths of the public and the private resources."""
-        public = self._ask("GET", listing(self.org, "resources"))["resources"]
-        private = self._ask("GET", listing(self.org, "site-resources"))["siteResources"]
+        public = self.ask("GET", listing(self.org, "resources"))["resources"]
+        private = self.ask("GET", listing(self.org, "site-resources"))["siteResources"]
         return [
             *(f"/resource/{row['resourceId']}" for row in public),
             *(f"/site-resource/{row['siteResourceId']}" for row in private),
         ]
-
-    def _ask(self, method: str, path: str) -> Any:
-        return data_of(self.send(Request(method, f"/v1{path}", f"Bearer {self.key}")))
 
     def _connection(self, scheme: str, place: str) -> http.client.HTTPConnection:
         if scheme == "http":

@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 
 from dev.pangolin_api.messages import Answer, Request
 from dev.pangolin_api.policies import LOCKS
-from dev.pangolin_api.real import Real, UnfitError
+from dev.pangolin_api.real import OPENAPI, Real, UnfitError
 from dev.pangolin_api.server import ORG
 from dev.pangolin_api.tampering import objects
 from dev.pangolin_api.targets import is_checked
@@ -139,6 +139,8 @@ class Relay:
 
     def answer(self, request: Request) -> Answer:
         """Pass a request on, and translate it and its answer."""
+        if (request.method, request.target) == ("GET", OPENAPI):
+            return self._real.openapi
         target = _ID.sub(lambda it: self._numbered(it, self._names.real), request.target)
         target = target.replace(BASE, self._base).replace(f"/org/{ORG}/", f"/org/{self._real.org}/")
         body = request.body
@@ -148,8 +150,6 @@ class Relay:
         if isinstance(answer.body, str):
             page = answer.body.replace(f"/org/{self._real.org}/", f"/org/{ORG}/")
             return Answer(answer.status, self._told(page), answer.headers)
-        if "openapi" in target:
-            return answer
         shown = _translated(self._own(urlsplit(target).path, answer.body), self._returned)
         self._report_health(shown)
         return Answer(answer.status, shown, answer.headers)
