@@ -20,6 +20,8 @@ class Policy:
         number: Its id; 0 for a resource's own columns and rows.
         secrets: What opens each of `LOCKS`, while it has an id.
         challenges: Whether the basic login asks a browser for its credentials.
+        has_authority: Whether it has an authority of client certificates; from 1.27.
+        needs_certificate: Its `mtlsEnabled`, which can only be on while it has an authority.
     """
 
     flags: Row = field(default_factory=lambda: dict.fromkeys((*FLAGS, *LOCKS)))
@@ -30,10 +32,21 @@ class Policy:
     emails: list[str] = field(default_factory=list)
     secrets: dict[str, str] = field(default_factory=dict, repr=False)
     challenges: bool = False
+    has_authority: bool = False
+    needs_certificate: bool = False
 
 
-def in_force(policy: Policy, own: Policy) -> Policy:
-    """Return what the proxy uses: the flags of the policy, and the rows of both, the own first."""
+def in_force(policy: Policy, own: Policy, inline: Policy | None = None) -> Policy:
+    """Return what the proxy uses: the flags of the policy, and the rows of both, the own first.
+
+    Args:
+        policy: The shared policy, or else the inline one.
+        own: The resource's own columns and rows.
+        inline: The inline policy, if a shared one covers it. It switches nothing on, but the login
+            page still accepts its addresses, and prefers its password and PIN to the own ones.
+    """
+    inline = inline or Policy()
+    covered = {name: it for name, it in _secrets(inline).items() if name != "headerAuthId"}
     last = max([0, *(rule["priority"] for rule in own.rules.values())])
     later = [{**rule, "priority": last + rule["priority"]} for rule in policy.rules.values()]
     rules = sorted([*own.rules.values(), *later], key=lambda rule: rule["priority"])
@@ -44,6 +57,12 @@ def in_force(policy: Policy, own: Policy) -> Policy:
         dict(enumerate(rules)),
         own.roles + policy.roles,
         own.users + policy.users,
-        policy.emails,
-        own.secrets | {name: it for name, it in policy.secrets.items() if policy.flags[name]},
+        policy.emails + inline.emails,
+        own.secrets | covered | _secrets(policy),
+        (policy if policy.flags["headerAuthId"] else own).challenges,
+        needs_certificate=policy.needs_certificate or own.needs_certificate,
     )
+
+
+def _secrets(policy: Policy) -> dict[str, str]:
+    return {name: it for name, it in policy.secrets.items() if policy.flags[name]}

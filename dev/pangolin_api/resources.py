@@ -86,6 +86,7 @@ class Resources:
         body = schema.check(request.json, bodies.update(self._version))
         _check(body)
         check_subdomain(self._installation, body.get("subdomain"))
+        self._check_certificates(row, body)
         self._leave_policy(row, body)
         self._refuse_name(row, body.get("niceId"))
         if body.get("domainId"):
@@ -96,6 +97,7 @@ class Resources:
         self._store.own[number].flags |= dict.fromkeys(() if row["resourcePolicyId"] else FLAGS)
         written = self._store.written(number)
         written.flags.update({flag: body[flag] for flag in FLAGS if flag in body})
+        written.needs_certificate = body.get("mtlsEnabled", written.needs_certificate)
         row.update(self._columns(body))
         is_bare = self._version < V1_22 or not written.number
         return success(self._row(number, is_bare=is_bare), "HTTP resource updated successfully")
@@ -112,6 +114,14 @@ class Resources:
         row.update(body)
         shown = self._row(row["resourceId"], is_bare=True)
         return success(shown, "Non-http Resource updated successfully")
+
+    def _check_certificates(self, row: Row, body: Row) -> None:
+        written = self._store.written(row["resourceId"])
+        if body.get("mtlsEnabled") and not written.has_authority:
+            raise Refusal(400, "Add at least one trusted CA certificate before enabling mTLS.")
+        if body.get("mtlsEnabled", written.needs_certificate) and not body.get("ssl", row["ssl"]):
+            advice = "Disable mTLS before turning SSL off."
+            raise Refusal(400, f"mTLS requires SSL to be enabled for this resource. {advice}")
 
     def _leave_policy(self, row: Row, body: Row) -> None:
         wanted = body.get("resourcePolicyId")
@@ -132,7 +142,7 @@ class Resources:
             raise Refusal(409, f'A resource with niceId "{nice_id}" already exists')
 
     def _columns(self, body: Row) -> Row:
-        columns = rows.without(body, *FLAGS, "requestHeaders")
+        columns = rows.without(body, *FLAGS, "requestHeaders", "mtlsEnabled")
         if self._version >= V1_24 and body.keys() & {"headers", "requestHeaders"}:
             joined = [*(body.get("headers") or ()), *(body.get("requestHeaders") or ())]
             columns["headers"] = joined or None

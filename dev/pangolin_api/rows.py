@@ -16,7 +16,7 @@ _IDLE: dict[Version, Row] = {
     | dict.fromkeys(("maintenanceTitle", "maintenanceMessage", "maintenanceEstimatedTime")),
     V1_19: {"pamMode": "passthrough", "authDaemonMode": "site", "authDaemonPort": 22123},
     V1_22: {"status": "approved"},
-    V1_27: {"matchBaseDomain": False, "mtlsEnabled": False, "loadBalancingStrategy": "wrr"},
+    V1_27: {"matchBaseDomain": False, "loadBalancingStrategy": "wrr"},
 }
 _LISTED = ("resourceId", "niceId", "name", "fullDomain", "domainId", "ssl", "enabled")
 
@@ -46,6 +46,8 @@ def resource(installation: Installation, number: int, flags: Row, *, is_read: bo
     names = {"requestHeaders": "headers", "responseHeaders": "responseHeaders"}
     for name, column in (names if version >= V1_24 else {"headers": "headers"}).items():
         shown[name] = row[column] if is_read else as_text(row[column])
+    if version >= V1_27:
+        shown["mtlsEnabled"] = store.written(number).needs_certificate
     if version < V1_19:
         return without(shown, "mode", "resourcePolicyId") | _old_mode(row)
     return shown | {"defaultResourcePolicyId": store.inline[number].number}
@@ -54,7 +56,8 @@ def resource(installation: Installation, number: int, flags: Row, *, is_read: bo
 def listed(installation: Installation, row: Row, targets: Sequence[Row]) -> Row:
     """Return a resource in the list, where the flags are those that the proxy uses."""
     store, version = installation.store, installation.version
-    flags = store.in_force(row["resourceId"]).flags
+    in_force = store.in_force(row["resourceId"])
+    flags = in_force.flags
     # SQLite has no booleans, and Pangolin does not convert what it computes in SQL.
     kind = int if version >= V1_19 and not installation.postgres else bool
     placed = [
@@ -69,7 +72,7 @@ def listed(installation: Installation, row: Row, targets: Sequence[Row]) -> Row:
         "targets": [_listed_target(target, site) for target, site in placed],
         "sites": list({site["siteId"]: _listed_site(site) for _, site in placed}.values()),
         **({"mode": row["mode"], "labels": []} if version >= V1_19 else _old_mode(row)),
-        **({"mtls": False} if version >= V1_27 else {}),
+        **({"mtls": in_force.needs_certificate} if version >= V1_27 else {}),
     }
 
 
@@ -112,6 +115,7 @@ def policy(installation: Installation, it: Policy) -> Row:
         "users": [without(member(row), "idpId") | only(row, "name") for row in users],
         "emailWhiteList": [{"whiteListId": n, "email": e} for n, e in enumerate(it.emails, 1)],
         "rules": [dict(rule) for rule in it.rules.values()],
+        **({"mtlsEnabled": it.needs_certificate} if installation.version >= V1_27 else {}),
     }
 
 

@@ -167,8 +167,8 @@ class Pangolin:
 
         Returns:
             "nothing" if no router with a backend matches, "blocked" if the resource blocks all,
-            "denied" if a rule drops the visitor, "login" if Pangolin asks for one that the visitor
-            lacks, and "open" if the backend answers.
+            "denied" if a rule drops the visitor or a client certificate is missing, "login" if
+            Pangolin asks for one that the visitor lacks, and "open" if the backend answers.
         """
         return reach(self.routes, host, path, visitor)
 

@@ -133,7 +133,14 @@ class Store:
 
     def in_force(self, resource: int) -> Policy:
         """Return what the proxy uses for a resource."""
-        return in_force(self.deciding(resource), self.own[resource])
+        deciding, inline = self.deciding(resource), self.inline[resource]
+        policy = in_force(deciding, self.own[resource], None if deciding is inline else inline)
+        policy.needs_certificate &= self.resources[resource]["ssl"]
+        return policy
+
+    def demand_certificate(self, policy: Policy) -> None:
+        """Add an authority to a policy and ask for client certificates, as the dashboard can."""
+        policy.has_authority = policy.needs_certificate = True
 
     def policy(self, **flags: object) -> Policy:
         """Add a shared policy that lets everyone in, unless its flags say otherwise."""

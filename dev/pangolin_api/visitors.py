@@ -1,4 +1,8 @@
-"""Decides how far a visitor gets at a host: first the block, then the rules, then the login."""
+"""Decides how far a visitor gets at a host: first the block, then the rules, then the login.
+
+`tests/dev/recordings/visitors-1.22.0.jsonl` has a real Pangolin's decisions. Client certificates,
+which are checked before all else, and a visitor's country and network follow its source alone.
+"""
 
 import re
 from collections.abc import Iterable, Sequence
@@ -11,7 +15,10 @@ from dev.pangolin_api.policies import LOCKS, Policy
 
 Access = Literal["open", "login", "blocked"]
 Reach = Literal["open", "login", "denied", "blocked", "nothing"]
+# How a visitor is asked to log in: by the login page, by the browser's own dialogue, or not at all.
+Prompt = Literal["page", "basic", "none"]
 # What a browser gets. A block and a rule that drops look alike, and neither is a 403.
+# A login is a 401 too, unless its `Prompt` is the page.
 STATUS: dict[Reach, int] = {"open": 200, "login": 302, "denied": 401, "blocked": 401}
 _PRIVATE = [
     *map(ip_network, ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10")),
@@ -32,6 +39,7 @@ class Visitor:
         link: The token of a share link.
         client: The id of the Pangolin client through which the visitor comes; 0 for none. Any id
             serves for a user's device.
+        certificate: Whether the visitor has a client certificate that the host trusts.
     """
 
     ip: str = "203.0.113.7"
@@ -45,6 +53,7 @@ class Visitor:
     basic: str = ""
     link: str = ""
     client: int = 0
+    certificate: bool = False
 
 
 @dataclass(frozen=True)
@@ -57,6 +66,8 @@ class Gate:
         members: The roles and users that pass the login.
         emails: The addresses that pass it.
         secrets: The kind and the value of each lock and share link.
+        asks: How it asks for the login of a visitor who has tried no basic login.
+        needs_certificate: Whether it denies every visitor without a client certificate.
     """
 
     access: Access
@@ -64,6 +75,8 @@ class Gate:
     members: frozenset[int | str] = frozenset()
     emails: frozenset[str] = frozenset()
     secrets: frozenset[tuple[str, str]] = field(default=frozenset(), repr=False)
+    asks: Prompt = "page"
+    needs_certificate: bool = False
 
     @classmethod
     def of(cls, policy: Policy, *, is_blocked: bool, links: Iterable[str] = ()) -> Self:
@@ -80,10 +93,14 @@ class Gate:
             frozenset([*policy.roles, *policy.users] if flags["sso"] else ()),
             frozenset(policy.emails if flags["emailWhitelistEnabled"] else ()),
             frozenset([*locks, *(("link", token) for token in links)]),
+            _asks(policy),
+            policy.needs_certificate,
         )
 
     def reach(self, path: str, visitor: Visitor) -> Reach:
         """Say how far a visitor gets."""
+        if self.needs_certificate and not visitor.certificate:
+            return "denied"
         for action, match, value in self.rules:
             if _concerns(match, value, path, visitor):
                 if action == "PASS":
@@ -95,6 +112,20 @@ class Gate:
         has_secret = self.secrets.intersection(zip((*LOCKS, "link"), tried, strict=True))
         return "open" if is_known or has_secret else self.access
 
+    def prompt(self, visitor: Visitor) -> Prompt:
+        """Say how a visitor who gets as far as the login is asked for it."""
+        return "page" if self.asks == "basic" and visitor.basic else self.asks
+
+
+def _asks(policy: Policy) -> Prompt:
+    flags = policy.flags
+    if flags["sso"] or not flags["headerAuthId"]:
+        return "page"
+    if policy.challenges:
+        return "basic"
+    has_page = any(flags[name] for name in ("emailWhitelistEnabled", "passwordId", "pincodeId"))
+    return "page" if has_page else "none"
+
 
 def _concerns(match: str, value: str, path: str, visitor: Visitor) -> bool:
     address = ip_address(visitor.ip)
@@ -104,7 +135,7 @@ def _concerns(match: str, value: str, path: str, visitor: Visitor) -> bool:
         case "IP":
             return visitor.ip == value
         case "PATH":
-            return _glob(_segments(unquote(path)), _segments(value))
+            return _glob(_resolved(path), _segments(value))
         case "COUNTRY" | "COUNTRY_IS_NOT" | "ASN" if value in {"ALL", "AS0"}:
             return match != "COUNTRY_IS_NOT" and not any(address in it for it in _PRIVATE)
         case "COUNTRY" | "COUNTRY_IS_NOT":
@@ -115,6 +146,17 @@ def _concerns(match: str, value: str, path: str, visitor: Visitor) -> bool:
 
 def _segments(path: str) -> list[str]:
     return [segment for segment in path.split("/") if segment]
+
+
+def _resolved(path: str) -> list[str]:
+    """Return the segments that rules see. The proxy decodes a path, and Pangolin does so again."""
+    parts: list[str] = []
+    for segment in _segments(unquote(unquote(path.partition("?")[0]))):
+        if segment == "..":
+            del parts[-1:]
+        elif segment != ".":
+            parts.append(segment)
+    return parts
 
 
 def _glob(parts: Sequence[str], pattern: Sequence[str]) -> bool:
