@@ -11,8 +11,9 @@ from dev.pangolin_api.messages import Row
 from dev.pangolin_api.real import Real
 from dev.pangolin_api.recording import EMAIL, ROLE, differences, record
 
-RECORDINGS = sorted((Path(__file__).parent / "recordings").glob("*.jsonl"))
+FOLDER = Path(__file__).parent / "recordings"
 SCRIPTS = {"pangolin": script.run, "kinds": kinds.run}
+RECORDINGS = sorted(file for name in SCRIPTS for file in FOLDER.glob(f"{name}-*.jsonl"))
 
 
 def read(file: Path) -> list[Row]:

@@ -1,0 +1,1 @@
+"""Records how far visitors get at a real Pangolin, and replays that against the simulator."""
