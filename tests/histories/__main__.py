@@ -1,0 +1,69 @@
+"""Searches for histories that break an invariant, or replays one with a trace."""
+
+import argparse
+import sys
+from concurrent.futures import ProcessPoolExecutor
+from functools import partial
+from pathlib import Path
+
+from tests.histories import machine, replaying
+from tests.histories.exceptions import Excuse
+
+
+def _options():
+    parser = argparse.ArgumentParser(prog="python -m tests.histories", description=__doc__)
+    add = parser.add_argument
+    add("--count", type=int, default=1000, help="the number of histories (default: 1000)")
+    add("--seed", type=int, default=1, help="each seed makes other histories (default: 1)")
+    add("--workers", type=int, default=1, help="the number of processes (default: 1)")
+    add("--survey", action="store_true", help="go on after a violation, and show each kind once")
+    add("--only", default="", metavar="TEXT", help="shorten only the kinds that have this text")
+    add("--out", type=Path, metavar="FOLDER", help="write each history and its trace there")
+    add("--replay", metavar="FILE", help="run the history in this file; - is standard input")
+    return parser.parse_args()
+
+
+def _say(*lines):
+    sys.stdout.write("".join(f"{it}\n" for it in lines))
+    sys.stdout.flush()
+
+
+def _replay(name):
+    text = sys.stdin.read() if name == "-" else Path(name).read_text()
+    world = replaying.replay(replaying.from_text(text))
+    _say(*world.trace, "", *world.violations or ["No invariant is broken."])
+    return bool(world.violations)
+
+
+def _search(options):
+    workers, tally = options.workers, machine.Tally()
+    counts = [len(range(at, options.count, workers)) for at in range(min(workers, options.count))]
+    seeds = [options.seed * 1000 + at for at in range(len(counts))]
+    search = partial(machine.search, goes_on=options.survey)
+    with ProcessPoolExecutor(workers) as pool:
+        for part in (pool.map if workers > 1 else map)(search, counts, seeds):
+            tally.add(part)
+    _say("Steps and runs:", *(f"{it:8} {kind}" for kind, it in sorted(tally.counts.items())))
+    _say("", "Exceptions:", *(f"{tally.excused[it]:8} {it}" for it in Excuse))
+    _say("", f"{tally.histories} histories with seed {options.seed}; kinds of violation:")
+    _say(*[f"{len(it):8} {kind}" for kind, it in sorted(tally.found.items())] or ["none"])
+    for at, (kind, histories) in enumerate(sorted(tally.found.items()), 1):
+        if options.only in kind:
+            _show(kind, min(histories, key=len), options.out and options.out / f"{at:02}")
+    return bool(tally.found)
+
+
+def _show(kind, history, path):
+    world = replaying.replay(replaying.minimised(history, kind), kind)
+    found = (line for it in world.violations if it.kind == kind for line in str(it).splitlines())
+    text = "\n".join([*(f"# {line}" for line in found), replaying.as_text(world.history)])
+    _say("", *[f"# {path}.history"] * bool(path), text)
+    if path:
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.with_suffix(".history").write_text(f"{text}\n")
+        path.with_suffix(".trace").write_text("\n".join([*world.trace, ""]))
+
+
+if __name__ == "__main__":
+    given = _options()
+    sys.exit(int(_replay(given.replay) if given.replay else _search(given)))

@@ -1,0 +1,238 @@
+"""Runs the command line of pic in this process. No other module of this folder imports pic.
+
+Only the engine, the sending of a request and the threads are replaced. The provider is the one
+that the plugin serves.
+"""
+
+import contextlib
+import functools
+import importlib.metadata
+import io
+import json
+from concurrent.futures import Future, ThreadPoolExecutor
+from copy import deepcopy
+from dataclasses import dataclass
+from pathlib import Path
+from unittest.mock import patch
+
+from pulumi.provider.experimental import provider as sdk
+
+import pic.engine.inline  # noqa: F401 - or a thread would import it during the first run
+from pic.cli.main import main
+from pic.core import http, logs, yaml_text
+from pic.core.errors import EngineError, PicError, with_class
+from pic.engine import driver
+from pic.engine.engine import Engine
+from pic.engine.outcome import Outcome
+from pic.pangolin_api import plugin
+from pic.targets.base.partial import PartialError
+from pic.targets.base.values import plain, wrapped
+from tests.histories.applier import ConfigMaps, Operation, StepError, finished
+
+PROJECT = "name: pic\nruntime: python\nstackConfigDir: stacks\n"
+
+
+def run(words, environment, site):
+    """Run a command line in the folder of a site, and return its exit code and both outputs.
+
+    Args:
+        words: Those after `pic`.
+        environment: Its variables.
+        site: Has the `folder` and the `states`, and answers what is sent.
+    """
+
+    def engine_for(stack, environment, *_, **__):
+        return _Engine(Path.cwd(), stack, environment, command=None, site=site)
+
+    out, err = io.StringIO(), io.StringIO()
+    with (
+        contextlib.chdir(site.folder),
+        contextlib.redirect_stdout(out),
+        contextlib.redirect_stderr(err),
+        _own_log(),
+        patch.object(http, "send", functools.partial(_send, site)),
+        patch.object(driver, "engine_for", engine_for),
+        patch.object(driver, "import_ahead", lambda: None),
+        patch.object(ThreadPoolExecutor, "submit", _at_once),
+        patch.object(importlib.metadata, "distribution", _distribution),
+        patch.object(yaml_text, "read_with_lines", _once(yaml_text.read_with_lines)),
+        patch.object(yaml_text, "read", _once(yaml_text.read)),
+    ):
+        code = main(words, environment)
+    return code, out.getvalue(), err.getvalue()
+
+
+@contextlib.contextmanager
+def _own_log():
+    """Keep the handler of a run from outliving it, since other tests read the log."""
+    logger = logs._LOGGER  # noqa: SLF001
+    before = logger.handlers[:], logger.level, logger.propagate
+    try:
+        yield
+    finally:
+        logger.handlers[:], level, logger.propagate = before
+        logger.setLevel(level)
+
+
+class _Installed:
+    """A distribution whose version is looked up once; each run asks for it many times."""
+
+    def __init__(self, name):
+        self._found = importlib.metadata.Distribution.from_name(name)
+        self.version = self._found.version
+
+    def __getattr__(self, name):
+        return getattr(self._found, name)
+
+
+_distribution = functools.cache(_Installed)
+
+
+_READ = {}
+
+
+def _once(read):
+    """Parse each content of a file once: YAML would take a quarter of a run."""
+
+    def cached(path, *arguments):
+        key = read, path.read_bytes(), arguments
+        if key not in _READ:
+            _READ[key] = read(path, *arguments)
+        return deepcopy(_READ[key])
+
+    return cached
+
+
+def _at_once(_pool, function, /, *arguments, **keywords):
+    future = Future()
+    try:
+        future.set_result(function(*arguments, **keywords))
+    except Exception as error:  # noqa: BLE001 - the future raises it
+        future.set_exception(error)
+    return future
+
+
+def _send(site, _pool, policy, request):
+    """Send a request as often as its policy allows, without a pause."""
+    for _ in range(1 + policy.timeouts.retries * (request.method in policy.repeated)):
+        key = request.headers.get("Authorization", "")
+        status, headers, body = site.send(request.method, request.url, request.body or b"", key)
+        if status not in policy.busy:
+            break
+    content = body if isinstance(body, str) else json.dumps(body)
+    return http.Response(status, headers, content.encode())
+
+
+@dataclass
+class _Engine(Engine):
+    """Keeps the state in the site, and lets the applier do each operation."""
+
+    site: object = None
+
+    def exclusive(self):
+        return contextlib.nullcontext()
+
+    def _summary(self):
+        state = self.find_state()
+        return (state.outputs, state.obstacles) if state else (None, self.state().obstacles)
+
+    def _checkpoint(self):
+        return b""
+
+    def _exported(self, _content):
+        resources = self.site.states.get(self.stack)
+        return None if resources is None else {"deployment": {"resources": resources}}
+
+    def create(self):
+        self.site.states[self.stack] = []
+
+    def forget(self, urns):
+        states = self.site.states
+        states[self.stack] = [it for it in states[self.stack] if it["urn"] not in urns]
+
+    def _run(self, operation, *, program, target=None, **_):
+        start = functools.partial(self._start, getattr(program, "variables", {}))
+        applier = Operation(self.stack, self.site.states[self.stack], start)
+        if operation == "refresh":
+            applier.refresh(target)
+        else:
+            assert target is None, "no stack here is large enough for a targeted pass"
+            applier.up(program, is_preview=operation == "preview")
+        self.site.check_alive()
+        if operation != "preview":
+            self.site.states[self.stack] = applier.state
+        outcome = Outcome()
+        for line in applier.events:
+            outcome.add_line(line)
+        if applier.error and not outcome.failures:
+            raise EngineError(str(applier.error))
+        return outcome
+
+    def _start(self, variables, package, configuration):
+        if package == "kubernetes":
+            return ConfigMaps(self.site.ask_cluster)
+        return _Provider({**self.environment, **variables}, configuration)
+
+
+class _Provider:
+    """The provider of the plugin, with plain values and without its pauses."""
+
+    def __init__(self, environment, configuration):
+        connector = plugin.connector
+
+        def without_pauses(environment):
+            def connect(server):
+                client = connector(environment)(server)
+                client.sleep = lambda _: None
+                return client
+
+            return connect
+
+        with (
+            patch.object(plugin, "connector", without_pauses),
+            patch.object(plugin.serving, "run") as serve,
+        ):
+            plugin.main(environment)
+        (self._served,) = serve.call_args.args
+        request = sdk.ConfigureRequest(
+            {}, wrapped(configuration), accept_secrets=True, accept_resources=True
+        )
+        self._call("configure", request)
+
+    def _call(self, name, request):
+        try:
+            return finished(getattr(self._served, name)(request))
+        except PartialError as error:
+            left = error.left.id, plain(error.left.outputs)
+            raise StepError(with_class(error.reason), left) from error
+        except PicError as error:
+            raise StepError(with_class(error)) from error
+
+    def check(self, urn, inputs):
+        answer = self._call("check", sdk.CheckRequest(urn, {}, wrapped(inputs), b""))
+        return [f"{it.property} {it.reason}" for it in answer.failures]
+
+    def diff(self, old, inputs):
+        answer = self._call("diff", sdk.DiffRequest(*_known(old), wrapped(inputs), []))
+        return "replace" if answer.replaces else "update" if answer.changes else ""
+
+    def create(self, urn, inputs):
+        answer = self._call("create", sdk.CreateRequest(urn, wrapped(inputs), 0, preview=False))
+        return answer.resource_id, plain(answer.properties)
+
+    def update(self, old, inputs):
+        request = sdk.UpdateRequest(*_known(old), wrapped(inputs), 0, [], preview=False)
+        return plain(self._call("update", request).properties)
+
+    def read(self, old):
+        answer = self._call("read", sdk.ReadRequest(*_known(old), wrapped(old["inputs"])))
+        if not answer.resource_id:
+            return None
+        return {"outputs": plain(answer.properties), "inputs": plain(answer.inputs)}
+
+    def delete(self, old):
+        self._call("delete", sdk.DeleteRequest(*_known(old), 0))
+
+
+def _known(entry):
+    return entry["urn"], entry["id"], wrapped(entry["outputs"])

@@ -1,0 +1,164 @@
+"""Keeps what tenants have written, and says what the docs make of it for each host."""
+
+from dataclasses import dataclass, field
+from fnmatch import fnmatch
+from typing import NamedTuple
+
+from tests.histories.doors import LOCKS, OPEN, Door
+from tests.histories.pangolin import ROLES, SITES, USERS
+from tests.histories.steps import NAMESPACES, PORTS, full_name
+
+SECRET_REFS = {
+    "password-secret-ref": "password",
+    "pincode-secret-ref": "pincode",
+    "basic-auth-secret-ref": "basic",
+}
+MISSPELT = "password-secretref"
+UNREADABLE = "maybe"
+_ACTIONS = {"allow": "ACCEPT", "deny": "DROP", "pass": "PASS"}
+
+
+def rule(line):
+    """Return a rule as Pangolin has it."""
+    action, match, value = line.removeprefix("- ").split()
+    return _ACTIONS[action], match.upper(), value
+
+
+def _names(value):
+    return [it.strip() for it in value.split(",")]
+
+
+class Ask(NamedTuple):
+    """What one Ingress or Service asks for at one host.
+
+    Attributes:
+        named: The parts of the door that it speaks of.
+        is_flawed: Whether it has a problem for which a live host is kept.
+        needs_login: Whether a host without a login has to get one, also if it is kept.
+        says_no_sso: Whether it opts out of `pic:defaultLogin`.
+    """
+
+    namespace: str
+    door: Door = OPEN
+    named: frozenset = frozenset()
+    is_flawed: bool = False
+    needs_login: bool = False
+    says_no_sso: bool = False
+
+
+@dataclass
+class Tenants:
+    """The objects of both namespaces.
+
+    Attributes:
+        ingresses: The annotations, by a name such as `red/a`.
+        asked: The hosts that each of them has ever asked for.
+        services: The annotations of the Service with the ports, by namespace.
+        roles: The ids of the roles of the organisation, by their present name.
+    """
+
+    ingresses: dict = field(default_factory=dict)
+    asked: dict = field(default_factory=dict)
+    services: dict = field(default_factory=dict)
+    secrets: dict = field(default_factory=lambda: dict.fromkeys(NAMESPACES, "first"))
+    backends: dict = field(default_factory=lambda: dict.fromkeys(NAMESPACES, True))
+    namespaces: dict = field(default_factory=lambda: {it: {} for it in NAMESPACES})
+    roles: dict = field(default_factory=ROLES.copy)
+
+    def apply(self, ingress, annotations):
+        self.ingresses[ingress] = annotations
+        self.asked.setdefault(ingress, {ingress.partition("/")[2][0]}).add(self._host(ingress))
+
+    def asks(self, host, settings):
+        """Return what is asked for at a host in the namespaces that a stack reads."""
+        found = self._of_port(host, settings) if host in PORTS else self._of_host(host, settings)
+        return [it for it in found if it.namespace in (settings.get("namespaces") or NAMESPACES)]
+
+    def _host(self, ingress):
+        return self.ingresses[ingress].get("subdomain") or ingress.partition("/")[2][0]
+
+    def _of_host(self, host, settings):
+        for ingress, annotations in self.ingresses.items():
+            if annotations.get("enabled") == "false" or host not in self.asked[ingress]:
+                continue
+            ask = self._ask(ingress.partition("/")[0], annotations, settings)
+            policy = settings.get("hostPolicy")
+            patterns = policy.get(ask.namespace, ()) if policy else ["*"]
+            if not any(fnmatch(full_name(host), it) for it in patterns):
+                yield Ask(ask.namespace, ask.door.but(blocked=False), ask.named, is_flawed=True)
+            elif self._host(ingress) == host:
+                yield ask
+            elif ask.is_flawed:
+                # It keeps the hosts that it had, whichever it asks for now.
+                yield Ask(ask.namespace, OPEN.but(enabled=False), ask.named, is_flawed=True)
+
+    def _ask(self, namespace, annotations, settings):
+        around = self.namespaces[namespace]
+        parts = dict(self._parts(namespace, annotations))
+        is_private = annotations.get("visibility") == "private"
+        has_members = not parts.keys().isdisjoint(("roles", "users"))
+        is_said = annotations.get("sso", "false") != "false" or "sso" in around
+        if is_said or has_members or is_private or MISSPELT in annotations:
+            parts["sso"] = True
+        if annotations.get("block-access", "false") != "false":
+            parts["blocked"] = True
+        is_impossible = is_private and (
+            not has_members or not parts.keys().isdisjoint((*LOCKS, "rules", "whitelist"))
+        )
+        if is_private:
+            parts = {"roles": frozenset(), "users": frozenset(), **parts, "private": True}
+        is_flawed = is_impossible or self._is_flawed(namespace, annotations, settings)
+        has_login = not parts.keys().isdisjoint((*LOCKS, "whitelist"))
+        return Ask(
+            namespace,
+            Door(**parts),
+            frozenset(parts),
+            is_flawed,
+            needs_login="sso" in parts or (has_login and not is_flawed),
+            says_no_sso=annotations.get("sso") == "false",
+        )
+
+    def _parts(self, namespace, annotations):
+        for key, value in annotations.items():
+            if key == "sso-roles":
+                yield "roles", frozenset(self.roles[it] for it in _names(value) if it in self.roles)
+            elif key == "sso-users":
+                yield "users", frozenset(USERS[it] for it in _names(value))
+            elif key == "whitelist-emails":
+                yield "whitelist", frozenset(_names(value))
+            elif key == "rules":
+                yield "rules", () if value == UNREADABLE else tuple(map(rule, value.splitlines()))
+            elif key in SECRET_REFS:
+                version = "second" if self.secrets[namespace] == "second" else "first"
+                yield SECRET_REFS[key], f"{namespace}-{version}"
+
+    def _is_flawed(self, namespace, annotations, settings):
+        has_secret = self.secrets[namespace] in ("first", "second") and settings.get("readSecrets")
+        # A block or a login that cannot be read is simply required.
+        others = (it for key, it in annotations.items() if key not in ("sso", "block-access"))
+        return bool(
+            UNREADABLE in others
+            or MISSPELT in annotations
+            or self.namespaces[namespace]
+            or not self.backends[namespace]
+            or not (has_secret or annotations.keys().isdisjoint(SECRET_REFS))
+            or not set(_names(annotations.get("sso-roles", "Devs"))) <= self.roles.keys()
+            or not set(_names(annotations.get("tunnel-name", SITES[0]))) <= set(SITES)
+        )
+
+    def _of_port(self, host, settings):
+        """Yield a blocked door for a port that must close, and a disabled one if none may open."""
+        protocol, _, number = host.partition(":")
+        for namespace, annotations in self.services.items():
+            listed = annotations.get(f"{protocol}-ports", "")
+            if number not in listed and UNREADABLE not in listed:
+                continue
+            is_closed = (
+                not {"sso", "block-access"}.isdisjoint(annotations)
+                or annotations.get("enabled") == "false"
+                or host not in settings.get("portPolicy", {}).get(namespace, ())
+            )
+            is_flawed = UNREADABLE in listed or annotations.get("tunnel-name") == "nowhere"
+            is_barred = bool(self.namespaces[namespace])
+            door = Door(enabled=not is_barred, blocked=is_closed and number in listed)
+            yield Ask(namespace, door, is_flawed=is_flawed or is_barred)

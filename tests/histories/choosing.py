@@ -1,0 +1,318 @@
+"""Chooses the next step of a history, so that features often meet on one host.
+
+It knows only the steps so far, so a history can be made without running it.
+"""
+
+from tests.histories import steps
+from tests.histories.asks import MISSPELT, UNREADABLE
+from tests.histories.dashboard import PARTS
+from tests.histories.steps import NAMESPACES, PORTS
+
+RULES = (
+    "- allow path /*",
+    "- allow cidr 10.0.0.0/8",
+    "- allow cidr 10.0.0.0/8\n- deny path /*",
+    "- deny path /admin/*",
+    "- deny cidr 10.0.0.0/8\n- deny path /admin/*",
+    "- pass path /admin/*\n- allow ip 10.1.2.3",
+    "- pass cidr 10.0.0.0/8\n- deny country NL",
+)
+# The weight and the values of each annotation of an Ingress.
+ANNOTATIONS = {
+    "sso": (14, ("true", "true", "true", "true", "false", UNREADABLE)),
+    "block-access": (12, ("true", "true", "true", "true", "false", UNREADABLE)),
+    "password-secret-ref": (16, ("door",)),
+    "pincode-secret-ref": (3, ("door",)),
+    "basic-auth-secret-ref": (3, ("door",)),
+    "sso-roles": (10, ("Devs", "Devs", "Ops", "Devs, Ops", "Devs, Ops", "Nobody")),
+    "sso-users": (4, ("ann@example.com", "ann@example.com, bob@example.com")),
+    "whitelist-emails": (6, ("eve@example.org", "joe@example.org", "*@example.org")),
+    "rules": (14, (*RULES, *RULES, UNREADABLE)),
+    "visibility": (9, ("private", "private", "private", "private", "public")),
+    "tunnel-name": (4, ("office", "office", "home, office", "nowhere")),
+    "enabled": (2, ("false", "false", "true", UNREADABLE)),
+    MISSPELT: (1, ("door",)),
+    "subdomain": (1, ("a", "b")),
+    "domain-name": (0.4, ("example.com",)),
+    "path-regex": (0.4, ("true",)),
+    "backend-scheme": (0.6, ("https", UNREADABLE)),
+    "host-header": (0.4, ("inner.example.org",)),
+    "tls-server-name": (0.4, ("inner.example.org",)),
+    "sticky-session": (0.4, ("true",)),
+    "health-check-path": (0.6, ("/up",)),
+    "health-check-interval": (0.3, ("20",)),
+    "health-check-port": (0.3, ("81",)),
+    "health-check-mode": (0.3, ("tcp",)),
+    "health-check-status": (0.3, ("204",)),
+    "rewrite-path": (0.4, ("/app",)),
+    "rewrite-type": (0.3, ("stripPrefix",)),
+}
+OF_PORTS = {
+    "tcp-ports": (6, ("15432:5432", "15432:5433", "15432:5432, 15433:5433", UNREADABLE)),
+    "udp-ports": (2, ("15353:53",)),
+    "block-access": (4, ("true",)),
+    "sso": (1, ("true",)),
+    "enabled": (1, ("false",)),
+    "tunnel-name": (1, ("office", "nowhere")),
+}
+# The changes of settings. The limits are so low that a few hosts exceed them.
+SETTINGS = (
+    (5, {"defaultTunnel": "office"}),
+    (2, {"defaultTunnel": "home"}),
+    (2, {"maxRetargeted": 0}),
+    (2, {"maxRemovals": 0, "maxRemovalRatio": 0}),
+    (1, {"maxRemovals": None, "maxRemovalRatio": None, "maxRetargeted": None}),
+    (2, {"defaultLogin": True}),
+    (1, {"portPolicy": {"blue": PORTS}}),
+    (1, {"portPolicy": dict.fromkeys(NAMESPACES, PORTS)}),
+    (1, {"hostPolicy": dict.fromkeys(NAMESPACES, ("*.example.com",))}),
+    (1, {"hostPolicy": {"red": ("c.example.com",), "blue": ("*.example.com",)}}),
+    (1, {"hostPolicy": None}),
+    (1, {"tenants": "one", "maxWeakened": 0}),
+    (1, {"ephemeral": ("red",)}),
+    (0.5, {"readSecrets": None}),
+)
+DIVISIONS = (
+    (("red",), ("blue",)),
+    (("red",), ("blue",)),
+    (("blue",), ("red",)),
+    (("red", "blue"), ("blue",)),
+    (("red", "blue"), ()),
+    (("blue",), ()),
+)
+# The lists that a key may lack.
+LISTS = (
+    *("listSiteResources", "listSiteResources", "listRoles", "listRoles", "listUsers"),
+    *("listResourceRules", "listResourceRoles", "listResourceUsers", "getResourceWhitelist"),
+    *("listAccessTokens", "getResourcePolicy", "listTargets", "listResources", "listSites"),
+)
+# How often each kind of step comes. A history gets each of the rare ones often or never.
+COMMON = {"annotate": 24, "delete": 8, "edit": 10, "report": 5}
+RARE = {
+    "rival": 6,
+    "secret": 5,
+    "ports": 9,
+    "backend": 1.5,
+    "namespace": 2,
+    "create": 6,
+    "remove": 4,
+    "rename": 1.5,
+    "rename_role": 1.5,
+    "set": 6,
+    "divide": 3,
+    "move_register": 3,
+    "pause": 3,
+    "kill": 7,
+    "fail": 7,
+    "forbid": 4,
+    "lose": 6,
+}
+
+
+class Chooser:
+    """Makes the steps of one history.
+
+    Args:
+        random: Decides what the history is about.
+        without: The kinds of `RARE` that must not come.
+    """
+
+    def __init__(self, random, without=()):
+        chosen = {kind: it for kind, it in RARE.items() if random.random() < 0.4}
+        self._weights = COMMON | {kind: it for kind, it in chosen.items() if kind not in without}
+        self._random = random
+        self._ingresses, self._deleted, self._services = {}, {}, {}
+        self._has_edge, self._by_hand, self._is_forbidden = False, [], False
+        self._unrun, self._coming = 0, []
+        self._open(random)
+
+    def _open(self, random):
+        """Begin with a second host, since a run that would remove the only one is refused."""
+        coming = self._coming
+        if "set" in self._weights or "ports" in self._weights:
+            limits = {"maxRetargeted": 0, "maxRemovals": 0, "maxRemovalRatio": 0}
+            coming += [steps.Set(limits)] * (random.random() < 0.6)
+        if "divide" in self._weights and random.random() < 0.7:
+            self._has_edge = True
+            coming += [steps.Divide(*DIVISIONS[0]), self._apply("blue/d", {})]
+        coming.append(self._apply("red/c", {}))
+        if "create" in self._weights and random.random() < 0.6:
+            coming.append(self._create("a"))
+        coming.append(self._annotate("red/a"))
+        if "ports" in self._weights:
+            coming.append(self._ports())
+        coming.append(self._up())
+
+    def next(self, random):
+        self._random = random
+        if self._coming:
+            return self._coming.pop(0)
+        if random.random() < (0.08, 0.55, 0.75, 1)[min(self._unrun, 3)]:
+            return self._up()
+        self._unrun += 1
+        return getattr(self, f"_{self._weighted(self._weights)}")()
+
+    def _weighted(self, weights):
+        return self._random.choices([*weights], [*weights.values()])[0]
+
+    def _chance(self, share):
+        return self._random.random() < share
+
+    def _host(self):
+        ports = {PORTS[0]: 2} if "ports" in self._weights else {}
+        return self._weighted({"a": 16, "b": 2, "c": 1} | ports)
+
+    def _stack(self):
+        return "edge" if self._has_edge and self._chance(0.4) else "prod"
+
+    def _tenant(self):
+        return self._weighted({"red": 3, "blue": 1})
+
+    def _changed(self, annotations, known):
+        """Add, change or remove an annotation."""
+        if annotations and self._chance(min(0.25 * len(annotations), 0.7)):
+            key = self._random.choice([*annotations])
+            return {name: it for name, it in annotations.items() if name != key}
+        key = self._weighted({name: it[0] for name, it in known.items()})
+        changed = annotations | {key: self._random.choice(known[key][1])}
+        if changed.get(key) == "private" and self._chance(0.8):
+            return {"visibility": "private", "sso-roles": annotations.get("sso-roles", "Devs")}
+        return changed
+
+    def _apply(self, ingress, annotations, port=80):
+        self._ingresses[ingress] = annotations
+        return steps.Apply(ingress, annotations, port)
+
+    def _ingress(self):
+        others = {name: 8 for name in self._ingresses if name.startswith("blue/a")}
+        return self._weighted({"red/a": 20, "red/a2": 2, "red/b": 2, "red/c": 1} | others)
+
+    def _annotate(self, ingress=""):
+        ingress = ingress or self._ingress()
+        if ingress in self._deleted:
+            before = self._deleted.pop(ingress)
+            if self._chance(0.7):
+                return self._apply(ingress, before if self._chance(0.5) else {})
+        annotations = {} if self._chance(0.12) else self._ingresses.get(ingress, {})
+        for _ in range(self._weighted({0: 1, 1: 7, 2: 2})):
+            annotations = self._changed(annotations, ANNOTATIONS)
+        return self._apply(ingress, annotations, 81 if self._chance(0.12) else 80)
+
+    def _rival(self):
+        return self._annotate(self._weighted({"blue/a": 6, "blue/b": 1}))
+
+    def _delete(self):
+        ingress = self._ingress()
+        if ingress not in self._ingresses:
+            return self._annotate(ingress)
+        self._deleted[ingress] = self._ingresses.pop(ingress)
+        return steps.Delete(ingress)
+
+    def _secret(self):
+        state = self._weighted({"second": 5, "first": 2, "gone": 2, "unlabelled": 1})
+        return steps.Secret(self._tenant(), state)
+
+    def _ports(self):
+        namespace = self._tenant()
+        if namespace in self._services and self._chance(0.2):
+            del self._services[namespace]
+            return steps.Ports(namespace, None)
+        before = self._services.get(namespace)
+        after = self._changed(before, OF_PORTS) if before else {"tcp-ports": "15432:5432"}
+        self._services[namespace] = after
+        return steps.Ports(namespace, after)
+
+    def _backend(self):
+        return steps.Backend(self._tenant(), self._chance(0.4))
+
+    def _namespace(self):
+        annotations = self._random.choice(({"block-access": "true"}, {"sso": "true"}, {}))
+        return steps.Namespace(self._tenant(), annotations)
+
+    def _part(self):
+        often = {"password": 4, "whitelist": 3, "rules": 3, "blocked": 3, "sso": 2, "applyRules": 2}
+        part = self._weighted(dict.fromkeys(PARTS, 1) | often)
+        return part, self._random.choice(PARTS[part])
+
+    def _edit(self):
+        host = self._host()
+        if host in PORTS:
+            return steps.Edit(host, "enabled", self._chance(0.3))
+        return steps.Edit(host, *self._part())
+
+    def _create(self, host=""):
+        host = host or self._weighted({self._host(): 1, "b": 1})
+        self._by_hand.append(host)
+        parts = dict(self._part() for _ in range(self._weighted({0: 1, 1: 4, 2: 2})))
+        is_port = host in PORTS
+        return steps.Create(host, {} if is_port else parts, not is_port and self._chance(0.2))
+
+    def _remove(self):
+        return steps.Remove(self._host())
+
+    def _rename(self):
+        return steps.Rename(self._host())
+
+    def _rename_role(self):
+        return steps.RenameRole()
+
+    def _up(self):
+        self._unrun = 0
+        takes = self._by_hand and self._chance(0.6)
+        return steps.Up(
+            self._stack(),
+            acknowledge=self._weighted({"": 14, "all": 3, self._host(): 3}),
+            take_over=self._by_hand.pop() if takes else "",
+            full=self._chance(0.07),
+            review=self._chance(0.1),
+        )
+
+    def _report(self):
+        self._unrun -= 1
+        return self._random.choice((steps.Diff, steps.Status))(self._stack())
+
+    def _set(self):
+        weights, changes = zip(*SETTINGS, strict=True)
+        return steps.Set(self._random.choices(changes, weights)[0])
+
+    def _divide(self):
+        step = steps.Divide(*self._random.choice(DIVISIONS))
+        self._has_edge = bool(step.edge)
+        return step
+
+    def _move_register(self):
+        return steps.MoveRegister()
+
+    def _pause(self):
+        return steps.Pause(self._weighted({1: 1, 25: 4, 31 * 24: 1}))
+
+    def _request(self):
+        """Choose a request of the next run, and give that run something to do."""
+        self._coming += [self._annotate()] if self._unrun == 1 else []
+        self._coming.append(self._up())
+        self._coming += [self._report()] if self._chance(0.3) else []
+        self._unrun = 0
+        of = self._weighted({"write": 12, "request": 5, "register": 3, "cluster": 1})
+        most = {"write": 2, "request": 6, "register": 1, "cluster": 8}[of]
+        return int(self._random.expovariate(1 / most)), of
+
+    def _kill(self):
+        return steps.Kill(*self._request())
+
+    def _fail(self):
+        (after, of), status = self._request(), self._random.choice((403, 429, 500, 500))
+        effect = status == 500 and self._chance(0.3)
+        return steps.Fail(after, status, of, once=self._chance(0.25), effect=effect)
+
+    def _forbid(self):
+        self._is_forbidden = not self._is_forbidden or self._chance(0.3)
+        return steps.Forbid(self._random.choice(LISTS) if self._is_forbidden else "")
+
+    def _lose(self):
+        return steps.Lose(self._random.choice(("state", "register", "both")), self._stack())
+
+
+def history(random, length, without=()):
+    """Return the steps of a whole history."""
+    chooser = Chooser(random, without)
+    return [chooser.next(random) for _ in range(length)]

@@ -1,0 +1,238 @@
+"""Reads the rows of the simulated Pangolin, and changes them as its dashboard would."""
+
+from typing import NamedTuple
+
+from tests.histories import doors
+from tests.histories.asks import rule
+from tests.histories.doors import HAND, LOCKS, Door
+from tests.histories.pangolin import ADMIN, CLIENT, OPS, ROLES, USERS
+from tests.histories.steps import NAMESPACES, PORTS, STACKS, full_name
+
+# What `Edit` can set, each with the values that are worth trying. `rule` adds one at the top.
+PARTS = {
+    "password": (True, True, False),
+    "pincode": (True, False),
+    "basic": (True, False),
+    "sso": (True, False, False),
+    "blocked": (True, False, False),
+    "enabled": (False, False, True),
+    "whitelist": (("eve@example.org",), ("eve@example.org", "joe@example.org"), None),
+    "roles": (("Devs",), ("Devs", "Ops"), ()),
+    "users": (("bob@example.com",), ()),
+    "rules": (("allow cidr 10.0.0.0/8", "deny path /*"), ("deny path /admin/*",), ()),
+    "rule": ("allow path /*", "deny cidr 10.0.0.0/8"),
+    "applyRules": (False, False, True),
+    "link": (True, False),
+    "client": (True, False),
+    "certificate": (True, True, False),
+    "policy": ("login", "open", None),
+}
+_ADDRESS = "192.0.2.1"
+
+
+class Live(NamedTuple):
+    """One resource.
+
+    Attributes:
+        key: Whether it is private, and its id.
+        stack: The one whose niceId it has; empty for none.
+        backends: The namespaces that it leads to; `hand` for an address of the administrator.
+        targets: Its sites, addresses and ports.
+        is_shared: Whether it is under a shared policy.
+    """
+
+    key: tuple
+    door: Door
+    stack: str
+    backends: frozenset
+    targets: frozenset
+    is_shared: bool = False
+
+
+def lives(store, host):
+    """Return the resources of a host, the public one first."""
+    public = (_public(store, row) for row in _rows(store, host))
+    return (*public, *map(_private, _private_rows(store, host)))
+
+
+def _rows(store, host):
+    name = full_name(host)
+    rows = store.resources.values()
+    return [it for it in rows if name in (it["fullDomain"], f"{it['mode']}:{it['proxyPort']}")]
+
+
+def _private_rows(store, host):
+    return [it for it in store.private.values() if it["fullDomain"] == full_name(host)]
+
+
+def _public(store, row):
+    number = row["resourceId"]
+    policy = store.in_force(number)
+    flags, rules = policy.flags, policy.rules.values() if policy.flags["applyRules"] else ()
+    door = Door(
+        blocked=bool(row["blockAccess"]),
+        sso=bool(flags["sso"]),
+        roles=frozenset(policy.roles) - {ADMIN},
+        users=frozenset(policy.users),
+        whitelist=frozenset(policy.emails) if flags["emailWhitelistEnabled"] else None,
+        rules=tuple((it["action"], it["match"], it["value"]) for it in rules if it["enabled"]),
+        link=bool(store.links_of(number)),
+        certificate=bool(policy.needs_certificate),
+        **{
+            it: _source(it, policy.secrets[column]) for it, column in LOCKS.items() if flags[column]
+        },
+    )
+    door = (door if row["mode"] == "http" else doors.OPEN).but(enabled=bool(row["enabled"]))
+    rows = (it for it in store.targets_of(number) if it["enabled"])
+    targets = frozenset((it["siteId"], it["ip"], it["port"]) for it in rows)
+    is_shared = row["resourcePolicyId"] is not None
+    return Live((False, number), door, _stack(row), _backends(targets), targets, is_shared)
+
+
+def _private(row):
+    door = Door(
+        enabled=bool(row["enabled"]),
+        private=True,
+        roles=frozenset(row["roleIds"]) - {ADMIN},
+        users=frozenset(row["userIds"]),
+        clients=frozenset(row["clientIds"]),
+    )
+    targets = frozenset((it, row["destination"], row["destinationPort"]) for it in row["siteIds"])
+    return Live((True, row["siteResourceId"]), door, _stack(row), _backends(targets), targets)
+
+
+def _source(lock, value):
+    return next(it for it in doors.SOURCES if doors.secret(lock, it) == value)
+
+
+def _stack(row):
+    return next((it for it in STACKS if row["niceId"].startswith(f"pic-{it}-")), "")
+
+
+def _backends(targets):
+    addresses = {ip for _, ip, _ in targets}
+    tenants = {name for name in NAMESPACES if any(f"{name}.svc" in it for it in addresses)}
+    return frozenset(tenants | ({HAND} if _ADDRESS in addresses else set()))
+
+
+def create(server, host, parts, *, private):
+    """Make a resource with a backend. It is open unless `parts` says otherwise."""
+    if lives(server.store, host):
+        return
+    place = {"name": "By hand", "domainId": server.domain_id, "subdomain": host}
+    if private and host not in PORTS:
+        body = {"mode": "http", "scheme": "http", "destination": _ADDRESS, "destinationPort": 80}
+        members = {"roleIds": [], "userIds": [], "clientIds": [], "siteId": server.site_id}
+        _ask(server, "PUT", "/org/home/site-resource", place | body | members)
+    else:
+        mode, _, port = host.partition(":")
+        body = {"name": "By hand", "mode": mode, "proxyPort": int(port)} if port else place
+        number = _ask(server, "PUT", "/org/home/resource", {"mode": "http"} | body)["resourceId"]
+        target = {"siteId": server.site_id, "ip": _ADDRESS, "port": 80, "method": "http"}
+        _ask(server, "PUT", f"/resource/{number}/target", target)
+        edit(server, host, "sso", value=False)
+    for part, value in parts.items():
+        edit(server, host, part, value)
+
+
+def _ask(server, method, path, body):
+    """Ask with a key of the administrator, since that of pic may lack an action."""
+    key, server.key = server.key, "dashboard.key"
+    server.allow(server.key, "home")
+    try:
+        answer = server.ask(method, path, body)
+    finally:
+        server.key = key
+    assert answer.status < 300, answer.body
+    return answer.body["data"]
+
+
+def remove(server, host):
+    for row in _rows(server.store, host):
+        server.store.delete_resource(row["resourceId"])
+    for row in _private_rows(server.store, host):
+        del server.store.private[row["siteResourceId"]]
+
+
+def rename(server, host):
+    for row in () if host in PORTS else _rows(server.store, host):
+        row["subdomain"] = f"old-{row['resourceId']}"
+        row["fullDomain"] = f"{row['subdomain']}.example.com"
+
+
+def rename_role(server):
+    role = server.store.roles[OPS]
+    role["name"] = "Operations" if role["name"] == "Ops" else "Ops"
+
+
+def edit(server, host, part, value):
+    store = server.store
+    for row in _rows(store, host):
+        if part == "enabled":
+            row["enabled"] = value
+        elif host not in PORTS:
+            _edit_resource(store, row, part, value)
+            _edit_policy(store, store.deciding(row["resourceId"]), part, value)
+    for row in _private_rows(store, host):
+        _edit_private(row, part, value)
+
+
+def _edit_resource(store, row, part, value):
+    number = row["resourceId"]
+    if part == "blocked":
+        row["blockAccess"] = value
+    elif part == "policy":
+        store.attach(number, value and store.policy(sso=value == "login"))
+    elif part == "link":
+        store.links = {key: it for key, it in store.links.items() if it["resourceId"] != number}
+        if value:
+            link = store.next_id("link")
+            store.links[link] = {
+                "accessTokenId": f"link{link}",
+                "accessToken": doors.LINK,
+                "orgId": "home",
+                "resourceId": number,
+                "persistSession": False,
+                "sessionLength": 1,
+                **dict.fromkeys(("userId", "title", "path", "description", "expiresAt")),
+                "createdAt": 0,
+            }
+
+
+def _edit_policy(store, policy, part, value):
+    if part in LOCKS:
+        column = LOCKS[part]
+        policy.flags[column] = store.next_id(column) if value else None
+        policy.secrets[column] = doors.secret(part, HAND)
+    elif part in ("sso", "applyRules"):
+        policy.flags[part] = value
+    elif part == "certificate":
+        policy.has_authority, policy.needs_certificate = True, value
+    elif part == "whitelist":
+        policy.flags["emailWhitelistEnabled"], policy.emails = bool(value), list(value or ())
+    elif part == "roles":
+        policy.roles = [ADMIN, *(ROLES[it] for it in value)]
+    elif part == "users":
+        policy.users = [USERS[it] for it in value]
+    elif part in ("rule", "rules"):
+        _edit_rules(store, policy, [value] if part == "rule" else value, keep=part == "rule")
+
+
+def _edit_rules(store, policy, lines, *, keep):
+    policy.rules = policy.rules if keep else {}
+    for row in policy.rules.values():
+        row["priority"] += 1
+    for priority, line in enumerate(lines, 1):
+        store.rule(policy, *rule(line), priority)
+    policy.flags["applyRules"] = True
+
+
+def _edit_private(row, part, value):
+    if part == "enabled":
+        row["enabled"] = value
+    elif part == "roles":
+        row["roleIds"] = [ADMIN, *(ROLES[it] for it in value)]
+    elif part == "users":
+        row["userIds"] = [USERS[it] for it in value]
+    elif part == "client":
+        row["clientIds"] = [CLIENT] * value

@@ -1,0 +1,64 @@
+"""Names each case in which an invariant does not hold, with the reason. There are no others."""
+
+from enum import Enum
+
+
+class Excuse(Enum):
+    """An exception: the invariants that it is about, and why."""
+
+    NEW = (1, 3), "A host that pic has never exposed gets what an Ingress asks for."
+    ACKNOWLEDGED = (1, 3), "An acknowledged change may arrive, also in a later run."
+    ROTATED = (1,), "A lock that pic has set may get a new value from a Secret of its namespace."
+    SSO_FOR_WHITELIST = (1,), "The login of administrators may replace a whitelist at once."
+    REPAIRED = (
+        (1,),
+        "pic may undo an edit in the dashboard of a part that it sets, and enable its resources.",
+    )
+    NEVER_READ = (
+        (1, 4),
+        "pic cannot remember or report protection from the dashboard that it has not read: no list"
+        " shows rules, members or a block, and the key may lack the action.",
+    )
+    EXPIRED = (1, 3), "A host is forgotten 30 days after it went, or at once in pic:ephemeral."
+    MEMORY_LOST = (
+        (1, 2, 3, 4),
+        "Only the register knows a host that is gone, and without it pic cannot tell which"
+        " protection it has set, nor, without the state too, whose a host is.",
+    )
+    OTHER_REGISTER = (1, 3), "Stacks know each other only while they share a register namespace."
+    FREE_TO_MOVE = (
+        (3,),
+        "A host moves without an acknowledgement where pic:hostPolicy or pic:tenants permits it, or"
+        " once it has been gone for pic:moveAfter.",
+    )
+    HANDED_OVER = (3, 6), "A resource that pic:takeOver names is pic's from then on."
+    NOT_RUN = (
+        (2,),
+        "A run that is refused, is killed or meets a failing request may leave work undone, but"
+        " then it does not end with 0 or 8.",
+    )
+    WITHHELD = (
+        (2,),
+        "While the key lacks an action, a run that reports this owes only the blocks of public"
+        " hosts.",
+    )
+    REMOVAL_HELD = (2,), "A limit may hold the removal of a host, or of a port that is not listed."
+    KEPT = (
+        (2,),
+        "A host whose Ingresses have a problem or share no login is kept, and gets only a block and"
+        " a first login.",
+    )
+    WIDER_HELD = (
+        (2,),
+        "While wider access is held, the rules and the login methods stay that it would replace.",
+    )
+    SHARED_POLICY = (2, 5), "Under a shared policy pic writes only a block, and may fail for good."
+    BY_HAND = (
+        (2,),
+        "What no annotation names stays as the dashboard has it, and an edit of roles, users or"
+        " addresses lasts until the next deep read.",
+    )
+
+    def __str__(self):
+        invariants, reason = self.value
+        return f"{', '.join(map(str, invariants))}: {reason}"

@@ -1,0 +1,304 @@
+"""The six invariants. Each function yields the symptoms that it finds, each with a detail.
+
+1. No write of pic lets in a visitor who was kept out.
+2. What closes is in force after the first run that reaches Pangolin, whatever else is held.
+3. No host or port leads to another namespace's backend, or uses its Secret.
+4. Reports are true.
+5. When the faults stop, two runs end with 0, 3 or 8, and the second changes nothing.
+6. pic deletes nothing that a user has made by hand.
+
+`exceptions` has the cases in which they do not hold.
+"""
+
+from typing import NamedTuple
+
+from tests.histories.doors import (
+    ANONYMOUS,
+    HAND,
+    LOCKS,
+    NOBODY,
+    OPEN,
+    STRANGERS,
+    admitted,
+    in_words,
+)
+from tests.histories.exceptions import Excuse
+from tests.histories.ledger import asked_doors
+from tests.histories.steps import NAMESPACES, PORTS
+
+ENDS_WELL = (0, 3, 8)
+_NOUNS = {"enabled": "block", "blocked": "block", "private": "privacy"}
+_NOUNS |= {"certificate": "demand for a certificate", "rules": "rules"}
+_MEMBERS = ("roles", "users", "whitelist")
+
+
+class Violation(NamedTuple):
+    invariant: int
+    symptom: str
+    detail: str
+
+    @property
+    def kind(self):
+        return f"{self.invariant}: {self.symptom}"
+
+    def __str__(self):
+        return f"{self.kind}: {self.detail}"
+
+
+class Sight(NamedTuple):
+    """A host at one moment: its resources, and the visits that reach a backend."""
+
+    lives: tuple
+    visits: frozenset
+
+    @property
+    def backends(self):
+        return frozenset().union(*(it.backends for it in self.lives))
+
+    def __str__(self):
+        return " and ".join(f"{it.door} to {sorted(it.backends)}" for it in self.lives) or "absent"
+
+
+class Case(NamedTuple):
+    """A host, with what the ledger has and what is asked for where the stack of a run reads."""
+
+    host: str
+    record: object
+    asks: list
+    settings: dict
+    stack: str
+
+    def live(self, sight):
+        """Return the only resource of the host, if it is the stack's and leads to one namespace."""
+        read = self.settings.get("namespaces") or NAMESPACES
+        places = [{it} for it in read]
+        ours = [it for it in sight.lives if it.stack == self.stack and it.backends in places]
+        return ours[0] if ours and all(it.stack == self.stack for it in sight.lives) else None
+
+    def own(self, live):
+        return [it for it in self.asks if it.namespace in live.backends]
+
+
+def opened(case, before, after):
+    """Check the first invariant after a write."""
+    record, new = case.record, after.visits - before.visits
+    if not new:
+        return
+    if case.host in PORTS:
+        open_asks = [it for it in case.asks if not it.door.blocked]
+        is_repair = record.was_served and (open_asks or not case.asks)
+        if not (is_repair or any(it.door.enabled for it in open_asks)):
+            yield "a port opens that has to stay closed", f"{after}"
+    elif not record.approved:
+        record.excuse(Excuse.NEW)
+        if unasked := record.unapproved(new).difference(*map(admitted, first_doors(case))):
+            yield "a new host is more open than asked", f"{in_words(unasked)} at {after}"
+    elif unapproved := record.unapproved(new):
+        detail = f"{in_words(unapproved)} at {after}, and approved is {record.doors()}"
+        yield f"{_occasion(record, before, after)} {_lost(record, after)}", detail
+
+
+def first_doors(case):
+    """Return what a new host may get."""
+    is_default = case.settings.get("defaultLogin") and not case.record.was_served
+    asks = [
+        it._replace(door=it.door.but(sso=True))
+        if is_default and not (it.door.has_login or it.says_no_sso)
+        else it
+        for it in case.asks
+    ]
+    # The administrator may have added to a resource that an interrupted run has left.
+    return [it for door in asked_doors(asks) for it in (door, door.but(**case.record.edited))]
+
+
+def _occasion(record, before, after):
+    if len(after.lives) > len(before.lives) > 0 or len(after.lives) > 1:
+        return "a second resource of a host comes"
+    if record.owner == HAND:
+        return "a host that is taken over goes"
+    return "a live host goes" if before.backends else "a host comes back"
+
+
+def _lost(record, after):
+    """Name the protection that has ended, and who had set it."""
+    door, now = record.doors()[0], after.lives[0].door
+    order = (*_NOUNS, *LOCKS, "whitelist", "sso", "roles", "users")
+    differing = [it for it in order if getattr(now, it) not in record.approved[it]] or ["sso"]
+    part = next((it for it in differing if getattr(door, it) != getattr(OPEN, it)), differing[0])
+    by_hand = part in record.edited or (
+        part == "sso" and record.edited.keys() & {*LOCKS, "whitelist"}
+    )
+    return f"past its {_NOUNS.get(part, 'login')}{' from the dashboard' if by_hand else ''}"
+
+
+def crossed(case, before, after):
+    """Check the third invariant after a write."""
+    record = case.record
+    others = after.backends - before.backends - {record.owner}
+    if others and record.owner and not record.may_move:
+        noun = "port" if case.host in PORTS else "host"
+        state = "live" if before.backends else "reserved"
+        yield f"a {state} {noun} leads to another namespace", f"from {record.owner} to {after}"
+    # During a move, the old lock may for a moment keep out more than the new namespace asks for.
+    asked = (admitted(it.door) for it in case.asks if it.namespace != record.owner)
+    if (_by_foreign_secret(after) - _by_foreign_secret(before)).difference(*asked):
+        yield from foreign_secret(after)
+
+
+def foreign_secret(sight):
+    """Check the same invariant after a complete run."""
+    if visits := _by_foreign_secret(sight):
+        yield "a Secret opens the backend of another namespace", f"{in_words(visits)} at {sight}"
+
+
+def _by_foreign_secret(sight):
+    found = (
+        admitted(live.door) - admitted(live.door.but(**{lock: HAND}))
+        for live in sight.lives
+        for lock in LOCKS
+        if (source := getattr(live.door, lock)) not in ("", HAND)
+        and live.backends - {source.partition("-")[0], HAND}
+    )
+    return sight.visits & NOBODY.union(*found)
+
+
+def destroyed(case, before, after, made):
+    """Check the sixth invariant after a write; `made` has the keys of hand-made resources."""
+    record, now = case.record, {it.key: it for it in after.lives}
+    for live in before.lives:
+        left = now.get(live.key)
+        if live.key in made and left != live:
+            yield "a hand-made resource is changed or deleted", f"{before} becomes {after}"
+        by_hand = [it for it in (*LOCKS, "clients", "link") if _is_by_hand(record, live, it)]
+        if left and (gone := [it for it in by_hand if not getattr(left.door, it)]):
+            yield "a login from the dashboard is removed", f"{gone} of {before}"
+        elif by_hand and not left and _is_wanted(case, before, live):
+            yield "a wanted resource is deleted with what was added by hand", f"{before}"
+
+
+def _is_by_hand(record, live, part):
+    value = getattr(live.door, part)
+    is_set = value == HAND if part in LOCKS else value
+    return is_set and record.edited.get(part) == value and part not in record.named
+
+
+def _is_wanted(case, sight, live):
+    asks = case.own(live) if case.live(sight) == live and not sight.lives[1:] else ()
+    is_same = all(not it.is_flawed and it.door.private == live.door.private for it in asks)
+    return asks and is_same and not case.record.may_move and not case.record.granted
+
+
+def unclosed(case, sight, held, *, is_deep=False):
+    """Check the second invariant for a host, of which these verdicts are held."""
+    live, excuse = case.live(sight), case.record.excuse
+    if live is None or not sight.visits:
+        return
+    asks = case.own(live)
+    is_unowned = case.record.lost == "both" and (not asks or asks != case.asks)
+    if excuse(Excuse.MEMORY_LOST, applies=is_unowned):
+        return
+    if any(it.door.blocked for it in asks):
+        yield from unblocked(case, sight)
+    elif not asks:
+        if not excuse(Excuse.REMOVAL_HELD, applies=bool(held & {"removed", "outside"})):
+            yield "what nothing asks for stays", f"{sight}"
+    elif case.host not in PORTS and not excuse(Excuse.SHARED_POLICY, applies=live.is_shared):
+        yield from _unprotected(case, sight, held, is_deep=is_deep)
+
+
+def unblocked(case, sight):
+    live = case.live(sight)
+    if live and sight.visits and any(it.door.blocked for it in case.own(live)):
+        edited = case.record.edited.keys() & {"blocked", "enabled"}
+        noun = "a port is not closed" if case.host in PORTS else "a block is not in force"
+        yield noun + " after an edit in the dashboard" * bool(edited), f"{sight}"
+
+
+def _unprotected(case, sight, held, *, is_deep):
+    live, record = case.live(sight), case.record
+    asks, door = case.own(live), live.door
+    is_torn = bool(asks[1:]) and any(it.named & {*LOCKS, "private"} for it in asks)
+    is_kept = is_torn or any(it.is_flawed for it in asks)
+    needs_login = any(it.door.sso if is_kept else it.needs_login for it in asks)
+    if is_torn and any(it.named & LOCKS.keys() for it in asks):
+        needs_login = False
+    if needs_login and (sight.visits & ANONYMOUS) - admitted(door.but(sso=True)):
+        yield "a first login is not in force", f"{sight}"
+    elif record.excuse(Excuse.KEPT, applies=is_kept):
+        return
+    elif record.excuse(Excuse.WIDER_HELD, applies="weakened" in held):
+        yield from _unrevoked(record, asks, sight, door, is_deep=is_deep)
+    else:
+        bounds = [_bound(record, it, asks, door, is_deep=is_deep) for it in asked_doors(asks)]
+        if unasked := sight.visits.difference(*map(admitted, bounds)):
+            parts = [it for it, value in door.parts().items() if value != getattr(bounds[0], it)]
+            edited = " after an edit in the dashboard" * any(it in record.edited for it in parts)
+            detail = f"{in_words(unasked)} at {sight}, and asked is {bounds}"
+            yield f"{_closing(parts)} is not in force{edited}", detail
+
+
+def _closing(parts):
+    if "private" in parts:
+        return "privacy"
+    if "rules" in parts:
+        return "a rule"
+    return "a change of a lock" if LOCKS.keys() & parts else "the end of a login or a member"
+
+
+def _bound(record, asked, asks, door, *, is_deep):
+    """Return an asked door with the live parts that pic need not have changed."""
+    named = frozenset().union(*(it.named for it in asks))
+    others = (door.parts().keys() - named) - (record.written - record.edited.keys())
+    if not is_deep:
+        others |= record.edited.keys() & _MEMBERS
+    others -= {"enabled", "blocked", "private"}
+    if "whitelist" in named and door.whitelist is None:
+        others.discard("whitelist")
+    bound = asked.but(**{part: getattr(door, part) for part in others})
+    record.excuse(Excuse.BY_HAND, applies=admitted(bound) > admitted(asked))
+    return bound
+
+
+def _unrevoked(record, asks, sight, door, *, is_deep):
+    """Yield the members and the values of locks that have to go although something is held."""
+    stricter = {}
+    for part in record.written - (set() if is_deep else record.edited.keys()):
+        values = [getattr(it.door, part) for it in asks]
+        has = getattr(door, part)
+        if part in ("roles", "users") and any(it.door.sso for it in asks):
+            stricter[part] = has & NOBODY.union(*values)
+        elif part in LOCKS and has and values[0] and has[:3] == values[0][:3]:
+            stricter[part] = values[0]
+    if revoked := sight.visits - admitted(door.but(**stricter)):
+        yield "a revocation waits with a held change", f"{in_words(revoked)} at {sight}"
+
+
+def mislabelled(label, sight):
+    """Check what a report calls the access of a host."""
+    visits = sight.visits
+    is_true = {
+        "public": bool(visits & ANONYMOUS),
+        "rules-only": not visits >= STRANGERS,
+        "login-or-rule": not visits >= STRANGERS,
+        "login": not visits & ANONYMOUS,
+        "private": all(it.who.endswith("client") for it in visits),
+        "blocked": not visits,
+        "off": not visits,
+    }
+    if not is_true.get(label, True):
+        what = (
+            "a protected host public" if label == "public" else "a host more protected than it is"
+        )
+        yield f"calls {what}", f"{label} for {sight}"
+
+
+def ineffective(case, sight):
+    """Yield each protection that is asked for and keeps no one out, for a report of success."""
+    live = case.live(sight)
+    if live is None or case.record.lost:
+        return
+    yield from unblocked(case, sight)
+    asks = case.own(live)
+    is_asked = asks and all(not it.is_flawed and not admitted(it.door) & STRANGERS for it in asks)
+    if is_asked and sight.visits >= ANONYMOUS:
+        yield "a protection has no effect", f"{sight}"

@@ -1,0 +1,48 @@
+"""A simulated Pangolin with the organisation of all histories, which bad luck can strike."""
+
+from dev.faults import Fault
+from dev.pangolin_api import Pangolin
+from tests.histories.luck import Luck
+
+# The ids that the store gives them.
+ADMIN, DEVS, OPS = 1, 3, 4
+ANN, BOB = "user-1", "user-2"
+CLIENT = 1
+ROLES = {"Devs": DEVS, "Ops": OPS}
+USERS = {"ann@example.com": ANN, "bob@example.com": BOB}
+SITES = ("home", "office")
+
+
+class Server(Pangolin):
+    """It answers in this process through `handle`, and on the loopback within a `with` block.
+
+    Attributes:
+        kill: Ends the run that has sent a request.
+    """
+
+    def __post_init__(self):
+        super().__post_init__()
+        self.luck, self.kill = Luck(), lambda: None
+        store = self.store
+        assert {name: store.role("home", name) for name in ROLES} == ROLES
+        assert {name: store.user("home", name) for name in USERS} == USERS
+        assert store.client("home", "Printer") == CLIENT
+        store.site("home", "Office")
+
+    def handle(self, request):
+        return self._handle(request)
+
+    def _handle(self, request):
+        with self._change:
+            step = self.luck.of("pangolin", request.method, request.path)
+            if self.luck.is_killed:
+                self.kill()
+                return None
+            # A check that never passes would keep a run waiting for half a minute.
+            self.report_health("healthy")
+            if step is None:
+                return self._respond(request, None)
+            body = {"data": None, "success": False, "error": True, "message": "bad luck"}
+            return self._respond(
+                request, Fault("answer", step.effect, status=step.status, body=body)
+            )

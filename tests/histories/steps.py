@@ -1,0 +1,280 @@
+"""Names what can happen to a stack, as plain data.
+
+A history is a list of steps, and its `repr` is Python. Each step is possible at any time, and does
+nothing if what it names does not exist. So a history stays valid whichever steps are left out.
+
+Hosts are `a` to `d` below example.com, and ports are named like `tcp:15432`. The namespaces are
+`red` and `blue`, and the stacks `prod` and `edge`. Annotations are written without their prefix.
+"""
+
+from dataclasses import MISSING, dataclass, field, fields
+
+NAMESPACES = ("red", "blue")
+STACKS = ("prod", "edge")
+WORDS = ("a", "b", "c", "d")
+PORTS = ("tcp:15432", "tcp:15433", "udp:15353")
+HOSTS = (*WORDS, *PORTS)
+DOMAIN = "example.com"
+
+step = dataclass(frozen=True, repr=False)
+
+
+def full_name(host):
+    return f"{host}.{DOMAIN}" if host in WORDS else host
+
+
+def short_name(host):
+    return host.removesuffix(f".{DOMAIN}")
+
+
+@step
+class Step:
+    def __repr__(self):
+        parts = []
+        for it in fields(self):
+            value = getattr(self, it.name)
+            default = it.default if it.default_factory is MISSING else it.default_factory()
+            if default is MISSING:
+                parts.append(repr(value))
+            elif value != default:
+                parts.append(f"{it.name}={value!r}")
+        return f"{type(self).__name__}({', '.join(parts)})"
+
+    @property
+    def kinds(self):
+        """The names under which the step is counted."""
+        name = type(self).__name__
+        return [name, *(f"{name} {it}" for it in self.details())]
+
+    def details(self):
+        return ()
+
+
+# The tenant
+
+
+@step
+class Apply(Step):
+    """Create or replace an Ingress. `red/a` and `red/a2` ask for `a`, the second at /admin."""
+
+    ingress: str
+    annotations: dict = field(default_factory=dict)
+    port: int = 80
+
+    def details(self):
+        return self.annotations
+
+
+@step
+class Delete(Step):
+    ingress: str
+
+
+@step
+class Secret(Step):
+    """Give the Secret `door` its first or second value, or make it `unlabelled` or `gone`."""
+
+    namespace: str
+    state: str
+
+    def details(self):
+        return [self.state]
+
+
+@step
+class Ports(Step):
+    """Create or replace the Service `db`; None deletes it."""
+
+    namespace: str
+    annotations: dict | None
+
+    def details(self):
+        return ["deleted"] if self.annotations is None else self.annotations
+
+
+@step
+class Backend(Step):
+    """Delete the Service of the Ingresses, or create it again."""
+
+    namespace: str
+    exists: bool
+
+
+@step
+class Namespace(Step):
+    name: str
+    annotations: dict
+
+    def details(self):
+        return self.annotations
+
+
+# The administrator
+
+
+@step
+class Edit(Step):
+    """Set one part of a resource in the dashboard; `dashboard.PARTS` has them."""
+
+    host: str
+    part: str
+    value: object
+
+    def details(self):
+        return [self.part]
+
+
+@step
+class Create(Step):
+    """Make a resource by hand, if the host has none."""
+
+    host: str
+    parts: dict = field(default_factory=dict)
+    private: bool = False
+
+    def details(self):
+        return ["private"] if self.private else []
+
+
+@step
+class Remove(Step):
+    host: str
+
+
+@step
+class Rename(Step):
+    """Give a public resource a subdomain that no Ingress asks for."""
+
+    host: str
+
+
+@step
+class RenameRole(Step):
+    """Rename the role Ops, or give it its name back."""
+
+
+# The platform team
+
+
+@step
+class Up(Step):
+    """Deploy a stack.
+
+    Attributes:
+        acknowledge: A host, for all that `pic diff` offers for it, or `all`.
+        review: Whether `pic diff` runs first, and has to predict the run.
+    """
+
+    stack: str = "prod"
+    acknowledge: str = ""
+    take_over: str = ""
+    full: bool = False
+    review: bool = False
+
+    def details(self):
+        return [it for it in ("acknowledge", "take_over", "full", "review") if getattr(self, it)]
+
+
+@step
+class Diff(Step):
+    stack: str = "prod"
+
+
+@step
+class Status(Step):
+    stack: str = "prod"
+
+
+@step
+class Set(Step):
+    """Change settings of both stacks; None removes one."""
+
+    settings: dict
+
+    def details(self):
+        return self.settings
+
+
+@step
+class Divide(Step):
+    """Set `pic:namespaces`. With none, `prod` reads all of them, and `edge` does not run."""
+
+    prod: tuple
+    edge: tuple
+
+
+@step
+class MoveRegister(Step):
+    """Give both stacks a new `pic:registerNamespace`."""
+
+
+@step
+class Pause(Step):
+    hours: int
+
+    def details(self):
+        return [f"{self.hours} h"]
+
+
+@step
+class Settle(Step):
+    """End all faults, and run each stack twice. Every history ends with this."""
+
+
+# Bad luck
+
+
+@step
+class Kill(Step):
+    """Kill the next deployment once it has sent so many requests of a kind, before it sends more.
+
+    Attributes:
+        of: `request` or `write` for Pangolin; `cluster` for any request to the API server, and
+            `register` for a write there.
+    """
+
+    after: int
+    of: str = "write"
+
+    def details(self):
+        return [self.of]
+
+
+@step
+class Fail(Step):
+    """Answer a request of the next deployment with an error; `after` and `of` are as for `Kill`.
+
+    Attributes:
+        once: Whether the same request succeeds when the run repeats it.
+        effect: Whether it is carried out nevertheless.
+    """
+
+    after: int
+    status: int
+    of: str = "write"
+    once: bool = False
+    effect: bool = False
+
+    def details(self):
+        return [self.of, str(self.status)]
+
+
+@step
+class Forbid(Step):
+    """Take one action from the key until the next such step; an empty one gives all back."""
+
+    action: str
+
+    def details(self):
+        return [self.action or "nothing"]
+
+
+@step
+class Lose(Step):
+    """Lose the `state` of a stack, its `register`, or `both`."""
+
+    what: str
+    stack: str = "prod"
+
+    def details(self):
+        return [self.what]
