@@ -34,6 +34,23 @@ UNKNOWN = {"4dd666e": ("pic:stackId", "pic:registerNamespace", "pic:operatorLimi
 # In the order in which they refer to each other.
 KINDS = ("Ingress", "PangolinResource", "ConfigMap")
 DNS, LOGIN = {"pihole.io/register": "true"}, {"pangolin.ingress.k8s.io/sso": "true"}
+# Runs in the project of the release, and so imports its package.
+_INTERFACE = """
+import json
+from pic.cli import main, verbs
+from pic.model.notices import Reason
+from pic.planning.sources.annotations import NAMES
+from pic.settings.fields import FIELDS
+
+flags = {it: main.parser([it]).verb._option_string_actions for it in sorted(verbs.SUMMARIES)}
+interface = {
+    "verbs": {verb: " ".join(sorted(known)) for verb, known in flags.items()},
+    "settings": {field.key: " ".join(field.environment) for field in FIELDS},
+    "annotations": " ".join(sorted(NAMES)),
+    "reasons": " ".join(sorted(Reason)),
+}
+print(json.dumps(interface, indent=1))
+"""
 
 
 @dataclass(frozen=True)
@@ -56,10 +73,12 @@ class World:
 
 
 @contextmanager
-def world(plane, tools, name: str, lines=MANUAL) -> Iterator[World]:
-    # 3025fc0 cannot publish in a later Pangolin.
-    with PiHole(records=lines) as pihole, Pangolin(version=V1_18) as pangolin:
+def world(plane, tools, name: str, lines=MANUAL, pangolin=None) -> Iterator[World]:
+    if pangolin is None:
+        # 3025fc0 cannot publish in a later Pangolin.
+        pangolin = Pangolin(version=V1_18)
         pangolin.store.domain("home", f"{name}.example")
+    with PiHole(records=lines) as pihole, pangolin:
         secrets = {"PIHOLE_PASSWORD": pihole.password, "PANGOLIN_API_KEY": pangolin.key}
         with open_stage(plane, tools, name=name, **secrets) as stage:
             for link in set(SHARED) - {".venv"}:
@@ -107,26 +126,35 @@ def _create(stage: Stage, body) -> str:
 
 def record(commit: str, targets: list[str]) -> None:
     """Deploy three Ingresses with a release, and keep all that it wrote."""
-    tools = toolchain.resolve()
     folder = RELEASES / commit / f"r{commit}-{targets[0]}"
+    with running(commit, folder.name) as old:
+        folder.mkdir(exist_ok=True)
+        _deploy(old, targets, UNKNOWN.get(commit, ()), folder)
+        _keep(old, folder)
+        if not (folder.parent / "interface.json").exists():
+            _keep_interface(old, folder.parent)
+
+
+@contextmanager
+def running(commit: str, name: str, pangolin: Pangolin | None = None) -> Iterator[World]:
+    """Prepare a world whose project and package are those of a release, and keep the project."""
+    tools, project = toolchain.resolve(), RELEASES / commit / "project"
     with (
         tempfile.TemporaryDirectory() as source,
         ControlPlane(binaries=tools.controlplane) as plane,
-        world(plane, tools, folder.name) as old,
+        world(plane, tools, name, pangolin=pangolin) as old,
     ):
         archive = subprocess.check_output(["git", "archive", commit], cwd=ROOT)
         with tarfile.open(fileobj=io.BytesIO(archive)) as files:
             files.extractall(source, filter="data")
-        for name in PROJECT:
-            copy = shutil.copytree if Path(source, name).is_dir() else shutil.copy
-            (folder.parent / "project").mkdir(exist_ok=True)
-            shutil.rmtree(folder.parent / "project" / name, ignore_errors=True)
-            copy(Path(source, name), folder.parent / "project" / name)
-        shutil.copytree(folder.parent / "project", old.stage.workspace.path, dirs_exist_ok=True)
+        project.mkdir(parents=True, exist_ok=True)
+        for part in PROJECT:
+            copy = shutil.copytree if Path(source, part).is_dir() else shutil.copy
+            shutil.rmtree(project / part, ignore_errors=True)
+            copy(Path(source, part), project / part)
+        shutil.copytree(project, old.stage.workspace.path, dirs_exist_ok=True)
         (old.stage.workspace.path / "pic").symlink_to(Path(source, "pic"))
-        folder.mkdir(exist_ok=True)
-        _deploy(old, targets, UNKNOWN.get(commit, ()), folder)
-        _keep(old, folder)
+        yield old
 
 
 def _deploy(old: World, targets: list[str], unknown: tuple[str, ...], folder: Path) -> None:
@@ -154,23 +182,48 @@ def _keep(old: World, folder: Path) -> None:
         for body in old.stage.cluster.all(kind, old.stage.name):
             del body["metadata"]["resourceVersion"]
             objects.append({"kind": kind, **body})
-    writes = [it for it in old.pangolin.log if it.method != "GET"]
     live = {
         "addresses": old.addresses,
         "objects": objects,
         "pihole": list(old.pihole.lines),
-        "pangolin": [
-            (it.method, it.path.removeprefix("/v1"), json.loads(it.body)) for it in writes
-        ],
+        "pangolin": writes_to(old.pangolin),
     }
+    (folder / "live.json").write_text(json.dumps(live, indent=1) + "\n")
+    (folder / "state.json").write_text(json.dumps(checkpoint_of(old), indent=1) + "\n")
+    shutil.copy(old.stack_file, folder / "stack.yaml")
+
+
+def writes_to(pangolin: Pangolin) -> list[tuple[str, str, object]]:
+    """Return the requests that give a new Pangolin the same contents."""
+    writes = [it for it in pangolin.log if it.method != "GET" and it.status < 300]
+    return [
+        (it.method, it.path.removeprefix("/v1"), json.loads(it.body or "null")) for it in writes
+    ]
+
+
+def checkpoint_of(old: World) -> object:
     state = json.loads(old.stage.state_file.read_text())
     for resource in state["checkpoint"]["latest"]["resources"]:
         # They name folders of the machine.
         resource.pop("sourcePosition", None)
         resource.pop("stackTrace", None)
-    (folder / "live.json").write_text(json.dumps(live, indent=1) + "\n")
-    (folder / "state.json").write_text(json.dumps(state, indent=1) + "\n")
-    shutil.copy(old.stack_file, folder / "stack.yaml")
+    return state
+
+
+def _keep_interface(old: World, release: Path) -> None:
+    """Keep what a release offers, and its reports on a snapshot with a change of each kind."""
+    stage, project = old.stage, old.stage.workspace
+    offered = subprocess.check_output([project.python, "-c", _INTERFACE], cwd=project.path)
+    (release / "interface.json").write_bytes(offered)
+    stage.ingress("web", "wiki")
+    stage.ingress("shop", "shop")
+    assert stage.pic("snapshot", "--out", str(release / "snapshot.json")).code == 0
+    for verb in ("plan", "diff"):
+        run = stage.pic(verb, "--snapshot", str(release / "snapshot.json"), "--output", "json")
+        assert run.code == 0, run
+        (release / f"{verb}.json").write_text(run.out)
+    (release / "stacks").mkdir(exist_ok=True)
+    shutil.copy(old.stack_file, release / "stacks")
 
 
 if __name__ == "__main__":

@@ -90,12 +90,17 @@ NAMESPACE = re.compile(f"{CORE}/namespaces/([^/]+)")
 
 
 class Api:
-    """A fake API server. A path without answers returns 404."""
+    """A fake API server. A path without answers returns 404.
+
+    Attributes:
+        time: The time of its answers, in seconds since 1970; None for that of this machine.
+    """
 
     def __init__(self) -> None:
         self.answers: dict[str, list[Answer]] = {}
         self.requests: list[Request] = []
         self.port = 0
+        self.time: float | None = None
 
     @property
     def server(self) -> str:
@@ -161,6 +166,9 @@ class _Handler(BaseHTTPRequestHandler):
         self.close_connection = answer.cut
 
     do_POST = do_PATCH = do_GET  # noqa: N815 - names of the library
+
+    def date_time_string(self, timestamp: float | None = None) -> str:
+        return super().date_time_string(cast("_Server", self.server).api.time or timestamp)
 
     def log_message(self, format: str, *args: object) -> None:  # noqa: A002 - a name of the library
         pass

@@ -1,0 +1,123 @@
+"""Serves a recording of `tests.engine.full_deployments` without an engine or a real cluster."""
+
+import json
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from datetime import datetime
+from pathlib import Path
+from typing import Any
+
+from dev.pangolin_api import V1_22, Pangolin
+from dev.pihole import PiHole
+from pic.backend import checkpoint, state
+from pic.backend.state import StackState
+from pic.cluster.listing import CORE, IDENTITY, NETWORKING, PANGOLIN
+from tests.support import secrets
+from tests.support.api import Answer, Api, serving
+
+COLLECTIONS = {
+    "Ingress": (NETWORKING, "ingresses"),
+    "Service": (CORE, "services"),
+    "ConfigMap": (CORE, "configmaps"),
+    "Secret": (CORE, "secrets"),
+    "PangolinOrganization": (PANGOLIN, "pangolinorganizations"),
+    "PangolinTunnel": (PANGOLIN, "pangolintunnels"),
+    "PangolinResource": (PANGOLIN, "pangolinresources"),
+}
+USER = "ada@example.org"
+
+
+def pangolin_for(stack: str) -> Pangolin:
+    """Return the Pangolin on which a recording began. Its writes name these rows by their ids."""
+    pangolin = Pangolin(version=V1_22)
+    store = pangolin.store
+    store.domains.clear()
+    store.domain("home", f"{stack}.example")
+    store.site("home", "Office")
+    store.role("home", "Devs")
+    store.role("home", "Ops")
+    store.user("home", USER)
+    return pangolin
+
+
+def effect(diff: dict[str, Any]) -> dict[str, list[str]]:
+    """Return the hosts and records that the JSON of `pic diff` would change, and how."""
+    found = {
+        **{it: diff[it] for it in ("created", "updated", "removed", "moved", "weakened")},
+        **{f"records {it}": diff["records"][it] for it in ("created", "updated", "removed")},
+    }
+    return {how: sorted(it["host"] for it in rows) for how, rows in found.items() if rows}
+
+
+@dataclass
+class Released:
+    """What a release has left behind, with a project for it in the working directory.
+
+    Attributes:
+        recorded: The content of `world.json`.
+    """
+
+    folder: Path
+    recorded: dict[str, Any]
+    api: Api
+    pangolin: Pangolin
+    pihole: PiHole
+
+    @property
+    def stack(self) -> str:
+        return str(self.recorded["stack"])
+
+    @property
+    def variables(self) -> dict[str, str]:
+        return {"PANGOLIN_API_KEY": self.pangolin.key, "PIHOLE_PASSWORD": self.pihole.password}
+
+    @property
+    def state(self) -> StackState:
+        return state.read(checkpoint.export(self.text("checkpoint.json").encode()) or {})
+
+    def text(self, name: str) -> str:
+        """Return a file with the addresses that the servers have now."""
+        old = self.recorded["addresses"]
+        # In two steps, since one server may now have the port that the other one had.
+        parts = (self.folder / name).read_text().split(old["pangolin"])
+        return self.pangolin.url.join(it.replace(old["pihole"], self.pihole.url) for it in parts)
+
+    def json(self, name: str) -> Any:
+        return json.loads(self.text(name))
+
+    def serve(self, kind: str, objects: list[dict[str, Any]]) -> None:
+        """Let the cluster have these objects of a kind, and no others."""
+        group, plural = COLLECTIONS[kind]
+        for namespace in ("", *self.recorded["namespaces"]):
+            items = [it for it in objects if namespace in ("", it["metadata"]["namespace"])]
+            scope = f"namespaces/{namespace}/" if namespace else ""
+            listed = {"kind": f"{kind}List", "metadata": {}, "items": items}
+            self.api.set_answers(f"{group}/{scope}{plural}", Answer(listed))
+        for body in objects if kind == "Secret" else ():
+            secrets.put(self.api, body)
+
+
+@contextmanager
+def released(folder: Path, project: Path) -> Iterator[Released]:
+    """Serve a recording at the time when it ended, so that no reservation has expired."""
+    recorded = json.loads((folder / "world.json").read_text())
+    with (
+        serving() as api,
+        pangolin_for(recorded["stack"]) as pangolin,
+        PiHole(records=recorded["pihole"]) as pihole,
+    ):
+        world = Released(folder, recorded, api, pangolin, pihole)
+        api.time = datetime.fromisoformat(recorded["now"]).timestamp()
+        identity = {"kind": "Namespace", "metadata": {"uid": recorded["cluster"]}}
+        api.set_answers(IDENTITY, Answer(identity))
+        for kind, objects in world.json("world.json")["objects"].items():
+            world.serve(kind, objects)
+        for method, path, body in recorded["pangolin"]:
+            assert pangolin.ask(method, path, body).status < 300, path
+        pangolin.report_health("healthy")
+        api.kubeconfig(project / "config")
+        (project / "Pulumi.yaml").write_text((folder.parent / "project/Pulumi.yaml").read_text())
+        (project / "stacks").mkdir()
+        (project / "stacks" / f"Pulumi.{world.stack}.yaml").write_text(world.text("stack.yaml"))
+        yield world

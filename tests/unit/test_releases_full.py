@@ -1,0 +1,139 @@
+"""Opens a release's stack with every kind of access, and with a waiting change of each verdict.
+
+The tests use only the command line, so they stay as they are when a stored format or the guard
+changes. `tests/engine/full_deployments.py` has the history of the stack.
+"""
+
+import json
+
+import pytest
+
+from dev.workspace import ROOT
+from pic.engine.outcome import Outcome
+from pic.model.notices import Reason
+from tests.support import engine as mocks
+from tests.support.api import ingress
+from tests.support.fakes import FakeEngine, run_pic, use_engine
+from tests.support.json_keys import keys
+from tests.support.released import effect, released
+
+FOLDERS = sorted(path.parent for path in ROOT.glob("tests/releases/*/*/world.json"))
+SOURCES = pytest.mark.parametrize("source", [(), ("--snapshot", "old.json")], ids=["live", "file"])
+
+
+@pytest.fixture(params=FOLDERS, ids=lambda path: f"{path.parent.name}-{path.name}")
+def world(request, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    with released(request.param, tmp_path) as world:
+        (tmp_path / "old.json").write_text(world.text("snapshot.json"))
+        yield world
+
+
+@pytest.fixture
+def pic(world, capsys):
+    def pic(*words, code=0):
+        ended, out, err = run_pic(capsys, *words, "--output", "json", **world.variables)
+        assert ended == code, err
+        return json.loads(out)
+
+    return pic
+
+
+def waiting(diff):
+    return sorted((it["host"], it["verdict"]) for it in diff["held"])
+
+
+def changed(diff, source):
+    """Return the effect. A snapshot lacks details of held hosts, so these may seem to differ."""
+    held = {it["host"] for it in diff["held"] if source and it["verdict"] == "weakened"}
+    return effect({**diff, "updated": [it for it in diff["updated"] if it["host"] not in held]})
+
+
+def warned(diff):
+    return {(it["reason"], it.get("host")) for it in diff["notices"] if it["level"] == "Warning"}
+
+
+def test_the_recording_has_a_change_of_each_verdict(world):
+    old = world.json("diff.json")
+
+    verdicts = {verdict for _, verdict in waiting(old)}
+
+    assert verdicts >= {"weakened", "moved", "removed", "retargeted", "outside"}
+    assert effect(old) == {}
+    # One for each change, one for all, and the offer to move a host that its owner still asks for.
+    assert len(world.json("acknowledged.json")) == len(old["held"]) + 2
+
+
+@SOURCES
+def test_there_is_nothing_to_do_and_nothing_new_is_held(world, pic, source):
+    old, new = world.json("diff.json"), pic("diff", *source)
+
+    assert (changed(new, source), waiting(new), new["refusal"]) == ({}, waiting(old), None)
+    assert warned(new) <= warned(old)
+    assert set(keys(old)) <= set(keys(new))
+
+
+@SOURCES
+def test_each_waiting_digest_acknowledges_its_change_and_no_other(world, pic, source):
+    old = world.json("diff.json")
+    # The retargeted hosts are alike, and a live review of each would take long.
+    alike = [it["digest"] for it in old["held"] if it["verdict"] == "retargeted" and not source]
+    for digest, expected in world.json("acknowledged.json").items():
+        if digest in alike[1:]:
+            continue
+        new = pic("diff", *source, "--config", f"acknowledge={digest}")
+
+        rest = [it for it in old["held"] if digest not in it["digest"] + old["heldCommand"]]
+        assert (changed(new, source), waiting(new)) == (expected, waiting({"held": rest})), digest
+        assert Reason.ACKNOWLEDGEMENT_UNUSED not in {it["reason"] for it in new["notices"]}, digest
+
+
+def test_the_state_agrees_with_all_that_is_live(world, pic, monkeypatch, tmp_path):
+    state = world.state
+    use_engine(monkeypatch, FakeEngine(tmp_path, state.outputs, state))
+
+    pic("drift", "--expect-no-changes")
+
+    assert len(state.resources) > 10
+
+
+def test_a_run_changes_no_host_and_its_register_keeps_the_digests(
+    world, pic, monkeypatch, tmp_path, capsys
+):
+    state, old = world.state, world.json("diff.json")
+    engine = Recording(tmp_path, state.outputs, state)
+    use_engine(monkeypatch, engine)
+
+    code, _, err = run_pic(capsys, "up", "--full", **world.variables)
+
+    assert code == 8, err
+    declared = {it["name"]: it.get("object") for it in engine.declared.resources}
+    for host, stored in state.resources.items():
+        # Another input would make the engine update the host, and perhaps write its password again.
+        inputs = {key: it for key, it in stored.inputs.items() if not key.startswith("__")}
+        assert inputs.items() <= declared[host].items(), host
+    world.serve("ConfigMap", [it["object"] for it in engine.declared.register])
+    assert (effect(new := pic("diff")), waiting(new)) == ({}, waiting(old))
+    digests = ",".join(it["digest"] for it in old["held"])
+    assert pic("diff", "--config", f"acknowledge={digests}")["held"] == []
+
+
+def test_a_departed_host_stays_reserved_with_its_login(world, pic):
+    ingresses = world.json("world.json")["objects"]["Ingress"]
+    host = f"departed.{world.stack}.example"
+    for namespace, verdict in zip(
+        world.recorded["namespaces"], ("weakened", "moved"), strict=False
+    ):
+        asking = ingress("departed", host, namespace=namespace)
+        asking["spec"]["rules"][0]["http"]["paths"][0]["backend"]["service"]["name"] = "app"
+        world.serve("Ingress", [*ingresses, asking])
+
+        assert (host, verdict) in waiting(pic("diff"))
+
+
+class Recording(FakeEngine):
+    """Keeps what the last deployment has declared."""
+
+    def up(self, program):
+        self.declared = mocks.run(program)
+        return Outcome({})
