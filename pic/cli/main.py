@@ -15,7 +15,7 @@ from itertools import pairwise
 from types import ModuleType
 from typing import NoReturn
 
-from pic.cli import exits
+from pic.cli import abbreviations, exits
 from pic.cli.verbs import GROUPS, SUMMARIES
 from pic.core import logs, windows
 from pic.core.errors import EXIT_CODES, INTERRUPTED, PicError, RefusedError, SettingsError
@@ -144,7 +144,7 @@ def main(
         arguments: The words after `pic`; None takes those of this process.
         environment: The environment variables; None takes those of this process.
     """
-    words = sys.argv[1:] if arguments is None else arguments
+    words = abbreviations.spelled_out(sys.argv[1:] if arguments is None else arguments)
     try:
         options = parser(words).parse_args(words)
     except UsageError as error:

@@ -11,7 +11,7 @@ import pytest
 
 import pic.program
 from dev.workspace import ROOT
-from pic.cli import main
+from pic.cli import abbreviations, main
 from pic.engine import program
 from pic.model.notices import Reason
 from pic.planning.sources.annotations import NAMES
@@ -35,6 +35,31 @@ def test_no_verb_flag_setting_annotation_or_reason_is_gone(release: Path) -> Non
         assert set(names.split()) <= variables[key], key
     assert set(old["annotations"].split()) <= set(NAMES)
     assert set(old["reasons"].split()) <= set(Reason)
+
+
+def meanings(word: str, flags: set[str]) -> set[str]:
+    """Return the flags that argparse takes a word for."""
+    return {word} & flags or {flag for flag in flags if flag.startswith(word)}
+
+
+@each_release
+def test_each_abbreviation_of_a_flag_keeps_its_meaning(release: Path) -> None:
+    """A new flag that fails here needs a line in `pic/cli/abbreviations.py`."""
+    for verb, written in json.loads((release / "interface.json").read_text())["verbs"].items():
+        old, parser = set(written.split()), main.parser([verb]).verb
+        assert parser is not None
+        new = set(parser._option_string_actions)  # noqa: SLF001 - the help lacks hidden flags
+        for word in {flag[:end] for flag in old for end in range(3, len(flag))}:
+            if len(meant := meanings(word, old)) == 1:
+                assert meanings(abbreviations.spelled_out([verb, word])[1], new) == meant, verb
+
+
+def test_the_command_takes_an_old_abbreviation(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(ROOT / "tests/releases/3025fc0")
+
+    assert main.main(["diff", "--snapshot", "snapshot.json", "--exp"], {}) == 7
+    assert main.main(["plan", "--snapshot", "snapshot.json", "--co=maxRemovals=1"], {}) == 0
+    assert abbreviations.spelled_out(["explain", "--", "--e"]) == ["explain", "--", "--e"]
 
 
 @each_release

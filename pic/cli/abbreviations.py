@@ -1,0 +1,26 @@
+"""Keeps the abbreviations of flags that a release took, and that later flags made ambiguous."""
+
+from collections.abc import Sequence
+
+_EXPECT = dict.fromkeys(("--e", "--ex", "--exp"), "--expect-no-changes")
+_REMOVED = dict.fromkeys(("--r", "--re"), "--removed")
+_EXCLUDE = dict.fromkeys(("--e", "--ex"), "--exclude")
+_BY_VERB = {
+    "diff": _EXPECT | _REMOVED,
+    "doctor": {"--s": "--stack"},
+    "explain": _EXCLUDE,
+    "init": {"--c": "--config", "--s": "--stack", "--t": "--tunnel-namespace"},
+    "page": dict.fromkeys(("--q", "--qu", "--qui"), "--quiet"),
+    "plan": _EXCLUDE | dict.fromkeys(("--c", "--co"), "--config"),
+    "preview": _EXPECT | _REMOVED,
+    "up": {"--a": "--acknowledge"},
+    "watch": dict.fromkeys(("--p", "--pa", "--pag"), "--page"),
+}
+
+
+def spelled_out(words: Sequence[str]) -> list[str]:
+    """Return a command line in which each such abbreviation is the flag that it meant."""
+    meant = _BY_VERB.get(words[0], {}) if words else {}
+    end = words.index("--") if "--" in words else len(words)
+    parts = (word.partition("=") for word in words[:end])
+    return [*(meant.get(flag, flag) + sign + value for flag, sign, value in parts), *words[end:]]
