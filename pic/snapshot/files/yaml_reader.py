@@ -36,6 +36,9 @@ MOST_ALIASED = 1_000_000
 
 _TAG = "tag:yaml.org,2002:"
 _TEXT_TAGS = frozenset({"!", f"{_TAG}str", f"{_TAG}timestamp"})
+# Neither names its word, which may be a password without quotes.
+_UNKNOWN_TAG = "unknown tag: if a value begins with !, put it in quotes"
+_NO_ANCHOR = "an alias has no anchor: if a value begins with *, put it in quotes"
 _PLAIN_TAGS = frozenset(f"{_TAG}{name}" for name in ("bool", "float", "int", "null"))
 _COLLECTION_TAGS = frozenset({None, "!", f"{_TAG}map", f"{_TAG}seq"})
 
@@ -269,7 +272,7 @@ class _Builder:
         if event.tag in _PLAIN_TAGS:
             return parse_scalar(event.value)
         if event.tag not in _TEXT_TAGS:
-            self._record_problem(event, f"unknown tag {event.tag}")
+            self._record_problem(event, _UNKNOWN_TAG)
         return event.value
 
     def _annotation(self, value: object, written: str | None) -> object:
@@ -297,7 +300,7 @@ class _Builder:
         if len(self._frames) == DEEPEST:
             raise TextError(line, f"the nesting is more than {DEEPEST} levels deep")
         if event.tag not in _COLLECTION_TAGS:
-            self._record_problem(event, f"unknown tag {event.tag}")
+            self._record_problem(event, _UNKNOWN_TAG)
         if event.anchor:
             self._anchors[event.anchor] = _OPEN, 0
         self._frames.append(_Frame(value, event.anchor, self._nodes, line))
@@ -320,9 +323,9 @@ class _Builder:
         name = str(event.anchor)
         value, weight = self._anchors.get(name, (None, 0))
         if name not in self._anchors:
-            self._record_problem(event, f"the alias *{name} has no anchor &{name}")
+            self._record_problem(event, _NO_ANCHOR)
         elif value is _OPEN:
-            self._record_problem(event, f"the alias *{name} is inside its own anchor")
+            self._record_problem(event, "an alias is inside its own anchor")
             value = None
         # An alias weighs as much as the value it stands for. This stops documents in which nested
         # aliases multiply ("billion laughs").

@@ -148,7 +148,10 @@ def test_a_byte_order_mark_windows_line_ends_and_tabs_in_strings_are_accepted() 
 
 def test_the_error_for_a_mistake_names_file_and_line() -> None:
     assert problem(f"{WEB}data: [1\n") == "app.yaml:5: did not find expected ',' or ']'"
-    assert problem(f"{WEB}data: !Ref x\n") == "app.yaml:4: unknown tag !Ref"
+    assert (
+        problem(f"{WEB}data: !Ref x\n")
+        == "app.yaml:4: unknown tag: if a value begins with !, put it in quotes"
+    )
     assert problem(f"{WEB}data: ".encode() + b"\xff") == "app.yaml:4: the file is not UTF-8 text"
     assert problem(f"{WEB}data: \ud800") == "app.yaml:4: the file is not UTF-8 text"
 

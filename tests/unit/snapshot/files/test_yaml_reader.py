@@ -77,22 +77,24 @@ def test_an_anchor_is_valid_only_in_its_document() -> None:
     first, second = documents("a: &x 1\n---\nb: *x\n")
 
     assert (first.value, first.problem) == ({"a": 1}, None)
-    assert str(second.problem) == "the alias *x has no anchor &x"
+    assert (
+        str(second.problem) == "an alias has no anchor: if a value begins with *, put it in quotes"
+    )
 
 
 @pytest.mark.parametrize(
     ("text", "line", "message"),
     [
-        ("a: 1\nb: !Ref x", 2, "unknown tag !Ref"),
+        ("a: 1\nb: !Ref x", 2, "unknown tag: if a value begins with !, put it in quotes"),
         (
             "a: !!python/object:os.system {}",
             1,
-            "unknown tag tag:yaml.org,2002:python/object:os.system",
+            "unknown tag: if a value begins with !, put it in quotes",
         ),
         ("a: 1\n{b: c}: 1\n", 2, "a key is a map or a list"),
         ("? [a]\n: 1\n", 1, "a key is a map or a list"),
-        ("a: &a [*a]", 1, "the alias *a is inside its own anchor"),
-        ("a: *b", 1, "the alias *b has no anchor &b"),
+        ("a: &a [*a]", 1, "an alias is inside its own anchor"),
+        ("a: *b", 1, "an alias has no anchor: if a value begins with *, put it in quotes"),
         ("a: 1\n<<: 3\nb: !Ref x", 2, "<< needs a map, or a list of maps"),
     ],
 )
