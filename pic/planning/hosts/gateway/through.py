@@ -6,11 +6,12 @@ The Gateway then follows the rules itself, so none of them is refused.
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
+from pic.model.access import Health
 from pic.model.ingress import Gateway, IngressPath, PathType, Rule, Service, ServiceBackend
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
 from pic.planning.hosts.gateway.attachment import Door
-from pic.planning.sources.annotations import PREFIX
+from pic.planning.sources.annotations import PREFIX, IngressOptions
 from pic.planning.sources.selection import Selected
 from pic.planning.trail import Problem
 
@@ -42,6 +43,7 @@ class Through:
             name = host if scheme == "https" else None
             access = replace(options.access, host_header=host, tls_server_name=name)
             options = replace(options, access=access)
+            options = _without_http_check(options, host, door, backend)
         if why := _other_listener(door, doors):
             astray = Problem(Reason.TARGET_CANNOT, why, host)
             options = replace(options, problems=(*options.problems, astray))
@@ -99,6 +101,27 @@ class Through:
             )
             return Problem(Reason.TARGET_CANNOT, message)
         return None
+
+
+def _without_http_check(
+    options: IngressOptions, host: str, door: Door, backend: ServiceBackend | None
+) -> IngressOptions:
+    """Check only that a listener is open. Asked without the host, it would answer 404 for good."""
+    check = options.health
+    # On another port, the Gateway may have a health endpoint of its own.
+    listening = (None, backend and backend.port, *(it.port for it in door.gateway.listeners))
+    if check is None or check.mode == "tcp" or check.port not in listening:
+        return options
+    message = (
+        f"an HTTP health check cannot name {host} to its Gateway, so pic checks only that the"
+        f" Gateway's port is open. Set {PREFIX}health-check-mode to tcp in place of path and"
+        " status, or use target: routes"
+    )
+    return replace(
+        options,
+        health=Health(interval=check.interval, port=check.port, mode="tcp"),
+        problems=(*options.problems, Problem(Reason.TARGET_CANNOT, message, host)),
+    )
 
 
 def _other_listener(best: Door, doors: Sequence[Door]) -> str:
