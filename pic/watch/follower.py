@@ -9,11 +9,14 @@ https://kubernetes.io/docs/reference/using-api/api-concepts/#efficient-detection
 import random
 import threading
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
+from dataclasses import replace
+from functools import partial
 from urllib.parse import urlencode
 
 from pic.cluster.connection import Stream
 from pic.cluster.listing import (
+    IDENTITY,
     ApiTransport,
     Listing,
     StatusError,
@@ -77,6 +80,8 @@ class FollowerTimes:
         watch: The longest duration of a watch; each one is up to a fifth shorter, at random.
         silence: How long beyond the end of a watch a connection may stay silent before it counts
             as broken.
+        quiet: After how long without an answer to ask whether the API server is there. Twice that
+            must stay below `probes.MaxAges.contact`.
     """
 
     chance: Callable[[], float]
@@ -84,6 +89,7 @@ class FollowerTimes:
     longest_pause: float = 30.0
     watch: float = 300.0
     silence: float = 30.0
+    quiet: float = 25.0
 
     def pause(self, failures: int) -> float:
         """Return the pause after a number of failures in a row.
@@ -117,15 +123,33 @@ def following(  # noqa: PLR0913
     threads = [
         threading.Thread(target=follower.run, name=str(follower.listing)) for follower in followers
     ]
+    stopping = threading.Event()
+    asking = partial(_ask_while_quiet, transport, store, times.quiet, stopping)
+    threads.append(threading.Thread(target=asking, name="contact"))
     for thread in threads:
         thread.start()
     try:
         yield
     finally:
+        stopping.set()
         for follower in followers:
             follower.stop()
         for thread in threads:
             thread.join()
+
+
+def _ask_while_quiet(
+    transport: ApiTransport, store: Store, quiet: float, stopping: threading.Event
+) -> None:
+    """Keep the time of the last contact current: an API server need not send any bookmark."""
+    # The watcher waits for this thread when it stops.
+    brief = replace(transport, timeouts=replace(transport.timeouts, connect=5, read=5, retries=0))
+    while not stopping.wait(quiet):
+        if store.silence >= quiet:
+            # Without an answer, the readiness probe reports the age of the last one.
+            with suppress(StatusError, ClusterError):
+                brief.get(IDENTITY)
+                store.record_contact()
 
 
 class Follower:

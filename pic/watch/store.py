@@ -136,6 +136,12 @@ class Store:
         with self._lock:
             self._contact_at = self._clock()
 
+    @property
+    def silence(self) -> float:
+        """Seconds since the API server last answered; 0 before its first answer."""
+        with self._lock:
+            return 0.0 if self._contact_at is None else self._clock() - self._contact_at
+
     def mark_unsynced(self, listing: Listing) -> None:
         """Record that a collection may have changed unseen."""
         with self._lock:
