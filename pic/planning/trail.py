@@ -4,14 +4,14 @@ A trail keeps references to the values of each step, which exist anyway. What a 
 of them only where it is asked for.
 """
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING, NamedTuple
 
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.ingress import Ingress
-from pic.model.notices import NO_STOP, Notice, Reason, Stop
+from pic.model.notices import NO_STOP, Notice, Reason, Ref, Stop
 
 if TYPE_CHECKING:
     from pic.planning.dns.requests import DnsRequest
@@ -20,6 +20,11 @@ if TYPE_CHECKING:
     from pic.planning.sources.selection import Selected
 
 Key = tuple[str, str]
+MOST_OF_A_SERVICE = 10
+_MORE_PORTS = (
+    f"more than {MOST_OF_A_SERVICE} of its ports have this problem. Correct those that are named"
+    " to see the others"
+)
 
 
 class Why(NamedTuple):
@@ -196,6 +201,7 @@ class NoticeLog:
     def __init__(self, trail: Trail | None = None) -> None:
         self.trail = Trail() if trail is None else trail
         self._notices: dict[Notice, None] = {}
+        self._of_services: Counter[tuple[Ref, Reason]] = Counter()
 
     def add(self, ingress: Ingress, problem: Problem) -> None:
         """Add a notice about an Ingress, or about one host of it."""
@@ -225,6 +231,11 @@ class NoticeLog:
 
     def put(self, notice: Notice) -> None:
         """Add a notice about any object."""
+        if notice.about.kind == names.SERVICE and notice not in self._notices:
+            # One Service can list 2,000 ports that have the same problem.
+            self._of_services[notice.about, notice.reason] += 1
+            if self._of_services[notice.about, notice.reason] > MOST_OF_A_SERVICE:
+                notice = Notice(notice.reason, notice.about, _MORE_PORTS)
         self._notices[notice] = None
 
     def sorted(self) -> tuple[Notice, ...]:

@@ -5,13 +5,13 @@ It has no login. So only `pic:portPolicy` opens one, and no Service that asks fo
 one. It has no paths either, so two Services cannot share it.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from pic.model import names
 from pic.model.access import NO_ACCESS
 from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
-from pic.model.notices import Reason
+from pic.model.notices import MOST_HOSTS, Reason, Ref
 from pic.model.plan import HttpConfig, Resource, Snapshot, Target
 from pic.planning.hosts import port_lists
 from pic.planning.hosts.claims import Claim, Contest
@@ -27,6 +27,8 @@ from pic.planning.sources.selection import Selected
 from pic.planning.trail import Problem
 from pic.settings.ports import allows
 
+# One Service can list 2,000 ports, and a report has a row for each that it accounts for.
+MOST_REFUSED = 50
 _READ = ("enabled", "tunnel-name")
 _OPEN = HttpConfig(sso=False, block_access=False)
 _OPERATOR = Problem(
@@ -40,9 +42,8 @@ class PortMerger(Merger):
 
     def resources(self, request: PlanRequest, services: Sequence[Ingress]) -> Iterator[Resource]:
         """Yield a resource for each port that some of these Services get, or that is held."""
-        claims = [claim for service in services for claim in self._claims(service)]
-        claims += self._of_unreadable(request.snapshot)
-        allowed = list(filter(self._keeps, claims))
+        allowed = [it for service in services for it in self._allowed(self._claims(service))]
+        allowed += self._allowed(self._of_unreadable(request.snapshot))
         for contest in settle(allowed, self.inventory, request.memory, self.notices):
             if resource := self.resource(self._alone(contest)):
                 yield _bare(resource)
@@ -57,7 +58,8 @@ class PortMerger(Merger):
         refusal = _protected(service) if self.schema.access else _OPERATOR
         if refusal:
             self.notices.add(service, refusal)
-            for host in dict.fromkeys((*service.hosts, *self._owned(service))) or [""]:
+            ports = list(dict.fromkeys((*service.hosts, *self._owned(service))))
+            for host in self._accounted(ports, service) or [""]:
                 self.notices.trail.refuse(service, host, refusal)
             return
         entries = port_lists.read(service.annotations)
@@ -103,21 +105,41 @@ class PortMerger(Merger):
     def _owned(self, service: Ingress) -> list[str]:
         return [live.host for live in self.inventory.owned_by(service.key)]
 
-    def _keeps(self, claim: Claim) -> bool:
-        """Record a claim, and say whether `pic:portPolicy` allows it."""
-        self.notices.trail.claim(claim)
-        policy, namespace = self.settings.port_policy, claim.ingress.namespace
-        port = names.port_of(claim.host)
-        if port and allows(policy, namespace, *port):
-            return True
+    def _allowed(self, claims: Iterable[Claim]) -> Iterator[Claim]:
+        """Yield the claims that `pic:portPolicy` allows, and give each Service one notice."""
+        refused: dict[Ref, dict[str, Claim]] = {}
+        for claim in claims:
+            port = names.port_of(claim.host)
+            if port and allows(self.settings.port_policy, claim.ingress.namespace, *port):
+                self.notices.trail.claim(claim)
+                yield claim
+            else:
+                refused.setdefault(claim.ingress.about, {})[claim.host] = claim
+        for by_port in refused.values():
+            ports = list(by_port)
+            service = by_port[ports[0]].ingress
+            self.notices.add(service, self._not_allowed(ports, service.namespace))
+            for host in self._accounted(ports, service):
+                self.notices.trail.claim(by_port[host])
+                self.notices.trail.refuse(
+                    service, host, self._not_allowed([host], service.namespace)
+                )
+
+    def _not_allowed(self, ports: Sequence[str], namespace: str) -> Problem:
+        more = f" and {len(ports) - MOST_HOSTS} more" if len(ports) > MOST_HOSTS else ""
+        verb, them = ("is", "it") if len(ports) == 1 else ("are", "them")
+        policy = ", ".join(self.settings.port_policy.get(namespace, ())) or "no ports"
         message = (
-            f"{claim.host} is not allowed in namespace {namespace}: pic:portPolicy allows"
-            f" {', '.join(policy.get(namespace, ())) or 'no ports'} there. A port has no login, so"
-            " the platform team has to list it"
+            f"{', '.join(ports[:MOST_HOSTS])}{more} {verb} not allowed in namespace {namespace}:"
+            f" pic:portPolicy allows {policy} there. A port has no login, so the platform team has"
+            f" to list {them}"
         )
-        problem = Problem(Reason.PORT_NOT_ALLOWED, message, claim.host)
-        self.notices.refuse(claim.ingress, claim.host, problem)
-        return False
+        return Problem(Reason.PORT_NOT_ALLOWED, message, ports[0])
+
+    def _accounted(self, refused: Sequence[str], service: Ingress) -> list[str]:
+        """Return the refused ports that get a row in reports: the first ones, and live ones."""
+        live = set(self._owned(service))
+        return [it for at, it in enumerate(refused) if at < MOST_REFUSED or it in live]
 
     def _alone(self, contest: Contest) -> Contest:
         """Leave a port with the Service that has it, or else give it to the oldest."""

@@ -10,6 +10,7 @@ from dev.gateway_api.objects import Object, named
 from pic.model.notices import Reason, Verdict
 from pic.model.plan import Plan
 from pic.planning.dns import requests
+from pic.planning.trail import FullTrail
 from pic.run import planning
 from pic.snapshot import assemble, projection
 from pic.snapshot.assemble import RawSnapshot
@@ -160,3 +161,38 @@ def test_a_broken_entry_does_not_name_the_good_one(live: Publisher) -> None:
 
     (notice,) = (it for it in live.situation().plan.notices if "'0:80'" in it.message)
     assert PORT not in notice.text
+
+
+MANY = ",".join(map(str, range(1000, 1700)))
+
+
+def test_a_service_gets_one_notice_for_all_ports_outside_the_policy(live: Publisher) -> None:
+    have(live, service(tcp_ports=f"{MANY},15432:5432"))
+
+    situation = live.situation(port_policy={"prod": ("udp:53",)})
+    plan = planning.plan_for(situation.config, situation.snapshot, FullTrail())
+
+    [notice] = plan.notices
+    assert notice.message.startswith(
+        "tcp:1000, tcp:1001, tcp:1002, tcp:1003, tcp:1004 and 696 more are not allowed"
+    )
+    [row] = (it for it in plan.sources if it.about.kind == "Service")
+    assert (len(row.hosts), row.hosts[-1].host) == (51, PORT)
+    assert row.hosts[-1].stop.message.startswith(f"{PORT} is not allowed")
+
+
+@pytest.mark.parametrize(
+    ("ports", "reason"),
+    [(MANY, Reason.BACKEND_INVALID), (MANY[:999].replace(",", "=,"), Reason.INVALID_ANNOTATION)],
+    ids=["no such backend", "unreadable"],
+)
+def test_other_problems_of_many_ports_get_ten_notices_and_a_hint(
+    live: Publisher, ports: str, reason: Reason
+) -> None:
+    have(live, service(), service("prod/many", tcp_ports=ports))
+
+    plan = live.situation(port_policy={"prod": (PORT, "tcp:1000-1700")}).plan
+
+    messages = [it.message for it in plan.notices if it.reason is reason]
+    assert (len(messages), kept(plan)) == (11, {PORT: False})
+    assert any(it.startswith("more than 10 of its ports have this problem") for it in messages)
