@@ -192,6 +192,10 @@ class Merger:
             if has_login and any(claim.options.access.private for claim in contest.claims):
                 # Its members were to pass by their clients, and not from the internet.
                 http = replace(http, sso=bool(spec.http.sso))
+        is_open = not (has_login or spec.access.has_login or spec.access.restricts)
+        if is_open and self.schema.protection and any(it.options.unclear for it in contest.claims):
+            # pic cannot tell who is meant to pass, only that it is not everyone.
+            http = replace(http, sso=True)
         spec = replace(spec, http=http)
         return replace(self._resource(contest, contest.claims, spec, live.name), held=True)
 

@@ -59,6 +59,8 @@ _PROTECTING = frozenset({"sso", "block-access"})
 _MOVING = frozenset({"domain-name", "subdomain"})
 # Keys that close a host by something else than a login, so that pic has nothing to fall back on.
 _CLOSING = frozenset({*SECRET_REFS.values(), VISIBILITY})
+# Keys that keep visitors out of a host that stays.
+_RESTRICTING = _PROTECTING.union(WHO_PASSES)
 
 # How much of a key, and how many keys, a message shows.
 MOST_SHOWN = 120
@@ -96,6 +98,7 @@ class IngressOptions:
         access: Access as code. A lock names its Secret, and `locks.stamped` adds the version.
         no_sso: The annotation says plainly that there is no such login.
         unmet: It asks for a lock or for privacy in a way that cannot be read.
+        unclear: It asks for any protection in such a way, so that a live host must not stay open.
     """
 
     enabled: Switch = Switch.ABSENT
@@ -114,6 +117,7 @@ class IngressOptions:
     rewrite: Rewrite | None = None
     no_sso: bool = field(default=False, compare=False)
     unmet: bool = field(default=False, compare=False)
+    unclear: bool = field(default=False, compare=False)
     problems: tuple[Problem, ...] = field(default=(), compare=False)
     unusable: Problem | None = field(default=None, compare=False)
 
@@ -190,9 +194,15 @@ def with_misplaced(options: IngressOptions, keys: Sequence[str], place: str) -> 
     )
     problem = Problem(Reason.UNKNOWN_ANNOTATION, message)
     problems = (*options.problems, problem)
-    unmet = options.unmet or any(LOOK_ALIKES.labelled(it.split()[0]) in _CLOSING for it in keys)
-    unusable = options.unusable or problem
-    return replace(options, holds=True, unusable=unusable, problems=problems, unmet=unmet)
+    meant = {LOOK_ALIKES.labelled(it.split()[0]) for it in keys}
+    return replace(
+        options,
+        holds=True,
+        unusable=options.unusable or problem,
+        problems=problems,
+        unmet=options.unmet or not _CLOSING.isdisjoint(meant),
+        unclear=options.unclear or not _RESTRICTING.isdisjoint(meant),
+    )
 
 
 def slips(ingress: Ingress) -> Iterator[Problem]:
@@ -244,6 +254,7 @@ class _Reader:
             holds=bool(self.unreadable),
             hosts_unknown=bool(moving),
             unmet=not _CLOSING.isdisjoint(self.unreadable),
+            unclear=not _RESTRICTING.isdisjoint(self.unreadable),
             unusable=next(iter([*moving, *self.unreadable.values()]), None),
             problems=tuple(self.problems),
         )

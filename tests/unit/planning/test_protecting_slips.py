@@ -12,6 +12,7 @@ from pic.snapshot import assemble, projection
 from pic.snapshot.assemble import RawSnapshot
 from tests.support import api
 from tests.support.memories import entry
+from tests.support.publishing import publishing
 from tests.support.routes import World, with_metadata
 from tests.support.tenants import cluster, ingress, live, places, plan
 
@@ -88,3 +89,57 @@ def test_enabled_on_a_namespace_holds_unless_it_is_true(value, held):
     raw = RawSnapshot({"Ingress": [body], "Namespace": [namespace]})
 
     assert bool(assemble.snapshot(raw).ingresses[0].misplaced) is held
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        *({key: "door"} for key in ("password_secretref", "pincode_secret", "basic_auth_ref")),
+        {"whitelist_email": "a@example.com"},
+        {"rule": "- deny path /*"},
+        {"visibilty": "private"},
+        {"password_secret_ref": "not a name"},
+        {"whitelist_emails": "nobody"},
+        {"rules": "deny all"},
+        {"visibility": "secret"},
+    ],
+    ids=str,
+)
+def test_a_public_host_gets_a_login_for_a_protection_that_cannot_be_read(tmp_path, options):
+    with publishing(tmp_path) as publisher:
+        publisher.ingresses(api.ingress("web", OLD))
+        publisher.deploy()
+        publisher.ingresses(api.ingress("web", OLD, NEW, **options))
+
+        publisher.deploy()
+
+        assert [publisher.server.reach(it) for it in (OLD, NEW)] == ["login", "nothing"]
+        assert not publisher.situation().changes
+    by_operator = plan(cluster([ingress(OLD, **options)], [live(OLD)], [entry(OLD)]))
+    assert [it.spec.http.sso for it in by_operator.resources] == [True]
+
+
+@pytest.mark.parametrize(
+    ("key", "login"), [("sso", True), ("block-access", True), ("rules", True), ("enabled", False)]
+)
+def test_so_does_one_whose_protection_is_in_the_wrong_place(key, login):
+    source = parsed("metadata", {f"{PREFIX}{key}": "false" if key == "enabled" else "true"})
+
+    [resource] = plan(cluster([source], [live(OLD)], [entry(OLD)])).resources
+
+    assert resource.spec.http.sso is login
+
+
+@pytest.mark.parametrize(
+    "before",
+    [{"whitelist_emails": "a@example.com"}, {"rules": "- allow ip 192.0.2.1\n- deny path /*"}],
+)
+def test_a_host_that_is_not_public_gets_no_further_way_in(tmp_path, before):
+    with publishing(tmp_path) as publisher:
+        publisher.ingresses(api.ingress("web", OLD, **before))
+        publisher.deploy()
+        publisher.ingresses(api.ingress("web", OLD, password_secretref="door", **before))  # noqa: S106 - a name
+
+        situation = publisher.situation()
+
+        assert (situation.changes.updated, situation.plan.held) == ((), ())

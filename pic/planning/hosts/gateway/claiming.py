@@ -67,6 +67,7 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
         access=access_merge.merged([Claim("", route, it) for it in (own, inherited)]),
         unusable=own.unusable or inherited.unusable,
         unmet=own.unmet or inherited.unmet,
+        unclear=own.unclear or inherited.unclear,
     )
     message = "its annotations would let more visitors pass than those of its Gateway, which win"
     conflict = [Problem(Reason.ANNOTATION_CONFLICT, message)] if strict != own else []

@@ -230,12 +230,13 @@ def test_a_held_public_host_gets_its_lock_at_once(world, broken):
 
 
 @pytest.mark.parametrize("asked", [{"pasword_secret_ref": "door"}, {"visibility": "privat"}])
-def test_a_public_host_whose_protection_cannot_be_read_is_said_to_be_open(world, asked):
+def test_a_public_host_whose_protection_cannot_be_read_is_not_said_to_be_open(world, asked):
     world.ask({})
 
     situation = world.ask(asked)
 
-    assert "is still open to everyone" in said(situation, Reason.PROTECTION_UNSUPPORTED)
+    assert world.methods() == {"sso"}
+    assert not said(situation, Reason.PROTECTION_UNSUPPORTED)
 
 
 @pytest.mark.parametrize(
