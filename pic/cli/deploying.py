@@ -10,7 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pic.cli import common, exits, run_log
+from pic.cli import common, counting, exits, run_log
 from pic.cli.progress import Progress
 from pic.cli.run_log import LogContext, LogLine
 from pic.cluster import listing
@@ -160,17 +160,22 @@ def conclude(options: argparse.Namespace, situation: Situation, result: DeployRe
         names = _listed(result.unexpected)
         logs.log(logs.ERROR, f"only a full pass found that {names} differed: {_REPORT_IT}")
     _print_changes(situation, result)
-    if options.verbose and (counts := counts_as_text(result.outcome.bookkeeping)):
+    changed, bookkeeping = _counts(result)
+    if options.verbose and (counts := counts_as_text(bookkeeping)):
         print(f"Of the register, the providers and the stack itself: {counts}.")
     # Before the result, so that a run with an error shows it too.
     _print_held(options, result)
     if result.error:
-        print(f"Done before the error: {counts_as_text(result.outcome.changed)}.")
+        print(f"Done before the error: {counts_as_text(changed)}.")
         raise result.error
     if result.failures:
         raise FailedError(_failure_message(result.failures))
-    print(f"Done: {counts_as_text(result.outcome.changed) or 'nothing changed'}.")
+    print(f"Done: {counts_as_text(changed) or 'nothing changed'}.")
     _raise_unread(result)
+
+
+def _counts(result: DeployResult) -> tuple[dict[str, int], dict[str, int]]:
+    return counting.split(result.outcome or Outcome(), {*result.changes.names, *result.unexpected})
 
 
 def _note_failures(situation: Situation, result: DeployResult) -> None:
@@ -198,10 +203,12 @@ def _print_changes(situation: Situation, result: DeployResult) -> None:
     deleted = set(result.outcome.hosts("delete") if result.outcome else ())
     deleted -= {*result.changes.names, *(it.host for it in changes.collected)}
     deleted -= {it.host for it in result.failures} | {it.host for it in situation.plan.resources}
-    for host in sorted(deleted):
-        print(f"- {host} is gone: its object was deleted before this run")
     settings = situation.settings
-    if targets.of_hosts(settings).direct:
+    is_direct = targets.of_hosts(settings).direct
+    for host in sorted(deleted):
+        why = "Pangolin had no resource for it" if is_direct else "its object was deleted"
+        print(f"- {host} is gone: {why} before this run")
+    if is_direct:
         if changes.removed:
             print(_unpublished(situation, [live.host for live in changes.removed]))
     elif deleted or changes.collected or (changes.removed and settings.unpublish is Unpublish.OFF):
@@ -349,7 +356,7 @@ def write_report(
     body: dict[str, object] = {
         "version": 1,
         "exitCode": _exit_code(failures, error) or exit_code,
-        "changed": dict(result.outcome.changed) if result and result.outcome else {},
+        "changed": _counts(result)[0] if result else {},
         "failures": [
             {
                 "target": failure.target,
@@ -365,7 +372,7 @@ def write_report(
     }
     if result:
         body |= present({"fullAt": result.full_at or None, "unexpected": [*result.unexpected]})
-        body |= present({"bookkeeping": result.outcome.bookkeeping if result.outcome else {}})
+        body |= present({"bookkeeping": _counts(result)[1]})
     if situation and not error:
         body["deployed"] = fingerprint.deployment(situation)
     Path(path).write_text(json.dumps(body, indent=2, ensure_ascii=False) + "\n")

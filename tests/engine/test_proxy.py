@@ -86,7 +86,7 @@ def test_pic_creates_only_what_is_missing_and_overwrites_nothing_that_it_cannot_
     proxy.rule = strict
     proxy.log.clear()
     stage.state_file.unlink()
-    assert stage.pic("up").out == "Done: 3 adopted, 3 updated.\n"
+    assert stage.pic("up").out == "Done: 3 adopted.\n"
     assert (stage.identities(), creates(proxy)) == (identities, set())
 
 

@@ -4,7 +4,7 @@ import argparse
 from collections.abc import Mapping
 from dataclasses import replace
 
-from pic.cli import common, reporting
+from pic.cli import common, counting, reporting
 from pic.cli.progress import Progress
 from pic.cluster import listing
 from pic.core import logs
@@ -79,5 +79,6 @@ def _say_if_agreed(options: argparse.Namespace, situation: Situation, outcome: O
             logs.WARN, f"the engine would replace these, so they are away for a moment: {hosts}"
         )
     else:
-        counts = counts_as_text(outcome.changed) or "nothing to do"
+        changed, _ = counting.split(outcome, situation.changes.names)
+        counts = counts_as_text(changed) or "nothing to do"
         common.say(options, f"the engine agrees: {counts}")

@@ -62,7 +62,8 @@ def collected(plan: Plan, before: Register, live: Sequence[LiveResource]) -> tup
     # An object that a finalizer keeps, or that someone has taken over, still exists.
     existing = {it.host for it in live} if gone else set()
     entries = (before.hosts.get(host) for host in gone if host not in existing)
-    return tuple(entry for entry in entries if entry and not entry.gone)
+    # Only a host of the Integration API has a form. It never had an object.
+    return tuple(entry for entry in entries if entry and not entry.gone and not entry.form)
 
 
 def _lost(live: HttpConfig, planned: HttpConfig) -> Iterator[str]:

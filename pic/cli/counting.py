@@ -1,0 +1,25 @@
+"""Counts the steps of the engine as a user sees them: changes, and bookkeeping."""
+
+from collections import Counter
+from collections.abc import Collection
+
+from pic.backend.obstacles import is_bookkeeping
+from pic.engine.outcome import Outcome, host_of
+
+_UPDATE = "update"
+
+
+def split(outcome: Outcome, listed: Collection[str]) -> tuple[dict[str, int], dict[str, int]]:
+    """Return how many resources each operation changed, and how many only in the books.
+
+    The engine also updates a host whose declaration differs from the state while the host itself
+    is as planned, such as one run after its health check ended. No line of a report names that.
+
+    Args:
+        outcome: What the engine did.
+        listed: The hosts and records that the report names.
+    """
+    updated = set(outcome.steps.get(_UPDATE, ())).difference(outcome.failed_urns)
+    unlisted = sum(not is_bookkeeping(urn) and host_of(urn) not in listed for urn in updated)
+    moved = Counter({_UPDATE: unlisted})
+    return dict(Counter(outcome.changed) - moved), dict(Counter(outcome.bookkeeping) + moved)
