@@ -116,6 +116,7 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         form=entry.form,
         tenants=" ".join(entry.tenants),
         movedFrom=entry.moved_from,
+        byHand=entry.by_hand,
         access=access.as_json(entry.access),
         since=entry.since,
         serial=entry.serial,

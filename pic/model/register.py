@@ -55,6 +55,7 @@ class HostEntry:
         access: What pic has set of access as code.
         tenants: The namespaces with routes for it, if it leads through a Gateway.
         moved_from: The namespace that it has moved from, as long as that one still asks for it.
+        by_hand: Whether it has a password, a PIN or a basic login that pic has not set.
     """
 
     host: str
@@ -72,6 +73,7 @@ class HostEntry:
     access: Access = NO_ACCESS
     tenants: tuple[str, ...] = ()
     moved_from: str = ""
+    by_hand: bool = False
 
     @property
     def has_login(self) -> bool:

@@ -234,6 +234,7 @@ def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
         ),
         tenants=tuple(text(value.get("tenants")).split()),
         moved_from=text(value.get("movedFrom")),
+        by_hand=value.get("byHand") is True,
     )
 
 

@@ -68,6 +68,14 @@ def weakened(
         if lost and is_judged and not any(it.replaces for it in loosened):
             yield from _unprotected(host, resource, lost, ingresses)
         yield from loosened
+        spec = resource.spec
+        if host.entry.by_hand and not objects and not (spec.has_login or lost):
+            reason = (
+                "it had a password, a PIN or a basic login that was set in the dashboard and went"
+                " with its resource, so pic does not publish it without one"
+            )
+            difference = ("login from the dashboard", protection_of(resource))
+            yield Change(Verdict.WEAKENED, host, difference, reason, replaces=True)
 
 
 def _unprotected(

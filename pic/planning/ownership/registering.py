@@ -34,9 +34,10 @@ from pic.settings.parse import Settings
 
 Entry = TypeVar("Entry", HostEntry, RecordEntry)
 _UNREAD = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
-# What an entry says, without its time and its serial.
+# What an entry says, without its time and its serial. What pic only observes voids no digest.
+_UNCOUNTED = ("since", "serial", "by_hand")
 _CONTENT = {
-    kind: attrgetter(*(it.name for it in fields(kind) if it.name not in ("since", "serial")))
+    kind: attrgetter(*(it.name for it in fields(kind) if it.name not in _UNCOUNTED))
     for kind in (HostEntry, RecordEntry)
 }
 
@@ -91,6 +92,12 @@ class Registrar:
         hosts = dict(self._after(known, dict(self._hosts(resources)), reasons))
         for host in known.keys() & self.unmade:
             hosts[host] = replace(known[host], gone="", gone_by=None)
+        for live in self.inventory.ours:
+            if (entry := hosts.get(live.host)) and live.published > 0:
+                # A lock that this run ends was pic's own, and so is in the old entry.
+                own = {*entry.access.locks, *known.get(live.host, entry).access.locks}
+                if entry.by_hand != (by_hand := not live.locks <= own):
+                    hosts[live.host] = replace(entry, by_hand=by_hand)
         if self.keeps_hosts:
             hosts = dict(self.memory.stored.hosts)
         entries = dict(self._after(old.records, dict(self._records(records)), reasons))

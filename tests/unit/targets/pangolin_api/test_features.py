@@ -115,6 +115,7 @@ def test_a_lock_is_ours_for_as_long_as_pangolin_has_it(publisher):
     assert (at_rest(publisher), ours.row().locks) == (1, {"password"})
 
     ours.send("POST", "/pincode", pincode="654321")
+    assert not deploy(publisher).changes, "only the register notes it"
     assert at_rest(publisher) == 1
     assert "that pic did not set" in report(publisher).rows[0].message
 
