@@ -26,11 +26,12 @@ def _backend(environment: Mapping[str, str]) -> Iterator[str]:
     # A program runs in the folder that `main` names, which may be below its project file.
     folders = Path.cwd(), *Path.cwd().parents
     projects = (it for it in folders if any((it / name).is_file() for name in PROJECT_FILES))
-    url = history.backend_url(next(projects, folders[0]), environment)
     try:
+        url = history.backend_url(next(projects, folders[0]), environment)
         parts = urlsplit(url or _PULUMI_CLOUD * bool(environment.get("PULUMI_ACCESS_TOKEN")))
-    except ValueError:
-        return  # whatever opens the backend reports it
+    except (ValueError, RuntimeError, OSError):
+        # A review needs no backend, nor a home folder. Whatever opens the backend reports this.
+        return
     query = dict(parse_qsl(parts.query))
     if parts.scheme in ("http", "https"):
         yield parts.netloc
