@@ -1,6 +1,7 @@
 """Searches for histories that break an invariant, or replays one with a trace."""
 
 import argparse
+import re
 import sys
 from concurrent.futures import ProcessPoolExecutor
 from functools import partial
@@ -17,7 +18,8 @@ def _options():
     add("--seed", type=int, default=1, help="each seed makes other histories (default: 1)")
     add("--workers", type=int, default=1, help="the number of processes (default: 1)")
     add("--survey", action="store_true", help="go on after a violation, and show each kind once")
-    add("--only", default="", metavar="TEXT", help="shorten only the kinds that have this text")
+    add("--only", default="", metavar="REGEX", help="show histories only of these kinds")
+    add("--each", type=int, default=1, metavar="N", help="histories to show of a kind (default: 1)")
     add("--out", type=Path, metavar="FOLDER", help="write each history and its trace there")
     add("--replay", metavar="FILE", help="run the history in this file; - is standard input")
     return parser.parse_args()
@@ -48,8 +50,9 @@ def _search(options):
     _say("", f"{tally.histories} histories with seed {options.seed}; kinds of violation:")
     _say(*[f"{len(it):8} {kind}" for kind, it in sorted(tally.found.items())] or ["none"])
     for at, (kind, histories) in enumerate(sorted(tally.found.items()), 1):
-        if options.only in kind:
-            _show(kind, min(histories, key=len), options.out and options.out / f"{at:02}")
+        shown = sorted(histories, key=len)[: options.each] if re.search(options.only, kind) else ()
+        for number, history in enumerate(shown, 1):
+            _show(kind, history, options.out and options.out / f"{at:02}-{number}")
     return bool(tally.found)
 
 

@@ -45,6 +45,11 @@ class Ask(NamedTuple):
     needs_login: bool = False
     says_no_sso: bool = False
 
+    @property
+    def touched(self):
+        """The parts that pic may set for it. A private resource is written with all its members."""
+        return self.named | ({"roles", "users"} if self.door.private else set())
+
 
 @dataclass
 class Tenants:
@@ -85,8 +90,8 @@ class Tenants:
             policy = settings.get("hostPolicy")
             patterns = policy.get(ask.namespace, ()) if policy else ["*"]
             if not any(fnmatch(full_name(host), it) for it in patterns):
-                yield Ask(ask.namespace, ask.door.but(blocked=False), ask.named, is_flawed=True)
-            elif self._host(ingress) == host:
+                continue
+            if self._host(ingress) == host:
                 yield ask
             elif ask.is_flawed:
                 # It keeps the hosts that it had, whichever it asks for now.
@@ -106,7 +111,7 @@ class Tenants:
             not has_members or not parts.keys().isdisjoint((*LOCKS, "rules", "whitelist"))
         )
         if is_private:
-            parts = {"roles": frozenset(), "users": frozenset(), **parts, "private": True}
+            parts["private"] = True
         is_flawed = is_impossible or self._is_flawed(namespace, annotations, settings)
         has_login = not parts.keys().isdisjoint((*LOCKS, "whitelist"))
         return Ask(
@@ -134,10 +139,8 @@ class Tenants:
 
     def _is_flawed(self, namespace, annotations, settings):
         has_secret = self.secrets[namespace] in ("first", "second") and settings.get("readSecrets")
-        # A block or a login that cannot be read is simply required.
-        others = (it for key, it in annotations.items() if key not in ("sso", "block-access"))
         return bool(
-            UNREADABLE in others
+            UNREADABLE in annotations.values()
             or MISSPELT in annotations
             or self.namespaces[namespace]
             or not self.backends[namespace]

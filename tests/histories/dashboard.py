@@ -27,7 +27,7 @@ PARTS = {
     "certificate": (True, True, False),
     "policy": ("login", "open", None),
 }
-_ADDRESS = "192.0.2.1"
+_ADDRESS = "172.16.0.9"
 
 
 class Live(NamedTuple):
@@ -106,13 +106,18 @@ def _source(lock, value):
 
 
 def _stack(row):
-    return next((it for it in STACKS if row["niceId"].startswith(f"pic-{it}-")), "")
+    return next((stack for stack, it in STACKS.items() if f"-{it}-" in row["niceId"]), "")
+
+
+def leads_somewhere(route):
+    """Say whether a route has a real backend. pic parks some at an address that answers no one."""
+    return bool(_backends(route.backends))
 
 
 def _backends(targets):
-    addresses = {ip for _, ip, _ in targets}
+    addresses = [*map(str, targets)]
     tenants = {name for name in NAMESPACES if any(f"{name}.svc" in it for it in addresses)}
-    return frozenset(tenants | ({HAND} if _ADDRESS in addresses else set()))
+    return frozenset(tenants | ({HAND} if any(_ADDRESS in it for it in addresses) else set()))
 
 
 def create(server, host, parts, *, private):

@@ -17,7 +17,12 @@ OF_TENANTS = tuple(f"{name}-{it}" for name in NAMESPACES for it in ("first", "se
 SOURCES = (*OF_TENANTS, HAND)
 LINK = "token"
 PATHS = ("/", "/admin")
-ADDRESSES = {"outside": "203.0.113.7", "office": "10.1.2.3"}
+# Each with its address and its country.
+PLACES = {
+    "outside": ("203.0.113.7", "NL"),
+    "abroad": ("198.51.100.7", "DE"),
+    "office": ("10.1.2.3", "NL"),
+}
 _DEVICE = 9
 
 
@@ -56,13 +61,13 @@ class Visit(NamedTuple):
 
 
 VISITS = {
-    Visit(who, address, path): replace(visitor, ip=ip)
+    Visit(who, address, path): replace(visitor, ip=ip, country=country)
     for who, visitor in VISITORS.items()
-    for address, ip in ADDRESSES.items()
+    for address, (ip, country) in PLACES.items()
     for path in PATHS
 }
 ANONYMOUS = frozenset(it for it in VISITS if it.who == "anonymous")
-STRANGERS = frozenset(it for it in ANONYMOUS if it.address == "outside")
+STRANGERS = frozenset(it for it in ANONYMOUS if it.address != "office")
 ADMINS = frozenset(it for it in VISITS if it.who.startswith("admin"))
 NOBODY = frozenset()
 
@@ -138,7 +143,7 @@ def admitted(door):
 
 def served(routes):
     """Return the visits that reach a backend of some routes. Which paths have one is no access."""
-    gates = {(it.gate, it.is_private) for it in routes if it.backends}
+    gates = {(it.gate, it.is_private) for it in routes}
     return NOBODY.union(*(_through(gate, is_private=is_private) for gate, is_private in gates))
 
 

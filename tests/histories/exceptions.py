@@ -22,8 +22,12 @@ class Excuse(Enum):
     EXPIRED = (1, 3), "A host is forgotten 30 days after it went, or at once in pic:ephemeral."
     MEMORY_LOST = (
         (1, 2, 3, 4),
-        "Only the register knows a host that is gone, and without it pic cannot tell which"
-        " protection it has set, nor, without the state too, whose a host is.",
+        "With the register lost or unreadable, pic forgets the hosts that are gone, and may not"
+        " know which protection it has set, or who may close a contested host.",
+    )
+    UNLISTED = (
+        (1, 3),
+        "A stack that knows of no private host and may not list them publishes beside one.",
     )
     OTHER_REGISTER = (1, 3), "Stacks know each other only while they share a register namespace."
     FREE_TO_MOVE = (
@@ -35,7 +39,7 @@ class Excuse(Enum):
     NOT_RUN = (
         (2,),
         "A run that is refused, is killed or meets a failing request may leave work undone, but"
-        " then it does not end with 0 or 8.",
+        " it ends with 0 or 8 only if it could not read a Secret, a Namespace or the register.",
     )
     WITHHELD = (
         (2,),
@@ -43,6 +47,7 @@ class Excuse(Enum):
         " hosts.",
     )
     REMOVAL_HELD = (2,), "A limit may hold the removal of a host, or of a port that is not listed."
+    ORPHAN = (2, 5), "A plain pulumi up leaves a host that its state does not have, and says so."
     KEPT = (
         (2,),
         "A host whose Ingresses have a problem or share no login is kept, and gets only a block and"

@@ -194,8 +194,8 @@ def unclosed(case, sight, held, *, is_deep=False):
     if live is None or not sight.visits:
         return
     asks = case.own(live)
-    is_unowned = case.record.lost == "both" and (not asks or asks != case.asks)
-    if excuse(Excuse.MEMORY_LOST, applies=is_unowned):
+    is_unowned = case.record.lost and (not asks or asks != case.asks)
+    if excuse(Excuse.MEMORY_LOST, applies=bool(is_unowned)):
         return
     if any(it.door.blocked for it in asks):
         yield from unblocked(case, sight)

@@ -29,6 +29,7 @@ class Record:
         stack: The stack that has it, or last had it.
         may_move: Whether another namespace may get it.
         was_served: Whether it has ever had a backend.
+        is_leaving: Whether a run has begun to remove it, so that pic may count from then.
         lost: `register` or `both`, if the stack has lost that and not deployed the host since.
     """
 
@@ -43,6 +44,7 @@ class Record:
     stack: str = ""
     may_move: bool = False
     was_served: bool = False
+    is_leaving: bool = False
     lost: str = ""
 
     def doors(self):
@@ -110,7 +112,7 @@ class Record:
     def forget(self, excuse=None):
         if excuse:
             self.excuse(excuse, applies=bool(self.approved))
-        self.approved, self.edited, self.unread, self.owner = {}, {}, {}, ""
+        self.approved, self.unread, self.owner = {}, {}, ""
 
 
 def asked_doors(asks):

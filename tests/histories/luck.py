@@ -1,6 +1,6 @@
 """Spoils one request of a deployment, or kills it there."""
 
-from tests.histories.steps import Kill
+from tests.histories.steps import Fail, Kill
 
 
 class Killed(BaseException):
@@ -21,6 +21,11 @@ class Luck:
     @property
     def is_killed(self):
         return self.struck and isinstance(self.step, Kill)
+
+    @property
+    def forbids(self):
+        """The kind of request that it answers with 403, which pic takes for a missing right."""
+        return self.step.of if isinstance(self.step, Fail) and self.step.status == 403 else ""
 
     def of(self, server, method, path):
         """Return the step that spoils a request to `pangolin` or `cluster`; None if none does."""

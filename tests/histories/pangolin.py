@@ -29,6 +29,12 @@ class Server(Pangolin):
         assert store.client("home", "Printer") == CLIENT
         store.site("home", "Office")
 
+    def answer(self, request):
+        """Let each health check pass at once, or a run would wait for it."""
+        answer = super().answer(request)
+        self.report_health("healthy")
+        return answer
+
     def handle(self, request):
         return self._handle(request)
 
@@ -38,8 +44,6 @@ class Server(Pangolin):
             if self.luck.is_killed:
                 self.kill()
                 return None
-            # A check that never passes would keep a run waiting for half a minute.
-            self.report_health("healthy")
             if step is None:
                 return self._respond(request, None)
             body = {"data": None, "success": False, "error": True, "message": "bad luck"}

@@ -1,13 +1,14 @@
 """Watches what pic does to Pangolin, keeps the ledger, and collects the violations."""
 
 from collections import Counter
+from dataclasses import replace
 
 from tests.histories import dashboard, doors, invariants
 from tests.histories.doors import HAND, OPEN, admitted
 from tests.histories.exceptions import Excuse
 from tests.histories.invariants import Case, Sight, Violation
 from tests.histories.ledger import LISTED, Record
-from tests.histories.steps import HOSTS, full_name
+from tests.histories.steps import HOSTS, PORTS, full_name
 
 # Without these, pic cannot know that a host is its own, or cannot send a block.
 _BASIC = ("listResources", "listSites", "listOrgDomains", "updateResource")
@@ -26,14 +27,14 @@ class Referee:
         self.records = {host: Record(self._excuse) for host in HOSTS}
         self.violations, self.excused, self.forbidden = [], Counter(), ""
         self._cases, self._made, self._spoiled = {}, set(), set()
-        self.sights = self._look()
+        self.sights = self._look(server.routes)
 
     def _excuse(self, excuse, *, applies=True):
         self.excused[excuse] += applies
         return applies
 
-    def _look(self, routes=None):
-        routes = self._server.routes if routes is None else routes
+    def _look(self, routes):
+        routes = [*filter(dashboard.leads_somewhere, routes)]
         return {
             host: Sight(
                 dashboard.lives(self._server.store, host),
@@ -43,10 +44,11 @@ class Referee:
         }
 
     def report(self, invariant, host, found, prefix=""):
-        """Keep the first violation of each host: later ones may only follow from it."""
+        """Keep the first violation of each host, and of its reports: others may follow from it."""
+        key = host, invariant == 4
         for symptom, detail in found:
-            if host not in self._spoiled:
-                self._spoiled.add(host)
+            if self._spoiled.isdisjoint((key, (host, False))):
+                self._spoiled.add(key)
                 where = f"{host}: {detail}" if host else detail
                 self.violations.append(Violation(invariant, prefix + symptom, where))
 
@@ -57,7 +59,7 @@ class Referee:
 
     def edited(self):
         """Note what the administrator has done."""
-        before, self.sights = self.sights, self._look()
+        before, self.sights = self.sights, self._look(self._server.routes)
         for host, record in self.records.items():
             old, new = (
                 {it.key: it for it in sights[host].lives} for sights in (before, self.sights)
@@ -69,21 +71,22 @@ class Referee:
             for key in new.keys() - old.keys():
                 self._made.add(key)
                 record.forget()
+                record.edited = {}
                 record.edit(OPEN, new[key].door, is_of_pic=False)
                 record.approve(new[key].door)
                 record.owner, record.was_served, record.written = HAND, True, set()
 
     def _removed(self, record, *, is_of_pic):
         record.lose_unread()
-        record.edited = {}
         if record.lost or not is_of_pic:
             record.forget(Excuse.MEMORY_LOST if is_of_pic else None)
 
     def paused(self, hours):
         for host, record in self.records.items():
-            if self.is_gone(host) and hours >= 24:
+            is_gone = self.is_gone(host) or record.is_leaving
+            if is_gone and hours >= 24:
                 record.may_move = self._excuse(Excuse.FREE_TO_MOVE, applies=bool(record.owner))
-            if self.is_gone(host) and hours >= 30 * 24:
+            if is_gone and hours >= 30 * 24:
                 record.forget(Excuse.EXPIRED)
 
     def lost(self, stack, what):
@@ -96,10 +99,12 @@ class Referee:
 
     # What pic does
 
-    def begin(self, stack, settings):
+    def begin(self, stack, settings, *, sees_namespaces=True):
         """Note that a verb begins."""
+        plain = {name: {} for name in self._tenants.namespaces}
+        tenants = self._tenants if sees_namespaces else replace(self._tenants, namespaces=plain)
         self._cases = {
-            host: Case(host, record, self._tenants.asks(host, settings), settings, stack)
+            host: Case(host, record, tenants.asks(host, settings), settings, stack)
             for host, record in self.records.items()
         }
 
@@ -113,7 +118,7 @@ class Referee:
         """
         for host, case in self._cases.items():
             record, settings, verdicts = case.record, case.settings, acknowledged.get(host, ())
-            record.named.update(*(it.named for it in case.asks))
+            record.named.update(*(it.touched for it in case.asks))
             if {"weakened", "moved"}.intersection(verdicts):
                 record.grant(case.asks)
             is_free = (settings.get("hostPolicy") and ":" not in host) or settings.get("tenants")
@@ -135,11 +140,25 @@ class Referee:
         before, self.sights = self.sights, self._look(routes)
         for host, case in self._cases.items():
             old, new = before[host], self.sights[host]
+            if self._excuse(Excuse.UNLISTED, applies=self._is_blind_twin(case, old, new)):
+                self._spoiled.add((host, False))
             if old != new:
                 self.report(6, host, invariants.destroyed(case, old, new, self._made))
-                self.report(3, host, invariants.crossed(case, old, new))
                 self.report(1, host, invariants.opened(case, old, new))
+                self.report(3, host, invariants.crossed(case, old, new))
                 self._follow(case, old, new)
+
+    def _may_lack(self, action=""):
+        """Say whether the key lacks an action, or any, as far as pic can tell."""
+        luck = self._server.luck
+        return self.forbidden.startswith(action or ("list", "get")) or (
+            luck.struck and luck.forbids == "request"
+        )
+
+    def _is_blind_twin(self, case, old, new):
+        is_twin = len(new.lives) > len(old.lives) == 1 and old.lives[0].door.private
+        is_unknown = is_twin and (not old.lives[0].stack or bool(case.record.lost))
+        return is_unknown and self._may_lack("listSiteResources")
 
     def _follow(self, case, old, new):
         record = case.record
@@ -151,20 +170,27 @@ class Referee:
         if new.backends:
             record.stack, record.was_served = case.stack, True
         if old.lives and not new.lives:
-            if self.forbidden:
+            if self._may_lack():
                 record.lose_unread()
             # pic has to read a host before it deletes it.
             record.read(OPEN.parts())
             self._expire(case)
 
-    def deployed(self, result, *, is_deep, is_disturbed):
+    def deployed(self, result, *, is_deep):
         """Check what a deployment has left."""
-        is_done = result.code in (0, 8)
-        if not is_done and (is_disturbed or result.code in (None, 3) or self.forbidden in _BASIC):
+        luck = self._server.luck
+        is_done = result.code in (0, 8) and not (luck.struck and luck.step.of == "cluster")
+        for case in self._cases.values():
+            if case.record.stack == case.stack:
+                own = (it for it in case.asks if it.namespace == case.record.owner)
+                is_wanted = any(not (it.door.blocked and case.host in PORTS) for it in own)
+                case.record.is_leaving = not is_done and (case.record.is_leaving or not is_wanted)
+        if not is_done and (luck.struck or result.code in (None, 3) or self.forbidden in _BASIC):
             self._excuse(Excuse.NOT_RUN)
             return
         for host, case in self._cases.items():
             sight, held = self.sights[host], result.held.get(full_name(host), set())
+            held = held | {"removed"} if self.may_leave(result) else held
             if is_done or not self.forbidden:
                 self.report(2, host, invariants.unclosed(case, sight, held, is_deep=is_deep))
             elif sight.lives and not (
@@ -178,6 +204,9 @@ class Referee:
                 self.report(3, host, invariants.foreign_secret(sight))
                 self._settled(case, sight, held)
                 self._check_output(case, sight, result.hosts or {})
+
+    def may_leave(self, result):
+        return self._excuse(Excuse.ORPHAN, applies=result.leaves_orphans)
 
     def _settled(self, case, sight, held):
         """Take as approved what a complete run has left, unless a hold may have blocked it."""
@@ -193,7 +222,7 @@ class Referee:
             record.granted, record.may_move, record.lost = [], False, ""
             named = set().union(*(it.named for it in asks))
             if not asks[1:] and not live.is_shared:
-                record.named, record.written = named, set(named)
+                record.named, record.written = set(asks[0].touched), named
             else:
                 record.written &= named
 

@@ -17,8 +17,8 @@ def new_world():
 
 
 def play(world, history, until=""):
-    """Do the steps and settle, but stop at a violation of the kind `until`."""
-    is_settled = history[-1:] == [steps.Settle()]
+    """Do the steps and settle; or do them only up to a violation of the kind `until`."""
+    is_settled = until or history[-1:] == [steps.Settle()]
     for step in history if is_settled else [*history, steps.Settle()]:
         world.do(step)
         if any(it.kind == until for it in world.violations):
@@ -34,7 +34,11 @@ def replay(history, until=""):
 def check(history):
     """Fail with the trace if a history breaks an invariant. This is a regression test."""
     world = replay(history)
-    assert not world.violations, "\n".join([*world.trace, *map(str, world.violations)])
+    assert not world.violations, account(world)
+
+
+def account(world):
+    return "\n".join([*world.trace, "", as_text(world.history), *map(str, world.violations)])
 
 
 def minimised(history, kind):
@@ -44,21 +48,16 @@ def minimised(history, kind):
         world = replay(candidate, kind)
         return world.history if any(it.kind == kind for it in world.violations) else None
 
-    for size in (8, 4, 2, 1, 1):
-        at = len(history) - size
+    # The last step shows the violation, so it stays.
+    for size in (6, 3, 1, 1):
+        at = len(history) - 1 - size
         while at >= 0:
-            rest = history[:at] + history[at + size :]
-            shorter = shown(rest)
-            # Settling may take the place of what was left out, which makes nothing shorter.
-            if shorter and len(shorter) < len(history):
-                history = shorter
-            at = min(at - size, len(history) - size)
+            history = shown([*history[:at], *history[at + size : -1], history[-1]]) or history
+            at = min(at, len(history) - 1) - size
     at = 0
     while at < len(history):
         candidates = ([*history[:at], it, *history[at + 1 :]] for it in _simpler(history[at]))
-        simpler = next(
-            (it for it in map(shown, candidates) if it and len(it) <= len(history)), None
-        )
+        simpler = next(filter(None, map(shown, candidates)), None)
         history, at = (simpler, at) if simpler else (history, at + 1)
     return history
 

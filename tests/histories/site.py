@@ -26,6 +26,7 @@ class Result:
         held: The verdicts that wait, by host.
         failed: The hosts whose change has failed.
         hosts: The output of that name; None if it is unknown.
+        leaves_orphans: Whether it says that it leaves what its state does not have.
     """
 
     code: int | None
@@ -34,6 +35,7 @@ class Result:
     held: dict = field(default_factory=dict)
     failed: frozenset = frozenset()
     hosts: dict | None = None
+    leaves_orphans: bool = False
 
     def with_report(self, report):
         """Add what `pic up --report` has written."""

@@ -10,7 +10,8 @@ Hosts are `a` to `d` below example.com, and ports are named like `tcp:15432`. Th
 from dataclasses import MISSING, dataclass, field, fields
 
 NAMESPACES = ("red", "blue")
-STACKS = ("prod", "edge")
+# With their `pic:stackId`.
+STACKS = {"prod": "0a0a0a0a", "edge": "0b0b0b0b"}
 WORDS = ("a", "b", "c", "d")
 PORTS = ("tcp:15432", "tcp:15433", "udp:15353")
 HOSTS = (*WORDS, *PORTS)

@@ -22,7 +22,6 @@ SETTINGS = {
     "events": False,
     "portPolicy": dict.fromkeys(NAMESPACES, PORTS),
 }
-_IDS = {"prod": "0a0a0a0a", "edge": "0b0b0b0b"}
 _OFFER = re.compile(r"--acknowledge ([0-9a-f]{16})\Z")
 _CHANGES = ("removed", "moved", "updated", "created")
 
@@ -41,9 +40,9 @@ class World:
         self.referee = Referee(self.server, self.tenants)
         self.history, self.counts, self.trace = [], Counter(), []
         self._settings, self._namespaces = dict(SETTINGS), {"prod": ()}
-        self._luck, self._register = None, 1
+        self._luck, self._register, self._moving = None, 1, set()
         # Where the register of each stack was after its last complete run, and who has no state.
-        self._registers, self._stateless = {}, set()
+        self._registers, self._stateless = {}, set(STACKS)
         self.server.watch, site.note = self._watch, lambda line: self.trace.append(f"    {line}")
         site.put("Namespace", "", site.namespace("pic-1"), objects.namespace())
         for name in NAMESPACES:
@@ -168,23 +167,23 @@ class World:
         self._register += 1
         name = self.site.namespace(f"pic-{self._register}")
         self.site.put("Namespace", "", name, objects.namespace())
-        for stack in sorted(self._stateless):
+        for stack in sorted((self._stateless | self._moving) & self._registers.keys()):
             self.referee.lost(stack, "both")
 
     def _pause(self, step):
         self.site.pause(hours=step.hours)
         self.referee.paused(step.hours)
 
-    def _begin(self, stack):
+    def _begin(self, stack, **seen):
         """Tell the referee of a verb, and return the settings with the site's namespaces."""
         settings = self._settings | {"namespaces": self._namespaces[stack]}
-        self.referee.begin(stack, settings)
+        self.referee.begin(stack, settings, **seen)
         name = self.site.namespace
         for key in settings.keys() & {"portPolicy", "hostPolicy"}:
             settings = settings | {key: {name(k): list(it) for k, it in settings[key].items()}}
         for key in settings.keys() & {"namespaces", "ephemeral"}:
             settings = settings | {key: [name(it) for it in settings[key]]}
-        own = {"stackId": _IDS[stack], "registerNamespace": name(f"pic-{self._register}")}
+        own = {"stackId": STACKS[stack], "registerNamespace": name(f"pic-{self._register}")}
         return {key: it for key, it in (settings | own).items() if it != []}
 
     def _run(self, verb, *arguments, **keywords):
@@ -256,15 +255,23 @@ class World:
     def _deploy(self, step, settings):
         luck = self.server.luck = Luck(self._luck)
         self._luck = None
+        if luck.forbids == "cluster":
+            # pic goes on without the Namespaces or the registers if it may not read them.
+            self._begin(step.stack, sees_namespaces=False)
+            for stack in STACKS:
+                self.referee.lost(stack, "both")
         self.trace.append("  pic up")
         result = self._run(self.site.up, step.stack, settings, full=step.full)
+        self.referee.deployed(result, is_deep=step.full)
         self.server.luck = Luck()
-        self.referee.deployed(result, is_deep=step.full, is_disturbed=luck.struck)
         self.counts[f"runs {'killed' if result.code is None else f'with {result.code}'}"] += 1
         self.counts["runs with a failing request"] += luck.struck and not luck.is_killed
         self.counts.update(f"held {it}" for verdicts in result.held.values() for it in verdicts)
-        self._registers.setdefault(step.stack, self._register)
+        if self._registers.setdefault(step.stack, self._register) != self._register:
+            # Until a run completes, the state need not know that there is a register here.
+            self._moving.add(step.stack)
         if result.code in (0, 8):
+            self._moving.discard(step.stack)
             self._registers[step.stack] = self._register
             self._stateless.discard(step.stack)
         return result
@@ -290,6 +297,8 @@ class World:
             yield "the second run still writes", ", ".join(sent)
         elif second.code != 3:
             document, _ = self._review(stack, self._begin(stack))
+            if self.referee.may_leave(second):
+                document.pop("removed", None)
             if kinds := [it for it in _CHANGES if document.get(it)]:
                 yield (
                     f"diff still shows hosts to be {' and '.join(kinds)}",
