@@ -21,7 +21,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel tutorial docs-site lock toolchain servers cluster pihole pangolin kubectl fmt lint test test-fast test-all test-pangolin record-pangolin cases histories kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel tutorial docs-site lock toolchain servers cluster pihole pangolin kubectl fmt lint test test-fast test-all test-pangolin record-pangolin cases histories histories-engine kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
 
 help: ## Lists the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  \033[1m%-13s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -133,6 +133,9 @@ cases: setup ## Plans the inputs in tests/cases, which other tools got wrong; ma
 
 histories: setup ## Searches random histories for a broken invariant of access; HISTORIES=1000 SEED=1 WORKERS=3 ARGS="--survey"
 	@$(PY) -m tests.histories --count $(or $(HISTORIES),1000) --seed $(or $(SEED),1) --workers $(WORKERS) $(ARGS)
+
+histories-engine: toolchain ## Runs such histories on the real engine, five for each way to run; HISTORIES=5 SEED=1 ARGS="-k watcher"
+	@PIC_HISTORIES=$(or $(HISTORIES),5) PIC_SEED=$(or $(SEED),1) $(PY) -m pytest -q -n $(WORKERS) tests/engine/test_histories.py $(ARGS)
 
 kills: setup toolchain ## Kills 20 deployments at random moments, 20 through a proxy, 20 of Pangolin itself and 20 migrations: one more run must repair each
 	@PIC_KILLS=20 $(PY) -m pytest -q tests/engine/test_killed.py tests/engine/test_killed_public.py tests/engine/test_migration.py

@@ -1,0 +1,29 @@
+"""The histories of `tests/histories` keep the same invariants in each way to run the real engine.
+
+CI runs one short history for each way, and `make histories-engine` five long ones.
+"""
+
+import os
+from random import Random
+
+import pytest
+
+from tests.engine.history_sites import WAYS, open_site
+from tests.histories import choosing, replaying
+from tests.histories.world import World
+
+LONG = int(os.environ.get("PIC_HISTORIES", "0"))
+FIRST = int(os.environ.get("PIC_SEED", "1"))
+STEPS = 20 if LONG else 8
+
+
+@pytest.mark.xfail(strict=False, reason="pic does not keep these invariants yet")
+@pytest.mark.parametrize("seed", range(FIRST, FIRST + (LONG or 1)))
+@pytest.mark.parametrize("way", WAYS)
+def test_a_history_breaks_no_invariant(plane, tools, way, seed):
+    random = Random(f"{way} {seed}")  # noqa: S311 - it chooses steps
+    history = choosing.history(random, STEPS, without=["pause"])
+    with open_site(way, plane, tools) as site:
+        world = replaying.play(World(site), history)
+    assert not world.violations, replaying.account(world)
+    assert any(it.stack for it in world.referee.records.values()), replaying.account(world)
