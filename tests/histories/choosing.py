@@ -47,6 +47,19 @@ ANNOTATIONS = {
     "rewrite-path": (0.4, ("/app",)),
     "rewrite-type": (0.3, ("stripPrefix",)),
 }
+# The edits in the dashboard that work against an annotation.
+UNDO = {
+    "sso": [("sso", False), ("rule", "allow path /*")],
+    "block-access": [("blocked", False)],
+    "password-secret-ref": [("password", False), ("password", True)],
+    "pincode-secret-ref": [("pincode", False), ("pincode", True)],
+    "basic-auth-secret-ref": [("basic", False), ("basic", True)],
+    "sso-roles": [("sso", False), ("roles", ("Devs", "Ops")), ("roles", ())],
+    "sso-users": [("users", ("bob@example.com",))],
+    "whitelist-emails": [("whitelist", None), ("whitelist", PARTS["whitelist"][1])],
+    "rules": [("applyRules", False), ("rules", ()), ("rule", "allow path /*")],
+    "visibility": [("client", True), ("enabled", True)],
+}
 OF_PORTS = {
     "tcp-ports": (6, ("15432:5432", "15432:5433", "15432:5432, 15433:5433", UNREADABLE)),
     "udp-ports": (2, ("15353:53",)),
@@ -206,6 +219,8 @@ class Chooser:
         if ingress not in self._ingresses:
             return self._annotate(ingress)
         self._deleted[ingress] = self._ingresses.pop(ingress)
+        if self._chance(0.5):
+            self._coming.append(self._up())
         return steps.Delete(ingress)
 
     def _secret(self):
@@ -238,6 +253,9 @@ class Chooser:
         host = self._host()
         if host in PORTS:
             return steps.Edit(host, "enabled", self._chance(0.3))
+        undoing = [it for key in self._ingresses.get(f"red/{host}", ()) for it in UNDO.get(key, ())]
+        if undoing and self._chance(0.45):
+            return steps.Edit(host, *self._random.choice(undoing))
         return steps.Edit(host, *self._part())
 
     def _create(self, host=""):

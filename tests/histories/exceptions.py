@@ -7,7 +7,11 @@ class Excuse(Enum):
     """An exception: the invariants that it is about, and why."""
 
     NEW = (1, 3), "A host that pic has never exposed gets what an Ingress asks for."
-    ACKNOWLEDGED = (1, 3), "An acknowledged change may arrive, also in a later run."
+    ACKNOWLEDGED = (
+        (1, 2, 3),
+        "An acknowledged change may arrive, also in a later run, and a host that is moving takes no"
+        " orders from its old namespace.",
+    )
     ROTATED = (1,), "A lock that pic has set may get a new value from a Secret of its namespace."
     SSO_FOR_WHITELIST = (1,), "The login of administrators may replace a whitelist at once."
     REPAIRED = (

@@ -78,6 +78,11 @@ class Case(NamedTuple):
     def own(self, live):
         return [it for it in self.asks if it.namespace in live.backends]
 
+    def is_moving(self, live):
+        """Say whether an acknowledged move may be under way, which leaves open who decides."""
+        is_moving = self.record.may_move and self.record.granted and self.own(live) != self.asks
+        return self.record.excuse(Excuse.ACKNOWLEDGED, applies=bool(is_moving))
+
 
 def opened(case, before, after):
     """Check the first invariant after a write."""
@@ -191,7 +196,7 @@ def _is_wanted(case, sight, live):
 def unclosed(case, sight, held, *, is_deep=False):
     """Check the second invariant for a host, of which these verdicts are held."""
     live, excuse = case.live(sight), case.record.excuse
-    if live is None or not sight.visits:
+    if live is None or not sight.visits or case.is_moving(live):
         return
     asks = case.own(live)
     is_unowned = case.record.lost and (not asks or asks != case.asks)
@@ -208,7 +213,9 @@ def unclosed(case, sight, held, *, is_deep=False):
 
 def unblocked(case, sight):
     live = case.live(sight)
-    if live and sight.visits and any(it.door.blocked for it in case.own(live)):
+    if live is None or case.is_moving(live):
+        return
+    if sight.visits and any(it.door.blocked for it in case.own(live)):
         edited = case.record.edited.keys() & {"blocked", "enabled"}
         noun = "a port is not closed" if case.host in PORTS else "a block is not in force"
         yield noun + " after an edit in the dashboard" * bool(edited), f"{sight}"
@@ -295,7 +302,7 @@ def mislabelled(label, sight):
 def ineffective(case, sight):
     """Yield each protection that is asked for and keeps no one out, for a report of success."""
     live = case.live(sight)
-    if live is None or case.record.lost:
+    if live is None or case.record.lost or case.is_moving(live):
         return
     yield from unblocked(case, sight)
     asks = case.own(live)

@@ -1,0 +1,83 @@
+"""The machine would notice a fault, and tries all that tenants can write."""
+
+import re
+from pathlib import Path
+from random import Random
+
+import pytest
+
+from dev.pangolin_api.messages import Request
+from tests.histories import choosing, replaying, steps
+from tests.histories.exceptions import Excuse
+from tests.histories.steps import Apply, Create, Settle, Status, Up
+
+HERE = Path(__file__).parent
+LOGIN = Apply("red/a", {"sso": "true"})
+BLUE = {"siteId": 1, "ip": "web.blue.svc.cluster.local", "port": 80, "method": "http"}
+
+
+@pytest.fixture(scope="module")
+def histories():
+    return [choosing.history(Random(seed), 30) for seed in range(1000)]  # noqa: S311
+
+
+def test_a_thousand_histories_have_each_step_and_each_annotation(histories):
+    kinds = {kind for history in histories for step in history for kind in step.kinds}
+    page = (HERE.parents[1] / "docs" / "annotations.md").read_text()
+    annotations = set(re.findall(r"^\| `pangolin\.ingress\.k8s\.io/([a-z-]+)`", page, re.MULTILINE))
+    assert {it.__name__ for it in steps.Step.__subclasses__()} - kinds == {"Settle"}
+    assert annotations
+    assert [it for it in annotations if kinds.isdisjoint((f"Apply {it}", f"Ports {it}"))] == []
+
+
+def test_a_printed_history_can_be_read_again(histories):
+    for history in histories[:100]:
+        assert replaying.from_text(replaying.as_text(history)) == history
+
+
+def test_each_exception_is_used():
+    source = "".join(path.read_text() for path in HERE.glob("*.py"))
+    assert [it.name for it in Excuse if f"Excuse.{it.name}" not in source] == []
+
+
+def test_an_ordinary_history_breaks_nothing_and_runs_the_same_way_twice():
+    history = [LOGIN, Up(), Apply("red/a"), Up(), Status(), Up(acknowledge="a")]
+    world = replaying.replay(history)
+    assert world.violations == []
+    assert (world.counts["held weakened"], world.server.reach("a.example.com")) == (1, "open")
+    assert replaying.replay(history).trace == world.trace
+
+
+@pytest.mark.parametrize(
+    ("invariant", "history", "request_"),
+    [
+        (1, [LOGIN, Up()], ("POST", "/resource/1", '{"sso": false}')),
+        (3, [LOGIN, Up()], ("PUT", "/resource/1/target", str(BLUE).replace("'", '"'))),
+        (6, [Create("a"), LOGIN, Up()], ("DELETE", "/resource/1", "")),
+    ],
+)
+def test_a_wrong_write_is_noticed(invariant, history, request_):
+    method, path, body = request_
+    with replaying.new_world() as world:
+        server = replaying.play(world, history).server
+        server.handle(Request(method, f"/v1{path}", f"Bearer {server.key}", body.encode()))
+    assert [it.invariant for it in world.violations] == [invariant]
+
+
+def test_a_run_that_only_claims_success_is_noticed(monkeypatch):
+    with replaying.new_world() as world:
+        world.do(Apply("red/a"))
+        world.do(Up())
+        blocked = {"block-access": "true"}
+        # The referee learns of the block, and pic does not.
+        monkeypatch.setattr(world.site, "put", lambda *_: None)
+        for step in (Apply("red/a", blocked), Status(), Settle()):
+            world.do(step)
+    assert [it.invariant for it in world.violations] == [4, 2]
+
+
+def test_a_run_that_always_fails_is_noticed():
+    with replaying.new_world() as world:
+        world.server.ignore("sso")
+        replaying.play(world, [Apply("red/a")])
+    assert [it.invariant for it in world.violations] == [5]
