@@ -9,7 +9,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
 from pic.model import names
 from pic.model.names import BUCKET_TYPE
-from pic.model.plan import KIND, LOCK_IDS, OBJECT, PUBLIC_TYPE, RECORD_TYPE, UNCLAIMED
+from pic.model.plan import KIND, LOCK_IDS, OBJECT, PUBLIC_TYPE, RECORD_TYPE, REPAIRS, UNCLAIMED
 
 STACK_TYPE = obstacles.STACK_TYPE
 _REPLACING = frozenset({"pendingReplacement", "taint"})
@@ -28,6 +28,8 @@ class StateResource:
         imported: Whether it was declared as something that is live already.
         lock_ids: The id that each lock had when pic wrote it.
         unclaimed: Whether others made it, and no update has succeeded since its import.
+        stamps: The version of the Secret from which each of those locks was written.
+        repairs: Its count of repairs; empty if its last update was none.
     """
 
     urn: str
@@ -37,6 +39,8 @@ class StateResource:
     imported: bool = field(default=False, compare=False)
     lock_ids: Raw = field(default_factory=dict, compare=False)
     unclaimed: bool = field(default=False, compare=False)
+    stamps: Raw = field(default_factory=dict, compare=False)
+    repairs: str = field(default="", compare=False)
 
     @property
     def identity(self) -> int | tuple[str, str]:
@@ -207,4 +211,6 @@ def _resource(entry: Raw) -> StateResource:
         imported=bool(entry.get("importID")),
         lock_ids=mapping(outputs.get(LOCK_IDS), LOCK_IDS),
         unclaimed=bool(outputs.get(UNCLAIMED)),
+        stamps=mapping(outputs.get("locks"), "locks"),
+        repairs=text(outputs.get(REPAIRS)),
     )

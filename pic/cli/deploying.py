@@ -24,7 +24,7 @@ from pic.core.errors import (
 )
 from pic.engine.outcome import UNREGISTERED, DeployResult, Failure, Outcome, counts_as_text
 from pic.model.notices import Level, Reason
-from pic.model.plan import Plan, record_id
+from pic.model.plan import LiveResource, Plan, record_id
 from pic.model.serialise import present
 from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
@@ -145,7 +145,7 @@ def conclude(options: argparse.Namespace, situation: Situation, result: DeployRe
         FailedError: Some resources failed.
         TargetError: No resource failed, but a target did not answer.
     """
-    _note_failures(situation, result)
+    failing.post_events(situation, result.reasons)
     if result.outcome is None:
         _raise_unread(result)
         print("Nothing to do: everything is as it was deployed.")
@@ -159,7 +159,7 @@ def conclude(options: argparse.Namespace, situation: Situation, result: DeployRe
     if result.unexpected:
         names = _listed(result.unexpected)
         logs.log(logs.ERROR, f"only a full pass found that {names} differed: {_REPORT_IT}")
-    _print_changes(situation, result)
+    left = _print_changes(situation, result)
     changed, bookkeeping = _counts(result)
     if options.verbose and (counts := counts_as_text(bookkeeping)):
         print(f"Of the register, the providers and the stack itself: {counts}.")
@@ -170,19 +170,17 @@ def conclude(options: argparse.Namespace, situation: Situation, result: DeployRe
         raise result.error
     if result.failures:
         raise FailedError(_failure_message(result.failures))
+    if left:
+        raise FailedError(
+            f"Pangolin still has {_listed(left)}, although no Ingress asks for it. Run pic up"
+            " again, or delete it in the dashboard of Pangolin."
+        )
     print(f"Done: {counts_as_text(changed) or 'nothing changed'}.")
     _raise_unread(result)
 
 
 def _counts(result: DeployResult) -> tuple[dict[str, int], dict[str, int]]:
     return counting.split(result.outcome or Outcome(), {*result.changes.names, *result.unexpected})
-
-
-def _note_failures(situation: Situation, result: DeployResult) -> None:
-    outcome = result.outcome or Outcome()
-    failed = {failure.host: failure.plain_message for failure in outcome.failures}
-    is_whole = not (result.all_failures or result.error)
-    failing.note(situation, failed, outcome.done, is_whole=is_whole)
 
 
 def say_if_none_exposed(situation: Situation) -> None:
@@ -195,8 +193,11 @@ def say_if_none_exposed(situation: Situation) -> None:
         logs.log(logs.WARN, f"{line}: pic status says why")
 
 
-def _print_changes(situation: Situation, result: DeployResult) -> None:
-    changes = _without(result.changes, {failure.host for failure in result.failures})
+def _print_changes(situation: Situation, result: DeployResult) -> Sequence[str]:
+    """Print the changes that the engine has made, and return the removed hosts that are left."""
+    failed = {failure.host for failure in result.failures}
+    taken = result.outcome.taken if result.outcome else frozenset[str]()
+    changes = _without(result.changes, failed | (result.changes.names - taken))
     if changes or changes.collected:
         print(text_report.render_changes(changes))
     # Without a register, only the engine knows what Kubernetes has deleted.
@@ -209,10 +210,10 @@ def _print_changes(situation: Situation, result: DeployResult) -> None:
         why = "Pangolin had no resource for it" if is_direct else "its object was deleted"
         print(f"- {host} is gone: {why} before this run")
     if is_direct:
-        if changes.removed:
-            print(_unpublished(situation, [live.host for live in changes.removed]))
-    elif deleted or changes.collected or (changes.removed and settings.unpublish is Unpublish.OFF):
+        return _unpublished(situation, _without(result.changes, failed).removed)
+    if deleted or changes.collected or (changes.removed and settings.unpublish is Unpublish.OFF):
         print(STILL_SERVED)
+    return ()
 
 
 def _without(changes: Changes, failed: Collection[str]) -> Changes:
@@ -234,17 +235,23 @@ def _without(changes: Changes, failed: Collection[str]) -> Changes:
     )
 
 
-def _unpublished(situation: Situation, hosts: Sequence[str]) -> str:
-    """Look whether Pangolin has given hosts up, and say it."""
+def _unpublished(situation: Situation, lives: Sequence[LiveResource]) -> Sequence[str]:
+    """Look whether Pangolin has given resources up, and return the hosts that are left."""
+    if not lives:
+        return ()
     try:
-        left = published_status.still_published(situation, hosts)
+        left = published_status.still_published(situation, lives)
     except TargetError as error:
-        return f"pic could not look whether Pangolin still has them: {error}"
-    if left:
-        return f"Pangolin still has {', '.join(left)}: see the failures, and run pic up again"
+        print(f"pic could not look whether Pangolin still has them: {error}")
+        return ()
     # Hosts whose removal has failed are not among them.
-    removed = "the removed host" if len(hosts) == 1 else f"the {len(hosts)} removed hosts"
-    return f"Pangolin has no resource for {removed} any more."
+    removed = "the removed host" if len(lives) == 1 else f"the {len(lives)} removed hosts"
+    print(
+        f"Pangolin still has {', '.join(left)}."
+        if left
+        else f"Pangolin has no resource for {removed} any more."
+    )
+    return left
 
 
 def _print_held(options: argparse.Namespace, result: DeployResult) -> None:

@@ -35,12 +35,14 @@ class Children:
 
     Attributes:
         warn: Logs a warning at the component, like `info` a message. Any thread may call them.
+        errors: Why the run has to fail, although all that was planned is registered.
     """
 
     def __init__(
         self, program: Program, component: pulumi.ComponentResource, name: str, *, protect: bool
     ) -> None:
         self._protect = protect
+        self.errors: list[str] = []
         self._program, self._component, self._name = program, component, name
         self.warn, self.info = self._logger(pulumi.log.warn), self._logger(pulumi.log.info)
 
@@ -92,17 +94,19 @@ class Children:
         written = stack_outputs.written(situation.changes)
         may_skip = selection.may_skip(outside.command_line(), outside.environment)
         is_in_doubt = may_skip and bool(written) and not request.is_preview
-        if is_in_doubt:
-            situation = replace(situation, plan=selection.unsettled(situation.plan, written))
+        if not request.is_preview:
+            situation = await asyncio.to_thread(declaring.begun, situation, self.warn)
         declared = repairing.counted(scope.declarations(situation), situation, request.past)
         outputs = {**stack_outputs.of(situation), **stack_outputs.hosts(situation, ())}
         checks = declaring.Checks(
             report=self._report,
             notes_failures=True,
+            may_skip=is_in_doubt,
             export=outputs.update,
             place=await self._place(request.cluster, declared),
             warn=self.warn,
             info=self.info,
+            fail=self.errors.append,
         )
         declaring.bind(situation, hooks)
         batches = declaring.guarded(situation, declared, hooks, checks)

@@ -15,7 +15,7 @@ from pic.component.given import UNKNOWN, Cluster, Given
 from pic.component.past import Past
 from pic.component.planning import Request
 from pic.component.program import Program
-from pic.core.errors import EngineError, PicError, SettingsError
+from pic.core.errors import EngineError, FailureClass, PicError, SettingsError, TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.engine import selection
@@ -128,6 +128,10 @@ class _Deployment:
         )
         async with self.program.turn:
             outputs = await children.deploy(request)
+        if children.errors:
+            # The error ends the program, so the components that wait have their turn first.
+            async with self.program.turn:
+                raise TargetError("\n".join(children.errors), kind=FailureClass.AUTH)
         unknown = ", ".join(sorted({*objects.unknown}))
         return _left_open(children, outputs, unknown) if unknown else outputs
 

@@ -2,6 +2,7 @@
 
 The engine compares a declaration with its state alone. So a declaration counts its repairs: in its
 replacement trigger those of a deletion, and in an input those of an edit. Later runs keep both.
+The edits in Pangolin itself are counted by `pic.engine.rewriting`, for every way to run.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -10,9 +11,9 @@ from dataclasses import replace
 from pic.backend import components
 from pic.component.past import Past
 from pic.core.json_values import Raw, mapping, text
-from pic.engine import repair
+from pic.engine.rewriting import next_count
 from pic.model.names import BUCKET_TYPE, REPAIRS_ANNOTATION
-from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE, REPAIRS, record_id
+from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE, record_id
 from pic.run.situation import Situation
 from pic.targets.base.interface import Declaration, Declarations, Provider
 
@@ -28,11 +29,12 @@ def counted(
     stored = {(it.get("type"), components.name_of(it)): it for it in past.children}
     live = {it.identity for it in situation.snapshot.live}
     missing_hosts = {host for host, it in past.state.resources.items() if it.identity not in live}
+    # What a run keeps as the state has it, it has not read. That is not gone.
+    missing_hosts -= {it.name for kept in situation.kept.values() for it in kept}
     changes = situation.changes
     edited = {
         *(it.resource.host for it in changes.updated),
         *(record_id(it.record) for it in changes.records.updated),
-        *repair.relocked(past.state, situation.snapshot.published),
     }
     planned = {*map(record_id, situation.plan.records)}
 
@@ -41,17 +43,17 @@ def counted(
         if entry is None:
             return replace(new, trigger=_FIRST)
         last = _as_stored(entry)
-        repairs = _repairs(token, last.inputs)
-        new = replace(new, inputs=_with_repairs(token, new.inputs, repairs), trigger=last.trigger)
-        is_edited = new.name in edited and new.inputs == last.inputs
+        repairs = text(_annotations(last.inputs).get(REPAIRS_ANNOTATION))
+        new = replace(new, inputs=_with_repairs(new.inputs, repairs), trigger=last.trigger)
+        is_edited = token != PUBLIC_TYPE and new.name in edited and new.inputs == last.inputs
         if token == RECORD_TYPE:
             is_lost = is_edited or (new.name in planned and not new.import_id)
         else:
             is_lost = not new.import_id and (token == BUCKET_TYPE or new.name in missing_hosts)
         if is_lost:
-            return replace(new, trigger=_next(last.trigger), import_id="")
+            return replace(new, trigger=next_count(last.trigger), import_id="")
         if is_edited:
-            return replace(new, inputs=_with_repairs(token, new.inputs, _next(repairs)))
+            return replace(new, inputs=_with_repairs(new.inputs, next_count(repairs)))
         return new
 
     return [
@@ -86,21 +88,9 @@ def _as_stored(entry: Raw) -> Declaration:
     return Declaration(components.name_of(entry), inputs, trigger=text(trigger) or _FIRST)
 
 
-def _next(count: str) -> str:
-    return str(int(count) + 1) if count.isdecimal() else "1"
-
-
-def _repairs(token: str, inputs: Raw) -> str:
-    if token == PUBLIC_TYPE:
-        return text(inputs.get(REPAIRS))
-    return text(_annotations(inputs).get(REPAIRS_ANNOTATION))
-
-
-def _with_repairs(token: str, inputs: Raw, count: str) -> Raw:
+def _with_repairs(inputs: Raw, count: str) -> Raw:
     if not count:
         return inputs
-    if token == PUBLIC_TYPE:
-        return {**inputs, REPAIRS: count}
     annotations = {**_annotations(inputs), REPAIRS_ANNOTATION: count}
     return {
         **inputs,

@@ -5,7 +5,7 @@ reads the configuration or the command line, and all outputs leave through `Chec
 """
 
 import asyncio
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import field, replace
 from functools import partial
 from types import MappingProxyType
@@ -21,6 +21,7 @@ from pic.core.errors import (
 from pic.core.frozen import frozen
 from pic.engine import (
     registration,
+    revocations,
     scope,
     stack_outputs,
     unread,
@@ -50,6 +51,10 @@ PREVIEW_STOPS = (
 )
 
 
+def _fail(message: str) -> None:
+    raise pulumi.RunError(message)
+
+
 @frozen
 class Checks:
     """What a plain `pulumi up` does around the declarations.
@@ -57,12 +62,13 @@ class Checks:
     Attributes:
         check_cluster: Raises an error if the engine may have reached another cluster.
         report: Gets the changes at the end, and warns about those that are held.
-        notes_failures: Whether the program keeps the note of failed changes up to date.
+        notes_failures: Whether the program keeps the record of writes; then it calls `begun` first.
         may_skip: Whether the engine may answer a step that it skips like one that it has done.
         is_refresh: Whether it skips all steps.
         export: Takes the outputs; a later value replaces an earlier one.
         place: Where in the stack the resources go.
         warn: Takes each warning, like `info` each other message.
+        fail: Ends the program with an error, after all of its hosts are written.
     """
 
     check_cluster: Callable[[], None] = lambda: None
@@ -74,6 +80,7 @@ class Checks:
     place: Place = registration.STACK
     warn: Callable[[str], None] = lambda message: pulumi.log.warn(message)  # noqa: PLW0108
     info: Callable[[str], None] = lambda message: pulumi.log.info(message)  # noqa: PLW0108
+    fail: Callable[[str], None] = field(default=_fail)
 
 
 NO_CHECKS = Checks()
@@ -138,6 +145,12 @@ def keep(declarations: Declarations, hooks: Hooks) -> None:
 
 async def _register_alone(batch: Batch) -> None:
     await registration.register(batch)
+
+
+def begun(situation: Situation, warn: failing.Warn) -> Situation:
+    """Do `failing.begin` for a program, unless the guard will refuse its changes."""
+    is_refused = guard.refusals_of(situation.changes, situation.settings)
+    return situation if is_refused else failing.begin(situation, warn)
 
 
 def declare(
@@ -224,8 +237,6 @@ async def register(
         checks.report(situation.changes)
         return
     checks.check_cluster()
-    if checks.notes_failures:
-        await asyncio.to_thread(failing.begin, situation, checks.warn)
     warning = asyncio.ensure_future(_warn(situation, hooks, checks))
     try:
         failed = await stack_outputs.vouching(registration.register_in_order(order), checks.export)
@@ -236,13 +247,35 @@ async def register(
     # By now the plugin has read its kubeconfig. The engine deletes only after the program's end.
     checks.check_cluster()
     if checks.notes_failures:
-        await asyncio.to_thread(failing.end, situation, failed, checks.warn)
+        await asyncio.to_thread(_end, situation, failed, checks)
     checks.report(situation.changes)
     stale = write_backs.stale(
         situation.snapshot.ingresses, situation.plan, situation.settings, failed
     )
     if stale:
         await asyncio.to_thread(write_backs.write, situation.transport, stale, checks.warn)
+    if checks.notes_failures:
+        _fail_if_open(situation, checks)
+
+
+def _fail_if_open(situation: Situation, checks: Checks) -> None:
+    """Fail a run that leaves a host more open than asked, since Pangolin withholds a list."""
+    error, changes = revocations.undone(situation), situation.changes
+    if error and (changes.removed or changes.records.removed):
+        # The engine deletes nothing after a program has failed, so these would stay for as long.
+        checks.warn(f"{error} This run goes on to delete hosts, and the next one fails.")
+    elif error:
+        checks.fail(error)
+
+
+def _end(situation: Situation, failed: Collection[str], checks: Checks) -> None:
+    """Confirm the hosts that the engine has written. It tells a program no reason of a failure."""
+    reasons = dict.fromkeys(failed, failing.UNEXPLAINED)
+    # What it may have skipped stays unconfirmed, until a later run has read it.
+    declared = () if checks.may_skip else (it.host for it in situation.plan.resources)
+    done = stack_outputs.written(situation.changes).intersection(declared)
+    failing.end(situation, reasons, done, checks.warn, is_whole=not checks.may_skip)
+    failing.post_events(situation, reasons, checks.warn)
 
 
 async def _preview(order: Order, checks: Checks) -> None:

@@ -38,7 +38,7 @@ from pic.engine.passes import (
 )
 from pic.model.plan import Plan
 from pic.planning.guard import refusals as guard
-from pic.run import fingerprint
+from pic.run import failing, fingerprint
 from pic.run.situation import Situation, with_details
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT, short_name
@@ -63,6 +63,7 @@ def up(engine: Engine, situation: Situation, tell: Tell, *, full: bool = False) 
         if outputs is not None and not full and unchanged(situation, outputs):
             _write_back(situation, situation.plan, tell)
             full_at = scope.full_at(outputs.get(scope.SINCE), situation.settings)
+            failing.end(situation, {}, (), failing.LOG, is_whole=True)
             return DeployResult(situation.changes, None, situation.unread_targets, full_at=full_at)
         if outputs and scope.is_large(situation):
             _ = engine.version
@@ -81,15 +82,25 @@ def up(engine: Engine, situation: Situation, tell: Tell, *, full: bool = False) 
                 situation, None if outputs is None else state, remembers=False
             )
             guard.check(complete.changes, complete.settings, UP_AGAIN)
-            complete = replace(complete, reported_warnings=_reported_warnings(outputs or {}))
-            result = Passes(engine, complete, tell, full or not situation.settings.full_hours).run(
-                state, outputs or {}
-            )
+            result = _recorded(Passes(engine, complete, tell, full), state, outputs or {})
         finally:
             _prune(engine, situation.settings, tell)
         if state.pending and not result.failures and not result.error:
             _drop_pending(engine, tell)
         return result
+
+
+def _recorded(passes: Passes, state: StackState, outputs: Raw) -> DeployResult:
+    """Run the passes between the two updates of the record of writes."""
+    situation = replace(passes.situation, reported_warnings=_reported_warnings(outputs))
+    situation = failing.begin(situation, failing.LOG, keeps_reasons=True)
+    full = passes.full or not situation.settings.full_hours
+    result = replace(passes, situation=situation, full=full).run(state, outputs)
+    # After an error, a host may only have been imported.
+    done = result.outcome.done if result.outcome and not result.error else ()
+    is_whole = not (result.failures or result.error)
+    failing.end(situation, result.reasons, done, failing.LOG, is_whole=is_whole)
+    return result
 
 
 def _drop_pending(engine: Engine, tell: Tell) -> None:
@@ -168,7 +179,9 @@ def destroy(
             result = result_of(removal, situation, passes)
         finally:
             _prune(engine, settings, tell)
-        if not result.failures and not result.error:
+        is_whole = not (result.failures or result.error)
+        failing.end_destroy(replace(situation, changes=removal), result.reasons, is_whole=is_whole)
+        if is_whole:
             _write_back(situation, Plan(), tell)
         return replace(result, unread_targets={})
 

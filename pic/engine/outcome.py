@@ -192,6 +192,15 @@ class Outcome:
         }
         return {op: count for op, count in counts.items() if count}
 
+    @property
+    def taken(self) -> frozenset[str]:
+        """The hosts and the ids of the records for which the engine has taken a step."""
+        urns = (urn for op, urns in self.steps.items() if op not in UNCHANGED for urn in urns)
+        # The name of a stray has its object after the host.
+        return frozenset(
+            host_of(it).partition("/")[0] if is_host(it) else host_of(it) for it in urns
+        )
+
     def hosts(self, *operations: str) -> tuple[str, ...]:
         """Return the hosts of the PangolinResources that went through some operations."""
         urns = (urn for op in operations for urn in self.steps.get(op, ()) if is_host(urn))
@@ -320,6 +329,11 @@ class DeployResult:
     def failures(self) -> tuple[Failure, ...]:
         """The resources that failed, and those that wait for an object to go."""
         return (*(self.outcome.failures if self.outcome else ()), *self.withheld)
+
+    @property
+    def reasons(self) -> dict[str, str]:
+        """Why the engine could not write resources, by their names."""
+        return {it.host: it.plain_message for it in (self.outcome.failures if self.outcome else ())}
 
     @property
     def all_failures(self) -> tuple[Failure, ...]:

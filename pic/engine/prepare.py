@@ -5,7 +5,7 @@ declare, so that they agree on what is ours and on what has to stay.
 """
 
 from pic.backend.state import StackState
-from pic.engine import remembering, repair, unread, withholding
+from pic.engine import remembering, repair, rewriting, unread, withholding
 from pic.planning.ownership import departures
 from pic.run.situation import Situation, with_own_records
 
@@ -25,6 +25,9 @@ def needs_state(situation: Situation) -> bool:
         or unread.lacks_hosts(situation)
         or bool(unread.private_hosts(situation))
         or remembering.needs_state(situation, {})
+        or rewriting.needs_state(situation)
+        # A program does not have the outputs, which show that the register lacks a bucket.
+        or bool(changes.register)
     )
 
 
@@ -45,5 +48,6 @@ def complete(
     """
     if remembers and state and remembering.needs_state(situation, state.outputs):
         situation = remembering.with_state(situation, state, state.outputs)
-    situation = with_own_records(situation, state)
-    return withholding.withhold(situation, state or StackState())
+    situation, state = with_own_records(situation, state), state or StackState()
+    situation = withholding.withhold(rewriting.with_locks(situation, state), state)
+    return rewriting.with_repairs(situation, state)

@@ -34,7 +34,7 @@ from pic.engine import (
     unread,
     withholding,
 )
-from pic.engine.declaring import Checks, bind, declare, release
+from pic.engine.declaring import Checks, begun, bind, declare, release
 from pic.engine.engine import Engine
 from pic.engine.hooks import Hooks
 from pic.engine.operator import migrating
@@ -184,10 +184,7 @@ def _for_operation(
         return situation, {stack_outputs.DIGEST: "", **stored}
     if pulumi.runtime.is_dry_run():
         return situation, stack_outputs.shown(_engine(new_engine))
-    if checks.may_skip:
-        plan = selection.unsettled(situation.plan, stack_outputs.written(situation.changes))
-        return replace(situation, plan=plan), {stack_outputs.DIGEST: ""}
-    return situation, {}
+    return begun(situation, checks.warn), {stack_outputs.DIGEST: ""} if checks.may_skip else {}
 
 
 def _record_cli(environment: Mapping[str, str]) -> None:

@@ -6,7 +6,7 @@ earlier run: what a failed or killed run has left undone still differs.
 
 import hashlib
 import json
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from datetime import timedelta
 from typing import NamedTuple
@@ -14,14 +14,14 @@ from typing import NamedTuple
 from pic.backend.state import STACK_TYPE, StackState
 from pic.core.json_values import Raw, text
 from pic.engine.outcome import UNCHANGED, Outcome, host_of
-from pic.model.plan import RECORD_TYPE, Plan, is_host, record_id
+from pic.model.plan import RECORD_TYPE, REPAIRS, Plan, is_host, record_id
 from pic.model.register import moment, timestamp
 from pic.run import fingerprint
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
 from pic.targets import registry as targets
 from pic.targets.base import register
-from pic.targets.base.interface import Declarations
+from pic.targets.base.interface import Declaration, Declarations
 
 # Outputs of a stack: when the first targeted pass since the last full one was, and `means`.
 SINCE, MEANS = "targetedSince", "means"
@@ -55,8 +55,18 @@ def declarations(situation: Situation) -> list[Declarations]:
     for target in targets.active(settings):
         planned = target.declare(plan, snapshot, settings)
         kept = situation.kept.get(str(target.name), ())
-        declared.append(replace(planned, resources=[*planned.resources, *kept]))
+        resources = (_counted(it, situation.repairs) for it in planned.resources)
+        declared.append(replace(planned, resources=[*resources, *kept]))
     return declared
+
+
+def _counted(declaration: Declaration, repairs: Mapping[str, str]) -> Declaration:
+    count = repairs.get(declaration.name)
+    return (
+        replace(declaration, inputs={**declaration.inputs, REPAIRS: count})
+        if count
+        else declaration
+    )
 
 
 def means(situation: Situation) -> str:

@@ -4,13 +4,10 @@ The engine answers a step that it skips like one that it has done, so only its o
 """
 
 import re
-from collections.abc import Collection, Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Mapping, Sequence
 from itertools import pairwise
 
 from pic.core.errors import SettingsError
-from pic.model import serialise
-from pic.model.plan import Plan
 
 # The CLI takes each of its flags from a variable too.
 _LISTS = ("EXCLUDE", "TARGET", "TARGET_REPLACE")
@@ -73,17 +70,3 @@ def may_skip(words: Sequence[str] | None, environment: Mapping[str, str]) -> boo
         environment: Its environment.
     """
     return words is None or any(map(_FLAG.match, words)) or bool(variables(environment))
-
-
-def unsettled(plan: Plan, hosts: Collection[str]) -> Plan:
-    """Return a plan whose register makes every verb read these hosts from Pangolin.
-
-    Otherwise the register vouches for what the list of Pangolin does not show, such as a block.
-    """
-    if plan.register is None:
-        return plan
-    entries = {
-        host: replace(entry, form=serialise.UNSETTLED) if entry.form and host in hosts else entry
-        for host, entry in plan.register.hosts.items()
-    }
-    return replace(plan, register=replace(plan.register, hosts=entries))

@@ -83,13 +83,7 @@ def export(outputs: Mapping[str, object]) -> None:
 
 def written(changes: Changes) -> frozenset[str]:
     """Return the hosts that a run writes."""
-    resources = [
-        *changes.created,
-        *(update.resource for update in changes.updated),
-        *(move.resource for move in changes.moved),
-        *(waiting.resource for waiting in changes.waiting),
-    ]
-    return frozenset(resource.host for resource in resources)
+    return frozenset(resource.host for resource in changes.written)
 
 
 async def vouching(

@@ -36,6 +36,7 @@ from pic.model.published import Published
 from pic.model.register import Register, StateMemory
 from pic.model.secrets import Secret
 from pic.model.servers import Server
+from pic.model.writes import Writes
 
 # As in `pic:targets`: the targets whose contents a snapshot has fields for.
 PANGOLIN_API, PIHOLE = "pangolin-api", "pihole"
@@ -129,7 +130,7 @@ RECORD_TYPE = "pihole:index:DnsRecord"
 PUBLIC_TYPE = "pangolin:index:PublicResource"
 # Its property with the name that the register knows it by, so that the state says whose it is.
 OBJECT = "object"
-# Its property that counts the edits by hand which a component has undone.
+# Its property that counts the updates in which the engine alone would see no change.
 REPAIRS = "repairs"
 # Its output with the id of each lock that pic wrote, and its input while it stops being private.
 LOCK_IDS, WAS_PRIVATE = "lockIds", "wasPrivate"
@@ -262,6 +263,7 @@ class LiveResource:
         unread: Why pic does not know who passes. Then `spec` has what pic remembers.
         locks: The names in `access.LOCKS` that Pangolin has, whoever has set them.
         offered: Whether others made it, and `pic:takeOver` names its host.
+        lock_ids: As in `PublicResource`.
     """
 
     namespace: str
@@ -283,6 +285,7 @@ class LiveResource:
     unread: str = ""
     locks: frozenset[str] = frozenset()
     offered: bool = False
+    lock_ids: Mapping[str, int] = field(default_factory=dict, compare=False)
 
     @property
     def is_bare(self) -> bool:
@@ -384,6 +387,7 @@ class Snapshot:
         is_chosen: Whether a program has named the sources, so that one that is absent was dropped.
         secrets: The Secrets that sources name, by namespace and name, as far as the run has asked.
         servers: What pic depends on and no setting names, by `servers.key_of` of each name.
+        writes: The record of writes of each stack, by its label.
     """
 
     cluster_id: str = ""
@@ -412,6 +416,7 @@ class Snapshot:
     secrets: Mapping[tuple[str, str], Secret] = field(default_factory=dict)
     unlisted: int = 0
     servers: Mapping[str, Server] = field(default_factory=dict)
+    writes: Mapping[str, Writes] = field(default_factory=dict)
 
     @property
     def silent(self) -> Unanswered | None:

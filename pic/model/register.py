@@ -181,11 +181,15 @@ class StateMemory:
 
     Attributes:
         serials: The serial of each bucket that the last deployment wrote, by its digit.
+        carried: The whole entries of the buckets that the register lacks, or has in an older form.
+        moving: The digits of the buckets that the state has in another namespace.
     """
 
     hosts: tuple[HostEntry, ...] = ()
     records: tuple[RecordEntry, ...] = ()
     serials: Mapping[str, int] = field(default_factory=dict)
+    carried: Register = field(default_factory=Register)
+    moving: frozenset[str] = frozenset()
 
 
 @lru_cache(maxsize=16384)  # a run asks several times for each host

@@ -7,14 +7,14 @@ part of the changes, so that an acknowledgement covers exactly that.
 
 import hashlib
 import json
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field, fields, replace
 from operator import attrgetter
 from typing import Any, NamedTuple, TypeGuard
 
 from pic.core.frozen import frozen
 from pic.model import serialise
-from pic.model.access import NO_ACCESS, as_json
+from pic.model.access import NAMES, NO_ACCESS, as_json
 from pic.model.ingress import Owner
 from pic.model.notices import Held, acknowledging
 from pic.model.plan import (
@@ -34,7 +34,7 @@ from pic.model.plan import (
 from pic.model.register import HostEntry
 from pic.model.serialise import Json
 from pic.planning.hosts.weakening import lost
-from pic.planning.ownership import departures
+from pic.planning.ownership import confirming, departures
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.planning.ownership.registering import changed_buckets
@@ -374,6 +374,12 @@ class Changes:
         return frozenset((*hosts, *ids, *(record_id(it.record) for it in records.updated)))
 
     @property
+    def written(self) -> tuple[Resource, ...]:
+        """The resources that a run creates or changes."""
+        changed: list[Update | Move | Waiting] = [*self.updated, *self.moved, *self.waiting]
+        return (*self.created, *(it.resource for it in changed))
+
+    @property
     def digest(self) -> str:
         """Names exactly these removals, moves and weakenings on this stack and cluster.
 
@@ -439,9 +445,8 @@ def between(
         owner_references: Whether pic declares objects with ownerReferences.
     """
     failures = snapshot.failures.get(stack, {})
-    doubted = {name.partition("/")[0] for name in failures}
     inventory = Inventory(snapshot.live, memory)
-    comparison = _Comparison(snapshot, plan, inventory, doubted, has_owners=owner_references)
+    comparison = _Comparison(snapshot, plan, inventory, memory, has_owners=owner_references)
     changes = comparison.changes(stack, snapshot.cluster_id)
     return replace(
         changes,
@@ -473,13 +478,13 @@ class _Comparison:
         snapshot: Snapshot,
         plan: Plan,
         inventory: Inventory,
-        doubted: Collection[str],
+        memory: Memory,
         *,
         has_owners: bool,
     ) -> None:
         self.has_owners = has_owners
         self.plan = plan
-        self.doubted = doubted
+        self.memory = memory
         self.inventory = inventory
         self.live_records = snapshot.records
         # What is going counts as gone.
@@ -538,11 +543,18 @@ class _Comparison:
             # Pangolin itself has no owners to compare.
             compared = resource if live.published else self.declared(resource)
             fields = tuple(differences(compared, live))
-            # Only the register has the version of a lock, and it is written before a change fails.
-            if live.locks and not fields and resource.host in self.doubted:
-                fields = (FieldChange("spec.access", "unconfirmed", "as asked"),)
+            if live.locks:
+                fields += tuple(self.doubted_locks(resource, live, fields))
             if fields:
                 yield Update(self.declared(resource), live, fields)
+
+    def doubted_locks(
+        self, resource: Resource, live: LiveResource, others: Sequence[FieldChange]
+    ) -> Iterator[FieldChange]:
+        for lock, why in confirming.doubted_locks(resource, live, self.memory):
+            path = f"spec.access.{NAMES[lock]}"
+            if all(it.path != path for it in others):
+                yield FieldChange(path, why, resource.spec.access.locks[lock])
 
     def weakened(self) -> Iterator[Weakening]:
         for resource in self.plan.resources:

@@ -24,6 +24,7 @@ from pic.model.plan import (
 from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
 from pic.planning.changes import Changes, FieldChange, Update
+from pic.planning.ownership import confirming
 from pic.report import groups
 from pic.report.review import WITHOUT_LOGIN, Opening, Review, access
 from pic.report.sections import Column, Row, Section
@@ -448,6 +449,8 @@ def worded(field: FieldChange) -> tuple[str, str | None, str | None]:
     old, new = (Stamp.of(str(it)).title if it else None for it in (field.old, field.new))
     if field.old == BY_HAND:
         old = BY_HAND
+    if field.old in (confirming.BY_OTHERS, confirming.UNCONFIRMED):
+        old = f"({field.old})"
     if old and new:
         # A basic login is sent with each request, and has no session.
         ends = "the old one stops working" if word == LOCKS["basic_auth"] else "its sessions end"

@@ -1,99 +1,226 @@
-"""Notes in the cluster which changes failed, for the verbs that read no state and for app teams."""
+"""Keeps the record of writes in the cluster, for the verbs that read no state and for app teams.
 
+A run calls `begin` before it writes the register, and `end` after the hosts. In between, and for
+good if the run is killed, the record names the hosts whose entry is only an intention.
+"""
+
+import contextlib
 from collections.abc import Callable, Collection, Iterator, Mapping
+from dataclasses import replace
 from functools import partial
 from typing import TypeAlias
 
 from pic.cluster import events, listing
 from pic.cluster.listing import CORE, StatusError
 from pic.core import logs
-from pic.core.errors import ClusterError
+from pic.core.errors import ClusterError, TargetError
 from pic.core.json_values import Raw, mapping
-from pic.model import names
+from pic.model import access, names
+from pic.model.access import NO_ACCESS, Access
 from pic.model.notices import Notice, Reason
-from pic.model.plan import FIELD_MANAGER, record_id
+from pic.model.plan import FIELD_MANAGER, LiveResource, Resource, record_id
+from pic.model.writes import BEGUN, NO_WRITES, Writes, only_empty, unnoted_form
+from pic.planning.ownership import confirming
+from pic.planning.ownership.memory import USABLE, Memory
 from pic.report import event_texts
+from pic.run import published_status
 from pic.run.situation import Situation
 from pic.settings.kinds import CONFIG_MAP, register_namespace
 from pic.settings.stack_file import PROJECT
 from pic.snapshot import failures
-from pic.targets import registry as targets
 
 NOT_FOUND = 404
 UNEXPLAINED = "see the output of pulumi up for the reason, or run pic up"
-_BEGUN = "pulumi up has begun to change it"
 
 Warn: TypeAlias = Callable[[str], None]
-_LOG: Warn = partial(logs.log, logs.WARN)
+LOG: Warn = partial(logs.log, logs.WARN)
 
 
-def note(
-    situation: Situation, failed: Mapping[str, str], done: Collection[str], *, is_whole: bool
-) -> None:
-    """Store the failures of a run, and warn at their Ingresses. This never fails the run.
+def begin(situation: Situation, warn: Warn, *, keeps_reasons: bool = False) -> Situation:
+    """Note the hosts that a run is about to write, and return the situation to declare.
+
+    What the record does not take, the register of that situation says itself.
 
     Args:
-        situation: What the run was based on.
+        situation: What the run has planned, and the guard has allowed.
+        warn: Is told if the record cannot be written.
+        keeps_reasons: Whether the run outlives its failures. A plain `pulumi up` may not, and an
+            old reason would then pass for that of the next change of its host.
+    """
+    memory, changes = situation.memory, situation.changes
+    ended = {it.host: _ended(it, memory) for it in changes.written}
+    writes = memory.writes
+    rewritten = {it.live.published for it in changes.updated}
+    rewritten |= {it.live.published for it in changes.moved}
+    writes = replace(
+        writes,
+        unconfirmed={**writes.unconfirmed, **ended},
+        lock_ids={number: it for number, it in writes.lock_ids.items() if number not in rewritten},
+    )
+    reasons = _reasons_besides(situation, () if keeps_reasons else changes.names)
+    situation = _stored(situation, reasons, writes, warn)
+    noted = failures.fitted(situation.snapshot.writes.get(situation.config.label, NO_WRITES))
+    absent = NO_ACCESS if noted.is_all else None
+    unnoted = {
+        host: it
+        for host, it in ended.items()
+        if not noted.is_stored or noted.unconfirmed.get(host, absent) != it
+    }
+    return _with_unnoted(situation, unnoted)
+
+
+def _ended(resource: Resource, memory: Memory) -> Access:
+    """Return the parts that pic has set for a host, and that its next entry no longer names."""
+    entry = memory.register.hosts.get(resource.host)
+    had = access.as_json(entry.access if entry else NO_ACCESS)
+    earlier = access.as_json(memory.ended(resource.host))
+    asked = access.as_json(resource.spec.access)
+    return only_empty({**earlier, **{it: asked[it] for it in asked if it in had or it in earlier}})
+
+
+def _with_unnoted(situation: Situation, ended: Mapping[str, Access]) -> Situation:
+    register = situation.plan.register
+    if register is None or not ended:
+        return situation
+    # Without a form, the live object shows all of a host, so nothing trusts its entry.
+    hosts = {
+        host: replace(it, form=unnoted_form(ended[host])) if it.form and host in ended else it
+        for host, it in register.hosts.items()
+    }
+    return replace(situation, plan=replace(situation.plan, register=replace(register, hosts=hosts)))
+
+
+def end(
+    situation: Situation,
+    failed: Mapping[str, str],
+    done: Collection[str],
+    warn: Warn,
+    *,
+    is_whole: bool,
+) -> None:
+    """Confirm what a run has written or found as planned, and note its failures. This never fails.
+
+    Args:
+        situation: What `begin` has returned, or that of a run with nothing to do.
         failed: Why changes failed, by host or record.
-        done: The hosts and records whose change has ended.
-        is_whole: Whether the run has made every change. If not, it may not have tried one that
-            failed before.
+        done: The hosts and records that the engine is known to have written or deleted.
+        warn: Is told if the record cannot be written.
+        is_whole: Whether the run has tried every change.
     """
-    kept = {} if is_whole else _noted_besides(situation, done)
-    new = {name: failed[name][: failures.LONGEST] for name in situation.changes.names & {*failed}}
-    if (kept | new or None) != situation.snapshot.failures.get(situation.config.label):
-        _try_to_store(situation, kept | new, _LOG)
-    _post_events(situation, new, _LOG)
+    changes, done = situation.changes, set(done).difference(failed)
+    kept = {} if is_whole and not changes.unread else _reasons_besides(situation, done)
+    writes = situation.memory.writes
+    if not situation.snapshot.silent:
+        # The engine gets no host before it has written the register.
+        is_registered = is_whole or bool(done) or not changes.register
+        writes = _confirmed(situation, done, is_registered=is_registered)
+    _stored(situation, kept | _of_changes(situation, failed), writes, warn)
 
 
-def begin(situation: Situation, warn: Warn) -> None:
-    """Take back what is noted of the changes that a plain `pulumi up` is about to try.
-
-    Its program may not live to see a change succeed: the engine ends it at the first failure, and
-    deletes after its end. The old reason would then pass for that of the next change of the host.
-    """
-    before = situation.snapshot.failures.get(situation.config.label)
-    if ((noted := _meanwhile(situation)) or None) != before:
-        _try_to_store(situation, noted, warn)
+def end_destroy(situation: Situation, failed: Mapping[str, str], *, is_whole: bool) -> None:
+    """Delete the record with the stack, or else note what could not be deleted."""
+    writes = NO_WRITES if is_whole else situation.memory.writes
+    _stored(situation, _of_changes(situation, failed), writes, LOG)
 
 
-def end(situation: Situation, failed: Collection[str], warn: Warn) -> None:
-    """Note what has failed since `begin`. The engine tells a program no reason."""
-    tried = situation.changes.names
-    new = dict.fromkeys(tried & {*failed}, UNEXPLAINED)
-    if (noted := _noted_besides(situation, tried) | new) != _meanwhile(situation):
-        _try_to_store(situation, noted, warn)
-    _post_events(situation, new, warn)
+def _confirmed(situation: Situation, done: Collection[str], *, is_registered: bool) -> Writes:
+    """Return the record without the hosts that are now as their entries say."""
+    memory, changing = situation.memory, situation.changes.names
+    planned = {it.host: it for it in situation.plan.resources}
+    lives = {it.host: it for it in situation.snapshot.live if memory.kind_of(it) in USABLE}
+    locked = [it for it in planned.values() if it.host in done and it.spec.access.locks]
+    written = _lock_ids(situation, locked, lives)
+
+    def is_open(host: str) -> bool:
+        resource, live = planned.get(host), lives.get(host)
+        if resource and live and confirming.left(resource, live, memory) != NO_ACCESS:
+            return True
+        if host in done:
+            return bool(resource and resource.spec.access.locks) and host not in written
+        if host in changing or not is_registered:
+            return True
+        return live is not None and (live.shallow or bool(live.unread))
+
+    hosts = {*memory.writes.unconfirmed, *(memory.register.hosts if memory.writes.is_all else ())}
+    staying = {
+        live.published: planned[host].spec.access.locks if host in planned else live.locks
+        for host, live in lives.items()
+        if host not in done and live.published in memory.writes.lock_ids
+    }
+    lock_ids = {
+        number: {lock: it for lock, it in memory.writes.lock_ids[number].items() if lock in locks}
+        for number, locks in staying.items()
+    }
+    return Writes(
+        {host: memory.ended(host) for host in hosts if is_open(host)},
+        lock_ids={key: it for key, it in (lock_ids | dict(written.values())).items() if it},
+    )
 
 
-def _meanwhile(situation: Situation) -> dict[str, str]:
-    """Return the note during a plain `pulumi up`: it has other verbs ask Pangolin what is live."""
-    updated = situation.changes.updated if targets.of_hosts(situation.settings).direct else ()
-    begun = {f"{it.resource.host}{failures.UNCONFIRMED}": _BEGUN for it in updated}
-    return _noted_besides(situation, situation.changes.names) | begun
+def _lock_ids(
+    situation: Situation, locked: Collection[Resource], lives: Mapping[str, LiveResource]
+) -> dict[str, tuple[int, dict[str, int]]]:
+    """Return the id of each of these resources, and those of its locks, by host; one request."""
+    locks = {it.host: it.spec.access.locks for it in locked}
+    others = {it.published for it in situation.snapshot.live if it is not lives.get(it.host)}
+    # Without an answer the hosts stay unconfirmed, and the next run takes the ids from the state.
+    with contextlib.suppress(TargetError):
+        return {
+            row.host: (
+                row.id,
+                {it: row.lock_ids[it] for it in row.lock_ids if it in locks[row.host]},
+            )
+            for row in (published_status.listed_now(situation) if locks else ())
+            if row.host in locks and row.id not in others
+        }
+    return {}
 
 
-def _noted_besides(situation: Situation, ended: Collection[str]) -> dict[str, str]:
-    """Return what is noted of other changes that may still be pending."""
+def _of_changes(situation: Situation, failed: Mapping[str, str]) -> dict[str, str]:
+    return {name: failed[name][: failures.LONGEST] for name in situation.changes.names & {*failed}}
+
+
+def _reasons_besides(situation: Situation, ended: Collection[str]) -> dict[str, str]:
+    """Return why other changes have failed that may still be pending."""
     before = situation.snapshot.failures.get(situation.config.label, {})
-    subjects = {name: name.removesuffix(failures.UNCONFIRMED) for name in before}
     # What is pending in a target that was not read is unknown.
-    pending = {*subjects.values()} if situation.changes.unread else {*situation.changes.names}
-    pending.difference_update(ended)
-    return {name: why for name, why in before.items() if subjects[name] in pending}
+    pending = before.keys() if situation.changes.unread else situation.changes.names
+    return {
+        name: why
+        for name, why in before.items()
+        if name in pending and name not in ended and not name.endswith(BEGUN)
+    }
 
 
-def _try_to_store(situation: Situation, failed: Mapping[str, str], warn: Warn) -> None:
+def _stored(
+    situation: Situation, reasons: Mapping[str, str], writes: Writes, warn: Warn
+) -> Situation:
+    """Write the record if it changes, and return the situation with what the cluster has now."""
+    snapshot, label = situation.snapshot, situation.config.label
+    before, writes = snapshot.writes.get(label, NO_WRITES), replace(writes, is_stored=True)
+    is_same = reasons == snapshot.failures.get(label, {}) and writes == replace(
+        before, is_stored=True
+    )
+    # What only the state knows is worth no write in a run that has nothing to do.
+    if is_same and (before.is_stored or not situation.changes.needs_run):
+        return situation
+    if not register_namespace(situation.settings) or snapshot.registers is None:
+        return situation
     try:
-        _store(situation, failed)
+        _store(situation, reasons, writes)
     except (StatusError, ClusterError) as error:
-        warn(f"cannot note what failed, so pic status may not show it: {error}")
+        warn(f"cannot note what is written and what failed, so pic status may be wrong: {error}")
+        return situation
+    noted = {**snapshot.failures, label: reasons}
+    snapshot = replace(snapshot, failures=noted, writes={**snapshot.writes, label: writes})
+    return replace(situation, snapshot=snapshot)
 
 
-def _post_events(situation: Situation, failed: Mapping[str, str], warn: Warn) -> None:
+def post_events(situation: Situation, failed: Mapping[str, str], warn: Warn = LOG) -> None:
+    """Warn at the Ingresses whose changes have failed. This never fails the run."""
     if not (failed and situation.settings.events):
         return
-    notices = _notices(situation, failed)
+    notices = _notices(situation, _of_changes(situation, failed))
     try:
         for warning in event_texts.warnings(notices, situation.snapshot.ingresses):
             events.warn(situation.transport, warning)
@@ -101,14 +228,12 @@ def _post_events(situation: Situation, failed: Mapping[str, str], warn: Warn) ->
         warn(f"cannot create the Events for what failed: {error}")
 
 
-def _store(situation: Situation, failed: Mapping[str, str]) -> None:
+def _store(situation: Situation, failed: Mapping[str, str], writes: Writes) -> None:
     namespace, label = register_namespace(situation.settings), situation.config.label
-    if not namespace or situation.snapshot.registers is None:
-        return
     name = names.register_name(label.removeprefix(f"{PROJECT}."), failures.BUCKET)
     path = f"{CORE}/namespaces/{namespace}/configmaps/{name}"
-    if failed:
-        body = failures.config_map(name, label, failed)
+    if failed or writes != NO_WRITES:
+        body = failures.config_map(name, label, failed, writes)
         owned = {**mapping(body["metadata"], "metadata"), "ownerReferences": [*_owners(situation)]}
         body = {**body, "metadata": owned}
         situation.transport.request(

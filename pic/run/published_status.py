@@ -7,8 +7,8 @@ from pic.cluster import status, wait
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core.json_values import Raw
-from pic.model.plan import Plan, Snapshot
-from pic.model.published import Published
+from pic.model.plan import LiveResource, Plan, Snapshot
+from pic.model.published import PublicResource, Published
 from pic.report.entrance import access_by
 from pic.report.review import Access
 from pic.run.reading import Reading
@@ -86,15 +86,24 @@ def inspected(
     return situation, status.sort_rows(target.status(request))
 
 
-def still_published(situation: Situation, hosts: Collection[str]) -> tuple[str, ...]:
-    """Look which of some hosts a direct target still has, whoever made them.
+def still_published(situation: Situation, lives: Collection[LiveResource]) -> tuple[str, ...]:
+    """Look which of some resources a direct target still has, and return their hosts.
+
+    Raises:
+        TargetError: It does not answer.
+    """
+    ids = {row.id for row in listed_now(situation)}
+    return tuple(sorted({live.host for live in lives if live.published in ids}))
+
+
+def listed_now(situation: Situation) -> Sequence[PublicResource]:
+    """Return the resources that a direct target has now, whoever made them.
 
     Raises:
         TargetError: It does not answer.
     """
     settings, environment = situation.settings, situation.closer.environment or {}
-    exposed = targets.of_hosts(settings).exposed(situation.snapshot, settings, environment)
-    return tuple(sorted(exposed & set(hosts)))
+    return targets.of_hosts(settings).exposed(situation.snapshot, settings, environment)
 
 
 def _listed(situation: Situation, target: Target) -> Snapshot:

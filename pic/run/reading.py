@@ -155,5 +155,7 @@ def read_targets(
 
 
 def assembled(raw: RawSnapshot) -> Snapshot:
-    """Return the snapshot of what was read, with the failures that deployments have noted."""
-    return replace(assemble.snapshot(raw), failures=failures.read(raw.objects.get(CONFIG_MAP, ())))
+    """Return the snapshot of what was read, with what deployments have noted of their writes."""
+    noted = raw.objects.get(CONFIG_MAP, ())
+    writes = failures.read_writes(noted)
+    return replace(assemble.snapshot(raw), failures=failures.read(noted), writes=writes)

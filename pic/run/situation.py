@@ -41,6 +41,7 @@ class Situation:
         closer: How to look at what the reading left open.
         last_hosts: The output `hosts` of the last deployment, if Pangolin does not answer.
         trail: The decisions of the plan.
+        repairs: The count of repairs of each host that the engine would not update without it.
     """
 
     config: StackConfig
@@ -55,6 +56,7 @@ class Situation:
     closer: Closer = reading.BLIND
     last_hosts: object = None
     trail: Trail = field(default_factory=Trail, compare=False, repr=False)
+    repairs: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def memory(self) -> Memory:

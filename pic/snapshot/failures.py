@@ -1,4 +1,4 @@
-"""Reads and writes the ConfigMap in which a stack notes the changes that failed. No I/O.
+"""Reads and writes the ConfigMap with a stack's record of writes, and why changes failed. No I/O.
 
 It has the labels of the register, so that the same listing finds it, but it is no part of it: the
 engine writes the register before it knows what fails.
@@ -6,27 +6,28 @@ engine writes the register before it knows what fails.
 
 import contextlib
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
+from itertools import islice
 
-from pic.core.json_values import MalformedError, Raw, mapping, text
-from pic.model import names
+from pic.core.json_values import MalformedError, Raw, integer, mapping, text
+from pic.model import access, names
+from pic.model.access import NO_ACCESS
+from pic.model.bucket_data import encoded
+from pic.model.writes import NO_WRITES, Writes, only_empty
 
 BUCKET = "failed"
-_KEY = "failures"
-# Ends the name of a host whose change has begun, and of which no run has seen the end.
-UNCONFIRMED = "/unconfirmed"
-# A ConfigMap holds 1 MiB.
+_KEY, _WRITES = "failures", "writes"
+# A ConfigMap holds 1 MiB. The reasons get up to 400 KB of it, the hosts 150, and the locks 480.
 MOST, LONGEST = 500, 500
+MOST_HOST_BYTES, MOST_LOCKED = 150_000, 10_000
 
 
 def read(config_maps: Iterable[Raw]) -> dict[str, dict[str, str]]:
     """Return why changes failed, by the label of the stack and by host or record."""
     found: dict[str, dict[str, str]] = {}
-    for body in config_maps:
-        labels = mapping(mapping(body.get("metadata"), "metadata").get("labels"), "labels")
-        if labels.get(names.BUCKET_LABEL) != BUCKET:
-            continue
-        noted = found.setdefault(text(labels.get(names.STACK_LABEL)), {})
+    for stack, body in _labelled(config_maps):
+        noted = found.setdefault(stack, {})
         # After an edit by hand, the next deployment writes it again.
         with contextlib.suppress(MalformedError, ValueError):
             content = json.loads(text(mapping(body.get("data"), "data").get(_KEY)))
@@ -34,13 +35,72 @@ def read(config_maps: Iterable[Raw]) -> dict[str, dict[str, str]]:
     return found
 
 
-def config_map(name: str, stack: str, failures: Mapping[str, str]) -> Raw:
-    """Return the ConfigMap for the failures of the stack with this label."""
+def read_writes(config_maps: Iterable[Raw]) -> dict[str, Writes]:
+    """Return the record of writes of each stack that has one, by its label."""
+    found = {}
+    for stack, body in _labelled(config_maps):
+        try:
+            content = text(mapping(body.get("data"), "data").get(_WRITES)) or "{}"
+            found[stack] = _writes(mapping(json.loads(content), _WRITES))
+        except (MalformedError, ValueError):
+            # It may have named any host.
+            found[stack] = Writes(is_all=True)
+    return found
+
+
+def _labelled(config_maps: Iterable[Raw]) -> Iterator[tuple[str, Raw]]:
+    for body in config_maps:
+        labels = mapping(mapping(body.get("metadata"), "metadata").get("labels"), "labels")
+        if labels.get(names.BUCKET_LABEL) == BUCKET:
+            yield text(labels.get(names.STACK_LABEL)), body
+
+
+def _writes(content: Raw) -> Writes:
+    hosts = mapping(content.get("unconfirmed"), "unconfirmed")
+    lock_ids: dict[int, dict[str, int]] = {}
+    for lock, ids in mapping(content.get("lockIds"), "lockIds").items():
+        for resource, number in mapping(ids, lock).items():
+            lock_ids.setdefault(int(resource), {})[lock] = integer(number) or 0
+    ended = {host: only_empty(mapping(parts, host)) for host, parts in hosts.items()}
+    return Writes(ended, content.get("all") is True, lock_ids)
+
+
+def fitted(writes: Writes) -> Writes:
+    """Return as much of a record as the ConfigMap holds. Hosts that end something come first."""
+    hosts, is_all = dict(writes.unconfirmed), writes.is_all
+    if _size(hosts) > MOST_HOST_BYTES:
+        hosts, is_all = {host: it for host, it in hosts.items() if it != NO_ACCESS}, True
+    if _size(hosts) > MOST_HOST_BYTES:
+        hosts = {}
+    lock_ids = dict(islice(sorted(writes.lock_ids.items()), MOST_LOCKED))
+    return replace(writes, unconfirmed=hosts, is_all=is_all, lock_ids=lock_ids)
+
+
+def _size(hosts: Mapping[str, access.Access]) -> int:
+    return len(encoded(_hosts(hosts)))
+
+
+def _hosts(hosts: Mapping[str, access.Access]) -> Raw:
+    return {host: access.as_json(hosts[host]) for host in sorted(hosts)}
+
+
+def config_map(
+    name: str, stack: str, failures: Mapping[str, str], writes: Writes = NO_WRITES
+) -> Raw:
+    """Return the ConfigMap for the failures and the writes of the stack with this label."""
     noted = {host: failures[host][:LONGEST] for host in sorted(failures)[:MOST]}
+    writes, lock_ids = fitted(writes), dict[str, dict[str, int]]()
+    for resource, ids in writes.lock_ids.items():
+        for lock, number in ids.items():
+            lock_ids.setdefault(lock, {})[str(resource)] = number
+    record = {"unconfirmed": _hosts(writes.unconfirmed), "all": writes.is_all, "lockIds": lock_ids}
     labels = {names.STACK_LABEL: stack, names.BUCKET_LABEL: BUCKET}
     return {
         "apiVersion": "v1",
         "kind": "ConfigMap",
         "metadata": {"name": name, "labels": labels},
-        "data": {_KEY: json.dumps(noted, indent=0, ensure_ascii=False)},
+        "data": {
+            _KEY: json.dumps(noted, indent=0, ensure_ascii=False),
+            _WRITES: encoded({key: value for key, value in record.items() if value}),
+        },
     }

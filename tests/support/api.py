@@ -26,7 +26,7 @@ from pic.model.names import (
 )
 from pic.model.register import Register
 from pic.planning.ownership import registering
-from pic.snapshot import pangolin, register
+from pic.snapshot import failures, pangolin, register
 from tests.support import memories
 from tests.support.planted import TOKEN
 
@@ -94,11 +94,13 @@ class Api:
 
     Attributes:
         time: The time of its answers, in seconds since 1970; None for that of this machine.
+        notes: The records of writes, which pic itself stores beside the register, by path.
     """
 
     def __init__(self) -> None:
         self.answers: dict[str, list[Answer]] = {}
         self.requests: list[Request] = []
+        self.notes: dict[str, object] = {}
         self.port = 0
         self.time: float | None = None
 
@@ -119,13 +121,22 @@ class Api:
 
     def answer(self, request: Request) -> Answer:
         self.requests.append(request)
-        answers = self.answers.get(request.path.partition("?")[0])
+        path = request.path.partition("?")[0]
+        answers = self.answers.get(path)
+        if not answers and path.endswith(f"-{failures.BUCKET}"):
+            self.notes.pop(path, None)
+            self.notes |= {path: json.loads(request.body)} if request.method == "PATCH" else {}
+            return Answer({})
         if not answers:
             # A namespace exists unless a test says otherwise.
             if match := NAMESPACE.fullmatch(request.path):
                 return Answer({"kind": "Namespace", "metadata": {"name": match[1]}})
             return Answer({"kind": "Status", "message": "not found"}, 404)
-        return answers.pop(0) if len(answers) > 1 else answers[0]
+        answer = answers.pop(0) if len(answers) > 1 else answers[0]
+        notes = [it for key, it in self.notes.items() if key.rpartition("/")[0] == path]
+        if notes and isinstance(answer.body, dict) and "items" in answer.body:
+            return replace(answer, body={**answer.body, "items": [*answer.body["items"], *notes]})
+        return answer
 
     def kubeconfig(self, path: Path) -> str:
         """Write a kubeconfig for this server, and return its path."""
@@ -165,7 +176,7 @@ class _Handler(BaseHTTPRequestHandler):
         self.wfile.write(data[: len(data) // 2] if answer.cut else data)
         self.close_connection = answer.cut
 
-    do_POST = do_PATCH = do_GET  # noqa: N815 - names of the library
+    do_POST = do_PATCH = do_DELETE = do_GET  # noqa: N815 - names of the library
 
     def date_time_string(self, timestamp: float | None = None) -> str:
         return super().date_time_string(cast("_Server", self.server).api.time or timestamp)

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from pic.cluster.listing import IDENTITY
-from pic.core.errors import RefusedError
+from pic.core.errors import ClusterError, RefusedError
 from pic.engine import driver
 from pic.engine.outcome import Outcome
 from pic.run.situation import Situation
@@ -29,9 +29,11 @@ FAILED_OUTCOME.add_line(failure_event(A))
 
 
 class IdentityTransport(UnusedTransport):
-    """An API server that only returns the id of its cluster."""
+    """An API server that only returns the id of its cluster, and takes no record of writes."""
 
     def get(self, path: str) -> object:
+        if "/configmaps" in path:
+            raise ClusterError("no answer")
         return {"metadata": {"uid": CLUSTER}} if path == IDENTITY else super().get(path)
 
 

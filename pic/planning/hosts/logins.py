@@ -33,7 +33,10 @@ def with_default(contest: Contest, inventory: Inventory) -> Contest:
     if is_said or names.port_of(contest.host) or (live and any(it.blocked for it in claims)):
         return contest
     entry = inventory.remembered(contest.host, claims[0].ingress.home)
-    logins = [it.has_login for it in (entry, live.spec if live else None) if it]
+    # A creation that failed leaves an entry, and perhaps a resource without targets.
+    entry = entry if entry and (entry.has_login or inventory.is_confirmed(entry.host)) else None
+    served = live.spec if live and (entry or not live.is_bare) else None
+    logins = [it.has_login for it in (entry, served) if it]
     if logins and not any(logins):
         return contest
     asking = (replace(it, options=replace(it.options, sso=True)) for it in claims)

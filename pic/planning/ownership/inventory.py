@@ -98,6 +98,10 @@ class Inventory:
         entry = self._memory.entry(host)
         return entry if entry and entry.namespace == namespace and not entry.gone else None
 
+    def is_confirmed(self, host: str) -> bool:
+        """Say whether the entry of a host is a fact, as `Memory.is_confirmed` does."""
+        return self._memory.is_confirmed(host)
+
     def remembered_tunnel(self, host: str, namespace: str) -> TunnelRef | None:
         """Return the tunnel that a host of a namespace has in the register, or None."""
         entry = self._memory.entry(host)

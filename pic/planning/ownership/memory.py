@@ -15,6 +15,7 @@ from typing import Protocol
 
 from pic.core.frozen import frozen
 from pic.model import names
+from pic.model.access import NO_ACCESS, Access
 from pic.model.plan import LiveResource, Plan, Snapshot
 from pic.model.published import Known
 from pic.model.register import (
@@ -26,6 +27,7 @@ from pic.model.register import (
     moment,
     timestamp,
 )
+from pic.model.writes import NO_WRITES, Writes, ended_by
 from pic.planning.ownership.neighbours import Neighbours, Theirs, has_yielded, neighbours_of
 from pic.planning.trail import NoticeLog
 from pic.settings.kinds import register_namespace
@@ -186,6 +188,8 @@ class Memory:
         now: The time of the API server; empty if it is unknown.
         neighbours: The other stacks, but for that in `pic:adoptFrom`; None if there is none.
         keeps_forms: Whether an entry has the form of its targets, as `Schema.shallow` asks.
+        writes: The record of writes.
+        carried: As in `StateMemory`.
     """
 
     ownership: Ownership
@@ -198,6 +202,22 @@ class Memory:
     now: str = ""
     neighbours: Neighbours | None = None
     keeps_forms: bool = False
+    writes: Writes = NO_WRITES
+    carried: Register = NO_REGISTER
+
+    def is_confirmed(self, host: str) -> bool:
+        """Say whether the entry of a host is a fact, and not only what pic meant to write."""
+        is_noted = self.writes.is_all or host in self.writes.unconfirmed
+        return not is_noted and self._unnoted(host) is None
+
+    def ended(self, host: str) -> Access:
+        """Return an empty value for each part of access that an unconfirmed write was to end."""
+        noted, unnoted = self.writes.unconfirmed.get(host, NO_ACCESS), self._unnoted(host)
+        return noted.over(unnoted) if unnoted else noted
+
+    def _unnoted(self, host: str) -> Access | None:
+        entry = self.register.hosts.get(host)
+        return ended_by(entry.form) if entry else None
 
     @property
     def other_stack_id(self) -> str:
@@ -357,6 +377,10 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
         now=timestamp(moment(snapshot.now)) if snapshot.now else "",
         neighbours=neighbours_of(snapshot, (ownership.stack, ownership.earlier), settings),
         keeps_forms=snapshot.schema.shallow,
+        carried=snapshot.state.carried if snapshot.state else NO_REGISTER,
+        writes=snapshot.writes.get(ownership.stack, NO_WRITES).with_failed(
+            snapshot.failures.get(ownership.stack, ())
+        ),
     )
 
 
@@ -378,11 +402,12 @@ def _with_state(register: Register, snapshot: Snapshot) -> Register:
     state = snapshot.state
     if state is None:
         return register
-    hosts = dict(register.hosts)
+    hosts = {**register.hosts, **state.carried.hosts}
     for entry in state.hosts:
         hosts[entry.host] = _protected(hosts.get(entry.host, entry), entry)
     records = {entry.record: entry for entry in state.records}
-    return replace(register, hosts=hosts, records={**records, **register.records})
+    records |= {**register.records, **state.carried.records}
+    return replace(register, hosts=hosts, records=records)
 
 
 def _with_visibility(register: Register, snapshot: Snapshot, ownership: Ownership) -> Register:

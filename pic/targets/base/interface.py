@@ -16,7 +16,7 @@ from pic.core.errors import TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw
 from pic.model.plan import LiveRecord, Plan, Resource, Snapshot
-from pic.model.published import Published
+from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.planning.changes import Changes
 from pic.planning.ownership.memory import Memory, PlanRequest
@@ -248,14 +248,14 @@ class Target(ABC):
 
     def exposed(
         self, snapshot: Snapshot, settings: Settings, environment: Mapping[str, str]
-    ) -> frozenset[str]:
-        """Ask a `direct` target which hosts it has now, whoever made them.
+    ) -> Sequence[PublicResource]:
+        """Ask a `direct` target which resources it has now, whoever made them.
 
         Raises:
             TargetError: It does not answer.
         """
         del snapshot, settings, environment
-        return frozenset()
+        return ()
 
     # Planning
 
@@ -316,6 +316,10 @@ class Target(ABC):
     @abstractmethod
     def declare(self, plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
         """Return the declarations of all resources of this target in a plan."""
+
+    def differs(self, old: Raw, new: Raw) -> bool:
+        """Say whether the engine changes a resource whose inputs were the old ones."""
+        return old != new
 
     def hooks(self) -> TargetHooks | None:
         """Return the hooks of the resources. A program registers them, active or not."""

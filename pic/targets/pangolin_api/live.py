@@ -138,6 +138,7 @@ def of_row(
         unread=published.unread.get(row.id) or ("" if detail else specs.unlisted(row)),
         locks=row.locks,
         offered=offered,
+        lock_ids=row.lock_ids,
     )
 
 

@@ -180,8 +180,10 @@ def _read(
     return reader, _published(reader, settings, reader.resources(), _lists(reader))
 
 
-def hosts(settings: Settings, environment: Mapping[str, str], before: Published) -> frozenset[str]:
-    """Return the hosts that have a resource now, whoever made it.
+def listed(
+    settings: Settings, environment: Mapping[str, str], before: Published
+) -> tuple[PublicResource, ...]:
+    """Return the resources that there are now, whoever made them.
 
     Args:
         settings: Say where Pangolin is.
@@ -195,7 +197,7 @@ def hosts(settings: Settings, environment: Mapping[str, str], before: Published)
         settings, environment, None, Dialect(before.word) if before.word else None
     ).reader
     more = _private(reader) if any(row.private for row in before.resources) else ()
-    return frozenset(row.host for row in (*reader.resources(), *more))
+    return (*reader.resources(), *more)
 
 
 def with_lists(published: Published, settings: Settings, look: Look) -> Published:

@@ -7,11 +7,13 @@ from typing import TYPE_CHECKING
 
 from pic.backend.state import StateResource
 from pic.core.errors import PangolinError
+from pic.core.json_values import Raw
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import PUBLIC_TYPE, Plan, Resource, Snapshot, Unanswered
-from pic.model.published import Known, Published
+from pic.model.published import Known, PublicResource, Published
 from pic.planning.changes import Changes
 from pic.planning.hosts import resources
+from pic.planning.ownership import confirming
 from pic.planning.ownership.memory import Memory, PlanRequest, fits
 from pic.planning.trail import NoticeLog
 from pic.report.findings import Finding
@@ -111,18 +113,19 @@ class PangolinApi(Target):
 
     def exposed(
         self, snapshot: Snapshot, settings: Settings, environment: Mapping[str, str]
-    ) -> frozenset[str]:
-        """Return the hosts that have a resource in Pangolin."""
+    ) -> Sequence[PublicResource]:
+        """Return the resources that Pangolin has now."""
         from pic.targets.pangolin_api import reading  # noqa: PLC0415 - as in read
 
-        return reading.hosts(settings, environment, snapshot.published or Published())
+        return reading.listed(settings, environment, snapshot.published or Published())
 
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
         """Return one resource for each public host."""
         unmoved = publishing.unmoved(request.snapshot, request.memory, request.settings)
         answers = rules.ApiRules(request.snapshot, unmoved, _untaken(request), request.memory)
+        asked = resources.plan(request, answers, notices)
         planned = publishing.with_unlisted(
-            request.snapshot, resources.plan(request, answers, notices)
+            request.snapshot, tuple(confirming.ending(asked, request.snapshot, request.memory))
         )
         moving = publishing.taken_over(request.snapshot, planned)
         unmanaged = {it.key: it for it in request.snapshot.live if it.policy or it.unread}
@@ -209,6 +212,12 @@ class PangolinApi(Target):
         from pic.targets.pangolin_api import declaration  # noqa: PLC0415 - as in read
 
         return declaration.declarations(plan, snapshot, settings)
+
+    def differs(self, old: Raw, new: Raw) -> bool:
+        """Say what the provider would: two forms of the same value are equal."""
+        from pic.targets.pangolin_api.provider import resource  # noqa: PLC0415 - as in read
+
+        return any(resource.differences(old, new))
 
     def hooks(self) -> TargetHooks:
         """Return the Events of hosts."""

@@ -15,7 +15,6 @@ from pic.model.published import Published
 from pic.model.serialise import form
 from pic.planning.changes import differences
 from pic.planning.ownership.memory import USABLE, Memory
-from pic.snapshot import failures
 from pic.targets.base.interface import Look
 from pic.targets.pangolin_api import known
 from pic.targets.pangolin_api.live import UNLISTED
@@ -70,10 +69,11 @@ def _missed(published: Published, memory: Memory) -> Needs:
 
 def _doubted(snapshot: Snapshot, look: Look) -> Iterator[int]:
     # The register is written first, so it also vouches for a block that Pangolin then rejected.
-    noted = snapshot.failures.get(look.memory.ownership.stack, {})
-    hosts = {name.removesuffix(failures.UNCONFIRMED) for name in noted}
+    memory = look.memory
     for live in snapshot.live:
-        is_doubted = live.offered or (live.host in hosts and look.memory.kind_of(live) in USABLE)
+        is_doubted = live.offered or (
+            not memory.is_confirmed(live.host) and memory.kind_of(live) in USABLE
+        )
         if live.shallow and (is_doubted or live.published in look.also):
             yield live.published
 

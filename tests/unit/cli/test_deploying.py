@@ -128,9 +128,7 @@ def test_failed_resources_are_reported_with_their_class(
         "app.example.com (rateLimited): HTTP 429\n"
         'b.org (invalid): "b" is invalid: é'
     )
-    # This API server takes no ConfigMap, which must not hide the failures.
-    unnoted = "pic: cannot note what failed, so pic status may not show it: not found"
-    assert answer == (6, "", f"{unnoted}\npic: {words}\n")
+    assert answer == (6, "", f"pic: {words}\n")
     assert read_report(root / "report.json") == {
         "version": 1,
         "exitCode": 6,

@@ -9,8 +9,9 @@ import pytest
 from dev.pangolin_api import Fault
 from pic.cli import bind, deploying
 from pic.cluster.review_access import REVIEWS_PATH
-from pic.core.errors import PangolinError
+from pic.core.errors import FailedError, PangolinError
 from pic.engine.outcome import DeployResult, Outcome
+from pic.model.plan import PUBLIC_TYPE
 from pic.model.register import Register
 from pic.run import probing
 from pic.run.probing import Found, Kind
@@ -112,8 +113,9 @@ def test_a_run_looks_whether_removed_hosts_are_gone(capsys: Capture, publisher: 
     situation = publisher.situation()
     result = DeployResult(situation.changes, Outcome(), {})
 
-    deploying.conclude(OPTIONS, situation, result)
-    assert f"Pangolin still has {OTHER}: see the failures" in capsys.readouterr().out
+    with pytest.raises(FailedError, match=f"Pangolin still has {OTHER}, although no Ingress"):
+        deploying.conclude(OPTIONS, situation, result)
+    assert "Done" not in capsys.readouterr().out
 
     publisher.client.delete(publisher.id_of(OTHER))
     deploying.conclude(OPTIONS, situation, result)
@@ -122,6 +124,16 @@ def test_a_run_looks_whether_removed_hosts_are_gone(capsys: Capture, publisher: 
     publisher.server.die("a test")
     deploying.conclude(OPTIONS, situation, result)
     assert "pic could not look whether Pangolin still has them" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(("operation", "is_told"), [("create", True), ("same", False)])
+def test_only_a_step_of_the_engine_is_told_as_a_change(capsys, publisher, operation, is_told):
+    situation = publisher.situation()
+    outcome = Outcome({operation: [f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::{HOST}"]})
+
+    deploying.conclude(OPTIONS, situation, DeployResult(situation.changes, outcome))
+
+    assert (HOST in capsys.readouterr().out) is is_told
 
 
 def test_a_silent_pangolin_is_the_error_of_the_run(capsys: Capture, publisher: Publisher) -> None:

@@ -1,6 +1,7 @@
 """Tests what a status says of hosts in Pangolin itself."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -179,9 +180,13 @@ def test_what_was_not_read_has_no_rows(publisher: Publisher) -> None:
 
 
 def test_a_look_finds_the_hosts_that_are_still_there(publisher: Publisher) -> None:
-    situation = publisher.deploy()
+    publisher.deploy()
+    situation = publisher.situation()
+    (live,) = situation.snapshot.live
+    assert published_status.still_published(situation, [live]) == (HOST,)
 
-    assert published_status.still_published(situation, [HOST, OTHER]) == (HOST,)
+    # Another resource of the same host is not the one that was removed.
+    assert published_status.still_published(situation, [replace(live, published=99)]) == ()
 
 
 @pytest.mark.parametrize("sso", ["false", "true"])

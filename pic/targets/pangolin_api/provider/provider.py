@@ -19,6 +19,7 @@ from pic.targets.base import INTERRUPTED, NOT_CONFIGURED, values
 from pic.targets.base.values import plain, wrapped
 from pic.targets.pangolin_api.client import readback
 from pic.targets.pangolin_api.client.client import Client, Server
+from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
 from pic.targets.pangolin_api.provider import inputs, operations, resource
 from pic.targets.pangolin_api.provider.operations import Link, ReadSecret
 from pic.targets.pangolin_api.provider.seen import Seen
@@ -102,7 +103,14 @@ class Pangolin(sdk.Provider):
         state, given = plain(request.properties), plain(request.inputs)
         known = {**given, **state}
         asked = inputs.decode(known)
-        live = await self._do(lambda link: operations.read(link.client, number, asked))
+        try:
+            live = await self._do(lambda link: operations.read(link.client, number, asked))
+        except (RejectedError, NoRouteError) as error:
+            is_of_one = isinstance(error, RejectedError) and error.kind is not FailureClass.AUTH
+            if not state or not (number < 0 or is_of_one):
+                raise
+            # A refresh that fails ends the run for all hosts, also those that Pangolin shows.
+            return sdk.ReadResponse(request.resource_id, request.properties, request.inputs)
         if live is None:
             return sdk.ReadResponse("")
         if not resource.is_same(live.host, text(live.fields.get("niceId")), state):

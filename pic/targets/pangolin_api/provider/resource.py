@@ -201,6 +201,8 @@ def _has_type(value: object, schema: Mapping[str, object]) -> bool:
 def differences(old: Raw, new: Raw) -> Iterator[tuple[str, bool]]:
     """Yield each property that differs, and whether it needs a new resource."""
     before, after = _normal(old), outputs(new)
+    # Only the run that makes a repair declares its count.
+    after.setdefault(REPAIRS, before.get(REPAIRS))
     for name in _FIELDS:
         if before.get(name) != after.get(name):
             yield name, name in (HOST, PRIVATE)

@@ -235,7 +235,8 @@ def test_a_private_host_comes_to_rest(publisher):
     assert at_rest(publisher) == 4
     [row] = published_status.read_again(situation).rows
     assert (row.readiness.value, row.message, row.url, row.access) == ("ready", "", "", "private")
-    assert published_status.still_published(publisher.situation(), [HOST]) == (HOST,)
+    situation = publisher.situation()
+    assert published_status.still_published(situation, situation.snapshot.live) == (HOST,)
 
 
 @pytest.mark.parametrize("sources", [[PRIVATE], [{}], []], ids=["private", "public", "gone"])

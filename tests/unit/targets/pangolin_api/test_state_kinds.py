@@ -5,15 +5,18 @@ from dataclasses import replace
 import pytest
 
 from pic.backend import state as states
+from pic.component import repairing
+from pic.component.past import Past
 from pic.core.errors import PangolinError, TargetError
-from pic.engine import drift, prepare, repair, scope, unread, withholding
+from pic.engine import drift, prepare, repair, revocations, scope, unread, withholding
 from pic.engine.outcome import Outcome
 from pic.model.plan import PUBLIC_TYPE
 from pic.pangolin_api import plugin
+from pic.planning.changes import Update
 from pic.run.situation import with_details
 from pic.targets.pangolin_api import declaration
 from pic.targets.pangolin_api.client import private
-from pic.targets.pangolin_api.provider import operations
+from pic.targets.pangolin_api.provider import operations, resource
 from pic.targets.pangolin_api.provider.seen import Seen
 from tests.support import secrets
 from tests.support.api import ingress
@@ -136,3 +139,58 @@ def test_the_provider_refuses_a_secret_that_changed_after_the_plan(publisher):
     assert read("password", "prod/door uid-door 2").value == DOOR["password"]
     with pytest.raises(PangolinError, match="has changed since this run planned"):
         read("password", "prod/door uid-door 1")
+
+
+@pytest.mark.parametrize(
+    ("action", "before", "after", "left"),
+    [
+        ("listRoles", {"sso_roles": "Devs, Member"}, {"sso_roles": "Member"}, "admits Devs"),
+        ("listRoles", {"sso_roles": "Member"}, {"sso_roles": "Devs, Member"}, ""),
+        (private.LIST, PRIVATE, PRIVATE, ""),
+        (private.LIST, PRIVATE, {**PRIVATE, "block_access": "true"}, "lacks its block"),
+        (private.LIST, PRIVATE, None, "exists"),
+        (private.LIST, {}, PRIVATE, "is on the internet"),
+    ],
+)
+def test_a_withheld_list_is_an_error_if_it_leaves_a_host_open(
+    publisher, action, before, after, left
+):
+    publisher.server.store.role("home", "Devs")
+    deploy(publisher, ingress("web", HOST, **before), ingress("shop", OTHER))
+    asked = [] if after is None else [ingress("web", HOST, **after)]
+    publisher.ingresses(*asked, ingress("shop", OTHER))
+    assert revocations.undone(publisher.situation()) == ""
+
+    publisher.server.forbid(action)
+
+    error = revocations.undone(publisher.situation())
+    assert error.startswith(f"{HOST} still {left}") if left else not error
+
+
+def test_a_component_does_not_replace_a_private_host_that_it_cannot_list(publisher):
+    state = deploy(publisher, ingress("web", HOST, **PRIVATE))
+    child = {"urn": f"{URN}public/{HOST}", "type": PUBLIC_TYPE, "replacementTrigger": "0"}
+    past = Past("urn", children=[{**child, "inputs": state.resources[HOST].inputs}], state=state)
+    publisher.server.forbid(private.LIST)
+    situation = prepare.complete(publisher.situation(), state)
+
+    declared = repairing.counted(scope.declarations(situation), situation, past)
+
+    assert [it.trigger for it in declared[-1].resources] == ["0"]
+
+
+def test_a_repair_moves_a_resource_back_to_its_host_without_a_refresh(publisher):
+    state = deploy(publisher, ingress("web", HOST))
+    last, situation = state.resources[HOST], publisher.situation()
+    update = Update(situation.plan.resources[0], situation.snapshot.live[0], ())
+    situation = replace(situation, changes=replace(situation.changes, updated=(update,)))
+    moved = {"subdomain": "store", "domainId": publisher.server.domain_id}
+    publisher.server.ask("POST", f"/resource/{last.published}", moved)
+
+    (declared,) = scope.declarations(prepare.complete(situation, state))[-1].resources
+
+    assert [*resource.differences(last.inputs, declared.inputs)] == [("repairs", False)]
+    link = operations.Link(lambda: publisher.client, Seen({}, float))
+    outputs = operations.update(link, last.published, last.inputs, declared.inputs)
+    assert [*map(publisher.server.reach, (HOST, "store.example.com"))] == ["open", "nothing"]
+    assert [*resource.differences(outputs, last.inputs)] == []

@@ -4,6 +4,7 @@ from collections.abc import Awaitable, Callable, Iterator
 from dataclasses import replace
 from typing import Any
 
+import grpc
 import pytest
 
 from dev.pangolin_api import Fault, Pangolin
@@ -60,6 +61,18 @@ def with_provider(server: Pangolin, act: Callable[[Calls], Awaitable[Any]]) -> A
 def created(server: Pangolin, want: Wanted = FULL) -> dict[str, Any]:
     made = with_provider(server, lambda calls: calls.create(properties(want)))
     return dict(made["properties"])
+
+
+def test_a_refresh_keeps_what_pangolin_withholds_and_an_import_fails(server: Pangolin) -> None:
+    state, given = created(server), properties(FULL)
+    body = {"success": False, "error": True, "message": "not today", "status": 400}
+    server.inject(Fault("answer", method="GET", path="resource/1", status=400, body=body, times=9))
+
+    found = with_provider(server, lambda calls: calls.read("1", state, given))
+
+    assert (found["id"], found["properties"]) == ("1", state)
+    with pytest.raises(grpc.RpcError, match="not today"):
+        with_provider(server, lambda calls: calls.read("1"))
 
 
 def test_what_is_as_asked_is_read_back_as_the_program_wrote_it(server: Pangolin) -> None:

@@ -1,0 +1,89 @@
+"""Makes plan and engine agree on which hosts in Pangolin itself get an update. No I/O.
+
+The engine compares a declaration with its state, and planning compares it with Pangolin. So the
+plan learns which locks the provider will write again, and a host that differs from Pangolin alone
+gets an input that differs from the state. That needs no refresh, which a component does not have.
+"""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+
+from pic.backend.state import StackState, StateResource
+from pic.core.json_values import integer
+from pic.model.plan import LiveResource, Resource
+from pic.model.writes import NO_WRITES
+from pic.run import planning
+from pic.run.situation import Situation
+from pic.targets import registry as targets
+
+
+def needs_state(situation: Situation) -> bool:
+    """Say whether a plan has a host that the functions below are about."""
+    is_updated = any(it.live.published for it in situation.changes.updated)
+    return is_updated or any(_locked(situation))
+
+
+def _locked(situation: Situation) -> Iterator[tuple[Resource, LiveResource]]:
+    lives = {it.key: it for it in situation.snapshot.live if it.lock_ids and not it.policy}
+    for resource in situation.plan.resources:
+        if resource.spec.access.locks and resource.key in lives:
+            yield resource, lives[resource.key]
+
+
+def with_locks(situation: Situation, state: StackState) -> Situation:
+    """Compare again with the locks for which the state vouches: the provider goes by those."""
+    snapshot, label = situation.snapshot, situation.config.label
+    before = snapshot.writes.get(label, NO_WRITES)
+    lock_ids, unconfirmed = dict(before.lock_ids), dict(before.unconfirmed)
+    memory = situation.memory
+    for resource, live in _locked(situation):
+        entry, noted = state.resources.get(resource.host), lock_ids.pop(live.published, {})
+        vouched = _vouched(resource, entry) if entry and entry.published == live.published else {}
+        ids = {}
+        for lock in resource.spec.access.locks.keys() & live.lock_ids.keys():
+            now = live.lock_ids[lock]
+            if vouched.get(lock) == now or noted.get(lock, now) != now:
+                ids[lock] = vouched.get(lock) or noted[lock]
+            elif lock in vouched and lock not in noted and memory.is_confirmed(live.host):
+                ids[lock] = vouched[lock]
+            else:
+                unconfirmed.setdefault(resource.host, memory.ended(resource.host))
+        lock_ids |= {live.published: ids} if ids else {}
+    writes = replace(before, lock_ids=lock_ids, unconfirmed=unconfirmed)
+    if writes == before:
+        return situation
+    snapshot = replace(
+        snapshot, writes={**snapshot.writes, label: replace(writes, is_stored=False)}
+    )
+    changes = planning.changes_for(situation.config, snapshot, situation.plan)
+    return replace(situation, snapshot=snapshot, changes=changes)
+
+
+def _vouched(resource: Resource, entry: StateResource) -> Mapping[str, int]:
+    """Return the id of each lock that the engine has written from the Secret that is planned."""
+    return {
+        lock: number
+        for lock, stamp in resource.spec.access.locks.items()
+        if entry.stamps.get(lock) == stamp and (number := integer(entry.lock_ids.get(lock)))
+    }
+
+
+def with_repairs(situation: Situation, state: StackState) -> Situation:
+    """Count a repair for each host that the plan updates, where the engine sees no change."""
+    updated = {it.resource.host for it in situation.changes.updated if it.live.published}
+    updated &= state.resources.keys()
+    if not updated:
+        return situation
+    target, plan = targets.of_hosts(situation.settings), situation.plan
+    only = replace(plan, resources=tuple(it for it in plan.resources if it.host in updated))
+    repairs = {
+        it.name: next_count(last.repairs)
+        for it in target.declare(only, situation.snapshot, situation.settings).resources
+        if not target.differs((last := state.resources[it.name]).inputs, it.inputs)
+    }
+    return replace(situation, repairs=repairs)
+
+
+def next_count(count: str) -> str:
+    """Return the count of repairs after one more."""
+    return str(int(count) + 1) if count.isdecimal() else "1"

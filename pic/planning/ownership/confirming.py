@@ -1,0 +1,59 @@
+"""Finishes what an unconfirmed write was to end, and finds locks that are not as pic wrote them."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Any
+
+from pic.model.access import LOCKS, NAMES, NO_ACCESS, Access, Health
+from pic.model.plan import LiveResource, Resource, Snapshot
+from pic.planning.ownership.memory import Memory
+
+BY_OTHERS, UNCONFIRMED = "set by others", "unconfirmed"
+
+
+def left(resource: Resource, live: LiveResource, memory: Memory) -> Access:
+    """Return what an unconfirmed write was to end, unless it is gone or the resource names it."""
+    ended = memory.ended(resource.host)
+    if ended is NO_ACCESS:
+        return ended
+    is_gone = {"private": live.published > 0, **{it: it not in live.locks for it in LOCKS}}
+    parts: dict[str, Any] = {
+        name: None
+        for name in NAMES
+        if is_gone.get(name) or getattr(resource.spec.access, name) is not None
+    }
+    return replace(ended, **parts)
+
+
+def ending(resources: Sequence[Resource], snapshot: Snapshot, memory: Memory) -> Iterator[Resource]:
+    """Yield the resources, each with an empty value for what is `left` of its access."""
+    lives = {it.key: it for it in snapshot.live if it.published}
+    for resource in resources:
+        live = lives.get(resource.key)
+        ended = left(resource, live, memory) if live else NO_ACCESS
+        if ended is NO_ACCESS:
+            yield resource
+            continue
+        targets = resource.spec.targets
+        if ended.checked is not None:
+            off = Health(enabled=False)
+            targets = tuple(it if it.health else replace(it, health=off) for it in targets)
+        access = resource.spec.access.over(ended)
+        yield replace(resource, spec=replace(resource.spec, access=access, targets=targets))
+
+
+def doubted_locks(
+    resource: Resource, live: LiveResource, memory: Memory
+) -> Iterator[tuple[str, str]]:
+    """Yield each lock of which nothing proves that it has the value of its Secret, and why.
+
+    Pangolin shows of a lock only its id, which each write changes.
+    """
+    written = memory.writes.lock_ids.get(live.published, {})
+    for lock in resource.spec.access.locks:
+        if lock in written:
+            # A snapshot file has no ids.
+            if live.lock_ids.get(lock, written[lock]) != written[lock]:
+                yield lock, BY_OTHERS
+        elif lock in live.locks and not memory.is_confirmed(resource.host):
+            yield lock, UNCONFIRMED
