@@ -10,6 +10,7 @@ from pic.backend import obstacles
 from pic.backend.state import StackState
 from pic.core.errors import RefusedError
 from pic.core.json_values import Raw, integer, mapping
+from pic.engine import carrying
 from pic.engine.outcome import owner_of
 from pic.model.plan import record_id
 from pic.model.published import Published
@@ -51,6 +52,7 @@ def with_state(situation: Situation, state: StackState, outputs: Raw) -> Situati
 
     Raises:
         RefusedError: The stack was renamed, and would take its own hosts for those of another one.
+            Or its register cannot move.
     """
     ownership = situation.config.ownership
     former = state.former_label(ownership.stack, ownership.earlier)
@@ -58,8 +60,13 @@ def with_state(situation: Situation, state: StackState, outputs: Raw) -> Situati
         cause, remedy = obstacles.renamed(ownership.stack.partition(".")[2], former)
         raise RefusedError(f"{cause}: {remedy}. Nothing was changed.")
     published = situation.snapshot.published or Published()
+    situation, carried = carrying.carried(situation, state)
     memory = StateMemory(
-        tuple(_hosts(state, published)), tuple(_records(situation, state)), serials(outputs)
+        tuple(_hosts(state, published)),
+        tuple(_records(situation, state)),
+        serials(outputs),
+        carried,
+        frozenset(carrying.moving(situation, state)),
     )
     return situations.with_memory(situation, memory)
 

@@ -99,7 +99,7 @@ class Registrar:
                 if entry.by_hand != (by_hand := not live.locks <= own):
                     hosts[live.host] = replace(entry, by_hand=by_hand)
         if self.keeps_hosts:
-            hosts = dict(self.memory.stored.hosts)
+            hosts = {**self.memory.stored.hosts, **self.memory.carried.hosts}
         entries = dict(self._after(old.records, dict(self._records(records)), reasons))
         return self._with_buckets(hosts, entries)
 
@@ -339,6 +339,8 @@ def _missing(request: PlanRequest) -> Iterator[Notice]:
                 f"pic may not list ConfigMaps in namespace {namespace}, so it remembers nothing:"
                 " grant it (docs/permissions.md)",
             )
+        case RegisterStatus.ABSENT if request.snapshot.state and request.snapshot.state.moving:
+            yield _notice(Reason.REGISTER_BEGUN, f"it moves to namespace {namespace}")
         case RegisterStatus.ABSENT if memory.strict:
             yield _notice(
                 Reason.REGISTER_MISSING,

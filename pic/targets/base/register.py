@@ -1,5 +1,6 @@
 """Declares the register: one ConfigMap for each of its buckets that is not empty."""
 
+from dataclasses import replace
 from importlib.metadata import version
 
 from pic.core.errors import RefusedError
@@ -35,13 +36,18 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings, stack: str)
     stored = (snapshot.registers or {}).get(stack, Register())
     live = {*stored.parts, *stored.unreadable}
     namespace, planned = register_namespace(settings), plan.register or Register()
+    moving = snapshot.state.moving if snapshot.state else frozenset()
     return Declarations(
         names.BUCKET_TYPE,
         version("pulumi-kubernetes"),
         kubernetes.provider(snapshot.cluster_id, settings),
         DELETE_TIMEOUT,
         [
-            _declaration(digit, data, namespace, stack, is_live=digit in live)
+            # A bucket leaves its former namespace only once the new one has it.
+            replace(
+                _declaration(digit, data, namespace, stack, is_live=digit in live),
+                creates_first=digit in moving,
+            )
             for digit, data in register.data(planned).items()
         ],
     )

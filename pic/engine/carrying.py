@@ -1,0 +1,98 @@
+"""Finds the entries that the register lacks, because it is lost, stale or in a new namespace.
+
+The state has the whole data of each ConfigMap that the last deployment wrote. After a change of
+`pic:registerNamespace`, the ConfigMaps in the former namespace may be newer than that.
+"""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from pic.backend.state import StackState
+from pic.cluster import listing
+from pic.core.errors import RefusedError
+from pic.core.json_values import Raw, mapping, text
+from pic.model.access import NO_ACCESS
+from pic.model.register import Register, RegisterStatus, bucket_of
+from pic.model.writes import NO_WRITES
+from pic.run.situation import Situation
+from pic.settings.kinds import CONFIG_MAP, register_namespace
+from pic.snapshot import failures, register
+
+
+def moving(situation: Situation, state: StackState) -> dict[str, str]:
+    """Return the former namespace of each ConfigMap that the state has in one, by its digit."""
+    namespaces = (
+        mapping(it.get("metadata"), "metadata").get("namespace") for it in state.config_maps
+    )
+    found = dict(zip(state.buckets, map(text, namespaces), strict=True))
+    now = register_namespace(situation.settings)
+    return {digit: it for digit, it in found.items() if now and it not in ("", now)}
+
+
+def carried(situation: Situation, state: StackState) -> tuple[Situation, Register]:
+    """Return a situation with the record of writes that belongs to those entries, and the entries.
+
+    Raises:
+        RefusedError: The run would delete the former register, and write no new one.
+        ClusterError: The former namespace could not be read.
+    """
+    label, newest = situation.config.label, situation.memory.stored
+    former = [*_former(situation, state)]
+    entries = Register()
+    for copy in (register.read(it).get(label) for it in (state.config_maps, former)):
+        # A namesake may have its register in the former namespace by now.
+        if copy and all(
+            it.stack_id in ("", situation.settings.stack_id) for it in copy.buckets.values()
+        ):
+            entries = _with_newer(entries, copy, newest)
+    before = situation.snapshot.writes.get(label, NO_WRITES)
+    noted = failures.read_writes(former).get(label, NO_WRITES)
+    noted = noted.with_failed(failures.read(former).get(label, ()))
+    # Kubernetes deletes the record with a register. The state knows which writes have ended.
+    made = {host for host, it in state.resources.items() if it.urn not in state.unfinished}
+    unconfirmed = {
+        host: NO_ACCESS for host, it in entries.hosts.items() if not (it.gone or host in made)
+    }
+    writes = replace(
+        before,
+        unconfirmed={**unconfirmed, **noted.unconfirmed, **before.unconfirmed},
+        is_all=before.is_all or noted.is_all,
+    )
+    if writes == before:
+        return situation, entries
+    every = {**situation.snapshot.writes, label: replace(writes, is_stored=False)}
+    return replace(situation, snapshot=replace(situation.snapshot, writes=every)), entries
+
+
+def _former(situation: Situation, state: StackState) -> Iterator[Raw]:
+    settings, namespaces = situation.settings, sorted({*moving(situation, state).values()})
+    if namespaces and situation.memory.stored.status is RegisterStatus.FORBIDDEN:
+        raise RefusedError(
+            f"The register is in namespace {namespaces[0]}, and cannot move to"
+            f" {register_namespace(settings)}, since pic may not list ConfigMaps there. Nothing was"
+            " changed. Grant that (docs/permissions.md), or restore pic:registerNamespace."
+        )
+    for namespace in namespaces:
+        there = replace(settings, register_namespace=namespace)
+        yield from listing.read_register(situation.transport, there).get(CONFIG_MAP, ())
+
+
+def _with_newer(entries: Register, copy: Register, stored: Register) -> Register:
+    """Add the buckets of a copy that are newer than any other one."""
+    known = {**stored.buckets, **entries.buckets}
+    newer = {
+        digit: bucket
+        for digit, bucket in copy.buckets.items()
+        if digit not in known or known[digit].serial < bucket.serial
+    }
+    return Register(
+        hosts={
+            **entries.hosts,
+            **{key: it for key, it in copy.hosts.items() if bucket_of(it.host) in newer},
+        },
+        records={
+            **entries.records,
+            **{key: it for key, it in copy.records.items() if bucket_of(it.host) in newer},
+        },
+        buckets={**entries.buckets, **newer},
+    )
