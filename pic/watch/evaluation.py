@@ -18,7 +18,7 @@ from pic.core.json_values import Raw
 from pic.model.access import LOCKS
 from pic.model.operators import Schema
 from pic.model.plan import LiveRecord, Plan, Unanswered
-from pic.model.published import Published
+from pic.model.published import Detail, PublicResource, Published
 from pic.model.register import moment
 from pic.model.secrets import Secret
 from pic.planning.changes import Changes, FieldChange, RecordChanges
@@ -48,11 +48,14 @@ class TargetReading:
     unread: Mapping[str, Unanswered] = field(default_factory=dict)
     shadows: Mapping[str, str] = field(default_factory=dict)
     published: Published | None = None
+    # Two lists are equal without them, and only they show a password that someone has changed.
+    lock_ids: tuple[Mapping[str, int], ...] = ()
 
     @classmethod
     def of(cls, raw: RawSnapshot) -> "TargetReading":
         """Return the part of a reading that is of the targets."""
-        return cls(raw.records, raw.unread, raw.shadows, raw.published)
+        ids = tuple(it.lock_ids for it in raw.published.resources) if raw.published else ()
+        return cls(raw.records, raw.unread, raw.shadows, raw.published, ids)
 
     def added_to(self, raw: RawSnapshot) -> RawSnapshot:
         """Return the contents of the cluster together with these."""
@@ -112,9 +115,15 @@ class Evaluator:
     _next_change: str = field(default="", init=False)
     # Those of the last plan, the one that pic has asked for longest ago first.
     _secrets: dict[tuple[str, str], Secret] = field(default_factory=dict, init=False)
+    # What the last plan has read of single resources; None for one that the next plan reads again.
+    _details: Mapping[int, tuple[PublicResource, Detail] | None] = field(
+        default_factory=dict, init=False
+    )
 
     def refresh(self) -> None:
         """Read the id of the cluster, the CRD's schema and the Secrets, which no follower watches.
+
+        The next plan also reads single resources again.
 
         Raises:
             ClusterError: They cannot be read.
@@ -131,6 +140,9 @@ class Evaluator:
         has_neighbours = neighbours.are_possible(settings)
         if has_neighbours and listing.read_register(self.transport, settings) != self._register:
             self._evaluation = None
+        # No list shows a block or a rule that someone has removed.
+        if self._details:
+            self._details, self._evaluation = {}, None
         self._read_again(list(self._secrets))
 
     @property
@@ -172,14 +184,22 @@ class Evaluator:
         self._register = listing.read_register(self.transport, self.config.settings)
         objects = {**raw.objects, **self._register, **self._of_operator}
         raw = replace(raw, objects=objects, now=self.transport.now())
-        raw = neighbours.marked(raw, self.config.settings)
+        raw = neighbours.marked(self._with_details(raw), self.config.settings)
         closer = Closer(self.environment, self.timeouts, deploys=True)
         situation = gather(self.config, Reading(reading.assembled(raw), self.transport, closer))
         self._evaluation, self._version = _evaluation(situation), version
         self._next_change = situation.plan.next_change
-        self._secrets = dict(situation.snapshot.secrets)
+        self._secrets, self._details = dict(situation.snapshot.secrets), _details(situation)
         self.plan_count += 1
         return self._compare(self._evaluation), situation.plan
+
+    def _with_details(self, raw: RawSnapshot) -> RawSnapshot:
+        """Add what was read of single resources since the resync, if their rows are the same."""
+        if raw.published is None or not self._details:
+            return raw
+        known = ((row, self._details.get(row.id)) for row in raw.published.resources)
+        details = {row.id: it[1] for row, it in known if it and it[0] == row}
+        return replace(raw, published=replace(raw.published, details=details))
 
     def _read(self, *, read_targets: bool) -> tuple[RawSnapshot, Version]:
         """Return everything that planning reads, and a version that changes with it."""
@@ -225,6 +245,19 @@ class Evaluator:
         in_sync = evaluation.verdict.in_sync and evaluation.deployment == self.deployed
         in_sync &= not self.full_at or moment(self.transport.now()) < moment(self.full_at)
         return replace(evaluation, verdict=replace(evaluation.verdict, in_sync=in_sync))
+
+
+def _details(situation: Situation) -> dict[int, tuple[PublicResource, Detail] | None]:
+    """Return what a plan has read of single resources, as far as no run is about to change it."""
+    published, memory = situation.snapshot.published or Published(), situation.memory
+    unsettled = {*situation.changes.names, *(it.host for it in situation.plan.resources if it.held)}
+    unsettled |= {it.host for it in situation.plan.held}
+    details: dict[int, tuple[PublicResource, Detail] | None] = dict.fromkeys(published.unread)
+    for row in published.resources:
+        if row.id not in details and (detail := published.details.get(row.id)):
+            is_settled = row.host not in unsettled and memory.is_confirmed(row.host)
+            details[row.id] = (row, detail) if is_settled else None
+    return details
 
 
 def _evaluation(situation: Situation) -> Evaluation:

@@ -10,13 +10,16 @@ import pytest
 from pic.cluster import listing
 from pic.cluster.listing import CORE, PANGOLIN
 from pic.core.errors import ClusterError
+from pic.model.writes import Writes
 from pic.run import fingerprint
+from pic.snapshot import failures
 from pic.targets.base.interface import ReadTimeouts
 from pic.watch.evaluation import Evaluator
 from pic.watch.store import Store
-from tests.support.api import SHORT_TIMEOUTS, ingress, service
+from tests.support.api import REGISTER, SHORT_TIMEOUTS, ingress, service
 from tests.support.evaluators import refill
-from tests.support.publishing import HOST, Publisher, publishing
+from tests.support.publishing import HOST, LABEL, Publisher, publishing
+from tests.unit.targets.pangolin_api.test_state_kinds import LOCKED, deploy
 
 LIST = "GET /org/home/resources?page=1&pageSize=1000"
 RESOURCES = f"{PANGOLIN}/pangolinresources"
@@ -138,3 +141,41 @@ def test_the_ports_of_a_service_are_followed_and_then_in_sync(publisher):
     evaluation, _ = evaluator.evaluate()
     assert evaluation.deployment == evaluator.deployed
     assert evaluation.verdict.in_sync
+
+
+def in_sync(publisher):
+    evaluator = evaluator_of(publisher)
+    evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
+    assert evaluator.evaluate()[0].verdict.in_sync
+    return evaluator
+
+
+def test_a_password_from_the_dashboard_is_a_reason_for_a_run(publisher):
+    publisher.others = {"read_secrets": True}
+    state = deploy(publisher, ingress("web", HOST, **LOCKED))
+    writes = Writes(lock_ids={publisher.id_of(): state.resources[HOST].lock_ids})
+    publisher.api.notes[f"{REGISTER}/failed"] = failures.config_map("failed", LABEL, {}, writes)
+    evaluator = in_sync(publisher)
+
+    publisher.server.ask("POST", f"/resource/{publisher.id_of()}/password", {"password": "mine"})
+
+    assert not evaluator.evaluate()[0].verdict.in_sync
+
+
+def test_a_single_resource_is_read_again_for_a_resync_and_not_for_each_change(publisher):
+    blocked = ingress("web", HOST, block_access="true")
+    publisher.ingresses(blocked)
+    register = publisher.deploy().plan.register
+    # The list does not vouch for this entry, so each plan has to know the resource itself.
+    hosts = {HOST: replace(register.hosts[HOST], form="2-other")}
+    publisher.remember(replace(register, hosts=hosts))
+    evaluator = evaluator_of(publisher)
+    work = evaluator.evaluate()[0].verdict.work
+    publisher.server.ask("POST", f"/resource/{publisher.id_of()}", {"blockAccess": False})
+    publisher.server.log.clear()
+
+    assert evaluator.evaluate()[0].verdict.work == work
+    assert list(map(str, publisher.server.log)) == [LIST]
+
+    evaluator.refresh()
+    assert evaluator.evaluate()[0].verdict.work != work
