@@ -96,7 +96,6 @@ def test_a_digest_lets_the_change_through(root: Path, capsys: Capture, engines: 
 
     assert run_pic(capsys, "up", "--acknowledge", f"0123456789abcdef,{digest}") == (
         0,
-        f"{CREATED}"
         f"! {HOST} becomes public (was: login)\n"
         f"! {HOST} no longer requires login (sso): Ingress prod/web has no annotation sso\n"
         f"~ {HOST}: spec.httpConfig.sso: true → false\n"

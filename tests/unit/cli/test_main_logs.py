@@ -109,8 +109,6 @@ def test_failures_are_logged_and_the_last_line_has_the_exit_code(
     words = f"1 resource failed; the others are done:\n{HOST} (rateLimited): HTTP 429"
     assert code == 6
     assert log_lines(err) == [
-        # This API server takes no ConfigMap.
-        line("WARN", "cannot note what failed, so pic status may not show it: not found"),
         line(
             "ERROR",
             "resource failed",
