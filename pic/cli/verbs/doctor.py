@@ -29,8 +29,8 @@ def add(verbs: common.Verbs) -> None:
     verb.add_argument(
         "--self-test",
         action="store_true",
-        help="with the target pangolin-api: create a resource without targets, set and remove each"
-        " kind of access, read each back, and delete the resource",
+        help="with the target pangolin-api: create resources that lead nowhere, set and remove each"
+        " kind of access, read each back, and delete the resources",
     )
     verb.set_defaults(run=run)
 

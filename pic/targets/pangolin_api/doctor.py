@@ -2,7 +2,7 @@
 
 The doctor changes nothing. Where it has to know whether the key may write, it sends a request
 without content: Pangolin checks the key first, and then refuses the content. Only the
-self-test writes, to a resource of its own.
+self-test writes, to resources of its own.
 """
 
 from collections.abc import Iterator, Sequence
@@ -12,6 +12,7 @@ from pic.model.published import BaseDomain, PublicResource, Site
 from pic.planning.hosts import api_host
 from pic.report.findings import UNREACHABLE, USAGE, Finding, failed, passed, run_check, skipped
 from pic.settings.parse import Settings
+from pic.settings.ports import allows
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base import plugin_check
@@ -61,21 +62,28 @@ def examine(
     yield _tls(settings)
     yield from _organisation(connected.reader, settings, raw or RawSnapshot())
     if context.self_test:
-        yield from _self_test(connected, settings)
+        yield from _self_test(connected, settings, raw or RawSnapshot())
 
 
-def _self_test(connected: Client, settings: Settings) -> Iterator[Finding]:
+def _self_test(connected: Client, settings: Settings, raw: RawSnapshot) -> Iterator[Finding]:
+    def is_spoken_for(protocol: str, number: int) -> bool:
+        policy = settings.port_policy
+        return any(allows(policy, namespace, protocol, number) for namespace in policy)
+
     try:
-        results = self_test.run(connected, settings.stack_id)
+        results = self_test.run(connected, settings.stack_id, is_spoken_for)
     except PangolinError as error:
         yield _failed(SELF_TEST, error)
         return
+    used = features.in_use(raw, settings)
     for result in results:
         name = f"{SELF_TEST}: {result.feature}"
         if result.error:
             yield _failed(name, result.error)
+        elif result.is_lacking and result.feature in used:
+            yield failed(name, f"this stack uses it, but {result.untried}", exit_code=USAGE)
         elif result.untried:
-            yield skipped(name, result.untried)
+            yield skipped(name, f"not tried, because {result.untried}")
         else:
             yield passed(name, "works, as read back")
 

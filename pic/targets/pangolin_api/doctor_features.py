@@ -10,20 +10,32 @@ from pic.core.errors import ClusterError, FailureClass, PangolinError
 from pic.core.http import Timeouts
 from pic.core.json_values import Raw
 from pic.model import names
+from pic.model.access import LOCKS as LOCK_WORDS
+from pic.model.access import NAMES
 from pic.model.published import PublicResource
+from pic.planning.sources.annotations import PREFIX
 from pic.report.findings import USAGE, Finding, failed, passed, skipped
+from pic.settings.kinds import CONFIG_MAP, GATEWAY, HTTP_ROUTE, INGRESS
 from pic.settings.parse import Settings
 from pic.settings.ports import allows
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.doctor_context import DoctorContext
 from pic.targets.pangolin_api import needs
-from pic.targets.pangolin_api.client import locks, private
+from pic.targets.pangolin_api.client import answers, locks, private, self_test
+from pic.targets.pangolin_api.client.errors import NoRouteError
 from pic.targets.pangolin_api.client.reading import Reader
 
 LOCKS, PRIVATE, PORTS = "pangolin locks", "pangolin private", "pangolin ports"
 # An absent value might count as none, which removes a lock.
 _REFUSED = {"password": 0, "pincode": 0}
+# The annotation and the part of `Access` for each of these features of the self-test.
+_LISTS = {
+    self_test.ROLES: ("sso-roles", "roles"),
+    self_test.USERS: ("sso-users", "users"),
+    self_test.WHITELIST: ("whitelist-emails", "emails"),
+    self_test.RULES: ("rules", "rules"),
+}
 
 
 def sources(context: DoctorContext, settings: Settings) -> RawSnapshot:
@@ -45,8 +57,42 @@ def examine(
         yield from _locks(reader, [locks.ROUTES[it] for it in sorted(used.locks)], ours)
     if used.private:
         yield _private(reader)
+    else:
+        yield from _private_names(reader)
     if settings.port_policy:
         yield from _ports(raw, settings)
+
+
+def in_use(raw: RawSnapshot, settings: Settings) -> set[str]:
+    """Return the optional features of the self-test that the sources or the register use."""
+    used, lists = needs.of(raw), _lists_in_use(raw)
+    features = {*lists, *(self_test.PORTS[it] for it, _ in _asked_ports(raw, settings))}
+    if settings.read_secrets:
+        features |= {LOCK_WORDS[it] for it in used.locks}
+    if used.response_headers:
+        features.add(self_test.RESPONSE_HEADERS)
+    if used.private:
+        features.add(self_test.PRIVATE)
+        features |= {self_test.PRIVATE_ROLES} if self_test.ROLES in lists else set()
+        features |= {self_test.PRIVATE_USERS} if self_test.USERS in lists else set()
+    return features
+
+
+def _lists_in_use(raw: RawSnapshot) -> set[str]:
+    bodies = (body for kind in (INGRESS, HTTP_ROUTE, GATEWAY) for body in raw.objects.get(kind, ()))
+    keys = {key for body in bodies for key in _field(_field(body, "metadata"), "annotations")}
+    buckets = (_field(body, "data") for body in raw.objects.get(CONFIG_MAP, ()))
+    register = "".join(str(text) for data in buckets for text in data.values())
+    return {
+        feature
+        for feature, (annotation, part) in _LISTS.items()
+        if PREFIX + annotation in keys or f'"{NAMES[part]}":' in register
+    }
+
+
+def _field(body: Raw, name: str) -> Raw:
+    value = body.get(name)
+    return value if isinstance(value, dict) else {}
 
 
 def forbidden(
@@ -87,13 +133,32 @@ def _private(reader: Reader) -> Finding:
     return passed(PRIVATE, f"the key may {private.CREATE}, and lists {count} of them", advice)
 
 
-def _ports(raw: RawSnapshot, settings: Settings) -> Iterator[Finding]:
-    asked = {
+def _private_names(reader: Reader) -> Iterator[Finding]:
+    """Advise a stack without private hosts, if its key hides the private resources of others."""
+    blind = "pic cannot see whether a new host takes the name of a private resource"
+    try:
+        private.resources(reader)
+    except NoRouteError:
+        return  # this Pangolin has none
+    except PangolinError as error:
+        if not self_test.lacks_action(error):
+            yield skipped(PRIVATE, f"{blind}. {error}")
+            return
+        advice = f'tick "{answers.label(private.LIST)}" for the key in the dashboard of Pangolin'
+        yield passed(PRIVATE, f"{blind}, because the key may not {private.LIST}", advice)
+
+
+def _asked_ports(raw: RawSnapshot, settings: Settings) -> set[tuple[str, int]]:
+    return {
         port
         for source in assemble.snapshot(raw).ingresses
         for host in source.hosts
         if (port := names.port_of(host)) and allows(settings.port_policy, source.namespace, *port)
     }
+
+
+def _ports(raw: RawSnapshot, settings: Settings) -> Iterator[Finding]:
+    asked = _asked_ports(raw, settings)
     if not asked:
         return
     # Pangolin accepts a port without its entry point, and only Traefik's log tells.

@@ -1,22 +1,62 @@
-"""Tries each kind of access on one resource without targets, which is never public.
+"""Tries each kind of access on resources of its own, through which nothing can be reached.
 
 The Pangolin of a user is soon newer than any that pic was run against. This finds what it does
 differently before a host depends on it.
+
+The host and the ports have no targets, so the proxy gets no route for them. A private resource must
+have a destination, and gets a name that no DNS has.
 """
 
-from collections.abc import Callable, Iterator, Mapping
+import secrets
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.model import access
-from pic.model.published import PublicResource
-from pic.targets.pangolin_api.client import answers, naming, readback, reading
+from pic.model.names import TCP, UDP, port_name
+from pic.model.published import BaseDomain, PublicResource
+from pic.targets.pangolin_api.client import (
+    answers,
+    naming,
+    parse,
+    private,
+    private_writing,
+    readback,
+    reading,
+)
 from pic.targets.pangolin_api.client.client import Client
-from pic.targets.pangolin_api.client.errors import NotInForceError, UnfinishedError
-from pic.targets.pangolin_api.client.model import BLOCK, SSO, Live, Rule, Wanted
+from pic.targets.pangolin_api.client.errors import (
+    NoRouteError,
+    NotInForceError,
+    RejectedError,
+    UnfinishedError,
+)
+from pic.targets.pangolin_api.client.model import (
+    BLOCK,
+    ENABLED,
+    SSO,
+    Credentials,
+    Live,
+    Rule,
+    Target,
+    Wanted,
+)
+from pic.targets.pangolin_api.client.targets import NOWHERE
 
+# The features that a key or a server may lack. `access.LOCKS` and `PORTS` name the others.
+ROLES, USERS, WHITELIST, RULES = "roles", "users", "whitelist", "rules"
+RESPONSE_HEADERS = "response headers"
+PRIVATE, PRIVATE_ROLES, PRIVATE_USERS = "private host", "private roles", "private users"
+PORTS = {TCP: "TCP port", UDP: "UDP port"}
+# IANA reserves these numbers and assigns them to no service.
+PORT_NUMBERS = range(225, 242)
+
+_OPTIONAL = frozenset(
+    {ROLES, USERS, WHITELIST, RULES, RESPONSE_HEADERS, PRIVATE, PRIVATE_ROLES, PRIVATE_USERS}
+).union(access.LOCKS.values(), PORTS.values())
 _NAME = "pic-self-test"
 _INNER = "inner.example.com"
 _RULES = (
@@ -27,6 +67,8 @@ _RULES = (
     Rule(5, "DROP", "PATH", "/*"),
 )
 Fields = Mapping[str, Any]
+_OFF_AND_ON: tuple[Fields, ...] = ({"enabled": False}, {"enabled": True})
+_BLOCK_AND_LIFT: tuple[Fields, ...] = ({"block": True}, {"block": False})
 
 
 @frozen
@@ -36,99 +78,156 @@ class Result:
     Attributes:
         error: Why it fails; None if it works, or was not tried.
         untried: Why it was not tried; empty if it was.
+        is_lacking: Whether it was not tried because the key or the server lacks it. That is a
+            failure only for a stack that uses it.
     """
 
     feature: str
     error: PangolinError | None = None
     untried: str = ""
+    is_lacking: bool = False
 
 
-def run(client: Client, stack_id: str) -> list[Result]:
-    """Try every feature, and delete the resource, also after an interrupt.
+class _LackingError(PangolinError):
+    """This Pangolin does not have a feature."""
+
+
+class _UntriedError(PangolinError):
+    """The organisation has nothing to try a feature with."""
+
+
+def run(
+    client: Client, stack_id: str, is_spoken_for: Callable[[str, int], bool] = lambda *_: False
+) -> list[Result]:
+    """Try every feature, and delete the resources, also after an interrupt.
+
+    Args:
+        client: Writes to the organisation.
+        stack_id: Tells the resources of this test from those of another stack's.
+        is_spoken_for: Says whether the stack may publish a port, which the test then leaves alone.
 
     Raises:
-        PangolinError: The organisation has no place for the resource, or cannot be listed.
+        PangolinError: The organisation has no place for the resources, or cannot be listed.
     """
-    test = _Test(client, _wanted(client, stack_id))
-    test.clear()  # what a killed run has left
+    domain = _domain(client)
+    ports = (_Port(client, stack_id, it, is_spoken_for) for it in PORTS)
+    subjects = (_Host(client, stack_id, domain), *ports, _Private(client, stack_id, domain))
+    results: list[Result] = []
     try:
-        results = list(test.features())
+        for subject in subjects:
+            results += subject.features()
+            # Where the key may not delete, each further resource would be left behind as well.
+            if _tried("removal", subject.clear).error:
+                break
     finally:
-        removal = _tried("removal", test.clear)
-    return [*results, removal]
+        removals = [_tried("removal", it.clear) for it in subjects]
+    return [*results, *([*_distinct(removals)] or [Result("removal")])]
 
 
-def _wanted(client: Client, stack_id: str) -> Wanted:
+def _distinct(results: Sequence[Result]) -> Iterator[Result]:
+    """Yield the results that failed, and of those with the same message only one."""
+    yield from {str(it.error): it for it in results if it.error}.values()
+
+
+def _domain(client: Client) -> BaseDomain:
     domains = [it for it in client.reader.domains() if it.verified and not it.exact]
     if not domains:
         raise PangolinError(
             "the organisation has no verified base domain that can have a host below it",
             kind=FailureClass.INVALID,
         )
-    domain = min(domains, key=lambda it: it.base)
+    return min(domains, key=lambda it: it.base)
+
+
+def _label(name: str, stack_id: str) -> str:
     # Without the hyphen at the end, no stack takes it for one of its hosts.
-    label = naming.prefix("self-test", stack_id).removesuffix("-").lower()
+    return naming.prefix(name, stack_id).removesuffix("-").lower()
+
+
+def _below(domain: BaseDomain, label: str) -> Wanted:
     return Wanted(f"{label}.{domain.base}", label, domain.id, label, (), sso=False)
 
 
 def _tried(feature: str, work: Callable[[], None]) -> Result:
     try:
         work()
+    except _UntriedError as error:
+        return Result(feature, untried=str(error))
     except PangolinError as error:
         cause = error.__cause__ if isinstance(error, UnfinishedError) else error
         if isinstance(cause, NotInForceError):
             return Result(feature, _differs(cause.gaps))
+        if feature in _OPTIONAL and (isinstance(cause, _LackingError) or lacks_action(cause)):
+            return Result(feature, untried=str(error), is_lacking=True)
         return Result(feature, error)
     return Result(feature)
+
+
+def lacks_action(error: BaseException | None) -> bool:
+    """Say whether Pangolin accepts the key, but the key lacks the action for a request."""
+    return isinstance(error, RejectedError) and error.kind is FailureClass.AUTH
 
 
 def _differs(how: str) -> PangolinError:
     return PangolinError(f"Pangolin accepts it, but {how}")
 
 
-class _Test:
-    """The resource of the test."""
+def _credentials(lock: str, _stamp: str) -> Credentials:
+    """Return a value that nobody ever learns."""
+    if lock == "pincode":
+        return Credentials(f"{secrets.randbelow(10**6):06}")
+    return Credentials(secrets.token_urlsafe(), _NAME if lock == "basic_auth" else "")
+
+
+class _Subject(ABC):
+    """One resource of the test."""
 
     def __init__(self, client: Client, wanted: Wanted) -> None:
         self._client, self._reader, self._wanted = client, client.reader, wanted
         self._id = 0
 
+    @abstractmethod
     def features(self) -> Iterator[Result]:
-        yield _tried("public host", self._create)
-        if not self._id:
-            return
-        yield self._feature("login", {"sso": True}, {"sso": False}, {"sso": True})
-        yield self._feature("block", {"block": True}, {"block": False})
-        yield self._members("roles", self._role)
-        yield self._members("users", self._user)
-        emails = frozenset({f"{_NAME}@example.com", "*@example.org"})
-        yield self._feature("whitelist", {"emails": emails}, {"emails": frozenset()})
-        yield self._feature("rules", {"rules": _RULES}, {"rules": _RULES[2:]}, {"rules": ()})
-        yield self._feature("headers", {"headers": ("X-Pic: test",)}, {"headers": ()})
-        yield self._feature("host header", {"host_header": _INNER}, {"host_header": ""})
-        yield self._feature("TLS name", {"tls_server_name": _INNER}, {"tls_server_name": ""})
-        yield self._feature("sticky session", {"sticky": True}, {"sticky": False})
+        """Create the resource, and try on it what its kind can have."""
+
+    @abstractmethod
+    def _rows(self) -> list[PublicResource]:
+        """Return the resources that this test, or one that was killed, has made."""
 
     def clear(self) -> None:
-        """Delete the resource of the test, and look that it is gone."""
+        """Delete the resources of the test, and look that they are gone."""
         rows = self._rows()
-        for row in rows:
-            self._client.delete(row.id)
-        if rows and self._rows():
-            raise _differs(f"it still has {self._wanted.host}: delete that in the dashboard")
+        if not rows:
+            return
+        left = f"{', '.join(it.name for it in rows)}: delete that in the dashboard"
+        try:
+            for row in rows:
+                self._delete(row.id)
+        except PangolinError as error:
+            raise PangolinError(f"{error}. Pangolin still has {left}", kind=error.kind) from error
+        if self._rows():
+            raise _differs(f"it still has {left}")
 
-    def _rows(self) -> list[PublicResource]:
-        rows = self._reader.at(self._wanted.host)
-        return [it for it in rows if naming.is_ours(it, self._wanted.nice_id) and not it.targets]
+    def _delete(self, number: int) -> None:
+        self._client.delete(number)
+
+    def _publish(self) -> int:
+        return self._client.create(self._wanted)
+
+    def _read(self, wanted: Wanted) -> Live | None:
+        return self._reader.live(self._id, wanted)
+
+    def _write(self, live: Live, wanted: Wanted) -> None:
+        self._client.update(live, wanted)
 
     def _create(self) -> None:
+        self.clear()  # what a killed run has left
         try:
-            self._id = self._client.create(self._wanted)
+            self._id = self._publish()
         except UnfinishedError as error:
             self._id = error.resource
             raise
         self._check(self._wanted)
-        self._check_list(self._wanted)
 
     def _role(self) -> frozenset[object]:
         return frozenset([it.id for it in self._reader.roles() if not it.admin][:1])
@@ -136,33 +235,38 @@ class _Test:
     def _user(self) -> frozenset[object]:
         return frozenset(it.id for it in self._reader.users()[:1])
 
-    def _members(self, part: str, some: Callable[[], frozenset[object]]) -> Result:
-        try:
-            ids = some()
-        except PangolinError as error:
-            return Result(part, error)
-        if not ids:
-            return Result(part, untried=f"the organisation has no {part} that can be named")
-        return self._feature(part, {part: ids}, {part: frozenset()})
-
-    def _feature(self, name: str, *states: Fields) -> Result:
+    def _members(self, name: str, part: str, some: Callable[[], frozenset[object]]) -> Result:
         def work() -> None:
-            for fields in states:
-                live = self._live(replace(self._wanted, **fields))
-                # What an earlier feature has left must not fail this one.
-                left = {"sso": live.flag(SSO) is not False, "block": bool(live.flag(BLOCK))}
-                wanted = replace(self._wanted, **{**left, **fields})
-                self._client.update(live, wanted)
-                self._check(wanted)
-                if "sso" in fields:
-                    self._check_list(wanted)
+            if not (ids := some()):
+                raise _UntriedError(f"the organisation has no {part} that can be named")
+            self._go_through({part: ids}, {part: frozenset()})
 
         return _tried(name, work)
 
+    def _feature(self, name: str, *states: Fields) -> Result:
+        return _tried(name, lambda: self._go_through(*states))
+
+    def _go_through(self, *states: Fields) -> None:
+        for fields in states:
+            live = self._live(replace(self._wanted, **fields))
+            # What an earlier feature has left must not fail this one.
+            left = {
+                "sso": live.flag(SSO) is not False,
+                "block": bool(live.flag(BLOCK)),
+                "enabled": live.flag(ENABLED) is not False,
+            }
+            wanted = replace(self._wanted, **{**left, **fields})
+            self._write(live, wanted)
+            self._check(wanted)
+            if "sso" in fields:
+                self._check_list(wanted)
+
     def _live(self, wanted: Wanted) -> Live:
-        live = self._reader.live(self._id, wanted)
+        live = self._read(wanted)
         if live is None:
             raise PangolinError(f"someone has deleted {wanted.host}: run the test again")
+        for error in live.unread.values():
+            raise error
         return live
 
     def _check_list(self, wanted: Wanted) -> None:
@@ -172,8 +276,6 @@ class _Test:
 
     def _check(self, wanted: Wanted) -> None:
         live = self._live(wanted)
-        for error in live.unread.values():
-            raise error
         problems = [
             readback.unknown(live, wanted),
             *(gap.text for gap in readback.gaps(live, wanted)),
@@ -182,17 +284,173 @@ class _Test:
         if any(problems):
             raise _differs(", ".join(filter(None, problems)))
         if live.hides_users:
-            raise PangolinError(
+            raise RejectedError(
                 "pic cannot read back which users pass: tick"
                 f' "{answers.label(reading.POLICY_ACTION)}" for the key',
                 kind=FailureClass.AUTH,
             )
 
 
+class _Host(_Subject):
+    """A public host without targets."""
+
+    def __init__(self, client: Client, stack_id: str, domain: BaseDomain) -> None:
+        wanted = _below(domain, _label("self-test", stack_id))
+        super().__init__(client, replace(wanted, credentials=_credentials))
+
+    def features(self) -> Iterator[Result]:
+        yield _tried("public host", self._begin)
+        if not self._id:
+            return
+        yield self._feature("login", {"sso": True}, {"sso": False}, {"sso": True})
+        yield self._feature("block", *_BLOCK_AND_LIFT)
+        yield self._feature("disabled host", *_OFF_AND_ON)
+        yield self._members(ROLES, "roles", self._role)
+        yield self._members(USERS, "users", self._user)
+        emails = frozenset({f"{_NAME}@example.com", "*@example.org"})
+        yield self._feature(WHITELIST, {"emails": emails}, {"emails": frozenset()})
+        yield self._feature(RULES, {"rules": _RULES}, {"rules": _RULES[2:]}, {"rules": ()})
+        for lock, word in access.LOCKS.items():
+            renewed = {"locks": {lock: "second"}, "renewed": frozenset({lock})}
+            yield self._feature(word, {"locks": {lock: "first"}}, renewed, {"locks": {lock: ""}})
+        yield self._feature("headers", {"headers": ("X-Pic: test",)}, {"headers": ()})
+        yield _tried(RESPONSE_HEADERS, self._response_headers)
+        yield self._feature("host header", {"host_header": _INNER}, {"host_header": ""})
+        yield self._feature("TLS name", {"tls_server_name": _INNER}, {"tls_server_name": ""})
+        yield self._feature("sticky session", {"sticky": True}, {"sticky": False})
+
+    def _begin(self) -> None:
+        self._create()
+        self._check_list(self._wanted)
+
+    def _response_headers(self) -> None:
+        if not self._reader.dialect.response_headers:
+            raise _LackingError("this Pangolin cannot set response headers: update it to 1.24")
+        self._go_through({"response_headers": ("X-Pic: test",)}, {"response_headers": ()})
+
+    def _rows(self) -> list[PublicResource]:
+        # A killed test may have chosen another base domain.
+        label = self._wanted.nice_id
+        rows = [it for it in self._reader.resources(label) if it.host.startswith(f"{label}.")]
+        return [it for it in rows if naming.is_ours(it, label) and not it.targets]
+
+
+class _Port(_Subject):
+    """A port without targets, whose number neither the stack nor another resource has."""
+
+    def __init__(
+        self,
+        client: Client,
+        stack_id: str,
+        protocol: str,
+        is_spoken_for: Callable[[str, int], bool],
+    ) -> None:
+        label = _label(f"self-test-{protocol}", stack_id)
+        super().__init__(client, Wanted("", label, "", None, (), sso=False))
+        self._name = PORTS[protocol]
+        self._ports = {
+            port_name(protocol, it) for it in PORT_NUMBERS if not is_spoken_for(protocol, it)
+        }
+
+    def features(self) -> Iterator[Result]:
+        yield _tried(self._name, self._begin)
+
+    def _begin(self) -> None:
+        self._create()
+        self._go_through(*_OFF_AND_ON)
+
+    def _publish(self) -> int:
+        free = sorted(self._ports - {it.host for it in self._reader.resources()})
+        if not free:
+            raise _UntriedError(
+                f"the ports {PORT_NUMBERS[0]} to {PORT_NUMBERS[-1]}, which the test uses, are all"
+                " in pic:portPolicy or have a resource"
+            )
+        # By chance, so that the tests of two stacks seldom meet.
+        self._wanted = replace(self._wanted, host=secrets.choice(free))
+        try:
+            return super()._publish()
+        except RejectedError as error:
+            if "allow_raw_resources" not in str(error):
+                raise
+            raise _LackingError(
+                "this Pangolin has no TCP and UDP ports: set flags.allow_raw_resources in its"
+                " config.yml"
+            ) from error
+
+    def _rows(self) -> list[PublicResource]:
+        # A create that was killed has no marker yet, so only its number tells that it is ours.
+        return [
+            it
+            for it in self._reader.resources()
+            if (it.nice_id == self._wanted.nice_id and not it.targets)
+            or (it.host in self._ports and naming.is_unfinished(it))
+        ]
+
+
+class _Private(_Subject):
+    """A private host that leads nowhere."""
+
+    def __init__(self, client: Client, stack_id: str, domain: BaseDomain) -> None:
+        wanted = _below(domain, _label("self-test-private", stack_id))
+        super().__init__(client, replace(wanted, sso=True, private=True))
+
+    def features(self) -> Iterator[Result]:
+        yield _tried(PRIVATE, self._begin)
+        if self._id:
+            yield self._members(PRIVATE_ROLES, "roles", self._role)
+            yield self._members(PRIVATE_USERS, "users", self._user)
+
+    def _begin(self) -> None:
+        self._create()
+        self._go_through(*_BLOCK_AND_LIFT, *_OFF_AND_ON)
+
+    def _publish(self) -> int:
+        # Only a newt checks health, and only a newt serves a private resource.
+        newts = [it.id for it in self._reader.sites() if it.checks]
+        if not newts:
+            raise _LackingError("a private host needs a site of the kind newt: create one")
+        self._wanted = replace(self._wanted, targets=(Target(min(newts), NOWHERE, 80),))
+        try:
+            return private_writing.create(self._reader, self._wanted)
+        except NoRouteError as error:
+            raise _LackingError("this Pangolin has no private resources: update it") from error
+        except RejectedError as error:
+            # A Pangolin that is older than the mode refuses it as a wrong value.
+            if "licence" not in str(error) and 'at "mode"' not in str(error):
+                raise
+            raise _LackingError(str(error)) from error
+
+    def _read(self, wanted: Wanted) -> Live | None:
+        return private.live(self._reader, self._id, wanted)
+
+    def _write(self, live: Live, wanted: Wanted) -> None:
+        private_writing.update(self._reader, live, wanted)
+
+    def _delete(self, number: int) -> None:
+        private_writing.delete(self._reader, number)
+
+    def _rows(self) -> list[PublicResource]:
+        try:
+            rows = private.resources(self._reader)
+        except PangolinError as error:
+            # A create lists first, so a test that cannot list has made none.
+            if not self._id and (lacks_action(error) or isinstance(error, NoRouteError)):
+                return []
+            raise
+        label = self._wanted.nice_id
+        ours = [it for it in rows if it.host.startswith(f"{label}.")]
+        return [it for it in ours if all(target.ip == NOWHERE for target in it.targets)]
+
+
 def _of_requests(live: Live, wanted: Wanted) -> Iterator[str]:
     """Yield what differs in how requests go on."""
     pairs = {
         "headers": (wanted.headers, access.header_lines(live.fields.get("headers"))),
+        parse.RESPONSE_HEADERS: (
+            wanted.response_headers,
+            access.header_lines(live.fields.get(parse.RESPONSE_HEADERS)),
+        ),
         "setHostHeader": (wanted.host_header, live.fields.get("setHostHeader")),
         "tlsServerName": (wanted.tls_server_name, live.fields.get("tlsServerName")),
         "stickySession": (wanted.sticky, live.fields.get("stickySession")),

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from dev.pangolin_api import V1_15, Pangolin
+from dev.pangolin_api import V1_15, Fault, Pangolin
 from pic.report.findings import CheckStatus, Finding
 from pic.targets.pangolin_api.client.connection import KEY
 from pic.targets.pangolin_api.target import PangolinApi
@@ -112,6 +112,33 @@ def test_a_wrong_key_is_named(checkout: FakeCheckout, server: Pangolin, key: str
     failed = [it for it in found.values() if it.verdict is CheckStatus.FAIL]
     assert [it.exit_code for it in failed if it.name != "pangolin plugin"] == [2]
     assert key not in repr([it for it in found.values() if it.name != "pangolin api"])
+
+
+def about_private(checkout: FakeCheckout, server: Pangolin) -> list[Finding]:
+    context = checkout.context(environment={KEY: server.key})
+    found = PangolinApi().examine(context, settings_for(server.url))
+    return [it for it in found if it.name == "pangolin private"]
+
+
+def test_a_key_that_hides_private_resources_gets_advice(
+    checkout: FakeCheckout, server: Pangolin
+) -> None:
+    server.forbid("listSiteResources")
+
+    [found] = about_private(checkout, server)
+
+    assert (found.verdict, found.exit_code) == (CheckStatus.PASS, 0)
+    assert "cannot see whether a new host takes the name of a private resource" in found.message
+    assert 'tick "List Site Resources"' in found.remedy
+
+
+@pytest.mark.parametrize(("status", "verdicts"), [(404, []), (500, [CheckStatus.SKIPPED])])
+def test_private_resources_that_cannot_be_listed_fail_no_stack_without_them(
+    checkout: FakeCheckout, server: Pangolin, status: int, verdicts: list[CheckStatus]
+) -> None:
+    server.inject(Fault("answer", path="/site-resources", status=status, body="<html>"))
+
+    assert [it.verdict for it in about_private(checkout, server)] == verdicts
 
 
 def test_an_old_pangolin_is_named(checkout: FakeCheckout) -> None:

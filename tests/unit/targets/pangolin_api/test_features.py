@@ -316,7 +316,7 @@ def test_only_a_route_with_response_headers_asks_for_them(publisher):
 
 
 def test_the_doctor_checks_only_the_features_in_use(publisher, tmp_path):
-    publisher.server.forbid("setResourcePincode", private.LIST)
+    publisher.server.forbid("setResourcePincode", private.CREATE)
     assert not {"pangolin locks", "pangolin private", "pangolin ports"} & {
         *doctor(publisher, tmp_path)
     }
@@ -329,6 +329,7 @@ def test_the_doctor_checks_only_the_features_in_use(publisher, tmp_path):
 
     publisher.ingresses(ingress("a", HOST, **PIN), ingress("b", "b.example.com", **PRIVATE))
     ports(publisher, tcp="15432:80, 22:80", udp="15353:53")
+    publisher.server.forbid(private.LIST)
     found = doctor(publisher, tmp_path)
 
     assert "may not setResourcePincode" in found["pangolin locks"].message
