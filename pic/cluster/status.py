@@ -14,7 +14,6 @@ from pic.model.plan import LiveResource
 from pic.planning.ownership.memory import OwnerKind, Ownership
 from pic.planning.sources.paths import served_path
 from pic.report import commands
-from pic.report.review import access
 from pic.snapshot import pangolin
 from pic.snapshot.parse import identity
 
@@ -150,7 +149,7 @@ def _readable(live: LiveResource, raw: Raw) -> StatusRow:
         *(live.host, *live.key, ready_state, live.status, message),
         url=text(status.get("url")),
         binding=text(status.get("bindingMode")),
-        access=access(live.spec).value,
+        access=live.policy.label,
         path=served_path(live.spec.targets),
     )
 

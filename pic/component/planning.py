@@ -29,7 +29,6 @@ from pic.run.reading import Closer
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings, parse
-from pic.targets import registry as targets
 
 Connect: TypeAlias = Callable[[Settings, Mapping[str, str]], Transport]
 
@@ -120,9 +119,6 @@ class Reader:
         else:
             situation = situations.gather(config, reading.Cluster(transport, closer))
             situation = settling.settle(situation, self.environment, Clock(self.info))
-        # The list of Pangolin shows neither a block nor rules, and a program has no `pic drift`.
-        unseen = targets.of_hosts(config.settings).unseen(situation.snapshot)
-        situation = situations.with_closer_look(situation, unseen)
         situation = prepare.complete(situation, past.state)
         # Not earlier, since only the state may know why Pangolin does not answer.
         _refuse_unread(situation.unread_targets)

@@ -12,7 +12,8 @@ from pic.core.frozen import frozen
 from pic.engine import repair, unread
 from pic.engine.outcome import owner_of, target_of
 from pic.model.access import NAMES
-from pic.model.plan import Family, LiveRecord, LiveResource
+from pic.model.plan import Family, LiveRecord, LiveResource, Resource
+from pic.model.policy import AccessLevel, is_bypassed
 from pic.model.published import Published
 from pic.planning.changes import FieldChange, differences
 from pic.planning.ownership.inventory import Inventory
@@ -22,6 +23,7 @@ from pic.run.situation import Situation
 from pic.targets.registry import TARGETS
 
 NOTHING_PUBLISHED = Published()
+IN_FORCE = "access in force"
 UNTRACKED = "belongs to this stack, but the last deployment did not declare it"
 
 
@@ -82,6 +84,11 @@ class Drift:
     def __bool__(self) -> bool:
         """Whether anything differs."""
         return bool(self.objects or self.records)
+
+    @property
+    def is_bypassed(self) -> bool:
+        """Whether a protection has no effect, and no deployment would mend that."""
+        return any(field.path == IN_FORCE for it in self.objects for field in it.fields)
 
 
 def find(state: StackState, situation: Situation) -> Drift:
@@ -173,8 +180,21 @@ def _declared(
                 )
                 for it in by_hand.get(host, ())
             )
-            if fields := (*differences(declared, live), *locks):
+            if fields := (*differences(declared, live), *locks, *_bypassed(declared, live)):
                 yield DriftedObject(host, resource.key, Kind.CHANGED, fields)
+
+
+def _bypassed(declared: Resource, live: LiveResource) -> Iterator[FieldChange]:
+    """Yield that a protection has no effect because of something that pic did not set."""
+    asked = declared.policy
+    # What pic has set and someone has removed is a difference of its own.
+    is_intact = not is_bypassed(live.spec.policy, asked) or live.policy.shared
+    if (
+        is_intact
+        and (live.twin or is_bypassed(live.policy, asked))
+        and asked.level is not AccessLevel.PUBLIC
+    ):
+        yield FieldChange(IN_FORCE, live.policy.label, asked.label)
 
 
 def _untracked(

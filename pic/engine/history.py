@@ -21,7 +21,6 @@ from pic.model.plan import WAS_PRIVATE, Spec
 from pic.model.register import HostEntry
 from pic.planning import changes
 from pic.planning.explain.past import ADOPTED, AFTER_GAP, REASONS, Deployment, Happening, What
-from pic.report.review import access
 from pic.run import provenance
 from pic.snapshot import register
 
@@ -197,8 +196,8 @@ def _time(seconds: object) -> str:
 def _earlier(after: StackState) -> Iterator[Happening]:
     """Yield what is older than every deployment that the backend has."""
     for host, resource in sorted(after.resources.items()):
-        access_ = access(_spec(resource))
-        yield Happening("", host, What.EXPOSED, "/".join(resource.key), access_)
+        level = _spec(resource).policy.level
+        yield Happening("", host, What.EXPOSED, "/".join(resource.key), level)
     for _, record in sorted(after.records.items()):
         yield Happening("", record.host, What.EXPOSED, record.ip, is_record=True)
 
@@ -243,7 +242,7 @@ def _of_host(
     if old and old.key[0] != new.key[0]:
         what, place = What.MOVED, f"{'/'.join(old.key)} → {place}"
     return Happening(
-        *(deployment.time, host, what, place, access(spec), fields), deployment=deployment
+        *(deployment.time, host, what, place, spec.policy.level, fields), deployment=deployment
     )
 
 

@@ -7,8 +7,16 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from pic.model.plan import Spec
+from pic.model.policy import MEMBERS, Part
+from pic.model.widening import widenings
 from pic.run import planning
 from pic.run.situation import Situation
+
+_LEFT = {
+    Part.BLOCKED: "lacks its block",
+    Part.PRIVATE: "is on the internet, although it should be private",
+    Part.RULES: "has its former rules",
+}
 
 
 def undone(situation: Situation) -> str:
@@ -36,16 +44,15 @@ def _kept_open(kept: Spec, asked: Spec | None) -> Iterator[str]:
     if asked is None:
         yield "exists, although no Ingress asks for it"
         return
-    if asked.http.block_access and not kept.http.block_access:
-        yield "lacks its block"
-    if asked.access.private and not kept.access.private:
-        yield "is on the internet, although it should be private"
-    for part in ("roles", "users", "emails"):
-        if dropped := {*(getattr(kept.access, part) or ())} - {
-            *(getattr(asked.access, part) or ())
-        }:
-            yield f"admits {', '.join(sorted(dropped))}, which its Ingress no longer names"
-    if kept.access.locks.items() - asked.access.locks.items():
+    # What is kept is more open than what is asked if going back from there would open the host.
+    wanted, policy = asked.policy, kept.policy
+    parts = {it.part for it in widenings(wanted, policy)}
+    yield from (words for part, words in _LEFT.items() if part in parts)
+    for part in sorted(parts.intersection((*MEMBERS, Part.EMAILS))):
+        dropped = sorted({*getattr(policy, part)} - {*(getattr(wanted, part) or ())})
+        yield f"admits {', '.join(dropped)}, which its Ingress no longer names"
+    # That includes the old value of one that was rotated.
+    if policy.locks.items() - wanted.locks.items():
         yield "accepts a password or a PIN that its Ingress no longer names"
-    if (kept.access.rules or ()) != (asked.access.rules or ()):
-        yield "has its former rules"
+    if parts:
+        yield "lacks the login that its Ingress asks for"

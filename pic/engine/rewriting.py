@@ -24,7 +24,7 @@ def needs_state(situation: Situation) -> bool:
 
 
 def _locked(situation: Situation) -> Iterator[tuple[Resource, LiveResource]]:
-    lives = {it.key: it for it in situation.snapshot.live if it.lock_ids and not it.policy}
+    lives = {it.key: it for it in situation.snapshot.live if it.lock_ids and not it.policy.shared}
     for resource in situation.plan.resources:
         if resource.spec.access.locks and resource.key in lives:
             yield resource, lives[resource.key]

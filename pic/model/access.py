@@ -19,7 +19,7 @@ OPENNESS = (DENY, PASS, ALLOW)
 # The login methods with a value from a Secret: their parts of `Access`, and their words.
 LOCKS = {"password": "password", "pincode": "PIN", "basic_auth": "basic login"}
 # Values of rules that concern every visitor.
-_EVERYONE = frozenset({"0.0.0.0/0", "::/0", "/*", "ALL"})
+_EVERYONE = frozenset({"0.0.0.0/0", "::/0", "ALL"})
 
 
 @frozen
@@ -45,9 +45,29 @@ class AccessRule:
         return replace(self, action=PASS) if self.action == ALLOW else self
 
     @property
-    def opens_to_everyone(self) -> bool:
-        """Whether it lets every visitor pass, as far as one rule can say it."""
-        return self.action == ALLOW and self.value in _EVERYONE
+    def is_total(self) -> bool:
+        """Whether it fits every request. A range is of one IP version, and `ALL` skips some."""
+        return self.match == "path" and set(filter(None, self.value.split("/"))) == {"*"}
+
+    @property
+    def concerns_everyone(self) -> bool:
+        """Whether it fits about every visitor from the internet."""
+        return self.is_total or self.value in _EVERYONE
+
+    def covers(self, other: "AccessRule") -> bool:
+        """Say whether it surely fits every request that another rule fits."""
+        if self.is_total or (self.match, self.value) == (other.match, other.value):
+            return True
+        if self.match == other.match == "path":
+            folder = self.value.removesuffix("*")
+            return folder.endswith("/") and folder != self.value and other.value.startswith(folder)
+        if self.match != "cidr" or other.match not in ("cidr", "ip"):
+            return False
+        try:
+            outer, inner = (ip_network(it.value, strict=False) for it in (self, other))
+        except ValueError:
+            return False
+        return inner[0] in outer and inner[-1] in outer
 
 
 def rule(line: str) -> AccessRule:
@@ -152,47 +172,9 @@ class Access:
         return {name: stamp for name in LOCKS if (stamp := getattr(self, name))}
 
     @property
-    def has_login(self) -> bool:
-        """Whether visitors have to show something, even without `sso`."""
-        return bool(self.emails or self.password or self.pincode or self.basic_auth)
-
-    @property
     def protects(self) -> bool:
-        """Whether it says who may pass."""
+        """Whether it names a part that says who may pass."""
         return self is not NO_ACCESS and any(getattr(self, it) is not None for it in _PROTECTING)
-
-    @property
-    def restricts(self) -> bool:
-        """Whether only those pass whom it names.
-
-        Rules do that if they end by denying everyone, and open no path to everyone before.
-        """
-        named = self.roles or self.users or self.has_login or self.private
-        for rule in self.rules or ():
-            if rule.value in _EVERYONE and (rule.action != PASS or not named):
-                return rule.action == DENY
-            if rule.match == "path" and rule.action != DENY and not named:
-                return False
-        return bool(named)
-
-    @property
-    def opens_to_everyone(self) -> bool:
-        """Whether a rule lets every visitor pass, whatever login there is."""
-        return self.rules is not None and any(rule.opens_to_everyone for rule in self.rules)
-
-    @property
-    def is_allow_list(self) -> bool:
-        """Whether its rules alone refuse every visitor but those whom they name, if any.
-
-        Only `deny path /*` refuses all others: a range is of one IP version, and `ALL` skips
-        private addresses.
-        """
-        rules = self.rules or ()
-        if _DENY_ALL not in rules:
-            return False
-        opening = [it for it in rules[: rules.index(_DENY_ALL)] if it.action != DENY]
-        is_open = any(it.match == "path" or it.value in _EVERYONE for it in opening)
-        return not is_open and not _is_vast(it.value for it in opening if it.match == "cidr")
 
     @property
     def kept(self) -> "Access":
@@ -219,7 +201,6 @@ class Access:
 
 NO_ACCESS = Access()
 _PROTECTING = ("roles", "users", "emails", "rules", *LOCKS, "private")
-_DENY_ALL = AccessRule(DENY, "path", "/*")
 # The names that the parts have in JSON, which the register and reports contain.
 NAMES = {
     "roles": "roles",
@@ -237,15 +218,6 @@ NAMES = {
     "basic_auth": "basicAuthSecret",
     "private": "private",
 }
-
-
-def _is_vast(ranges: Iterable[str]) -> bool:
-    """Say whether ranges name an eighth of the addresses of an IP version, or cannot be read."""
-    try:
-        # All public addresses of IPv6 are in an eighth, 2000::/3.
-        return sum(0.5 ** ip_network(it, strict=False).prefixlen for it in ranges) >= 1 / 8
-    except ValueError:
-        return True
 
 
 def _with(access: Access, parts: Mapping[str, Any]) -> Access:

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from pic.core.json_values import MalformedError, Raw, mapping, text
-from pic.model import access, names
+from pic.model import access, names, unmanaged
 from pic.model.register import Bucket, HostEntry, RecordEntry
 
 HEAD = "_bucket"
@@ -116,8 +116,10 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         form=entry.form,
         tenants=" ".join(entry.tenants),
         movedFrom=entry.moved_from,
-        byHand=entry.by_hand,
         access=access.as_json(entry.access),
+        roleIds=list(entry.role_ids),
+        unmanaged=unmanaged.as_json(entry.unmanaged),
+        withheld=entry.withheld,
         since=entry.since,
         serial=entry.serial,
         gone=entry.gone,

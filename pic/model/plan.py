@@ -12,7 +12,7 @@ has checked the types, and each docstring says what stands for an absent field.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import field
+from dataclasses import field, replace
 from enum import StrEnum
 from typing import Protocol
 
@@ -32,6 +32,7 @@ from pic.model.ingress import (
 )
 from pic.model.notices import Held, Notice, Source
 from pic.model.operators import CURRENT_CRD, Organization, Schema, Tunnel
+from pic.model.policy import OPEN, SWITCHES, AccessPolicy, Part, declared
 from pic.model.published import Published
 from pic.model.register import Register, StateMemory
 from pic.model.secrets import Secret
@@ -234,9 +235,25 @@ class Spec:
     access: Access = NO_ACCESS
 
     @property
-    def has_login(self) -> bool:
-        """Whether visitors have to log in, by `sso`, with a code sent by email, or at a lock."""
-        return bool(self.http.sso) or self.access.has_login
+    def policy(self) -> AccessPolicy:
+        """Who gets in by what it declares."""
+        sso, blocked = bool(self.http.sso), bool(self.http.block_access)
+        # In the CRD, an absent `enabled` means true.
+        return declared(self.access, sso=sso, blocked=blocked, enabled=self.enabled is not False)
+
+    def with_policy(self, policy: AccessPolicy) -> "Spec":
+        """Return the same, declaring the parts that a policy manages. Its visibility stays."""
+        has, http, access = self.policy, self.http, policy.into(self.access)
+        # A switch that is absent stays so while it is off.
+        if policy.sso != has.sso:
+            http = replace(http, sso=policy.sso)
+        if policy.blocked != has.blocked:
+            http = replace(http, block_access=policy.blocked)
+        if access.private:
+            access = Access(access.roles, access.users, private=True)
+        enabled = self.enabled if policy.enabled == has.enabled else policy.enabled
+        access = NO_ACCESS if access == NO_ACCESS else access
+        return replace(self, enabled=enabled, http=http, access=access)
 
 
 @frozen
@@ -259,11 +276,13 @@ class LiveResource:
         going: The deletion of the object or of its namespace; None if neither is being deleted.
         published: The id of a resource in Pangolin itself, as in `PublicResource`; else 0.
         shallow: Whether only what the list of Pangolin shows is known: of the targets, the address.
-        policy: The id of the shared policy of Pangolin that decides who passes; 0 for none.
+        found: Who gets into a resource in Pangolin itself, whoever has set it; else None.
         unread: Why pic does not know who passes. Then `spec` has what pic remembers.
-        locks: The names in `access.LOCKS` that Pangolin has, whoever has set them.
         offered: Whether others made it, and `pic:takeOver` names its host.
         lock_ids: As in `PublicResource`.
+        suspended: Whether pic may enable it, since it has disabled it itself or blocks it instead.
+        renamed: The host that someone has given it in place of `host`; else empty.
+        twin: Why another resource of its host may decide who gets in; empty without one.
     """
 
     namespace: str
@@ -281,11 +300,23 @@ class LiveResource:
     going: Deletion | None = None
     published: int = 0
     shallow: bool = False
-    policy: int = 0
+    found: AccessPolicy | None = None
     unread: str = ""
-    locks: frozenset[str] = frozenset()
     offered: bool = False
     lock_ids: Mapping[str, int] = field(default_factory=dict, compare=False)
+    suspended: bool = False
+    renamed: str = ""
+    twin: str = ""
+
+    @property
+    def policy(self) -> AccessPolicy:
+        """Who gets in. Of an operator's object, pic knows only what the object says."""
+        own = self.spec.policy
+        if self.found is None:
+            return own
+        switches = {part: getattr(own, part) for part in SWITCHES}
+        is_same = all(getattr(self.found, part) == it for part, it in switches.items())
+        return self.found if is_same else replace(self.found, **switches)
 
     @property
     def is_bare(self) -> bool:
@@ -440,6 +471,7 @@ class Resource:
         adopts: A live object has this namespace and name: one of ours, or one to take over.
         inherits: This live object belongs to the Go controller, whose fields pic takes over.
         tenants: The namespaces with routes for it, if it leads through a Gateway.
+        unmanaged: The protection of others that its resource in Pangolin keeps.
     """
 
     host: str
@@ -452,6 +484,15 @@ class Resource:
     adopts: bool = False
     inherits: bool = False
     tenants: tuple[str, ...] = ()
+    unmanaged: AccessPolicy = field(default=OPEN, compare=False)
+
+    @property
+    def policy(self) -> AccessPolicy:
+        """Who gets in once it is deployed."""
+        own = self.spec.policy
+        if self.unmanaged.shared:
+            return self.unmanaged.taking(own, (Part.ENABLED, Part.BLOCKED))
+        return own.over(self.unmanaged)
 
     @property
     def key(self) -> tuple[str, str]:
@@ -502,6 +543,7 @@ class Plan:
             records, by host and family.
         weakenings: Why hosts lose login or block, by host.
         unread: The targets of which it knows nothing, or not enough.
+        asked: The access as code that the sources of each host ask for, if a change of it waits.
     """
 
     resources: tuple[Resource, ...] = ()
@@ -517,6 +559,7 @@ class Plan:
     departures: Mapping[tuple[str, str], str] = field(default_factory=dict, compare=False)
     weakenings: Mapping[str, str] = field(default_factory=dict, compare=False)
     unread: tuple[Gap, ...] = field(default=(), compare=False)
+    asked: Mapping[str, Access] = field(default_factory=dict, compare=False)
 
 
 class _RecordKey(Protocol):

@@ -10,6 +10,8 @@ from dataclasses import field
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model.access import NO_ACCESS, Access, Health
+from pic.model.names import port_of
+from pic.model.policy import AccessPolicy
 
 
 @frozen
@@ -124,6 +126,8 @@ class PublicResource:
         http: Whether it carries HTTP, and not SSH or the like.
         sites: Those of its targets; they confirm what pic remembers, and no snapshot file has them.
         lock_ids: The id of each of `locks`, which changes with its value; in no file either.
+        certificate: Whether visitors need a client certificate.
+        blocked: Whether a private resource is blocked; None for a public one, or if unknown.
     """
 
     id: int
@@ -140,11 +144,18 @@ class PublicResource:
     http: bool = True
     sites: tuple[ListedSite, ...] = field(default=(), compare=False)
     lock_ids: Mapping[str, int] = field(default_factory=dict, compare=False)
+    certificate: bool = False
+    blocked: bool | None = None
 
     @property
     def private(self) -> bool:
         """Whether only Pangolin's clients reach it."""
         return self.id < 0
+
+    @property
+    def port(self) -> tuple[str, int] | None:
+        """Its protocol and its number, if it is a TCP or UDP port."""
+        return port_of(self.host)
 
 
 @frozen
@@ -170,7 +181,7 @@ class Detail:
 
     Attributes:
         domain_id: The id of its base domain.
-        block: Whether Pangolin blocks all access; None, like `sso`, if it does not say.
+        sso: None if Pangolin does not say it.
         access: The parts of access as code that were read.
         seen: What the provider needs of it, as `pic.targets.pangolin_api.provider.seen` writes it.
         policy: The id of the shared policy that decides who passes; 0 for none.
@@ -180,7 +191,6 @@ class Detail:
 
     enabled: bool
     sso: bool | None
-    block: bool | None
     domain_id: str
     targets: tuple[DetailedTarget, ...] = ()
     access: Access = NO_ACCESS
@@ -189,31 +199,6 @@ class Detail:
     hides_users: bool = False
     role_ids: frozenset[int] = frozenset()
     user_ids: frozenset[str] = frozenset()
-
-
-@frozen
-class Entrance:
-    """Every way into a resource that Pangolin holds, whoever has set it.
-
-    Attributes:
-        sso: Whether members can log in: administrators, and `roles` and `users` of `access`.
-        access: Roles, users, whitelist and rules by name, as far as they are in force.
-        locks: As in `PublicResource`.
-        links: How many share links have not expired.
-        clients: How many machine clients reach a private resource.
-        policy: The id of the shared policy that all of this comes from; 0 for none.
-        unread: Why Pangolin did not show a part, by words such as `share links`.
-    """
-
-    enabled: bool = True
-    block: bool = False
-    sso: bool = False
-    access: Access = NO_ACCESS
-    locks: frozenset[str] = frozenset()
-    links: int = 0
-    clients: int = 0
-    policy: int = 0
-    unread: Mapping[str, str] = field(default_factory=dict)
 
 
 @frozen
@@ -230,8 +215,10 @@ class Published:
         due: Whether it is time to read all of ours on their own.
         time: When the first of `details` was read, in whole seconds since the epoch.
         unread: Why pic does not know who passes at a resource that it has asked about, by its id.
-        entrances: Who gets into the resources that a report has asked about, by their id.
+        policies: Who gets into the resources that were read on their own, by their id.
+        entrances: The ids of those of which roles, users and share links were read too.
         private_asked: Whether pic has asked for the list of private resources too.
+        private_refused: Whether the key may not list them, in a stack that needs none.
         private_unread: Why Pangolin did not list its private resources; empty if it did, or if
             nothing made pic ask.
         response_headers: Whether it can set them; None if nothing made pic ask.
@@ -249,8 +236,10 @@ class Published:
     due: bool = False
     time: int = field(default=0, compare=False)
     unread: Mapping[int, str] = field(default_factory=dict)
-    entrances: Mapping[int, Entrance] = field(default_factory=dict)
+    policies: Mapping[int, AccessPolicy] = field(default_factory=dict)
+    entrances: frozenset[int] = frozenset()
     private_asked: bool = False
+    private_refused: bool = False
     private_unread: str = ""
     response_headers: bool | None = None
 

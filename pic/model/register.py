@@ -16,6 +16,7 @@ from functools import lru_cache
 
 from pic.core.frozen import frozen
 from pic.model.access import NO_ACCESS, Access
+from pic.model.policy import OPEN, AccessPolicy, declared
 from pic.model.published import Known
 
 BUCKETS = "0123456789abcdef"
@@ -55,7 +56,10 @@ class HostEntry:
         access: What pic has set of access as code.
         tenants: The namespaces with routes for it, if it leads through a Gateway.
         moved_from: The namespace that it has moved from, as long as that one still asks for it.
-        by_hand: Whether it has a password, a PIN or a basic login that pic has not set.
+        role_ids: The id of each role in `access`, since names can change; empty if unknown.
+        unmanaged: The protection that others had set when pic last read the host.
+        withheld: Whether pic keeps the host blocked or unpublished while a change waits, since it
+            cannot write this protection.
     """
 
     host: str
@@ -73,12 +77,21 @@ class HostEntry:
     access: Access = NO_ACCESS
     tenants: tuple[str, ...] = ()
     moved_from: str = ""
-    by_hand: bool = False
+    role_ids: tuple[int, ...] = ()
+    unmanaged: AccessPolicy = OPEN
+    withheld: bool = False
 
     @property
-    def has_login(self) -> bool:
-        """Whether visitors have to log in, as in `Spec`."""
-        return self.sso or self.access.has_login
+    def declared(self) -> AccessPolicy:
+        """Who gets in by what pic has set."""
+        return declared(self.access, sso=self.sso, blocked=self.block_access)
+
+    @property
+    def policy(self) -> AccessPolicy:
+        """Who got in, also by what others had set."""
+        others = self.unmanaged
+        sso, blocked = self.sso or others.sso, self.block_access or others.blocked
+        return declared(self.access, sso=sso, blocked=blocked, enabled=others.enabled).over(others)
 
     @property
     def key(self) -> tuple[str, str]:

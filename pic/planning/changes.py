@@ -543,7 +543,7 @@ class _Comparison:
             # Pangolin itself has no owners to compare.
             compared = resource if live.published else self.declared(resource)
             fields = tuple(differences(compared, live))
-            if live.locks:
+            if live.policy.locks:
                 fields += tuple(self.doubted_locks(resource, live, fields))
             if fields:
                 yield Update(self.declared(resource), live, fields)
@@ -606,6 +606,8 @@ def _published_differences(resource: Resource, live: LiveResource) -> Iterator[F
         new, old = in_pangolin(resource.spec, live.spec, shallow=live.shallow)
         for path, (planned, found) in unequal(new, old, "spec"):
             yield FieldChange(path, found, planned)
+    if live.renamed:
+        yield FieldChange("host", live.renamed, live.host)
     if live.offered:
         yield FieldChange("madeBy", "others", "pic")
     # A private host that pic cannot list is held without being declared.

@@ -64,6 +64,7 @@ class Trail:
         weakenings: Which Ingresses no longer ask for the protection of a host.
         handovers: The digest of each acknowledged move that both namespaces ask for, by host.
         moved_from: The namespace that lost a host by such a move and still asks for it, by host.
+        closed_ports: Namespace and name of each port whose Service asks for protection.
     """
 
     def __init__(self) -> None:
@@ -74,6 +75,7 @@ class Trail:
         self.weakenings: dict[str, Why] = {}
         self.handovers: dict[str, str] = {}
         self.moved_from: dict[str, str] = {}
+        self.closed_ports: set[tuple[str, str]] = set()
         self._stops: dict[str, tuple[Stop, Collection[Claim]]] = {}
 
     def refuse(self, ingress: Ingress, host: str, problem: "Problem") -> None:

@@ -1,13 +1,13 @@
 """Prints the explanation of a host, the whole way from its Ingress to the operator."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
 
 from pic.core.text import visible
 from pic.model import serialise
 from pic.model.names import port_of
 from pic.model.notices import Ending, Source
-from pic.model.plan import LiveResource, Resource
+from pic.model.plan import Resource
+from pic.model.policy import UNKNOWN
 from pic.model.register import HostEntry
 from pic.model.serialise import Json, notice, spec
 from pic.planning.explain.explanation import (
@@ -20,8 +20,8 @@ from pic.planning.explain.explanation import (
 )
 from pic.report import accounts, tables
 from pic.report.advice.reasons import advice_on
-from pic.report.entrance import WHITELIST, Ways, access_by
-from pic.report.review import Access, access, held_json, locks_left
+from pic.report.entrance import Ways
+from pic.report.review import held_json
 from pic.report.text import notice_line
 
 VERSION = 1
@@ -101,7 +101,7 @@ def _headline(explained: Explanation) -> str:
     """Say what is live. What a deployment would make of it follows as an entry."""
     host, ending, resource = explained.host, explained.ending, explained.resource
     if not explained.observed and ending is Ending.EXPOSED:
-        return f"{host} would be exposed{f': {access(resource.spec)}' if resource else ''}"
+        return f"{host} would be exposed{f': {resource.policy.label}' if resource else ''}"
     word = accounts.KEPT if explained.is_kept else ending
     if now := _live_access(explained):
         return f"{host} is {word if ending is Ending.HELD else Ending.EXPOSED}: {now}"
@@ -125,33 +125,14 @@ def _live_access(explained: Explanation) -> str:
     live = explained.live
     if live is None or live.is_bare or explained.change == CREATED:
         return ""
-    now, entrance = access_now(explained, live), explained.entrance
-    # A rule comes before every login, so one that was not read may let anyone in.
-    is_unsure = entrance and "rules" in entrance.unread and entrance.enabled and not entrance.block
-    return "unknown" if live.unread or is_unsure else now.value
+    return UNKNOWN if live.unread else live.policy.label
 
 
-def access_now(explained: Explanation, live: LiveResource) -> Access:
-    """Return who can open a live host, also by what others have set."""
-    entrance = explained.entrance
-    if entrance is None or port_of(live.host):
-        return access(live.spec, {*live.locks, *([WHITELIST] if explained.whitelisted else [])})
-    # What was not read is as pic has set it.
-    parts = entrance.access.over(live.spec.access) if entrance.unread else entrance.access
-    return access_by(replace(entrance, access=parts), whitelisted=explained.whitelisted)
-
-
-def access_after(explained: Explanation, resource: Resource) -> Access:
-    """Return the same after a deployment, which leaves what others have set."""
-    live, spec = explained.live, resource.spec
-    if live is None:
-        return access(spec)
-    if not explained.change.word and live.published:
-        return access_now(explained, live)
-    if explained.entrance and not live.spec.access.private:
-        spec = replace(spec, access=spec.access.over(explained.entrance.access))
-    stays = explained.whitelisted and resource.spec.access.emails is None
-    return access(spec, {*locks_left(resource, live), *([WHITELIST] if stays else [])})
+def access_after(explained: Explanation, resource: Resource) -> str:
+    """Return who can open a host after a deployment, which leaves what others have set."""
+    live = explained.live
+    is_unchanged = live and live.published and not explained.change.word
+    return (live if live and is_unchanged else resource).policy.label
 
 
 def _plan(explained: Explanation) -> Iterator[Entry]:
@@ -222,7 +203,7 @@ def _since(entry: HostEntry) -> str:
 def as_json(explained: Explanation, operator: Mapping[str, object] | None = None) -> Json:
     """Return the explanation of a host as JSON."""
     live, resource, entry = explained.live, explained.resource, explained.entry
-    planned = access(resource.spec).value if resource else None
+    planned = resource.policy.label if resource else None
     ways = Ways.of(explained)
     return {
         "host": explained.host,

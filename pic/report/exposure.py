@@ -14,13 +14,13 @@ from pic.core.frozen import frozen
 from pic.core.text import visible
 from pic.model.notices import Ending, Level, Notice, Source
 from pic.model.plan import Gap, LiveResource, Resource, hosts_unread
+from pic.model.policy import AccessLevel
 from pic.model.register import moment
 from pic.planning.explain.explanation import CREATED, UNREAD, Claimant, Explainer, Explanation
 from pic.planning.explain.past import Past
 from pic.report import explanation, summary, tables
 from pic.report.entrance import Ways
-from pic.report.explanation import Entry, access_after, access_now
-from pic.report.review import Access
+from pic.report.explanation import Entry, access_after
 
 # A host name has at most 253 characters; what is refused may be longer.
 LONGEST_CELL, LONGEST_ENTRY, LONGEST_SENTENCE = 253, 1000, 4000
@@ -71,7 +71,7 @@ class HostRow:
     """One host of the page; an empty text stands for nothing.
 
     Attributes:
-        access: Who can open it: an `Access`, or `dns` for a host that has DNS records only.
+        access: Who can open it: an `AccessLevel`, or `dns` for a host that has DNS records only.
         before: Who could open it before, where a deployment changes that.
         change: What a deployment does to it, in one word.
         sources: The Ingresses with a rule for it, with their namespace if it is another one.
@@ -226,9 +226,9 @@ def _record_change(explained: Explanation) -> str:
 
 def _access(explained: Explanation, shown: Resource | LiveResource | None) -> str:
     if isinstance(shown, Resource):
-        return access_after(explained, shown).value
+        return access_after(explained, shown)
     if shown:
-        return access_now(explained, shown).value
+        return shown.policy.label
     return DNS_ONLY if explained.records else ""
 
 
@@ -237,8 +237,8 @@ def _before(explained: Explanation) -> str:
     live, resource = explained.live, explained.resource
     if not (live and resource and explained.change.word):
         return ""
-    before = access_now(explained, live)
-    return "" if before is access_after(explained, resource) else before.value
+    before = live.policy.label
+    return "" if before == access_after(explained, resource) else before
 
 
 def _change(explained: Explanation) -> str:
@@ -315,10 +315,10 @@ def _sizes(shown: Sequence[HostRow], gaps: Sequence[Gap]) -> Iterator[str]:
     kinds = Counter(it.access for it in shown)
     if hosts_unread(gaps):
         yield "access unknown"
-    elif kinds[Access.PUBLIC] or not gaps:
-        yield f"{kinds[Access.PUBLIC]:,} public"
-    if kinds[Access.RULES_ONLY]:
-        yield f"{kinds[Access.RULES_ONLY]:,} {Access.RULES_ONLY}"
+    elif kinds[AccessLevel.PUBLIC] or not gaps:
+        yield f"{kinds[AccessLevel.PUBLIC]:,} public"
+    if kinds[AccessLevel.RULES_ONLY]:
+        yield f"{kinds[AccessLevel.RULES_ONLY]:,} {AccessLevel.RULES_ONLY}"
 
 
 def _lately(exposure: Exposure) -> Iterator[str]:

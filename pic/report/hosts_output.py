@@ -4,7 +4,6 @@ from collections.abc import Iterable
 
 from pic.model.names import port_of
 from pic.model.plan import LiveResource, Resource
-from pic.report.review import access
 
 NAME = "hosts"
 # The access of a host whose change may have been made in part.
@@ -16,7 +15,7 @@ def of(resources: Iterable[Resource | LiveResource]) -> dict[str, dict[str, obje
     return {
         it.host: {
             **_address(it),
-            "access": str(access(it.spec)),
+            "access": it.policy.label,
             "namespace": it.namespace,
             "sources": [
                 f"{owner.kind}/{owner.namespace}/{owner.name}"

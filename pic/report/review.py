@@ -7,12 +7,10 @@ docs/reviewing.md describes its parts and their order.
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
-from enum import StrEnum
 from typing import TYPE_CHECKING
 
 from pic.core.frozen import frozen
 from pic.model import names, serialise
-from pic.model.access import ALLOW
 from pic.model.notices import Held, Level, Notice, Reason, Ref, Source
 from pic.model.plan import (
     LiveRecord,
@@ -21,11 +19,11 @@ from pic.model.plan import (
     Plan,
     Record,
     Resource,
-    Spec,
     gaps_json,
     hosts_unread,
     record_id,
 )
+from pic.model.policy import AccessLevel
 from pic.model.serialise import Json
 from pic.planning.changes import Changes, Move, RecordChanges, Update
 from pic.planning.guard.refusals import Refusal
@@ -40,24 +38,7 @@ _PROTECTION = {"sso": "login", "blockAccess": "block"}
 _PARTIAL = frozenset({Reason.NOT_RENDERED, Reason.FILE_SKIPPED, Reason.FILES_EXCLUDED})
 
 
-class Access(StrEnum):
-    """Who can open a host.
-
-    LOGIN_OR_RULE: It has a login, which visitors skip whom a rule allows.
-    RULES_ONLY: It has no login, and its rules refuse every visitor whom they do not name.
-    PRIVATE: Only Pangolin's clients reach it.
-    """
-
-    PUBLIC = "public"
-    RULES_ONLY = "rules-only"
-    LOGIN = "login"
-    LOGIN_OR_RULE = "login-or-rule"
-    PRIVATE = "private"
-    BLOCKED = "blocked"
-    OFF = "off"
-
-
-WITHOUT_LOGIN = (Access.PUBLIC, Access.RULES_ONLY)
+WITHOUT_LOGIN = (AccessLevel.PUBLIC, AccessLevel.RULES_ONLY)
 
 
 @frozen
@@ -70,13 +51,13 @@ class Opening:
     """
 
     resource: Resource
-    before: Access | None
+    before: AccessLevel | None
     remark: str = ""
 
     @property
-    def after(self) -> Access:
+    def after(self) -> AccessLevel:
         """Who can open it afterwards."""
-        return access(self.resource.spec)
+        return self.resource.policy.level
 
     @property
     def is_port(self) -> bool:
@@ -96,7 +77,7 @@ class Loss:
 
     host: str
     lost: tuple[str, ...]
-    after: Access
+    after: AccessLevel
     namespace: str = ""
     why: str = ""
 
@@ -235,37 +216,6 @@ def _stale(acknowledgement: str, changes: Changes, refusals: Sequence[Refusal]) 
     return acknowledgement if helps and acknowledgement != changes.digest else ""
 
 
-def access(spec: Spec, locks: Collection[str] = ()) -> Access:
-    """Say who can open the host of a spec, which may have `locks` of others, or their whitelist."""
-    # In the CRD, an absent `enabled` means true.
-    if spec.enabled is False:
-        return Access.OFF
-    if spec.protocol in (names.TCP, names.UDP):
-        return Access.PUBLIC
-    # A block comes before a login: it keeps out users who are logged in (docs/operator.md).
-    if spec.http.block_access:
-        return Access.BLOCKED
-    if spec.access.private:
-        return Access.PRIVATE
-    return _by_login(spec, has_login=spec.has_login or bool(locks))
-
-
-def _by_login(spec: Spec, *, has_login: bool) -> Access:
-    if not has_login and spec.access.is_allow_list:
-        return Access.RULES_ONLY
-    # A rule comes before the login.
-    rules = spec.access.rules or ()
-    if not has_login or any(rule.opens_to_everyone for rule in rules):
-        return Access.PUBLIC
-    return Access.LOGIN_OR_RULE if any(rule.action == ALLOW for rule in rules) else Access.LOGIN
-
-
-def locks_left(resource: Resource, live: LiveResource) -> frozenset[str]:
-    """Return the locks of a live host that a deployment leaves as they are."""
-    asked = resource.spec.access
-    return frozenset(it for it in live.locks if getattr(asked, it) is None and not asked.private)
-
-
 def openings(changes: Changes) -> list[Opening]:
     """Return what visitors can newly open without a login, be it by a rule; ports first."""
     return sorted(_openings(changes), key=lambda it: not it.is_port)
@@ -273,14 +223,13 @@ def openings(changes: Changes) -> list[Opening]:
 
 def _openings(changes: Changes) -> Iterator[Opening]:
     for resource in changes.created:
-        if access(resource.spec) in WITHOUT_LOGIN:
+        if resource.policy.level in WITHOUT_LOGIN:
             yield Opening(resource, None)
     existing: list[Update | Move] = [*changes.updated, *changes.moved]
     # A host that loses its block but keeps its login is no opening, only a loss.
     for change in existing:
-        before = access(change.live.spec, change.live.locks)
-        after = access(change.resource.spec, locks_left(change.resource, change.live))
-        if before not in (Access.PUBLIC, after) and after in WITHOUT_LOGIN:
+        before, after = change.live.policy.level, change.resource.policy.level
+        if before not in (AccessLevel.PUBLIC, after) and after in WITHOUT_LOGIN:
             yield Opening(change.resource, before)
 
 
@@ -297,12 +246,10 @@ def _losses(plan: Plan, changes: Changes) -> Iterator[Loss]:
     for weakening in changes.weakened:
         field = weakening.field
         lost.setdefault(weakening.host, []).append(_PROTECTION.get(field, field))
-    left = {it.resource.host: locks_left(it.resource, it.live) for it in changes.updated}
     for host in sorted(lost):
         resource = resources[host]
         why = changes.weakenings.get(host, "")
-        after = access(resource.spec, left.get(host, ()))
-        yield Loss(host, tuple(lost[host]), after, resource.namespace, why)
+        yield Loss(host, tuple(lost[host]), resource.policy.level, resource.namespace, why)
 
 
 def as_json(review: Review) -> Json:
@@ -324,7 +271,7 @@ def as_json(review: Review) -> Json:
             {
                 "host": opening.resource.host,
                 "before": opening.before or "new",
-                **({} if opening.after is Access.PUBLIC else {"after": opening.after}),
+                **({} if opening.after is AccessLevel.PUBLIC else {"after": opening.after}),
                 "remark": opening.remark or None,
             }
             for opening in review.openings
@@ -378,10 +325,10 @@ def _json_outside(exposure: OutsideExposure) -> Json:
         "host": exposure.host or None,
         "namespace": exposure.namespace,
         "name": exposure.name,
-        "access": access(resource.spec) if resource else None,
-        "login": resource.spec.has_login if resource else None,
+        "access": resource.policy.level if resource else None,
+        "login": resource.policy.has_login if resource else None,
         "block": bool(resource.spec.http.block_access) if resource else None,
-        "accessBefore": access(before.spec) if before else None,
+        "accessBefore": before.policy.level if before else None,
         "remark": exposure.remark or None,
     }
 

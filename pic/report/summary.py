@@ -8,7 +8,8 @@ from collections.abc import Iterator, Sequence
 
 from pic.model.notices import Level
 from pic.model.plan import Gap, hosts_unread
-from pic.report.review import Access, Review
+from pic.model.policy import AccessLevel
+from pic.report.review import Review
 
 
 def counts(review: Review) -> str:
@@ -21,8 +22,8 @@ def counts(review: Review) -> str:
     parts = [
         *incomplete(changes.unread),
         _many(len(review.openings) - opened.total(), "port becomes public", "ports become public"),
-        _many(opened[Access.PUBLIC], "host becomes public", "hosts become public"),
-        _many(opened[Access.RULES_ONLY], "host becomes rules-only", "hosts become rules-only"),
+        _many(opened[AccessLevel.PUBLIC], "host becomes public", "hosts become public"),
+        _many(opened[AccessLevel.RULES_ONLY], "host becomes rules-only", "hosts become rules-only"),
         _many(len(review.losses), "host loses protection", "hosts lose protection"),
         _many(len(review.outside), "exposure outside pic", "exposures outside pic"),
         _many(len(changes.removed), "host no longer declared", "hosts no longer declared"),

@@ -26,7 +26,7 @@ from pic.model.secrets import Stamp
 from pic.planning.changes import Changes, FieldChange, Update
 from pic.planning.ownership import confirming
 from pic.report import groups
-from pic.report.review import WITHOUT_LOGIN, Opening, Review, access
+from pic.report.review import WITHOUT_LOGIN, Opening, Review
 from pic.report.sections import Column, Row, Section
 
 BY_HAND = "(not set by pic)"
@@ -47,7 +47,7 @@ def stays(item: Resource | Record, waits: Collection[str]) -> str:
 
 def access_of(resource: Resource, waits: Collection[str] = ()) -> str:
     """Return who can open a host, and whether the host is held or kept."""
-    level, extra = access(resource.spec), ", ".join(_limits(resource))
+    level, extra = resource.policy.label, ", ".join(_limits(resource))
     shown = f"{level} ({extra})" if extra else level
     return f"{shown} ({stays(resource, waits)})" if resource.held else shown
 
@@ -270,8 +270,8 @@ def _outside(exposure: OutsideExposure) -> Row:
         exposure.host or None,
         f"{exposure.namespace}/{exposure.name}",
         exposure.change,
-        access(before.spec) if before else None,
-        access(resource.spec) if resource and exposure.change is not removed else None,
+        before.policy.level if before else None,
+        resource.policy.level if resource and exposure.change is not removed else None,
         exposure.remark or None,
     )
 
@@ -354,7 +354,7 @@ def changed_fields(update: Update) -> Sequence[FieldChange]:
 
 def all_fields(update: Update) -> Sequence[FieldChange]:
     """Return the fields of an update, in which a lock that others have set is not absent."""
-    had = {f"spec.access.{NAMES[lock]}" for lock in update.live.locks}
+    had = {f"spec.access.{NAMES[lock]}" for lock in update.live.policy.locks}
     return [
         replace(it, old=BY_HAND) if it.path in had and not it.old else it for it in update.fields
     ]

@@ -11,7 +11,7 @@ from pic.planning.changes import Changes, FieldChange, RecordChanges, Update
 from pic.report import accounts, commands, groups, summary, tables
 from pic.report.advice import pages
 from pic.report.groups import Group
-from pic.report.review import Review, access, openings
+from pic.report.review import Review, openings
 
 # An update is one line here. The other forms show all of its fields.
 MAX_FIELDS = 6
@@ -274,7 +274,7 @@ def _outside(exposure: OutsideExposure) -> str:
 
 
 def _access(resource: LiveResource | None) -> str:
-    return access(resource.spec) if resource else "unknown"
+    return resource.policy.level if resource else "unknown"
 
 
 def _refusal(review: Review) -> str:

@@ -1,10 +1,11 @@
 """Gathers what an explanation is about: a situation, and the state of each live host."""
 
-from collections.abc import Iterable, Mapping
-from dataclasses import field, replace
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import field
 
 from pic.cluster.status import StatusRow
 from pic.core.frozen import frozen
+from pic.core.json_values import Raw
 from pic.planning.explain.explanation import Explainer, Explanation
 from pic.planning.trail import FullTrail
 from pic.run import published_status
@@ -16,10 +17,16 @@ from pic.settings.kinds import RESOURCE
 
 @frozen
 class World:
-    """What the question is asked about, and what the operator says about each object."""
+    """What the question is asked about, and what the operator says about each object.
+
+    Attributes:
+        objects: As in `published_status.report`, like `by_plan`.
+    """
 
     situation: Situation
     rows: Mapping[tuple[str, str], StatusRow] = field(default_factory=dict)
+    objects: Sequence[Raw] = ()
+    by_plan: bool = True
 
     def row(self, explained: Explanation) -> StatusRow | None:
         """Return what the operator says about the object of a host; None for nothing."""
@@ -37,16 +44,21 @@ def read(config: StackConfig, sources: Sources) -> World:
         return World(gather(config, sources, FullTrail))
     after, _, live = sources.proposed(config.settings)
     # A host lacks nothing that only a branch asks for.
-    situation, report = published_status.inspected(
-        gather(config, after, FullTrail), live.objects.get(RESOURCE, ()), by_plan=not sources.branch
-    )
-    return World(situation, {row.key: row for row in report.rows})
+    objects = live.objects.get(RESOURCE, ())
+    return _world(gather(config, after, FullTrail), objects, by_plan=not sources.branch)
+
+
+def _world(situation: Situation, objects: Sequence[Raw], *, by_plan: bool) -> World:
+    report = published_status.report(situation, objects, by_plan=by_plan)
+    return World(situation, {row.key: row for row in report.rows}, objects, by_plan)
 
 
 def with_ways_in(world: World, explained: Iterable[Explanation]) -> World:
     """Read every way into some hosts, by several requests for each that is in Pangolin itself."""
     ids = frozenset(it.live.published for it in explained if it.live and it.live.published)
-    return replace(world, situation=with_entrances(world.situation, ids))
+    if not ids:
+        return world
+    return _world(with_entrances(world.situation, ids), world.objects, by_plan=world.by_plan)
 
 
 def explainer(situation: Situation) -> Explainer:

@@ -143,7 +143,7 @@ def _confirmed(situation: Situation, done: Collection[str], *, is_registered: bo
 
     hosts = {*memory.writes.unconfirmed, *(memory.register.hosts if memory.writes.is_all else ())}
     staying = {
-        live.published: planned[host].spec.access.locks if host in planned else live.locks
+        live.published: planned[host].spec.access.locks if host in planned else live.policy.locks
         for host, live in lives.items()
         if host not in done and live.published in memory.writes.lock_ids
     }

@@ -19,7 +19,7 @@ from pic.cluster.status import StatusReport, StatusRow
 from pic.core import http
 from pic.core.frozen import frozen
 from pic.model.names import port_of
-from pic.report.review import Access
+from pic.model.policy import AccessLevel
 
 MOST_HOSTS, AT_ONCE = 100, 8
 TIMEOUTS = http.Timeouts(connect=5.0, read=5.0, total=10.0)
@@ -54,13 +54,13 @@ class Kind(StrEnum):
 # What a visitor without a login must find, by the access of the live object. A block may also be
 # carried out by having no route.
 _EXPECTED: Mapping[str, frozenset[Kind]] = {
-    Access.PUBLIC: frozenset({Kind.BACKEND}),
-    Access.RULES_ONLY: frozenset({Kind.BACKEND}),
-    Access.LOGIN: frozenset({Kind.LOGIN}),
-    Access.LOGIN_OR_RULE: frozenset({Kind.LOGIN}),
-    Access.PRIVATE: frozenset({Kind.REFUSED, Kind.NOTHING}),
-    Access.BLOCKED: frozenset({Kind.REFUSED, Kind.NOTHING}),
-    Access.OFF: frozenset({Kind.REFUSED, Kind.NOTHING}),
+    AccessLevel.PUBLIC: frozenset({Kind.BACKEND}),
+    AccessLevel.RULES_ONLY: frozenset({Kind.BACKEND}),
+    AccessLevel.LOGIN: frozenset({Kind.LOGIN}),
+    AccessLevel.LOGIN_OR_RULE: frozenset({Kind.LOGIN}),
+    AccessLevel.PRIVATE: frozenset({Kind.REFUSED, Kind.NOTHING}),
+    AccessLevel.BLOCKED: frozenset({Kind.REFUSED, Kind.NOTHING}),
+    AccessLevel.OFF: frozenset({Kind.REFUSED, Kind.NOTHING}),
 }
 
 
@@ -166,7 +166,7 @@ def _reason(failure: Exception, timeouts: http.Timeouts) -> str:
 def _judged(row: StatusRow, found: Found) -> StatusRow:
     row = replace(row, probe=str(found))
     # A login that has no page, such as a basic one, refuses too.
-    may_refuse = row.ruled or row.access == Access.LOGIN
+    may_refuse = row.ruled or row.access == AccessLevel.LOGIN
     is_expected = found.kind in _EXPECTED.get(row.access, frozenset(Kind))
     if is_expected or (may_refuse and found.kind is Kind.REFUSED):
         return row
@@ -175,12 +175,12 @@ def _judged(row: StatusRow, found: Found) -> StatusRow:
 
 
 def _problem(row: StatusRow, found: Found) -> str:
-    if row.access in (Access.LOGIN, Access.LOGIN_OR_RULE) and found.kind is Kind.BACKEND:
+    if row.access in (AccessLevel.LOGIN, AccessLevel.LOGIN_OR_RULE) and found.kind is Kind.BACKEND:
         return (
             f"the backend answers a request without a login ({found.detail}): its rules let this"
             " machine pass, or the login does not work"
         )
-    if row.access == Access.PRIVATE:
+    if row.access == AccessLevel.PRIVATE:
         return (
             f"it is private, but a request over HTTPS finds {found}: this machine is a client of"
             " Pangolin, or something else serves the host"

@@ -29,6 +29,7 @@ class Closer:
         everything: Whether to look at all that is ours.
         also: The ids of what to look at in any case.
         entrances: The ids of those of which a report wants to know every way in.
+        in_force: Whether to read block and rules of all that is ours, whoever has set them.
         deploys: Whether the plan is for a deployment, which must be allowed to get Secrets.
         coming: The Secrets that may not exist yet, since the same program may make them.
     """
@@ -38,6 +39,7 @@ class Closer:
     everything: bool = False
     also: frozenset[int] = frozenset()
     entrances: frozenset[int] = frozenset()
+    in_force: bool = False
     deploys: bool = False
     coming: frozenset[tuple[str, str]] = frozenset()
 
@@ -46,7 +48,7 @@ class Closer:
         if self.environment is None:
             return snapshot
         memory = planning.memory_of(config, snapshot)
-        what = self.everything, self.also, self.entrances
+        what = self.everything, self.also, self.entrances, self.in_force
         look = Look(memory, self.environment, self.timeouts, *what)
         return targets.look_closer(snapshot, plan, config.settings, look)
 

@@ -161,11 +161,7 @@ def with_memory(situation: Situation, memory: StateMemory) -> Situation:
 
 def with_details(situation: Situation, lives: Iterable[LiveResource]) -> Situation:
     """Read some live resources whole and plan again, so that a run can declare them as they are."""
-    return with_closer_look(situation, frozenset(live.published for live in lives if live.shallow))
-
-
-def with_closer_look(situation: Situation, ids: frozenset[int]) -> Situation:
-    """Do the same for the resources with these ids."""
+    ids = frozenset(live.published for live in lives if live.shallow)
     if not ids:
         return situation
     closer = replace(situation.closer, also=ids)
@@ -173,7 +169,7 @@ def with_closer_look(situation: Situation, ids: frozenset[int]) -> Situation:
 
 
 def with_entrances(situation: Situation, ids: frozenset[int]) -> Situation:
-    """Read every way into the resources with these ids, for `Published.entrances`."""
+    """Read every way into the resources with these ids, for `Published.policies`."""
     if not ids:
         return situation
     closer = replace(situation.closer, entrances=ids)

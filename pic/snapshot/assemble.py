@@ -127,7 +127,7 @@ class _Assembly:
         routed = self.gateway_api()
         sources = (*self.sources(INGRESS, parse.ingress), *routed.ingresses)
         services = self.read(SERVICE, parse.service)
-        ingresses = (*misplaced.marked(sources, self.raw.objects), *self.port_sources())
+        ingresses = misplaced.marked((*sources, *self.port_sources()), self.raw.objects)
         live = self.read(RESOURCE, pangolin.live_resource) or ()
         registers = self.registers()
         return Snapshot(

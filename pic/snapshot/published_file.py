@@ -65,6 +65,8 @@ def _resource(row: PublicResource) -> dict[str, object]:
         **({} if row.whitelist is False else {"whitelist": row.whitelist}),
         **({"locks": sorted(row.locks)} if row.locks else {}),
         **({} if row.http else {"http": False}),
+        **({"certificate": True} if row.certificate else {}),
+        **({} if row.blocked is None else {"block": row.blocked}),
         "targets": [[it.ip, it.port, it.site, it.enabled, it.health] for it in row.targets],
     }
 
@@ -129,6 +131,8 @@ def _read_resource(value: object) -> PublicResource:
         _known(body.get("whitelist", False)),
         locks=frozenset(it for it in LOCKS if it in sequence(body.get("locks"), "locks")),
         http=body.get("http") is not False,
+        certificate=body.get("certificate") is True,
+        blocked=_known(body.get("block")),
     )
 
 

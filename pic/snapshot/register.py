@@ -10,8 +10,8 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Any, TypeVar
 
-from pic.core.json_values import MalformedError, Raw, integer, mapping, text
-from pic.model import access, bucket_data, names
+from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
+from pic.model import access, bucket_data, names, unmanaged
 from pic.model.bucket_data import HEAD, usual_name
 from pic.model.plan import Family
 from pic.model.published import Known
@@ -234,7 +234,9 @@ def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
         ),
         tenants=tuple(text(value.get("tenants")).split()),
         moved_from=text(value.get("movedFrom")),
-        by_hand=value.get("byHand") is True,
+        role_ids=tuple(integer(it) or 0 for it in sequence(value.get("roleIds"), "roleIds")),
+        unmanaged=unmanaged.from_json(mapping(value.get("unmanaged"), "unmanaged")),
+        withheld=value.get("withheld") is True,
     )
 
 

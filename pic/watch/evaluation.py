@@ -18,6 +18,7 @@ from pic.core.json_values import Raw
 from pic.model.access import LOCKS
 from pic.model.operators import Schema
 from pic.model.plan import LiveRecord, Plan, Unanswered
+from pic.model.policy import AccessPolicy
 from pic.model.published import Detail, PublicResource, Published
 from pic.model.register import moment
 from pic.model.secrets import Secret
@@ -68,6 +69,15 @@ class TargetReading:
         )
 
 
+@frozen
+class SingleReading:
+    """What was read of one resource on its own, while the list had this row."""
+
+    row: PublicResource
+    detail: Detail | None
+    policy: AccessPolicy | None
+
+
 Version = tuple[int, TargetReading, tuple[bytes, ...] | None, Mapping[str, list[bytes]]]
 """The changes of the store so far, the records, and the namespaces."""
 
@@ -116,9 +126,7 @@ class Evaluator:
     # Those of the last plan, the one that pic has asked for longest ago first.
     _secrets: dict[tuple[str, str], Secret] = field(default_factory=dict, init=False)
     # What the last plan has read of single resources; None for one that the next plan reads again.
-    _details: Mapping[int, tuple[PublicResource, Detail] | None] = field(
-        default_factory=dict, init=False
-    )
+    _details: Mapping[int, SingleReading | None] = field(default_factory=dict, init=False)
 
     def refresh(self) -> None:
         """Read the id of the cluster, the CRD's schema and the Secrets, which no follower watches.
@@ -197,9 +205,11 @@ class Evaluator:
         """Add what was read of single resources since the resync, if their rows are the same."""
         if raw.published is None or not self._details:
             return raw
-        known = ((row, self._details.get(row.id)) for row in raw.published.resources)
-        details = {row.id: it[1] for row, it in known if it and it[0] == row}
-        return replace(raw, published=replace(raw.published, details=details))
+        rows = raw.published.resources
+        known = [it for row in rows if (it := self._details.get(row.id)) and it.row == row]
+        details = {it.row.id: it.detail for it in known if it.detail}
+        policies = {it.row.id: it.policy for it in known if it.policy}
+        return replace(raw, published=replace(raw.published, details=details, policies=policies))
 
     def _read(self, *, read_targets: bool) -> tuple[RawSnapshot, Version]:
         """Return everything that planning reads, and a version that changes with it."""
@@ -247,16 +257,17 @@ class Evaluator:
         return replace(evaluation, verdict=replace(evaluation.verdict, in_sync=in_sync))
 
 
-def _details(situation: Situation) -> dict[int, tuple[PublicResource, Detail] | None]:
+def _details(situation: Situation) -> dict[int, SingleReading | None]:
     """Return what a plan has read of single resources, as far as no run is about to change it."""
     published, memory = situation.snapshot.published or Published(), situation.memory
     unsettled = {*situation.changes.names, *(it.host for it in situation.plan.resources if it.held)}
     unsettled |= {it.host for it in situation.plan.held}
-    details: dict[int, tuple[PublicResource, Detail] | None] = dict.fromkeys(published.unread)
+    details: dict[int, SingleReading | None] = dict.fromkeys(published.unread)
     for row in published.resources:
-        if row.id not in details and (detail := published.details.get(row.id)):
+        read = SingleReading(row, published.details.get(row.id), published.policies.get(row.id))
+        if row.id not in details and (read.detail or read.policy):
             is_settled = row.host not in unsettled and memory.is_confirmed(row.host)
-            details[row.id] = (row, detail) if is_settled else None
+            details[row.id] = read if is_settled else None
     return details
 
 

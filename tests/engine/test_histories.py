@@ -17,7 +17,6 @@ FIRST = int(os.environ.get("PIC_SEED", "1"))
 STEPS = 20 if LONG else 8
 
 
-@pytest.mark.xfail(strict=False, reason="pic does not keep these invariants yet")
 @pytest.mark.parametrize("seed", range(FIRST, FIRST + (LONG or 1)))
 @pytest.mark.parametrize("way", WAYS)
 def test_a_history_breaks_no_invariant(plane, tools, way, seed):

@@ -1,13 +1,10 @@
 """A seeded sample of the histories that `make histories` searches."""
 
-import pytest
-
 from tests.histories import machine, replaying
 
 SAMPLE, SEED = 24, 1
 
 
-@pytest.mark.xfail(strict=True, reason="pic does not keep these invariants yet")
 def test_no_history_of_the_sample_breaks_an_invariant():
     tally = machine.search(SAMPLE, SEED)
     shown = [f"# {kind}\n{replaying.as_text(it[0])}" for kind, it in tally.found.items()]

@@ -4,8 +4,9 @@ from dataclasses import dataclass
 from typing import Any, Self
 
 from dev.pangolin_api import Pangolin
-from pic.model.published import Entrance, Members, PublicResource
-from pic.targets.pangolin_api.client import entrance
+from pic.model.policy import AccessPolicy
+from pic.model.published import Members, PublicResource
+from pic.targets.pangolin_api.client import policies
 from pic.targets.pangolin_api.client.reading import Reader
 from tests.support.pangolin_client import client_of
 
@@ -50,6 +51,6 @@ class HandMade:
         [row] = (it for it in self.reader.resources() if it.id == self.id)
         return row
 
-    def entrance(self) -> Entrance:
+    def entrance(self) -> AccessPolicy:
         members = Members(self.reader.roles(), self.reader.users())
-        return entrance.read(self.reader, self.row(), members)
+        return policies.read(self.reader, self.row(), members, policies.EVERYTHING)

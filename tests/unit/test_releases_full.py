@@ -110,7 +110,8 @@ def test_a_run_changes_no_host_and_its_register_keeps_the_digests(
     declared = {it["name"]: it.get("object") for it in engine.declared.resources}
     for host, stored in state.resources.items():
         # Another input would make the engine update the host, and perhaps write its password again.
-        inputs = {key: it for key, it in stored.inputs.items() if not key.startswith("__")}
+        # To the provider, an empty list is the same as none.
+        inputs = {key: it for key, it in stored.inputs.items() if key[:2] != "__" and it != []}
         assert inputs.items() <= declared[host].items(), host
     world.serve("ConfigMap", [it["object"] for it in engine.declared.register])
     assert (effect(new := pic("diff")), waiting(new)) == ({}, waiting(old))

@@ -19,7 +19,8 @@ def add(verbs: common.Verbs) -> None:
         " changed, deleted or added by hand. This changes nothing. It ignores what the Ingresses"
         " want now: pic diff shows that.\n\n"
         "If a target such as Pi-hole does not answer, the exit code is 5: its records could not be"
-        " compared.",
+        " compared. If a host is open to everyone although it was deployed with a protection that"
+        " is still there, for example by a rule from the dashboard, the exit code is 7.",
         "  pic drift --stack prod\n"
         "  pic drift --stack prod --expect-no-changes   exit with 7 if anything differs",
     )
@@ -43,4 +44,4 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     for error in (*situation.unread_targets.values(), *situation.partly_unread.values()):
         # A job that raises an alarm must not report "nothing differs" without having looked.
         raise error
-    return DIFFERENT if drifted and options.expect_no_changes else 0
+    return DIFFERENT if drifted.is_bypassed or (drifted and options.expect_no_changes) else 0

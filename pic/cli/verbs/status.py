@@ -13,21 +13,17 @@ from pic.core.frozen import frozen
 from pic.core.text import table
 from pic.model.notices import Ending, Held, Reason, Source
 from pic.model.plan import Gap, gaps_json, hosts_unread
+from pic.model.policy import AccessLevel
 from pic.model.serialise import Json
 from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail
 from pic.report import accounts, commands, text
-from pic.report.review import WITHOUT_LOGIN, Access, held_json
+from pic.report.review import WITHOUT_LOGIN, held_json
 from pic.report.text import View
 from pic.run import probing, published_status
 from pic.run.reading import Closer, Cluster
 from pic.run.situation import gather
 from pic.targets import registry as targets
-
-ACCESS_READ = (
-    "ACCESS may leave out rules, members and share links that others have set in Pangolin:"
-    " pic explain HOST shows them."
-)
 
 
 def add(verbs: common.Verbs) -> None:
@@ -55,10 +51,10 @@ def add(verbs: common.Verbs) -> None:
     )
     verb.add_argument(
         "--access",
-        choices=tuple(map(str, Access)),
+        choices=tuple(map(str, AccessLevel)),
         default="",
         metavar="ACCESS",
-        help=f"only the hosts with this access, by their live objects: {', '.join(Access)}",
+        help=f"only the hosts with this access, by their live objects: {', '.join(AccessLevel)}",
     )
     common.add_wait(verb, "wait at most this long until all objects are ready (default: 0)")
     common.add_probe(verb)
@@ -83,9 +79,6 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     read = partial(wait.read_report, transport, config.ownership, config.settings)
     if situation:
         read = partial(published_status.read_again, situation)
-    if situation and options.probe:
-        choose = partial(probing.to_ask, namespace=options.namespace)
-        read = partial(published_status.read_again, situation, choose)
     if options.probe:
         read = partial(probing.probed, read, probing.asking(), options.namespace)
     report = StatusReport() if situation and situation.snapshot.silent else read()
@@ -147,7 +140,7 @@ class _Shown:
             access: Only hosts with this access. Then nothing but the live objects is shown.
                 `login` includes `login-or-rule`, and `public` includes `rules-only`.
         """
-        kinds = WITHOUT_LOGIN if access == Access.PUBLIC else (access,)
+        kinds = WITHOUT_LOGIN if access == AccessLevel.PUBLIC else (access,)
         rows = tuple(
             row
             for row in self.report.rows
@@ -189,7 +182,6 @@ class _Shown:
                 none="" if self.unread else none,
                 whole=self.is_direct,
             ),
-            ACCESS_READ if self.is_direct and rows else "",
             _asked(asked, self.sources, view.width),
             _offers(self.asked, command),
             text.sources(self.sources, view),

@@ -136,7 +136,7 @@ def _wait(situation: Situation, options: argparse.Namespace) -> None:
         FailedError: Some hosts are not ready in time.
     """
     keys = [resource.key for resource in situation.plan.resources]
-    read = partial(published_status.read_again, situation)
+    read = partial(published_status.read_again, situation, in_force=options.probe)
     if options.probe:
         read = partial(probing.probed, read, probing.asking())
     clock = wait.Clock(lambda line: common.say(options, line))

@@ -15,7 +15,6 @@ from pic.model.ingress import Ingress
 from pic.model.names import SERVICE, normalised, port_of
 from pic.model.notices import Ending, Held, HostFate, Notice, Ref, Source, Stop
 from pic.model.plan import Family, LiveResource, Plan, Resource, Snapshot, TunnelRef
-from pic.model.published import Entrance
 from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
 from pic.planning.changes import Changes
@@ -218,8 +217,7 @@ class Explanation:
         records: Its DNS records.
         failure: Why its last change failed; empty if it did not.
         observed: Whether pic has looked at a cluster, and not only at files.
-        entrance: Every way into its resource in Pangolin; None if that was not read.
-        whitelisted: Whether Pangolin lists it with a whitelist, which is a login even if empty.
+        is_read: Whether pic has asked Pangolin for every way into its resource.
     """
 
     host: str
@@ -238,8 +236,7 @@ class Explanation:
     records: tuple[RecordFact, ...] = ()
     failure: str = ""
     observed: bool = True
-    entrance: Entrance | None = None
-    whitelisted: bool = False
+    is_read: bool = False
 
     @property
     def is_kept(self) -> bool:
@@ -270,11 +267,6 @@ class Explainer:
         return Lookup(self.snapshot, self.plan, self.changes)
 
     @cached_property
-    def _whitelisted(self) -> frozenset[int]:
-        rows = self.snapshot.published.resources if self.snapshot.published else ()
-        return frozenset(row.id for row in rows if row.whitelist)
-
-    @cached_property
     def hosts(self) -> frozenset[str]:
         """Every host that the plan, an Ingress, a live object or the register names."""
         lookup = self._lookup
@@ -303,7 +295,7 @@ class Explainer:
         if removed and not first:
             stop = Stop("", self.plan.departures.get(removed.key, ""))
         live = lookup.changing.get(host) or (contest.live if contest else None)
-        entrances = self.snapshot.published.entrances if self.snapshot.published else {}
+        entrances = self.snapshot.published.entrances if self.snapshot.published else ()
         return Explanation(
             host,
             first.ending if first else (Ending.HELD if held else None),
@@ -321,8 +313,7 @@ class Explainer:
             tuple(lookup.records.get(host, ())),
             lookup.failures.get(host, ""),
             bool(self.snapshot.cluster_id),
-            entrances.get(live.published) if live else None,
-            live is not None and live.published in self._whitelisted,
+            live is not None and live.published in entrances,
         )
 
     def _claimants(self, host: str) -> Iterator[Claimant]:

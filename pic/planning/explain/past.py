@@ -9,7 +9,6 @@ from dataclasses import replace
 from enum import StrEnum
 
 from pic.core.frozen import frozen
-from pic.model.access import ALLOW
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
 from pic.planning.changes import FieldChange
 
@@ -184,18 +183,7 @@ def _with_end(began: Happening, entry: HostEntry | RecordEntry) -> Iterator[Happ
 
 def _access(entry: HostEntry) -> str:
     """Return the access that a host began with. The register has only the latest one."""
-    if entry.serial > 1:
-        return ""
-    if entry.block_access:
-        return "blocked"
-    if entry.access.private:
-        return "private"
-    rules = entry.access.rules or ()
-    if not entry.has_login and entry.access.is_allow_list:
-        return "rules-only"
-    if not entry.has_login or any(rule.opens_to_everyone for rule in rules):
-        return "public"
-    return "login-or-rule" if any(rule.action == ALLOW for rule in rules) else "login"
+    return "" if entry.serial > 1 else entry.declared.level.value
 
 
 def _clocks(deployments: Sequence[Deployment]) -> Iterator[str]:

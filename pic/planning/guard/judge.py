@@ -1,31 +1,44 @@
 """Judges a plan: what needs an acknowledgement is held, and all the rest goes through.
 
-A verdict is about one subject: a host or a DNS record. What it does not let through is planned as
-it is: the live form is declared again, or the host keeps its login. What is gone stays gone. What
-its own namespace gives up goes as if no other one claimed it: a claim that waits changes nothing.
-So one held subject stops no other, and a run that holds something still does the rest.
+A verdict is about one subject: a host or a DNS record. `holding` says what becomes of a host
+meanwhile, and a record stays as it is. What its own namespace gives up goes as if no other one
+claimed it: a claim that waits changes nothing. So one held subject stops no other, and a run that
+holds something still does the rest.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from pic.model import names
+from pic.model import names, unmanaged
 from pic.model.notices import Held, Notice, Reason, Ref, Verdict, digest_of, digest_of_all
 from pic.model.plan import Plan, Record, Resource, record_id
-from pic.model.register import GoneBy, moment, timestamp
+from pic.model.policy import OPEN
+from pic.model.register import GoneBy, HostEntry, RecordEntry, Register, moment, timestamp
+from pic.model.widening import widenings
 from pic.planning.changes import between
-from pic.planning.guard import protection, removals, shadowing
+from pic.planning.guard import holding, protection, removals, shadowing
 from pic.planning.guard.removals import Removal
-from pic.planning.guard.subjects import Change, DnsRecord, Host, Hosts, Records, Subject, is_outside
-from pic.planning.hosts import api_host
+from pic.planning.guard.subjects import (
+    Change,
+    Difference,
+    DnsRecord,
+    Host,
+    Hosts,
+    Records,
+    Subject,
+    is_outside,
+)
+from pic.planning.hosts import api_host, weakening
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.ownership.registering import Registrar
+from pic.planning.ownership.registering import Registrar, Withheld
 from pic.planning.trail import NoticeLog, Trail
+from pic.settings.ports import allows
 
 _REMOVALS = (Verdict.REMOVED, Verdict.OUTSIDE)
 _SETTING = Ref("Setting", "", "acknowledge")
+_WITHHELD = "; pic cannot keep the old protection, so the host is {} until then"
 
 
 def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
@@ -45,11 +58,12 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
         # What may move is not removed, so it does not count against the other removals.
         of_hosts, of_records = (_Verdicts(request, inventory, it, trail, moved) for it in kinds)
         found = [*of_hosts.changes(), *of_records.changes()]
-    acknowledged = {_held(request, it).digest for it in passing}
-    waiting = [it for it in found if _held(request, it).digest not in acknowledged]
+    acknowledged = {_digest(request, it) for it in passing}
+    waiting = [it for it in found if _digest(request, it) not in acknowledged]
 
-    for change in sorted(waiting, key=_order):
-        _hold(change, resources, records, inventory)
+    withheld = _hold(waiting, resources, records)
+    waiting = [_with_fate(it, withheld, resources) for it in waiting]
+    resources = {host: _with_unmanaged(it, hosts) for host, it in resources.items()}
     resources = protection.expressed(request, resources, notices)
     for change in waiting:
         notices.put(_notice(change))
@@ -59,14 +73,18 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
         **{it.id: GoneBy.OWNER for it in of_records.gone if of_pihole.yields(it)},
         **{it.subject.id: GoneBy.ACKNOWLEDGED for it in passing if it.verdict in _REMOVALS},
     }
-    unmade = _ids(it for it in waiting if it.replaces).difference(resources)
     yielded = [it.id for it in of_hosts.gone if hosts.yields(it)]
-    memory = request.memory.continuing(resources.keys() | unmade, yielded)
-    registrar = _registrar(replace(request, memory=memory), inventory, _ids(waiting), _ids(passing))
-    register = replace(registrar, moved_from=notices.trail.moved_from, unmade=unmade).register(
-        resources, _registered(request, records), reasons
+    memory = request.memory.continuing(resources.keys() | withheld.keys(), yielded)
+    registrar = replace(
+        _registrar(replace(request, memory=memory), inventory, _ids(waiting), _ids(passing)),
+        moved_from=notices.trail.moved_from,
+        withheld=withheld,
+        leaving=hosts.leaving(resources),
     )
-    held = (_held(request, it) for it in waiting)
+    register = registrar.register(resources, _registered(request, records), reasons)
+    held = (
+        _held(request, it, register if it.subject.id in registrar.used else None) for it in waiting
+    )
     return Plan(
         resources=tuple(resources[host] for host in sorted(resources)),
         records=tuple(records[name] for name in sorted(records)),
@@ -75,6 +93,7 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
         no_host_survives=of_hosts.nothing_survives,
         no_record_survives=of_records.nothing_survives,
         next_change=_next_change(request, waiting),
+        asked={it: hosts.planned[it].spec.access for it in hosts.planned.keys() & _ids(waiting)},
     )
 
 
@@ -98,6 +117,7 @@ class _Verdicts:
         self._subjects, self._limits = subjects, request.memory.limits
         self._moves = _beyond(self._moved(), self._limits.moves)
         self._vacating = _ids(it for it in self._moves if it.vacates)
+        self._claimed = _ids(it for it in self._moves if it.subject.claim())
         staying = subjects.planned.keys() - self._vacating.difference(permitted)
         self.gone: list[Subject] = list(subjects.gone(staying))
         self.nothing_survives = (
@@ -129,7 +149,16 @@ class _Verdicts:
         if self._is_api(subject):
             return True
         is_ephemeral = self._limits.is_ephemeral(subject.namespace or "")
-        return is_ephemeral or self._subjects.is_disabled(subject) or self._subjects.yields(subject)
+        is_wanted = self._subjects.is_disabled(subject) or self._is_closed(subject)
+        return is_ephemeral or is_wanted or self._subjects.yields(subject)
+
+    def _is_closed(self, subject: Subject) -> bool:
+        """Say whether a port goes in place of a block, which Pangolin does not have for ports."""
+        port, policy = names.port_of(subject.id), self._request.settings.port_policy
+        if port is None or not subject.namespace:
+            return False
+        is_protected = (subject.namespace, subject.id) in self._trail.closed_ports
+        return is_protected or not allows(policy, subject.namespace, *port)
 
     def _is_api(self, subject: Subject) -> bool:
         """Say whether it is the host of Pangolin's API, which no hold may keep published."""
@@ -139,10 +168,10 @@ class _Verdicts:
         for subject in self._subjects.known.values():
             if claim := subject.claim():
                 if self._request.settings.host_policy is None or names.port_of(subject.id):
-                    places, reason = claim
+                    places, named, reason = claim
                     reason = reason if subject.live else f"it is gone, and {reason}"
                     vacates = self._subjects.may_vacate(subject.id)
-                    yield Change(Verdict.MOVED, subject, places, reason, vacates)
+                    yield Change(Verdict.MOVED, subject, places, reason, vacates, named)
             elif tunnels := subject.other_tunnel():
                 reason = "its new tunnel is in another namespace"
                 yield Change(Verdict.MOVED, subject, tunnels, reason)
@@ -152,9 +181,12 @@ class _Verdicts:
         if not isinstance(hosts, Hosts):
             return []
         entries = (it for it in hosts.entries if not it.gone)
-        protected = sum(it.sso or it.block_access or it.access.protects for it in entries)
-        changes = protection.weakened(self._request, self._inventory, hosts, self._vacating)
-        return _beyond(changes, self._limits.weakened(protected))
+        changes = list(protection.weakened(self._request, hosts, self._claimed))
+        if not changes:
+            return []
+        protected = sum(bool(widenings(it.policy, OPEN)) for it in entries)
+        always = [it for it in changes if it.ignores_limit]
+        return _beyond(changes, self._limits.weakened(protected)) or always
 
     def _retargeted(self) -> Iterator[Change]:
         moving = _ids(self._moves)
@@ -165,9 +197,10 @@ class _Verdicts:
     def _removed(self) -> Iterator[Change]:
         subjects, counted = self._subjects, {}
         for subject in self.gone:
-            if is_outside(subject.namespace, self._request.settings) and not self._is_api(subject):
+            is_closed = self._is_api(subject) or self._is_closed(subject)
+            if is_outside(subject.namespace, self._request.settings) and not is_closed:
                 reason = f"pic:namespaces does not list {subject.namespace}"
-                yield Change(Verdict.OUTSIDE, subject, (subject.place, ""), reason)
+                yield _removal(Verdict.OUTSIDE, subject, reason)
             elif not self.is_free(subject):
                 counted[subject.id] = subject
         going = [Removal(it.id, it.namespace or "") for it in counted.values()]
@@ -178,7 +211,11 @@ class _Verdicts:
             subject = counted[removal.name]
             why = self._trail.departures.get(subject.live.key) if subject.live else None
             reason = f"{why.text}, but {subjects.REMOVED}" if why else subjects.REMOVED
-            yield Change(Verdict.REMOVED, subject, (subject.place, ""), reason)
+            yield _removal(Verdict.REMOVED, subject, reason)
+
+
+def _removal(verdict: Verdict, subject: Subject, reason: str) -> Change:
+    return Change(verdict, subject, (subject.place, ""), reason, named=(subject.named_place, ""))
 
 
 def _beyond(changes: Iterable[Change], limit: float) -> list[Change]:
@@ -191,11 +228,31 @@ def _ids(changes: Iterable[Change]) -> set[str]:
     return {change.subject.id for change in changes}
 
 
-def _held(request: PlanRequest, change: Change) -> Held:
-    name, entry, verdict = change.subject.id, change.subject.entry, change.verdict
+def _digest(
+    request: PlanRequest,
+    change: Change,
+    token: Difference | None = None,
+    entry: HostEntry | RecordEntry | None = None,
+) -> str:
     stack = (request.snapshot.cluster_id, request.memory.ownership.stack)
-    digest = digest_of(*stack, name, verdict, *change.difference, entry.serial, entry.since)
-    return Held(name, verdict, entry.namespace, *change.difference, change.reason, digest)
+    name, entry = change.subject.id, entry or change.subject.entry
+    return digest_of(
+        *stack, name, change.verdict, *token or change.token, entry.serial, entry.since
+    )
+
+
+def _held(request: PlanRequest, change: Change, register: Register | None) -> Held:
+    """Return a change that waits.
+
+    Args:
+        request: What the plan is made for.
+        change: The change.
+        register: The next register, if this run uses up another digest of the same subject.
+    """
+    name = change.subject.id
+    entry = (register.hosts.get(name) or register.records.get(name)) if register else None
+    namespace, digest = change.subject.entry.namespace, _digest(request, change, entry=entry)
+    return Held(name, change.verdict, namespace, *change.difference, change.reason, digest)
 
 
 def _passing(
@@ -203,55 +260,72 @@ def _passing(
 ) -> list[Change]:
     """Return the changes that the settings acknowledge."""
     taken = notices.trail.handovers
-    digests = [_held(request, it).digest for it in changes]
+    digests = [_digest(request, it) for it in changes]
+    earlier = [_digest(request, it, it.earlier) for it in changes]
     given = set(filter(None, request.settings.acknowledge.split(","))).difference(taken.values())
     of_all: set[str] = set()
     if given:
         # A digest of a whole run is from a refusal, or from an earlier release of pic.
         run = between(request.snapshot, plan, request.stack, request.memory)
-        of_all = given & {digest_of_all(set(digests)), run.digest}
-    for digest in sorted(given.difference(digests, of_all)):
+        of_all = given & {digest_of_all(set(digests)), digest_of_all(set(earlier)), run.digest}
+    for digest in sorted(given.difference(digests, earlier, of_all)):
         message = f"{digest} fits nothing that waits: it was used, or something has changed"
         notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, _SETTING, message))
     return [
         it
-        for it, digest in zip(changes, digests, strict=True)
-        if of_all or digest in given or (it.verdict is Verdict.MOVED and it.subject.id in taken)
+        for it, *own in zip(changes, digests, earlier, strict=True)
+        if of_all
+        or given.intersection(own)
+        or (it.verdict is Verdict.MOVED and it.subject.id in taken)
     ]
 
 
-def _order(change: Change) -> int:
-    """Return when to hold a change, since a subject may have several.
-
-    What moves away may have to stay, as a removal. A login is a part of what is declared.
-    """
-    if change.verdict is Verdict.WEAKENED:
-        return 2
-    return 0 if change.vacates else 1
-
-
 def _hold(
-    change: Change,
-    resources: dict[str, Resource],
-    records: dict[str, Record],
-    inventory: Inventory,
-) -> None:
-    """Plan a subject as it is. One that is gone is not made again."""
-    subject, name = change.subject, change.subject.id
-    if isinstance(subject, Host):
-        if change.verdict is Verdict.WEAKENED:
-            asked = resources.pop(name, None)
-            if kept := asked and protection.unweakened(asked, change, subject, inventory):
-                resources[name] = kept
-        elif subject.live and not change.vacates:
-            resources[name] = protection.as_it_is(subject.live, subject.entry)
+    waiting: Sequence[Change], resources: dict[str, Resource], records: dict[str, Record]
+) -> dict[str, Withheld]:
+    """Plan the subjects of some changes without them, and return the hosts that are withheld."""
+    of_hosts: dict[str, list[Change]] = {}
+    # What moves away may have to stay, as a removal.
+    for change in sorted(waiting, key=lambda it: not it.vacates):
+        if isinstance(change.subject, Host):
+            of_hosts.setdefault(change.subject.id, []).append(change)
         else:
-            resources.pop(name, None)
-    elif subject.live and not change.vacates:
-        owners = records[name].owners if change.verdict is Verdict.RETARGETED else ()
-        records[name] = Record(subject.live.host, subject.live.ip, owners, held=True)
+            _hold_record(change, change.subject, records)
+    holds = {host: holding.hold(changes) for host, changes in of_hosts.items()}
+    for host, hold in holds.items():
+        resources.pop(host, None)
+        resources.update({host: hold.resource} if hold.resource else {})
+    return {host: hold.withheld for host, hold in holds.items() if hold.withheld}
+
+
+def _hold_record(change: Change, subject: DnsRecord, records: dict[str, Record]) -> None:
+    """Plan a record as it is. One that is gone is not made again."""
+    if subject.live and not change.vacates:
+        owners = records[subject.id].owners if change.verdict is Verdict.RETARGETED else ()
+        records[subject.id] = Record(subject.live.host, subject.live.ip, owners, held=True)
     else:
-        records.pop(name, None)
+        records.pop(subject.id, None)
+
+
+def _with_fate(change: Change, withheld: Collection[str], declared: Collection[str]) -> Change:
+    """Return a change that says so if its host is withheld."""
+    if change.subject.id not in withheld:
+        return change
+    fate = "blocked" if change.subject.id in declared else "not published"
+    return replace(change, reason=change.reason + _WITHHELD.format(fate))
+
+
+def _with_unmanaged(resource: Resource, hosts: Hosts) -> Resource:
+    """Return a resource with the protection of others that it keeps."""
+    live = hosts.current(resource)
+    if live is None or not weakening.keeps(resource, live):
+        return resource
+    policy = live.policy
+    # Under a shared policy, nothing that pic declares decides.
+    others = unmanaged.of(policy, OPEN if policy.shared else resource.spec.policy)
+    if policy.shared:
+        others = replace(others, sso=policy.sso)
+    return resource if others is OPEN else replace(resource, unmanaged=others)
 
 
 def _unmoved(
@@ -287,7 +361,8 @@ def _registered(request: PlanRequest, records: Mapping[str, Record]) -> Mapping[
 def _registrar(
     request: PlanRequest, inventory: Inventory, waiting: Collection[str], used: Collection[str]
 ) -> Registrar:
-    state = request.snapshot.state
+    state, published = request.snapshot.state, request.snapshot.published
+    members = published.members if published else None
     return Registrar(
         request.memory,
         inventory,
@@ -299,6 +374,7 @@ def _registrar(
         keeps_hosts=request.snapshot.silent is not None,
         keeps_protection=not request.snapshot.schema.protection,
         pihole="" if request.snapshot.records is None else request.settings.pihole_url,
+        role_ids={role.name: role.id for role in members.roles} if members else {},
     )
 
 

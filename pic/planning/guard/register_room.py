@@ -7,10 +7,11 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from pic.model import bucket_data
+from pic.model import bucket_data, unmanaged
 from pic.model.access import NO_ACCESS, as_json
 from pic.model.notices import Reason
 from pic.model.plan import Plan, Record, Resource, record_id
+from pic.model.policy import OPEN
 from pic.model.register import Bucket, HostEntry, RecordEntry, bucket_of
 from pic.planning.ownership.inventory import Inventory, live_form
 from pic.planning.ownership.memory import PlanRequest
@@ -93,6 +94,9 @@ def _may_be_full(request: PlanRequest, plan: Plan) -> bool:
         if access is not NO_ACCESS or tenants:
             more = len(bucket_data.encoded(as_json(access))) + 64 * len(tenants)
             longer[host] = max(longer[host], more)
+    for host, entry in old.hosts.items():
+        if entry.unmanaged is not OPEN:
+            longer[host] += len(bucket_data.encoded(unmanaged.as_json(entry.unmanaged)))
     for host, more in longer.items():
         buckets[bucket_of(host)] += more
     for name in {*old.records, *map(record_id, plan.records)}:

@@ -11,7 +11,8 @@ from pic.model import servers
 from pic.model.notices import Verdict
 from pic.model.register import HostEntry, RecordEntry
 from pic.model.servers import Server
-from pic.planning.guard.subjects import Change, DnsRecord, Host, Hosts, Records, protection_of
+from pic.planning.guard.subjects import Change, DnsRecord, Host, Hosts, Records
+from pic.planning.hosts import protections
 from pic.planning.ownership.memory import PlanRequest
 
 # Digests are made of it.
@@ -52,7 +53,7 @@ def _hosts(hosts: Hosts) -> Iterator[tuple[Host, str, str]]:
         is_kept = known and (known.live or known.entry.namespace == planned.namespace)
         if not is_kept and not planned.adopts and planned.owners:
             subject = known or Host(host, HostEntry(host, *planned.key), None, planned)
-            place = f"{planned.namespace} ({protection_of(planned)})"
+            place = f"{planned.namespace} ({protections.token(planned.spec.policy)})"
             yield subject, place, planned.owners[0].about.title
 
 

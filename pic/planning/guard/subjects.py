@@ -14,11 +14,11 @@ from pic.model import names
 from pic.model.ingress import Ingress
 from pic.model.notices import Ref, Verdict
 from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, Target, record_id
+from pic.model.policy import AccessPolicy, Part
 from pic.model.register import HostEntry, RecordEntry
 from pic.planning.dns import rivals
 from pic.planning.dns.records import perhaps_wanted
-from pic.planning.hosts import protections
-from pic.planning.hosts.weakening import Posture
+from pic.planning.hosts import protections, weakening
 from pic.planning.ownership import departures
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
@@ -38,6 +38,8 @@ class Host:
 
     Attributes:
         stack: The other stack whose register has the entry; empty for ours.
+        objects: `live`, and what else protects the host: one that is going, or is taken over.
+        is_confirmed: Whether its last write is known to be complete.
     """
 
     id: str
@@ -45,6 +47,18 @@ class Host:
     live: LiveResource | None
     planned: Resource | None
     stack: str = ""
+    objects: tuple[LiveResource, ...] = ()
+    is_confirmed: bool = True
+
+    @property
+    def current(self) -> LiveResource | None:
+        """The object that a change of the host is written to; None if it needs a new one."""
+        return next((it for it in self.objects if not it.going), None)
+
+    @property
+    def approved(self) -> AccessPolicy:
+        """Who may get in without another acknowledgement."""
+        return weakening.approved(self.entry, self.objects, is_confirmed=self.is_confirmed)
 
     @property
     def namespace(self) -> str:
@@ -54,7 +68,12 @@ class Host:
     @property
     def place(self) -> str:
         """What stays while its removal is held."""
-        return _place(self.namespace, self.entry)
+        return f"{self.namespace} ({protections.shown(self.approved)})"
+
+    @property
+    def named_place(self) -> str:
+        """The same, as a digest names it."""
+        return _named(self.namespace, self.entry.declared)
 
     @property
     def about(self) -> Ref:
@@ -64,14 +83,16 @@ class Host:
             return owners[0].about
         return Ref(KIND, self.entry.namespace, live.name if live else self.id)
 
-    def claim(self) -> tuple[Difference, str] | None:
-        """Return how it would go to another namespace, and who asks for that."""
+    def claim(self) -> tuple[Difference, Difference, str] | None:
+        """Return how it would go to another namespace, in words and for a digest, and who asks."""
         entry, planned = self.entry, self.planned
         if planned is None or entry.namespace == planned.namespace:
             return None
-        old = _place(_within(entry.namespace, self.stack), entry)
-        places = (old, _place(planned.namespace, planned))
-        return places, f"{planned.owners[0].about.title} of another namespace claims it"
+        old, new = _within(entry.namespace, self.stack), planned.namespace
+        after = protections.shown(weakening.after(planned, self.current))
+        places = f"{old} ({protections.shown(self.approved)})", f"{new} ({after})"
+        named = _named(old, entry.declared), _named(new, planned.spec.policy)
+        return places, named, f"{planned.owners[0].about.title} of another namespace claims it"
 
     def other_tunnel(self) -> Difference | None:
         """Return both tunnels if the new one is in another namespace. An unknown one is not."""
@@ -114,13 +135,15 @@ class DnsRecord:
         """What stays while its removal is held."""
         return self.live.ip if self.live else ""
 
+    named_place = place
+
     @property
     def about(self) -> Ref:
         """What a notice is about."""
         return Ref("DNS record", "", self.id)
 
-    def claim(self) -> tuple[Difference, str] | None:
-        """Return how it would go to another namespace, and who asks for that."""
+    def claim(self) -> tuple[Difference, Difference, str] | None:
+        """Return how it would go to another namespace, in words and for a digest, and who asks."""
         entry, planned = self.entry, self.planned
         if planned is None or not planned.owners or not entry.namespace:
             return None
@@ -129,7 +152,7 @@ class DnsRecord:
             return None
         old = _within(entry.namespace, self.stack)
         places = (f"{old} ({entry.ip})", f"{owner.namespace} ({planned.ip})")
-        return places, f"{owner.about.title} requests it"
+        return places, places, f"{owner.about.title} requests it"
 
     def other_tunnel(self) -> Difference | None:
         """Return None: a record has no tunnel."""
@@ -150,8 +173,11 @@ class Change:
 
     Attributes:
         vacates: Whether the subject goes while the change is held, as its namespace gave it up.
-        before: Who passes so far, where the change lets more visitors pass; else None.
-        replaces: Whether the visibility changes too, so that no part can be held on its own.
+        named: What the digest names in place of `difference`, whose words may change.
+        earlier: What the digest of an earlier release names, which acknowledges it too.
+        parts: The parts of the host's access that do not open while it is held.
+        is_loss: Whether it is the end of a login or a block, and no other weakening.
+        ignores_limit: Whether it is held however many changes of its kind the settings allow.
     """
 
     verdict: Verdict
@@ -159,8 +185,16 @@ class Change:
     difference: Difference
     reason: str
     vacates: bool = False
-    before: Posture | None = None
-    replaces: bool = False
+    named: Difference | None = None
+    earlier: Difference | None = None
+    parts: frozenset[Part] = frozenset()
+    is_loss: bool = False
+    ignores_limit: bool = False
+
+    @property
+    def token(self) -> Difference:
+        """What its digest names."""
+        return self.named or self.difference
 
 
 class Hosts:
@@ -205,7 +239,26 @@ class Hosts:
         for live in self._ours:
             if live.host and live.host not in staying and not self._is_collected(live):
                 entry = self._memory.entry(live.host) or entry_of_live(live)
-                yield Host(live.host, entry, live, None)
+                yield self._host(entry, live, None)
+
+    def with_a_past(self, resource: Resource) -> Host | None:
+        """Return a planned host that has or had protection to compare with; None for a new one."""
+        if known := self.known.get(resource.host):
+            return known
+        objects = self._others(resource.host, resource)
+        entry = entry_of_live(objects[0]) if objects else self._memory.last(resource.host)
+        return self._host(entry, None, resource) if entry else None
+
+    def current(self, resource: Resource) -> LiveResource | None:
+        """Return the live object that a resource is written to; None if it needs a new one."""
+        objects = self._others(resource.host, resource)
+        own = (it for it in objects if it.key == resource.key)
+        return next((it for it in (*own, *objects) if not it.going), None)
+
+    def leaving(self, staying: Collection[str]) -> dict[str, AccessPolicy]:
+        """Return the protection of each live host in Pangolin itself that the run removes."""
+        going = (it for it in self.gone(staying) if it.live and it.live.published)
+        return {it.id: it.approved for it in going}
 
     def keep_a_source(self, staying: Collection[str]) -> bool:
         """Say whether the Ingress of a live host has one of those that stay."""
@@ -213,9 +266,13 @@ class Hosts:
         exposed = {names.label_value(owner.uid) for owner in owners}
         return any(exposed & _owner_uids(live) for live in self._ours)
 
-    def may_vacate(self, _host: str) -> bool:
-        """Say whether a host may go that the plan gives to another namespace."""
-        return True
+    def may_vacate(self, host: str) -> bool:
+        """Say whether a host may go that the plan gives to another namespace.
+
+        A live one stays if nothing says whose it is, since its owner may be among the claimants.
+        """
+        known = self.known[host]
+        return known.live is None or bool(known.live.namespace)
 
     def is_disabled(self, subject: Subject) -> bool:
         """Say whether every Ingress of a live host has switched pic off."""
@@ -244,7 +301,22 @@ class Hosts:
             entry = entry_of_live(live)
         theirs = None if live else self._memory.inherited(resource.host)
         stack = theirs.stack if theirs else ""
-        return Host(resource.host, entry, live, resource, stack) if entry else None
+        return self._host(entry, live, resource, stack) if entry else None
+
+    def _host(
+        self, entry: HostEntry, live: LiveResource | None, planned: Resource | None, stack: str = ""
+    ) -> Host:
+        host = entry.host
+        others = (it for it in self._others(host, planned) if it is not live)
+        objects = (live, *others) if live else tuple(others)
+        is_confirmed = self._memory.is_confirmed(host)
+        return Host(host, entry, live, planned, stack, objects, is_confirmed)
+
+    def _others(self, host: str, planned: Resource | None) -> list[LiveResource]:
+        inventory = self._inventory
+        taken = inventory.taken_over(host, planned.key) if planned else ()
+        # A host that loses its object for a moment must not lose its login with it.
+        return [*inventory.ours_for(host), *taken, *inventory.going_for(host)]
 
     def _is_collected(self, live: LiveResource) -> bool:
         """Say whether Kubernetes deletes an object, since every Ingress that owns it is gone."""
@@ -331,23 +403,12 @@ def is_outside(namespace: str | None, settings: Settings) -> bool:
     return bool(listed) and namespace is not None and namespace not in listed
 
 
-def protection_of(protected: HostEntry | Resource) -> str:
-    """Return the login and the block of a host, as a report shows them."""
-    if isinstance(protected, Resource):
-        spec = protected.spec
-        block = bool(spec.http.block_access)
-        return protections.protection(
-            login=spec.has_login, block=block, private=spec.access.private
-        )
-    return protections.remembered(protected)
-
-
 def _within(namespace: str, stack: str) -> str:
     return f"{namespace} of stack {stack}" if stack else namespace
 
 
-def _place(namespace: str, protected: HostEntry | Resource) -> str:
-    return f"{namespace} ({protection_of(protected)})"
+def _named(namespace: str, policy: AccessPolicy) -> str:
+    return f"{namespace} ({protections.token(policy)})"
 
 
 def _owner_uids(live: LiveResource) -> set[str]:

@@ -10,13 +10,13 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pic.core.frozen import frozen
-from pic.model import names
+from pic.model import names, unmanaged
 from pic.model.notices import Reason, Verdict, digest_of
 from pic.model.plan import LiveResource
+from pic.model.policy import OPEN, AccessPolicy, declared
 from pic.model.register import HostEntry
-from pic.planning.hosts import access_merge, rivals
+from pic.planning.hosts import access_merge, protections, rivals, weakening
 from pic.planning.hosts.claims import Claim, Contest
-from pic.planning.hosts.protections import protection, remembered
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 from pic.planning.trail import NoticeLog, Problem
@@ -26,6 +26,8 @@ from pic.planning.trail import NoticeLog, Problem
 
 # In place of an offer to move it back, which would read like a change that waits.
 FINISH = "It has moved there from this namespace: remove the host here to finish the move"
+# Digests are made of it.
+_MOVE = "from {} ({}) to {} ({})"
 
 
 @frozen
@@ -50,7 +52,9 @@ class Offer:
         )
 
 
-def offers_of(entry: HostEntry, claims: Sequence[Claim], memory: Memory) -> Iterator[Offer]:
+def offers_of(
+    entry: HostEntry, claims: Sequence[Claim], memory: Memory, live: LiveResource | None = None
+) -> Iterator[Offer]:
     """Yield an offer for each other namespace whose claims can be read, the oldest first."""
     by_home: dict[str, list[Claim]] = {}
     for claim in claims:
@@ -58,26 +62,29 @@ def offers_of(entry: HostEntry, claims: Sequence[Claim], memory: Memory) -> Iter
     if by_home.pop(entry.namespace, None) is None:
         # Its namespace has given the host up, so the guard holds the move.
         return
-    old = f"{entry.namespace} ({remembered(entry)})"
+    old, before = entry.namespace, weakening.approved(entry, [live] if live else [])
     stack = (memory.limits.settings.cluster_id, memory.ownership.stack, memory.ownership.stack_id)
     by_default = memory.limits.settings.default_login and not names.port_of(entry.host)
     for home, own in by_home.items():
         if usable := [it for it in own if not it.blocked and it.ingress.going is None]:
-            change = f"from {old} to {home} ({_asked(usable, by_default=by_default)})"
-            digest = digest_of(*stack, entry.host, Verdict.MOVED, change, entry.serial, entry.since)
+            asked = _asked(usable, by_default=by_default)
+            is_kept = live and live.published and before.private == asked.private
+            after = asked.over(unmanaged.of(before, entry.declared) if is_kept else OPEN)
+            change = _MOVE.format(old, protections.shown(before), home, protections.shown(after))
+            named = _MOVE.format(
+                old, protections.token(entry.declared), home, protections.token(asked)
+            )
+            digest = digest_of(*stack, entry.host, Verdict.MOVED, named, entry.serial, entry.since)
             yield Offer(home, change, digest)
 
 
-def _asked(claims: Sequence[Claim], *, by_default: bool) -> str:
+def _asked(claims: Sequence[Claim], *, by_default: bool) -> AccessPolicy:
     access, options = access_merge.merged(claims), [claim.options for claim in claims]
     by_default = by_default and not any(it.no_sso for it in options)
-    return protection(
-        login=by_default
-        or any(it.sso or access_merge.has_other(it) for it in options)
-        or access.emails is not None,
-        block=any(it.block_access for it in options),
-        private=access.private,
-    )
+    # Which methods are left is not settled yet, so any login stands for all of them.
+    has_login = any(it.sso or access_merge.has_other(it) for it in options)
+    sso = by_default or has_login or access.emails is not None
+    return declared(access, sso=sso, blocked=any(it.block_access for it in options))
 
 
 def settle(
@@ -127,7 +134,9 @@ def _of_several(
     # entry that someone has edited gains nothing.
     known = entry and (entry.namespace in incumbents or not inventory.ours_for(host))
     first = entry.namespace if entry and known else ""
-    offers = list(offers_of(entry, contenders, memory)) if entry and known else []
+    offers = (
+        list(offers_of(entry, contenders, memory, incumbents.get(first))) if entry and known else []
+    )
     left = entry.moved_from if entry else ""
     advice = {it.namespace: it.advice for it in offers}
     if taken := next((it for it in offers if it.digest in given), None):

@@ -10,9 +10,10 @@ from typing import Any
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.notices import Reason
-from pic.model.plan import Resource
+from pic.model.plan import Resource, Spec
+from pic.model.policy import AccessLevel, declared
 from pic.model.secrets import Stamp
-from pic.planning.hosts import access_merge, private
+from pic.planning.hosts import access_merge, private, weakening
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources import locks
@@ -34,9 +35,10 @@ def with_default(contest: Contest, inventory: Inventory) -> Contest:
         return contest
     entry = inventory.remembered(contest.host, claims[0].ingress.home)
     # A creation that failed leaves an entry, and perhaps a resource without targets.
-    entry = entry if entry and (entry.has_login or inventory.is_confirmed(entry.host)) else None
-    served = live.spec if live and (entry or not live.is_bare) else None
-    logins = [it.has_login for it in (entry, served) if it]
+    is_meant = entry and (entry.declared.has_login or inventory.is_confirmed(entry.host))
+    known = entry.declared if entry and is_meant else None
+    served = live.spec.policy if live and (known or not live.is_bare) else None
+    logins = [it.has_login for it in (known, served) if it]
     if logins and not any(logins):
         return contest
     asking = (replace(it, options=replace(it.options, sso=True)) for it in claims)
@@ -89,7 +91,8 @@ def _conflicts(contest: Contest) -> Iterator[Flaw]:
     options = [claim.options for claim in claims]
     if not any(map(access_merge.names_lock, options)) or any(it.access.private for it in options):
         return
-    if not (access_merge.has_sso(options) or access_merge.merged(claims).has_login):
+    shared = declared(access_merge.merged(claims), sso=access_merge.has_sso(options), blocked=False)
+    if not shared.has_login:
         message = (
             "the sources of the host, their Gateway included, share no login method: name the same"
             " Secret, or the same other method, in each"
@@ -112,7 +115,7 @@ def report(
     for claim in filter(_closes, contest.claims) if still and not flaws else ():
         message = f"its protection is not in force: until its problems are mended, {host} {still}"
         notices.add(claim.ingress, Problem(Reason.PROTECTION_UNSUPPORTED, message, host))
-    for problem in _assumed(resource) if resource and resource.spec.access.has_login else ():
+    for problem in _assumed(resource) if resource and resource.spec.access.locks else ():
         notices.add(contest.claims[0].ingress, problem)
 
 
@@ -130,10 +133,14 @@ def _kept(contest: Contest, resource: Resource) -> str:
     gains = {
         "sso": http.sso and not had.http.sso,
         "the block": http.block_access and not had.http.block_access,
-        "another login": resource.spec.access.has_login and not had.access.has_login,
+        "another login": _has_other(resource.spec) and not _has_other(had),
     }
     gets = " and ".join(name for name, is_new in gains.items() if is_new)
     return f"gets {gets}, and otherwise stays as it is" if gets else "stays as it is"
+
+
+def _has_other(spec: Spec) -> bool:
+    return bool(spec.access.emails or spec.access.locks)
 
 
 def _still(contest: Contest, resource: Resource) -> str:
@@ -141,7 +148,7 @@ def _still(contest: Contest, resource: Resource) -> str:
     spec = resource.spec
     if spec.http.block_access or not any(map(_closes, contest.claims)):
         return ""
-    if not (spec.has_login or spec.access.restricts or (contest.live and contest.live.locks)):
+    if weakening.after(resource, contest.live).level is AccessLevel.PUBLIC:
         return f"is still open to everyone; {PREFIX}block-access closes it at once"
     is_asked = any(claim.options.access.private for claim in contest.claims)
     return "is still on the internet, with a login" if is_asked and not spec.access.private else ""

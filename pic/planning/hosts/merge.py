@@ -18,7 +18,9 @@ from pic.model.access import NO_ACCESS, Access, Health
 from pic.model.notices import Reason
 from pic.model.operators import Schema
 from pic.model.plan import HttpConfig, LiveResource, Resource, Spec, Target, TunnelRef
-from pic.planning.hosts import abilities, access_merge, logins, private, routes
+from pic.model.policy import AccessLevel, declared
+from pic.model.widening import restrict, widenings
+from pic.planning.hosts import abilities, access_merge, logins, private, routes, weakening
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.routes import Resolver, Route, Routes
 from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel, crd_name
@@ -29,6 +31,7 @@ from pic.planning.sources.foreign import reading
 from pic.planning.trail import NoticeLog, Problem
 from pic.settings.parse import ForeignProtection, PathRouting, Settings
 
+_PUBLIC = AccessLevel.PUBLIC
 _BLOCKS = attrgetter("block_access")
 
 # A host that loses its last path for one of these is deleted; for any other reason it is held.
@@ -100,8 +103,7 @@ class Merger:
 
     def _is_withheld(self, contest: Contest, resource: Resource) -> bool:
         """Say whether to withhold a new host that only another controller protects; report it."""
-        spec = resource.spec
-        if (spec.has_login and not spec.access.opens_to_everyone) or spec.http.block_access:
+        if resource.spec.policy.level is not _PUBLIC:
             return False
         hold = self.settings.foreign_protection is ForeignProtection.HOLD and contest.live is None
         claims = [claim for claim in contest.claims if claim.options.unguarded]
@@ -180,7 +182,7 @@ class Merger:
         if live is None:
             return None
         spec = held_spec(live)
-        has_login = spec.has_login or bool(live.locks)
+        has_login = live.policy.has_login
         http = spec.http
         sso, block = self._protection(contest, self._access(contest))
         if self.schema.protection:
@@ -192,12 +194,30 @@ class Merger:
             if has_login and any(claim.options.access.private for claim in contest.claims):
                 # Its members were to pass by their clients, and not from the internet.
                 http = replace(http, sso=bool(spec.http.sso))
-        is_open = not (has_login or spec.access.has_login or spec.access.restricts)
+        is_open = not has_login and declared(spec.access, sso=False, blocked=False).level is _PUBLIC
         if is_open and self.schema.protection and any(it.options.unclear for it in contest.claims):
             # pic cannot tell who is meant to pass, only that it is not everyone.
             http = replace(http, sso=True)
         spec = replace(spec, http=http)
-        return replace(self._resource(contest, contest.claims, spec, live.name), held=True)
+        kept = replace(self._resource(contest, contest.claims, spec, live.name), held=True)
+        return self._narrowed(kept, contest) if self.schema.access else kept
+
+    def _narrowed(self, kept: Resource, contest: Contest) -> Resource:
+        """Return a held host without the ways in that its claims no longer ask for."""
+        asked, spec = self._access(contest), kept.spec
+        if bool(asked.private) != bool(spec.access.private):
+            return kept
+        sso = bool(spec.http.sso)
+        # An annotation that seems to be gone may be the one that cannot be read.
+        if not any(claim.blocked for claim in contest.claims):
+            sso = bool(self._protection(contest, asked)[0])
+            asked = asked.ending(self._before(contest, asked))
+        access = self.rules.known(asked).over(spec.access)
+        before = weakening.after(kept, contest.live)
+        wanted = declared(access, sso=sso, blocked=before.blocked, enabled=before.enabled)
+        policy = restrict(before, wanted.over(before))
+        narrowed = replace(kept, spec=spec.with_policy(policy))
+        return kept if widenings(before, weakening.after(narrowed, contest.live)) else narrowed
 
     def _held_access(self, contest: Contest, live: Spec, *, has_login: bool) -> Access:
         """Return what a held host gets of the access that is asked for. Its visibility stays."""
@@ -207,7 +227,7 @@ class Merger:
                 return NO_ACCESS
             # Any login closes a public host, whatever else is wrong.
             locks: dict[str, Any] = asked.locks
-            if not (asked.has_login or access_merge.has_sso(options)):
+            if not (asked.emails or asked.locks or access_merge.has_sso(options)):
                 locks = next(filter(None, (it.access.locks for it in options)), {})
             return Access(emails=asked.emails, **locks)
         if asked.private or live.access.private:
@@ -226,7 +246,7 @@ class Merger:
         sso = (
             access_merge.has_sso(options)
             # The login of a shared policy is not pic's to remove.
-            or bool(contest.live and contest.live.policy and contest.live.spec.http.sso)
+            or bool(contest.live and contest.live.policy.shared and contest.live.spec.http.sso)
             # Of two whitelists without an address in common, neither opens the host.
             or (access.emails == () and not any(map(access_merge.names_lock, options)))
         )

@@ -61,6 +61,7 @@ class PortMerger(Merger):
             ports = list(dict.fromkeys((*service.hosts, *self._owned(service))))
             for host in self._accounted(ports, service) or [""]:
                 self.notices.trail.refuse(service, host, refusal)
+                self.notices.trail.closed_ports.add((service.namespace, host))
             return
         entries = port_lists.read(service.annotations)
         broken = filter(None, (entry.problem for entry in entries))
@@ -184,6 +185,8 @@ def _options(service: Ingress) -> IngressOptions:
     options = annotations.read(read, service.labels)
     if stray := service.slips.stray:
         options = annotations.with_misplaced(options, stray, "in metadata.annotations")
+    if service.misplaced:
+        options = annotations.with_misplaced(options, service.misplaced, "on the Service")
     if not idle:
         return options
     cannot = Problem(Reason.TARGET_CANNOT, f"a port cannot do {', '.join(idle)}: it goes without")

@@ -1,18 +1,28 @@
-"""Words the protection of a host. Digests are made of these words, so they must stay."""
+"""Words the protection of a host, for a digest and for a reader."""
 
-from pic.model.register import HostEntry
+from dataclasses import replace
 
-LOGIN, BLOCK, PRIVATE = "login", "access block", "private"
+from pic.model.policy import AccessLevel, AccessPolicy
+from pic.model.widening import BLOCK, LOGIN
+
+_WORDS = {
+    AccessLevel.PUBLIC: "",
+    AccessLevel.RULES_ONLY: AccessLevel.RULES_ONLY.value,
+    AccessLevel.PRIVATE: "private",
+}
 
 
-def protection(*, login: bool, block: bool, private: bool | None = False) -> str:
+def token(policy: AccessPolicy) -> str:
+    """Return what a digest calls a declared policy. These words must never change."""
+    login = "private" if policy.private else LOGIN
+    return _joined(login if policy.has_login else "", policy)
+
+
+def shown(policy: AccessPolicy) -> str:
     """Return the protection of a host, as a report shows it."""
-    words = [
-        word for word, flag in ((PRIVATE if private else LOGIN, login), (BLOCK, block)) if flag
-    ]
-    return " and ".join(words) or "public"
+    level = replace(policy, enabled=True, blocked=False).level
+    return _joined(_WORDS.get(level, LOGIN), policy)
 
 
-def remembered(entry: HostEntry) -> str:
-    """Return the same for a host in the register."""
-    return protection(login=entry.has_login, block=entry.block_access, private=entry.access.private)
+def _joined(word: str, policy: AccessPolicy) -> str:
+    return " and ".join(filter(None, (word, BLOCK if policy.blocked else ""))) or "public"

@@ -7,8 +7,9 @@ from collections.abc import Sequence
 
 from pic.model.notices import Reason
 from pic.model.register import HostEntry, moment
+from pic.model.widening import BLOCK, LOGIN, widenings
 from pic.planning.hosts.claims import Claim
-from pic.planning.hosts.protections import remembered
+from pic.planning.hosts.protections import shown
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.neighbours import Theirs, has_yielded
@@ -87,13 +88,13 @@ def _twice(
 ) -> str:
     theirs = rival.entry
     message = (
-        f"this stack has created {own.host} for {own.namespace} ({remembered(own)}), and stack"
-        f" {rival.stack} for {theirs.namespace} ({remembered(theirs)}): {outcome}"
+        f"this stack has created {own.host} for {own.namespace} ({shown(own.policy)}), and"
+        f" stack {rival.stack} for {theirs.namespace} ({shown(theirs.policy)}): {outcome}"
     )
-    if (goes.has_login and not stays.has_login) or (goes.block_access and not stays.block_access):
+    if any(it.token in (LOGIN, BLOCK) for it in widenings(goes.policy, stays.policy)):
         message += (
-            f". The host is without the {remembered(goes)} that {goes.namespace} asks for: if that"
-            f" is wrong, remove it from {stays.namespace}"
+            f". The host is without the {shown(goes.policy)} that {goes.namespace} asks for: if"
+            f" that is wrong, remove it from {stays.namespace}"
         )
     return message
 

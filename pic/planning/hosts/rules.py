@@ -129,9 +129,11 @@ class HostRules(ABC):
         return None
 
     def known(self, access: Access) -> Access:
-        """Return the same without its roles and users, if one of them does not exist."""
-        is_unknown = self.unknown_member(access, "") is not None
-        return replace(access, roles=None, users=None) if is_unknown else access
+        """Return the same without its roles or its users, if one of those does not exist."""
+        if self.unknown_member(Access(roles=access.roles), ""):
+            access = replace(access, roles=None)
+        is_unknown = self.unknown_member(Access(users=access.users), "")
+        return replace(access, users=None) if is_unknown else access
 
     def canonical(self, access: Access) -> Access:
         """Return the same with the names of users as the target has them."""

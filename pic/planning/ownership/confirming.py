@@ -16,7 +16,8 @@ def left(resource: Resource, live: LiveResource, memory: Memory) -> Access:
     ended = memory.ended(resource.host)
     if ended is NO_ACCESS:
         return ended
-    is_gone = {"private": live.published > 0, **{it: it not in live.locks for it in LOCKS}}
+    locks = live.policy.locks
+    is_gone = {"private": live.published > 0, **{it: it not in locks for it in LOCKS}}
     parts: dict[str, Any] = {
         name: None
         for name in NAMES
@@ -55,5 +56,5 @@ def doubted_locks(
             # A snapshot file has no ids.
             if live.lock_ids.get(lock, written[lock]) != written[lock]:
                 yield lock, BY_OTHERS
-        elif lock in live.locks and not memory.is_confirmed(resource.host):
+        elif lock in live.policy.locks and not memory.is_confirmed(resource.host):
             yield lock, UNCONFIRMED

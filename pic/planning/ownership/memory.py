@@ -17,6 +17,7 @@ from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.plan import LiveResource, Plan, Snapshot
+from pic.model.policy import OPEN
 from pic.model.published import Known
 from pic.model.register import (
     HostEntry,
@@ -27,6 +28,7 @@ from pic.model.register import (
     moment,
     timestamp,
 )
+from pic.model.widening import widenings
 from pic.model.writes import NO_WRITES, Writes, ended_by
 from pic.planning.ownership.neighbours import Neighbours, Theirs, has_yielded, neighbours_of
 from pic.planning.trail import NoticeLog
@@ -35,6 +37,8 @@ from pic.settings.parse import Settings, Tenants
 
 _RETARGETED_RATIO = 0.3
 _RESERVED = timedelta(hours=24)
+# How long pic remembers the protection of a host that is gone.
+_PROTECTED = timedelta(days=30)
 
 
 @frozen
@@ -239,6 +243,24 @@ class Memory:
             return replace(theirs.entry, tunnel="", form="", moved_from="")
         return own if own and self._counts(own) else None
 
+    def last(self, host: str) -> HostEntry | None:
+        """Return the same, or else that of a protected host whose name is no longer reserved."""
+        if entry := self.entry(host):
+            return entry
+        theirs = self.neighbours.hosts(host) if self.neighbours else ()
+        entries = (self.register.hosts.get(host), *(it.entry for it in theirs))
+        kept = (it for it in entries if it and not has_yielded(it) and self.keeps(it))
+        return max(kept, key=_recency, default=None)
+
+    def keeps(self, entry: HostEntry | RecordEntry) -> bool:
+        """Say whether an entry is worth keeping for its protection alone."""
+        return (
+            isinstance(entry, HostEntry)
+            and not expired(entry.gone, self.now, _PROTECTED)
+            and not self.limits.is_ephemeral(entry.namespace)
+            and bool(widenings(entry.policy, OPEN))
+        )
+
     def inherited(self, host: str) -> Theirs[HostEntry] | None:
         """Return the entry of another stack, if it has a host or had it after this one."""
         own = self.register.hosts.get(host)
@@ -350,7 +372,7 @@ class Memory:
 def _recency(entry: HostEntry) -> tuple[bool, bool, datetime, bool, bool]:
     """Order entries by who had the host last. Within one second, protection decides."""
     gone = moment(entry.gone)
-    return not entry.gone, not has_yielded(entry), gone, entry.has_login, entry.block_access
+    return not entry.gone, not has_yielded(entry), gone, entry.policy.has_login, entry.block_access
 
 
 def _continues(own: HostEntry, other: HostEntry) -> bool:
@@ -369,7 +391,7 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
     return Memory(
         ownership,
         Limits(settings),
-        _with_protection(complete, earlier),
+        _with_role_names(_with_protection(complete, earlier), snapshot),
         register,
         strict=strict and bool(ownership.stack),
         hosts=dict(_hosts(complete, snapshot)),
@@ -434,6 +456,21 @@ def _with_protection(register: Register, earlier: Register | None) -> Register:
         hosts={**earlier.hosts, **register.hosts},
         records={**earlier.records, **register.records},
     )
+
+
+def _with_role_names(register: Register, snapshot: Snapshot) -> Register:
+    """Give each remembered role the name that it has now: its id says which role it is."""
+    members = snapshot.published.members if snapshot.published else None
+    if members is None:
+        return register
+    current, hosts = {role.id: role.name for role in members.roles}, dict(register.hosts)
+    for host, entry in register.hosts.items():
+        known = zip(entry.access.roles or (), entry.role_ids, strict=False)
+        roles = sorted((current.get(number, name), number) for name, number in known)
+        if roles and len(roles) == len(entry.access.roles or ()):
+            access = replace(entry.access, roles=tuple(name for name, _ in roles))
+            hosts[host] = replace(entry, access=access, role_ids=tuple(it for _, it in roles))
+    return replace(register, hosts=hosts)
 
 
 def _protected(entry: HostEntry, other: HostEntry) -> HostEntry:

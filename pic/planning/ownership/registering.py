@@ -5,15 +5,16 @@ host that is gone keeps its entry for a while: it stays reserved for its namespa
 counts it (`pic.planning.guard.removals`).
 """
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import field, fields, replace
 from operator import attrgetter
 from typing import TypeVar
 
 from pic.core.frozen import frozen
-from pic.model import serialise
+from pic.model import serialise, unmanaged
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Plan, Record, Resource, TunnelRef, record_id
+from pic.model.policy import OPEN, AccessPolicy, declared
 from pic.model.register import (
     BUCKETS,
     ORGANISATION,
@@ -34,12 +35,30 @@ from pic.settings.parse import Settings
 
 Entry = TypeVar("Entry", HostEntry, RecordEntry)
 _UNREAD = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
-# What an entry says, without its time and its serial. What pic only observes voids no digest.
-_UNCOUNTED = ("since", "serial", "by_hand")
+# What pic has only observed is no change of an entry, so it voids no digest.
+_OBSERVED = ("role_ids", "unmanaged")
+# What an entry says, without its time and its serial.
 _CONTENT = {
-    kind: attrgetter(*(it.name for it in fields(kind) if it.name not in _UNCOUNTED))
+    kind: attrgetter(
+        *(it.name for it in fields(kind) if it.name not in ("since", "serial", *_OBSERVED))
+    )
     for kind in (HostEntry, RecordEntry)
 }
+
+
+@frozen
+class Withheld:
+    """A host that pic keeps blocked or unpublished while a change of it waits.
+
+    Its entry must not expire, or time alone would let the change through.
+
+    Attributes:
+        resource: Says whose the host is.
+        approved: The protection that pic cannot write.
+    """
+
+    resource: Resource
+    approved: AccessPolicy
 
 
 @frozen
@@ -54,8 +73,9 @@ class Registrar:
         keeps_protection: Whether to remember logins and blocks, since the CRD cannot keep them.
         pihole: The URL of the Pi-hole that this run has read; empty if it has read none.
         moved_from: As in `Trail`.
-        unmade: The hosts without a resource that wait for another visibility. Their entries must
-            not expire, or time alone would make a private host a public one.
+        withheld: The hosts whose entry is not what is declared.
+        leaving: The protection that each live host has which the run removes.
+        role_ids: The id of each role of the organisation, by its name.
     """
 
     memory: Memory
@@ -69,7 +89,9 @@ class Registrar:
     keeps_protection: bool = False
     pihole: str = ""
     moved_from: Mapping[str, str] = field(default_factory=dict)
-    unmade: Collection[str] = ()
+    withheld: Mapping[str, Withheld] = field(default_factory=dict)
+    leaving: Mapping[str, AccessPolicy] = field(default_factory=dict)
+    role_ids: Mapping[str, int] = field(default_factory=dict)
 
     def register(
         self,
@@ -88,16 +110,13 @@ class Registrar:
         old = self.memory.register
         if self.memory.stored.status in _UNREAD or not self.memory.ownership.stack:
             return None
-        known = {**old.hosts, **dict(self._given_up(resources))}
-        hosts = dict(self._after(known, dict(self._hosts(resources)), reasons))
-        for host in known.keys() & self.unmade:
-            hosts[host] = replace(known[host], gone="", gone_by=None)
-        for live in self.inventory.ours:
-            if (entry := hosts.get(live.host)) and live.published > 0:
-                # A lock that this run ends was pic's own, and so is in the old entry.
-                own = {*entry.access.locks, *known.get(live.host, entry).access.locks}
-                if entry.by_hand != (by_hand := not live.locks <= own):
-                    hosts[live.host] = replace(entry, by_hand=by_hand)
+        known = {**old.hosts, **dict(self._unregistered()), **dict(self._given_up(resources))}
+        known |= {it: _leaving(known[it], self.leaving[it]) for it in known.keys() & self.leaving}
+        planned = {host: self._entry(resource) for host, resource in resources.items()}
+        planned |= {
+            host: self._withheld(it, host in resources) for host, it in self.withheld.items()
+        }
+        hosts = dict(self._after(known, planned, reasons))
         if self.keeps_hosts:
             hosts = {**self.memory.stored.hosts, **self.memory.carried.hosts}
         entries = dict(self._after(old.records, dict(self._records(records)), reasons))
@@ -113,42 +132,76 @@ class Registrar:
             if old is None and live.host in self.waiting and live.host not in resources:
                 yield live.host, entry_of_live(live)
 
-    def _hosts(self, resources: Mapping[str, Resource]) -> Iterator[tuple[str, HostEntry]]:
-        for host, resource in resources.items():
-            old = self.memory.register.hosts.get(host) if resource.held else None
-            sso, block = bool(resource.spec.http.sso), bool(resource.spec.http.block_access)
-            for live in self.inventory.ours_for(host) if resource.held else ():
-                sso |= bool(live.spec.http.sso)
-                block |= bool(live.spec.http.block_access)
-            had = self.memory.entry(host) if self.keeps_protection else None
-            if had and had.namespace == resource.namespace:
-                sso, block = sso or had.sso, block or had.block_access
-            left = self.moved_from.get(host, "")
-            yield (
-                host,
-                HostEntry(
-                    host,
-                    resource.namespace,
-                    resource.name,
-                    _source(resource),
-                    # A held host declares only the fields that pic owns, but keeps its tunnel.
-                    old.tunnel if old else tunnel_of(resource),
-                    sso,
-                    block,
-                    form=self._form(resource) if self.memory.keeps_forms else "",
-                    access=resource.spec.access.kept,
-                    tenants=resource.tenants or (old.tenants if old else ()),
-                    # A move may fail, and then the host stays.
-                    moved_from="" if left == resource.namespace else left,
-                ),
-            )
+    def _unregistered(self) -> Iterator[tuple[str, HostEntry]]:
+        """Yield the hosts that go although no register has them, since it was lost."""
+        for host in self.leaving.keys() - self.memory.register.hosts.keys():
+            if (entry := entry_of_live(self.inventory.ours_for(host)[0])).namespace:
+                yield host, entry
+
+    def _entry(self, resource: Resource) -> HostEntry:
+        host, spec = resource.host, resource.spec
+        old = self.memory.register.hosts.get(host) if resource.held else None
+        sso, block = bool(spec.http.sso), bool(spec.http.block_access)
+        # In Pangolin itself, a host whose address is held may lose a protection meanwhile.
+        is_whole = resource.held and not self.memory.keeps_forms
+        for live in self.inventory.ours_for(host) if is_whole else ():
+            sso |= bool(live.spec.http.sso)
+            block |= bool(live.spec.http.block_access)
+        had = self.memory.entry(host) if self.keeps_protection else None
+        if had and had.namespace == resource.namespace:
+            sso, block = sso or had.sso, block or had.block_access
+        others, left = resource.unmanaged, self.moved_from.get(host, "")
+        is_disabled = spec.enabled is False and self.memory.keeps_forms
+        return HostEntry(
+            host,
+            resource.namespace,
+            resource.name,
+            # A resource in Pangolin has no owners, and a held one keeps its source.
+            _source(resource) or (old.source if old and self.memory.keeps_forms else ""),
+            # A held host declares only the fields that pic owns, but keeps its tunnel.
+            old.tunnel if old else tunnel_of(resource),
+            sso,
+            block,
+            form=self._form(resource) if self.memory.keeps_forms else "",
+            access=spec.access.kept,
+            tenants=resource.tenants or (old.tenants if old else ()),
+            # A move may fail, and then the host stays.
+            moved_from="" if left == resource.namespace else left,
+            role_ids=self._role_ids(host, spec.access.roles or ()),
+            unmanaged=replace(others, enabled=False) if is_disabled else others,
+        )
+
+    def _withheld(self, withheld: Withheld, is_live: bool) -> HostEntry:  # noqa: FBT001
+        entry, policy = self._entry(withheld.resource), withheld.approved
+        access = replace(policy.into(entry.access), private=policy.private or None).kept
+        own = declared(access, sso=policy.sso, blocked=policy.blocked)
+        others = replace(unmanaged.of(policy, own), enabled=policy.enabled)
+        return replace(
+            entry,
+            sso=policy.sso,
+            block_access=policy.blocked,
+            access=access,
+            form=entry.form and serialise.UNSETTLED,
+            role_ids=self._role_ids(entry.host, policy.roles if access.roles else ()),
+            unmanaged=entry.unmanaged if is_live else others,
+            withheld=True,
+        )
+
+    def _role_ids(self, host: str, roles: Sequence[str]) -> tuple[int, ...]:
+        if not roles:
+            return ()
+        old = self.memory.register.hosts.get(host)
+        known = dict(zip(old.access.roles or (), old.role_ids, strict=False)) if old else {}
+        ids = tuple(self.role_ids.get(name) or known.get(name, 0) for name in roles)
+        return ids if any(ids) else ()
 
     def _form(self, resource: Resource) -> str:
         old = self.memory.register.hosts.get(resource.host)
         if old and serialise.is_unconfirmed(old.form) and resource.host in self.waiting:
             # It tells the next run why the host is held.
             return old.form
-        if any(live.policy or live.unread for live in self.inventory.ours_for(resource.host)):
+        lives = self.inventory.ours_for(resource.host)
+        if any(live.policy.shared or live.unread or live.twin for live in lives):
             return serialise.UNSETTLED
         return serialise.form(resource.spec)
 
@@ -169,13 +222,18 @@ class Registrar:
                 yield name, self._next(self._continued(before, entry), before)
             elif name in self.waiting:
                 # The digest that this run prints names the serial, so it must stay.
-                known = before or entry
+                known = before or self._lapsed(entry) or entry
                 yield name, replace(entry, since=known.since, serial=known.serial)
             else:
                 yield name, self._continued(before, entry)
         for name, entry in old.items():
             if name not in new:
                 yield name, self._gone(entry, reasons.get(name, GoneBy.PIC))
+
+    def _lapsed(self, entry: HostEntry | RecordEntry) -> HostEntry | None:
+        """Return the entry of a host that returns after its reservation has ended."""
+        is_back = isinstance(entry, HostEntry) and not self.inventory.ours_for(entry.host)
+        return self.memory.last(entry.host) if is_back else None
 
     def _known(self, entry: Entry | None) -> Entry | None:
         """Return an entry that counts: an expired one counts as absent."""
@@ -194,7 +252,7 @@ class Registrar:
         since, serial = old.since or self.memory.now, old.serial or 1
         content = _CONTENT[type(new)]
         is_same = content(new) == content(old)
-        if is_same and old.since and old.serial:
+        if is_same and old.since and old.serial and _observed(new) == _observed(old):
             return old
         dated = replace(new, since=since, serial=serial)
         return dated if is_same else self._next(dated, dated)
@@ -253,7 +311,28 @@ class Registrar:
         limits = self.memory.limits
         age = max(limits.move_after, limits.settings.removal_window)
         now = self.memory.now
-        return {name: it for name, it in entries.items() if not expired(it.gone, now, age)}
+        return {
+            name: it
+            for name, it in entries.items()
+            if not expired(it.gone, now, age) or self.memory.keeps(it)
+        }
+
+
+def _observed(entry: HostEntry | RecordEntry) -> object:
+    return attrgetter(*_OBSERVED)(entry) if isinstance(entry, HostEntry) else None
+
+
+def _leaving(entry: HostEntry, policy: AccessPolicy) -> HostEntry:
+    """Return the entry of a host that goes, with all the protection that it has."""
+    others = replace(
+        unmanaged.of(policy, entry.declared),
+        enabled=policy.enabled,
+        sso=policy.sso and not entry.sso,
+        blocked=policy.blocked and not entry.block_access,
+    )
+    # Someone may have put a `deny` among the rules of pic.
+    access = replace(entry.access, rules=policy.rules) if entry.access.rules else entry.access
+    return replace(entry, access=access, unmanaged=OPEN if others == OPEN else others)
 
 
 def _by_bucket(entries: Mapping[str, Entry]) -> dict[str, dict[str, Entry]]:

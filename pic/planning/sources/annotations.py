@@ -17,6 +17,7 @@ from pic.model import names
 from pic.model.access import NO_ACCESS, Access, Health, Rewrite
 from pic.model.ingress import Ingress
 from pic.model.notices import Reason
+from pic.model.policy import AccessLevel, declared
 from pic.planning.sources import access_values
 from pic.planning.sources.foreign import peers
 from pic.planning.sources.keys import (
@@ -129,8 +130,8 @@ class IngressOptions:
     @property
     def restricts(self) -> bool:
         """Whether only those pass whom the annotations name."""
-        has_login = self.sso and not self.access.opens_to_everyone
-        return has_login or self.block_access or self.access.restricts
+        policy = declared(self.access, sso=self.sso, blocked=self.block_access)
+        return policy.level is not AccessLevel.PUBLIC
 
 
 NO_OPTIONS = IngressOptions()

@@ -64,6 +64,7 @@ class Look:
         everything: Whether to look at all that is ours, also where nothing suggests a difference.
         also: The ids of what to look at in any case.
         entrances: The ids of those of which a report wants to know every way in.
+        in_force: Whether to read block and rules of all that is ours, whoever has set them.
     """
 
     memory: Memory
@@ -72,6 +73,7 @@ class Look:
     everything: bool = False
     also: frozenset[int] = frozenset()
     entrances: frozenset[int] = frozenset()
+    in_force: bool = False
 
 
 @frozen
@@ -81,14 +83,12 @@ class StatusRequest:
     Attributes:
         plan: What the hosts are measured against; an empty one asks nothing of them.
         objects: The PangolinResources as the cluster lists them, with their status.
-        unseen: What `Target.unseen` has named, so that a plain run would not have read it.
     """
 
     snapshot: Snapshot
     plan: Plan
     memory: Memory
     objects: Sequence[Raw] = ()
-    unseen: frozenset[int] = frozenset()
 
 
 @frozen
@@ -235,11 +235,6 @@ class Target(ABC):
         return why[self.name].error if why else None
 
     # Reporting on live hosts
-
-    def unseen(self, snapshot: Snapshot) -> frozenset[int]:
-        """Return the ids of what a status has to look at closer, although a run does not."""
-        del snapshot
-        return frozenset()
 
     def status(self, request: StatusRequest) -> Iterator["StatusRow"]:
         """Yield the state of each of our hosts."""

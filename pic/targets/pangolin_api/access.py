@@ -14,9 +14,6 @@ from pic.targets.pangolin_api.client import model, targets
 from pic.targets.pangolin_api.provider.access_inputs import RESPONSE_HEADERS, health_of
 
 Id = TypeVar("Id", int, str)
-# What Pangolin calls the actions; it writes what a rule looks at in capitals.
-_ACTIONS = {"allow": "ACCEPT", "deny": "DROP", "pass": "PASS"}
-_WORDS = {word: action for action, word in _ACTIONS.items()}
 
 
 def of(live: model.Live, asked: Access, known: Members | None) -> Access:
@@ -65,17 +62,13 @@ def _emails(live: model.Live) -> tuple[str, ...]:
 
 def rules(live: model.Live) -> tuple[AccessRule, ...]:
     """Return the rules of a resource that are in force, in the order in which they count."""
-    return tuple(map(_rule, live.rules_in_force))
-
-
-def _rule(rule: model.Rule) -> AccessRule:
-    return AccessRule(_WORDS.get(rule.action, rule.action), rule.match.lower(), rule.value)
+    return tuple(rule.planned for rule in live.rules_in_force)
 
 
 def of_wanted(wanted: model.Wanted, known: Members | None) -> Access:
     """Return what a deployment has declared, of which the state keeps the ids of members."""
     roles, users, emails = wanted.roles, wanted.users, wanted.emails
-    rows = None if wanted.rules is None else map(_rule, sorted(wanted.rules))
+    rows = None if wanted.rules is None else (it.planned for it in sorted(wanted.rules))
     return Access(
         None if roles is None else _sorted(naming.role_name(known, it) for it in roles),
         None if users is None else _sorted(naming.user_name(known, it) for it in users),
@@ -170,7 +163,7 @@ def _ids(
 def numbered(rules: Sequence[AccessRule]) -> Iterator[model.Rule]:
     """Yield rules as Pangolin has them; their priorities only say their order."""
     for at, rule in enumerate(rules, 1):
-        yield model.Rule(at, _ACTIONS[rule.action], rule.match.upper(), rule.value)
+        yield model.Rule(at, model.ACTIONS[rule.action], rule.match.upper(), rule.value)
 
 
 def health_check(target: Target) -> model.Health | None:

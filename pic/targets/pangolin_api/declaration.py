@@ -96,11 +96,15 @@ class _Rows:
 
 
 def _lacks_secret(resource: Resource, secrets: Secrets) -> bool:
-    """Say whether a lock of a host cannot be written from its Secret."""
-    found = (
-        (it, secrets.get(Stamp.of(name)[:2])) for it, name in resource.spec.access.locks.items()
-    )
-    return any(secret and (secret.problem or lock in secret.flaws) for lock, secret in found)
+    """Say whether a lock of a host cannot be written from its Secret, as far as the run knows."""
+    for lock, text in resource.spec.access.locks.items():
+        stamp = Stamp.of(text)
+        secret = secrets.get(stamp[:2])
+        if secret is None or secret.problem or lock in secret.flaws:
+            return True
+        if (secret.uid, secret.version) != (stamp.uid, stamp.version):
+            return True
+    return False
 
 
 def _declaration(
@@ -118,7 +122,7 @@ def _declaration(
     properties = {**inputs.encode(wanted), OBJECT: "/".join(resource.key)}
     if unread:
         properties[UNREAD] = unread
-    if resource.held and _lacks_secret(resource, secrets):
+    if live and _lacks_secret(resource, secrets):
         properties[KEEPS_LOCKS] = True
     # Pangolin cannot turn the one kind into the other, so the engine replaces the resource.
     is_replaced = live is not None and (live.published < 0) != wanted.private

@@ -1,11 +1,12 @@
 """Makes live resources of what Pangolin itself has, so that planning treats them like objects.
 
 Pangolin knows no namespace. The register says whose a host is, else the engine's state. Where
-neither does, the oldest Ingress with the host has it. The list of Pangolin shows neither block nor
-paths, so a resource that was not read on its own is *shallow*. No I/O.
+neither does, `owners` tells by its backend. The list of Pangolin shows neither block nor paths, so
+a resource that was not read on its own is *shallow*. No I/O.
 """
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from collections import Counter
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, partial
 
@@ -13,13 +14,15 @@ from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.ingress import Ingress, Owner
 from pic.model.plan import LiveResource, Resource, Snapshot, Spec, TunnelRef
+from pic.model.policy import Part
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.planning.ownership.inventory import live_form
 from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.planning.sources import annotations
 from pic.settings.parse import Settings
-from pic.targets.pangolin_api import specs
+from pic.targets.pangolin_api import owners, specs
+from pic.targets.pangolin_api.client import naming
 
 # How the niceId of a resource begins that a stack of pic made.
 MARK = "pic-"
@@ -125,20 +128,21 @@ def of_row(
     """Return a resource as the object of a register's entry."""
     detail = published.details.get(row.id)
     is_made = offered or bool(row.targets) or row.nice_id.startswith(MARK)
+    spec = specs.spec(published, row, entry, is_made=is_made)
     return LiveResource(
         namespace=entry.namespace,
         name=entry.name,
         uid=str(row.id),
         host=row.host,
         labels=labels,
-        spec=specs.spec(published, row, entry, is_made=is_made),
+        spec=spec,
         published=row.id,
         shallow=detail is None,
-        policy=detail.policy if detail else 0,
+        found=specs.policy(published, row, entry, spec),
         unread=published.unread.get(row.id) or ("" if detail else specs.unlisted(row)),
-        locks=row.locks,
         offered=offered,
         lock_ids=row.lock_ids,
+        suspended=row.name == naming.suspended(row.host) or (row.enabled and not spec.enabled),
     )
 
 
@@ -153,15 +157,21 @@ class _Conversion:
 
     def live(self) -> Iterator[LiveResource]:
         ingresses = {ingress.key: ingress for ingress in self.snapshot.ingresses}
-        claimants = cache(partial(_claimants, self.snapshot.ingresses))
+        claimants = cache(partial(owners.claimants, self.snapshot.ingresses))
         taken: set[tuple[str, str]] = set()
-        for row in sorted(self._relevant(claimants), key=self._order):
+        rows = list(self._relevant(claimants))
+        twins = _twins(rows)
+        hosts = {row.id: row.host for row in rows}
+        for row in sorted((self._as_made(it, claimants) for it in rows), key=self._order):
             stack = self._stack(row)
             if not stack:
                 yield self._foreign(row)
                 continue
-            entry = self._entry(row.host, claimants)
-            live = self._ours(row, entry, stack, ingresses)
+            live = self._ours(row, self._entry(row, claimants), stack, ingresses)
+            if hosts[row.id] != row.host:
+                live = replace(live, renamed=hosts[row.id])
+            elif twin := next((it for it in twins.get(row.host, ()) if it.id != row.id), None):
+                live = _with_twin(live, twin)
             if live.key in taken:
                 # A second resource of a host is no object that anything asks for.
                 live = replace(live, name=f"{live.name}-{row.id}")
@@ -169,6 +179,14 @@ class _Conversion:
             yield live
         if self.published.private_unread:
             yield from self._unlisted(ingresses, taken)
+
+    def _as_made(
+        self, row: PublicResource, claimants: Callable[[], Collection[str]]
+    ) -> PublicResource:
+        """Return a resource of ours with the host that pic gave it, if someone has changed that."""
+        if not row.nice_id.startswith(self.markers.own) or naming.is_for(row.nice_id, row.host):
+            return row
+        return replace(row, host=owners.made_for(row, (*self.memory.register.hosts, *claimants())))
 
     def _relevant(self, claimants: Callable[[], Collection[str]]) -> Iterable[PublicResource]:
         """Return the rows, without those of other stacks that this one cannot ask for."""
@@ -224,14 +242,11 @@ class _Conversion:
         is_marked = row.nice_id.startswith(self.markers.any)
         return is_bare and not is_marked and row.host in self.memory.register.hosts
 
-    def _entry(self, host: str, claimants: Callable[[], Mapping[str, Ingress]]) -> HostEntry:
-        entry = self.memory.register.hosts.get(host)
+    def _entry(self, row: PublicResource, claimants: Callable[[], owners.Claimants]) -> HostEntry:
+        entry = self.memory.register.hosts.get(row.host)
         if entry is not None and entry.namespace:
             return entry
-        ingress = claimants().get(host)
-        namespace, name = (ingress.namespace, ingress.name) if ingress else ("", "")
-        made = names.object_name(namespace, name, host)
-        return HostEntry(host, namespace, made, ingress.owner.entry if ingress else "")
+        return owners.guessed(row, claimants().get(row.host, ()))
 
     def _ours(
         self,
@@ -265,19 +280,23 @@ class _Conversion:
         )
 
 
+def _twins(rows: Sequence[PublicResource]) -> Mapping[str, list[PublicResource]]:
+    """Return the public resources of each host that has several resources."""
+    counts = Counter(row.host for row in rows)
+    twins: dict[str, list[PublicResource]] = {}
+    for row in (it for it in rows if counts[it.host] > 1 and not it.private):
+        twins.setdefault(row.host, []).append(row)
+    return twins
+
+
+def _with_twin(live: LiveResource, twin: PublicResource) -> LiveResource:
+    """Note that the proxy looks access up by the host, and may find that of another resource."""
+    why = f"the resource {twin.name!r} ({twin.nice_id}) has the same host, and may decide instead"
+    policy = live.policy
+    unknown = {**policy.unknown, Part.RULES: why, Part.BLOCKED: why}
+    return replace(live, twin=why, found=replace(policy, unknown=unknown))
+
+
 def _may_rename(source: Ingress) -> bool:
     """Say whether a source may ask for a host that none of its rules names."""
     return bool(source.route) or annotations.read(source.annotations).moves
-
-
-def _claimants(ingresses: Collection[Ingress]) -> Mapping[str, Ingress]:
-    """Return the oldest Ingress of each host that a rule names."""
-    oldest: dict[str, Ingress] = {}
-    for ingress in sorted(ingresses, key=lambda it: it.age):
-        for rule in ingress.rules:
-            try:
-                host = rule.host if names.port_of(rule.host) else names.normalise(rule.host)
-                oldest.setdefault(host, ingress)
-            except names.UnusableHostError:
-                continue
-    return oldest

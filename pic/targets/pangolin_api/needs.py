@@ -27,6 +27,7 @@ class Needs:
         members: The roles and users, since some are named.
         private: The private resources.
         response_headers: Whether Pangolin can set them.
+        names: The private resources if the key may list them, since a new host may meet one.
         locks: The names in `access.LOCKS` that are in use.
     """
 
@@ -34,6 +35,7 @@ class Needs:
     private: bool = False
     response_headers: bool = False
     locks: frozenset[str] = frozenset()
+    names: bool = False
 
 
 NOTHING = Needs()

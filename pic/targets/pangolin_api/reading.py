@@ -2,7 +2,7 @@
 
 import contextlib
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from functools import partial
@@ -11,11 +11,11 @@ from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw, integer, text
 from pic.model.access import Access
 from pic.model.names import port_of
+from pic.model.policy import AccessPolicy, Part
 from pic.model.published import (
     BaseDomain,
     Detail,
     DetailedTarget,
-    Entrance,
     Known,
     Members,
     PublicResource,
@@ -26,8 +26,8 @@ from pic.model.published import (
 )
 from pic.settings.parse import Settings
 from pic.targets.base.interface import Look, ReadTimeouts
-from pic.targets.pangolin_api import access, members
-from pic.targets.pangolin_api.client import client, model, readback
+from pic.targets.pangolin_api import access
+from pic.targets.pangolin_api.client import client, model, policies, private, readback
 from pic.targets.pangolin_api.client.client import Client, Server
 from pic.targets.pangolin_api.client.connection import IN_FLIGHT, Timeouts
 from pic.targets.pangolin_api.client.errors import GoneError, NoRouteError, RejectedError
@@ -96,7 +96,11 @@ def answered(
         return detailed(published, questions.details, settings, look)
     reader = _reader(published, settings, look)
     if questions.entrances:
-        return _with_entrances(reader, published, questions.entrances)
+        ids, who = questions.entrances, published.members or _members(reader)
+        more = _with_policies(reader, published, dict.fromkeys(ids, policies.EVERYTHING), who)
+        return replace(more, entrances=published.entrances.union(ids))
+    if questions.policies:
+        return _with_policies(reader, published, questions.policies, published.members)
     return _with_needs(reader, published, questions.needs)
 
 
@@ -107,17 +111,23 @@ def _with_needs(reader: Reader, published: Published, needs: Needs) -> Published
         # A dialect that pic remembers has only its word.
         said = reader.dialect if reader.dialect.update else dialect(reader.connection)
         published = replace(published, response_headers=said.response_headers)
-    return _with_private(reader, published) if needs.private else published
+    if needs.private or needs.names:
+        return _with_private(reader, published, is_needed=needs.private)
+    return published
 
 
-def _with_private(reader: Reader, published: Published) -> Published:
-    """Add the private resources. Without them, only the private hosts have to wait."""
+def _with_private(reader: Reader, published: Published, *, is_needed: bool) -> Published:
+    """Add the private resources. Without them, the private hosts and the new ones wait."""
     try:
         rows = _private(reader)
     except (RejectedError, NoRouteError) as error:
+        # A stack that never had a private host needs no action for them.
+        is_excused = not is_needed and error.kind is not FailureClass.TEMPORARY
+        if is_excused:
+            return replace(published, private_refused=True)
         return replace(published, private_asked=True, private_unread=str(error))
     published = replace(published, resources=(*published.resources, *rows), private_asked=True)
-    if not published.remembered:
+    if not (published.remembered and rows):
         return published
     if sites := _proven_sites(published, rows):
         return replace(published, sites=sites)
@@ -126,34 +136,31 @@ def _with_private(reader: Reader, published: Published) -> Published:
 
 
 def _private(reader: Reader) -> tuple[PublicResource, ...]:
-    # Most stacks have no private host, and a run with nothing to do has to start quickly.
-    from pic.targets.pangolin_api.client import private  # noqa: PLC0415
-
     return tuple(row for row in private.resources(reader) if row.host)
 
 
-def _with_entrances(reader: Reader, published: Published, ids: Sequence[int]) -> Published:
-    """Add every way into some resources. One that does not exist any more is left out."""
-    from pic.targets.pangolin_api.client import entrance, private  # noqa: PLC0415 - as above
+def _with_policies(
+    reader: Reader,
+    published: Published,
+    asked: Mapping[int, Collection[Part]],
+    who: Members | None,
+) -> Published:
+    """Add who gets into some resources. One that does not exist any more is left out."""
+    rows = {it.id: it for it in published.resources}
 
-    who, rows = published.members or _members(reader), {it.id: it for it in published.resources}
-
-    def one(number: int) -> Entrance | None:
+    def one(number: int) -> AccessPolicy | None:
         try:
-            if number > 0:
-                return entrance.read(reader, rows[number], who)
-            names = partial(members.role_name, who), partial(members.user_name, who)
-            return private.entrance(reader, number, *names)
+            return policies.read(reader, rows[number], who, asked[number])
         except GoneError:
             return None
 
     with ThreadPoolExecutor(IN_FLIGHT) as pool:
-        found = {number: it for number, it in zip(ids, pool.map(one, ids), strict=True) if it}
-    gone = set(ids) - found.keys()
+        found = {number: it for number, it in zip(asked, pool.map(one, asked), strict=True) if it}
+    gone = asked.keys() - found.keys()
     return replace(
         published,
         resources=tuple(row for row in published.resources if row.id not in gone),
-        entrances={**published.entrances, **found},
+        policies={**published.policies, **found},
     )
 
 
@@ -293,8 +300,9 @@ def detailed(
 ) -> Published:
     """Return the same with the details of some resources, by two requests for each.
 
-    Each part of access as code that is asked for takes one more. A resource that does not exist
-    any more is left out. What Pangolin rejects of one resource is in `Published.unread`.
+    Each part of access as code that is asked for takes one more, and so do rules and a whitelist
+    that others have switched on. A resource that does not exist any more is left out.
+    What Pangolin rejects of one resource is in `Published.unread`.
 
     Args:
         published: What is known so far.
@@ -307,14 +315,18 @@ def detailed(
     """
     reader = _reader(published, settings, look)
     started = time.time()
+    rows = {row.id: row for row in published.resources}
+    one = partial(_live, reader, published.members)
     with ThreadPoolExecutor(IN_FLIGHT) as pool:
-        answers = list(pool.map(partial(_live, reader), asked, asked.values()))
+        answers = list(pool.map(one, map(rows.__getitem__, asked), asked.values()))
     details: dict[int, Detail] = {}
+    found: dict[int, AccessPolicy] = {}
     unread: dict[int, str] = {}
-    for (number, parts), live in zip(asked.items(), answers, strict=True):
-        if isinstance(live, str):
-            unread[number] = live
-        elif live:
+    for (number, parts), answer in zip(asked.items(), answers, strict=True):
+        if isinstance(answer, str):
+            unread[number] = answer
+        elif answer:
+            live, found[number] = answer
             details[number] = _detail(live, access.of(live, parts, published.members))
             # Of one without targets, the next update sends every switch that is unknown.
             if (live.targets or live.unread) and (why := readback.unknown(live, parts)):
@@ -324,19 +336,25 @@ def detailed(
         published,
         resources=tuple(row for row in published.resources if row.id not in gone),
         details={**published.details, **details},
+        # What was read for a report has more.
+        policies={
+            **published.policies,
+            **{it: found[it] for it in found.keys() - published.entrances},
+        },
         time=published.time or int(started),
         unread={**published.unread, **unread},
     )
 
 
-def _live(reader: Reader, number: int, asked: Access) -> model.Live | str | None:
-    """Return a resource, or why Pangolin rejects this one; None if it is gone."""
+def _live(
+    reader: Reader, who: Members | None, row: PublicResource, asked: Access
+) -> tuple[model.Live, AccessPolicy] | str | None:
+    """Return a resource and who gets in, or why Pangolin rejects this one; None if it is gone."""
     try:
-        if number > 0:
-            return reader.live(number, asked)
-        from pic.targets.pangolin_api.client import private  # noqa: PLC0415 - as above
-
-        return private.live(reader, number, asked)
+        live = private.live(reader, row.id, asked) if row.private else reader.live(row.id, asked)
+        return (live, policies.completed(reader, live, row, who, asked)) if live else None
+    except GoneError:
+        return None
     except RejectedError as error:
         if error.kind is FailureClass.AUTH:
             raise
@@ -348,7 +366,6 @@ def _detail(live: model.Live, asked: Access) -> Detail:
     return Detail(
         live.flag(model.ENABLED) is not False,
         live.flag(model.SSO),
-        live.flag(model.BLOCK),
         text(fields.get("domainId")),
         tuple(_detailed_target(target.fields) for target in live.targets),
         asked,

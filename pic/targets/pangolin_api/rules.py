@@ -119,15 +119,25 @@ class ApiRules(HostRules):
         return Problem(Reason.DOMAIN_NOT_VERIFIED, message, host)
 
     def reserved(self, host: str) -> Problem | None:
-        """Return that a host still has an object of this stack, which an operator publishes."""
+        """Return that an operator still publishes a host for this stack, or it may be private."""
         live = self._unmoved.get(host)
         if live is None:
-            return None
+            return self._maybe_private(host)
         message = (
             f"PangolinResource {'/'.join(live.key)} of this stack still exposes {host} by an"
             " operator: list pangolin as well in pic:targets, so that pic takes the host over"
         )
         return Problem(Reason.HOST_CONFLICT, message, host)
+
+    def _maybe_private(self, host: str) -> Problem | None:
+        why = self._published.private_unread if self._published else ""
+        if not why or port_of(host):
+            return None
+        message = (
+            f"{host} is not published yet, since a private resource may have that name, and pic"
+            f" cannot list those: {why}"
+        )
+        return Problem(Reason.ACCESS_NOT_MANAGED, message, host)
 
     def taken(
         self, host: str, other: LiveResource, kind: OwnerKind, way_out: str
@@ -194,8 +204,8 @@ def taking_over(host: str, row: PublicResource) -> str:
 
 def unmanaged(resource: Resource, live: LiveResource) -> Notice:
     """Return that a shared policy decides who passes at a host, or that pic cannot tell."""
-    message = f"pic does not know who passes at {resource.host}: {live.unread}"
-    if not live.unread:
+    message = f"pic does not know who passes at {resource.host}: {live.unread or live.twin}"
+    if not (live.unread or live.twin):
         message = (
             f"{shared_policy(live)}, so pic sets no access there but a block: to let the"
             " annotations decide, detach the policy in the dashboard of Pangolin"
@@ -207,7 +217,8 @@ def unmanaged(resource: Resource, live: LiveResource) -> Notice:
 def shared_policy(live: LiveResource) -> str:
     """Return which shared policy decides at a host."""
     has = "with" if live.spec.http.sso else "without"
-    return f"shared policy {live.policy} of Pangolin, {has} sso, decides who passes at {live.host}"
+    number = live.policy.shared
+    return f"shared policy {number} of Pangolin, {has} sso, decides who passes at {live.host}"
 
 
 def _problem(message: str) -> Problem:

@@ -9,10 +9,11 @@ from typing import Any
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.plan import HttpConfig, Spec
+from pic.model.policy import NOT_READ, AccessPolicy, Part
 from pic.model.published import Detail, Members, PublicResource, Published
 from pic.model.register import HostEntry
 from pic.targets.pangolin_api import sites
-from pic.targets.pangolin_api.client import naming
+from pic.targets.pangolin_api.client import naming, policies
 
 _HTTP = "http"
 _NO_WHITELIST = Access(emails=())
@@ -40,7 +41,8 @@ def spec(published: Published, row: PublicResource, entry: HostEntry, *, is_made
             http=_NO_LOGIN,
             targets=targets,
         )
-    access = _access(published, detail, entry) if detail else _remembered(row, entry)
+    read = published.policies.get(row.id)
+    access = _access(published, detail, entry) if detail else _remembered(row, entry, read)
     http = _http(published, row, entry, is_made=is_made)
     if row.name == naming.changing(row.host):
         # A killed run left its own block. The guard must not take that for one that was asked for.
@@ -54,6 +56,33 @@ def spec(published: Published, row: PublicResource, entry: HostEntry, *, is_made
         targets=targets,
         access=_as_listed(access, row),
     )
+
+
+def policy(published: Published, row: PublicResource, entry: HostEntry, has: Spec) -> AccessPolicy:
+    """Return who gets into a resource. What was not read of it is as pic remembers it.
+
+    Args:
+        published: What the organisation has.
+        row: The resource.
+        entry: What pic remembers of its host.
+        has: What `spec` has returned for it.
+    """
+    found = published.policies.get(row.id) or policies.listed(row)
+    own, remembered = has.policy, entry.policy
+    values: dict[str, Any] = {
+        lock: stamp for lock, stamp in own.locks.items() if lock in found.locks
+    }
+    for part in found.unknown.keys() & policies.LISTS:
+        source = own if part in own.managed else remembered
+        values[part.value] = getattr(found, part) or getattr(source, part) or ()
+    unknown = dict(found.unknown)
+    if unknown.get(Part.RULES) == NOT_READ and (why := remembered.unread(Part.RULES)):
+        unknown[Part.RULES] = why
+    # Without the lists of the organisation, its roles and users are only ids.
+    for name in (published.members.unread if published.members else {}).keys() & own.managed:
+        values[name] = getattr(own, name)
+    shared = found.shared if row.id in published.policies else remembered.shared
+    return replace(found, **values, shared=shared, managed=entry.declared.managed, unknown=unknown)
 
 
 def unlisted(row: PublicResource) -> str:
@@ -75,10 +104,13 @@ def _access(published: Published, detail: Detail, entry: HostEntry) -> Access:
     return replace(access, **unnamed).over(replace(entry.access, checked=None))
 
 
-def _remembered(row: PublicResource, entry: HostEntry) -> Access:
+def _remembered(row: PublicResource, entry: HostEntry, read: AccessPolicy | None) -> Access:
+    access = entry.access
+    if access.rules and read and Part.RULES not in read.unknown:
+        access = replace(access, rules=read.rules)
     if row.whitelist is not False:
-        return entry.access
-    return _NO_WHITELIST if entry.access is NO_ACCESS else replace(entry.access, emails=())
+        return access
+    return _NO_WHITELIST if access is NO_ACCESS else replace(access, emails=())
 
 
 def _as_listed(access: Access, row: PublicResource) -> Access:
@@ -101,11 +133,12 @@ def _http(
     # The list has the login that the proxy uses. What neither says is as pic has set it.
     sso = detail.sso if detail and row.sso is None else row.sso
     sso = (entry.sso or not entry.form) if sso is None else sso
-    block = detail.block if detail else None
+    read = published.policies.get(row.id)
+    block = read.blocked if read and Part.BLOCKED not in read.unknown else row.blocked
     return HttpConfig(
         base,
         names.subdomain(row.host, base),
         sso=sso if is_made else entry.sso,
-        block_access=entry.block_access if block is None else block,
+        block_access=(entry.block_access or entry.withheld) if block is None else block,
         domain_id=detail.domain_id if detail else None,
     )

@@ -1,6 +1,6 @@
 """Reports what Pangolin itself says of our hosts. No I/O."""
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from pic.cluster.readiness import ReadyState
@@ -9,12 +9,12 @@ from pic.model.access import LOCKS
 from pic.model.names import port_of
 from pic.model.notices import Notice, Reason
 from pic.model.plan import LiveResource, Spec
+from pic.model.policy import AccessPolicy, Part, is_bypassed
 from pic.model.published import PublicResource, Published
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.keys import SECRET_REFS
 from pic.planning.sources.paths import served_path
-from pic.report.review import access
 from pic.targets.base.interface import StatusRequest
 from pic.targets.pangolin_api import rules
 from pic.targets.pangolin_api.live import UNLISTED
@@ -38,7 +38,7 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
             yield StatusRow(live.host, *live.key, ReadyState.ERROR, message=message)
         elif live.published:
             planned = specs.get(live.key, Spec())
-            row = _row(live, listed[live.published], published, planned, request.unseen)
+            row = _row(live, listed[live.published], published, planned)
             if unmet := next(
                 (it for it in notices.get(live.host, ()) if _is_unmet(it, live)), None
             ):
@@ -50,22 +50,15 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
 
 def _is_unmet(notice: Notice, live: LiveResource) -> bool:
     """Whether a notice names a protection that a kept host lacks: its plan is what is live."""
-    absent = {f"{PREFIX}{SECRET_REFS[lock]}" for lock in LOCKS if lock not in live.locks}
+    absent = {f"{PREFIX}{SECRET_REFS[lock]}" for lock in LOCKS if lock not in live.policy.locks}
     is_lock = notice.reason is Reason.SECRET_UNUSABLE and notice.annotation in absent
     # That is how `logins.report` speaks of a host that is more open than its sources ask.
     return is_lock or f"{live.host} is still " in notice.message
 
 
-def _row(
-    live: LiveResource,
-    row: PublicResource,
-    published: Published,
-    planned: Spec,
-    unseen: Collection[int],
-) -> StatusRow:
-    repair = "pic up --full" if live.published in unseen else "pic up"
+def _row(live: LiveResource, row: PublicResource, published: Published, planned: Spec) -> StatusRow:
     sites = _sites(row, published)
-    problems = [*_problems(row), *_offline(sites), *_of_access(live, row, planned, repair)]
+    problems = [*_problems(live, row), *_offline(sites), *_of_access(live, row, planned)]
     # Only a host on the internet has an address that anyone can open.
     has_url = not row.private and not port_of(row.host)
     blocked = bool(live.spec.http.block_access)
@@ -79,45 +72,41 @@ def _row(
         phase,
         message,
         url=f"{'https' if row.ssl else 'http'}://{live.host}" if has_url else "",
-        access=_access(live, row),
+        access="" if live.unread else live.policy.label,
         path=served_path((planned if live.shallow else live.spec).targets),
-        ruled=bool(live.spec.access.rules or live.policy),
+        ruled=bool(live.policy.rules or live.policy.shared),
         sites=tuple(sorted(sites.items())) if len(sites) > 1 else (),
     )
 
 
-def _access(live: LiveResource, row: PublicResource) -> str:
-    """Return who can open a host, also by what someone has set in the dashboard."""
-    if live.unread:
-        return ""
-    has_login = bool(live.spec.http.sso or row.whitelist or row.locks)
-    return access(replace(live.spec, http=replace(live.spec.http, sso=has_login))).value
-
-
 def _of_access(
-    live: LiveResource, row: PublicResource, planned: Spec, repair: str
+    live: LiveResource, row: PublicResource, planned: Spec
 ) -> Iterator[tuple[ReadyState, str]]:
-    if live.unread:
-        yield ReadyState.ERROR, f"pic does not know who passes: {live.unread}"
-    if live.policy:
-        is_short = planned.access.kept.protects or (planned.http.sso and not live.spec.http.sso)
+    has, asked = live.policy, planned.policy
+    if why := live.unread or live.twin:
+        yield ReadyState.ERROR, f"pic does not know who passes: {why}"
+    elif why := has.unread(Part.RULES):
+        yield ReadyState.READY, f"it has rules that pic cannot read: {why}"
+    if has.shared:
+        is_short = planned.access.kept.protects or (asked.sso and not has.sso)
         yield ReadyState.ERROR if is_short else ReadyState.READY, rules.shared_policy(live)
-    elif lacking := _lacking(live, planned):
-        yield ReadyState.ERROR, f"it lacks the {lacking} that is asked for: run {repair}"
-    if row.locks - live.spec.access.locks.keys():
+    elif lacking := _lacking(has, asked):
+        yield ReadyState.ERROR, f"it lacks the {lacking} that is asked for: run pic up"
+    if is_bypassed(has, asked) and (has.shared or not _lacking(has, asked)):
+        yield ReadyState.ERROR, f"what pic did not set lets anyone in: see pic explain {live.host}"
+    if "" in has.locks.values():
         yield ReadyState.READY, "it has a password, a PIN or a basic login that pic did not set"
     if not row.ssl and not row.private and not port_of(row.host):
         yield ReadyState.ERROR, "HTTPS is switched off in Pangolin: switch it on in the dashboard"
 
 
-def _lacking(live: LiveResource, planned: Spec) -> str:
-    has = live.spec
+def _lacking(has: AccessPolicy, asked: AccessPolicy) -> str:
     lacks = {
-        "block": planned.http.block_access and not has.http.block_access,
-        "private visibility": planned.access.private and not has.access.private,
-        **{LOCKS[it]: it not in live.locks for it in planned.access.locks},
-        "login": planned.has_login and not has.has_login,
-        "list of rules": planned.access.rules and planned.access.rules != has.access.rules,
+        "block": asked.blocked and not has.blocked,
+        "private visibility": asked.private and not has.private,
+        **{LOCKS[it]: it not in has.locks for it in asked.locks},
+        "login": asked.has_login and not has.has_login,
+        "list of rules": asked.rules and asked.rules != has.rules,
     }
     return next((name for name, is_missing in lacks.items() if is_missing), "")
 
@@ -126,9 +115,14 @@ def _severity(state: ReadyState) -> int:
     return list(ReadyState).index(state)
 
 
-def _problems(row: PublicResource) -> Iterator[tuple[ReadyState, str]]:
+def _problems(live: LiveResource, row: PublicResource) -> Iterator[tuple[ReadyState, str]]:
     if not row.enabled:
-        yield ReadyState.ERROR, "it is disabled in Pangolin: pic up enables it again"
+        step = (
+            "pic up enables it again" if live.suspended else "enabling it needs an acknowledgement"
+        )
+        yield ReadyState.ERROR, f"it is disabled in Pangolin: {step}"
+    if live.renamed:
+        yield ReadyState.ERROR, f"someone has moved it to {live.renamed}: pic up moves it back"
     targets = [target for target in row.targets if target.enabled]
     if not targets:
         yield ReadyState.PENDING, "it has no target yet, so it is not public"

@@ -9,12 +9,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pic.model import names
-from pic.model.access import LOCKS, Access
+from pic.model.access import LOCKS
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Plan, Resource, Snapshot
-from pic.model.published import Entrance, PublicResource, Published
+from pic.model.policy import MEMBERS, WORDS, AccessPolicy, Part
+from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
-from pic.planning.hosts import resources
+from pic.planning.hosts import resources, weakening
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings
@@ -22,8 +23,6 @@ from pic.targets.pangolin_api import live as publishing
 from pic.targets.pangolin_api import rules
 
 _SETTING = Ref("Setting", "", "takeOver")
-_PARTS = {"roles": "roles", "users": "users", "emails": "whitelist", "rules": "rules"}
-_WHITELIST = ". Beside its whitelist, another login needs whitelist-emails too"
 
 
 def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
@@ -45,7 +44,7 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     taken = {
         offers[it.host].published: offers[it.host]
         for it in planned(*offers.values())
-        if it.host in offers and _keeps(it, offers[it.host], rows[it.host], memory)
+        if it.host in offers and _keeps(it, offers[it.host], memory)
     }
     return replace(snapshot, live=tuple(taken.get(it.published, it) for it in snapshot.live))
 
@@ -66,20 +65,16 @@ def _offer(published: Published, row: PublicResource, resource: Resource) -> Liv
     if live.spec.enabled:
         return live
     # pic enables what it has, so only a block keeps visitors out as before.
-    return replace(live, spec=replace(live.spec, http=replace(live.spec.http, block_access=True)))
+    spec = replace(live.spec, http=replace(live.spec.http, block_access=True))
+    return replace(live, spec=spec, suspended=True)
 
 
-def _keeps(resource: Resource, live: LiveResource, row: PublicResource, memory: Memory) -> bool:
+def _keeps(resource: Resource, live: LiveResource, memory: Memory) -> bool:
     """Say whether a resource would keep its id and its protection."""
     if resource.held or resource.key != live.key or resource.spec.access.private:
         return False
-    has, asks = live.spec.http, resource.spec.http
-    is_joined = (asks.sso and not has.sso) or resource.spec.access.locks.keys() - row.locks
-    if row.whitelist and resource.spec.access.emails is None and is_joined:
-        # The guard sees only a whitelist that an annotation names, and so would let this through.
-        return False
-    loses = (has.sso and not asks.sso) or (has.block_access and not asks.block_access)
-    return not loses or _guard_holds(memory)
+    opens = weakening.counted(weakening.found(live), weakening.after(resource, live))
+    return not opens or _guard_holds(memory)
 
 
 def _guard_holds(memory: Memory) -> bool:
@@ -102,11 +97,10 @@ def ways_out(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[
     published = snapshot.published or Published()
     waits = "pic takes it only for a public host that has no other problem"
     if not _guard_holds(memory):
-        waits += ", and that asks for the sso and the block-access that it has"
+        waits += ", and that lets in nobody whom the resource keeps out"
     offers = {it.published for it in snapshot.live if it.offered}
     return {
         row.id: f"pic:takeOver names it, but {_hindrance(row, published) or waits}"
-        + (_WHITELIST if row.whitelist else "")
         for row in _named(snapshot, settings)
         if row.id not in offers
     }
@@ -117,13 +111,12 @@ def notices(request: PlanRequest, plan: Plan, told: Sequence[Notice]) -> Iterato
     snapshot = request.snapshot
     planned = {it.key: it for it in plan.resources}
     offers = {it.published: it for it in snapshot.live if it.offered and it.key in planned}
-    entrances = (snapshot.published or Published()).entrances
     conflicts = {it.host for it in told if it.reason is Reason.HOST_CONFLICT}
     for row in _named(snapshot, request.settings):
         title = f"the resource {row.name!r} ({row.nice_id}) of Pangolin"
         if live := offers.get(row.id):
             resource = planned[live.key]
-            stays = ", ".join(("its id", *_staying(resource, live, entrances.get(row.id))))
+            stays = ", ".join(("its id", *_staying(resource, live)))
             message = (
                 f"pic takes over {title}: it gets a niceId and a name of pic and the targets of"
                 f" its source, and is deleted with that source. It keeps {stays}"
@@ -134,26 +127,25 @@ def notices(request: PlanRequest, plan: Plan, told: Sequence[Notice]) -> Iterato
             yield Notice(Reason.LEFT_BEHIND, _SETTING, message, row.host)
 
 
-def _staying(resource: Resource, live: LiveResource, entrance: Entrance | None) -> Iterator[str]:
+def _staying(resource: Resource, live: LiveResource) -> Iterator[str]:
     """Yield the protection that a resource has and keeps."""
-    spec, http = resource.spec, live.spec.http
-    if live.policy:
-        yield f"shared policy {live.policy}"
-    if http.sso and spec.http.sso:
+    has, asked = live.policy, resource.spec.policy
+    if has.shared:
+        yield f"shared policy {has.shared}"
+    if has.sso and asked.sso:
         yield "sso"
-    if http.block_access and spec.http.block_access:
+    if has.blocked and asked.blocked:
         yield "its block" if live.spec.enabled else "a block in place of being disabled"
-    yield from (LOCKS[it] for it in LOCKS if it in live.locks and getattr(spec.access, it) is None)
-    if entrance:
-        yield from _counted(entrance, spec.access)
-    if (entrance is None or entrance.unread) and not names.port_of(live.host):
-        unread = ", ".join(sorted(entrance.unread)) if entrance else "roles, users, rules, links"
-        yield f"and what pic has not read and no annotation names ({unread})"
+    yield from (LOCKS[it] for it in has.locks if it not in asked.managed)
+    if has.certificate:
+        yield "its demand for a client certificate"
+    for part, word in WORDS.items():
+        if (values := getattr(has, part)) and part not in asked.managed:
+            yield f"{word} ({values if isinstance(values, int) else len(values)})"
+    if unread := sorted(word for part, word in WORDS.items() if part in _unknown(has)):
+        yield f"and what pic has not read and no annotation names ({', '.join(unread)})"
 
 
-def _counted(entrance: Entrance, asked: Access) -> Iterator[str]:
-    for part, word in _PARTS.items():
-        if (values := getattr(entrance.access, part)) and getattr(asked, part) is None:
-            yield f"{word} ({len(values)})"
-    if entrance.links:
-        yield f"share links ({entrance.links})"
+def _unknown(policy: AccessPolicy) -> set[Part]:
+    """Return the unknown parts that count: members do not without `sso`."""
+    return policy.unknown.keys() - (() if policy.sso else MEMBERS)

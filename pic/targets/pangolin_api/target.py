@@ -100,11 +100,6 @@ class PangolinApi(Target):
 
         return take_over.offered(snapshot, memory, settings)
 
-    def unseen(self, snapshot: Snapshot) -> frozenset[int]:
-        """Return the resources with a block or with rules, which the list does not show."""
-        lives = (it for it in snapshot.live if it.spec.http.block_access or it.spec.access.rules)
-        return frozenset(live.published for live in lives if live.shallow)
-
     def status(self, request: StatusRequest) -> Iterator["StatusRow"]:
         """Yield what Pangolin says of each of our hosts."""
         from pic.targets.pangolin_api import status  # noqa: PLC0415 - as in read
@@ -128,7 +123,8 @@ class PangolinApi(Target):
             request.snapshot, tuple(confirming.ending(asked, request.snapshot, request.memory))
         )
         moving = publishing.taken_over(request.snapshot, planned)
-        unmanaged = {it.key: it for it in request.snapshot.live if it.policy or it.unread}
+        lives = request.snapshot.live
+        unmanaged = {it.key: it for it in lives if it.policy.shared or it.unread or it.twin}
         for resource in planned:
             if live := unmanaged.get(resource.key):
                 notices.put(rules.unmanaged(resource, live))

@@ -37,7 +37,7 @@ def ruled(*lines):
     ],
 )
 def test_a_host_without_a_login_is_public_unless_its_rules_refuse_all_others(lines, word):
-    assert review.access(ruled(*lines)) == word
+    assert ruled(*lines).policy.level == word
 
 
 def test_a_new_host_with_an_allow_list_is_not_called_public_but_a_gate_still_counts_it():

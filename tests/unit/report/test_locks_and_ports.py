@@ -7,6 +7,7 @@ import pytest
 from pic.model.access import Access
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Spec, Target, TunnelRef
+from pic.model.policy import AccessPolicy
 from pic.planning.changes import Changes, FieldChange, Update, Weakening
 from pic.report import hosts_output, markdown, review, summary, tables, text
 
@@ -78,8 +79,9 @@ def test_a_lock_is_shown_by_its_secret(name, old, new, shown) -> None:
 
 @pytest.mark.parametrize(("password", "after"), [(None, "login"), ("", "public")])
 def test_a_host_becomes_public_only_if_no_lock_stays(password, after) -> None:
-    planned = resource(password=password)
-    before = live(resource(sso=True), locks=frozenset({"password"}))
+    by_hand = AccessPolicy(password="")
+    planned = replace(resource(password=password), unmanaged=by_hand)
+    before = live(resource(sso=True), found=by_hand)
 
     shown = reviewed(
         planned, updated=(Update(planned, before, ()),), weakened=(Weakening(HOST, "sso"),)

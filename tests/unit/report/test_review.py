@@ -8,13 +8,14 @@ from pic.model.access import Access as Parts
 from pic.model.access import rule
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Spec, Target
+from pic.model.policy import AccessLevel
 from pic.model.serialise import Json
 from pic.planning.changes import Changes, Move, Update, Weakening
 from pic.planning.guard.refusals import Refusal
 from pic.report import markdown as markdown_report
 from pic.report import review
 from pic.report import text as text_report
-from pic.report.review import Access, Loss, Opening, Review, StackRef
+from pic.report.review import Loss, Opening, Review, StackRef
 
 PROD = StackRef("pic", "prod")
 NONE = Changes("pic.prod", "cluster-1")
@@ -44,21 +45,21 @@ def update(host: str, current: LiveResource, http: HttpConfig = PUBLIC) -> Updat
 @pytest.mark.parametrize(
     ("value", "access"),
     [
-        (spec(PUBLIC), Access.PUBLIC),
-        (spec(PUBLIC, enabled=None), Access.PUBLIC),
-        (spec(LOGIN), Access.LOGIN),
-        (spec(BLOCKED), Access.BLOCKED),
-        (spec(PUBLIC, enabled=False), Access.OFF),
-        (replace(spec(PUBLIC), access=Parts(emails=("a@example.com",))), Access.LOGIN),
+        (spec(PUBLIC), AccessLevel.PUBLIC),
+        (spec(PUBLIC, enabled=None), AccessLevel.PUBLIC),
+        (spec(LOGIN), AccessLevel.LOGIN),
+        (spec(BLOCKED), AccessLevel.BLOCKED),
+        (spec(PUBLIC, enabled=False), AccessLevel.OFF),
+        (replace(spec(PUBLIC), access=Parts(emails=("a@example.com",))), AccessLevel.LOGIN),
         (
             replace(spec(LOGIN), access=Parts(rules=(rule("allow ip 10.0.0.1"),))),
-            Access.LOGIN_OR_RULE,
+            AccessLevel.LOGIN_OR_RULE,
         ),
-        (replace(spec(LOGIN), access=Parts(rules=(rule("allow path /*"),))), Access.PUBLIC),
+        (replace(spec(LOGIN), access=Parts(rules=(rule("allow path /*"),))), AccessLevel.PUBLIC),
     ],
 )
-def test_the_access_of_a_host_depends_on_its_spec(value: Spec, access: Access) -> None:
-    assert review.access(value) is access
+def test_the_access_of_a_host_depends_on_its_spec(value: Spec, access: AccessLevel) -> None:
+    assert value.policy.level is access
 
 
 def test_hosts_become_public_when_new_moved_switched_on_or_no_longer_protected() -> None:
@@ -79,11 +80,11 @@ def test_hosts_become_public_when_new_moved_switched_on_or_no_longer_protected()
     )
 
     assert review.build(PROD, Plan(), changes).openings == (
-        Opening(wanted("blocked"), Access.BLOCKED),
-        Opening(wanted("login"), Access.LOGIN),
-        Opening(wanted("moved", namespace="team"), Access.LOGIN),
+        Opening(wanted("blocked"), AccessLevel.BLOCKED),
+        Opening(wanted("login"), AccessLevel.LOGIN),
+        Opening(wanted("moved", namespace="team"), AccessLevel.LOGIN),
         Opening(wanted("new"), None),
-        Opening(wanted("off"), Access.OFF),
+        Opening(wanted("off"), AccessLevel.OFF),
     )
 
 
@@ -93,8 +94,8 @@ def test_a_host_that_loses_login_and_block_is_one_loss() -> None:
     plan = Plan((wanted("a", BLOCKED), wanted("b")))
 
     assert review.build(PROD, plan, replace(NONE, weakened=weakened)).losses == (
-        Loss("a", ("login",), Access.BLOCKED, "prod"),
-        Loss("b", ("login", "block"), Access.PUBLIC, "prod"),
+        Loss("a", ("login",), AccessLevel.BLOCKED, "prod"),
+        Loss("b", ("login", "block"), AccessLevel.PUBLIC, "prod"),
     )
 
 
@@ -197,7 +198,7 @@ def test_a_host_that_only_another_controller_protects_is_public_with_that_remark
     assert built.openings == (
         Opening(wanted("new"), None, "auth-url has no effect"),
         Opening(wanted("other"), None),
-        Opening(wanted("was"), Access.LOGIN, "auth-url has no effect"),
+        Opening(wanted("was"), AccessLevel.LOGIN, "auth-url has no effect"),
     )
     assert review.as_json(built)["public"] == [
         {"host": "new", "before": "new", "remark": "auth-url has no effect"},

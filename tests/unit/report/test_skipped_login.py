@@ -4,7 +4,6 @@ import pytest
 
 from pic.model.access import Access, rule
 from pic.model.plan import HttpConfig, Spec
-from pic.report.review import access
 
 
 @pytest.mark.parametrize(
@@ -18,4 +17,4 @@ from pic.report.review import access
 def test_a_rule_that_allows_comes_before_the_login(lines, word):
     spec = Spec(http=HttpConfig(sso=True), access=Access(rules=tuple(map(rule, lines))))
 
-    assert access(spec) == word
+    assert spec.policy.level == word

@@ -6,8 +6,9 @@ from pic.model.access import Access
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Plan, Record, Resource, Spec, Target, TunnelRef
+from pic.model.policy import AccessLevel, AccessPolicy
 from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening
-from pic.report import review, summary, tables, text
+from pic.report import summary, tables, text
 from pic.report.review import Loss, Review, StackRef, build, hide_notices
 
 PROD = StackRef("pic", "prod")
@@ -147,7 +148,7 @@ def test_the_access_of_a_host_has_the_numbers_of_what_limits_and_widens_it() -> 
 
 
 def test_what_loosens_a_host_counts_as_text_of_users() -> None:
-    loss = Loss("u", ("login", "role <b> added"), review.Access.PUBLIC)
+    loss = Loss("u", ("login", "role <b> added"), AccessLevel.PUBLIC)
     sections = tables.review_sections(replace(reviewed(NONE), losses=(loss,)))
 
     [section] = [it for it in sections if it.title == "Hosts that lose protection"]
@@ -156,7 +157,7 @@ def test_what_loosens_a_host_counts_as_text_of_users() -> None:
 
 
 def test_a_lock_of_others_is_not_absent_and_unread_access_is_no_change() -> None:
-    live = LiveResource("apps", "web", "7", "web.example.com", locks=frozenset({"password"}))
+    live = LiveResource("apps", "web", "7", "web.example.com", found=AccessPolicy(password=""))
     fields = (FieldChange("spec.access.passwordSecret", None, "apps/door 1 1"), tables.UNREAD)
 
     assert list(map(text.field, tables.all_fields(Update(None, live, fields)))) == [

@@ -61,7 +61,7 @@ def test_a_probe_checks_the_rules_that_others_have_set(  # noqa: PLR0913, PLR091
     publisher.server.ask("POST", path, {"applyRules": True})
 
     [row] = probing.probed(
-        lambda: published_status.read_again(situation, probing.to_ask),
+        lambda: published_status.read_again(situation),
         lambda *_: probing.Found(found, "x"),
     ).rows
 
@@ -106,7 +106,8 @@ def test_a_status_says_what_is_wrong(publisher: Publisher) -> None:
             HOST,
             "error",
             "disabled",
-            "it is disabled in Pangolin: pic up enables it again; unhealthy by the check of"
+            "it is disabled in Pangolin: enabling it needs an acknowledgement;"
+            " unhealthy by the check of"
             f" Pangolin: {address}; site home is offline",
         ),
     ]
@@ -136,7 +137,7 @@ def test_a_blocked_host_is_ready_and_says_so(publisher: Publisher) -> None:
     assert status(publisher) == [(HOST, "ready", "blocked", "")]
 
 
-def test_a_full_run_is_advised_only_for_what_a_plain_one_does_not_see(publisher: Publisher) -> None:
+def test_a_plain_run_sees_a_block_that_was_lifted_by_hand(publisher: Publisher) -> None:
     publisher.ingresses(ingress("web", HOST, block_access="true"), ingress("shop", OTHER))
     publisher.deploy()
     publisher.server.store.resources[publisher.id_of()]["blockAccess"] = False
@@ -144,10 +145,10 @@ def test_a_full_run_is_advised_only_for_what_a_plain_one_does_not_see(publisher:
         ingress("web", HOST, block_access="true"), ingress("shop", OTHER, sso="true")
     )
 
-    assert [it.resource.host for it in publisher.situation().changes.updated] == [OTHER]
+    assert [it.resource.host for it in publisher.situation().changes.updated] == [OTHER, HOST]
     assert [row[3] for row in status(publisher)] == [
         "it lacks the login that is asked for: run pic up",
-        "it lacks the block that is asked for: run pic up --full",
+        "it lacks the block that is asked for: run pic up",
     ]
 
 
@@ -174,7 +175,7 @@ def test_a_pangolin_that_does_not_answer_is_an_error(publisher: Publisher) -> No
 
 
 def test_what_was_not_read_has_no_rows(publisher: Publisher) -> None:
-    _, report = published_status.inspected(gather(publisher.config(), Reading(Snapshot())))
+    report = published_status.report(gather(publisher.config(), Reading(Snapshot())))
 
     assert (report.rows, report.counts[ReadyState.READY]) == ((), 0)
 

@@ -67,7 +67,7 @@ def test_a_damaged_entry_of_a_neighbour_is_taken_and_affects_no_other():
     theirs = registers(damaged(whole_register(), HOSTS[0]))[LABEL]
 
     entry = theirs.hosts[HOSTS[0]]
-    assert (entry.namespace, entry.gone, entry.has_login) == ("", "", True)
+    assert (entry.namespace, entry.gone, entry.policy.has_login) == ("", "", True)
     assert not theirs.records[f"{HOSTS[0]}/A"].gone
     assert {theirs.hosts[it].namespace for it in HOSTS[1:]} == {"team"}
 

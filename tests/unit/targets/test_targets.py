@@ -87,7 +87,6 @@ def test_a_target_without_contents_of_its_own_reads_nothing() -> None:
     raw = RawSnapshot(cluster_id="cluster-1")
 
     assert pangolin.read(raw, ALL, {}) is raw
-    assert pangolin.unseen(Snapshot()) == frozenset()
     assert pangolin.probe(ALL, {}, "cluster-1") is None
     assert (pangolin.problems(ALL, {}), pangolin.conditions(ALL)) == ((), {})
 

@@ -8,6 +8,8 @@ import math
 
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer
+from pic.model import policy
+from pic.model.widening import widenings
 from pic.targets.pangolin_api.client.model import Wanted
 
 # Seconds, each with one to spare. Pangolin caches a resource and its rules for 5, and whether a
@@ -51,11 +53,8 @@ def left(state: Raw, before: Wanted, wanted: Wanted, now: float) -> Lag:
 
 
 def _closing(before: Wanted, wanted: Wanted) -> float:
-    def members(it: Wanted) -> set[object]:
-        return {*(it.roles or ()), *(it.users or ()), *(it.emails or ())}
-
-    if wanted.has_login and members(before) - members(wanted):
+    # What closes is what would open on the way back.
+    closed = {it.part for it in widenings(wanted.declared, before.declared)}
+    if closed.intersection((*policy.MEMBERS, policy.Part.EMAILS)):
         return MEMBERS
-    begins = wanted.has_login > before.has_login or wanted.block > before.block
-    differs = (wanted.rules or ()) != (before.rules or ()) or wanted.locks != before.locks
-    return ACCESS if begins or differs else 0.0
+    return ACCESS if closed or wanted.locks != before.locks else 0.0

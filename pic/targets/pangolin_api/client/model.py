@@ -1,16 +1,22 @@
 """Defines a resource as it is wanted and as it is live. `pic.model.published` has the lists."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
+from typing import Any
 
 from pic.core.errors import PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer
+from pic.model.access import ALLOW, DENY, PASS, Access, AccessRule
+from pic.model.policy import AccessPolicy, declared
 
 # The switches of a resource that decide who passes.
 SSO, WHITELIST, RULED = "sso", "emailWhitelistEnabled", "applyRules"
 BLOCK, ENABLED = "blockAccess", "enabled"
 POLICY = "resourcePolicyId"
+# What Pangolin calls the actions; it writes what a rule looks at in capitals.
+ACTIONS = {ALLOW: "ACCEPT", DENY: "DROP", PASS: "PASS"}
+_WORDS = {word: action for action, word in ACTIONS.items()}
 
 
 @frozen
@@ -74,6 +80,11 @@ class Rule:
     value: str
     enabled: bool = True
 
+    @property
+    def planned(self) -> AccessRule:
+        """The same rule as planning has it."""
+        return AccessRule(_WORDS.get(self.action, self.action), self.match.lower(), self.value)
+
 
 @frozen
 class Credentials:
@@ -133,9 +144,14 @@ class Wanted:
     private: bool = False
 
     @property
-    def has_login(self) -> bool:
-        """Whether visitors have to log in, by `sso`, with a code sent by email, or at a lock."""
-        return self.sso or bool(self.emails) or any(self.locks.values())
+    def declared(self) -> AccessPolicy:
+        """Who gets in by what it sets. Roles and users have their ids for names."""
+        locks: dict[str, Any] = dict(self.locks)
+        rules = None if self.rules is None else tuple(it.planned for it in sorted(self.rules))
+        lists = self.roles, self.users, self.emails
+        roles, users, emails = (None if it is None else _names(it) for it in lists)
+        access = Access(roles, users, emails, rules, private=self.private or None, **locks)
+        return declared(access, sso=self.sso, blocked=self.block, enabled=self.enabled)
 
 
 @frozen
@@ -180,9 +196,20 @@ class Live:
         return value if isinstance(value, bool) else None
 
     @property
-    def has_login(self) -> bool:
-        """Whether visitors are known to have to log in."""
-        return bool(self.flag(SSO) or self.flag(WHITELIST) or self.locks)
+    def in_force(self) -> AccessPolicy:
+        """Who gets in, as far as it was read. Roles and users have their ids for names."""
+        locks: dict[str, Any] = dict.fromkeys(self.locks, "")
+        return AccessPolicy(
+            enabled=self.flag(ENABLED) is not False,
+            blocked=bool(self.flag(BLOCK)),
+            private=self.id < 0,
+            rules=tuple(rule.planned for rule in self.rules_in_force),
+            sso=bool(self.flag(SSO)),
+            roles=_names(self.roles),
+            users=_names(self.users),
+            emails=_names(self.emails) if self.flag(WHITELIST) else None,
+            **locks,
+        )
 
     @property
     def policy(self) -> int | None:
@@ -194,3 +221,7 @@ class Live:
         """The rules that the proxy uses, in the order in which they count."""
         rows = sorted((rule.priority, number, rule) for number, rule in self.rules if rule.enabled)
         return tuple(rule for _, _, rule in rows) if self.flag(RULED) else ()
+
+
+def _names(values: Iterable[object]) -> tuple[str, ...]:
+    return tuple(sorted(map(str, values)))

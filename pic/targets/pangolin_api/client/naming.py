@@ -6,6 +6,7 @@ that was killed before its update leaves a resource without the marker.
 
 import hashlib
 import re
+from functools import lru_cache
 
 from pic.model.names import port_of
 from pic.model.published import PublicResource
@@ -28,8 +29,17 @@ def prefix(stack: str, stack_id: str) -> str:
 
 def nice_id(stack: str, stack_id: str, host: str) -> str:
     """Return the niceId of the resource of a host."""
-    digest = hashlib.sha256(host.lower().encode()).hexdigest()[:_HASH_LENGTH]
-    return f"{prefix(stack, stack_id)}{digest}"
+    return f"{prefix(stack, stack_id)}{_digest(host)}"
+
+
+def is_for(nice: str, host: str) -> bool:
+    """Say whether a niceId is one that a stack of pic gives the resource of a host."""
+    return nice.endswith(f"-{_digest(host)}")
+
+
+@lru_cache(maxsize=16384)  # each plan asks for each host
+def _digest(host: str) -> str:
+    return hashlib.sha256(host.lower().encode()).hexdigest()[:_HASH_LENGTH]
 
 
 def is_ours(resource: PublicResource, nice: str) -> bool:
@@ -55,6 +65,14 @@ def changing(host: str) -> str:
     Name and block are sent together, so the run after a kill knows that this block is to be lifted.
     """
     return f"{host[:_LONGEST_HOST]} (pic changes its login)"
+
+
+def suspended(host: str) -> str:
+    """Return the name of a resource that pic has disabled, since a change of it had failed.
+
+    The run that succeeds enables it again. One that someone else has disabled stays so.
+    """
+    return f"{host[:_LONGEST_HOST]} (disabled by pic)"
 
 
 def is_marker(nice: str) -> bool:

@@ -119,6 +119,7 @@ def listed(row: Raw) -> PublicResource:
         ),
         ssl=flag(row.get("ssl")) is not False,
         http=not port and text(row.get("mode")) in ("", "http"),
+        certificate=not port and flag(row.get("mtls")) is True,
     )
 
 

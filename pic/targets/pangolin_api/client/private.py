@@ -4,12 +4,11 @@ Their ids are negative here, since Pangolin counts them apart. Only the list has
 have one switch for both a block and a disabled host, so the name says which of them is meant.
 """
 
-from collections.abc import Callable
 from dataclasses import replace
 
 from pic.core.json_values import Raw, integer, sequence, text
-from pic.model.access import Access, Asked
-from pic.model.published import Entrance, ListedSite, PublicResource, PublicTarget
+from pic.model.access import Asked
+from pic.model.published import ListedSite, PublicResource, PublicTarget
 from pic.targets.pangolin_api.client import parse
 from pic.targets.pangolin_api.client.errors import GoneError, RejectedError
 from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, SSO, WHITELIST, Live, LiveTarget
@@ -54,27 +53,9 @@ def live(reader: Reader, number: int, wanted: Asked | None = None) -> Live | Non
     return found
 
 
-def entrance(
-    reader: Reader, number: int, role_name: Callable[[int], str], user_name: Callable[[str], str]
-) -> Entrance | None:
-    """Read who reaches a private resource; None if it is gone."""
-    found = live(reader, number, Access(roles=(), users=()))
-    if found is None:
-        return None
-    unread, clients = {part: str(error) for part, error in found.unread.items()}, 0
-    try:
-        clients = len(reader.rows(f"{path(number)}/clients", "clients", "listResourceUsers", dict))
-    except RejectedError as error:
-        unread["clients"] = str(error)
-    except GoneError:
-        return None
-    access = Access(
-        None if "roles" in unread else tuple(sorted(map(role_name, found.roles))),
-        None if "users" in unread else tuple(sorted(map(user_name, found.users))),
-        private=True,
-    )
-    enabled, block = bool(found.flag(ENABLED)), bool(found.flag(BLOCK))
-    return Entrance(enabled, block, sso=True, access=access, clients=clients, unread=unread)
+def clients(reader: Reader, number: int) -> int:
+    """Count the machine clients that reach a private resource."""
+    return len(reader.rows(f"{path(number)}/clients", "clients", "listResourceUsers", dict))
 
 
 def _roles(reader: Reader, found: Live) -> Live:
@@ -104,6 +85,7 @@ def _parsed(row: Raw) -> tuple[PublicResource, Live]:
         ssl=parse.flag(row.get("ssl")) is True,
         http=is_http,
         sites=sites,
+        blocked=not is_on and name.endswith((BLOCKED, BLOCKED_AND_DISABLED)),
     )
     fields = {
         **{key: row.get(key) for key in ("niceId", "domainId", "subdomain")},
@@ -111,7 +93,7 @@ def _parsed(row: Raw) -> tuple[PublicResource, Live]:
         SSO: True,
         WHITELIST: False,
         ENABLED: listed.enabled,
-        BLOCK: not is_on and name != listed.name,
+        BLOCK: listed.blocked,
     }
     backend = {"ip": ip, "port": port, "method": text(row.get("scheme")), ENABLED: True}
     targets = tuple(LiveTarget(0, {**backend, "siteId": site.id}) for site in sites)

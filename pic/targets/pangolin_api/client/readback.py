@@ -97,23 +97,25 @@ def _switch(live: Live, name: str, wanted: bool, *, opens: bool) -> Iterator[Gap
 
 def _login(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Gap]:
     # Each kind of login is one more way in, so one too many opens, as none at all does.
-    lacks = wanted.has_login and not live.has_login
-    yield from _switch(live, SSO, wanted.sso, opens=lacks if wanted.sso else wanted.has_login)
+    lacks = wanted.declared.has_login and not live.in_force.has_login
+    yield from _switch(
+        live, SSO, wanted.sso, opens=lacks if wanted.sso else wanted.declared.has_login
+    )
     if wanted.emails is None:
         return
     yield from _switch(live, WHITELIST, bool(wanted.emails), opens=lacks and bool(wanted.emails))
     # While its emails are replaced, a whitelist that begins is behind a block.
     if live.flag(WHITELIST) is not False and (is_final or not live.flag(BLOCK)):
-        yield from _listed("email", live.emails, wanted.emails, opens=wanted.has_login)
+        yield from _listed("email", live.emails, wanted.emails, opens=wanted.declared.has_login)
 
 
 def _locks(live: Live, wanted: Wanted, ended: Mapping[str, int]) -> Iterator[Gap]:
     for name, stamp in sorted(wanted.locks.items()):
         if name not in live.locks:
             if stamp:
-                yield Gap(f"the {LOCKS[name]} is missing", opens=not live.has_login)
+                yield Gap(f"the {LOCKS[name]} is missing", opens=not live.in_force.has_login)
         elif not stamp or live.locks[name] == ended.get(name):
-            yield Gap(f"the old {LOCKS[name]} is still in force", opens=wanted.has_login)
+            yield Gap(f"the old {LOCKS[name]} is still in force", opens=wanted.declared.has_login)
 
 
 def _members(live: Live, wanted: Wanted) -> Iterator[Gap]:

@@ -93,7 +93,7 @@ def problems(wanted: Wanted) -> tuple[str, ...]:
     builds a wrong URL of an IPv6 address, and takes any method.
     """
     if port_of(wanted.host):
-        is_protected = wanted.has_login or wanted.rules or wanted.roles or wanted.users
+        is_protected = wanted.declared.has_login or wanted.rules or wanted.roles or wanted.users
         if is_protected:
             return ("a port has no login and no rules, so nothing would protect it",)
         wanted = replace(wanted, targets=tuple(replace(it, method="http") for it in wanted.targets))
@@ -180,7 +180,7 @@ def protection(live: Live, wanted: Wanted) -> Raw:
         fields[BLOCK] = True
     if not wanted.enabled and live.flag(ENABLED) is not False:
         fields[ENABLED] = False
-    if (wanted.sso or wanted.emails) and not live.has_login and live.policy is None:
+    if (wanted.sso or wanted.emails) and not live.in_force.has_login and live.policy is None:
         fields[SSO if wanted.sso else WHITELIST] = True
     return fields
 
@@ -244,6 +244,8 @@ def _neutral(live: Live, wanted: Wanted, dialect: Dialect) -> dict[str, object]:
     headers = {parse.HEADERS: wanted.headers, parse.RESPONSE_HEADERS: wanted.response_headers}
     fields |= {name: header_rows(it) or None for name, it in headers.items() if it is not None}
     changed = _changed(live, fields)
+    if _is_suspended(live):
+        del changed["name"]  # it says who has disabled the host, so it changes with that
     if parse.HEADERS in changed and parse.REQUEST_HEADERS in dialect.update:
         changed[parse.REQUEST_HEADERS] = changed.pop(parse.HEADERS)
     if live.host != wanted.host:
@@ -251,6 +253,10 @@ def _neutral(live: Live, wanted: Wanted, dialect: Dialect) -> dict[str, object]:
         place = {"subdomain": wanted.subdomain, "domainId": wanted.domain_id}
         changed |= {"proxyPort": port[1]} if (port := port_of(wanted.host)) else place
     return changed
+
+
+def _is_suspended(live: Live) -> bool:
+    return live.flag(ENABLED) is False and live.fields.get("name") == naming.suspended(live.host)
 
 
 def _changed(live: Live, fields: Mapping[str, object]) -> dict[str, object]:
@@ -300,8 +306,8 @@ class _Access:
         self._before = _kinds(sso=_is_on(live, SSO, wanted.sso), whitelist=has_whitelist)
         self._after = _kinds(sso=wanted.sso, whitelist=wants_whitelist)
         change = locks.compare(live, wanted)
-        self._had_login = bool(self._before or live.locks)
-        has_login = bool(self._after or change.staying or change.coming)
+        had = replace(live.in_force, sso=SSO in self._before, emails=() if has_whitelist else None)
+        self._had_login, has_login = had.has_login, wanted.declared.over(had).has_login
         is_replaced = not (self._before & self._after or change.staying)
         is_replaced &= self._had_login and has_login
         is_bare = is_replaced and bool(change.going or change.coming)
@@ -353,6 +359,7 @@ class _Access:
             fields["blockAccess"] = False
         if self._wanted.enabled and not self._live.flag(ENABLED):
             fields["enabled"] = True
+            fields |= {"name": self._wanted.host} if _is_suspended(self._live) else {}
         if self._starts_rules() and not self._has_closing_rule():
             fields["applyRules"] = True
         if self._is_ruled and self._wanted.rules == ():

@@ -14,7 +14,16 @@ from dataclasses import replace
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw
-from pic.targets.pangolin_api.client import answers, lag, locks, readback, reading, steps, targets
+from pic.targets.pangolin_api.client import (
+    answers,
+    lag,
+    locks,
+    naming,
+    readback,
+    reading,
+    steps,
+    targets,
+)
 from pic.targets.pangolin_api.client.connection import Timeouts
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
@@ -302,7 +311,8 @@ class Update:
         """
         for name, value, done in ((ENABLED, False, "disabled"), (BLOCK, True, "blocked")):
             with contextlib.suppress(PangolinError):
-                self._update({name: value})
+                mark = {"name": naming.suspended(self._wanted.host)} if name == ENABLED else {}
+                self._update({name: value, **mark})
                 if self._reader.resource(self._live.id).flag(name) is value:
                     return f"pic has {done} the host, since it would be more open than asked"
         return "The host is MORE OPEN than asked, and pic cannot close it: do that in the dashboard"
@@ -329,7 +339,12 @@ class Update:
     def _without_lock(self) -> str:
         """Say that a host has not got its first login, if that is a lock; else nothing."""
         live, wanted = self._live, self._wanted
-        if live.has_login or wanted.block or not wanted.enabled or not any(wanted.locks.values()):
+        if (
+            live.in_force.has_login
+            or wanted.block
+            or not wanted.enabled
+            or not wanted.declared.locks
+        ):
             return ""
         with contextlib.suppress(PangolinError):
             row = next((it for it in self._reader.at(wanted.host) if it.id == live.id), None)

@@ -21,7 +21,8 @@ NAMES = (*LISTS, HOST_HEADER, TLS_NAME, STICKY)
 HEALTH = "healthCheck"
 RULE_TYPE, HEALTH_TYPE = "pangolin:index:Rule", "pangolin:index:HealthCheck"
 ACTIONS = ("ACCEPT", "DROP", "PASS")
-MATCHES = ("CIDR", "IP", "PATH", "COUNTRY", "ASN")
+# No annotation names the last three, but a held host may have to keep such a rule.
+MATCHES = ("CIDR", "IP", "PATH", "COUNTRY", "ASN", "COUNTRY_IS_NOT", "REGION", "METHOD")
 _TEXT, _FLAG, _NUMBER = {"type": "string"}, {"type": "boolean"}, {"type": "integer"}
 _RULE = ("action", "match", "value")
 TYPES: Mapping[str, object] = {

@@ -10,7 +10,9 @@ from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw, text
 from pic.model.access import LOCKS
 from pic.model.plan import UNCLAIMED, WAS_PRIVATE
+from pic.model.policy import Part
 from pic.model.secrets import Stamp
+from pic.model.widening import widenings
 from pic.targets.base.partial import Partial, PartialError
 from pic.targets.base.values import wrapped
 from pic.targets.pangolin_api.client import lag, naming, private, private_writing
@@ -135,17 +137,19 @@ def _remove_twins(link: Link, wanted: Wanted) -> None:
         try:
             link.removals.remove(row.id)
         except PangolinError as error:
-            message = f"host {wanted.host} is not private yet: {error}. {_disable(link, row.id)}"
+            fate = _disable(link, row.id, wanted.host)
+            message = f"host {wanted.host} is not private yet: {error}. {fate}"
             raise PangolinError(message, kind=error.kind, retry_after=error.retry_after) from error
 
 
-def _disable(link: Link, number: int) -> str:
+def _disable(link: Link, number: int, host: str) -> str:
     """Take a public resource off the internet, and say how that went."""
     reader = link.client.reader
     with contextlib.suppress(PangolinError):
         # An update would erase what the resource has beside a shared policy.
         if reader.resource(number).policy is None:
-            reader.request("POST", reader.path(number), "updateResource", {ENABLED: False})
+            body = {ENABLED: False, "name": naming.suspended(host)}
+            reader.request("POST", reader.path(number), "updateResource", body)
         if reader.resource(number).flag(ENABLED) is False:
             return "pic has disabled its public resource"
     return "It may STILL BE PUBLIC, and pic cannot close it: do that in the dashboard"
@@ -163,6 +167,7 @@ def update(link: Link, number: int, state: Raw, properties: Raw) -> Raw:
     wanted, client = inputs.decode(access_inputs.ending(state, properties)), link.client
     ended = {lock: "" for lock, stamp in locks.stamps(state).items() if stamp}
     wanted = replace(wanted, locks={**ended, **wanted.locks}, credentials=link.read_secret)
+    declared = inputs.decode(properties)
     # The id of each lock that has to be written, before that; None if it is missing.
     before: dict[str, int | None] = {}
 
@@ -174,10 +179,12 @@ def update(link: Link, number: int, state: Raw, properties: Raw) -> Raw:
         renewed = locks.renewed(state, properties, live.locks)
         if properties.get(resource.KEEPS_LOCKS):
             renewed -= live.locks.keys() - locks.stamps(state).keys()
+            renewed -= {it for it in renewed.intersection(live.locks) if not _can_write(wanted, it)}
         before.update({it: live.locks.get(it) for it in renewed})
         asked = inputs.decode(resource.outputs(properties))
         earlier = lag.left(state, inputs.decode(state), asked, time.time())
-        return client.update(live, replace(wanted, renewed=frozenset(before)), earlier)
+        sent = _without_opening(wanted, declared, live)
+        return client.update(live, replace(sent, renewed=frozenset(before)), earlier)
 
     try:
         if why := text(properties.get(resource.UNREAD)):
@@ -190,6 +197,26 @@ def update(link: Link, number: int, state: Raw, properties: Raw) -> Raw:
         written = {lock: it for lock, it in now.items() if before.get(lock, it) != it}
         raise _partial(error, properties, state, written) from error
     return {**_outputs(client, number, properties), **lag.outputs(behind, time.time())}
+
+
+def _can_write(wanted: Wanted, lock: str) -> bool:
+    with contextlib.suppress(PangolinError):
+        return bool(wanted.credentials and wanted.credentials(lock, wanted.locks[lock]))
+    return False
+
+
+def _without_opening(wanted: Wanted, declared: Wanted, live: Live) -> Wanted:
+    """Leave the protection that only the state says is pic's, if its end would open the host.
+
+    The guard has judged the declaration, and has counted on all else to stay.
+    """
+    has = live.in_force
+    opened = {it.part for it in widenings(declared.declared.over(has), wanted.declared.over(has))}
+    if Part.RULES in opened:
+        wanted = replace(wanted, rules=declared.rules)
+    if Part.SSO in opened:
+        wanted = replace(wanted, emails=declared.emails, locks=declared.locks)
+    return wanted
 
 
 def _from_live(

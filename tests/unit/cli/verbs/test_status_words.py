@@ -1,8 +1,6 @@
 """Tests that a status says each thing once, whole, and no more than it has read."""
 
-from dataclasses import replace
-
-from pic.cli.verbs.status import ACCESS_READ, _Shown
+from pic.cli.verbs.status import _Shown
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.planning.trail import FullTrail
@@ -20,13 +18,12 @@ def said(shown):
     return shown.as_text("pic up {}", "", USUAL, str)
 
 
-def test_remedies_are_whole_and_access_says_what_it_leaves_out() -> None:
+def test_remedies_are_whole() -> None:
     report = StatusReport((StatusRow(HOST, "prod", "web", ReadyState.ERROR, message=LONG),))
     asked = {"state": "refused", "host": HOST, "namespace": "prod", "ingress": "web"}
     shown = _Shown(report, asked=[{**asked, "reason": "", "message": LONG}], is_direct=True)
 
-    assert (said(shown).count(LONG), said(shown).count(ACCESS_READ)) == (2, 1)
-    assert ACCESS_READ not in said(replace(shown, is_direct=False))
+    assert said(shown).count(LONG) == 2
 
 
 def test_a_hold_is_shown_once(tmp_path) -> None:

@@ -30,5 +30,5 @@ def test_the_loss_is_named_and_neither_held_nor_sent(source):
 def test_the_login_comes_back_with_the_crd_although_nobody_asks_any_more():
     planned = plan(cluster([ingress(A)], [live(A)], without_fields(ingress(A)).register))
 
-    assert planned.resources[0].spec.has_login
+    assert planned.resources[0].spec.policy.has_login
     assert [it.verdict for it in planned.held] == [Verdict.WEAKENED]

@@ -47,11 +47,12 @@ def test_it_stays_unpublished_until_that_is_acknowledged(publisher, kind):
     assert publisher.deploy().plan.held == ()
 
 
-def test_it_returns_at_once_with_a_login_of_its_own(publisher):
+def test_another_login_in_its_place_waits_too(publisher):
     lock(publisher)
 
-    assert go_and_return(publisher, ingress("web", HOST, sso="true")).plan.held == ()
-    assert publisher.server.reach(HOST) == "login"
+    [held] = go_and_return(publisher, ingress("web", HOST, sso="true")).plan.held
+
+    assert (held.new, publisher.server.reach(HOST)) == ("sso added", "nothing")
 
 
 def test_a_resource_that_was_deleted_in_the_dashboard_is_not_made_again_without_it(publisher):

@@ -66,7 +66,7 @@ def test_a_claim_that_has_changed_since_leaves_the_host_as_it_is(changed):
     planned = plan(world(changed), settled(acknowledge=offered(world(NEW))))
 
     [resource] = planned.resources
-    assert (resource.namespace, resource.spec.has_login, planned.held) == ("prod", True, ())
+    assert (resource.namespace, resource.spec.policy.has_login, planned.held) == ("prod", True, ())
     assert Reason.ACKNOWLEDGEMENT_UNUSED in {it.reason for it in planned.notices}
 
 

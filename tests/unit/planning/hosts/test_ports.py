@@ -96,12 +96,12 @@ def test_a_live_port_goes_when_its_service_says_so(live: Publisher, body: Object
     assert why in "".join(situation.plan.departures.values())
 
 
-def test_a_port_that_the_policy_drops_goes_under_the_guard(live: Publisher) -> None:
-    gone, held = live.situation(port_policy={}), live.situation(port_policy={}, max_removals=0)
+def test_a_port_that_the_policy_drops_goes_whatever_the_limits_are(live: Publisher) -> None:
+    gone = live.situation(port_policy={}, max_removals=0)
 
     assert [it.host for it in gone.changes.removed] == [PORT]
     assert [it.reason for it in gone.plan.notices] == [Reason.PORT_NOT_ALLOWED]
-    assert [(it.host, it.verdict) for it in held.plan.held] == [(PORT, Verdict.REMOVED)]
+    assert gone.plan.held == ()
 
 
 @pytest.mark.parametrize("key", ["prod/older", "team/older"])

@@ -41,7 +41,7 @@ def test_only_those_pass_whom_both_let_pass(
     plan = publisher.situation().plan
 
     told = [it.message for it in plan.notices if it.reason is Reason.ANNOTATION_CONFLICT]
-    assert [(it.spec.access, it.spec.has_login) for it in plan.resources] == [(access, True)]
+    assert [(it.spec.access, it.spec.policy.has_login) for it in plan.resources] == [(access, True)]
     assert {message.partition(":")[0].split()[-1] for message in told} == conflicts
 
 

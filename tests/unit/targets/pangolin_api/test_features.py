@@ -66,7 +66,7 @@ def at_rest(publisher, **settings):
 
 
 def report(publisher):
-    return published_status.inspected(publisher.situation())[1]
+    return published_status.report(publisher.situation())
 
 
 def said(situation, reason):
@@ -125,7 +125,7 @@ def test_the_block_of_a_killed_rotation_is_lifted_without_an_acknowledgement(pub
     ours.send("POST", "", name=naming.changing(HOST), blockAccess=True)
 
     assert deploy(publisher).plan.held == ()
-    assert (at_rest(publisher), ours.entrance().block) == (1, False)
+    assert (at_rest(publisher), ours.entrance().blocked) == (1, False)
 
 
 def test_ports_come_to_rest_also_after_a_lost_register(publisher):
@@ -240,24 +240,26 @@ def test_a_private_host_comes_to_rest(publisher):
 
 
 @pytest.mark.parametrize("sources", [[PRIVATE], [{}], []], ids=["private", "public", "gone"])
-def test_without_their_list_private_hosts_stay_and_others_go_on(publisher, sources):
-    publisher.ingresses(ingress("web", HOST, **PRIVATE))
+def test_without_their_list_private_hosts_stay_new_ones_wait_and_others_go_on(publisher, sources):
+    publisher.ingresses(ingress("web", HOST, **PRIVATE), ingress("shop", "shop.example.com"))
     entry = deploy(publisher).plan.register.hosts[HOST]
     publisher.server.forbid(private.LIST)
     publisher.ingresses(
         *(ingress("web", HOST, **it) for it in sources),
         ingress("new", "new.example.com", **PRIVATE),
-        ingress("shop", "shop.example.com"),
+        ingress("shop", "shop.example.com", sso="true"),
+        ingress("twin", "twin.example.com"),
     )
 
     situation = publisher.situation()
 
     assert [it.name for it in publisher.declarations(situation)] == ["shop.example.com"]
-    assert (situation.changes.removed, situation.changes.updated) == ((), ())
+    assert situation.changes.names == {"shop.example.com"}
+    assert "a private resource may have that name" in said(situation, Reason.ACCESS_NOT_MANAGED)
     after = situation.plan.register.hosts[HOST]
     assert (after.key, after.access, after.gone) == (entry.key, entry.access, "")
     assert private.LIST in str(situation.partly_unread["pangolin-api"])
-    assert report(publisher).rows[0].message.startswith("pic cannot list the private resources")
+    assert report(publisher).rows[1].message.startswith("pic cannot list the private resources")
 
 
 def test_a_public_twin_of_a_private_host_goes(publisher):
@@ -290,9 +292,9 @@ def test_entrances_are_read_when_a_report_asks(publisher):
     ids = frozenset(row.id for row in situation.snapshot.published.resources)
     publisher.client.delete(gone.id)
 
-    entrances = situations.with_entrances(situation, ids).snapshot.published.entrances
+    policies = situations.with_entrances(situation, ids).snapshot.published.policies
 
-    assert {number: it.access.roles for number, it in entrances.items()} == {
+    assert {number: it.roles for number, it in policies.items()} == {
         made.id: ("Devs",),
         -1: ("Devs",),
     }

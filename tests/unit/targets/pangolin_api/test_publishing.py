@@ -103,7 +103,7 @@ def test_the_last_host_is_not_removed_without_a_word(publisher: Publisher) -> No
     assert publisher.situation().changes.no_host_survives
 
 
-def test_what_the_dashboard_changed_is_set_again(publisher: Publisher) -> None:
+def test_what_the_dashboard_changed_is_set_again_unless_it_protects(publisher: Publisher) -> None:
     publisher.deploy()
     number = publisher.id_of()
     changed = {"enabled": False, "name": "Renamed", "sso": True}
@@ -111,11 +111,11 @@ def test_what_the_dashboard_changed_is_set_again(publisher: Publisher) -> None:
 
     situation = publisher.situation()
 
-    assert fields(situation) == [
-        ("spec.enabled", False, True),
-        ("spec.name", "Renamed", HOST),
+    assert fields(situation) == [("spec.name", "Renamed", HOST)]
+    assert [(it.verdict, it.old) for it in situation.plan.held] == [
+        (Verdict.WEAKENED, "login"),
+        (Verdict.WEAKENED, "disabled state"),
     ]
-    assert [it.verdict for it in situation.plan.held] == [Verdict.WEAKENED]
 
 
 def test_only_a_full_look_finds_a_block_of_the_dashboard(publisher: Publisher) -> None:

@@ -93,7 +93,7 @@ def test_a_lost_register_is_completed_from_the_state(publisher: Publisher) -> No
     assert remembering.needs_state(situation, {})
     complete = remembering.with_state(situation, state, {})
 
-    assert [it.namespace for it in situation.plan.resources] == ["prod"]
+    assert [it.namespace for it in situation.plan.resources] == ["team"]
     assert [it.namespace for it in complete.plan.resources] == ["team"]
     assert not complete.changes
 
@@ -113,7 +113,7 @@ def test_what_the_dashboard_changed_or_deleted_is_refreshed(publisher: Publisher
     state = state_of(publisher, publisher.deploy())
     assert stale(publisher.situation(), state) == ()
 
-    publisher.server.ask("POST", f"/resource/{publisher.id_of()}", {"enabled": False})
+    publisher.server.ask("POST", f"/resource/{publisher.id_of()}", {"name": "Renamed"})
     publisher.client.delete(publisher.id_of(OTHER))
 
     assert stale(publisher.situation(), state) == (urn(OTHER), urn(HOST))

@@ -79,7 +79,7 @@ def test_without_that_hold_the_source_has_to_ask_for_it(publisher, switches, ann
     made = HandMade.of(publisher.server, **switches)
 
     situation = untouched(publisher, made, tenants=Tenants.ONE)
-    assert "asks for the sso and the block-access" in said(situation, Reason.HOST_CONFLICT)
+    assert "lets in nobody whom the resource keeps out" in said(situation, Reason.HOST_CONFLICT)
 
     publisher.ingresses(ingress("web", HOST, **{annotation: "true"}))
     publisher.deploy(tenants=Tenants.ONE)
@@ -93,17 +93,31 @@ def test_a_role_that_it_did_not_have_waits(publisher):
 
     [held] = publisher.deploy().plan.held
 
-    assert ("role Ops added" in held.reason, made.entrance().access.roles) == (True, ("Devs",))
+    assert ("role Ops added" in held.reason, made.entrance().roles) == (True, ("Devs",))
 
 
-def test_no_login_joins_its_whitelist_unseen(publisher):
+@pytest.mark.parametrize(
+    ("asked", "waits"),
+    [
+        ({"sso": "true"}, "sso added"),
+        ({"sso_roles": "Member"}, "role Member added"),
+        ({"rules": "- allow path /*"}, "allow path /* added"),
+    ],
+)
+@pytest.mark.parametrize("is_taken", [False, True], ids=["in the same run", "later"])
+def test_nothing_leads_around_its_whitelist_without_an_acknowledgement(
+    publisher, asked, waits, is_taken
+):
     made = HandMade.of(publisher.server, emailWhitelistEnabled=True)
     made.send("POST", "/whitelist", emails=["ann@example.com"])
-    publisher.ingresses(ingress("web", HOST, sso="true"))
-    assert "whitelist-emails" in said(untouched(publisher, made), Reason.HOST_CONFLICT)
+    before = made.entrance()
+    if is_taken:
+        taken = publisher.deploy()
+        assert said(taken, Reason.RESOURCE_TAKEN_OVER).endswith("its id, whitelist (1)")
+    publisher.ingresses(ingress("web", HOST, **asked))
 
-    publisher.ingresses(ingress("web", HOST))
-    assert said(publisher.deploy(), Reason.RESOURCE_TAKEN_OVER).endswith("its id, whitelist (1)")
+    assert [it.new for it in publisher.deploy().plan.held] == [waits]
+    assert (publisher.id_of(), made.entrance()) == (made.id, before)
     assert publisher.server.reach(HOST) == "login"
 
 

@@ -8,7 +8,8 @@ from dev.pangolin_api import Fault
 from pic.core.errors import FailureClass, PangolinError
 from pic.targets.base.partial import PartialError
 from pic.targets.base.values import plain
-from pic.targets.pangolin_api.client import private
+from pic.targets.pangolin_api.client import policies, private
+from pic.targets.pangolin_api.client.errors import GoneError
 from pic.targets.pangolin_api.client.model import Credentials, Health
 from pic.targets.pangolin_api.provider import inputs, operations, resource
 from pic.targets.pangolin_api.provider.operations import Link
@@ -227,9 +228,11 @@ def test_a_private_resource_that_ignores_its_writes_is_reported(server):
 def test_the_entrance_of_a_private_resource_names_who_passes(server):
     number, _ = operations.create(link(server), properties(replace(PRIVATE, block=True)))
     reader = client_of(server).reader
-    found = private.entrance(reader, number, str, str)
-    assert (found.block, found.access.roles, found.clients, found.unread) == (True, ("2",), 0, {})
-    assert private.entrance(reader, -99, str, str) is None
+    [row] = private.resources(reader)
+    found = policies.read(reader, row, None, policies.EVERYTHING)
+    assert (row.id, found.blocked, found.roles, found.unknown) == (number, True, ("#2",), {})
+    with pytest.raises(GoneError):
+        policies.read(reader, replace(row, id=-99), None, policies.EVERYTHING)
 
 
 def test_what_was_imported_from_others_is_deleted_only_once_it_is_marked(server):
@@ -254,9 +257,10 @@ def test_an_older_pangolin_without_a_licence_says_what_a_private_host_needs():
 def test_members_that_the_key_may_not_read_are_unread_and_never_confirmed(server):
     server.forbid("listResourceRoles", "listResourceUsers")
     _, why = left_by(operations.create, link(server), properties(PRIVATE))
-    found = private.entrance(client_of(server).reader, -1, str, str)
+    reader = client_of(server).reader
+    found = policies.read(reader, private.resources(reader)[0], None, policies.EVERYTHING)
     assert "cannot read its roles" in why
-    assert (found.access.roles, [*found.unread]) == (None, ["roles", "users", "clients"])
+    assert [it for it in found.unknown if found.unread(it)] == ["roles", "users", "clients"]
 
 
 def test_a_private_host_that_the_run_could_not_read_is_only_closed(server):

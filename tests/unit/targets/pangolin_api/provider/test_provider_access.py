@@ -122,7 +122,7 @@ def test_other_checks_of_a_target_and_what_nobody_asked_for_are_no_difference(
 
 
 def test_what_is_not_declared_any_more_ends(server: Pangolin) -> None:
-    state, plain = created(server), properties(wanted(targets=(CHECKED,)))
+    state, plain = created(server), properties(wanted(targets=(CHECKED,), rules=()))
 
     async def act(calls: Calls) -> Raw:
         differing = await calls.diff("1", state, plain)
@@ -146,7 +146,7 @@ def test_what_is_not_declared_any_more_ends(server: Pangolin) -> None:
 
 
 def test_what_could_not_end_ends_with_the_next_run(server: Pangolin) -> None:
-    state, plain = created(server), properties(wanted(targets=(CHECKED,)))
+    state, plain = created(server), properties(wanted(targets=(CHECKED,), rules=()))
     server.inject(Fault("answer", times=9, path="/rule/", status=400, body={"message": "no"}))
 
     async def act(calls: Calls) -> Any:
@@ -157,3 +157,12 @@ def test_what_could_not_end_ends_with_the_next_run(server: Pangolin) -> None:
     with_provider(server, lambda calls: calls.update("1", failed["properties"], plain))
 
     assert (server.store.rules, server.store.resources[1]["applyRules"]) == ({}, False)
+
+
+def test_protection_that_only_the_state_names_stays_if_its_end_would_open(server: Pangolin) -> None:
+    state, plain = created(server), properties(wanted(targets=(CHECKED,), sso=False))
+
+    with_provider(server, lambda calls: calls.update("1", state, plain))
+
+    row = server.store.resources[1]
+    assert (row["applyRules"], row["emailWhitelistEnabled"], row["sso"]) == (True, True, False)

@@ -5,21 +5,20 @@ from dataclasses import replace
 import pytest
 
 from dev.pangolin_api import V1_22, Pangolin
-from pic.model.access import Access, AccessRule
-from pic.model.published import Entrance, Members
-from pic.targets.pangolin_api.client import entrance
+from pic.model.access import AccessRule
+from pic.model.policy import NOT_READ, OPEN, AccessPolicy, Part
+from pic.model.published import Members
+from pic.targets.pangolin_api.client import policies
 from pic.targets.pangolin_api.client.model import Rule
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_client import client_of, pangolin, wanted
 from tests.support.pangolin_server import on_each_profile, serve
 
-OPEN = Access(emails=(), rules=())
 
-
-def read(client):
+def read(client, parts=policies.EVERYTHING):
     reader = client.reader
     (row,) = reader.resources()
-    return entrance.read(reader, row, Members(reader.roles(), reader.users()))
+    return policies.read(reader, row, Members(reader.roles(), reader.users()), parts)
 
 
 def everything(server, client):
@@ -35,8 +34,8 @@ def everything(server, client):
     Caller(server)("POST", f"/resource/{resource}/pincode", {"pincode": "123456"})
     Caller(server)("POST", f"/resource/{resource}/access-token", {})
     rules = (AccessRule("deny", "path", "/admin/*"),)
-    access = Access(("Devs",), ("ann@example.com",), ("*@example.org",), rules)
-    return Entrance(block=True, sso=True, access=access, locks=frozenset(["pincode"]), links=1)
+    lists = {"roles": ("Devs",), "users": ("ann@example.com",), "emails": ("*@example.org",)}
+    return AccessPolicy(blocked=True, sso=True, rules=rules, pincode="", links=1, **lists)
 
 
 @on_each_profile
@@ -55,7 +54,9 @@ def test_the_links_of_other_hosts_do_not_count(others):
         for resource in [ids[0]] * others + [ids[1]] * 2:
             server.ask("POST", f"/resource/{resource}/access-token", {})
 
-        found = [entrance.read(client.reader, row, None) for row in client.reader.resources()]
+        found = [
+            policies.read(client.reader, it, None, [Part.LINKS]) for it in client.reader.resources()
+        ]
 
         assert [it.links for it in found] == [others, 2]
 
@@ -65,28 +66,28 @@ def test_lists_that_are_switched_off_are_not_asked_for():
         client.create(wanted(sso=False))
         server.forbid("listResourceRoles", "listResourceRules", "getResourceWhitelist")
 
-        assert read(client) == Entrance(access=OPEN)
+        assert read(client) == AccessPolicy(unknown=dict.fromkeys(("roles", "users"), NOT_READ))
 
 
 @pytest.mark.parametrize(
-    ("action", "word", "part"),
+    ("action", "part"),
     [
-        ("listResourceRoles", "roles", "roles"),
-        ("listResourceUsers", "users", "users"),
-        ("getResourcePolicy", "users", "users"),
-        ("getResourceWhitelist", "whitelist", "emails"),
-        ("listResourceRules", "rules", "rules"),
+        ("listResourceRoles", "roles"),
+        ("listResourceUsers", "users"),
+        ("getResourcePolicy", "users"),
+        ("getResourceWhitelist", "emails"),
+        ("listResourceRules", "rules"),
     ],
 )
-def test_a_list_that_the_key_may_not_read_is_unread(action, word, part):
+def test_a_list_that_the_key_may_not_read_is_unread(action, part):
     with pangolin() as (server, client):
         whole = everything(server, client)
         server.forbid(action)
 
         found = read(client)
 
-        assert (found.access, [*found.unread]) == (replace(whole.access, **{part: None}), [word])
-        assert action in found.unread[word]
+        assert found.taking(whole, [Part(part)]) == whole
+        assert action in found.unread(part)
 
 
 def test_a_key_that_only_lists_knows_login_and_locks():
@@ -96,8 +97,15 @@ def test_a_key_that_only_lists_knows_login_and_locks():
 
         found = read(client)
 
-        assert (found.sso, found.locks, found.access) == (True, {"pincode"}, Access())
-        assert {*found.unread} == {"block", "roles", "users", "whitelist", "rules", "share links"}
+        assert (found.sso, found.locks, found.label) == (True, {"pincode": ""}, "unknown")
+        assert {*filter(found.unread, Part)} == {
+            "blocked",
+            "roles",
+            "users",
+            "emails",
+            "rules",
+            "links",
+        }
 
 
 def test_a_port_costs_no_request():
@@ -106,7 +114,10 @@ def test_a_port_costs_no_request():
         (row,) = client.reader.resources()
         server.log.clear()
 
-        assert (entrance.read(client.reader, row, None), server.log) == (Entrance(), [])
+        assert (policies.read(client.reader, row, None, policies.EVERYTHING), server.log) == (
+            OPEN,
+            [],
+        )
 
 
 def test_under_a_shared_policy_its_lists_count_and_the_own_rules_come_first():
@@ -123,10 +134,21 @@ def test_under_a_shared_policy_its_lists_count_and_the_own_rules_come_first():
         Caller(server)("PUT", f"/resource/{resource}/rule", own)
 
         rules = (AccessRule("allow", "path", "/up"), AccessRule("deny", "path", "/*"))
-        access = Access(("Ops",), ("bob@example.com",), ("eve@example.org",), rules)
-        assert read(client) == Entrance(sso=True, access=access, policy=policy.number)
+        lists = {"roles": ("Ops",), "users": ("bob@example.com",), "emails": ("eve@example.org",)}
+        assert read(client) == AccessPolicy(sso=True, rules=rules, shared=policy.number, **lists)
 
         server.forbid("getResourcePolicy")
         found = read(client)
-        assert (found.policy, found.access) == (policy.number, Access())
-        assert {*found.unread} == {"roles", "users", "whitelist", "rules"}
+        assert (found.shared, found.rules, found.label) == (policy.number, (), "unknown")
+        assert {*filter(found.unread, Part)} == {"roles", "users", "emails", "rules"}
+
+
+def test_block_and_rules_take_two_requests():
+    with pangolin() as (server, client):
+        whole = everything(server, client)
+        (row,) = client.reader.resources()
+        server.log.clear()
+
+        found = policies.read(client.reader, row, None, [Part.RULES])
+
+        assert (found.blocked, found.rules, len(server.log)) == (True, whole.rules, 2)

@@ -1,0 +1,242 @@
+"""Defines who gets into a host, whoever has set it, and the one word for that. No I/O.
+
+Pangolin decides in this order: whether the host is served, the client certificate, the block, the
+rules, and then any one login method. `pic.model.widening` compares two policies.
+"""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import field, replace
+from enum import StrEnum
+from functools import lru_cache
+from ipaddress import ip_network
+from typing import Any
+
+from pic.core.frozen import frozen
+from pic.model.access import ALLOW, DENY, LOCKS, Access, AccessRule
+
+# The reason of an unknown part that pic has not asked for. Its value is then the remembered one.
+NOT_READ = "pic has not read it"
+# In place of a `AccessLevel`, where something that pic could not read may let anyone in.
+UNKNOWN = "unknown"
+
+
+class Part(StrEnum):
+    """A part of a policy. The values are the names of its fields."""
+
+    ENABLED = "enabled"
+    BLOCKED = "blocked"
+    PRIVATE = "private"
+    RULES = "rules"
+    SSO = "sso"
+    ROLES = "roles"
+    USERS = "users"
+    CLIENTS = "clients"
+    EMAILS = "emails"
+    PASSWORD = "password"  # noqa: S105 - the name of a part
+    PINCODE = "pincode"
+    BASIC_AUTH = "basic_auth"
+    LINKS = "links"
+    CERTIFICATE = "certificate"
+    SHARED = "shared"
+
+
+# Every declaration sets these, if only to off.
+SWITCHES = frozenset({Part.ENABLED, Part.BLOCKED, Part.PRIVATE, Part.SSO})
+MEMBERS = (Part.ROLES, Part.USERS)
+# The login methods with a secret value.
+SECRETS = tuple(map(Part, LOCKS))
+LOGINS = frozenset({Part.SSO, *MEMBERS, Part.EMAILS, *SECRETS})
+# A declaration sets these only if an annotation names them.
+OPTIONAL = (Part.RULES, *MEMBERS, Part.EMAILS, *SECRETS)
+# What reports call the parts that list or count something.
+WORDS = {
+    Part.ROLES: "roles",
+    Part.USERS: "users",
+    Part.EMAILS: "whitelist",
+    Part.RULES: "rules",
+    Part.LINKS: "share links",
+    Part.CLIENTS: "clients",
+}
+
+
+class AccessLevel(StrEnum):
+    """Who can open a host. The values are public: JSON and the output `hosts` contain them.
+
+    LOGIN: It asks for a login, or for a client certificate.
+    LOGIN_OR_RULE: It has a login, which visitors skip whom a rule allows.
+    RULES_ONLY: It has no login, and its rules refuse every visitor whom they do not name.
+    PRIVATE: Only Pangolin's clients reach it.
+    """
+
+    PUBLIC = "public"
+    RULES_ONLY = "rules-only"
+    LOGIN = "login"
+    LOGIN_OR_RULE = "login-or-rule"
+    PRIVATE = "private"
+    BLOCKED = "blocked"
+    OFF = "off"
+
+
+@frozen
+class AccessPolicy:
+    """Everything that decides whether a visitor gets into a host or a port. It holds no secret.
+
+    Attributes:
+        private: Whether only Pangolin's clients reach it, for `roles`, `users` and `clients`.
+        rules: Those that Pangolin applies, in their order.
+        sso: Whether administrators, `roles` and `users` can log in.
+        clients: How many machine clients reach a private host.
+        emails: The addresses of the whitelist; None if it is off. An empty one lets nobody pass.
+        password: The stamp of the Secret that pic has set it from, like `pincode` and
+            `basic_auth`. It is empty if someone else has set it, and None if there is none.
+        links: How many share links have not expired.
+        certificate: Whether visitors need a client certificate.
+        shared: The id of the shared policy that login and rules come from; 0 for none.
+        managed: The parts that pic sets.
+        unknown: Why pic does not know a part. The part then has what pic remembers, or nothing.
+    """
+
+    enabled: bool = True
+    blocked: bool = False
+    private: bool = False
+    rules: tuple[AccessRule, ...] = ()
+    sso: bool = False
+    roles: tuple[str, ...] = ()
+    users: tuple[str, ...] = ()
+    clients: int = 0
+    emails: tuple[str, ...] | None = None
+    password: str | None = None
+    pincode: str | None = None
+    basic_auth: str | None = None
+    links: int = 0
+    certificate: bool = False
+    shared: int = 0
+    managed: frozenset[Part] = frozenset()
+    unknown: Mapping[Part, str] = field(default_factory=dict)
+
+    @property
+    def locks(self) -> dict[Part, str]:
+        """The login methods with a secret value that it has, each with its stamp."""
+        return {part: stamp for part in SECRETS if (stamp := getattr(self, part)) is not None}
+
+    @property
+    def has_login(self) -> bool:
+        """Whether a visitor whom no rule concerns has to log in."""
+        return self.sso or (self.emails, self.password, self.pincode, self.basic_auth) != _NONE
+
+    @property
+    def level(self) -> AccessLevel:
+        """Whether and how the host is protected. No other code decides that."""
+        if not self.enabled:
+            return AccessLevel.OFF
+        if self.blocked:
+            return AccessLevel.BLOCKED
+        if self.private:
+            return AccessLevel.PRIVATE
+        return AccessLevel.LOGIN if self.certificate else _by_rules(self)
+
+    @property
+    def label(self) -> str:
+        """The level as reports show it: unknown if rules that pic could not read may decide."""
+        level = self.level
+        is_closed = level in (AccessLevel.OFF, AccessLevel.BLOCKED) and not self.unread(
+            Part.BLOCKED
+        )
+        return UNKNOWN if self.unread(Part.RULES) and not is_closed else level.value
+
+    def unread(self, part: Part) -> str:
+        """Return why pic failed to read a part; empty if it has read it, or has not tried."""
+        why = self.unknown.get(part, "")
+        return "" if why == NOT_READ else why
+
+    def taking(self, other: "AccessPolicy", parts: Iterable[Part]) -> "AccessPolicy":
+        """Return the same with some parts as another policy has, manages and knows them."""
+        taken = frozenset(parts)
+        values: dict[str, Any] = {part.value: getattr(other, part) for part in taken}
+        unknown = {part: why for part, why in self.unknown.items() if part not in taken}
+        unknown |= {part: why for part, why in other.unknown.items() if part in taken}
+        managed = (self.managed - taken) | (other.managed & taken)
+        return replace(self, **values, managed=managed, unknown=unknown)
+
+    def setting(self, part: Part, value: object) -> "AccessPolicy":
+        """Return the same with a part that pic sets to a value."""
+        values: dict[str, Any] = {part.value: value}
+        return self.taking(AccessPolicy(**values, managed=frozenset({part})), [part])
+
+    def over(self, found: "AccessPolicy") -> "AccessPolicy":
+        """Return what is in force once this is written to a resource that has `found`."""
+        return (
+            self if found is OPEN else replace(found, managed=_NO_PARTS).taking(self, self.managed)
+        )
+
+    def into(self, access: Access) -> Access:
+        """Return access as code that sets the optional parts which this policy manages."""
+        values: dict[str, Any] = {
+            part.value: (getattr(self, part) or ("" if part in SECRETS else ()))
+            if part in self.managed
+            else None
+            for part in OPTIONAL
+        }
+        return replace(access, **values)
+
+
+OPEN = AccessPolicy()
+_NONE = (None, None, None, None)
+_NO_PARTS: frozenset[Part] = frozenset()
+
+
+@lru_cache(maxsize=1024)  # most hosts share a few values, and a run asks several times for each
+def declared(access: Access, *, sso: bool, blocked: bool, enabled: bool = True) -> AccessPolicy:
+    """Return the policy that a declaration sets. It manages the switches and what is named."""
+    return AccessPolicy(
+        enabled=enabled,
+        blocked=blocked,
+        private=bool(access.private),
+        rules=access.rules or (),
+        sso=sso,
+        roles=access.roles or (),
+        users=access.users or (),
+        emails=access.emails or None,
+        password=access.password or None,
+        pincode=access.pincode or None,
+        basic_auth=access.basic_auth or None,
+        managed=SWITCHES.union(it for it in OPTIONAL if getattr(access, it) is not None),
+    )
+
+
+def is_bypassed(in_force: AccessPolicy, asked: AccessPolicy) -> bool:
+    """Say whether anyone gets into a host, although a protection is asked for."""
+    return in_force.level is AccessLevel.PUBLIC and asked.level is not AccessLevel.PUBLIC
+
+
+def reached(rules: tuple[AccessRule, ...]) -> tuple[AccessRule, ...]:
+    """Return the rules up to the first that fits every request."""
+    return rules[: next((at + 1 for at, it in enumerate(rules) if it.is_total), None)]
+
+
+def _by_rules(policy: AccessPolicy) -> AccessLevel:
+    rules = reached(policy.rules)
+    if not policy.has_login:
+        return AccessLevel.RULES_ONLY if _is_allow_list(rules) else AccessLevel.PUBLIC
+    allowing = [rule for rule in rules if rule.action == ALLOW]
+    if any(rule.concerns_everyone for rule in allowing):
+        return AccessLevel.PUBLIC
+    return AccessLevel.LOGIN_OR_RULE if allowing else AccessLevel.LOGIN
+
+
+def _is_allow_list(rules: tuple[AccessRule, ...]) -> bool:
+    """Say whether rules refuse every visitor but those whom they name by address or origin."""
+    if not (rules and rules[-1].is_total and rules[-1].action == DENY):
+        return False
+    opening = [rule for rule in rules if rule.action != DENY]
+    is_open = any(rule.match == "path" or rule.concerns_everyone for rule in opening)
+    return not is_open and not _is_vast(rule.value for rule in opening if rule.match == "cidr")
+
+
+def _is_vast(ranges: Iterable[str]) -> bool:
+    """Say whether ranges name an eighth of the addresses of an IP version, or cannot be read."""
+    try:
+        # All public addresses of IPv6 are in an eighth, 2000::/3.
+        return sum(0.5 ** ip_network(it, strict=False).prefixlen for it in ranges) >= 1 / 8
+    except ValueError:
+        return True

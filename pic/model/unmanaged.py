@@ -1,0 +1,82 @@
+"""Defines what the register keeps of protection that pic has not set, and its stored form. No I/O.
+
+A resource that is deleted takes such protection with it. Only this memory lets the guard hold the
+return of its host. Roles, users and share links only let visitors in, so they are not kept.
+"""
+
+from typing import Any
+
+from pic.core.json_values import Raw, integer, sequence, text
+from pic.model.access import rule
+from pic.model.policy import OPEN, SECRETS, AccessPolicy, Part
+
+# Longer lists count as unknown, so that nobody can fill the register from the dashboard.
+MOST = 20
+UNREAD = "pic could not read or keep them; the key needs List Resource Rules to read them"
+
+
+def of(found: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
+    """Return the protection of a host in the parts that pic does not manage.
+
+    Args:
+        found: What is in force.
+        own: What pic has set.
+    """
+    if found is OPEN:
+        return OPEN
+    others = {part for part in (Part.RULES, Part.EMAILS, *SECRETS) if part not in own.managed}
+    locks: dict[str, Any] = {part.value: "" for part in found.locks if part in others}
+    emails = found.emails if Part.EMAILS in others else None
+    rules = found.rules if Part.RULES in others else ()
+    is_unread = len(rules) > MOST or (Part.RULES in others and found.unread(Part.RULES))
+    kept = AccessPolicy(
+        rules=() if is_unread else rules,
+        emails=emails and emails[:MOST],
+        certificate=found.certificate,
+        shared=found.shared,
+        unknown={Part.RULES: UNREAD} if is_unread else {},
+        **locks,
+    )
+    return OPEN if kept == OPEN else kept
+
+
+def as_json(policy: AccessPolicy) -> dict[str, object]:
+    """Return the stored form; it is empty for no protection."""
+    if policy is OPEN:
+        return {}
+    values = {
+        "disabled": not policy.enabled,
+        "block": policy.blocked,
+        "login": policy.sso,
+        "locks": [part.value for part in policy.locks],
+        "rules": [str(it) for it in policy.rules],
+        "unreadRules": bool(policy.unread(Part.RULES)),
+        "certificate": policy.certificate,
+        "sharedPolicy": policy.shared,
+    }
+    whitelist = {} if policy.emails is None else {"whitelist": list(policy.emails)}
+    return {name: value for name, value in values.items() if value} | whitelist
+
+
+def from_json(value: Raw) -> AccessPolicy:
+    """Return the protection that a stored form names.
+
+    Raises:
+        MalformedError: A list is none.
+    """
+    if not value:
+        return OPEN
+    named = sequence(value.get("locks"), "locks")
+    locks: dict[str, Any] = {part.value: "" for part in SECRETS if part in named}
+    emails = tuple(map(text, sequence(value.get("whitelist"), "whitelist")))
+    return AccessPolicy(
+        enabled=value.get("disabled") is not True,
+        blocked=value.get("block") is True,
+        sso=value.get("login") is True,
+        rules=tuple(rule(text(it)) for it in sequence(value.get("rules"), "rules")),
+        emails=emails if "whitelist" in value else None,
+        certificate=value.get("certificate") is True,
+        shared=integer(value.get("sharedPolicy")) or 0,
+        unknown={Part.RULES: UNREAD} if value.get("unreadRules") is True else {},
+        **locks,
+    )

@@ -1,0 +1,216 @@
+"""Reads who gets into a resource, whoever has set it.
+
+Under a shared policy, the proxy heeds the lists of the policy and those of the resource, whose
+rules come first. A part that the key may not read is said to be unknown, never taken for empty.
+"""
+
+from collections.abc import Callable, Collection
+from dataclasses import replace
+from typing import Any, TypeVar
+
+from pic.core.errors import PangolinError
+from pic.core.json_values import MalformedError, Raw, mapping, sequence
+from pic.model.access import Access, Asked
+from pic.model.policy import MEMBERS, NOT_READ, AccessPolicy, Part
+from pic.model.published import Members, PublicResource
+from pic.targets.pangolin_api import access
+from pic.targets.pangolin_api.client import answers, parse, private, reading
+from pic.targets.pangolin_api.client.errors import GoneError, NoRouteError, RejectedError
+from pic.targets.pangolin_api.client.model import BLOCK, POLICY, RULED, SSO, WHITELIST, Live
+from pic.targets.pangolin_api.client.reading import PAGE, POLICY_ACTION, Reader
+
+# Each of these takes a request of its own.
+LISTS = (Part.RULES, *MEMBERS, Part.EMAILS)
+# The lists that keep visitors out.
+PROTECTION = (Part.RULES, Part.EMAILS)
+EVERYTHING = (*LISTS, Part.LINKS, Part.CLIENTS)
+_SWITCHES = {Part.RULES: RULED, Part.ROLES: SSO, Part.USERS: SSO, Part.EMAILS: WHITELIST}
+_MOST_LINKS = 20 * PAGE
+_INLINE = "defaultResourcePolicyId"
+Row = TypeVar("Row")
+
+
+def listed(row: PublicResource) -> AccessPolicy:
+    """Return who gets in as far as the list says it. It has the login that the proxy uses."""
+    if row.port:
+        return AccessPolicy(enabled=row.enabled)
+    locks: dict[str, Any] = dict.fromkeys(row.locks, "")
+    unlisted = [*MEMBERS, Part.CLIENTS if row.private else Part.LINKS]
+    unlisted += [Part.RULES] * (not row.private) + [Part.EMAILS] * bool(row.whitelist)
+    return AccessPolicy(
+        enabled=row.enabled,
+        blocked=bool(row.blocked),
+        private=row.private,
+        sso=bool(row.sso),
+        emails=() if row.whitelist else None,
+        certificate=row.certificate,
+        unknown=dict.fromkeys([*unlisted, *[Part.BLOCKED] * (row.blocked is None)], NOT_READ),
+        **locks,
+    )
+
+
+def read(
+    reader: Reader, row: PublicResource, members: Members | None, parts: Collection[Part]
+) -> AccessPolicy:
+    """Return who gets into a resource, by one request and one for each part that is switched on.
+
+    Args:
+        reader: Sends the requests.
+        row: The resource in the list.
+        members: The roles and users of the organisation, for their names.
+        parts: Which of `EVERYTHING` to read.
+
+    Raises:
+        GoneError: Pangolin does not have it any more.
+        PangolinError: Pangolin does not answer.
+    """
+    if row.port:
+        return listed(row)
+    if row.private:
+        return _of_private(reader, row, members) if Part.CLIENTS in parts else listed(row)
+    try:
+        live = reader.resource(row.id)
+    except RejectedError as error:
+        policy = _failed(listed(row), dict.fromkeys((Part.BLOCKED, *LISTS), error))
+    else:
+        live = _with_lists(reader, reading.as_listed(live, [row]), parts)
+        policy = _of(reader, live, row, members, _switched_on(live, parts))
+    return _with_links(reader, row.id, policy) if Part.LINKS in parts else policy
+
+
+def completed(
+    reader: Reader,
+    live: Live,
+    row: PublicResource,
+    members: Members | None,
+    have: Asked,
+) -> AccessPolicy:
+    """Return who gets into a resource that was read with the lists that `have` names.
+
+    Rules and a whitelist that others have switched on take one more request each.
+    """
+    done = {it for it in LISTS if getattr(have, it) is not None}
+    live = _with_lists(reader, reading.as_listed(live, [row]), {*PROTECTION} - done)
+    return _of(reader, live, row, members, done.union(PROTECTION))
+
+
+def _of(
+    reader: Reader,
+    live: Live,
+    row: PublicResource,
+    members: Members | None,
+    asked: Collection[Part],
+) -> AccessPolicy:
+    if row.port:
+        return listed(row)
+    if (shared := live.policy) is not None:
+        live, asked = _shared(reader, live), LISTS
+    # A list whose switch is off lets nobody in, and keeps nobody out.
+    is_off = {it for it in LISTS if not live.flag(_SWITCHES[it])}
+    known = ({*asked} & {*LISTS} | (is_off - {*MEMBERS})) - live.unread.keys()
+    found = access.of(live, _asking(known), members)
+    policy = replace(
+        listed(row),
+        blocked=bool(live.flag(BLOCK)),
+        sso=bool(live.flag(SSO)),
+        rules=found.rules or (),
+        roles=found.roles or (),
+        users=found.users or (),
+        emails=(found.emails or ()) if live.flag(WHITELIST) else None,
+        shared=shared or 0,
+    )
+    sure = {*known, *[Part.BLOCKED] * (live.flag(BLOCK) is not None)}
+    policy = replace(policy, unknown={k: v for k, v in policy.unknown.items() if k not in sure})
+    errors = {Part(name): error for name, error in live.unread.items()}
+    if live.hides_users:
+        errors[Part.USERS] = answers.lacks(POLICY_ACTION)
+    return _failed(policy, errors)
+
+
+def _failed(policy: AccessPolicy, errors: dict[Part, Any]) -> AccessPolicy:
+    return replace(policy, unknown={**policy.unknown, **{k: str(v) for k, v in errors.items()}})
+
+
+def _asking(parts: Collection[Part]) -> Access:
+    named: dict[str, Any] = {part.value: () for part in LISTS if part in parts}
+    return Access(**named)
+
+
+def _with_lists(reader: Reader, live: Live, parts: Collection[Part]) -> Live:
+    return reader.with_access(live, _asking(_switched_on(live, parts)))
+
+
+def _switched_on(live: Live, parts: Collection[Part]) -> list[Part]:
+    """Return the lists that count. Beside a whitelist the members do, as `sso` may replace it."""
+    is_on = {part: live.flag(_SWITCHES[part]) for part in LISTS}
+    is_on |= dict.fromkeys(MEMBERS, live.flag(SSO) or live.flag(WHITELIST))
+    return [part for part in parts if is_on.get(part)]
+
+
+def _of_private(reader: Reader, row: PublicResource, members: Members | None) -> AccessPolicy:
+    asked = Access(roles=(), users=())
+    live = private.live(reader, row.id, asked)
+    if live is None:
+        raise GoneError(f"the private resource of {row.host} was deleted meanwhile")
+    policy = completed(reader, live, row, members, asked)
+    try:
+        clients = private.clients(reader, row.id)
+    except RejectedError as error:
+        return _failed(policy, {Part.CLIENTS: error})
+    return policy.taking(AccessPolicy(clients=clients), [Part.CLIENTS])
+
+
+def _shared(reader: Reader, live: Live) -> Live:
+    """Return the resource as if all that its shared policy has were its own."""
+    path = f"{reader.path(live.id)}/policies"
+    live = replace(live, fields={**live.fields, POLICY: None, _INLINE: None})
+    why: PangolinError
+    try:
+        return _joined(reader, live, reader.request("GET", path, POLICY_ACTION))
+    except MalformedError as error:
+        why = answers.broken(f"GET {path}", str(error))
+    except (RejectedError, NoRouteError) as error:
+        why = error
+    return replace(live, unread=dict.fromkeys(LISTS, why))
+
+
+def _joined(reader: Reader, live: Live, policies: Raw) -> Live:
+    shared, inline = (mapping(policies.get(it), it) for it in ("sharedPolicy", "defaultPolicy"))
+    rules = _rows(shared, "rules", parse.rule)
+    is_ruled = parse.flag(shared.get(RULED))
+    own = _with_lists(reader, replace(live, fields={**live.fields, RULED: is_ruled}), LISTS)
+    last = max((rule.priority for _, rule in own.rules), default=0)
+    # An address on the whitelist of the resource's own policy passes too.
+    emails = [it for one in (shared, inline) for it in _rows(one, "emailWhiteList", parse.email)]
+    return replace(
+        own,
+        rules=(*own.rules, *((at, replace(it, priority=last + it.priority)) for at, it in rules)),
+        roles=own.roles.union(it.id for it in _rows(shared, "roles", parse.role)),
+        users=own.users.union(it.id for it in _rows(shared, "users", parse.user)),
+        emails=own.emails.union(emails),
+    )
+
+
+def _rows(policy: Raw, name: str, make: Callable[[Raw], Row]) -> list[Row]:
+    return [make(mapping(row, name)) for row in sequence(policy.get(name), name)]
+
+
+def _with_links(reader: Reader, resource: int, policy: AccessPolicy) -> AccessPolicy:
+    """Count the links that have not expired.
+
+    To the key of an organisation, Pangolin lists those of all resources, with a wrong total.
+    """
+    path = f"{reader.path(resource)}/access-tokens?limit={PAGE}&offset="
+    owners: list[object] = []
+    try:
+        for offset in range(0, _MOST_LINKS, PAGE):
+            owners += reader.rows(f"{path}{offset}", "accessTokens", "listAccessTokens", _owner)
+            if len(owners) < offset + PAGE:
+                return policy.taking(AccessPolicy(links=owners.count(resource)), [Part.LINKS])
+    except (RejectedError, NoRouteError) as error:
+        return _failed(policy, {Part.LINKS: error})
+    return _failed(policy, {Part.LINKS: f"the organisation has {_MOST_LINKS} or more"})
+
+
+def _owner(link: Raw) -> int:
+    return parse.number(link, "resourceId")
