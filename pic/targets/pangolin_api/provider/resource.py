@@ -203,9 +203,12 @@ def differences(old: Raw, new: Raw) -> Iterator[tuple[str, bool]]:
     before, after = _normal(old), outputs(new)
     # Only the run that makes a repair declares its count.
     after.setdefault(REPAIRS, before.get(REPAIRS))
+    # An import finds a resource under the host that someone has given it. Its niceId is made of the
+    # host that it had. A new resource would lack the protection from the dashboard.
+    is_renamed = naming.is_for(text(before.get("niceId")), text(after.get(HOST)))
     for name in _FIELDS:
         if before.get(name) != after.get(name):
-            yield name, name in (HOST, PRIVATE)
+            yield name, name == PRIVATE or (name == HOST and not is_renamed)
 
 
 def outputs(properties: Raw) -> dict[str, object]:
