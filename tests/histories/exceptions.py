@@ -27,7 +27,8 @@ class Excuse(Enum):
     MEMORY_LOST = (
         (1, 2, 3, 4),
         "With the register lost or unreadable, pic forgets the hosts that are gone, and may not"
-        " know which protection it has set, or who may close a contested host.",
+        " know which protection it has set, who may close a contested host, or for whom to"
+        " reserve one.",
     )
     UNLISTED = (
         (1, 3),
@@ -50,7 +51,11 @@ class Excuse(Enum):
         "While the key lacks an action, a run that reports this owes only the blocks of public"
         " hosts.",
     )
-    REMOVAL_HELD = (2,), "A limit may hold the removal of a host, or of a port that is not listed."
+    REMOVAL_HELD = (
+        (2,),
+        "A limit may hold the removal of a host or of a port that is not listed, and a host that"
+        " may move stays while its move is held for another reason.",
+    )
     ORPHAN = (2, 5), "A plain pulumi up leaves a host that its state does not have, and says so."
     KEPT = (
         (2,),

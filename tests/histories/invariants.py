@@ -205,7 +205,9 @@ def unclosed(case, sight, held, *, is_deep=False):
     if any(it.door.blocked for it in asks):
         yield from unblocked(case, sight)
     elif not asks:
-        if not excuse(Excuse.REMOVAL_HELD, applies=bool(held & {"removed", "outside"})):
+        awaits_heir = held and case.asks and case.record.may_move
+        is_held = bool(held & {"removed", "outside"} or awaits_heir)
+        if not excuse(Excuse.REMOVAL_HELD, applies=is_held):
             yield "what nothing asks for stays", f"{sight}"
     elif case.host not in PORTS and not excuse(Excuse.SHARED_POLICY, applies=live.is_shared):
         yield from _unprotected(case, sight, held, is_deep=is_deep)

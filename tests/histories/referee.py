@@ -172,6 +172,7 @@ class Referee:
         if old.lives and not new.lives:
             if self._may_lack():
                 record.lose_unread()
+            record.may_move |= self._excuse(Excuse.MEMORY_LOST, applies=record.lost == "both")
             # pic has to read a host before it deletes it.
             record.read(OPEN.parts())
             self._expire(case)
