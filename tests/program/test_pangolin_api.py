@@ -6,12 +6,15 @@ from typing import Any
 import pytest
 
 from dev.pangolin_api import Pangolin
+from pic.engine import declaring
+from pic.engine.hooks import Hooks
 from pic.model.plan import PUBLIC_TYPE
 from pic.targets.pangolin_api.client import naming
-from tests.support import loopback_names
+from tests.support import engine, loopback_names
 from tests.support.api import STACK_ID, Api, fill_cluster, ingress
 from tests.support.engine import ProgramRun
 from tests.support.programs import RunProgram
+from tests.support.publishing import publishing
 
 HOST = "web.example.com"
 
@@ -112,3 +115,22 @@ def test_the_host_of_the_api_is_not_registered_and_that_of_the_pihole_waits(
     result = up({"pic:pangolinUrl": url, "pic:piholeUrl": "https://dns.example.com"})
 
     assert [it["name"] for it in ours(result)] == ["pangolin", HOST]
+
+
+@pytest.mark.parametrize("is_removing", [False, True])
+def test_a_role_that_cannot_be_revoked_fails_a_run_unless_it_has_to_delete(tmp_path, is_removing):
+    with publishing(tmp_path) as publisher:
+        server, old = publisher.server, ingress("old", "old.example.com")
+        server.store.role("home", "Devs")
+        publisher.ingresses(ingress("web", HOST, sso_roles="Devs, Member"), old)
+        publisher.deploy()
+        publisher.ingresses(ingress("web", HOST, sso_roles="Member"), *[old] * (not is_removing))
+        server.forbid("listRoles")
+        situation, warnings = publisher.situation(), []
+        checks = declaring.Checks(notes_failures=True, warn=warnings.append)
+
+        run = engine.run(lambda: declaring.declare(situation, Hooks(), checks))
+
+    said = warnings[-1] if is_removing else str(run.error)
+    assert (run.error is None, f"{HOST} still admits Devs" in said) == (is_removing, True)
+    assert HOST in run.names
