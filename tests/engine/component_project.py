@@ -153,10 +153,10 @@ class Project:
 
     @property
     def register(self) -> list[str]:
-        """The names of the live ConfigMaps of the register."""
+        """The names of the live ConfigMaps of the register, without the record of writes."""
         live = self.stage.cluster.all("ConfigMap", self.settings["tunnel_namespace"])
         names = (it["metadata"]["name"] for it in live)
-        return sorted(name for name in names if name.startswith("pic-"))
+        return sorted(it for it in names if it.startswith("pic-") and not it.endswith("-failed"))
 
     @property
     def published(self) -> dict[str, str]:

@@ -81,6 +81,21 @@ def test_a_password_from_the_dashboard_is_replaced_and_a_skipped_host_stays_unco
     assert (way.unconfirmed, way.row("www")["passwordId"]) == ([], None)
 
 
+def test_a_block_and_a_host_name_from_the_dashboard_are_repaired_without_a_refresh(way):
+    way.ask("www", BLOCK)
+    way.ask("shop")
+    way.up()
+    shop, dashboard = way.row("shop"), Caller(way.pangolin)
+    dashboard("POST", f"/resource/{way.row('www')['resourceId']}", {"blockAccess": False})
+    moved = {"subdomain": "store", "domainId": shop["domainId"]}
+    dashboard("POST", f"/resource/{shop['resourceId']}", moved)
+    assert (way.reach("www"), way.reach("store")) == ("open", "open")
+
+    way.up("--refresh=false")
+
+    assert (way.reach("www"), way.row("shop")["resourceId"]) == ("blocked", shop["resourceId"])
+
+
 def test_a_withheld_list_stops_no_other_host_and_fails_what_it_leaves_open(way):
     way.ask("inside", PRIVATE)
     way.ask("www")

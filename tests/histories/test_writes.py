@@ -17,6 +17,7 @@ from tests.histories.steps import (
     Lose,
     MoveRegister,
     Ports,
+    Rename,
     Secret,
     Set,
     Up,
@@ -185,9 +186,24 @@ def test_an_update_is_written_each_time_although_the_declaration_is_the_same(sta
     stack.up(Apply("red/a", asked))
     door = stack.door()
     for _ in range(2):
-        stack.up(edit, full=True)
+        stack.up(edit)
         assert stack.door() == door
         assert "Done: 1 created." in stack.up(Apply(f"red/{'bc'[_]}"))
+
+
+def test_a_block_is_restored_in_the_run_in_which_the_secret_of_its_host_is_gone(stack):
+    stack.up(Apply("red/a", BLOCK | LOCK))
+    stack.do(Secret("red", "gone"), Edit("a", "blocked", value=False), Up())
+    assert stack.door().blocked
+
+
+def test_a_resource_that_was_renamed_moves_back_to_its_host(stack):
+    stack.up(Apply("red/a", SSO))
+    key = dashboard.lives(stack.server.store, "a")[0].key
+
+    stack.up(Rename("a"))
+
+    assert [it.key for it in dashboard.lives(stack.server.store, "a")] == [key]
 
 
 def reserve(stack):

@@ -162,20 +162,21 @@ def test_a_password_from_the_dashboard_is_a_reason_for_a_run(publisher):
     assert not evaluator.evaluate()[0].verdict.in_sync
 
 
-def test_a_single_resource_is_read_again_for_a_resync_and_not_for_each_change(publisher):
+def test_a_blocked_host_is_read_again_for_a_resync_and_not_for_each_change(publisher):
     blocked = ingress("web", HOST, block_access="true")
     publisher.ingresses(blocked)
-    register = publisher.deploy().plan.register
-    # The list does not vouch for this entry, so each plan has to know the resource itself.
-    hosts = {HOST: replace(register.hosts[HOST], form="2-other")}
-    publisher.remember(replace(register, hosts=hosts))
-    evaluator = evaluator_of(publisher)
-    work = evaluator.evaluate()[0].verdict.work
+    publisher.deploy()
+    evaluator = in_sync(publisher)
     publisher.server.ask("POST", f"/resource/{publisher.id_of()}", {"blockAccess": False})
+    publisher.ingresses(blocked, ingress("idle"))
+    refill(evaluator)
     publisher.server.log.clear()
 
-    assert evaluator.evaluate()[0].verdict.work == work
+    assert evaluator.evaluate()[1] is not None
     assert list(map(str, publisher.server.log)) == [LIST]
 
+    publisher.ingresses(blocked)
+    refill(evaluator)
+    assert evaluator.evaluate()[0].verdict.in_sync
     evaluator.refresh()
-    assert evaluator.evaluate()[0].verdict.work != work
+    assert not evaluator.evaluate()[0].verdict.in_sync
