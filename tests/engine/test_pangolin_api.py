@@ -56,12 +56,12 @@ def test_a_run_sends_few_requests(public: PublicStage) -> None:
 
     stage.ingress("shop", "shop")
     assert requests(public) == [
-        *(LIST, OPENAPI, LIST),
+        *(LIST, "GET /org/home/site-resources", OPENAPI, LIST),
         *("PUT /org/home/resource", "POST /resource/2", LIST, "PUT /resource/2/target"),
     ]
     stage.delete_ingress("shop")
     assert requests(public) == [
-        *(LIST, OPENAPI, LIST),
+        *(LIST, "GET /resource/2", OPENAPI, LIST),
         *("DELETE /resource/2", "GET /resource/2", LIST),
     ]
     assert requests(public) == [LIST]

@@ -91,7 +91,7 @@ class Record:
             if not self.approved:
                 continue
             # pic keeps a login that it finds, so it may put that back too.
-            is_own = part in self.named or part == "enabled" or (part == "sso" and not value)
+            is_own = part in self.named or (part, value) in (("sso", False), ("enabled", True))
             if self.excuse(Excuse.REPAIRED, applies=is_of_pic and is_own):
                 self.approved[part].add(value)
             else:

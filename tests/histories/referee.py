@@ -95,6 +95,8 @@ class Referee:
             if record.stack in (stack, ""):
                 record.written, record.lost = set(), "both" if record.lost == "both" else what
                 if self.is_gone(host):
+                    # The state may still remember it, and then it comes back as it was.
+                    record.granted += record.doors()
                     record.forget(Excuse.MEMORY_LOST)
 
     # What pic does

@@ -64,6 +64,10 @@ class World:
         getattr(self, name)(step)
         self.trace += [f"  VIOLATION {it}" for it in self.violations[known:]]
 
+    def ask(self, stack, *words):
+        """Run a verb that is no step, and return how it ends."""
+        return self.site.ask(stack, self._begin(stack), *words)
+
     def _watch(self, moment):
         request, known = moment.after, len(self.violations)
         self.trace.append(f"    {request.status} {request} {request.body.decode()}".rstrip())

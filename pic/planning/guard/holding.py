@@ -49,13 +49,14 @@ def hold(changes: Sequence[Change]) -> Hold:
     parts = frozenset(part for it in changes for part in it.parts)
     wanted = weakening.after(resource, host.current)
     limit = wanted.taking(host.approved, parts)
-    if hosts.keys() == {Verdict.WEAKENED}:
-        return _restricted(resource, host, limit, wanted)
-    if live is None:
-        return Hold(None)
-    return _restricted(
-        _at_its_address(resource, live, is_private=wanted.private), host, limit, wanted
-    )
+    if host.current is None and any(it.ignores_limit for it in changes):
+        # A copy of what others had set would be pic's own, which the settings may allow to end.
+        return Hold(None, Withheld(resource, limit))
+    if hosts.keys() != {Verdict.WEAKENED}:
+        if live is None:
+            return Hold(None)
+        resource = _at_its_address(resource, live, is_private=wanted.private)
+    return _restricted(resource, host, limit, wanted)
 
 
 def _as_it_is(host: Host) -> Hold:

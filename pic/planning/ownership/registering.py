@@ -174,12 +174,17 @@ class Registrar:
     def _withheld(self, withheld: Withheld, is_live: bool) -> HostEntry:  # noqa: FBT001
         entry, policy = self._entry(withheld.resource), withheld.approved
         access = replace(policy.into(entry.access), private=policy.private or None).kept
-        own = declared(access, sso=policy.sso, blocked=policy.blocked)
-        others = replace(unmanaged.of(policy, own), enabled=policy.enabled)
+        # A login or a block that others had set does not become pic's by being remembered.
+        last = None if is_live else self.memory.last(entry.host)
+        had = last.unmanaged if last else OPEN
+        sso, blocked = policy.sso and had.sso, policy.blocked and had.blocked
+        own = declared(access, sso=policy.sso and not sso, blocked=policy.blocked and not blocked)
+        others = unmanaged.of(policy, own)
+        others = replace(others, enabled=policy.enabled, sso=sso, blocked=blocked)
         return replace(
             entry,
-            sso=policy.sso,
-            block_access=policy.blocked,
+            sso=own.sso,
+            block_access=own.blocked,
             access=access,
             form=entry.form and serialise.UNSETTLED,
             role_ids=self._role_ids(entry.host, policy.roles if access.roles else ()),

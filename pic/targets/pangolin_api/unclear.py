@@ -103,7 +103,10 @@ def _missed(snapshot: Snapshot, published: Published, plan: Plan, memory: Memory
     is_new = any(it.host not in public and not port_of(it.host) for it in plan.resources)
     is_lost = memory.stored.status is RegisterStatus.ABSENT or bool(memory.stored.unreadable)
     names = (is_new or is_lost) and not (published.private_asked or published.private_refused)
-    return Needs(private and published.members is None, private, headers, names=names)
+    # A hold may keep the members of a host that only the state remembers.
+    is_named = any(it.spec.access.roles or it.spec.access.users for it in plan.resources)
+    members = (private or is_named) and published.members is None
+    return Needs(members, private, headers, names=names)
 
 
 def _doubted(snapshot: Snapshot, look: Look) -> Iterator[int]:
