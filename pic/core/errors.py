@@ -47,7 +47,7 @@ EXIT_CODES = {
     4: "another run holds the lock of the stack",
     5: "cluster, target, engine or backend unreachable or incomplete",
     6: "some resources failed",
-    7: "there are changes, with --expect-no-changes",
+    7: "there are changes with --expect-no-changes, or drift finds a protection without effect",
     8: "done, but some changes wait for an acknowledgement",
     # Shells return 128 and the number of the signal for a program that SIGINT has ended.
     130: "Ctrl-C stopped any other verb",

@@ -47,7 +47,8 @@ def report(
         by_plan: Whether to report what a host lacks of the plan.
     """
     plan = situation.plan if by_plan else Plan()
-    request = StatusRequest(situation.snapshot, plan, situation.memory, objects)
+    closed = frozenset(situation.trail.closed_ports if by_plan else ())
+    request = StatusRequest(situation.snapshot, plan, situation.memory, objects, closed)
     return status.sort_rows(targets.of_hosts(situation.settings).status(request))
 
 

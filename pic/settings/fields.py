@@ -444,13 +444,14 @@ FIELDS = (
         "ephemeral",
         readers.list_of(_NAMESPACE_PATTERN),
         "namespace name patterns, where * and ? match, as a list or separated by commas",
-        "The namespaces of preview environments. No limit counts the hosts that pic removes there.",
+        "The namespaces of preview environments. No limit counts the hosts that pic removes there,"
+        " and pic does not remember their protection.",
     ),
     Field(
         "maxWeakened",
         readers.unless_empty(readers.whole_number, None),
         _WHOLE_NUMBER,
-        "The number of hosts that may lose their login or their access block in one run. If it"
+        "The number of hosts that may let more visitors in with one run. If it"
         " is not set: 0, or with pic:tenants one the limit of removals.",
     ),
     Field(
@@ -465,7 +466,7 @@ FIELDS = (
         readers.unless_empty(readers.pause, None),
         _PAUSE,
         "How long a host that is gone stays reserved for its namespace. If it is not set: 24h, or"
-        " with pic:tenants one 0.",
+        " with pic:tenants one 0. Its protection is remembered for 30 days in any case.",
     ),
     Field(
         "maxRetargeted",

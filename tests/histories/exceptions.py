@@ -14,6 +14,7 @@ class Excuse(Enum):
     )
     ROTATED = (1,), "A lock that pic has set may get a new value from a Secret of its namespace."
     SSO_FOR_WHITELIST = (1,), "The login of administrators may replace a whitelist at once."
+    MADE_PRIVATE = (1,), "A host that anyone can open may become private, which ends its rules."
     REPAIRED = (1,), "pic may undo an edit in the dashboard of a part that it sets."
     NEVER_READ = (
         (1, 4),

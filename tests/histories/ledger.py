@@ -7,11 +7,25 @@ not be undone. Whoever would get in with any combination of them is no news.
 from dataclasses import dataclass, field
 from itertools import product
 
-from tests.histories.doors import ADMINS, LOCKS, NOBODY, OF_TENANTS, OPEN, Door, admitted
+from tests.histories.doors import (
+    ADMINS,
+    LOCKS,
+    NOBODY,
+    OF_TENANTS,
+    OPEN,
+    STRANGERS,
+    VISITS,
+    Door,
+    admitted,
+)
 from tests.histories.exceptions import Excuse
 
 # What the list of Pangolin shows, so that each run reads it.
 LISTED = frozenset({"enabled", "private", "sso", "whitelist", "certificate", *LOCKS})
+_ONLY_FOR = {
+    Excuse.SSO_FOR_WHITELIST: ADMINS,
+    Excuse.MADE_PRIVATE: frozenset(it for it, who in VISITS.items() if who.client),
+}
 
 
 @dataclass
@@ -61,11 +75,14 @@ class Record:
             Excuse.SSO_FOR_WHITELIST: (
                 it.but(sso=True) for it in doors if it.whitelist is not None
             ),
+            Excuse.MADE_PRIVATE: (
+                OPEN for it in doors if not it.has_login and admitted(it) & STRANGERS
+            ),
         }
         for excuse, allowed in excuses.items():
             if visits:
                 covered = visits & NOBODY.union(*map(admitted, allowed))
-                covered &= ADMINS if excuse is Excuse.SSO_FOR_WHITELIST else covered
+                covered &= _ONLY_FOR.get(excuse, covered)
                 visits -= covered
                 self.excuse(excuse, applies=bool(covered))
         return visits

@@ -244,6 +244,12 @@ def test_no_limit_holds_a_port_that_is_closed(stack, closing):
     assert (stack.reach("tcp:15432"), stack.reach("tcp:15433")) == ("nothing", "nothing")
 
 
+def test_status_fails_while_a_port_is_open_that_should_be_closed(stack):
+    stack.up(Ports("red", PORT))
+    stack.do(Ports("red", PORT | BLOCK))
+    assert stack.ask("status").code != 0
+
+
 def test_a_block_on_a_namespace_stops_a_new_port(stack):
     stack.up(Namespace("red", BLOCK), Ports("red", PORT), Apply("blue/b"))
     assert stack.reach("tcp:15432") == "nothing"

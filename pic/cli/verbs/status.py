@@ -31,8 +31,8 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "status",
-        "Show the live objects of the stack with the status that the Pangolin operator reports:"
-        " errors first, then pending objects, then ready ones. Then show which changes wait for an"
+        "Show the live hosts of the stack with their state and the access that is in force:"
+        " errors first, then pending hosts, then ready ones. Then show which changes wait for an"
         " acknowledgement, and which hosts Ingresses ask for that are refused, held, kept or not"
         " deployed yet. This changes nothing.\n\n"
         "Exit codes: 0 if all objects are ready; 5 if a target cannot be read; 6 if some are"

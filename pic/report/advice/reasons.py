@@ -146,7 +146,7 @@ ADVICE: Mapping[Reason, Advice] = {
         "if they end with `deny path /*`. A SecurityPolicy applies with `target: gateway`.",
     ),
     Reason.HELD: Advice(
-        "The change needs an acknowledgement: the host would lose its login or its block, move to "
+        "The change needs an acknowledgement: the host would let more visitors in, move to "
         "another namespace, go together with too many others, or take the name of a server that "
         "pic depends on.",
         "If the change is intended, let the platform team acknowledge it: pic status shows the "

@@ -83,12 +83,14 @@ class StatusRequest:
     Attributes:
         plan: What the hosts are measured against; an empty one asks nothing of them.
         objects: The PangolinResources as the cluster lists them, with their status.
+        closed_ports: As in `Trail`. The plan lacks them, since a port has no block.
     """
 
     snapshot: Snapshot
     plan: Plan
     memory: Memory
     objects: Sequence[Raw] = ()
+    closed_ports: frozenset[tuple[str, str]] = frozenset()
 
 
 @frozen
