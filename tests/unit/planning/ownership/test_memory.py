@@ -5,6 +5,7 @@ from datetime import timedelta
 
 import pytest
 
+from pic.model.access import Access
 from pic.model.ingress import Owner
 from pic.model.names import STACK_LABEL, labels, object_name
 from pic.model.plan import LiveResource, Snapshot
@@ -19,7 +20,7 @@ from pic.model.register import (
 )
 from pic.planning.ownership.memory import Memory, OwnerKind, Ownership, recall
 from pic.settings.parse import Settings
-from tests.support.memories import NOW, OURS, STACK_ID, entry, register, remembering
+from tests.support.memories import CLUSTER, NOW, OURS, STACK_ID, entry, register, remembering
 
 A, B = "a.example.com", "b.example.com"
 NONE = Settings()
@@ -205,3 +206,24 @@ def test_a_plan_of_files_alone_remembers_nothing() -> None:
 def test_an_entry_names_the_object_of_its_host() -> None:
     assert HostEntry(A, "prod", "by-hand").key == ("prod", "by-hand")
     assert RecordEntry(f"{A}/AAAA", "", "").host == A
+
+
+def test_the_state_adds_a_lock_that_a_stale_register_lacks() -> None:
+    locked = replace(entry(A), access=Access(password="prod/door uid-1 1"))  # noqa: S106 - a stamp
+    snapshot = Snapshot(registers={"pic.prod": register([entry(A)])}, state=StateMemory((locked,)))
+
+    assert recall(snapshot, OURS, CONFIGURED).entry(A).access == locked.access
+
+
+@pytest.mark.parametrize("order", [1, -1])
+@pytest.mark.parametrize("protection", [{"sso": True}, {"block_access": True}])
+def test_of_two_stacks_that_lost_a_host_in_one_second_the_protecting_one_counts(
+    protection: dict[str, bool], order: int
+) -> None:
+    protected = replace(GONE, **protection)
+    entries = [GONE, protected][::order]
+    registers = {f"pic.other-{at}": register([it]) for at, it in enumerate(entries)}
+
+    memory = recall(Snapshot(CLUSTER, registers=registers, now=GONE.gone), OURS, CONFIGURED)
+
+    assert memory.entry(A) == protected
