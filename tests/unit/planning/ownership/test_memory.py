@@ -226,4 +226,4 @@ def test_of_two_stacks_that_lost_a_host_in_one_second_the_protecting_one_counts(
 
     memory = recall(Snapshot(CLUSTER, registers=registers, now=GONE.gone), OURS, CONFIGURED)
 
-    assert memory.entry(A) == protected
+    assert memory.inherited(A).entry == protected
