@@ -192,7 +192,9 @@ class _Verdicts:
         moving = _ids(self._moves)
         for subject in self._subjects.known.values():
             if subject.id not in moving and (addresses := subject.other_address()):
-                yield Change(Verdict.RETARGETED, subject, addresses, self._subjects.RETARGETED)
+                shown = subject.with_tunnels(addresses) if isinstance(subject, Host) else addresses
+                reason = self._subjects.RETARGETED
+                yield Change(Verdict.RETARGETED, subject, shown, reason, named=addresses)
 
     def _removed(self) -> Iterator[Change]:
         subjects, counted = self._subjects, {}

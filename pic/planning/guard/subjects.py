@@ -114,6 +114,13 @@ class Host:
             return _addresses(old.targets), _addresses(new.targets)
         return None
 
+    def with_tunnels(self, addresses: Difference) -> Difference:
+        """Add the names of both tunnels to the addresses, if they differ."""
+        was, will = (it and it.spec.tunnel for it in (self.live, self.planned))
+        if not (was and will) or was.name == will.name:
+            return addresses
+        return f"{addresses[0]} through {was.name}", f"{addresses[1]} through {will.name}"
+
 
 @frozen
 class DnsRecord:

@@ -173,6 +173,15 @@ def test_another_tunnel_of_the_same_namespace_leads_elsewhere_and_more_targets_d
     assert verdicts(plan(leading(12, tunnel=None), settled(max_retargeted=0))) == set()
 
 
+def test_a_held_change_of_the_tunnel_names_both_tunnels() -> None:
+    held = plan(leading(0), settled(max_retargeted=0, default_tunnel="edge")).held[0]
+
+    assert [it.partition(" ")[2] for it in (held.old, held.new)] == [
+        "through default",
+        "through edge",
+    ]
+
+
 def test_a_host_that_is_held_for_another_reason_leads_nowhere_else() -> None:
     world = leading(12, targets=OLD)
     broken = ingress(*HOSTS, backend_scheme="ftp")
