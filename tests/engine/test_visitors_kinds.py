@@ -4,7 +4,6 @@ CONTRIBUTING.md says what these tests need.
 """
 
 import http.client
-import json
 import os
 import shlex
 import signal
@@ -16,11 +15,9 @@ from pathlib import Path
 
 import pytest
 
-from dev.controlplane.api import APPLY
 from dev.pangolin_api.real import listing
-from pic.model.secrets import LABEL
 from pic.planning.sources.annotations import PREFIX
-from tests.engine.visited_site import Site, needs_proxy, open_site
+from tests.engine.visited_site import Site, needs_proxy, open_site, variable
 from tests.engine.visiting import LOGIN, NO_ROUTE, REFUSED, Member, Proxy, echoing, unlocked
 from tests.support.waiting import is_gone, until
 
@@ -41,21 +38,10 @@ def site(plane, tools, tmp_path) -> Iterator[Site]:
         yield site
 
 
-def variable(name: str) -> str:
-    return os.environ.get(f"PANGOLIN_TEST_{name}") or pytest.skip(f"set PANGOLIN_TEST_{name}")
-
-
 def put_secrets(site: Site, turn: int) -> None:
     for lock, values in VALUES.items():
         data = {"username": USER, "password": values[turn]}
-        body = {
-            "apiVersion": "v1",
-            "kind": "Secret",
-            "metadata": {"name": lock, "labels": {LABEL: "true"}},
-            "stringData": data if lock == "basic-auth" else {lock: values[turn]},
-        }
-        path = f"/api/v1/namespaces/{site.stage.name}/secrets/{lock}?fieldManager=test"
-        site.stage.cluster.api.request("PATCH", path, json.dumps(body), APPLY)
+        site.secret(lock, data if lock == "basic-auth" else {lock: values[turn]})
 
 
 def with_locks(site: Site) -> None:

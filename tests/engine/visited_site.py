@@ -17,6 +17,7 @@ from dev.controlplane.crds import GATEWAY_API
 from dev.pangolin_api.messages import Request
 from dev.pangolin_api.real import URL, Real, data_of, listing
 from dev.toolchain import Toolchain
+from pic.model.secrets import LABEL
 from pic.planning.sources.annotations import PREFIX
 from tests.engine.stage import PicRun, Stage, open_stage
 from tests.engine.visiting import PROXY, Proxy, backend
@@ -26,6 +27,11 @@ needs_proxy = pytest.mark.skipif(
     not (os.environ.get(URL) and os.environ.get(PROXY)),
     reason=f"only a real Pangolin has a proxy: set {URL} and {PROXY}",
 )
+
+
+def variable(name: str) -> str:
+    return os.environ.get(f"PANGOLIN_TEST_{name}") or pytest.skip(f"set PANGOLIN_TEST_{name}")
+
 
 Paths = tuple[tuple[str, str, str], ...]
 ROOT: Paths = (("/", "Prefix", "a"),)
@@ -55,6 +61,12 @@ class Site:
 
     def _service(self, name: str) -> dict[str, object]:
         return {"name": name, "port": {"name": "web"}}
+
+    def secret(self, name: str, data: Mapping[str, str]) -> None:
+        metadata = {"name": name, "labels": {LABEL: "true"}}
+        body = {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": data}
+        path = f"/api/v1/namespaces/{self.stage.name}/secrets/{name}?fieldManager=test"
+        self.stage.cluster.api.request("PATCH", path, json.dumps(body), APPLY)
 
     def gateway_api(self, body: dict[str, Any]) -> None:
         kind, name = f"{body['kind'].lower()}s", body["metadata"]["name"]
@@ -117,7 +129,7 @@ def open_site(plane: ControlPlane, tools: Toolchain, tmp_path: Path) -> Iterator
             maxRetargeted=100,
             **({"pangolinCa": real.ca} if real.ca else {}),
         )
-        for name in ("a", "b", "c", "tls", "h2c"):
+        for name in ("a", "b", "c", "tls", "h2c", "gateway"):
             port = {"name": "web", "port": stack.enter_context(backend(name, tmp_path))}
             port |= {"appProtocol": "kubernetes.io/h2c"} if name == "h2c" else {}
             spec = {"type": "ExternalName", "externalName": "localhost", "ports": [port]}

@@ -35,7 +35,9 @@ class _Echo(BaseHTTPRequestHandler):
         if self.headers["Host"].startswith("inner."):
             seen.append(self.headers["Host"])
         body = " ".join([*seen, *filter(None, [self.headers["X-Stage"]])]).encode()
-        self.send_response(200)
+        # A Gateway has routes for names, and none for its own address.
+        is_lost = seen[0] == "gateway" and self.headers["Host"].startswith(("localhost", "127."))
+        self.send_response(404 if is_lost else 200)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
@@ -66,7 +68,7 @@ class _H2c(socketserver.StreamRequestHandler):
 
 @contextmanager
 def backend(name: str, folder: Path) -> Iterator[int]:
-    """Serve on a free port; `tls` and `h2c` speak what they are called."""
+    """Serve on a free port; `tls`, `h2c` and `gateway` act as they are called."""
     with ThreadingHTTPServer(("127.0.0.1", 0), _H2c if name == "h2c" else _Echo) as server:
         server.name = name  # type: ignore[attr-defined]
         if name == "tls":
@@ -188,7 +190,7 @@ class Proxy:
 
 @dataclass(frozen=True)
 class Member:
-    """A user of the organisation who is no administrator, and signs in as a browser would."""
+    """A user of the organisation, who signs in as a browser would."""
 
     email: str
     password: str
@@ -212,6 +214,12 @@ class Member:
         if not data:
             return REFUSED
         return proxy.visit(host, cookie=proxy.session(host, data["requestToken"]))
+
+    def post(self, path: str, body: object) -> None:
+        """Change something in the dashboard."""
+        login = {"email": self.email, "password": self.password}
+        session, _ = _ask(self.dashboard, "/auth/login", login)
+        assert _ask(self.dashboard, path, body, session)[1], f"the dashboard refuses {path}"
 
     @contextmanager
     def connected(self, olm: str, org: str, folder: Path) -> Iterator[None]:
