@@ -124,6 +124,9 @@ class RemoteStore:
             rows = self._read(f"{one}/policies")["defaultPolicy"]["users"]
         else:
             rows = self._read(f"{one}/{kind}{query}")[kind]
+        if kind == "targets":
+            # PostgreSQL lists them in any order, SQLite and the simulation by their ids.
+            rows = sorted(rows, key=lambda row: row["targetId"])
         return [Row({**row, "resourceId": resource}) for row in rows]
 
     def _parts(self, kind: str) -> list[Row]:
