@@ -9,10 +9,11 @@ from datetime import UTC, datetime
 
 from dev.gateway_api.objects import Object, filtered, gateway, route
 from pic.core.json_values import Raw
-from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE, TCP, UDP
+from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
 from pic.model.notices import Level, Reason
 from pic.model.operators import BOVF, OPERATORS, Schema
 from pic.model.plan import Plan
+from pic.model.ports import TCP, UDP
 from pic.model.published import BaseDomain, PublicResource, PublicTarget, Published, Site
 from pic.planning.ownership.memory import Ownership
 from pic.planning.sources import annotations

@@ -11,6 +11,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, mapping, string_map, text
 from pic.core.text import blanked, table
 from pic.model.plan import LiveResource
+from pic.model.ports import HostOrPort
 from pic.planning.ownership.memory import OwnerKind, Ownership
 from pic.planning.sources.paths import served_path
 from pic.report import commands
@@ -27,7 +28,7 @@ _OURS = (OwnerKind.OURS, OwnerKind.STRIPPED)
 
 
 @frozen
-class StatusRow:
+class StatusRow(HostOrPort):
     """One PangolinResource of the stack with its status.
 
     Attributes:

@@ -14,6 +14,7 @@ from dataclasses import replace
 
 from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.model import access, names, unmanaged
+from pic.model.ports import Port
 from pic.model.register import Bucket, HostEntry, RecordEntry
 
 HEAD = "_bucket"
@@ -90,7 +91,7 @@ def _key(host: str) -> str:
 def host_of(key: str) -> str:
     """Return the host or the port that a key stands for."""
     port = key.replace("_", ":")
-    return port if names.port_of(port) else key
+    return port if Port.named(port) else key
 
 
 def usual_name(namespace: str, source: str, host: str) -> str:

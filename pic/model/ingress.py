@@ -13,6 +13,7 @@ from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import Access, Rewrite
 from pic.model.notices import Reason, Ref
+from pic.model.ports import HostOrPort
 
 # Kubernetes first deletes every object that names an object with this finalizer as its owner.
 FOREGROUND = "foregroundDeletion"
@@ -126,7 +127,7 @@ class IngressPath:
 
 
 @frozen
-class Rule:
+class Rule(HostOrPort):
     """One rule of an Ingress.
 
     Attributes:
@@ -157,7 +158,7 @@ class Slips:
 class Ingress:
     """A source of hosts: an Ingress of any class, or an HTTPRoute in the same form.
 
-    So is a Service that lists public ports. Its rules have only their `names.port_name`.
+    So is a Service that lists public ports. Its rules have only their `Port.name`.
 
     Attributes:
         uid: Derived from namespace and name for an Ingress that only a manifest file has.

@@ -33,7 +33,6 @@ SEED_LABELS = (UID_LABEL, NAME_LABEL, NAMESPACE_LABEL)
 INGRESS, HTTP_ROUTE, GATEWAY = "Ingress", "HTTPRoute", "Gateway"
 # It asks for ports, where the others ask for hosts.
 SERVICE = "Service"
-TCP, UDP = "tcp", "udp"
 GATEWAY_API = "gateway.networking.k8s.io"
 # The kinds that ask for hosts. Kubernetes deletes our objects together with them.
 SOURCE_KINDS = (INGRESS, HTTP_ROUTE)
@@ -109,18 +108,6 @@ def api_version(kind: str) -> str:
 def source_key(kind: str, namespace: str, name: str) -> tuple[str, str]:
     """Return a key that tells an Ingress from a route of the same name."""
     return namespace, name if kind == INGRESS else f"{kind}/{name}"
-
-
-def port_name(protocol: str, number: int) -> str:
-    """Return what stands for the host of a public port, such as `tcp:5432`."""
-    return f"{protocol}:{number}"
-
-
-def port_of(host: str) -> tuple[str, int] | None:
-    """Return protocol and number of a `port_name`; None for a host."""
-    protocol, _, number = host.partition(":")
-    is_port = protocol in (TCP, UDP) and number.isascii() and number.isdecimal()
-    return (protocol, int(number)) if is_port else None
 
 
 def is_port_list(key: object) -> bool:

@@ -33,6 +33,7 @@ from pic.model.ingress import (
 from pic.model.notices import Held, Notice, Source
 from pic.model.operators import CURRENT_CRD, Organization, Schema, Tunnel
 from pic.model.policy import OPEN, SWITCHES, AccessPolicy, Part, declared
+from pic.model.ports import HostOrPort
 from pic.model.published import Published
 from pic.model.register import Register, StateMemory
 from pic.model.secrets import Secret
@@ -257,7 +258,7 @@ class Spec:
 
 
 @frozen
-class LiveResource:
+class LiveResource(HostOrPort):
     """A PangolinResource in the cluster, ours or not, or a resource in Pangolin itself.
 
     `pic.planning.ownership.memory` tells apart whose it is. A resource in Pangolin has no labels
@@ -461,7 +462,7 @@ class Snapshot:
 
 
 @frozen
-class Resource:
+class Resource(HostOrPort):
     """One host that should be exposed: a PangolinResource, or a resource in Pangolin itself.
 
     Attributes:

@@ -10,8 +10,8 @@ from dataclasses import field
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model.access import NO_ACCESS, Access, Health
-from pic.model.names import port_of
 from pic.model.policy import AccessPolicy
+from pic.model.ports import HostOrPort
 
 
 @frozen
@@ -111,13 +111,13 @@ class ListedSite:
 
 
 @frozen
-class PublicResource:
+class PublicResource(HostOrPort):
     """What the list says of a resource; neither its block nor its paths are in it.
 
     Attributes:
         id: Pangolin counts private resources apart from public ones, so theirs are negative here.
         nice_id: Marks ours: `pic.targets.pangolin_api.client.naming` makes it.
-        host: Its public host in small letters, or a `names.port_name`; empty if it has none.
+        host: Its public host in small letters, or a `Port.name`; empty if it has none.
         sso: The login that the proxy uses; None if the list does not say it.
         whitelist: The same for the list of emails.
         domain_id: The id of its base domain; empty if that does not exist any more.
@@ -151,11 +151,6 @@ class PublicResource:
     def private(self) -> bool:
         """Whether only Pangolin's clients reach it."""
         return self.id < 0
-
-    @property
-    def port(self) -> tuple[str, int] | None:
-        """Its protocol and its number, if it is a TCP or UDP port."""
-        return port_of(self.host)
 
 
 @frozen

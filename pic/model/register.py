@@ -17,6 +17,7 @@ from functools import lru_cache
 from pic.core.frozen import frozen
 from pic.model.access import NO_ACCESS, Access
 from pic.model.policy import OPEN, AccessPolicy, declared
+from pic.model.ports import HostOrPort
 from pic.model.published import Known
 
 BUCKETS = "0123456789abcdef"
@@ -41,7 +42,7 @@ class GoneBy(StrEnum):
 
 
 @frozen
-class HostEntry:
+class HostEntry(HostOrPort):
     """What pic remembers of a public host.
 
     Attributes:

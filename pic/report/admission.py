@@ -11,6 +11,7 @@ from enum import StrEnum
 from typing import NamedTuple
 
 from pic.model import names
+from pic.model.ports import TCP, UDP
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.access_values import HOST_NAME, REWRITES
@@ -209,7 +210,7 @@ def _record_variables(settings: Settings) -> dict[str, str]:
 
 def _port_variables(settings: Settings) -> dict[str, str]:
     """Return the ports that `pic:portPolicy` refuses, of a list with nothing but commas."""
-    keys = {protocol: f"{PREFIX}{protocol}-ports" for protocol in (names.TCP, names.UDP)}
+    keys = {protocol: f"{PREFIX}{protocol}-ports" for protocol in (TCP, UDP)}
     spans = {
         cel.text(namespace): "[" + ", ".join(map(_span, texts)) + "]"
         for namespace, texts in sorted(settings.port_policy.items())
@@ -238,7 +239,7 @@ def _span(text: str) -> str:
     """Return a range of `pic:portPolicy` as numbers: 0 for TCP or 1 for UDP, first and last."""
     protocol, _, ports = text.partition(":")
     first, _, last = ports.partition("-")
-    return f"[{int(protocol == names.UDP)}, {first}, {last or first}]"
+    return f"[{int(protocol == UDP)}, {first}, {last or first}]"
 
 
 def _refused(settings: Settings) -> dict[str, str]:

@@ -7,7 +7,6 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from pic.core.frozen import frozen
-from pic.model import names
 from pic.model.access import ALLOW, DENY, LOCKS, AccessRule
 from pic.model.plan import LiveResource
 from pic.model.policy import MEMBERS, OPEN, WORDS, AccessPolicy, Part, reached
@@ -72,8 +71,8 @@ class Ways:
             return "nobody gets in: it is disabled in Pangolin"
         if self.live.is_bare:
             return "nobody gets in: it has no target"
-        if port := names.port_of(self.live.host):
-            return f"anyone gets in: {port[0].upper()} port {port[1]} has no login"
+        if port := self.live.port:
+            return f"anyone gets in: {port.protocol.upper()} port {port.number} has no login"
         if self.policy.blocked:
             mark = self._mark(is_own=self.own.blocked)
             return f"nobody gets in: it is blocked{mark}"

@@ -4,7 +4,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pic.core.text import visible
 from pic.model import serialise
-from pic.model.names import port_of
 from pic.model.notices import Ending, Source
 from pic.model.plan import Resource
 from pic.model.policy import UNKNOWN
@@ -71,7 +70,7 @@ def entries(explained: Explanation, operator: Sequence[str] = ()) -> Iterator[En
         yield "source", _source(claimant, explained)
         yield from map(_fact, claimant.facts)
     yield from map(_fact, explained.facts)
-    way = "port" if port_of(explained.host) else "path"
+    way = "port" if explained.port else "path"
     yield from ((way, _path(path)) for path in explained.paths)
     yield from (("record", _record(record)) for record in explained.records)
     yield from _guard(explained)

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable
 
-from pic.model.names import port_of
 from pic.model.plan import LiveResource, Resource
 
 NAME = "hosts"
@@ -28,7 +27,7 @@ def of(resources: Iterable[Resource | LiveResource]) -> dict[str, dict[str, obje
 
 def _address(resource: Resource | LiveResource) -> dict[str, object]:
     # A port is at the address of Pangolin's server, which pic does not know.
-    if port := port_of(resource.host):
-        return {"url": "", "protocol": port[0], "port": port[1]}
+    if port := resource.port:
+        return {"url": "", "protocol": port.protocol, "port": port.number}
     # A private host has no certificate: the tunnel of its client encrypts.
     return {"url": f"{'http' if resource.spec.access.private else 'https'}://{resource.host}"}

@@ -10,7 +10,7 @@ from dataclasses import field, replace
 from typing import TYPE_CHECKING
 
 from pic.core.frozen import frozen
-from pic.model import names, serialise
+from pic.model import serialise
 from pic.model.notices import Held, Level, Notice, Reason, Ref, Source
 from pic.model.plan import (
     LiveRecord,
@@ -62,7 +62,7 @@ class Opening:
     @property
     def is_port(self) -> bool:
         """Whether it is a TCP or UDP port, which nothing can protect."""
-        return names.port_of(self.resource.host) is not None
+        return self.resource.port is not None
 
 
 @frozen

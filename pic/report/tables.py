@@ -8,7 +8,6 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from pic.model.access import LOCKS, NAMES
-from pic.model.names import port_of
 from pic.model.notices import Notice
 from pic.model.plan import (
     LiveRecord,
@@ -55,7 +54,7 @@ def access_of(resource: Resource, waits: Collection[str] = ()) -> str:
 def _limits(resource: Resource) -> Iterator[str]:
     """Yield how many values of access as code a host has, as what it needs few words."""
     parts = resource.spec.access
-    if port_of(resource.host):
+    if resource.port:
         yield "a port has no login"
     # Any one method lets a visitor in, so a lock must not look like the only one.
     if parts.locks and resource.spec.http.sso:
@@ -74,7 +73,7 @@ def _limits(resource: Resource) -> Iterator[str]:
 
 def backends(resource: Resource | LiveResource) -> list[str]:
     """Return each path of a host with the backend that serves it."""
-    if port_of(resource.host):
+    if resource.port:
         return [f"{target.ip}:{target.port}" for target in resource.spec.targets]
     return [
         f"{target.path or '/'} → {scheme(target)}{target.ip}:{target.port}"

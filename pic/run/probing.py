@@ -18,7 +18,6 @@ from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core import http
 from pic.core.frozen import frozen
-from pic.model.names import port_of
 from pic.model.policy import AccessLevel
 
 MOST_HOSTS, AT_ONCE = 100, 8
@@ -86,9 +85,7 @@ def probed(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
     """
     report = read()
     wanted = [row for row in report.rows if row.host and namespace in ("", row.namespace)]
-    rows = {
-        it.key: replace(it, probe=NO_TRAFFIC if port_of(it.host) else NOT_ASKED) for it in wanted
-    }
+    rows = {it.key: replace(it, probe=NO_TRAFFIC if it.port else NOT_ASKED) for it in wanted}
     chosen = to_ask(report, namespace)
     with ThreadPoolExecutor(AT_ONCE) as pool:
         answers = pool.map(ask, [row.host for row in chosen], [row.path for row in chosen])
@@ -98,7 +95,7 @@ def probed(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
 
 def to_ask(report: StatusReport, namespace: str = "") -> list[StatusRow]:
     """Return the rows whose hosts get a request."""
-    rows = (it for it in report.rows if it.host and it.path and not port_of(it.host))
+    rows = (it for it in report.rows if it.host and it.path and not it.port)
     return [row for row in rows if namespace in ("", row.namespace)][:MOST_HOSTS]
 
 

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Mapping, Sequence
 
-from pic.model.names import TCP, UDP, port_name
+from pic.model.ports import TCP, UDP, Port
 from pic.settings.readers import InvalidValueError, plain_text
 
 _SPAN = re.compile(rf"({TCP}|{UDP}):([0-9]{{1,5}})(?:-([0-9]{{1,5}}))?")
@@ -12,7 +12,7 @@ _SPAN = re.compile(rf"({TCP}|{UDP}):([0-9]{{1,5}})(?:-([0-9]{{1,5}}))?")
 def span(value: object) -> str:
     """Read a port such as `tcp:15432`, or a range such as `udp:5000-5010`."""
     protocol, first, last = _parts(plain_text(value).lower())
-    return port_name(protocol, first) + (f"-{last}" if last > first else "")
+    return Port(protocol, first).name + (f"-{last}" if last > first else "")
 
 
 def single(value: object) -> str:
@@ -23,10 +23,12 @@ def single(value: object) -> str:
     return text
 
 
-def allows(policy: Mapping[str, Sequence[str]], namespace: str, protocol: str, port: int) -> bool:
+def allows(policy: Mapping[str, Sequence[str]], namespace: str, port: Port) -> bool:
     """Say whether `Settings.port_policy` lets a namespace take a public port."""
     spans = map(_parts, policy.get(namespace, ()))
-    return any(kind == protocol and first <= port <= last for kind, first, last in spans)
+    return any(
+        kind == port.protocol and first <= port.number <= last for kind, first, last in spans
+    )
 
 
 def _parts(text: str) -> tuple[str, int, int]:

@@ -17,11 +17,10 @@ from pic.model.names import (
     SERVICE,
     UnusableHostError,
     normalise,
-    port_name,
-    port_of,
 )
 from pic.model.notices import Ref, Source
 from pic.model.plan import gaps_json
+from pic.model.ports import Port
 from pic.planning.explain.explanation import Explainer, Explanation
 from pic.report import accounts
 from pic.report import explanation as report
@@ -159,7 +158,7 @@ def _host(explainer: Explainer, text: str, whose: str) -> str:
     if text in known:
         return text
     try:
-        host = port_name(*port) if (port := port_of(text.lower())) else normalise(text)
+        host = port.name if (port := Port.named(text.lower())) else normalise(text)
     except UnusableHostError as error:
         raise SettingsError([f"{shown} is not a host: {error}"]) from error
     if host not in known:

@@ -12,9 +12,10 @@ from typing import NamedTuple, TypeVar
 
 from pic.core.frozen import frozen
 from pic.model.ingress import Ingress
-from pic.model.names import SERVICE, normalised, port_of
+from pic.model.names import SERVICE, normalised
 from pic.model.notices import Ending, Held, HostFate, Notice, Ref, Source, Stop
 from pic.model.plan import Family, LiveResource, Plan, Resource, Snapshot, TunnelRef
+from pic.model.ports import HostOrPort
 from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
 from pic.planning.changes import Changes
@@ -123,8 +124,8 @@ class Lookup:
 
 def _rules(ingress: Ingress) -> Mapping[str, str]:
     rules: dict[str, str] = {}
-    for rule in ingress.hosts:
-        rules.setdefault(rule if port_of(rule) else normalised(rule), rule)
+    for rule in (it for it in ingress.rules if it.host):
+        rules.setdefault(rule.host if rule.port else normalised(rule.host), rule.host)
     return rules
 
 
@@ -202,7 +203,7 @@ class Claimant:
 
 
 @frozen
-class Explanation:
+class Explanation(HostOrPort):
     """Everything that decided about a host.
 
     Attributes:
@@ -348,7 +349,7 @@ class Explainer:
         selected = self.trail.selected.get(head.ingress.key)
         if selected is None:
             return
-        if head.basis or port_of(host):
+        if head.basis or contest.port:
             yield self._tunnel(head, selected)
         if head.basis is None:
             return

@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from pic.model import names, unmanaged
+from pic.model import unmanaged
 from pic.model.notices import Held, Notice, Reason, Ref, Verdict, digest_of, digest_of_all
 from pic.model.plan import Plan, Record, Resource, record_id
 from pic.model.policy import OPEN
@@ -154,11 +154,11 @@ class _Verdicts:
 
     def _is_closed(self, subject: Subject) -> bool:
         """Say whether a port goes in place of a block, which Pangolin does not have for ports."""
-        port, policy = names.port_of(subject.id), self._request.settings.port_policy
+        port, policy = subject.port, self._request.settings.port_policy
         if port is None or not subject.namespace:
             return False
         is_protected = (subject.namespace, subject.id) in self._trail.closed_ports
-        return is_protected or not allows(policy, subject.namespace, *port)
+        return is_protected or not allows(policy, subject.namespace, port)
 
     def _is_api(self, subject: Subject) -> bool:
         """Say whether it is the host of Pangolin's API, which no hold may keep published."""
@@ -167,7 +167,7 @@ class _Verdicts:
     def _moved(self) -> Iterator[Change]:
         for subject in self._subjects.known.values():
             if claim := subject.claim():
-                if self._request.settings.host_policy is None or names.port_of(subject.id):
+                if self._request.settings.host_policy is None or subject.port:
                     places, named, reason = claim
                     reason = reason if subject.live else f"it is gone, and {reason}"
                     vacates = self._subjects.may_vacate(subject.id)

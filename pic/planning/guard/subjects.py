@@ -15,6 +15,7 @@ from pic.model.ingress import Ingress
 from pic.model.notices import Ref, Verdict
 from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, Target, record_id
 from pic.model.policy import AccessPolicy, Part
+from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
 from pic.planning.dns import rivals
 from pic.planning.dns.records import perhaps_wanted
@@ -49,6 +50,11 @@ class Host:
     stack: str = ""
     objects: tuple[LiveResource, ...] = ()
     is_confirmed: bool = True
+
+    @property
+    def port(self) -> Port | None:
+        """Its port, if it is one."""
+        return self.entry.port
 
     @property
     def current(self) -> LiveResource | None:
@@ -131,6 +137,11 @@ class DnsRecord:
     live: LiveRecord | None
     planned: Record | None
     stack: str = ""
+
+    @property
+    def port(self) -> None:
+        """A port has no records."""
+        return None
 
     @property
     def namespace(self) -> str | None:

@@ -17,6 +17,7 @@ from pic.model.ingress import Ingress, IngressPath, Rule
 from pic.model.notices import Reason
 from pic.model.operators import Organization
 from pic.model.plan import LiveResource, TunnelRef, Unreadable
+from pic.model.ports import HostOrPort
 from pic.planning.hosts import api_host
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.ownership.inventory import Inventory, declared_tunnel
@@ -85,7 +86,7 @@ def _covering(host: str, organization: Organization) -> tuple[str, ...]:
 
 
 @frozen
-class Claim:
+class Claim(HostOrPort):
     """One Ingress that asks for one public host.
 
     Attributes:
@@ -122,7 +123,7 @@ class Claim:
 
 
 @frozen
-class Contest:
+class Contest(HostOrPort):
     """A public host with the claims of the namespace that gets it, the oldest first.
 
     Attributes:

@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pic.core.frozen import frozen
-from pic.model import names, unmanaged
+from pic.model import unmanaged
 from pic.model.notices import Reason, Verdict, digest_of
 from pic.model.plan import LiveResource
 from pic.model.policy import OPEN, AccessPolicy, declared
@@ -64,7 +64,7 @@ def offers_of(
         return
     old, before = entry.namespace, weakening.approved(entry, [live] if live else [])
     stack = (memory.limits.settings.cluster_id, memory.ownership.stack, memory.ownership.stack_id)
-    by_default = memory.limits.settings.default_login and not names.port_of(entry.host)
+    by_default = memory.limits.settings.default_login and not entry.port
     for home, own in by_home.items():
         if usable := [it for it in own if not it.blocked and it.ingress.going is None]:
             asked = _asked(usable, by_default=by_default)

@@ -8,7 +8,6 @@ from dataclasses import replace
 from typing import Any
 
 from pic.core.frozen import frozen
-from pic.model import names
 from pic.model.notices import Reason
 from pic.model.plan import Resource, Spec
 from pic.model.policy import AccessLevel, declared
@@ -31,7 +30,7 @@ def with_default(contest: Contest, inventory: Inventory) -> Contest:
     options = [claim.options for claim in claims]
     is_said = any(it.sso or it.no_sso or it.unmet or access_merge.has_other(it) for it in options)
     # A blocked claim may say something else, and its live host keeps what it has.
-    if is_said or names.port_of(contest.host) or (live and any(it.blocked for it in claims)):
+    if is_said or contest.port or (live and any(it.blocked for it in claims)):
         return contest
     entry = inventory.remembered(contest.host, claims[0].ingress.home)
     # A creation that failed leaves an entry, and perhaps a resource without targets.

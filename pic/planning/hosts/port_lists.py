@@ -10,6 +10,7 @@ from typing import NamedTuple
 from pic.core.text import not_filled_in
 from pic.model import names
 from pic.model.notices import Reason
+from pic.model.ports import Port
 from pic.planning.sources.annotations import LONGEST_VALUE, PREFIX
 from pic.planning.trail import Problem
 
@@ -22,7 +23,7 @@ class Entry(NamedTuple):
     """One public port.
 
     Attributes:
-        host: Its `names.port_name`; empty if the entry does not say which port it means.
+        host: Its `Port.name`; empty if the entry does not say which port it means.
         backend: The port of the Service, by number or by name.
         problem: Why it cannot be used.
     """
@@ -81,7 +82,7 @@ def _entry(key: str, protocol: str, word: str) -> Entry:
     if not 1 <= number <= _HIGHEST:
         what = f"{shown}, but a public port must be from 1 to {_HIGHEST}"
         return Entry(protocol, problem=_invalid(key, what))
-    host = names.port_name(protocol, number)
+    host = Port(protocol, number).name
     if written != protocol:
         what = f"{shown}, which belongs in {PREFIX}{written}-ports"
         return Entry(protocol, host, problem=_invalid(key, what, host))

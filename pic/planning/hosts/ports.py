@@ -13,6 +13,7 @@ from pic.model.access import NO_ACCESS
 from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
 from pic.model.notices import MOST_HOSTS, Reason, Ref
 from pic.model.plan import HttpConfig, Resource, Snapshot, Target
+from pic.model.ports import HostOrPort
 from pic.planning.hosts import port_lists
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.contests import settle
@@ -89,8 +90,10 @@ class PortMerger(Merger):
     def _perhaps_meant(self, service: Ingress, unread: Sequence[Entry]) -> Iterator[Claim]:
         """Hold each live port that the Service does not list, but that a broken entry may mean."""
         problems = {it.protocol: it.problem for it in reversed(unread) if it.problem}
-        unlisted = (host for host in self._owned(service) if host not in service.hosts)
-        held = {host: problems.get(host.partition(":")[0]) for host in unlisted}
+        unlisted = (
+            it for it in self.inventory.owned_by(service.key) if it.host not in service.hosts
+        )
+        held = {it.host: problems.get(_protocol(it)) for it in unlisted}
         yield from (Claim(host, service, blocked=why) for host, why in held.items() if why)
         for problem in () if any(held.values()) else problems.values():
             self.notices.trail.refuse(service, "", problem)
@@ -110,8 +113,9 @@ class PortMerger(Merger):
         """Yield the claims that `pic:portPolicy` allows, and give each Service one notice."""
         refused: dict[Ref, dict[str, Claim]] = {}
         for claim in claims:
-            port = names.port_of(claim.host)
-            if port and allows(self.settings.port_policy, claim.ingress.namespace, *port):
+            if claim.port and allows(
+                self.settings.port_policy, claim.ingress.namespace, claim.port
+            ):
                 self.notices.trail.claim(claim)
                 yield claim
             else:
@@ -160,7 +164,7 @@ class PortMerger(Merger):
 
     def _routes(self, host: str, claims: Sequence[Claim]) -> Routes:
         service, backend = claims[0].ingress, claims[0].paths[0].backend
-        resolver = replace(self.resolver, protocol=host.partition(":")[0].upper())
+        resolver = replace(self.resolver, protocol=_protocol(claims[0]).upper())
         routing = Routes(host, resolver, self.notices)
         self.notices.trail.route(routing)
         try:
@@ -174,6 +178,10 @@ class PortMerger(Merger):
         else:
             routing.routes.append(Route(Target(target.ip, target.port), paths.ROOT, service, host))
         return routing
+
+
+def _protocol(value: HostOrPort) -> str:
+    return value.port.protocol if value.port else ""
 
 
 def _options(service: Ingress) -> IngressOptions:
@@ -213,7 +221,7 @@ def _bare(resource: Resource) -> Resource:
     """Return a port without what settings give each host, such as a login or a health check."""
     spec = replace(
         resource.spec,
-        protocol=resource.host.partition(":")[0],
+        protocol=_protocol(resource),
         http=_OPEN,
         targets=tuple(Target(it.ip, it.port) for it in resource.spec.targets),
         access=NO_ACCESS,

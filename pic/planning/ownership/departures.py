@@ -87,8 +87,8 @@ class _Departures:
         if outside := self._outside(live.namespace):
             return outside
         owners = [owner.about for owner in live.sources]
-        reasons = [self._reason(it, partial(self._change, it.key, live.host)) for it in owners]
-        kind = names.SERVICE if names.port_of(live.host) else names.INGRESS
+        reasons = [self._reason(it, partial(self._change, it.key, live)) for it in owners]
+        kind = names.SERVICE if live.port else names.INGRESS
         return join(reasons) if reasons else Why(f"no {kind} asks for it")
 
     def record_reason(self, host: str, entry: RecordEntry | None) -> Why:
@@ -115,13 +115,13 @@ class _Departures:
         gone = "is gone, or lists no ports any more" if about.kind == names.SERVICE else "is gone"
         return Why(f"{name} {change()}", ingress.origin) if ingress else Why(f"{name} {gone}")
 
-    def _change(self, key: Key, host: str) -> str:
+    def _change(self, key: Key, live: LiveResource) -> str:
         """Say what an Ingress has to do with a host that is not planned."""
         if stop := self._trail.ignored.get(key):
             before = OLD_CLASS if stop.reason in _BY_CLASS else ""
             return f"does not count: {stop.message}{before}"
-        stop = self._trail.against(key, host)
-        lacks = "does not list it" if names.port_of(host) else "has no rule for it"
+        stop = self._trail.against(key, live.host)
+        lacks = "does not list it" if live.port else "has no rule for it"
         return f"does not get it: {stop.message}" if stop else f"{lacks} any more"
 
     def _record_change(self, key: Key, host: str) -> str:

@@ -1,7 +1,7 @@
 """Lists the annotations of pic. docs/annotations.md is generated from the table `KEYS`."""
 
 from pic.core.frozen import frozen
-from pic.model import names
+from pic.model.ports import TCP, UDP
 from pic.planning.sources import access_values
 from pic.planning.sources.foreign import peers
 from pic.planning.sources.look_alikes import LookAlikes, is_one_edit, simplified
@@ -105,7 +105,7 @@ KEYS = (
             f"on a Service, publishes these {protocol.upper()} ports without a login",
             "live ports stay unchanged, new ports are not published",
         )
-        for protocol in (names.TCP, names.UDP)
+        for protocol in (TCP, UDP)
     ),
 )
 NAMES = tuple(key.name for key in KEYS)

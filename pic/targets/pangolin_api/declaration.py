@@ -15,6 +15,7 @@ from pic.model.plan import (
     Resource,
     Snapshot,
 )
+from pic.model.ports import Port
 from pic.model.published import Published
 from pic.model.secrets import Stamp
 from pic.planning.changes import differences
@@ -144,8 +145,8 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
     host = f"{http.subdomain}.{base}" if http.subdomain else base
     domain = http.domain_id or getattr(published.domain_named(base), "id", "")
     # The name of a stray has its object after the host.
-    port = names.port_of(resource.host.partition("/")[0])
-    host = names.port_name(*port) if port else host
+    port = Port.named(resource.host.partition("/")[0])
+    host = port.name if port else host
     number = live.published if live else 0
     placed, detail = sites.placed(published, resource, number), published.details.get(number)
     if resource.held and live and live.shallow:

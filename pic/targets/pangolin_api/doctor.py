@@ -8,6 +8,7 @@ self-test writes, to resources of its own.
 from collections.abc import Iterator, Sequence
 
 from pic.core.errors import FailureClass, PangolinError, TargetError
+from pic.model.ports import Port
 from pic.model.published import BaseDomain, PublicResource, Site
 from pic.planning.hosts import api_host
 from pic.report.findings import UNREACHABLE, USAGE, Finding, failed, passed, run_check, skipped
@@ -66,9 +67,9 @@ def examine(
 
 
 def _self_test(connected: Client, settings: Settings, raw: RawSnapshot) -> Iterator[Finding]:
-    def is_spoken_for(protocol: str, number: int) -> bool:
+    def is_spoken_for(port: Port) -> bool:
         policy = settings.port_policy
-        return any(allows(policy, namespace, protocol, number) for namespace in policy)
+        return any(allows(policy, namespace, port) for namespace in policy)
 
     try:
         results = self_test.run(connected, settings.stack_id, is_spoken_for)

@@ -9,9 +9,9 @@ from pic.cluster import listing
 from pic.core.errors import ClusterError, FailureClass, PangolinError
 from pic.core.http import Timeouts
 from pic.core.json_values import Raw
-from pic.model import names
 from pic.model.access import LOCKS as LOCK_WORDS
 from pic.model.access import NAMES
+from pic.model.ports import Port
 from pic.model.published import PublicResource
 from pic.planning.sources.annotations import PREFIX
 from pic.report.findings import USAGE, Finding, failed, passed, skipped
@@ -148,12 +148,12 @@ def _private_names(reader: Reader) -> Iterator[Finding]:
         yield passed(PRIVATE, f"{blind}, because the key may not {private.LIST}", advice)
 
 
-def _asked_ports(raw: RawSnapshot, settings: Settings) -> set[tuple[str, int]]:
+def _asked_ports(raw: RawSnapshot, settings: Settings) -> set[Port]:
     return {
-        port
+        rule.port
         for source in assemble.snapshot(raw).ingresses
-        for host in source.hosts
-        if (port := names.port_of(host)) and allows(settings.port_policy, source.namespace, *port)
+        for rule in source.rules
+        if rule.port and allows(settings.port_policy, source.namespace, rule.port)
     }
 
 

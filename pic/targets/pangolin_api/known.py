@@ -9,7 +9,6 @@ from collections.abc import Iterator
 from dataclasses import replace
 from datetime import timedelta
 
-from pic.model.names import port_of
 from pic.model.notices import Reason
 from pic.model.plan import Plan, Resource
 from pic.model.published import Known, PublicResource, Published
@@ -41,7 +40,7 @@ def _unproven(published: Published, resources: tuple[Resource, ...]) -> Iterator
     for resource in resources:
         spec = resource.spec
         is_reached = spec.tunnel is None or names.issuperset(spec.tunnel.sites)
-        if not is_reached or not (spec.http.domain_name in bases or port_of(resource.host)):
+        if not is_reached or not (spec.http.domain_name in bases or resource.port):
             yield resource
 
 

@@ -114,7 +114,7 @@ def unmoved(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[s
 
 def is_usual(row: PublicResource) -> bool:
     """Say whether a resource is of a kind that pic makes before it can mark it: public."""
-    return not row.private and (row.http or names.port_of(row.host) is not None)
+    return not row.private and (row.http or row.port is not None)
 
 
 def of_row(

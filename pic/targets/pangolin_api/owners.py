@@ -22,7 +22,7 @@ def claimants(ingresses: Iterable[Ingress]) -> Claimants:
     for ingress in sorted(ingresses, key=lambda it: it.age):
         for rule in ingress.rules:
             try:
-                host = rule.host if names.port_of(rule.host) else names.normalise(rule.host)
+                host = rule.host if rule.port else names.normalise(rule.host)
             except names.UnusableHostError:
                 continue
             found.setdefault(host, []).append(ingress)

@@ -10,7 +10,6 @@ from functools import partial
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw, integer, text
 from pic.model.access import Access
-from pic.model.names import port_of
 from pic.model.policy import AccessPolicy, Part
 from pic.model.published import (
     BaseDomain,
@@ -276,7 +275,7 @@ def _proven_sites(known: Known | Published, rows: Sequence[PublicResource]) -> t
 
 def _has_domain(row: PublicResource) -> bool:
     # Others reach a private resource by an alias, which needs none.
-    return bool(row.host) and not port_of(row.host) and (row.http or not row.private)
+    return bool(row.host) and not row.port and (row.http or not row.private)
 
 
 def _members(reader: Reader) -> Members:

@@ -7,10 +7,10 @@ domain of any organisation, so only those count that the organisation itself lis
 from collections.abc import Mapping, Sequence
 
 from pic.model.access import Access
-from pic.model.names import port_of
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.operators import Organization
 from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef
+from pic.model.ports import Port
 from pic.model.published import PublicResource, Published, Site
 from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel
 from pic.planning.ownership.memory import Memory, OwnerKind
@@ -131,7 +131,7 @@ class ApiRules(HostRules):
 
     def _maybe_private(self, host: str) -> Problem | None:
         why = self._published.private_unread if self._published else ""
-        if not why or port_of(host):
+        if not why or Port.named(host):
             return None
         message = (
             f"{host} is not published yet, since a private resource may have that name, and pic"
@@ -146,8 +146,8 @@ class ApiRules(HostRules):
         if not other.published:
             return None
         is_private = other.published < 0
-        usual = _WAY_OUT.format("port" if port_of(host) else "host")
-        kept = "" if port_of(host) else " with its protection"
+        usual = _WAY_OUT.format("port" if other.port else "host")
+        kept = "" if other.port else " with its protection"
         usual += "" if is_private else _TAKE_OVER.format(kept, host)
         usual = _WAYS_OUT.get(kind, usual)
         others = self._memory.others(host) if self._memory and kind is OwnerKind.OTHER_STACK else ()

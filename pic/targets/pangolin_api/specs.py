@@ -32,11 +32,11 @@ def spec(published: Published, row: PublicResource, entry: HostEntry, *, is_made
     detail = published.details.get(row.id)
     tunnel, targets = sites.folded(published, sites.in_force((detail or row).targets))
     enabled = (detail or row).enabled
-    if port := names.port_of(row.host):
+    if port := row.port:
         return Spec(
             enabled=enabled,
             name=row.name,
-            protocol=port[0],
+            protocol=port.protocol,
             tunnel=tunnel,
             http=_NO_LOGIN,
             targets=targets,
@@ -87,7 +87,7 @@ def policy(published: Published, row: PublicResource, entry: HostEntry, has: Spe
 
 def unlisted(row: PublicResource) -> str:
     """Return why the list leaves open who passes; empty if it does not."""
-    is_silent = None in (row.sso, row.whitelist) and not names.port_of(row.host)
+    is_silent = None in (row.sso, row.whitelist) and not row.port
     return "the list of Pangolin does not say whether it has a login" if is_silent else ""
 
 

@@ -1,7 +1,6 @@
 """Reads from the engine's state what a deployment declared in Pangolin itself. No I/O."""
 
 from pic.backend.state import StateResource
-from pic.model.names import port_of
 from pic.model.plan import HttpConfig, Resource, Spec, Target
 from pic.model.published import Published
 from pic.targets.pangolin_api import access, sites
@@ -45,7 +44,7 @@ def _spec(wanted: Wanted, published: Published) -> Spec:
 
 
 def _method(wanted: Wanted, target: model.Target) -> str | None:
-    return None if port_of(wanted.host) else target.method
+    return None if wanted.port else target.method
 
 
 def _target(wanted: Wanted, target: model.Target) -> Target:

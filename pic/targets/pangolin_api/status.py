@@ -6,7 +6,6 @@ from dataclasses import replace
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusRow
 from pic.model.access import LOCKS
-from pic.model.names import port_of
 from pic.model.notices import Notice, Reason
 from pic.model.plan import LiveResource, Spec
 from pic.model.policy import AccessPolicy, Part, is_bypassed
@@ -61,7 +60,7 @@ def _row(live: LiveResource, row: PublicResource, published: Published, planned:
     sites = _sites(row, published)
     problems = [*_problems(live, row), *_offline(sites), *_of_access(live, row, planned)]
     # Only a host on the internet has an address that anyone can open.
-    has_url = not row.private and not port_of(row.host)
+    has_url = not row.private and not row.port
     blocked = bool(live.spec.http.block_access)
     phase = DISABLED if not row.enabled else BLOCKED if blocked else PUBLISHED
     readiness = min((it[0] for it in problems), key=_severity, default=ReadyState.READY)
@@ -97,7 +96,7 @@ def _of_access(
         yield ReadyState.ERROR, f"what pic did not set lets anyone in: see pic explain {live.host}"
     if "" in has.locks.values():
         yield ReadyState.READY, "it has a password, a PIN or a basic login that pic did not set"
-    if not row.ssl and not row.private and not port_of(row.host):
+    if not row.ssl and not row.private and not row.port:
         yield ReadyState.ERROR, "HTTPS is switched off in Pangolin: switch it on in the dashboard"
 
 

@@ -87,7 +87,7 @@ def _hindrance(row: PublicResource, published: Published) -> str:
         return "several resources have the host: delete the others in the dashboard of Pangolin"
     if not publishing.is_usual(row):
         return "pic takes only public HTTP, TCP and UDP: delete it in the dashboard of Pangolin"
-    if not row.enabled and names.port_of(row.host):
+    if not row.enabled and row.port:
         return "it is disabled, and a port cannot be blocked: enable it in the dashboard"
     return ""
 

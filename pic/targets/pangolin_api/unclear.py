@@ -10,7 +10,6 @@ from dataclasses import field
 
 from pic.core.frozen import frozen
 from pic.model.access import NO_ACCESS, Access
-from pic.model.names import port_of
 from pic.model.notices import Verdict
 from pic.model.plan import LiveResource, Plan, Resource, Snapshot
 from pic.model.policy import Part
@@ -83,7 +82,7 @@ def _guarded(snapshot: Snapshot, plan: Plan, look: Look) -> Iterator[tuple[int, 
     """Yield the resources whose protection the list does not show, each with what to read."""
     planned = {it.key for it in plan.resources}
     for live in snapshot.live:
-        is_listed = live.policy.private or port_of(live.host) or not live.published
+        is_listed = live.policy.private or live.port or not live.published
         if is_listed or look.memory.kind_of(live) not in _OURS:
             continue
         if live.key not in planned:
@@ -100,7 +99,7 @@ def _missed(snapshot: Snapshot, published: Published, plan: Plan, memory: Memory
     headers = published.response_headers is None and any(it.response_headers for it in parts)
     # A private resource may have the name of a new host, or be ours by a register that is lost.
     public = {live.host for live in snapshot.live if live.published}
-    is_new = any(it.host not in public and not port_of(it.host) for it in plan.resources)
+    is_new = any(it.host not in public and not it.port for it in plan.resources)
     is_lost = memory.stored.status is RegisterStatus.ABSENT or bool(memory.stored.unreadable)
     names = (is_new or is_lost) and not (published.private_asked or published.private_refused)
     # A hold may keep the members of a host that only the state remembers.

@@ -2,6 +2,7 @@
 
 import pytest
 
+from pic.model.ports import Port
 from pic.settings import ports
 from pic.settings.parse import parse
 
@@ -15,4 +16,4 @@ def test_a_namespace_has_only_its_own_ports_and_protocols(namespace, protocol, a
     tried = (0, 1, 2, 4999, 5000, 5010, 5011, 65535)
 
     policy = settings.port_policy
-    assert [it for it in tried if ports.allows(policy, namespace, protocol, it)] == allowed
+    assert [it for it in tried if ports.allows(policy, namespace, Port(protocol, it))] == allowed

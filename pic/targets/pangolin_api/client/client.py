@@ -25,7 +25,7 @@ from threading import Lock
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw
-from pic.model.names import UDP, port_of
+from pic.model.ports import UDP, Port
 from pic.model.published import PublicResource
 from pic.model.servers import name_in
 from pic.targets.pangolin_api.client import answers, naming, parse, reading, steps, targets
@@ -212,7 +212,7 @@ class Client:
             PangolinError: Nothing was sent.
         """
         wanted = _possible(wanted)
-        if _is_udp(live.host) and live.flag(ENABLED) and not wanted.enabled:
+        if _is_udp(live.port) and live.flag(ENABLED) and not wanted.enabled:
             try:
                 self._lead_nowhere(live)
             except PangolinError as error:
@@ -220,17 +220,17 @@ class Client:
             live = self.reader.live(live.id) or live
         return self._finish(live, wanted, earlier)
 
-    def delete(self, resource: int, host: str = "") -> None:
+    def delete(self, resource: int, port: Port | None = None) -> None:
         """Unpublish a host: delete its resource with all that belongs to it, if it exists.
 
         Args:
             resource: Its id.
-            host: Its host; only a UDP port needs it.
+            port: Its port, if it is one; only UDP needs it.
 
         Raises:
             PangolinError: The resource still exists, as far as pic knows.
         """
-        if _is_udp(host) and (live := self.reader.live(resource)):
+        if _is_udp(port) and (live := self.reader.live(resource)):
             self._lead_nowhere(live)
         try:
             self.reader.request("DELETE", self.reader.path(resource), "deleteResource")
@@ -281,7 +281,7 @@ class Client:
         return live
 
     def _body(self, wanted: Wanted) -> Raw:
-        mode, port = port_of(wanted.host) or ("http", None)
+        mode, port = wanted.port or ("http", None)
         kind: Raw = {"mode": mode}
         if "mode" not in self.reader.dialect.create:
             kind = {"http": port is None, "protocol": "tcp" if port is None else mode}
@@ -334,8 +334,8 @@ class Client:
             raise UnfinishedError(live.id, error) from error
 
 
-def _is_udp(host: str) -> bool:
-    return host.startswith(f"{UDP}:")
+def _is_udp(port: Port | None) -> bool:
+    return port is not None and port.protocol == UDP
 
 
 def _refuse_others(others: Sequence[PublicResource], wanted: Wanted) -> None:
@@ -352,4 +352,4 @@ def _possible(wanted: Wanted) -> Wanted:
     problems = steps.problems(wanted)
     if problems:
         raise PangolinError(f"host {wanted.host}: {'; '.join(problems)}", kind=FailureClass.INVALID)
-    return steps.of_port(wanted) if port_of(wanted.host) else wanted
+    return steps.of_port(wanted) if wanted.port else wanted

@@ -9,6 +9,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer
 from pic.model.access import ALLOW, DENY, PASS, Access, AccessRule
 from pic.model.policy import AccessPolicy, declared
+from pic.model.ports import HostOrPort
 
 # The switches of a resource that decide who passes.
 SSO, WHITELIST, RULED = "sso", "emailWhitelistEnabled", "applyRules"
@@ -99,11 +100,11 @@ class Credentials:
 
 
 @frozen
-class Wanted:
+class Wanted(HostOrPort):
     """A resource as it should be. What is None stays as it is in Pangolin.
 
     Attributes:
-        host: The public host in small letters, or a `names.port_name`; also its name.
+        host: The public host in small letters, or a `Port.name`; also its name.
         nice_id: The marker, from `naming.nice_id`.
         domain_id: The id of the base domain.
         subdomain: None for the base domain itself.
@@ -163,11 +164,11 @@ class LiveTarget:
 
 
 @frozen
-class Live:
+class Live(HostOrPort):
     """A resource in Pangolin, read deeply.
 
     Attributes:
-        host: `fullDomain` in small letters, or a `names.port_name`.
+        host: `fullDomain` in small letters, or a `Port.name`.
         fields: All that the resource itself has.
         rules: With their ids. Empty, like the next three, if they were not read.
         roles: Without the one of administrators.

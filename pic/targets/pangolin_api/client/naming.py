@@ -8,7 +8,6 @@ import hashlib
 import re
 from functools import lru_cache
 
-from pic.model.names import port_of
 from pic.model.published import PublicResource
 
 _MARK = "pic-"
@@ -56,7 +55,7 @@ def is_unfinished(resource: PublicResource) -> bool:
     """Say whether a resource is what a killed create leaves: named by its host, without targets."""
     is_marked = resource.nice_id.startswith(_MARK)
     is_bare = resource.name == resource.host and not resource.targets
-    return is_bare and not is_marked and (resource.http or port_of(resource.host) is not None)
+    return is_bare and not is_marked and (resource.http or resource.port is not None)
 
 
 def changing(host: str) -> str:

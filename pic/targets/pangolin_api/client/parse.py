@@ -6,7 +6,7 @@ Raises `MalformedError` for a row without its id, because everything else has a 
 import json
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
-from pic.model import names
+from pic.model.ports import TCP, UDP, Port
 from pic.model.published import (
     BaseDomain,
     ListedSite,
@@ -127,9 +127,9 @@ def _port(row: Raw) -> str:
     """Return the name of the port of a raw resource; empty for any other."""
     # Before 1.19 there is no mode, and a resource of HTTP has the protocol tcp.
     kind = row.get("mode") or (flag(row.get("http")) is False and row.get("protocol"))
-    if kind not in (names.TCP, names.UDP):
+    if kind not in (TCP, UDP):
         return ""
-    return names.port_name(str(kind), integer(row.get("proxyPort")) or 0)
+    return Port(str(kind), integer(row.get("proxyPort")) or 0).name
 
 
 def _listed_site(row: Raw) -> ListedSite:

@@ -13,7 +13,7 @@ from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence
 from pic.model.access import Asked
-from pic.model.names import port_of
+from pic.model.ports import Port
 from pic.model.published import BaseDomain, PublicResource, Role, Site, User
 from pic.targets.pangolin_api.client import answers, openapi, parse
 from pic.targets.pangolin_api.client.connection import Connection
@@ -100,7 +100,7 @@ class Reader:
     def at(self, host: str) -> tuple[PublicResource, ...]:
         """Return the resources of the organisation that have a host or a port."""
         # A search does not look at ports.
-        rows = self.resources("" if port_of(host) else host)
+        rows = self.resources("" if Port.named(host) else host)
         return tuple(row for row in rows if row.host == host)
 
     def locks(self, resource: int, host: str) -> Mapping[str, int]:

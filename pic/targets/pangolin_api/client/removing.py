@@ -9,6 +9,7 @@ from concurrent.futures import Future
 from threading import Lock
 
 from pic.core.errors import PangolinError
+from pic.model.ports import Port
 from pic.targets.pangolin_api.client.client import Client
 
 _FEW = 2  # so many are looked at one by one
@@ -26,7 +27,7 @@ class Removals:
         self._sending = 0
         self._waiting: dict[int, Future[None]] = {}
 
-    def remove(self, resource: int, host: str = "") -> None:
+    def remove(self, resource: int, port: Port | None = None) -> None:
         """Delete a resource as `Client.delete` does, and look that it is gone.
 
         Raises:
@@ -36,7 +37,7 @@ class Removals:
         with self._lock:
             self._sending += 1
         try:
-            self._client.delete(resource, host)
+            self._client.delete(resource, port)
             with self._lock:
                 self._waiting[resource] = look
         finally:

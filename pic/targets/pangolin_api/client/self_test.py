@@ -16,7 +16,7 @@ from typing import Any
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.model import access
-from pic.model.names import TCP, UDP, port_name
+from pic.model.ports import TCP, UDP, Port
 from pic.model.published import BaseDomain, PublicResource
 from pic.targets.pangolin_api.client import (
     answers,
@@ -97,7 +97,7 @@ class _UntriedError(PangolinError):
 
 
 def run(
-    client: Client, stack_id: str, is_spoken_for: Callable[[str, int], bool] = lambda *_: False
+    client: Client, stack_id: str, is_spoken_for: Callable[[Port], bool] = lambda _: False
 ) -> list[Result]:
     """Try every feature, and delete the resources, also after an interrupt.
 
@@ -343,14 +343,13 @@ class _Port(_Subject):
         client: Client,
         stack_id: str,
         protocol: str,
-        is_spoken_for: Callable[[str, int], bool],
+        is_spoken_for: Callable[[Port], bool],
     ) -> None:
         label = _label(f"self-test-{protocol}", stack_id)
         super().__init__(client, Wanted("", label, "", None, (), sso=False))
         self._name = PORTS[protocol]
-        self._ports = {
-            port_name(protocol, it) for it in PORT_NUMBERS if not is_spoken_for(protocol, it)
-        }
+        ports = (Port(protocol, number) for number in PORT_NUMBERS)
+        self._ports = {it.name for it in ports if not is_spoken_for(it)}
 
     def features(self) -> Iterator[Result]:
         yield _tried(self._name, self._begin)

@@ -20,7 +20,6 @@ from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model.access import header_rows
-from pic.model.names import port_of
 from pic.targets.pangolin_api.client import locks, naming, parse, rules, targets
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
@@ -92,7 +91,7 @@ def problems(wanted: Wanted) -> tuple[str, ...]:
     Pangolin does not escape a path, so a backtick in one ends the rule and can add another host. It
     builds a wrong URL of an IPv6 address, and takes any method.
     """
-    if port_of(wanted.host):
+    if wanted.port:
         is_protected = wanted.declared.has_login or wanted.rules or wanted.roles or wanted.users
         if is_protected:
             return ("a port has no login and no rules, so nothing would protect it",)
@@ -251,7 +250,7 @@ def _neutral(live: Live, wanted: Wanted, dialect: Dialect) -> dict[str, object]:
     if live.host != wanted.host:
         # A subdomain without its domain changes nothing, without an error.
         place = {"subdomain": wanted.subdomain, "domainId": wanted.domain_id}
-        changed |= {"proxyPort": port[1]} if (port := port_of(wanted.host)) else place
+        changed |= {"proxyPort": wanted.port.number} if wanted.port else place
     return changed
 
 

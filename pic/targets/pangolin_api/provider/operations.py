@@ -284,10 +284,10 @@ def remove(link: Link, number: int, state: Raw) -> None:
     """Unpublish a host, and look that it is gone. What others still have is only forgotten."""
     client = link.client
     if row := client.catalogue.row(number) if number > 0 else None:
-        host, nice_id, is_bare = row.host, row.nice_id, naming.is_unfinished(row)
+        host, port, nice_id, is_bare = row.host, row.port, row.nice_id, naming.is_unfinished(row)
     # It may have come after the list.
     elif live := read(client, number):
-        host, nice_id, is_bare = live.host, text(live.fields.get("niceId")), False
+        host, port, nice_id, is_bare = live.host, live.port, text(live.fields.get("niceId")), False
     else:
         return
     _refuse_another(number, host, nice_id, state)
@@ -296,7 +296,7 @@ def remove(link: Link, number: int, state: Raw) -> None:
     if number < 0:
         private_writing.delete(client.reader, number)
     else:
-        link.removals.remove(number, host)
+        link.removals.remove(number, port)
 
 
 def _refuse_another(number: int, host: str, nice_id: str, state: Raw) -> None:

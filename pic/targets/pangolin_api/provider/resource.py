@@ -10,6 +10,7 @@ from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
 from pic.model import names
 from pic.model.plan import LOCK_IDS, PUBLIC_TYPE, REPAIRS, UNCLAIMED, WAS_PRIVATE
+from pic.model.ports import Port
 from pic.targets.pangolin_api.client import lag, naming, steps
 from pic.targets.pangolin_api.client.model import Live
 from pic.targets.pangolin_api.client.targets import DEFAULT_PRIORITY
@@ -117,7 +118,7 @@ def problems(properties: Raw) -> Iterator[tuple[str, str]]:
     """Yield each input that must not be sent, with what is wrong."""
     for name in sorted(properties.keys() - _FIELDS.keys()):
         yield name, "is not a property of a public host"
-    is_port = names.port_of(text(properties.get(HOST)))
+    is_port = Port.named(text(properties.get(HOST)))
     for name, schema in _FIELDS.items():
         value = properties.get(name)
         if value is None:
@@ -133,7 +134,7 @@ def problems(properties: Raw) -> Iterator[tuple[str, str]]:
 
 def _value_problems(name: str, value: object, properties: Raw) -> Iterable[str]:
     match name:
-        case "host" if not names.port_of(str(value)):
+        case "host" if not Port.named(str(value)):
             return _host_problems(str(value))
         case "niceId" if not _NICE_ID.fullmatch(str(value)):
             return ["may have letters, digits and hyphens only"]

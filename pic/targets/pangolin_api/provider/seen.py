@@ -9,7 +9,6 @@ import json
 from collections.abc import Callable, Mapping
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
-from pic.model.names import port_of
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
     ENABLED,
@@ -51,7 +50,7 @@ def encode(live: Live) -> Raw:
     if any(target.fields.get("hcHeaders") for target in live.targets):
         return {}
     # A lock of others, a port and a private resource each need more than these fields.
-    if live.locks or live.id < 0 or port_of(live.host):
+    if live.locks or live.id < 0 or live.port:
         return {}
     targets = [{"id": it.id, "fields": _only(it.fields, _OF_TARGET)} for it in live.targets]
     return {"host": live.host, "fields": _only(live.fields, _OF_RESOURCE), "targets": targets}

@@ -7,6 +7,7 @@ import pytest
 
 from dev.pangolin_api import Fault
 from pic.core.errors import FailureClass
+from pic.model.ports import Port
 from pic.targets.pangolin_api.client import naming, parse
 from pic.targets.pangolin_api.client.lag import ROUTES
 from pic.targets.pangolin_api.client.model import Health, Rule, Wanted
@@ -55,7 +56,7 @@ def test_a_udp_port_leads_nowhere_until_the_proxy_knows_it_and_is_deleted_then(i
         resource, seen = client.create(port(UDP, enabled=is_enabled)), []
         client.sleep = lambda seconds: seen.append((seconds, listed(client)))
 
-        client.delete(resource, UDP)
+        client.delete(resource, Port.named(UDP))
 
         assert (seen, listed(client)) == ([(ROUTES, [(UDP, True, [NOWHERE])])], [])
 
