@@ -22,6 +22,7 @@ from bench.errors import BenchError
 from bench.guard_round import STACK
 from pic.model.plan import FIELD_MANAGER, Plan, Resource
 from pic.model.published import BaseDomain, PublicResource, PublicTarget, Published, Site
+from pic.model.resource_id import ResourceId
 from pic.run import planning, stack_config
 from pic.run.stack_config import StackConfig
 from pic.settings import kinds
@@ -111,7 +112,7 @@ def _live(resource: Resource, config: StackConfig) -> Object:
 def _rows(plan: Plan, config: StackConfig) -> tuple[PublicResource, ...]:
     return tuple(
         PublicResource(
-            number,
+            ResourceId(number),
             naming.nice_id(STACK, config.settings.stack_id, it.host),
             it.host,
             it.host,

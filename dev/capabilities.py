@@ -15,6 +15,7 @@ from pic.model.operators import BOVF, OPERATORS, Schema
 from pic.model.plan import Plan
 from pic.model.ports import TCP, UDP
 from pic.model.published import BaseDomain, PublicResource, PublicTarget, Published, Site
+from pic.model.resource_id import ResourceId
 from pic.planning.ownership.memory import Ownership
 from pic.planning.sources import annotations
 from pic.run import planning
@@ -58,7 +59,7 @@ _TITLES = {
 _AS_ASKED = {Reason.BLOCK_ACCESS, Reason.RESOURCE_TAKEN_OVER}
 _SITES = (Site(1, "default", "default"),)
 _BY_HAND = PublicResource(
-    7, "by-hand", "by hand", HOST, sso=False, targets=(PublicTarget("10.0.0.1", 80, 1),)
+    ResourceId(7), "by-hand", "by hand", HOST, sso=False, targets=(PublicTarget("10.0.0.1", 80, 1),)
 )
 
 

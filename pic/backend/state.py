@@ -10,6 +10,7 @@ from pic.core.json_values import Raw, mapping, sequence, text
 from pic.model import names
 from pic.model.names import BUCKET_TYPE
 from pic.model.plan import KIND, LOCK_IDS, OBJECT, PUBLIC_TYPE, RECORD_TYPE, REPAIRS, UNCLAIMED
+from pic.model.resource_id import NO_ID, ResourceId
 
 STACK_TYPE = obstacles.STACK_TYPE
 _REPLACING = frozenset({"pendingReplacement", "taint"})
@@ -24,7 +25,7 @@ class StateResource:
         urn: The name of the resource in the engine.
         key: Namespace and name of its object, or of what the register calls its host.
         inputs: The object as the last deployment declared it.
-        published: The id of a resource in Pangolin itself, as in `PublicResource`; else 0.
+        published: The id of a resource in Pangolin itself; else `NO_ID`.
         imported: Whether it was declared as something that is live already.
         lock_ids: The id that each lock had when pic wrote it.
         unclaimed: Whether others made it, and no update has succeeded since its import.
@@ -35,7 +36,7 @@ class StateResource:
     urn: str
     key: tuple[str, str]
     inputs: Raw
-    published: int = 0
+    published: ResourceId = NO_ID
     imported: bool = field(default=False, compare=False)
     lock_ids: Raw = field(default_factory=dict, compare=False)
     unclaimed: bool = field(default=False, compare=False)
@@ -43,7 +44,7 @@ class StateResource:
     repairs: str = field(default="", compare=False)
 
     @property
-    def identity(self) -> int | tuple[str, str]:
+    def identity(self) -> ResourceId | tuple[str, str]:
         """The same as that of its live resource."""
         return self.published or self.key
 
@@ -120,7 +121,7 @@ class StackState:
         return frozenset(record.host for record in self.records.values() if not record.marker)
 
     @property
-    def identities(self) -> frozenset[int | tuple[str, str]]:
+    def identities(self) -> frozenset[ResourceId | tuple[str, str]]:
         """What all resources are known by: an id in Pangolin, or namespace and name."""
         return frozenset(resource.identity for resource in self.resources.values())
 
@@ -203,7 +204,8 @@ def _resource(entry: Raw) -> StateResource:
     inputs = mapping(entry.get("inputs") or {}, "inputs")
     is_public, number = entry.get("type") == PUBLIC_TYPE, text(entry.get("id"))
     name = text(inputs.get(OBJECT)) if is_public else number
-    published = int(number) if is_public and number.removeprefix("-").isdecimal() else 0
+    has_id = is_public and number.removeprefix("-").isdecimal()
+    published = ResourceId(number) if has_id else NO_ID
     namespace, _, name = name.partition("/")
     outputs = mapping(entry.get("outputs"), "outputs") if is_public else {}
     return StateResource(

@@ -15,6 +15,7 @@ from pic.model.access import NAMES
 from pic.model.plan import Family, LiveRecord, LiveResource, Resource
 from pic.model.policy import AccessLevel, is_bypassed
 from pic.model.published import Published
+from pic.model.resource_id import ResourceId
 from pic.planning.changes import FieldChange, differences
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
@@ -98,7 +99,7 @@ def find(state: StackState, situation: Situation) -> Drift:
     compared = {
         name: it
         for name, it in state.resources.items()
-        if target_of(it.urn) not in silent and not (is_blind and it.published < 0)
+        if target_of(it.urn) not in silent and not (is_blind and it.published.private)
     }
     objects = [it for it in snapshot.live if not (is_blind and it.spec.access.private)]
     records = None
@@ -162,7 +163,7 @@ def _record(host: str, declared: str | None, live: tuple[str, ...]) -> DriftedRe
 
 def _declared(
     state: StackState,
-    by_identity: Mapping[int | tuple[str, str], LiveResource],
+    by_identity: Mapping[ResourceId | tuple[str, str], LiveResource],
     published: Published,
 ) -> Iterator[DriftedObject]:
     by_hand = repair.relocked(state, published)

@@ -79,7 +79,7 @@ def stale(
     urns, by_hand = [], relocked(state, snapshot.published)
     for resource in plan.resources:
         last = state.resources.get(resource.host)
-        if last is None or (last.published < 0 and resource.host not in declared):
+        if last is None or (last.published.private and resource.host not in declared):
             continue  # a private host is not declared while their list is unread
         live = by_identity.get(last.identity)
         if live and live.shallow and live.unread:
@@ -246,5 +246,5 @@ def unplanned_removals(
     return tuple(
         live
         for live in snapshot.live
-        if live.host in hosts and (live.key, live.published < 0) in planned
+        if live.host in hosts and (live.key, live.published.private) in planned
     )

@@ -79,7 +79,7 @@ def _without_private(situation: Situation, state: StackState) -> Situation:
     """Keep the private hosts as the state has them, if Pangolin does not list those."""
     if not unread.private_hosts(situation):
         return situation
-    names = {name for name, resource in state.resources.items() if resource.published < 0}
+    names = {name for name, resource in state.resources.items() if resource.published.private}
     # The declaration leaves out those that are planned as private. No other may take their place.
     planned = (
         it for it in situation.plan.resources if it.spec.access.private or it.host not in names

@@ -36,6 +36,7 @@ from pic.model.policy import OPEN, SWITCHES, AccessPolicy, Part, declared
 from pic.model.ports import HostOrPort
 from pic.model.published import Published
 from pic.model.register import Register, StateMemory
+from pic.model.resource_id import NO_ID, ResourceId
 from pic.model.secrets import Secret
 from pic.model.servers import Server
 from pic.model.writes import Writes
@@ -275,7 +276,7 @@ class LiveResource(HostOrPort):
         generation: Counts the changes of the spec; 0 if absent.
         status: `status.status`; empty before the operator has written it.
         going: The deletion of the object or of its namespace; None if neither is being deleted.
-        published: The id of a resource in Pangolin itself, as in `PublicResource`; else 0.
+        published: The id of a resource in Pangolin itself; else `NO_ID`.
         shallow: Whether only what the list of Pangolin shows is known: of the targets, the address.
         found: Who gets into a resource in Pangolin itself, whoever has set it; else None.
         unread: Why pic does not know who passes. Then `spec` has what pic remembers.
@@ -299,7 +300,7 @@ class LiveResource(HostOrPort):
     generation: int = 0
     status: str = ""
     going: Deletion | None = None
-    published: int = 0
+    published: ResourceId = NO_ID
     shallow: bool = False
     found: AccessPolicy | None = None
     unread: str = ""
@@ -335,7 +336,7 @@ class LiveResource(HostOrPort):
         return self.owners or Owner.of_labels(self.namespace, self.labels)
 
     @property
-    def identity(self) -> int | tuple[str, str]:
+    def identity(self) -> ResourceId | tuple[str, str]:
         """What the engine's state knows it by: its id in Pangolin, or namespace and name."""
         return self.published or self.key
 

@@ -12,6 +12,7 @@ from pic.core.json_values import Raw
 from pic.model.access import NO_ACCESS, Access, Health
 from pic.model.policy import AccessPolicy
 from pic.model.ports import HostOrPort
+from pic.model.resource_id import ResourceId
 
 
 @frozen
@@ -115,7 +116,6 @@ class PublicResource(HostOrPort):
     """What the list says of a resource; neither its block nor its paths are in it.
 
     Attributes:
-        id: Pangolin counts private resources apart from public ones, so theirs are negative here.
         nice_id: Marks ours: `pic.targets.pangolin_api.client.naming` makes it.
         host: Its public host in small letters, or a `Port.name`; empty if it has none.
         sso: The login that the proxy uses; None if the list does not say it.
@@ -130,7 +130,7 @@ class PublicResource(HostOrPort):
         blocked: Whether a private resource is blocked; None for a public one, or if unknown.
     """
 
-    id: int
+    id: ResourceId
     nice_id: str
     name: str
     host: str
@@ -150,7 +150,7 @@ class PublicResource(HostOrPort):
     @property
     def private(self) -> bool:
         """Whether only Pangolin's clients reach it."""
-        return self.id < 0
+        return self.id.private
 
 
 @frozen
@@ -224,15 +224,15 @@ class Published:
     sites: tuple[Site, ...] = ()
     domains: tuple[BaseDomain, ...] = ()
     resources: tuple[PublicResource, ...] = ()
-    details: Mapping[int, Detail] = field(default_factory=dict)
+    details: Mapping[ResourceId, Detail] = field(default_factory=dict)
     members: Members | None = None
     word: str = ""
     remembered: bool = field(default=False, compare=False)
     due: bool = False
     time: int = field(default=0, compare=False)
-    unread: Mapping[int, str] = field(default_factory=dict)
-    policies: Mapping[int, AccessPolicy] = field(default_factory=dict)
-    entrances: frozenset[int] = frozenset()
+    unread: Mapping[ResourceId, str] = field(default_factory=dict)
+    policies: Mapping[ResourceId, AccessPolicy] = field(default_factory=dict)
+    entrances: frozenset[ResourceId] = frozenset()
     private_asked: bool = False
     private_refused: bool = False
     private_unread: str = ""

@@ -13,6 +13,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, mapping
 from pic.model import access
 from pic.model.access import NO_ACCESS, Access
+from pic.model.resource_id import ResourceId
 
 # Earlier releases put it after the name of a host whose change had begun, among the failures.
 BEGUN = "/unconfirmed"
@@ -34,7 +35,7 @@ class Writes:
 
     unconfirmed: Mapping[str, Access] = field(default_factory=dict)
     is_all: bool = False
-    lock_ids: Mapping[int, Mapping[str, int]] = field(default_factory=dict)
+    lock_ids: Mapping[ResourceId, Mapping[str, int]] = field(default_factory=dict)
     is_stored: bool = True
 
     def with_failed(self, names: Iterable[str]) -> "Writes":

@@ -19,6 +19,7 @@ from pic.model import access, names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.notices import Notice, Reason
 from pic.model.plan import FIELD_MANAGER, LiveResource, Resource, record_id
+from pic.model.resource_id import ResourceId
 from pic.model.writes import BEGUN, NO_WRITES, Writes, only_empty, unnoted_form
 from pic.planning.ownership import confirming
 from pic.planning.ownership.memory import USABLE, Memory
@@ -159,7 +160,7 @@ def _confirmed(situation: Situation, done: Collection[str], *, is_registered: bo
 
 def _lock_ids(
     situation: Situation, locked: Collection[Resource], lives: Mapping[str, LiveResource]
-) -> dict[str, tuple[int, dict[str, int]]]:
+) -> dict[str, tuple[ResourceId, dict[str, int]]]:
     """Return the id of each of these resources, and those of its locks, by host; one request."""
     locks = {it.host: it.spec.access.locks for it in locked}
     others = {it.published for it in situation.snapshot.live if it is not lives.get(it.host)}

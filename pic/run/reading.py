@@ -9,6 +9,7 @@ from pic.cluster.listing import Transport
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.model.plan import Plan, Snapshot
+from pic.model.resource_id import ResourceId
 from pic.model.secrets import Secret
 from pic.run import planning
 from pic.run.stack_config import StackConfig
@@ -37,8 +38,8 @@ class Closer:
     environment: Mapping[str, str] | None = field(default=None, repr=False)
     timeouts: ReadTimeouts | None = None
     everything: bool = False
-    also: frozenset[int] = frozenset()
-    entrances: frozenset[int] = frozenset()
+    also: frozenset[ResourceId] = frozenset()
+    entrances: frozenset[ResourceId] = frozenset()
     in_force: bool = False
     deploys: bool = False
     coming: frozenset[tuple[str, str]] = frozenset()

@@ -13,6 +13,7 @@ from pic.core.errors import TargetError
 from pic.core.frozen import frozen
 from pic.model.plan import LiveResource, Plan, Snapshot
 from pic.model.register import StateMemory
+from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes
 from pic.planning.hosts import api_host
 from pic.planning.ownership.memory import Memory
@@ -168,7 +169,7 @@ def with_details(situation: Situation, lives: Iterable[LiveResource]) -> Situati
     return _planned_again(replace(situation, closer=closer), situation.snapshot)
 
 
-def with_entrances(situation: Situation, ids: frozenset[int]) -> Situation:
+def with_entrances(situation: Situation, ids: frozenset[ResourceId]) -> Situation:
     """Read every way into the resources with these ids, for `Published.policies`."""
     if not ids:
         return situation

@@ -14,6 +14,7 @@ from pic.core.json_values import MalformedError, Raw, integer, mapping, text
 from pic.model import access, names
 from pic.model.access import NO_ACCESS
 from pic.model.bucket_data import encoded
+from pic.model.resource_id import ResourceId
 from pic.model.writes import NO_WRITES, Writes, only_empty
 
 BUCKET = "failed"
@@ -57,10 +58,10 @@ def _labelled(config_maps: Iterable[Raw]) -> Iterator[tuple[str, Raw]]:
 
 def _writes(content: Raw) -> Writes:
     hosts = mapping(content.get("unconfirmed"), "unconfirmed")
-    lock_ids: dict[int, dict[str, int]] = {}
+    lock_ids: dict[ResourceId, dict[str, int]] = {}
     for lock, ids in mapping(content.get("lockIds"), "lockIds").items():
         for resource, number in mapping(ids, lock).items():
-            lock_ids.setdefault(int(resource), {})[lock] = integer(number) or 0
+            lock_ids.setdefault(ResourceId(resource), {})[lock] = integer(number) or 0
     ended = {host: only_empty(mapping(parts, host)) for host, parts in hosts.items()}
     return Writes(ended, content.get("all") is True, lock_ids)
 

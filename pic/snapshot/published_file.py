@@ -11,6 +11,7 @@ from pic.core.json_values import Raw, mapping, sequence, text
 from pic.model.access import LOCKS
 from pic.model.plan import PANGOLIN_API, Unanswered
 from pic.model.published import Members, PublicResource, PublicTarget, Published, Role, User
+from pic.model.resource_id import ResourceId
 from pic.snapshot import organisation
 from pic.snapshot.assemble import RawSnapshot
 
@@ -121,7 +122,7 @@ def _user(row: Sequence[object]) -> User:
 def _read_resource(value: object) -> PublicResource:
     body = mapping(value, "resource")
     return PublicResource(
-        organisation.number(body.get("id")),
+        ResourceId(organisation.number(body.get("id"))),
         text(body.get("niceId")),
         text(body.get("name")),
         text(body.get("host")),

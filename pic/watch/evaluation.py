@@ -21,6 +21,7 @@ from pic.model.plan import LiveRecord, Plan, Unanswered
 from pic.model.policy import AccessPolicy
 from pic.model.published import Detail, PublicResource, Published
 from pic.model.register import moment
+from pic.model.resource_id import ResourceId
 from pic.model.secrets import Secret
 from pic.planning.changes import Changes, FieldChange, RecordChanges
 from pic.planning.guard import refusals as guard
@@ -126,7 +127,7 @@ class Evaluator:
     # Those of the last plan, the one that pic has asked for longest ago first.
     _secrets: dict[tuple[str, str], Secret] = field(default_factory=dict, init=False)
     # What the last plan has read of single resources; None for one that the next plan reads again.
-    _details: Mapping[int, SingleReading | None] = field(default_factory=dict, init=False)
+    _details: Mapping[ResourceId, SingleReading | None] = field(default_factory=dict, init=False)
 
     def refresh(self) -> None:
         """Read the id of the cluster, the CRD's schema and the Secrets, which no follower watches.
@@ -257,12 +258,12 @@ class Evaluator:
         return replace(evaluation, verdict=replace(evaluation.verdict, in_sync=in_sync))
 
 
-def _details(situation: Situation) -> dict[int, SingleReading | None]:
+def _details(situation: Situation) -> dict[ResourceId, SingleReading | None]:
     """Return what a plan has read of single resources, as far as no run is about to change it."""
     published, memory = situation.snapshot.published or Published(), situation.memory
     unsettled = {*situation.changes.names, *(it.host for it in situation.plan.resources if it.held)}
     unsettled |= {it.host for it in situation.plan.held}
-    details: dict[int, SingleReading | None] = dict.fromkeys(published.unread)
+    details: dict[ResourceId, SingleReading | None] = dict.fromkeys(published.unread)
     for row in published.resources:
         read = SingleReading(row, published.details.get(row.id), published.policies.get(row.id))
         if row.id not in details and (read.detail or read.policy):

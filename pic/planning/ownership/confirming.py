@@ -17,7 +17,7 @@ def left(resource: Resource, live: LiveResource, memory: Memory) -> Access:
     if ended is NO_ACCESS:
         return ended
     locks = live.policy.locks
-    is_gone = {"private": live.published > 0, **{it: it not in locks for it in LOCKS}}
+    is_gone = {"private": live.published.public, **{it: it not in locks for it in LOCKS}}
     parts: dict[str, Any] = {
         name: None
         for name in NAMES

@@ -438,7 +438,7 @@ def _with_visibility(register: Register, snapshot: Snapshot, ownership: Ownershi
     if not planned or snapshot.published is None or snapshot.published.private_unread:
         return register
     lives = [it for it in snapshot.live if it.host in planned]
-    planned -= {it.host for it in lives if it.published < 0}
+    planned -= {it.host for it in lives if it.published.private}
     hosts = dict(register.hosts)
     for live in lives:
         if live.host in planned and live.published and ownership.of(live) is OwnerKind.OURS:

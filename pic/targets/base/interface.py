@@ -18,6 +18,7 @@ from pic.core.json_values import MalformedError, Raw
 from pic.model.plan import LiveRecord, Plan, Resource, Snapshot
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
+from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.trail import NoticeLog
@@ -71,8 +72,8 @@ class Look:
     environment: Mapping[str, str] = field(default_factory=dict, repr=False)
     timeouts: ReadTimeouts | None = None
     everything: bool = False
-    also: frozenset[int] = frozenset()
-    entrances: frozenset[int] = frozenset()
+    also: frozenset[ResourceId] = frozenset()
+    entrances: frozenset[ResourceId] = frozenset()
     in_force: bool = False
 
 

@@ -38,7 +38,7 @@ def of(live: model.Live, asked: Access, known: Members | None) -> Access:
         None if asked.sticky is None else fields.get("stickySession") is True,
         headers=None if asked.headers is None else header_lines(fields.get("headers")),
         response_headers=None if asked.response_headers is None else answered,
-        private=live.id < 0 or None,
+        private=live.id.private or None,
     )
 
 

@@ -17,6 +17,7 @@ from pic.model.plan import (
 )
 from pic.model.ports import Port
 from pic.model.published import Published
+from pic.model.resource_id import NO_ID, ResourceId
 from pic.model.secrets import Stamp
 from pic.planning.changes import differences
 from pic.planning.sources.locks import Secrets
@@ -85,13 +86,13 @@ class _Rows:
     """What an organisation has, and the niceIds of its resources in both directions."""
 
     published: Published
-    ids: Mapping[tuple[str, bool], int]
-    nice_ids: Mapping[int, str]
+    ids: Mapping[tuple[str, bool], ResourceId]
+    nice_ids: Mapping[ResourceId, str]
 
     @classmethod
     def of(cls, published: Published) -> "_Rows":
         # Private resources may share a niceId. The oldest has it.
-        rows = sorted(published.resources, key=lambda row: -abs(row.id))
+        rows = sorted(published.resources, key=lambda row: -row.id.number)
         ids = {(row.nice_id, row.private): row.id for row in rows}
         return cls(published, ids, {row.id: row.nice_id for row in rows})
 
@@ -126,7 +127,7 @@ def _declaration(
     if live and _lacks_secret(resource, secrets):
         properties[KEEPS_LOCKS] = True
     # Pangolin cannot turn the one kind into the other, so the engine replaces the resource.
-    is_replaced = live is not None and (live.published < 0) != wanted.private
+    is_replaced = live is not None and live.published.private != wanted.private
     if is_replaced and not wanted.private:
         properties[WAS_PRIVATE] = True
     import_id = str(live.published) if live and resource.adopts and not is_replaced else ""
@@ -147,7 +148,7 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
     # The name of a stray has its object after the host.
     port = Port.named(resource.host.partition("/")[0])
     host = port.name if port else host
-    number = live.published if live else 0
+    number = live.published if live else NO_ID
     placed, detail = sites.placed(published, resource, number), published.details.get(number)
     if resource.held and live and live.shallow:
         placed = []  # the provider leaves them
@@ -199,8 +200,8 @@ def marker(label: str, stack_id: str) -> str:
 def _nice_id(resource: Resource, host: str, rows: _Rows, live: LiveResource | None) -> str:
     stack = resource.labels.get(names.STACK_LABEL, "").removeprefix(f"{PROJECT}.")
     nice = naming.nice_id(stack, resource.labels.get(names.STACK_ID_LABEL, ""), host)
-    own = live.published if live else 0
+    own = live.published if live else NO_ID
     # A second resource of the host, which only waits for its deletion, keeps its own.
     # A public and a private one may have the same.
-    is_second = own and rows.ids.get((nice, own < 0), own) != own
+    is_second = own and rows.ids.get((nice, own.private), own) != own
     return rows.nice_ids.get(own, nice) if is_second else nice

@@ -17,6 +17,7 @@ from pic.model.plan import LiveResource, Resource, Snapshot, Spec, TunnelRef
 from pic.model.policy import Part
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
+from pic.model.resource_id import ResourceId
 from pic.planning.ownership.inventory import live_form
 from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.planning.sources import annotations
@@ -27,7 +28,7 @@ from pic.targets.pangolin_api.client import naming
 # How the niceId of a resource begins that a stack of pic made.
 MARK = "pic-"
 # In place of the id of a private resource whose list Pangolin withholds.
-UNLISTED = -(2**31)
+UNLISTED = ResourceId.of_private(2**31)
 _OURS = (OwnerKind.OURS, OwnerKind.STRIPPED)
 
 

@@ -23,6 +23,7 @@ from pic.model.published import (
     Site,
     User,
 )
+from pic.model.resource_id import ResourceId
 from pic.settings.parse import Settings
 from pic.targets.base.interface import Look, ReadTimeouts
 from pic.targets.pangolin_api import access
@@ -141,13 +142,13 @@ def _private(reader: Reader) -> tuple[PublicResource, ...]:
 def _with_policies(
     reader: Reader,
     published: Published,
-    asked: Mapping[int, Collection[Part]],
+    asked: Mapping[ResourceId, Collection[Part]],
     who: Members | None,
 ) -> Published:
     """Add who gets into some resources. One that does not exist any more is left out."""
     rows = {it.id: it for it in published.resources}
 
-    def one(number: int) -> AccessPolicy | None:
+    def one(number: ResourceId) -> AccessPolicy | None:
         try:
             return policies.read(reader, rows[number], who, asked[number])
         except GoneError:
@@ -295,7 +296,7 @@ def _members(reader: Reader) -> Members:
 
 
 def detailed(
-    published: Published, asked: Mapping[int, Access], settings: Settings, look: Look
+    published: Published, asked: Mapping[ResourceId, Access], settings: Settings, look: Look
 ) -> Published:
     """Return the same with the details of some resources, by two requests for each.
 
@@ -318,9 +319,9 @@ def detailed(
     one = partial(_live, reader, published.members)
     with ThreadPoolExecutor(IN_FLIGHT) as pool:
         answers = list(pool.map(one, map(rows.__getitem__, asked), asked.values()))
-    details: dict[int, Detail] = {}
-    found: dict[int, AccessPolicy] = {}
-    unread: dict[int, str] = {}
+    details: dict[ResourceId, Detail] = {}
+    found: dict[ResourceId, AccessPolicy] = {}
+    unread: dict[ResourceId, str] = {}
     for (number, parts), answer in zip(asked.items(), answers, strict=True):
         if isinstance(answer, str):
             unread[number] = answer

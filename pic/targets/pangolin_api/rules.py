@@ -12,6 +12,7 @@ from pic.model.operators import Organization
 from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef
 from pic.model.ports import Port
 from pic.model.published import PublicResource, Published, Site
+from pic.model.resource_id import ResourceId
 from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel
 from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.planning.trail import Problem
@@ -34,7 +35,7 @@ class ApiRules(HostRules):
         self,
         snapshot: Snapshot,
         unmoved: Mapping[str, LiveResource],
-        untaken: Mapping[int, str] | None = None,
+        untaken: Mapping[ResourceId, str] | None = None,
         memory: Memory | None = None,
     ) -> None:
         """Take what was read.
@@ -145,7 +146,7 @@ class ApiRules(HostRules):
         """Return that a resource in Pangolin has a host, which this stack did not make."""
         if not other.published:
             return None
-        is_private = other.published < 0
+        is_private = other.published.private
         usual = _WAY_OUT.format("port" if other.port else "host")
         kept = "" if other.port else " with its protection"
         usual += "" if is_private else _TAKE_OVER.format(kept, host)

@@ -11,6 +11,7 @@ from pic.model import serialise
 from pic.model.access import Health
 from pic.model.plan import Resource, Target, TunnelRef
 from pic.model.published import DetailedTarget, PublicTarget, Published
+from pic.model.resource_id import ResourceId
 
 _UNKNOWN = "#"
 # It equals no check that is asked for.
@@ -33,14 +34,14 @@ def site_id(published: Published, reference: str) -> int | None:
 
 
 def placed(
-    published: Published, resource: Resource, number: int
+    published: Published, resource: Resource, number: ResourceId
 ) -> list[tuple[int, Target]] | None:
     """Return the targets of a resource, each with the id of its site; None if a site is gone.
 
     Args:
         published: What the organisation has.
         resource: What should exist.
-        number: The id of its live resource; 0 if it has none.
+        number: The id of its live resource; `NO_ID` if it has none.
     """
     spec, detail = resource.spec, published.details.get(number)
     if detail and (spec.tunnel is None or (resource.held and len(spec.tunnel.sites) > 1)):

@@ -15,6 +15,7 @@ from pic.model.plan import LiveResource, Plan, Resource, Snapshot
 from pic.model.policy import MEMBERS, WORDS, AccessPolicy, Part
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
+from pic.model.resource_id import ResourceId
 from pic.planning.hosts import resources, weakening
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.trail import NoticeLog
@@ -92,7 +93,7 @@ def _hindrance(row: PublicResource, published: Published) -> str:
     return ""
 
 
-def ways_out(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[int, str]:
+def ways_out(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[ResourceId, str]:
     """Return why each resource that the setting names is not taken, by its id."""
     published = snapshot.published or Published()
     waits = "pic takes it only for a public host that has no other problem"

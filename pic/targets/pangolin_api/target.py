@@ -11,6 +11,7 @@ from pic.core.json_values import Raw
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import PUBLIC_TYPE, Plan, Resource, Snapshot, Unanswered
 from pic.model.published import Known, PublicResource, Published
+from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes
 from pic.planning.hosts import resources
 from pic.planning.ownership import confirming
@@ -247,7 +248,7 @@ class PangolinApi(Target):
         yield from doctor.examine(context, settings, doctor_features.sources(context, settings))
 
 
-def _untaken(request: PlanRequest) -> Mapping[int, str]:
+def _untaken(request: PlanRequest) -> Mapping[ResourceId, str]:
     if not request.settings.take_over:
         return {}
     from pic.targets.pangolin_api import take_over  # noqa: PLC0415 - as in read

@@ -15,6 +15,7 @@ from pic.model.plan import LiveResource, Plan, Resource, Snapshot
 from pic.model.policy import Part
 from pic.model.published import Published
 from pic.model.register import RegisterStatus
+from pic.model.resource_id import ResourceId
 from pic.model.serialise import form
 from pic.planning.changes import differences
 from pic.planning.ownership.memory import USABLE, Memory, OwnerKind
@@ -40,9 +41,9 @@ class Questions:
 
     needs: Needs = NOTHING
     lists: bool = False
-    details: Mapping[int, Access] = field(default_factory=dict)
-    policies: Mapping[int, Collection[Part]] = field(default_factory=dict)
-    entrances: tuple[int, ...] = ()
+    details: Mapping[ResourceId, Access] = field(default_factory=dict)
+    policies: Mapping[ResourceId, Collection[Part]] = field(default_factory=dict)
+    entrances: tuple[ResourceId, ...] = ()
 
 
 def questions(snapshot: Snapshot, published: Published, plan: Plan, look: Look) -> Questions | None:
@@ -67,7 +68,7 @@ def questions(snapshot: Snapshot, published: Published, plan: Plan, look: Look) 
     return Questions(policies=parts) if parts else None
 
 
-def _whole(snapshot: Snapshot, plan: Plan) -> Iterator[int]:
+def _whole(snapshot: Snapshot, plan: Plan) -> Iterator[ResourceId]:
     """Yield the resources whose members matter although no annotation may name them."""
     with_sso = {it.host for it in plan.resources if it.spec.http.sso}
     for live in (it for it in snapshot.live if it.published and it.labels):
@@ -78,7 +79,9 @@ def _whole(snapshot: Snapshot, plan: Plan) -> Iterator[int]:
             yield live.published
 
 
-def _guarded(snapshot: Snapshot, plan: Plan, look: Look) -> Iterator[tuple[int, Collection[Part]]]:
+def _guarded(
+    snapshot: Snapshot, plan: Plan, look: Look
+) -> Iterator[tuple[ResourceId, Collection[Part]]]:
     """Yield the resources whose protection the list does not show, each with what to read."""
     planned = {it.key for it in plan.resources}
     for live in snapshot.live:
@@ -108,7 +111,7 @@ def _missed(snapshot: Snapshot, published: Published, plan: Plan, memory: Memory
     return Needs(members, private, headers, names=names)
 
 
-def _doubted(snapshot: Snapshot, look: Look) -> Iterator[int]:
+def _doubted(snapshot: Snapshot, look: Look) -> Iterator[ResourceId]:
     # The register is written first, so it also vouches for a block that Pangolin then rejected.
     memory = look.memory
     for live in snapshot.live:
@@ -121,7 +124,7 @@ def _doubted(snapshot: Snapshot, look: Look) -> Iterator[int]:
 
 def _unclear(
     snapshot: Snapshot, plan: Plan, memory: Memory, *, everything: bool
-) -> tuple[int, ...]:
+) -> tuple[ResourceId, ...]:
     """Return the ids of our resources that have to be read on their own, sorted.
 
     Args:
@@ -148,7 +151,7 @@ def _unclear(
     )
 
 
-def _asked(snapshot: Snapshot, plan: Plan, memory: Memory) -> Mapping[int, Access]:
+def _asked(snapshot: Snapshot, plan: Plan, memory: Memory) -> Mapping[ResourceId, Access]:
     """Return which parts of access as code matter of our resources, by their ids.
 
     They are those that the plan or a held change names, and those that pic remembers to have set.

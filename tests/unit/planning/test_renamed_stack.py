@@ -6,6 +6,7 @@ import pytest
 
 from pic.model.names import STACK_LABEL
 from pic.model.notices import Reason
+from pic.model.resource_id import ResourceId
 from tests.support.memories import entry, register
 from tests.support.tenants import STACK, cluster, ingress, live, plan
 
@@ -29,7 +30,7 @@ def test_an_object_with_our_id_and_another_name_leads_to_the_setting():
 
 
 def test_in_pangolin_the_register_tells_the_earlier_name():
-    row = replace(live(A), labels={STACK_LABEL: "pic-0123-a"}, published=7)
+    row = replace(live(A), labels={STACK_LABEL: "pic-0123-a"}, published=ResourceId(7))
 
     assert WAY in conflict(row, **{OLD: register([entry(A)])})
     assert "adoptFrom" not in conflict(row)

@@ -9,13 +9,14 @@ from pic.model.notices import Ending, Stop
 from pic.model.plan import HttpConfig, LiveResource, Spec, Target
 from pic.model.policy import NOT_READ, OPEN, AccessPolicy
 from pic.model.register import HostEntry
+from pic.model.resource_id import ResourceId
 from pic.planning.explain.explanation import Explanation
 from pic.report import explanation, exposure
 from pic.report.entrance import Ways
 
 HOST, OTHERS = "web.example.com", "(not set by pic)"
 SPEC = Spec(targets=(Target("web", 80),))
-LIVE = LiveResource("apps", "web", "7", HOST, spec=SPEC, published=7)
+LIVE = LiveResource("apps", "web", "7", HOST, spec=SPEC, published=ResourceId(7))
 STAMP = "apps/door 1 1"
 
 
@@ -164,7 +165,7 @@ def test_a_port_a_private_host_and_one_without_a_target() -> None:
     assert sentence(OPEN, replace(LIVE, host="udp:53")) == (
         "Anyone gets in: UDP port 53 has no login."
     )
-    assert sentence(private, replace(LIVE, published=-7), sso=True, access=members) == (
+    assert sentence(private, replace(LIVE, published=ResourceId(-7)), sso=True, access=members) == (
         "Only Pangolin's clients get in: those of administrators, role Devs and 2 machine clients"
         f" {OTHERS}."
     )
@@ -188,7 +189,7 @@ def test_the_headline_and_the_page_agree_with_the_sentence(everything) -> None:
 
 
 def test_an_object_of_an_operator_has_no_sentence() -> None:
-    operated = explained(OPEN, replace(LIVE, published=0))
+    operated = explained(OPEN, replace(LIVE, published=ResourceId(0)))
 
     assert "whoGetsIn" not in explanation.as_json(operated)
     assert exposure.row(operated).who == ""

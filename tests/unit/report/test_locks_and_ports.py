@@ -8,6 +8,7 @@ from pic.model.access import Access
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Spec, Target, TunnelRef
 from pic.model.policy import AccessPolicy
+from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes, FieldChange, Update, Weakening
 from pic.report import hosts_output, markdown, review, summary, tables, text
 
@@ -21,7 +22,9 @@ def resource(host=HOST, *, sso=False, **access):
 
 
 def live(of, **others):
-    return LiveResource("apps", "web", "7", of.host, spec=of.spec, published=7, **others)
+    return LiveResource(
+        "apps", "web", "7", of.host, spec=of.spec, published=ResourceId(7), **others
+    )
 
 
 def reviewed(*resources, notices=(), **changes):

@@ -10,6 +10,7 @@ from pic.cluster.readiness import ReadyState
 from pic.cluster.status import operator_line
 from pic.core.errors import TargetError
 from pic.model.plan import Snapshot
+from pic.model.resource_id import ResourceId
 from pic.report import explanation
 from pic.run import explaining, probing, published_status
 from pic.run.reading import Reading
@@ -187,7 +188,9 @@ def test_a_look_finds_the_hosts_that_are_still_there(publisher: Publisher) -> No
     assert published_status.still_published(situation, [live]) == (HOST,)
 
     # Another resource of the same host is not the one that was removed.
-    assert published_status.still_published(situation, [replace(live, published=99)]) == ()
+    assert (
+        published_status.still_published(situation, [replace(live, published=ResourceId(99))]) == ()
+    )
 
 
 @pytest.mark.parametrize("sso", ["false", "true"])

@@ -20,20 +20,21 @@ from pic.model.published import (
     Site,
     User,
 )
+from pic.model.resource_id import ResourceId
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import pangolin, snapshot_file
 from pic.snapshot.assemble import RawSnapshot
 
 SETTINGS = Settings(targets=(TargetName.PANGOLIN_API,))
 OURS = PublicResource(
-    7,
+    ResourceId(7),
     "pic-prod-0a0a0a0a-1",
     "a.example.com",
     "a.example.com",
     sso=False,
     targets=(PublicTarget("web", 80, 1, enabled=True, health="healthy"),),
 )
-CLAIMED = PublicResource(8, "by-hand", "By hand", "b.example.com", whitelist=True)
+CLAIMED = PublicResource(ResourceId(8), "by-hand", "By hand", "b.example.com", whitelist=True)
 PUBLISHED = Published(
     "https://api.example.com",
     "home",
@@ -55,7 +56,10 @@ def read(text: str, settings: Settings = SETTINGS) -> RawSnapshot:
 
 @pytest.mark.parametrize("why", ["", "the key may not listSiteResources"])
 def test_a_file_holds_locks_private_hosts_and_what_the_server_can(why: str) -> None:
-    rows = (replace(OURS, id=-7), replace(CLAIMED, locks=frozenset({"password", "pincode"})))
+    rows = (
+        replace(OURS, id=ResourceId(-7)),
+        replace(CLAIMED, locks=frozenset({"password", "pincode"})),
+    )
     more = replace(
         PUBLISHED, resources=rows, private_asked=True, private_unread=why, response_headers=False
     )
@@ -64,7 +68,7 @@ def test_a_file_holds_locks_private_hosts_and_what_the_server_can(why: str) -> N
 
 
 def test_a_file_holds_what_planning_needs_and_no_resource_of_others() -> None:
-    private = PublicResource(9, "private", "Private", "c.example.com")
+    private = PublicResource(ResourceId(9), "private", "Private", "c.example.com")
     more = replace(PUBLISHED, resources=(OURS, private, CLAIMED))
 
     text = snapshot_file.render(replace(RAW, published=more), SETTINGS)

@@ -8,6 +8,7 @@ from pic.core.errors import TargetError
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.operators import Organization, Schema
 from pic.model.plan import Plan, TunnelRef, Unanswered
+from pic.model.resource_id import ResourceId
 from pic.planning.hosts import resources
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.trail import FullTrail, Problem
@@ -59,7 +60,7 @@ class Relay(Target):
     def observe(self, snapshot, _memory, _settings):
         if self.name in snapshot.unread:
             return snapshot
-        host = replace(live(HOST, sso=True, owned=False, tunnel=TUNNEL), published=1)
+        host = replace(live(HOST, sso=True, owned=False, tunnel=TUNNEL), published=ResourceId(1))
         return replace(snapshot, live=(host,))
 
     def plan(self, request, notices):

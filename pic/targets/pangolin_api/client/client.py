@@ -27,6 +27,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError, Raw
 from pic.model.ports import UDP, Port
 from pic.model.published import PublicResource
+from pic.model.resource_id import ResourceId
 from pic.model.servers import name_in
 from pic.targets.pangolin_api.client import answers, naming, parse, reading, steps, targets
 from pic.targets.pangolin_api.client.connection import Timeouts, api_key, open_connection
@@ -97,7 +98,7 @@ class Catalogue:
     def __init__(self, reader: Reader) -> None:
         self._reader = reader
         self._lock = Lock()
-        self._rows: dict[int, PublicResource] | None = None
+        self._rows: dict[ResourceId, PublicResource] | None = None
         self._hosts: set[str] = set()
         self._failure: PangolinError | None = None
 
@@ -112,12 +113,12 @@ class Catalogue:
         with self._lock:
             self._hosts.add(host)
 
-    def row(self, resource: int) -> PublicResource | None:
+    def row(self, resource: ResourceId) -> PublicResource | None:
         """Return a resource as the list had it; None if it did not have it."""
         with self._lock:
             return self._listed().get(resource)
 
-    def _listed(self) -> dict[int, PublicResource]:
+    def _listed(self) -> dict[ResourceId, PublicResource]:
         if self._failure:
             raise self._failure
         if self._rows is None:
@@ -146,7 +147,7 @@ class Client:
     def __post_init__(self) -> None:
         self.catalogue = Catalogue(self.reader)
 
-    def create(self, wanted: Wanted) -> int:
+    def create(self, wanted: Wanted) -> ResourceId:
         """Publish a host, and return the id of its resource.
 
         Raises:
@@ -220,7 +221,7 @@ class Client:
             live = self.reader.live(live.id) or live
         return self._finish(live, wanted, earlier)
 
-    def delete(self, resource: int, port: Port | None = None) -> None:
+    def delete(self, resource: ResourceId, port: Port | None = None) -> None:
         """Unpublish a host: delete its resource with all that belongs to it, if it exists.
 
         Args:
@@ -288,7 +289,7 @@ class Client:
         domain = {"domainId": wanted.domain_id, "subdomain": wanted.subdomain}
         return {"name": wanted.host, **(domain if port is None else {"proxyPort": port}), **kind}
 
-    def _take_over(self, rows: tuple[PublicResource, ...], wanted: Wanted) -> int:
+    def _take_over(self, rows: tuple[PublicResource, ...], wanted: Wanted) -> ResourceId:
         """Take over the resource of a host, if it is ours."""
         ours = [row for row in rows if naming.is_ours(row, wanted.nice_id)]
         _refuse_others([row for row in rows if row not in ours], wanted)
@@ -303,7 +304,7 @@ class Client:
                 self.delete(row.id)
         return first.id
 
-    def _finish_new(self, live: Live, wanted: Wanted) -> int:
+    def _finish_new(self, live: Live, wanted: Wanted) -> ResourceId:
         """Finish a resource that this call has made, unless another one was first.
 
         Pangolin 1.22 accepts a second resource of a host, so its silence proves nothing.

@@ -11,6 +11,7 @@ PangolinError
 """
 
 from pic.core.errors import FailureClass, PangolinError
+from pic.model.resource_id import ResourceId
 
 
 class GoneError(PangolinError):
@@ -52,7 +53,7 @@ class UnfinishedError(PangolinError):
         resource: Its id.
     """
 
-    def __init__(self, resource: int, error: PangolinError) -> None:
+    def __init__(self, resource: ResourceId, error: PangolinError) -> None:
         super().__init__(str(error), kind=error.kind, retry_after=error.retry_after)
         self.resource = resource
 

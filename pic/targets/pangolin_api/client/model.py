@@ -10,6 +10,7 @@ from pic.core.json_values import Raw, integer
 from pic.model.access import ALLOW, DENY, PASS, Access, AccessRule
 from pic.model.policy import AccessPolicy, declared
 from pic.model.ports import HostOrPort
+from pic.model.resource_id import ResourceId
 
 # The switches of a resource that decide who passes.
 SSO, WHITELIST, RULED = "sso", "emailWhitelistEnabled", "applyRules"
@@ -179,7 +180,7 @@ class Live(HostOrPort):
             them, so they are read where `Wanted.locks` names one.
     """
 
-    id: int
+    id: ResourceId
     host: str
     fields: Raw
     targets: tuple[LiveTarget, ...] = ()
@@ -203,7 +204,7 @@ class Live(HostOrPort):
         return AccessPolicy(
             enabled=self.flag(ENABLED) is not False,
             blocked=bool(self.flag(BLOCK)),
-            private=self.id < 0,
+            private=self.id.private,
             rules=tuple(rule.planned for rule in self.rules_in_force),
             sso=bool(self.flag(SSO)),
             roles=_names(self.roles),

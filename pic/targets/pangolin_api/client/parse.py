@@ -16,6 +16,7 @@ from pic.model.published import (
     Site,
     User,
 )
+from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import locks
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
@@ -100,7 +101,7 @@ def listed(row: Raw) -> PublicResource:
     port = _port(row)
     ids = {name: it for name, at in locks.ROUTES.items() if (it := integer(row.get(at.listed)))}
     return PublicResource(
-        id=number(row, "resourceId"),
+        id=ResourceId(number(row, "resourceId")),
         nice_id=text(row.get("niceId")),
         name=text(row.get("name")),
         host=port or text(row.get("fullDomain")).lower(),
@@ -157,7 +158,9 @@ def live(row: Raw) -> Live:
     fields = {**row, **switches, HEADERS: headers, **(_OF_PORT if port else {})}
     if RESPONSE_HEADERS in row:
         fields[RESPONSE_HEADERS] = _headers(row[RESPONSE_HEADERS])
-    return Live(number(row, "resourceId"), port or text(row.get("fullDomain")).lower(), fields)
+    return Live(
+        ResourceId(number(row, "resourceId")), port or text(row.get("fullDomain")).lower(), fields
+    )
 
 
 def target(row: Raw) -> LiveTarget:

@@ -1,7 +1,7 @@
 """Reads private resources, which only Pangolin's clients reach, in the shape of public ones.
 
-Their ids are negative here, since Pangolin counts them apart. Only the list has their sites. They
-have one switch for both a block and a disabled host, so the name says which of them is meant.
+Only the list has their sites. They have one switch for both a block and a disabled host, so the
+name says which of them is meant.
 """
 
 from dataclasses import replace
@@ -9,6 +9,7 @@ from dataclasses import replace
 from pic.core.json_values import Raw, integer, sequence, text
 from pic.model.access import Asked
 from pic.model.published import ListedSite, PublicResource, PublicTarget
+from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import parse
 from pic.targets.pangolin_api.client.errors import GoneError, RejectedError
 from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, SSO, WHITELIST, Live, LiveTarget
@@ -22,9 +23,9 @@ MODE = "http"
 BLOCKED, BLOCKED_AND_DISABLED = " (blocked)", " (blocked, disabled)"
 
 
-def path(number: int) -> str:
+def path(resource: ResourceId) -> str:
     """Return the path of a private resource, by the word that all versions know."""
-    return f"/site-resource/{-number}"
+    return f"/site-resource/{resource.number}"
 
 
 def resources(reader: Reader) -> tuple[PublicResource, ...]:
@@ -37,7 +38,7 @@ def listing(reader: Reader) -> tuple[tuple[PublicResource, Live], ...]:
     return reader.pages(f"{reader.org_path}/site-resources", "siteResources", LIST, _parsed)
 
 
-def live(reader: Reader, number: int, wanted: Asked | None = None) -> Live | None:
+def live(reader: Reader, number: ResourceId, wanted: Asked | None = None) -> Live | None:
     """Read a private resource as `Reader.live` reads a public one; None if it is gone."""
     found = next((it for _, it in listing(reader) if it.id == number), None)
     if found is None or wanted is None:
@@ -53,7 +54,7 @@ def live(reader: Reader, number: int, wanted: Asked | None = None) -> Live | Non
     return found
 
 
-def clients(reader: Reader, number: int) -> int:
+def clients(reader: Reader, number: ResourceId) -> int:
     """Count the machine clients that reach a private resource."""
     return len(reader.rows(f"{path(number)}/clients", "clients", "listResourceUsers", dict))
 
@@ -75,7 +76,7 @@ def _parsed(row: Raw) -> tuple[PublicResource, Live]:
     # In another mode it must equal no backend that is asked for.
     port = (integer(row.get("destinationPort")) or 0) if is_http else 0
     listed = PublicResource(
-        -parse.number(row, "siteResourceId"),
+        ResourceId.of_private(parse.number(row, "siteResourceId")),
         text(row.get("niceId")),
         name.removesuffix(BLOCKED).removesuffix(BLOCKED_AND_DISABLED),
         (text(row.get("alias")) or text(row.get("fullDomain"))).lower(),

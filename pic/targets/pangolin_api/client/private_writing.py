@@ -8,6 +8,7 @@ from collections.abc import Iterator
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, integer, text
+from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import answers, parse, private
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
@@ -22,7 +23,7 @@ from pic.targets.pangolin_api.client.reading import Reader
 _NOWHERE = "closed.invalid"
 
 
-def create(reader: Reader, wanted: Wanted) -> int:
+def create(reader: Reader, wanted: Wanted) -> ResourceId:
     """Publish a host to clients, or take what a killed run of ours has made; return its id.
 
     Raises:
@@ -39,7 +40,7 @@ def create(reader: Reader, wanted: Wanted) -> int:
             " pic leaves it as it is: run pic diff, which says what to do",
             kind=FailureClass.INVALID,
         )
-    number = max(row.id for row in rows) if rows else _create(reader, body)
+    number = min(rows, key=lambda row: row.id.number).id if rows else _create(reader, body)
     try:
         update(reader, _live(reader, number, wanted), wanted)
     except UnfinishedError:
@@ -52,14 +53,15 @@ def create(reader: Reader, wanted: Wanted) -> int:
     return number
 
 
-def _create(reader: Reader, body: Raw) -> int:
+def _create(reader: Reader, body: Raw) -> ResourceId:
     path = f"{reader.org_path}/site-resource"
     # With TLS, it would answer no one until Pangolin has a certificate. The tunnel encrypts.
     new = {"roleIds": [], "userIds": [], "clientIds": [], "ssl": False, **body}
     if not new.pop(ENABLED):
         new["destination"] = _NOWHERE
     try:
-        return -parse.number(reader.request("PUT", path, private.CREATE, new), "siteResourceId")
+        row = reader.request("PUT", path, private.CREATE, new)
+        return ResourceId.of_private(parse.number(row, "siteResourceId"))
     except MalformedError as error:
         raise answers.broken(f"PUT {path}", str(error)) from error
     except RejectedError as error:
@@ -110,7 +112,7 @@ def _narrowing(live: Live, wanted: Wanted) -> Iterator[Raw]:
         yield {"niceId": wanted.nice_id, **left}
 
 
-def close(reader: Reader, number: int, wanted: Wanted) -> None:
+def close(reader: Reader, number: ResourceId, wanted: Wanted) -> None:
     """Try to switch a resource off by itself, if it should be: the rest may be what fails."""
     switch = _switch(wanted)
     if not switch[ENABLED]:
@@ -118,7 +120,7 @@ def close(reader: Reader, number: int, wanted: Wanted) -> None:
             reader.request("POST", private.path(number), private.UPDATE, switch)
 
 
-def delete(reader: Reader, number: int) -> None:
+def delete(reader: Reader, number: ResourceId) -> None:
     """Delete a private resource, if it exists, and look that it is gone.
 
     Raises:
@@ -126,14 +128,14 @@ def delete(reader: Reader, number: int) -> None:
     """
     with contextlib.suppress(GoneError):
         reader.request("DELETE", private.path(number), private.DELETE)
-    if private.live(reader, number):
+    if live := private.live(reader, number):
         raise PangolinError(
-            f"Pangolin still has private resource {-number}, although it has accepted its deletion:"
-            " run pic again"
+            f"Pangolin still has private resource {live.id.number}, although it has accepted its"
+            " deletion: run pic again"
         )
 
 
-def _live(reader: Reader, number: int, wanted: Wanted) -> Live:
+def _live(reader: Reader, number: ResourceId, wanted: Wanted) -> Live:
     live = private.live(reader, number, wanted)
     if live is None:
         raise GoneError(

@@ -10,12 +10,13 @@ from threading import Lock
 
 from pic.core.errors import PangolinError
 from pic.model.ports import Port
+from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client.client import Client
 
 _FEW = 2  # so many are looked at one by one
 _MANY = 16  # so many removals do not wait for more
 
-Looks = Mapping[int, Future[None]]
+Looks = Mapping[ResourceId, Future[None]]
 
 
 class Removals:
@@ -25,9 +26,9 @@ class Removals:
         self._client = client
         self._lock = Lock()
         self._sending = 0
-        self._waiting: dict[int, Future[None]] = {}
+        self._waiting: dict[ResourceId, Future[None]] = {}
 
-    def remove(self, resource: int, port: Port | None = None) -> None:
+    def remove(self, resource: ResourceId, port: Port | None = None) -> None:
         """Delete a resource as `Client.delete` does, and look that it is gone.
 
         Raises:
@@ -68,14 +69,14 @@ class Removals:
             else:
                 look.set_result(None)
 
-    def _left(self, due: Looks) -> set[int]:
+    def _left(self, due: Looks) -> set[ResourceId]:
         reader = self._client.reader
         if len(due) <= _FEW:
             return {resource for resource in due if reader.exists(resource)}
         return {row.id for row in reader.resources()}
 
 
-def _still_there(resource: int) -> PangolinError:
+def _still_there(resource: ResourceId) -> PangolinError:
     return PangolinError(
         f"Pangolin still has resource {resource}, although it has accepted its deletion: run pic"
         " again"

@@ -18,6 +18,7 @@ from pic.core.frozen import frozen
 from pic.model import access
 from pic.model.ports import TCP, UDP, Port
 from pic.model.published import BaseDomain, PublicResource
+from pic.model.resource_id import NO_ID, ResourceId
 from pic.targets.pangolin_api.client import (
     answers,
     naming,
@@ -184,7 +185,7 @@ class _Subject(ABC):
 
     def __init__(self, client: Client, wanted: Wanted) -> None:
         self._client, self._reader, self._wanted = client, client.reader, wanted
-        self._id = 0
+        self._id = NO_ID
 
     @abstractmethod
     def features(self) -> Iterator[Result]:
@@ -208,10 +209,10 @@ class _Subject(ABC):
         if self._rows():
             raise _differs(f"it still has {left}")
 
-    def _delete(self, number: int) -> None:
+    def _delete(self, number: ResourceId) -> None:
         self._client.delete(number)
 
-    def _publish(self) -> int:
+    def _publish(self) -> ResourceId:
         return self._client.create(self._wanted)
 
     def _read(self, wanted: Wanted) -> Live | None:
@@ -358,7 +359,7 @@ class _Port(_Subject):
         self._create()
         self._go_through(*_OFF_AND_ON)
 
-    def _publish(self) -> int:
+    def _publish(self) -> ResourceId:
         free = sorted(self._ports - {it.host for it in self._reader.resources()})
         if not free:
             raise _UntriedError(
@@ -404,7 +405,7 @@ class _Private(_Subject):
         self._create()
         self._go_through(*_BLOCK_AND_LIFT, *_OFF_AND_ON)
 
-    def _publish(self) -> int:
+    def _publish(self) -> ResourceId:
         # Only a newt checks health, and only a newt serves a private resource.
         newts = [it.id for it in self._reader.sites() if it.checks]
         if not newts:
@@ -426,7 +427,7 @@ class _Private(_Subject):
     def _write(self, live: Live, wanted: Wanted) -> None:
         private_writing.update(self._reader, live, wanted)
 
-    def _delete(self, number: int) -> None:
+    def _delete(self, number: ResourceId) -> None:
         private_writing.delete(self._reader, number)
 
     def _rows(self) -> list[PublicResource]:

@@ -11,6 +11,7 @@ from pic.core.json_values import Raw, text
 from pic.model.access import LOCKS
 from pic.model.plan import UNCLAIMED, WAS_PRIVATE
 from pic.model.policy import Part
+from pic.model.resource_id import ResourceId
 from pic.model.secrets import Stamp
 from pic.model.widening import widenings
 from pic.targets.base.partial import Partial, PartialError
@@ -90,14 +91,14 @@ def _no_secrets(lock: str, stamp: str) -> Credentials:
     )
 
 
-def read(client: Client, number: int, asked: Wanted | None = None) -> Live | None:
+def read(client: Client, number: ResourceId, asked: Wanted | None = None) -> Live | None:
     """Read a public or a private resource; None if Pangolin does not have it."""
-    if number < 0:
+    if number.private:
         return private.live(client.reader, number, asked)
     return client.reader.live(number, asked)
 
 
-def create(link: Link, properties: Raw) -> tuple[int, Raw]:
+def create(link: Link, properties: Raw) -> tuple[ResourceId, Raw]:
     """Publish a host, and return its id and its outputs.
 
     Raises:
@@ -142,7 +143,7 @@ def _remove_twins(link: Link, wanted: Wanted) -> None:
             raise PangolinError(message, kind=error.kind, retry_after=error.retry_after) from error
 
 
-def _disable(link: Link, number: int, host: str) -> str:
+def _disable(link: Link, number: ResourceId, host: str) -> str:
     """Take a public resource off the internet, and say how that went."""
     reader = link.client.reader
     with contextlib.suppress(PangolinError):
@@ -155,7 +156,7 @@ def _disable(link: Link, number: int, host: str) -> str:
     return "It may STILL BE PUBLIC, and pic cannot close it: do that in the dashboard"
 
 
-def update(link: Link, number: int, state: Raw, properties: Raw) -> Raw:
+def update(link: Link, number: ResourceId, state: Raw, properties: Raw) -> Raw:
     """Change a resource, and return its outputs.
 
     Raises:
@@ -220,7 +221,7 @@ def _without_opening(wanted: Wanted, declared: Wanted, live: Live) -> Wanted:
 
 
 def _from_live(
-    link: Link, number: int, state: Raw, wanted: Wanted, send: Callable[[Live], lag.Lag]
+    link: Link, number: ResourceId, state: Raw, wanted: Wanted, send: Callable[[Live], lag.Lag]
 ) -> lag.Lag:
     """Send a change of the resource as it is now."""
     client = link.client
@@ -241,13 +242,13 @@ def _from_live(
     return send(live)
 
 
-def _outputs(client: Client, number: int, properties: Raw) -> Raw:
+def _outputs(client: Client, number: ResourceId, properties: Raw) -> Raw:
     has_locks = any(locks.stamps(properties).values())
     ids = _lock_ids(client, number, text(properties.get(resource.HOST))) if has_locks else {}
     return {**resource.outputs(properties), **locks.written(properties, ids)}
 
 
-def _lock_ids(client: Client, number: int, host: str) -> locks.Ids:
+def _lock_ids(client: Client, number: ResourceId, host: str) -> locks.Ids:
     """Return the ids of the locks. Without an answer there are none, which leaves them in doubt."""
     with contextlib.suppress(PangolinError):
         return client.reader.locks(number, host)
@@ -262,10 +263,10 @@ def _partial(
 
 
 def _protect(
-    client: Client, number: int, state: Raw, wanted: Wanted, why: PangolinError
+    client: Client, number: ResourceId, state: Raw, wanted: Wanted, why: PangolinError
 ) -> lag.Lag:
     """Fail the update of a resource that only the list shows, but send its block and its login."""
-    if number < 0:
+    if number.private:
         if found := read(client, number):
             _refuse_another(number, found.host, text(found.fields.get("niceId")), state)
             private_writing.close(client.reader, number, wanted)
@@ -280,10 +281,10 @@ def _protect(
     return client.update(live, wanted)
 
 
-def remove(link: Link, number: int, state: Raw) -> None:
+def remove(link: Link, number: ResourceId, state: Raw) -> None:
     """Unpublish a host, and look that it is gone. What others still have is only forgotten."""
     client = link.client
-    if row := client.catalogue.row(number) if number > 0 else None:
+    if row := client.catalogue.row(number) if number.public else None:
         host, port, nice_id, is_bare = row.host, row.port, row.nice_id, naming.is_unfinished(row)
     # It may have come after the list.
     elif live := read(client, number):
@@ -293,13 +294,13 @@ def remove(link: Link, number: int, state: Raw) -> None:
     _refuse_another(number, host, nice_id, state)
     if state.get(UNCLAIMED) and not naming.is_marker(nice_id) and not is_bare:
         return
-    if number < 0:
+    if number.private:
         private_writing.delete(client.reader, number)
     else:
         link.removals.remove(number, port)
 
 
-def _refuse_another(number: int, host: str, nice_id: str, state: Raw) -> None:
+def _refuse_another(number: ResourceId, host: str, nice_id: str, state: Raw) -> None:
     if not resource.is_same(host, nice_id, state):
         raise PangolinError(
             f"resource {number} of this Pangolin is not that of {text(state.get(resource.HOST))},"

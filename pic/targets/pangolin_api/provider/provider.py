@@ -107,7 +107,7 @@ class Pangolin(sdk.Provider):
             live = await self._do(lambda link: operations.read(link.client, number, asked))
         except (RejectedError, NoRouteError) as error:
             is_of_one = isinstance(error, RejectedError) and error.kind is not FailureClass.AUTH
-            if not state or not (number < 0 or is_of_one):
+            if not state or not (number.private or is_of_one):
                 raise
             # A refresh that fails ends the run for all hosts, also those that Pangolin shows.
             return sdk.ReadResponse(request.resource_id, request.properties, request.inputs)

@@ -11,6 +11,7 @@ from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence
 from pic.model import names
 from pic.model.plan import LOCK_IDS, PUBLIC_TYPE, REPAIRS, UNCLAIMED, WAS_PRIVATE
 from pic.model.ports import Port
+from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import lag, naming, steps
 from pic.targets.pangolin_api.client.model import Live
 from pic.targets.pangolin_api.client.targets import DEFAULT_PRIORITY
@@ -100,14 +101,14 @@ SCHEMA = {
 }
 
 
-def parse_id(identifier: str) -> int:
-    """Return the number of an id.
+def parse_id(identifier: str) -> ResourceId:
+    """Return the id that the engine has as text.
 
     Raises:
         PangolinError: The id is invalid.
     """
     if identifier.isascii() and identifier.removeprefix("-").isdecimal():
-        return int(identifier)
+        return ResourceId(identifier)
     raise PangolinError(
         f"{identifier[:80]!r} is not the id of a resource: write the resourceId, such as 12",
         kind=FailureClass.INVALID,
@@ -248,7 +249,7 @@ def live_outputs(live: Live, state: Raw) -> dict[str, object]:
     is_moved = live.host != host
     place = {} if is_moved else {name: state.get(name, live.fields.get(name)) for name in _PLACE}
     notes = {name: state.get(name) for name in (OBJECT, REPAIRS, WAS_PRIVATE)}
-    own = {HOST: host, TARGETS: _live_targets(live, state), PRIVATE: live.id < 0, **notes}
+    own = {HOST: host, TARGETS: _live_targets(live, state), PRIVATE: live.id.private, **notes}
 
     fields = {name: it for name, it in live.fields.items() if name not in access_inputs.NAMES}
     found = _normal({**fields, **place, **own, **access_inputs.of_live(live, state)})

@@ -9,6 +9,7 @@ import json
 from collections.abc import Callable, Mapping
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
+from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
     ENABLED,
@@ -50,7 +51,7 @@ def encode(live: Live) -> Raw:
     if any(target.fields.get("hcHeaders") for target in live.targets):
         return {}
     # A lock of others, a port and a private resource each need more than these fields.
-    if live.locks or live.id < 0 or live.port:
+    if live.locks or live.id.private or live.port:
         return {}
     targets = [{"id": it.id, "fields": _only(it.fields, _OF_TARGET)} for it in live.targets]
     return {"host": live.host, "fields": _only(live.fields, _OF_RESOURCE), "targets": targets}
@@ -60,7 +61,7 @@ def _only(fields: Raw, names: frozenset[str]) -> Raw:
     return {name: value for name, value in fields.items() if name in names}
 
 
-def variables(url: str, rows: Mapping[int, Raw], time: int) -> dict[str, str]:
+def variables(url: str, rows: Mapping[ResourceId, Raw], time: int) -> dict[str, str]:
     """Return the variable for the engine; none for nothing, or for too much.
 
     Args:
@@ -87,7 +88,7 @@ class Seen:
         self._time = integer(body.get("time")) or 0
         self._clock = clock
 
-    def take(self, url: str, number: int, wanted: Wanted) -> Live | None:
+    def take(self, url: str, number: ResourceId, wanted: Wanted) -> Live | None:
         """Return a resource as the run has just read it, once; None if it has to be read.
 
         Args:
@@ -109,7 +110,7 @@ class Seen:
             return None
 
 
-def _decoded(number: int, row: Raw) -> Live:
+def _decoded(number: ResourceId, row: Raw) -> Live:
     targets = (mapping(it, "targets[]") for it in sequence(row.get("targets"), "targets"))
     return Live(
         number,

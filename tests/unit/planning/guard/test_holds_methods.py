@@ -91,7 +91,7 @@ class World:
 
     def delete(self, number):
         client = self.publisher.client
-        private_writing.delete(client.reader, number) if number < 0 else client.delete(number)
+        private_writing.delete(client.reader, number) if number.private else client.delete(number)
 
     def acknowledge(self, situation, **settings):
         return self.deploy(acknowledge=",".join(digests(situation)), **settings)

@@ -9,6 +9,7 @@ from pic.model.access import Health
 from pic.model.ingress import Ingress, Rule
 from pic.model.plan import Snapshot, Spec, Target, TunnelRef
 from pic.model.published import PublicResource, Published, Site
+from pic.model.resource_id import ResourceId
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.targets.pangolin_api import live as publishing
 from pic.targets.pangolin_api.live import Markers
@@ -18,7 +19,7 @@ from tests.support.memories import OURS, forgetful
 
 HOST = "a.example.com"
 MARKERS = Markers("pic-prod-0a0a0a0a-")
-ROW = PublicResource(7, "pic-prod-0a0a0a0a-1", HOST, HOST)
+ROW = PublicResource(ResourceId(7), "pic-prod-0a0a0a0a-1", HOST, HOST)
 
 
 def test_an_ingress_with_an_impossible_host_has_no_resource() -> None:

@@ -25,6 +25,7 @@ from pic.model.notices import Reason
 from pic.model.plan import PUBLIC_TYPE, LiveResource
 from pic.model.published import Published
 from pic.model.register import HostEntry, Register
+from pic.model.resource_id import ResourceId
 from pic.run import fingerprint
 from pic.run.situation import Situation, with_details
 from pic.targets.pangolin_api import state as public_state
@@ -269,7 +270,7 @@ def test_changes_of_hosts_in_pangolin_are_counted() -> None:
 
 def test_a_live_resource_is_known_by_its_id_or_by_its_name() -> None:
     assert LiveResource("prod", "web", "1", HOST).identity == ("prod", "web")
-    assert LiveResource("prod", "web", "1", HOST, published=7).identity == 7
+    assert LiveResource("prod", "web", "1", HOST, published=ResourceId(7)).identity == 7
 
 
 def test_a_run_reads_a_stray_whole_before_it_imports_it(publisher: Publisher) -> None:

@@ -12,6 +12,7 @@ from pic.model.access import NO_ACCESS
 from pic.model.plan import HttpConfig, Plan, Resource, Snapshot, Spec, Target, TunnelRef
 from pic.model.published import Detail, PublicResource, Published
 from pic.model.register import Register
+from pic.model.resource_id import ResourceId
 from pic.planning.ownership.memory import Ownership
 from pic.run import planning
 from pic.run.reading import Closer, Reading
@@ -98,7 +99,7 @@ def test_what_is_gone_when_pic_looks_closer_is_left_out(publisher: Publisher) ->
     publisher.deploy()
     settings = settings_for(publisher.server.url)
     published = reading.read(settings, publisher.environment)
-    gone = PublicResource(999, "pic-x", "x", "x.example.com")
+    gone = PublicResource(ResourceId(999), "pic-x", "x", "x.example.com")
     look = replace(LOOK, environment=publisher.environment)
 
     more = replace(published, resources=(*published.resources, gone))
@@ -179,7 +180,7 @@ def test_a_second_resource_of_a_host_keeps_its_own_marker(publisher: Publisher) 
     situation = publisher.situation(everything=True)
     published = situation.snapshot.published or Published()
     [row] = published.resources
-    second = replace(row, id=999, nice_id=f"{row.nice_id}x")
+    second = replace(row, id=ResourceId(999), nice_id=f"{row.nice_id}x")
     detail: Detail = published.details[row.id]
     both = replace(published, resources=(row, second), details={row.id: detail, second.id: detail})
     snapshot = planning.decided(situation.config, replace(situation.snapshot, published=both))

@@ -11,6 +11,7 @@ import pytest
 from dev.pangolin_api import Fault, Pangolin
 from pic.core.errors import FailureClass, PangolinError
 from pic.model.access import LOCKS
+from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import lag, naming, steps
 from pic.targets.pangolin_api.client.client import Client
 from pic.targets.pangolin_api.client.model import BLOCK, SSO, WHITELIST, Credentials, Live, Wanted
@@ -212,7 +213,7 @@ def test_the_block_of_a_killed_run_is_lifted_even_if_no_lock_changes_any_more():
 
 
 def test_a_shared_policy_gets_no_lock():
-    live = Live(1, HOST, {"resourcePolicyId": 7})
+    live = Live(ResourceId(1), HOST, {"resourcePolicyId": 7})
     with pangolin() as (server, client):
         with fails(FailureClass.INVALID, "shared policy 7", "cannot set the PIN"):
             client.update(live, locked("pincode"))

@@ -5,13 +5,14 @@ import re
 import pytest
 
 from pic.model.published import PublicResource, PublicTarget
+from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client.naming import is_ours, is_unfinished, nice_id, prefix
 
 HOST = "a.example.com"
 
 
 def listed(nice: str, name: str = HOST, targets: tuple[PublicTarget, ...] = ()) -> PublicResource:
-    return PublicResource(1, nice, name, HOST, targets=targets)
+    return PublicResource(ResourceId(1), nice, name, HOST, targets=targets)
 
 
 @pytest.mark.parametrize(

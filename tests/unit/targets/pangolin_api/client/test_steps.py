@@ -8,6 +8,7 @@ import pytest
 from dev.pangolin_api import NEWEST
 from dev.pangolin_api.openapi import document
 from pic.core.errors import FailureClass
+from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import openapi
 from pic.targets.pangolin_api.client.model import Live, LiveTarget, Rule, Target, Wanted
 from pic.targets.pangolin_api.client.steps import Step, plan, problems
@@ -29,7 +30,7 @@ SWAP = ["PUT /target", "DELETE /target/1"]
 
 def live(fields: dict[str, object] | None = None, **parts: Any) -> Live:
     own = {"niceId": wanted().nice_id, "name": HOST, "sso": True, "enabled": True}
-    return replace(Live(1, HOST, {**OFF, **own, **(fields or {})}, (OLD,)), **parts)
+    return replace(Live(ResourceId(1), HOST, {**OFF, **own, **(fields or {})}, (OLD,)), **parts)
 
 
 def short(step: Step) -> str:
@@ -164,7 +165,11 @@ def test_rules_get_their_effect_only_when_all_that_close_exist() -> None:
 
 
 def test_a_resource_without_targets_gets_one_update_before_its_first_target() -> None:
-    new = Live(1, HOST, {**OFF, "sso": True, "enabled": True, "name": HOST, "niceId": "calm-otter"})
+    new = Live(
+        ResourceId(1),
+        HOST,
+        {**OFF, "sso": True, "enabled": True, "name": HOST, "niceId": "calm-otter"},
+    )
     emails = frozenset(["a"])
     want = wanted(sso=False, block=True, emails=emails, rules=(ACCEPT,))
     assert [short(step) for step in plan(new, want, DIALECT).all] == [

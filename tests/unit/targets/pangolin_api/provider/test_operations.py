@@ -6,6 +6,7 @@ import pytest
 
 from dev.pangolin_api import Fault
 from pic.core.errors import FailureClass, PangolinError
+from pic.model.resource_id import ResourceId
 from pic.targets.base.partial import PartialError
 from pic.targets.base.values import plain
 from pic.targets.pangolin_api.client import policies, private
@@ -232,7 +233,7 @@ def test_the_entrance_of_a_private_resource_names_who_passes(server):
     found = policies.read(reader, row, None, policies.EVERYTHING)
     assert (row.id, found.blocked, found.roles, found.unknown) == (number, True, ("#2",), {})
     with pytest.raises(GoneError):
-        policies.read(reader, replace(row, id=-99), None, policies.EVERYTHING)
+        policies.read(reader, replace(row, id=ResourceId(-99)), None, policies.EVERYTHING)
 
 
 def test_what_was_imported_from_others_is_deleted_only_once_it_is_marked(server):

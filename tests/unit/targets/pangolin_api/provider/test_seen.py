@@ -5,13 +5,16 @@ from dataclasses import replace
 
 import pytest
 
+from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client.model import Live, LiveTarget, Wanted
 from pic.targets.pangolin_api.provider import seen
 from pic.targets.pangolin_api.provider.seen import VARIABLE, Seen
 from tests.support.pangolin_client import wanted
 
 URL, NOW = "https://api.example.com", 1000
-LIVE = Live(7, "app.example.com", {"niceId": "x", "sso": True}, (LiveTarget(3, {"port": 80}),))
+LIVE = Live(
+    ResourceId(7), "app.example.com", {"niceId": "x", "sso": True}, (LiveTarget(3, {"port": 80}),)
+)
 
 
 def handed(
