@@ -35,7 +35,7 @@ from pic.model.operators import CURRENT_CRD, Organization, Schema, Tunnel
 from pic.model.policy import OPEN, SWITCHES, AccessPolicy, Part, declared
 from pic.model.ports import HostOrPort
 from pic.model.published import Published
-from pic.model.register import Register, StateMemory
+from pic.model.register import HostEntry, Register, StateMemory
 from pic.model.resource_id import NO_ID, ResourceId
 from pic.model.secrets import Secret
 from pic.model.servers import Server
@@ -152,21 +152,35 @@ def is_host(urn: str) -> bool:
 class TunnelRef:
     """`spec.tunnelRef`; a `namespace` of None means the namespace of the PangolinResource.
 
-    In Pangolin itself, `name` may list several sites, and each target is then on each of them.
+    Attributes:
+        name: The stored form, as the object, the register and the plan have it.
+        sites: The names in it. In Pangolin itself there may be several, and each target is then on
+            each of them.
     """
 
     name: str
     namespace: str | None = None
+    sites: tuple[str, ...] = field(init=False, compare=False, repr=False)
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "sites", tuple(self.name.split(",")))
 
     @classmethod
     def of_sites(cls, names: Iterable[str]) -> "TunnelRef":
         """Return the reference to some sites, by their niceIds, which have no comma."""
         return cls(",".join(sorted(set(names))))
 
-    @property
-    def sites(self) -> tuple[str, ...]:
-        """The names in `name`."""
-        return tuple(self.name.split(","))
+    @classmethod
+    def of_entry(cls, entry: HostEntry) -> "TunnelRef | None":
+        """Return the tunnel that the register has for a host; None if it has none."""
+        namespace, _, name = entry.tunnel.partition("/")
+        own = namespace == entry.namespace
+        return cls(name, None if own else namespace) if entry.tunnel else None
+
+
+def listed_sites(text: str) -> tuple[str, ...]:
+    """Return the names in a list of sites, as an annotation or a setting writes it."""
+    return tuple(name.strip() for name in text.split(","))
 
 
 @frozen

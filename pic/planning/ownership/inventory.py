@@ -109,10 +109,7 @@ class Inventory:
     def remembered_tunnel(self, host: str, namespace: str) -> TunnelRef | None:
         """Return the tunnel that a host of a namespace has in the register, or None."""
         entry = self._memory.entry(host)
-        if entry is None or entry.namespace != namespace or not entry.tunnel:
-            return None
-        tunnel_namespace, _, name = entry.tunnel.partition("/")
-        return TunnelRef(name, None if tunnel_namespace == namespace else tunnel_namespace)
+        return TunnelRef.of_entry(entry) if entry and entry.namespace == namespace else None
 
     def remembered_access(self, host: str) -> Access:
         """Return what pic has set of access as code for a host, as far as it remembers."""

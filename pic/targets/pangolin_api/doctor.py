@@ -8,6 +8,7 @@ self-test writes, to resources of its own.
 from collections.abc import Iterator, Sequence
 
 from pic.core.errors import FailureClass, PangolinError, TargetError
+from pic.model.plan import listed_sites
 from pic.model.ports import Port
 from pic.model.published import BaseDomain, PublicResource, Site
 from pic.planning.hosts import api_host
@@ -170,7 +171,7 @@ def _sites(sites: Sequence[Site], settings: Settings) -> Finding:
         return failed(SITES, "the organisation has no site", remedy, USAGE)
     offline = sorted(it.nice_id for it in sites if not it.online)
     names = {it.nice_id for it in sites} | {it.name for it in sites}
-    listed = {it.strip() for it in settings.default_tunnel.split(",")}
+    listed = set(listed_sites(settings.default_tunnel))
     if settings.default_tunnel not in names and not listed <= names:
         known = ", ".join(sorted(it.nice_id for it in sites)[:_MOST_NAMES])
         remedy = f"set pic:defaultTunnel to one of {known}"

@@ -211,8 +211,8 @@ class _Conversion:
             if entry.access.private and not entry.gone and entry.key not in listed:
                 row = PublicResource(UNLISTED, self.markers.own, host, host)
                 live = self._ours(row, entry, self.memory.ownership.stack, ingresses)
-                tunnel = TunnelRef(entry.tunnel.partition("/")[2]) if entry.tunnel else None
-                spec = replace(live.spec, tunnel=tunnel)
+                tunnel = TunnelRef.of_entry(entry)
+                spec = replace(live.spec, tunnel=tunnel and replace(tunnel, namespace=None))
                 yield replace(live, spec=spec, unread=self.published.private_unread)
 
     def _order(self, row: PublicResource) -> tuple[bool, bool, int]:

@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from pic.model.access import Access
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.operators import Organization
-from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef
+from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef, listed_sites
 from pic.model.ports import Port
 from pic.model.published import PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
@@ -69,8 +69,9 @@ class ApiRules(HostRules):
             )
         published = self._published
         # The name of a site may have a comma.
-        is_one = "," not in reference or (published and published.site_named(reference))
-        names = [reference] if is_one else [it.strip() for it in reference.split(",")]
+        listed = listed_sites(reference)
+        is_one = len(listed) == 1 or (published and published.site_named(reference))
+        names = (reference,) if is_one else listed
         if not is_one and not all(names):
             return _problem(f"the list of sites {reference[:80]!r} has an empty name: remove it")
         # A plan from files knows no site, so every name counts as correct.

@@ -6,6 +6,7 @@ from dataclasses import replace
 from datetime import UTC, datetime
 
 from pic.core.errors import PangolinError
+from pic.model.plan import listed_sites
 from pic.model.published import Site
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
@@ -85,7 +86,7 @@ def _sites(context: DoctorContext, settings: Settings) -> Sequence[Site]:
 def _choose(sites: Sequence[Site], settings: Settings, ask: Ask) -> str:
     # A stack that relies on the default of the setting keeps its site.
     names = {name for it in sites for name in (it.nice_id, it.name)}
-    listed = {it.strip() for it in settings.default_tunnel.split(",")}
+    listed = set(listed_sites(settings.default_tunnel))
     if not sites or settings.default_tunnel in names or listed <= names:
         return ""
     if len(sites) == 1:
