@@ -226,6 +226,18 @@ def test_a_host_whose_held_password_is_removed_by_hand_is_blocked(stack):
     assert stack.reach() == "open"
 
 
+def test_a_host_that_loses_its_secret_and_its_password_waits_with_one_digest(stack):
+    stack.up(Apply("red/a", LOCK))
+    stack.do(Secret("red", "gone"), Edit("a", "password", value=False))
+
+    said = [stack.up(code=8) for _ in range(2)]
+
+    assert len({it.partition("--acknowledge ")[2][:16] for it in said}) == 1
+    assert (stack.reach(), "open to everyone" in said[0]) == ("blocked", False)
+    stack.up(Secret("red", "first"))
+    assert (stack.reach(), stack.reach(who="password red-first")) == ("login", "open")
+
+
 def test_a_moved_host_takes_no_password_along(stack):
     stack.up(Apply("red/a", LOCK))
     stack.do(Apply("blue/a", SSO), Delete("red/a"), Up(acknowledge="a"))
@@ -236,7 +248,12 @@ def test_a_moved_host_takes_no_password_along(stack):
 
 
 @pytest.mark.parametrize(
-    "closing", [Ports("red", TWO_PORTS | BLOCK), Set({"portPolicy": {"blue": ["tcp:15432"]}})]
+    "closing",
+    [
+        Ports("red", TWO_PORTS | BLOCK),
+        Ports("red", TWO_PORTS | {"enabled": "false"}),
+        Set({"portPolicy": {"blue": ["tcp:15432"]}}),
+    ],
 )
 def test_no_limit_holds_a_port_that_is_closed(stack, closing):
     stack.up(NO_REMOVAL, Ports("red", TWO_PORTS))
@@ -253,6 +270,11 @@ def test_status_fails_while_a_port_is_open_that_should_be_closed(stack):
 def test_a_block_on_a_namespace_stops_a_new_port(stack):
     stack.up(Namespace("red", BLOCK), Ports("red", PORT), Apply("blue/b"))
     assert stack.reach("tcp:15432") == "nothing"
+
+
+def test_a_held_change_of_visibility_names_the_block_that_would_end_with_it(stack):
+    stack.up(Apply("red/a", PRIVATE | BLOCK))
+    assert "its access block would end" in stack.up(Apply("red/a", {"sso-roles": "Devs"}), code=8)
 
 
 def test_without_memory_a_private_host_gets_no_public_twin(stack):

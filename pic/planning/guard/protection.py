@@ -102,7 +102,7 @@ class _Judged:
         ending = frozenset(part for it in lost for part in _PARTS[it])
         if others and before.private != self.wanted.private:
             # With another visibility it is another resource, so no part can pass on its own.
-            yield self._replacement(others)
+            yield self._replacement(others, lost)
             return
         if lost and self.names_loss:
             yield self._loss(lost, ending)
@@ -125,14 +125,16 @@ class _Judged:
             Verdict.WEAKENED, host, difference, reason, named=token, parts=parts, is_loss=True
         )
 
-    def _replacement(self, found: Sequence[Widening]) -> Change:
+    def _replacement(self, found: Sequence[Widening], lost: Collection[str]) -> Change:
         # The digest must name what comes instead, since that is not judged again.
         stays, place = _STAYS[Part.PRIVATE], "on the internet: "
         if self.wanted.private:
             stays, place = "login on the internet", ""
         labels = protections.shown(self.wanted), protections.token(self.resource.spec.policy)
         difference, token = ((stays, f"{_difference(found)[1]} ({place}{it})") for it in labels)
-        return self._opening(difference, token, found, frozenset(Part))
+        change = self._opening(difference, token, found, frozenset(Part))
+        is_unblocked = BLOCK in lost
+        return replace(change, reason=change.reason + f"; its {BLOCK} would end" * is_unblocked)
 
     def _opening(
         self,

@@ -102,11 +102,15 @@ def _conflicts(contest: Contest) -> Iterator[Flaw]:
 
 
 def report(
-    contest: Contest, flaws: Sequence[Flaw], resource: Resource | None, notices: NoticeLog
+    contest: Contest,
+    flaws: Sequence[Flaw],
+    resource: Resource | None,
+    inventory: Inventory,
+    notices: NoticeLog,
 ) -> None:
     """Report the flaws, and that a host is more open than its claims ask for."""
     host = contest.host
-    still = _still(contest, resource) if resource and resource.held else ""
+    still = _still(contest, resource, inventory) if resource and resource.held else ""
     fate = still or (_kept(contest, resource) if resource else "is not exposed")
     for claim, problem in flaws:
         message = f"{problem.message}. Until then {host} {fate}"
@@ -142,12 +146,15 @@ def _has_other(spec: Spec) -> bool:
     return bool(spec.access.emails or spec.access.locks)
 
 
-def _still(contest: Contest, resource: Resource) -> str:
+def _still(contest: Contest, resource: Resource, inventory: Inventory) -> str:
     """Say how a held host is open although it asks for a lock or privacy; empty if it is not."""
     spec = resource.spec
     if spec.http.block_access or not any(map(_closes, contest.claims)):
         return ""
     if weakening.after(resource, contest.live).level is AccessLevel.PUBLIC:
+        entry = inventory.remembered(resource.host, resource.namespace)
+        if entry and entry.declared.has_login:
+            return "is still without the login that it had"  # the guard may block it
         return f"is still open to everyone; {PREFIX}block-access closes it at once"
     is_asked = any(claim.options.access.private for claim in contest.claims)
     return "is still on the internet, with a login" if is_asked and not spec.access.private else ""

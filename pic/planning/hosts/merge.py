@@ -91,14 +91,14 @@ class Merger:
             resource = self._wanted(contest, NO_ACCESS)
             # What is held may have a lock from before.
             if resource and resource.held:
-                logins.report(contest, (), resource, self.notices)
+                logins.report(contest, (), resource, self.inventory, self.notices)
             return resource
         flaws: Sequence[logins.Flaw] = ()
         if self.schema.access:
             checker = logins.Logins(self.rules.secrets, self.inventory, self.settings)
             contest, flaws = checker.checked(contest)
         resource = self._wanted(contest, self._access(contest))
-        logins.report(contest, flaws, resource, self.notices)
+        logins.report(contest, flaws, resource, self.inventory, self.notices)
         return None if resource and self._is_withheld(contest, resource) else resource
 
     def _is_withheld(self, contest: Contest, resource: Resource) -> bool:
@@ -183,6 +183,12 @@ class Merger:
             return None
         spec = held_spec(live)
         has_login = live.policy.has_login
+        entry = self.inventory.remembered(contest.host, live.namespace)
+        if entry and entry.withheld:
+            # Its block and its login stand in for what pic cannot write. The guard adds them again.
+            own = replace(spec.http, sso=entry.sso, block_access=entry.block_access)
+            spec = replace(spec, http=own)
+            has_login = spec.policy.over(live.policy).has_login
         http = spec.http
         sso, block = self._protection(contest, self._access(contest))
         if self.schema.protection:
