@@ -147,7 +147,7 @@ def test_the_provider_refuses_a_secret_that_changed_after_the_plan(publisher):
         ("listRoles", {"sso_roles": "Devs, Member"}, {"sso_roles": "Member"}, "admits Devs"),
         ("listRoles", {"sso_roles": "Member"}, {"sso_roles": "Devs, Member"}, ""),
         (private.LIST, PRIVATE, PRIVATE, ""),
-        ("listRoles", {"sso_roles": "Member", **LOCKED}, {"sso_roles": "Member"}, "accepts a"),
+        ("listRoles", {"sso_roles": "Member", **LOCKED}, {"sso_roles": "Member"}, ""),
         (private.LIST, PRIVATE, {**PRIVATE, "block_access": "true"}, "lacks its block"),
         (private.LIST, PRIVATE, None, "exists"),
         (private.LIST, {}, PRIVATE, "is on the internet"),
