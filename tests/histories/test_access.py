@@ -234,6 +234,7 @@ def test_a_host_that_loses_its_secret_and_its_password_waits_with_one_digest(sta
 
     assert len({it.partition("--acknowledge ")[2][:16] for it in said}) == 1
     assert (stack.reach(), "open to everyone" in said[0]) == ("blocked", False)
+    assert "its login is gone from Pangolin" in said[0]
     stack.up(Secret("red", "first"))
     assert (stack.reach(), stack.reach(who="password red-first")) == ("login", "open")
 

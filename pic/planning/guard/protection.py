@@ -119,6 +119,9 @@ class _Judged:
         why = departures.unasked(self.resource, self.ingresses, names).text
         reason = f"no Ingress asks for its {what} any more{why and ': '}{why}"
         reason = departures.of_login(reason, host.entry, host.live) if LOGIN in lost else reason
+        if self.resource.held and lost == [LOGIN] and host.live and host.live.published:
+            # A kept host is planned as it is, so its Ingress may well ask for the login.
+            reason = "its login is gone from Pangolin, and without one it would be public"
         difference = what, protections.shown(self.wanted)
         token = what, protections.token(self.resource.spec.policy)
         return Change(
