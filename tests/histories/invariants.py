@@ -146,23 +146,24 @@ def crossed(case, before, after):
         yield f"a {state} {noun} leads to another namespace", f"from {record.owner} to {after}"
     # During a move, the old lock may for a moment keep out more than the new namespace asks for.
     asked = (admitted(it.door) for it in case.asks if it.namespace != record.owner)
-    if (_by_foreign_secret(after) - _by_foreign_secret(before)).difference(*asked):
-        yield from foreign_secret(after)
+    if (_by_foreign_secret(record, after) - _by_foreign_secret(record, before)).difference(*asked):
+        yield from foreign_secret(record, after)
 
 
-def foreign_secret(sight):
+def foreign_secret(record, sight):
     """Check the same invariant after a complete run."""
-    if visits := _by_foreign_secret(sight):
+    if visits := _by_foreign_secret(record, sight):
         yield "a Secret opens the backend of another namespace", f"{in_words(visits)} at {sight}"
 
 
-def _by_foreign_secret(sight):
+def _by_foreign_secret(record, sight):
     found = (
         admitted(live.door) - admitted(live.door.but(**{lock: HAND}))
         for live in sight.lives
         for lock in LOCKS
         if (source := getattr(live.door, lock)) not in ("", HAND)
         and live.backends - {source.partition("-")[0], HAND}
+        and not record.excuse(Excuse.MEMORY_LOST, applies=(lock, source) in record.forgotten)
     )
     return sight.visits & NOBODY.union(*found)
 

@@ -45,6 +45,7 @@ class Record:
         was_served: Whether it has ever had a backend.
         is_leaving: Whether a run has begun to remove it, so that pic may count from then.
         lost: `register` or `both`, if the stack has lost that and not deployed the host since.
+        forgotten: The locks that it had at such a loss, which pic then takes for those of others.
     """
 
     excuse: object
@@ -60,6 +61,7 @@ class Record:
     was_served: bool = False
     is_leaving: bool = False
     lost: str = ""
+    forgotten: set = field(default_factory=set)
 
     def doors(self):
         """Return each combination of the approved values."""

@@ -4,7 +4,7 @@ from collections import Counter
 from dataclasses import replace
 
 from tests.histories import dashboard, doors, invariants
-from tests.histories.doors import HAND, OPEN, admitted
+from tests.histories.doors import HAND, LOCKS, OPEN, admitted
 from tests.histories.exceptions import Excuse
 from tests.histories.invariants import Case, Sight, Violation
 from tests.histories.ledger import LISTED, Record
@@ -94,6 +94,8 @@ class Referee:
         for host, record in self.records.items():
             if record.stack in (stack, ""):
                 record.written, record.lost = set(), "both" if record.lost == "both" else what
+                for live in self.sights[host].lives if record.lost == "both" else ():
+                    record.forgotten |= {(it, getattr(live.door, it)) for it in LOCKS}
                 if self.is_gone(host):
                     # The state may still remember it, and then it comes back as it was.
                     record.granted += record.doors()
@@ -204,7 +206,7 @@ class Referee:
                     2, host, invariants.unblocked(case, sight), "with a key that lacks an action, "
                 )
             if is_done and case.live(sight):
-                self.report(3, host, invariants.foreign_secret(sight))
+                self.report(3, host, invariants.foreign_secret(case.record, sight))
                 self._settled(case, sight, held)
                 self._check_output(case, sight, result.hosts or {})
 
