@@ -157,7 +157,11 @@ def _what_the_dashboard_changed_is_drift_and_comes_back(bench: Bench) -> None:
     assert "spec.access.stickySession: declared true, live false" in drift
     assert "spec.enabled: declared true, live false" in drift
     assert f"- {stage.host('mailed')}" in drift
-    assert bench.deploy(MADE, "--config", "deepReadHours=0").code == 0
+    # A host that an administrator has disabled stays off until someone acknowledges.
+    held = bench.deploy(MADE, "--config", "deepReadHours=0")
+    assert (held.code, bench.reach("members")) == (8, "nothing"), held
+    digest = re.findall(r"--acknowledge ([0-9a-f]+)", held.out + held.err)[-1]
+    assert bench.deploy(MADE, "--acknowledge", digest).code == 0
     _assert_as_made(bench)
     assert stage.pic("drift").out == "Nothing differs from the last deployment.\n"
 
