@@ -32,7 +32,11 @@ def needs_state(situation: Situation) -> bool:
 
 
 def complete(
-    situation: Situation, state: StackState | None, *, remembers: bool = True
+    situation: Situation,
+    state: StackState | None,
+    *,
+    remembers: bool = True,
+    refreshes: bool = False,
 ) -> Situation:
     """Plan again with what only the state says is ours, and keep what must not be touched.
 
@@ -42,6 +46,7 @@ def complete(
         situation: What the run has read and planned.
         state: None if the stack has no state.
         remembers: Whether the state stands in for a register that leaves a question open.
+        refreshes: As for `withholding.withhold`.
 
     Raises:
         RefusedError: The stack was renamed.
@@ -49,5 +54,6 @@ def complete(
     if remembers and state and remembering.needs_state(situation, state.outputs):
         situation = remembering.with_state(situation, state, state.outputs)
     situation, state = with_own_records(situation, state), state or StackState()
-    situation = withholding.withhold(rewriting.with_locks(situation, state), state)
+    situation = rewriting.with_locks(situation, state)
+    situation = withholding.withhold(situation, state, refreshes=refreshes)
     return rewriting.with_repairs(situation, state)

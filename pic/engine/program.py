@@ -128,7 +128,7 @@ def _completed(situation: Situation, new_engine: NewEngine) -> Situation:
     state = _find_state(new_engine) if prepare.needs_state(situation) else None
     if state is None:
         return situation
-    situation = prepare.complete(situation, state)
+    situation = prepare.complete(situation, state, refreshes=True)
     records = repair.stray_records(situation.changes, state, situation.settings)
     orphans = repair.orphans(repair.strays(situation.changes, state), records)
     config = replace(situation.config, remarks=(*situation.config.remarks, *orphans))

@@ -27,9 +27,16 @@ from pic.targets.base.interface import Declaration
 _OURS = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED})
 
 
-def withhold(situation: Situation, state: StackState) -> Situation:
-    """Return a situation without what waits, and with what the state has of what must stay."""
-    situation = _with_hosts(situation, state)
+def withhold(situation: Situation, state: StackState, *, refreshes: bool = False) -> Situation:
+    """Return a situation without what waits, and with what the state has of what must stay.
+
+    Args:
+        situation: What the run has read and planned.
+        state: The state as it was stored.
+        refreshes: Whether the engine refreshes first. To declare an object that someone has taken
+            over would then put our labels back, so the hook before a delete has to protect it.
+    """
+    situation = _with_hosts(situation, state, refreshes=refreshes)
     planned = set(map(record_id, situation.plan.records))
     # With the live address, since the twin may have changed it.
     shared = [
@@ -47,12 +54,12 @@ def shared_records(situation: Situation, state: StackState) -> dict[str, LiveRec
     return {record_id(it): it for it in doubted if record_id(it) in state.records}
 
 
-def _with_hosts(situation: Situation, state: StackState) -> Situation:
+def _with_hosts(situation: Situation, state: StackState, *, refreshes: bool) -> Situation:
     situation = _without_private(_without_silent(situation, state), state)
     disowned = {
         name: live
         for name, live in _disowned(situation, state).items()
-        if not state.resources[name].unclaimed
+        if not state.resources[name].unclaimed and (live.published or not refreshes)
     }
     waiting = _without_waiting(situation, state)
     if not disowned:

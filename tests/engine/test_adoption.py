@@ -3,7 +3,7 @@
 from pic.model.names import STACK_LABEL
 from pic.settings.stack_file import StackFile
 from pic.targets.operator import managed_fields
-from tests.engine.answers import Answer, succeeded
+from tests.engine.answers import Answer, failed, succeeded
 from tests.engine.go_controller import FINALIZER, NOTE, create_go_object
 from tests.engine.managed_fields import MANAGED_FIELDS
 from tests.engine.stage import Object, Stage
@@ -137,14 +137,15 @@ def test_a_new_stack_takes_over_the_objects_of_an_earlier_one(stage: Stage) -> N
     www, key = stage.host("www"), f"{stage.name}/{before[0]['metadata']['name']}"
     assert answer == succeeded(("create", "cluster"), ("import", www), ("update", www))
     assert [_without_volatile(live) for live in taken] == labelled(before, stack)
-    # The update only tells the engine to leave the object alone, as under pic up.
-    assert (late.code, late.steps, late.complaints) == (0, (("update", www),), ())
-    conflict, lost = late.warnings
-    assert conflict == (
-        f"HostConflict: Ingress {stage.name}/web: PangolinResource {key} already exposes {www},"
-        f" and it belongs to stack pic.{stack}: remove the host there"
+    assert late == failed(
+        f'before hook "pic:before-delete" failed: PangolinResource {key} is no longer ours'
+        " (other stack): not deleted. Run `pulumi state delete` on its URN to forget it",
+        "update failed",
+        warnings=[
+            f"HostConflict: Ingress {stage.name}/web: PangolinResource {key} already exposes {www},"
+            f" and it belongs to stack pic.{stack}: remove the host there"
+        ],
     )
-    assert lost.startswith(f"NoLongerOurs: PangolinResource {key}")
     assert stage.objects() == taken
 
 

@@ -45,7 +45,7 @@ def scene(plane: ControlPlane, tools: Toolchain) -> Iterator[Scene]:
 def test_it_keeps_its_id_and_every_protection(scene: Scene) -> None:
     stage, made = scene.stage, scene.made
     before = made.entrance()
-    scene.ingress()
+    scene.ingress(sso="true")
 
     diff = stage.pic("diff", "--config", f"takeOver={HOST}")
     assert "pic takes over" in diff.out
@@ -53,12 +53,11 @@ def test_it_keeps_its_id_and_every_protection(scene: Scene) -> None:
 
     stage.settings(takeOver=[HOST])
     scene.pangolin.log.clear()
-    held = stage.pic("up")
-    assert (held.code, made.entrance()) == (8, before), held
+    run = stage.pic("up")
+    assert (run.code, made.entrance()) == (0, before), run
     assert made.row().nice_id.startswith("pic-")
     assert [it.ip for it in made.row().targets] == [f"app.{stage.name}.svc.cluster.local"]
 
-    scene.ingress(sso="true")
     stage.settings(takeOver=[])
     assert stage.pic("up").code == 0
     scene.pangolin.log.clear()
