@@ -113,7 +113,8 @@ def test_a_withheld_list_stops_no_other_host_and_fails_what_it_leaves_open(way):
     assert any("the next one fails" in it for it in way.up().warnings)
     way.ask("new")
     assert "still lacks its block" in "".join(way.up(code=1).complaints)
-    assert (way.reach("old"), way.reach("new")) == ("nothing", "open")
+    # A private resource that pic cannot list may have the name of the new host.
+    assert (way.reach("old"), way.reach("new")) == ("nothing", "nothing")
 
 
 def test_the_register_moves_with_the_hosts_that_are_gone(way):

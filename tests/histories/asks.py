@@ -102,7 +102,8 @@ class Tenants:
         parts = dict(self._parts(namespace, annotations))
         is_private = annotations.get("visibility") == "private"
         has_members = not parts.keys().isdisjoint(("roles", "users"))
-        is_said = annotations.get("sso", "false") != "false" or "sso" in around
+        # An Ingress that has its own word on the login is not overruled by its Namespace.
+        is_said = annotations.get("sso", "true" if "sso" in around else "false") != "false"
         if is_said or has_members or is_private or MISSPELT in annotations:
             parts["sso"] = True
         if annotations.get("block-access", "false") != "false":

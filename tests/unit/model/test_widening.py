@@ -101,7 +101,10 @@ def test_a_restricted_login_lets_in_those_who_pass_before_and_after_or_else_stay
             or before.locks.items() & wanted.locks.items()
         )
 
-        if shares_a_method or not before.has_login:
+        if any(not stamp and wanted.locks.get(lock) for lock, stamp in before.locks.items()):
+            # A password from the dashboard stays while its replacement waits.
+            assert old & new <= kept <= old, (before, wanted)
+        elif shares_a_method or not before.has_login:
             assert kept == old & new, (before, wanted)
         elif widenings(before, wanted):
             assert kept - _by_link(kept) == old - _by_link(old), (before, wanted)

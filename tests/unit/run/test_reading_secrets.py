@@ -9,9 +9,10 @@ import pytest
 
 from pic.cluster import listing
 from pic.model.notices import Reason
+from pic.model.resource_id import ResourceId
 from pic.run import reading
 from pic.run.reading import Closer, Cluster, Reading
-from pic.run.situation import gather, with_closer_look
+from pic.run.situation import gather, with_entrances
 from pic.settings.parse import TargetName
 from pic.watch.evaluation import SECRETS_A_CHECK, Evaluator
 from pic.watch.store import Store
@@ -58,7 +59,7 @@ def test_a_run_gets_each_secret_of_its_own_sources_once(publisher):
         foreign,
     )
 
-    situation = with_closer_look(publisher.situation(), frozenset({1}))
+    situation = with_entrances(publisher.situation(), frozenset({ResourceId(1)}))
 
     assert asked(publisher.api) == ["prod/door"]
     assert passwords(situation.plan) == dict.fromkeys(
