@@ -46,7 +46,7 @@ class _FoundError(BaseException):
 class Histories(stateful.RuleBasedStateMachine):
     def __init__(self, tally, seed, count, *, goes_on):
         super().__init__()
-        # Hypothesis runs a few examples more than it is asked for.
+        # Hypothesis runs more examples than histories are asked for.
         self._is_surplus = tally.histories >= count
         self._tally, self._seed, self._goes_on, self._found = tally, seed, goes_on, {}
         self._stack = ExitStack()
@@ -86,7 +86,8 @@ def search(count, seed, *, goes_on=False):
     """Run some histories, up to the first that breaks an invariant unless it `goes_on`."""
     tally = Tally()
     settings = hypothesis.settings(
-        max_examples=count,
+        # Some examples end before their first step, and are no history.
+        max_examples=count + count // 5 + 5,
         # The first is `begin`.
         stateful_step_count=STEPS + 1,
         phases=[Phase.generate],
