@@ -10,7 +10,8 @@ A DNS record stays in the same way while another stack with our id has it too.
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from pic.backend.state import StackState
+from pic.backend.state import StackState, StateResource
+from pic.core.json_values import mapping
 from pic.engine import unread
 from pic.engine.outcome import Failure, target_of
 from pic.model.ingress import Deletion
@@ -59,7 +60,8 @@ def _with_hosts(situation: Situation, state: StackState, *, refreshes: bool) -> 
     disowned = {
         name: live
         for name, live in _disowned(situation, state).items()
-        if not state.resources[name].unclaimed and (live.published or not refreshes)
+        if not state.resources[name].unclaimed
+        and not (refreshes and _was_relabelled(live, state.resources[name]))
     }
     waiting = _without_waiting(situation, state)
     if not disowned:
@@ -72,6 +74,12 @@ def _with_hosts(situation: Situation, state: StackState, *, refreshes: bool) -> 
         config=replace(config, remarks=(*config.remarks, *map(_disowned_notice, lost))),
         kept=_kept(state, {*disowned, *_names(waiting.kept)}),
     )
+
+
+def _was_relabelled(live: LiveResource, entry: StateResource) -> bool:
+    """Say whether declaring an object as the state has it would write other labels to it."""
+    labels = mapping(mapping(entry.inputs.get("metadata"), "metadata").get("labels"), "labels")
+    return any(live.labels.get(key) != value for key, value in labels.items())
 
 
 def _without_silent(situation: Situation, state: StackState) -> Situation:

@@ -6,6 +6,7 @@ from pathlib import Path
 from pic.engine import driver, withholding
 from pic.engine.outcome import Failure
 from pic.model.ingress import Deletion
+from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Resource
 from pic.targets.base.interface import Declaration
@@ -120,3 +121,13 @@ def test_09_an_object_with_other_labels_is_not_kept_for_a_host_that_is_planned()
     situation = make_situation((replace(make_live(wanted(A)), labels={}),), (wanted(A),))
 
     assert withholding.withhold(situation, make_state(wanted(A))) == situation
+
+
+def test_after_a_refresh_an_object_stays_declared_only_if_that_writes_no_labels_back() -> None:
+    earlier = replace(wanted(A), labels={**wanted(A).labels, STACK_LABEL: "pic.earlier"})
+    situation = make_situation((make_live(earlier),), ())
+
+    renamed = withholding.withhold(situation, make_state(earlier), refreshes=True)
+    taken = withholding.withhold(situation, make_state(wanted(A)), refreshes=True)
+
+    assert (renamed.kept, taken.kept) == ({"pangolin": [kept(earlier)]}, {})
