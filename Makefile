@@ -71,7 +71,7 @@ docs-site: setup $(PUBLISHING)/.ready ## Builds the documentation into site/, wh
 toolchain: setup ## Finds or builds the Pulumi engine, its Kubernetes plugin and the control plane
 	@$(PY) -m dev.toolchain
 
-servers: $(MOTO)/.ready ## Installs moto, which simulates S3 in tests, dnsmasq, helm and actionlint; as root on Debian also PostgreSQL and Chromium
+servers: $(MOTO)/.ready ## Installs moto, which simulates S3 in tests, dnsmasq and the programs of dev/programs.py; as root on Debian also PostgreSQL and Chromium
 	@dev/packages.sh
 	@$(PY) -m dev.programs
 	@$(PY) -m dev.pihole fetch
@@ -111,7 +111,7 @@ test: setup ## Runs every test that needs nothing but Python, in a few minutes
 	@$(PY) -m pytest -q -n auto --maxprocesses 4 --dist worksteal -m "not ($(HEAVY))" \
 	  $(addprefix --ignore ,$(HEAVY_FOLDERS) tests/installed) $(ARGS)
 	@echo "make test-all adds the tests on the real engine, the real API server and a browser, and the tutorial."
-	@echo "It also installs helm, actionlint and dnsmasq, without which some tests here are skipped."
+	@echo "It also installs programs such as helm, flux and dnsmasq, without which some tests here are skipped."
 
 test-fast: test ## Is another name of test
 
@@ -195,7 +195,7 @@ demo-pihole: setup ## Shows the Pi-hole target on a temporary cluster, in less t
 
 ci: setup ## Runs lint, test-all with test in it, and docs-site, as .ci/run does
 	@$(MAKE) --no-print-directory lint
-	@PIC_NEEDS_ACTIONLINT=1 $(MAKE) --no-print-directory test-all
+	@PIC_NEEDS_PROGRAMS=1 $(MAKE) --no-print-directory test-all
 	@$(MAKE) --no-print-directory docs-site
 
 clean: ## Removes everything that the targets create in the checkout

@@ -1,5 +1,8 @@
-"""Finds helm and actionlint, or installs them from conda-forge, for the tests that need them."""
+"""Finds the programs that some tests need, or installs them from conda-forge or Debian."""
 
+import os
+import subprocess
+import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -22,22 +25,74 @@ class Program:
 
     def find(self, context: Context) -> Path | None:
         """Return the program on PATH, or else the installed one, if any."""
-        folder = conda.installed(context, [self.package])
-        return context.which(self.name) or (folder / self.name if folder else None)
+        return context.which(self.name) or self._installed(context)
 
     def fetch(self, context: Context) -> None:
         """Install the program if it is missing, or print why that failed."""
         if self.find(context):
             return
         try:
-            conda.install(context, [self.package])
-        except (ToolchainError, OSError) as error:
+            self._install(context)
+        except (ToolchainError, OSError, subprocess.SubprocessError) as error:
             context.echo(f"servers: no {self.name}, so {self.without}: {error}")
 
+    def _installed(self, context: Context) -> Path | None:
+        folder = conda.installed(context, [self.package])
+        return folder / self.name if folder else None
 
+    def _install(self, context: Context) -> None:
+        conda.install(context, [self.package])
+
+
+class DebianProgram(Program):
+    """A program that is taken out of a package of Debian. An installation would start a service."""
+
+    def _installed(self, context: Context) -> Path | None:
+        path = context.cache / "debian" / self.name
+        return path if path.exists() else None
+
+    def _install(self, context: Context) -> None:
+        context.echo(f"servers: unpacking {self.name} from Debian")
+        target = context.cache / "debian"
+        target.mkdir(parents=True, exist_ok=True)
+        with tempfile.TemporaryDirectory(dir=target) as folder:
+            # A new machine has no lists of packages.
+            if os.getuid() == 0:
+                _run(context, folder, "apt-get", "update", "-qq")
+            try:
+                _run(context, folder, "apt-get", "download", "-qq", self.name)
+            except ToolchainError:
+                # Not every release of Debian gives the program a package of its own.
+                _run(context, folder, "apt-get", "download", "-qq", self.package)
+            for archive in Path(folder).glob("*.deb"):
+                _run(context, folder, "dpkg", "-x", archive.name, ".")
+            Path(folder, "usr/bin", self.name).replace(target / self.name)
+
+
+def _run(context: Context, folder: str, *command: str) -> None:
+    result = subprocess.run(
+        command,
+        cwd=folder,
+        env=context.environ,
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=300,
+    )
+    if result.returncode:
+        reason = result.stderr.strip().rpartition("\n")[2] or f"exit code {result.returncode}"
+        raise ToolchainError(f"{command[0]} failed: {reason}")
+
+
+_SKIPPED = "its tests are skipped, or fail in make ci"
 helm = Program("helm", "kubernetes-helm=4.2.0", "the tests of the chart are skipped")
-actionlint = Program("actionlint", "actionlint=1.7.12", "its tests are skipped, or fail in CI")
+actionlint = Program("actionlint", "actionlint=1.7.12", _SKIPPED)
+flux = Program("flux", "flux=2.8.8", _SKIPPED)
+garage = Program("garage", "garage=2.2.0", _SKIPPED)
+gitea = Program("gitea", "gitea=1.25.5", _SKIPPED)
+# The prometheus of conda-forge lacks it.
+promtool = DebianProgram("promtool", "prometheus", _SKIPPED)
 
 if __name__ == "__main__":
-    for program in (helm, actionlint):
+    for program in (helm, actionlint, flux, garage, gitea, promtool):
         program.fetch(Context())

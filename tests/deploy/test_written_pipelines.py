@@ -11,7 +11,6 @@ import pytest
 import yaml
 
 from dev.programs import actionlint
-from dev.toolchain.context import Context
 from dev.workspace import ROOT
 from pic.cli import pipeline_files
 from pic.core import origin
@@ -19,6 +18,7 @@ from pic.core.errors import SettingsError
 from pic.core.origin import Origin
 from tests.support.deployed import write_executable
 from tests.support.forge import KINDS, commit
+from tests.support.installed import required
 from tests.support.pipelines import gitlab_jobs
 
 COMMIT = "c" * 40
@@ -41,10 +41,7 @@ def texts(root: Path) -> dict[str, str]:
 
 @pytest.mark.parametrize("installed", [PUBLIC, WHEEL], indirect=True)
 def test_actionlint_finds_nothing(tmp_path: Path) -> None:
-    program = actionlint.find(Context())
-    if not program:
-        is_ci = os.environ.get("CI") or os.environ.get("PIC_NEEDS_ACTIONLINT")
-        (pytest.fail if is_ci else pytest.skip)("no actionlint: run `make servers` with micromamba")
+    program = required(actionlint)
     write(tmp_path, "github", "prod", "acme/1.10")
     (tmp_path / ".github/workflows/release.yml").symlink_to(ROOT / ".github/workflows/release.yml")
     commit(tmp_path)

@@ -1,6 +1,7 @@
 """Runs the real helm on the chart, or skips the test."""
 
 import json
+import os
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -10,6 +11,7 @@ import yaml
 
 from dev import programs
 from dev.toolchain.context import Context
+from tests.support.installed import required
 
 DEPLOY = Path(__file__).parents[2] / "deploy"
 CHART = DEPLOY / "chart"
@@ -18,7 +20,8 @@ _PROGRAM = programs.helm.find(Context())
 Object = dict[str, Any]
 
 needs_helm = pytest.mark.skipif(
-    _PROGRAM is None, reason="needs helm: put it on PATH, or run `make servers` with micromamba"
+    _PROGRAM is None and not os.environ.get("PIC_NEEDS_PROGRAMS"),
+    reason="needs helm: put it on PATH, or run `make servers` with micromamba",
 )
 
 
@@ -27,7 +30,7 @@ class HelmError(Exception):
 
 
 def helm(*words: str | Path, values: Object | None = None) -> str:
-    command = [str(_PROGRAM), *words, *(["--values=-"] if values else [])]
+    command = [required(programs.helm), *words, *(["--values=-"] if values else [])]
     result = subprocess.run(
         command, input=json.dumps(values), capture_output=True, text=True, check=False, timeout=120
     )

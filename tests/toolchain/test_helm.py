@@ -1,6 +1,6 @@
 """Tests where helm comes from; a failed fetch is a message, not an error."""
 
-from dev.programs import helm
+from dev.programs import helm, promtool
 from tests.toolchain.conftest import Machine
 
 SKIPPED = "servers: no helm, so the tests of the chart are skipped"
@@ -29,3 +29,23 @@ def test_a_failed_fetch_says_why_and_leaves_no_helm(machine: Machine) -> None:
 
     assert machine.lines[-1] == f"{SKIPPED}: micromamba failed: no network"
     assert helm.find(machine.context()) is None
+
+
+def test_promtool_is_unpacked_and_not_installed(machine: Machine) -> None:
+    machine.program(
+        "apt-get", '[ "$1" = update ] || { [ "$1" = download ] && : > prometheus.deb; }'
+    )
+    machine.program("dpkg", '[ "$1" = -x ] && mkdir -p usr/bin && : > usr/bin/promtool')
+
+    promtool.fetch(machine.context())
+
+    assert promtool.find(machine.context()).is_file()
+
+
+def test_a_failed_download_of_promtool_says_why(machine: Machine) -> None:
+    machine.program("apt-get", "echo no network >&2; exit 100")
+
+    promtool.fetch(machine.context())
+
+    assert machine.lines[-1].endswith("apt-get failed: no network")
+    assert promtool.find(machine.context()) is None
