@@ -13,6 +13,7 @@ from pic.model import operators
 from pic.model.notices import NORMAL, Level, Reason
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations
+from pic.planning.sources.foreign.balancers import LOAD_BALANCERS
 from pic.planning.sources.foreign.reading import CONTROLLERS
 from pic.planning.sources.foreign.words import Controller, Effect
 from pic.report.advice.reasons import ADVICE
@@ -115,14 +116,16 @@ def conformance_page() -> str:
 def _moving() -> str:
     sections = "\n".join(map(_controller, CONTROLLERS))
     names = ", ".join(f"[{it.title}](#{_anchor(it.title)})" for it in CONTROLLERS)
+    at_services = ", ".join(it.title for it in CONTROLLERS if "Service" in it.kinds)
     return _page(
         "Moving from another controller",
         "An Ingress that moves to pic keeps the annotations of its controller, and none of them has"
         " an effect here. This page says what each of them does there, and what happens here in its"
         f" place: {names}.\n\n"
         "## Your own files\n\n"
-        "`--from` prints this for each of your Ingresses, before anything changes. `pic plan"
-        " --help` lists the controllers:\n\n"
+        "`--from` prints this for each Ingress, HTTPRoute and Service of a controller, before"
+        " anything changes, together with what they ask of other controllers. `pic plan --help`"
+        " lists the controllers:\n\n"
         "```console\n"
         "$ pic plan --offline --manifests deploy/ --from nginx\n"
         "$ helm template . | pic plan --offline --manifests - --from traefik --output markdown\n"
@@ -137,9 +140,17 @@ def _moving() -> str:
         "With `pic:foreignProtection: hold`, pic exposes no new host that only another controller"
         " would protect. With `ignore`, it does not warn. All other annotations without effect are"
         " one remark for each Ingress (`ForeignAnnotation`).\n\n"
+        "Protection need not stand among the annotations of the Ingress:\n\n"
+        f"- These controllers read annotations of Services too: {at_services}. pic warns about the"
+        " hosts of such a backend.\n"
+        "- The controllers of corelyr and p3l1 give each host a login unless their `sso` is false."
+        " A plan warns if another annotation shows that a source comes from there. `--from` needs"
+        " no such sign: it counts each Ingress of the class `pangolin`, or each HTTPRoute.\n"
+        "- A [load balancer](#load-balancers-of-services) may keep visitors from a Service that"
+        " lists ports.\n\n"
         "pic judges an annotation that this page does not list by its prefix and its name. It does"
-        " not read annotations of Services, except `appProtocol` of their ports, nor resources such"
-        " as Middlewares, HTTPProxies and VirtualServers.\n\n"
+        " not read a controller's flags, nor resources such as Middlewares, HTTPProxies and"
+        " VirtualServers.\n\n"
         "## Paths\n\n"
         "| path, with path type ImplementationSpecific or none | there | here |\n"
         "| --- | --- | --- |\n"
@@ -148,7 +159,17 @@ def _moving() -> str:
         " `rewrite-target` | this very text (`PathPattern`, a warning), unless `path-regex` is true"
         " |\n"
         "| `/~/api/v\\d+` | Kong: a regular expression | the same as above; leave out `/~` |",
-        sections,
+        f"{sections}\n{_balancers()}",
+    )
+
+
+def _balancers() -> str:
+    rows = [(f"`{word.key}`", word.there) for word in LOAD_BALANCERS.words]
+    return (
+        f"## {LOAD_BALANCERS.title}\n\n"
+        "None of these limits who connects to a [public port](ports.md#source-ranges). Other"
+        " annotations count if their name has words such as `load-balancer` and `internal`,"
+        f" `acl` or `firewall`.\n\n{_table(('field or annotation', 'there'), rows)}"
     )
 
 

@@ -4,7 +4,7 @@
 hosts and paths are not normalised, and a backend may not exist.
 """
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import field
 from enum import StrEnum
 from typing import NamedTuple
@@ -140,6 +140,25 @@ class Rule(HostOrPort):
 
 
 @frozen
+class PortRules:
+    """The rules of a Service, one for each public port.
+
+    A tenant can list thousands of ports, so the rules are made only while someone looks at them.
+
+    Attributes:
+        hosts: The `Port.name` of each, with blanks between them.
+    """
+
+    hosts: str
+
+    def __iter__(self) -> Iterator[Rule]:
+        return map(Rule, self.hosts.split())
+
+    def __len__(self) -> int:
+        return self.hosts.count(":")
+
+
+@frozen
 class Slips:
     """What is wrong with the way in which a file writes the annotations of an Ingress.
 
@@ -176,6 +195,8 @@ class Ingress:
             each as `KEY on OBJECT`.
         policies: The policies that protect a route or a Gateway, each with the section that it
             names.
+        guards: What limits its visitors under other tools, besides its own annotations: a field,
+            or an annotation of a backend as `KEY on OBJECT`.
     """
 
     namespace: str
@@ -185,7 +206,7 @@ class Ingress:
     class_name: str = ""
     labels: Mapping[str, str] = field(default_factory=dict)
     annotations: Mapping[str, str | None] = field(default_factory=dict)
-    rules: tuple[Rule, ...] = ()
+    rules: tuple[Rule, ...] | PortRules = ()
     default_backend: Backend | None = None
     addresses: tuple[str, ...] = ()
     going: Deletion | None = None
@@ -196,6 +217,7 @@ class Ingress:
     gateway: Owner | None = None
     misplaced: tuple[str, ...] = ()
     policies: tuple[tuple[str, str], ...] = ()
+    guards: tuple[str, ...] = ()
 
     @property
     def about(self) -> Ref:
@@ -279,6 +301,8 @@ class Service:
         external_name: The DNS name of such a Service; empty for the other types.
         gateway: The Gateway that its label names; empty for none.
         addresses: Its cluster IP and those of its load balancer, by which a Gateway names it.
+        foreign: The annotations that other controllers read at a backend, each with what a
+            snapshot keeps of its value.
     """
 
     namespace: str
@@ -289,6 +313,7 @@ class Service:
     external_name: str = ""
     gateway: str = ""
     addresses: tuple[str, ...] = ()
+    foreign: tuple[tuple[str, str], ...] = ()
 
 
 @frozen

@@ -21,6 +21,8 @@ if TYPE_CHECKING:
 
 Key = tuple[str, str]
 MOST_OF_A_SERVICE = 10
+# One Service can list thousands of ports, and a report has a row for each that it accounts for.
+MOST_PORTS = 50
 _MORE_PORTS = (
     f"more than {MOST_OF_A_SERVICE} of its ports have this problem. Correct those that are named"
     " to see the others"
@@ -207,8 +209,10 @@ class NoticeLog:
 
     def add(self, ingress: Ingress, problem: Problem) -> None:
         """Add a notice about an Ingress, or about one host of it."""
-        # The hosts of a Service are the entries that could be read, which this is not about.
-        is_of_entry = ingress.kind == names.SERVICE and names.is_port_list(problem.annotation)
+        # The hosts of a Service are the entries that could be read, so not a broken one.
+        names_none = ingress.kind == names.SERVICE and (
+            names.is_port_list(problem.annotation) or len(ingress.rules) > MOST_PORTS
+        )
         self.put(
             Notice(
                 problem.reason,
@@ -217,7 +221,7 @@ class NoticeLog:
                 problem.host,
                 problem.annotation,
                 problem.urgent,
-                hosts=() if problem.host or is_of_entry else ingress.hosts,
+                hosts=() if problem.host or names_none else ingress.hosts,
             )
         )
 

@@ -1,14 +1,19 @@
 """Prints what changes for the Ingresses of another controller, as text and as Markdown."""
 
-from collections.abc import Iterator
+from collections import Counter
+from collections.abc import Iterator, Sequence
 
 from pic.core.text import visible
-from pic.planning.sources.foreign.moving import Move, Moves
+from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
+from pic.planning.explain.moving import Move, Moves
 from pic.planning.sources.foreign.reading import Found
 from pic.planning.sources.foreign.words import Effect
 from pic.report.markdown import code
 
 _PAGE = "docs/moving-from-another-controller.md lists every annotation"
+_PLURALS = {INGRESS: "Ingresses", HTTP_ROUTE: "HTTPRoutes", SERVICE: "Services"}
+_UNCHANGED = {INGRESS: "nothing but its class changes"}
+_NOTHING_LOST = "nothing in its annotations is lost"
 _LABELS = {
     Effect.PROTECTS: "protected there, not here",
     Effect.LOST: "no effect here",
@@ -26,13 +31,15 @@ def render_markdown(moves: Moves) -> str:
     summary = (f"- {line}" for line in _summary(moves))
     lines = [f"### Moving from {moves.controller.title}", "", *summary]
     for move in moves.moves:
-        lines += ["", f"#### {code(f'{move.namespace}/{move.name}')}", "", *_bullets(move)]
+        kind = "" if move.kind == INGRESS else f"{move.kind} "
+        lines += ["", f"#### {kind}{code(f'{move.namespace}/{move.name}')}", "", *_bullets(move)]
     return "\n".join([*lines, ""])
 
 
 def _paragraph(move: Move) -> str:
     hosts = ", ".join(move.hosts) or "no hosts"
-    head = f"Ingress {move.namespace}/{move.name} (class {move.class_name or 'none'}): {hosts}"
+    of_class = f" (class {move.class_name or 'none'})" if move.kind == INGRESS else ""
+    head = f"{move.kind} {move.namespace}/{move.name}{of_class}: {hosts}"
     return "\n".join(visible(line) for line in (head, *_lines(move)))
 
 
@@ -49,19 +56,20 @@ def _lines(move: Move) -> Iterator[str]:
     for doubt in move.doubts:
         yield f"  ! {doubt}"
     if not (move.found or move.patterns or move.doubts):
-        yield "  nothing but its class changes"
+        yield f"  {_UNCHANGED.get(move.kind, _NOTHING_LOST)}"
 
 
 def _said(move: Move, found: Found) -> str:
-    if found.effect is Effect.PROTECTS and move.guarded:
-        return "an annotation of pic decides who may open the hosts"
+    if found.effect is Effect.PROTECTS and move.safeguard:
+        return move.safeguard
     if found.effect is Effect.NONE and found.word.effect is not Effect.NONE:
         return "nothing to do: its value asks for nothing"
     return f"{_LABELS[found.effect]}: {found.word.here_in_text}"
 
 
 def _bullets(move: Move) -> Iterator[str]:
-    yield f"Hosts: {code(', '.join(move.hosts))}, class: {code(move.class_name)}"
+    of_class = f", class: {code(move.class_name)}" if move.kind == INGRESS else ""
+    yield f"Hosts: {code(', '.join(move.hosts))}{of_class}"
     yield ""
     if move.exposes:
         yield "- **Its hosts become public.**"
@@ -72,21 +80,35 @@ def _bullets(move: Move) -> Iterator[str]:
     for doubt in move.doubts:
         yield f"- {code(doubt)}"
     if not (move.found or move.patterns or move.doubts):
-        yield "- Nothing but its class changes."
+        yield f"- {_UNCHANGED.get(move.kind, _NOTHING_LOST).capitalize()}."
 
 
 def _summary(moves: Moves) -> Iterator[str]:
-    title, count = moves.controller.title, len(moves.moves)
-    exposed = sum(move.exposes for move in moves.moves)
-    losing = sum(any(it.effect is Effect.LOST for it in move.found) for move in moves.moves)
-    yield f"{_many(count)} of {title}, {moves.others} others"
+    controller, kinds = moves.controller, {move.kind for move in moves.moves}
+    exposed = [move for move in moves.moves if move.exposes]
+    losing = [move for move in moves.moves if any(it.effect is Effect.LOST for it in move.found)]
+    count = _many(moves.moves) or f"0 {_PLURALS[controller.kinds[0]]}"
+    yield f"{count} of {controller.title}, {moves.others} others"
     if exposed:
-        yield f"{_many(exposed)} would make hosts public that {title} protects"
+        tools = {it.controller for move in exposed for it in move.found if _protects(it)}
+        tool = controller.title if tools == {controller} else "another tool"
+        yield f"{_many(exposed)} would make hosts public that {tool} protects"
     if losing:
         yield f"{_many(losing)} with annotations that have no effect here"
-    if count:
-        yield f"To move them, set spec.ingressClassName to pangolin. {_PAGE}."
+    steps = {
+        INGRESS: "set spec.ingressClassName to pangolin",
+        HTTP_ROUTE: "list httproute in pic:sources and the Gateways of the routes in pic:gateways",
+    }
+    how = ", and ".join(step for kind, step in steps.items() if kind in kinds)
+    if kinds:
+        yield f"To move them, {how}. {_PAGE}." if how else f"{_PAGE}."
 
 
-def _many(count: int) -> str:
-    return f"{count} Ingress" if count == 1 else f"{count} Ingresses"
+def _protects(found: Found) -> bool:
+    return found.effect is Effect.PROTECTS
+
+
+def _many(moves: Sequence[Move]) -> str:
+    counts = Counter(move.kind for move in moves)
+    kinds = (kind for kind in _PLURALS if counts[kind])
+    return " and ".join(f"{counts[it]} {it if counts[it] == 1 else _PLURALS[it]}" for it in kinds)

@@ -29,6 +29,7 @@ from pic.model.ingress import (
     IngressPath,
     Namespace,
     PathType,
+    PortRules,
     ResourceBackend,
     Rule,
     Service,
@@ -37,6 +38,8 @@ from pic.model.ingress import (
     Slips,
 )
 from pic.model.operators import Organization, Tunnel
+from pic.planning.sources.foreign import reading as foreign
+from pic.planning.sources.foreign.balancers import SOURCE_RANGES
 
 DEFAULT_CLASS = "ingressclass.kubernetes.io/is-default-class"
 GATEWAY_LABEL = f"{names.GATEWAY_API}/gateway-name"
@@ -251,7 +254,8 @@ def service(body: Raw) -> Service:
     namespace, name = identity(body)
     spec = mapping(body.get("spec"), "spec")
     ports = sequence(spec.get("ports"), "spec.ports")
-    labels = mapping(mapping(body.get("metadata"), "metadata").get("labels"), "metadata.labels")
+    metadata = mapping(body.get("metadata"), "metadata")
+    labels = mapping(metadata.get("labels"), "metadata.labels")
     addresses = (text(spec.get("clusterIP")), *_addresses(body))
     return Service(
         namespace,
@@ -262,7 +266,15 @@ def service(body: Raw) -> Service:
         external_name=text(spec.get("externalName")),
         gateway=text(labels.get(GATEWAY_LABEL)),
         addresses=tuple([it for it in addresses if it not in ("", "None")]),
+        foreign=_foreign(metadata.get("annotations")),
     )
+
+
+def _foreign(annotations: object) -> tuple[tuple[str, str], ...]:
+    if not isinstance(annotations, dict):
+        return ()
+    kept = ((text(key), foreign.kept_at_backend(text(key), it)) for key, it in annotations.items())
+    return tuple(sorted((key, value) for key, value in kept if value))
 
 
 def lists_ports(body: object) -> bool:
@@ -282,7 +294,12 @@ def port_source(body: Raw) -> Ingress:
 
     head = source(body, names.SERVICE)
     entries = port_lists.read(head.keywords["annotations"])
-    return head(rules=tuple(Rule(entry.host) for entry in entries if entry.host))
+    ranges = mapping(body.get("spec"), "spec").get(SOURCE_RANGES.removeprefix("spec."))
+    allowed = ",".join(map(text, sequence(ranges, SOURCE_RANGES)))
+    return head(
+        rules=PortRules(" ".join(entry.host for entry in entries if entry.host)),
+        guards=(SOURCE_RANGES,) if foreign.kept(SOURCE_RANGES, allowed) else (),
+    )
 
 
 def _service_port(value: object, where: str) -> ServicePort:

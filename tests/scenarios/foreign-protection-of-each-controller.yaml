@@ -511,7 +511,8 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web1}
     host: h1.example.net
     message: 'haproxy.org/allow-list has no effect here, so the host is public: set pangolin.ingress.k8s.io/sso
-      to true to require a login, or to false if it should be public'
+      to true to require a login, or to false if it should be public.
+      Alternatively, with pangolin-api, pangolin.ingress.k8s.io/rules that end with deny path /* allow only some addresses'
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web10}
@@ -535,7 +536,8 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web4}
     host: h4.example.net
     message: 'alb.ingress.kubernetes.io/scheme has no effect here, so the host is public: set pangolin.ingress.k8s.io/sso
-      to true to require a login, or to false if it should be public'
+      to true to require a login, or to false if it should be public.
+      Alternatively, with pangolin-api, pangolin.ingress.k8s.io/visibility: private keeps a host off the internet'
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web5}
@@ -547,19 +549,23 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web6}
     host: h6.example.net
     message: 'appgw.ingress.kubernetes.io/use-private-ip has no effect here, so the host is public:
-      set pangolin.ingress.k8s.io/sso to true to require a login, or to false if it should be public'
+      set pangolin.ingress.k8s.io/sso to true to require a login, or to false if it should be public.
+      Alternatively, with pangolin-api, pangolin.ingress.k8s.io/visibility: private keeps a host off the internet'
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web7}
     host: h7.example.net
     message: 'k8s.apisix.apache.org/blocklist-source-range has no effect here, so the host is public:
-      set pangolin.ingress.k8s.io/sso to true to require a login, or to false if it should be public'
+      set pangolin.ingress.k8s.io/sso to true to require a login, or to false if it should be public.
+      Alternatively, with pangolin-api, pangolin.ingress.k8s.io/rules can deny addresses'
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web8}
     host: h8.example.net
     message: 'ingress.kubernetes.io/auth-type has no effect here, so the host is public: set pangolin.ingress.k8s.io/sso
-      to true to require a login, or to false if it should be public'
+      to true to require a login, or to false if it should be public.
+      Alternatively, with pangolin-api, pangolin.ingress.k8s.io/basic-auth-secret-ref names a Secret with a username and a
+      password in clear text'
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web9}

@@ -11,7 +11,7 @@ manifests: |
     uid: uid-db
     creationTimestamp: "2026-01-01T00:00:00Z"
     annotations:
-      pangolin.ingress.k8s.io/tcp-ports: "0:22, 15432:5432, 65536:22, 5000-5010"
+      pangolin.ingress.k8s.io/tcp-ports: "0:22, 15432:5432, 65536:22, 5000..5010"
   spec: {ports: [{name: sql, port: 5432}, {name: ssh, port: 22}]}
 plan:
   version: 1
@@ -60,8 +60,8 @@ plan:
       namespace: shop
       name: db
     host: null
-    message: pangolin.ingress.k8s.io/tcp-ports has the entry '5000-5010', but each must be a public port and a port of the Service,
-      with commas between entries, such as 15432:5432, 2222:ssh. Until then a live port that it may mean stays as it is
+    message: pangolin.ingress.k8s.io/tcp-ports has the entry '5000..5010', but each must be a public port and a port of the Service,
+      with commas between entries, such as 15432:5432, 2222:ssh, 2456-2458. Until then a live port that it may mean stays as it is
   - level: Warning
     reason: InvalidAnnotation
     object:

@@ -12,7 +12,7 @@ from pic.cli import common, exits, file_flags, file_summary, reporting, screen
 from pic.model import serialise
 from pic.model.plan import Plan, gaps_json, require_read
 from pic.planning import gaps
-from pic.planning.sources.foreign import moving
+from pic.planning.explain import moving
 from pic.planning.sources.foreign.reading import CONTROLLERS
 from pic.planning.trail import FullTrail
 from pic.report import accounts, markdown, move_report
@@ -72,14 +72,16 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Print the plan."""
     reporting.check_sources(options)
     _, config = common.load(options, environment, offline=options.offline)
-    read = reporting.sources(options, environment).read(config.settings)
+    origin = moving.controller_named(options.origin) if options.origin else None
+    settings = moving.settings_for(origin, config.settings) if origin else config.settings
+    read = reporting.sources(options, environment).read(settings)
     snapshot = read.snapshot
     common.check_snapshot(options, snapshot.cluster_id)
     if options.offline:
         _say_live(len(snapshot.live), options)
     file_summary.say(options, snapshot.files)
-    if options.origin:
-        sys.stdout.write(MOVES[options.output](moving.moves(snapshot.ingresses, options.origin)))
+    if origin:
+        sys.stdout.write(MOVES[options.output](moving.moves(snapshot, origin, settings)))
         require_read(gaps.of(snapshot))
         return 0
     plan = gather(config, read, FullTrail).plan

@@ -1,10 +1,10 @@
 """Reads the annotations in which a Service lists its public ports, such as `15432:5432, 2222:ssh`.
 
-An entry that cannot be read costs no other entry its port.
+An entry may be a range, such as `2456-2458`. One that cannot be read costs no other entry its port.
 """
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from pic.core.text import not_filled_in
@@ -16,7 +16,10 @@ from pic.planning.trail import Problem
 
 _HOLDS = "a live port that it may mean stays as it is"
 _HIGHEST = 65535
-_ENTRY = re.compile(r"(?i)([0-9]{1,9})(?::([-a-z0-9]{1,63}))?(?:/(tcp|udp))?")
+# Each port is a resource in Pangolin, and an entry point of its Traefik.
+MOST_IN_RANGES = 1000
+_NUMBERS = re.compile(r"[0-9]{1,9}(?:-[0-9]{1,9})?")
+_ENTRY = re.compile(rf"(?i)({_NUMBERS.pattern})(?::([-a-z0-9]{{1,63}}))?(?:/(tcp|udp))?")
 
 
 class Entry(NamedTuple):
@@ -58,7 +61,11 @@ def _entries(key: str, value: str) -> Iterator[Entry]:
     elif variable := not_filled_in(value):
         yield Entry(protocol, problem=_invalid(key, f"has a {variable}"))
     else:
-        yield from (_entry(key, protocol, word) for word in _words(value))
+        room = MOST_IN_RANGES
+        for word in _words(value):
+            entries = _of_word(key, protocol, word, room)
+            room -= len(entries) if len(entries) > 1 else 0
+            yield from entries
 
 
 def _words(value: str) -> Iterator[str]:
@@ -66,27 +73,47 @@ def _words(value: str) -> Iterator[str]:
     bare = re.sub(r"""(?m)#.*|^[ \t]*- |["'\[\]{}]""", "", value)
     # Blanks alone separate nothing: `15432 5432` would open a port that was meant as a backend.
     for item in re.split(r"[,;\n]", bare):
-        if word := ":".join(part.strip() for part in item.split(":")):
+        if word := "".join(part.strip() for part in re.split(r"([:-])", item)):
             yield word
 
 
-def _entry(key: str, protocol: str, word: str) -> Entry:
+def _of_word(key: str, protocol: str, word: str, room: int) -> list[Entry]:
+    """Return the ports of one entry. A range may have `room` of them."""
     match, shown = _ENTRY.fullmatch(word), f"has the entry {word[:80]!r}"
     if match is None:
         what = (
             f"{shown}, but each must be a public port and a port of the Service, with commas"
-            " between entries, such as 15432:5432, 2222:ssh"
+            " between entries, such as 15432:5432, 2222:ssh, 2456-2458"
         )
-        return Entry(protocol, problem=_invalid(key, what))
-    number, backend, written = int(match[1]), match[2] or match[1], (match[3] or protocol).lower()
-    if not 1 <= number <= _HIGHEST:
-        what = f"{shown}, but a public port must be from 1 to {_HIGHEST}"
-        return Entry(protocol, problem=_invalid(key, what))
-    host = Port(protocol, number).name
+        return [Entry(protocol, problem=_invalid(key, what))]
+    public, backend, written = _span(match[1]), match[2] or match[1], (match[3] or protocol).lower()
+    backends = _span(backend) if _NUMBERS.fullmatch(backend) else [backend]
+    if flaw := _flaw(public, backends, room):
+        return [Entry(protocol, problem=_invalid(key, f"{shown}, but {flaw}"))]
+    hosts = [Port(protocol, number).name for number in public]
     if written != protocol:
         what = f"{shown}, which belongs in {PREFIX}{written}-ports"
-        return Entry(protocol, host, problem=_invalid(key, what, host))
-    return Entry(protocol, host, int(backend) if backend.isdecimal() else backend)
+        host = hosts[0] if len(hosts) == 1 else ""
+        return [Entry(protocol, host, problem=_invalid(key, what, host or None))]
+    return [Entry(protocol, host, backends[at]) for at, host in enumerate(hosts)]
+
+
+def _span(numbers: str) -> range:
+    first, _, last = numbers.partition("-")
+    return range(int(first), int(last or first) + 1)
+
+
+def _flaw(public: range, backends: Sequence[int | str], room: int) -> str:
+    """Return the rule that an entry breaks; nothing if it breaks none."""
+    if not (public and backends):
+        return "a range must begin with its lower port"
+    if public[0] < 1 or public[-1] > _HIGHEST:
+        return f"a public port must be from 1 to {_HIGHEST}"
+    if len(public) != len(backends):
+        return "both sides must have the same number of ports, such as 3456-3458:2456-2458"
+    if len(public) > max(room, 1):
+        return f"the ranges of a list may have at most {MOST_IN_RANGES} ports together"
+    return ""
 
 
 def _invalid(key: str, what: str, host: str | None = None) -> Problem:

@@ -24,12 +24,12 @@ from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, paths, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
+from pic.planning.sources.foreign import reading
 from pic.planning.sources.selection import Selected
-from pic.planning.trail import Problem
+from pic.planning.trail import MOST_PORTS, Problem
+from pic.settings.parse import ForeignProtection, Settings
 from pic.settings.ports import allows
 
-# One Service can list 2,000 ports, and a report has a row for each that it accounts for.
-MOST_REFUSED = 50
 _READ = ("enabled", "tunnel-name")
 _OPEN = HttpConfig(sso=False, block_access=False)
 _OPERATOR = Problem(
@@ -50,7 +50,7 @@ class PortMerger(Merger):
                 yield _bare(resource)
 
     def _claims(self, service: Ingress) -> Iterator[Claim]:
-        options = _options(service)
+        options = options_of(service, self.settings)
         if options.enabled is Switch.OFF:
             self.notices.trail.ignored[service.key] = selection.DISABLED
             return
@@ -90,9 +90,8 @@ class PortMerger(Merger):
     def _perhaps_meant(self, service: Ingress, unread: Sequence[Entry]) -> Iterator[Claim]:
         """Hold each live port that the Service does not list, but that a broken entry may mean."""
         problems = {it.protocol: it.problem for it in reversed(unread) if it.problem}
-        unlisted = (
-            it for it in self.inventory.owned_by(service.key) if it.host not in service.hosts
-        )
+        listed = set(service.hosts) if problems else set()
+        unlisted = (it for it in self.inventory.owned_by(service.key) if it.host not in listed)
         held = {it.host: problems.get(_protocol(it)) for it in unlisted}
         yield from (Claim(host, service, blocked=why) for host, why in held.items() if why)
         for problem in () if any(held.values()) else problems.values():
@@ -144,7 +143,7 @@ class PortMerger(Merger):
     def _accounted(self, refused: Sequence[str], service: Ingress) -> list[str]:
         """Return the refused ports that get a row in reports: the first ones, and live ones."""
         live = set(self._owned(service))
-        return [it for at, it in enumerate(refused) if at < MOST_REFUSED or it in live]
+        return [it for at, it in enumerate(refused) if at < MOST_PORTS or it in live]
 
     def _alone(self, contest: Contest) -> Contest:
         """Leave a port with the Service that has it, or else give it to the oldest."""
@@ -184,10 +183,13 @@ def _protocol(value: HostOrPort) -> str:
     return value.port.protocol if value.port else ""
 
 
-def _options(service: Ingress) -> IngressOptions:
+def options_of(service: Ingress, settings: Settings) -> IngressOptions:
     """Return what a Service asks for besides its ports, as far as a port can do it."""
     written = {key: it for key, it in service.annotations.items() if not names.is_port_list(key)}
-    known = (name for name in annotations.NAMES if name not in _READ)
+    # A port can do `sso: "false"`, which says that everyone may connect.
+    is_public = annotations.switch(written, f"{PREFIX}sso") is Switch.OFF
+    usable = (*_READ, "sso") if is_public else _READ
+    known = (name for name in annotations.NAMES if name not in usable)
     idle = [name for name in known if f"{PREFIX}{name}" in written]
     read = {key: it for key, it in written.items() if key.removeprefix(PREFIX) not in idle}
     options = annotations.read(read, service.labels)
@@ -195,6 +197,9 @@ def _options(service: Ingress) -> IngressOptions:
         options = annotations.with_misplaced(options, stray, "in metadata.annotations")
     if service.misplaced:
         options = annotations.with_misplaced(options, service.misplaced, "on the Service")
+    if settings.foreign_protection is not ForeignProtection.IGNORE:
+        others = reading.read(service.annotations)
+        options = replace(options, unguarded=reading.unguarded(service, options, others))
     if not idle:
         return options
     cannot = Problem(Reason.TARGET_CANNOT, f"a port cannot do {', '.join(idle)}: it goes without")

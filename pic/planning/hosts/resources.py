@@ -7,7 +7,7 @@ public ports of Services.
 """
 
 from collections.abc import Iterable, Sequence
-from dataclasses import fields
+from dataclasses import fields, replace
 
 from pic.model import names
 from pic.model.plan import Resource
@@ -21,6 +21,7 @@ from pic.planning.ownership import departures
 from pic.planning.ownership.inventory import Inventory, left_behind_notices, repaired_label_notices
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import deletions
+from pic.planning.sources.foreign import backends
 from pic.planning.sources.selection import select
 from pic.planning.trail import NoticeLog
 
@@ -30,6 +31,7 @@ def plan(request: PlanRequest, rules: HostRules, notices: NoticeLog) -> tuple[Re
 
     Without an answer of Pangolin itself there is none: its hosts stay as they are.
     """
+    request = replace(request, snapshot=backends.guarded(request.snapshot))
     snapshot, settings = request.snapshot, request.settings
     if snapshot.silent:
         return ()

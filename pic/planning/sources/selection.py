@@ -171,7 +171,8 @@ def select(
 def _words(ingress: Ingress) -> object:
     """Return all that `options_of` reads. Many Ingresses of a namespace say the same."""
     written = tuple(ingress.annotations.items()), tuple(ingress.labels.items())
-    return ingress.kind, ingress.namespace, written, ingress.slips.stray, ingress.misplaced
+    elsewhere = ingress.slips.stray, ingress.misplaced, ingress.guards
+    return ingress.kind, ingress.namespace, written, elsewhere
 
 
 def options_of(
@@ -187,13 +188,13 @@ def options_of(
     options = annotations.read(ingress.annotations, ingress.labels, ingress.namespace, inherited)
     if stray := ingress.slips.stray:
         options = annotations.with_misplaced(options, stray, "in metadata.annotations")
-    if not (ingress.annotations or ingress.misplaced):
+    if not (ingress.annotations or ingress.misplaced or ingress.guards):
         return options
     if ingress.misplaced and not reading.is_decided(options, ingress.annotations):
         options = annotations.with_misplaced(options, ingress.misplaced, f"on the {ingress.kind}")
     others = reading.read(ingress.annotations)
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
-    unguarded = () if ignoring else reading.protecting(others, options, ingress.annotations)
+    unguarded = () if ignoring else reading.unguarded(ingress, options, others)
     problem = reading.without_effect(others, unguarded)
     problems = (*options.problems, *([problem] if problem else []), *_stray_ports(ingress))
     return replace(options, unguarded=unguarded, problems=problems)

@@ -1,9 +1,11 @@
 """Tests what a move from another controller changes for each Ingress, and how it is printed."""
 
 from pic.model.ingress import Ingress, IngressPath, PathType, Rule
-from pic.planning.sources.foreign import moving
-from pic.planning.sources.foreign.moving import Moves
+from pic.model.plan import Snapshot
+from pic.planning.explain import moving
+from pic.planning.explain.moving import Moves
 from pic.report import move_report
+from pic.settings.parse import Settings
 
 NGINX = "nginx.ingress.kubernetes.io/"
 OURS = "pangolin.ingress.k8s.io/"
@@ -20,7 +22,7 @@ def ingress(
 
 
 def moves(*ingresses: Ingress, name: str = "nginx") -> Moves:
-    return moving.moves(ingresses, name)
+    return moving.moves(Snapshot(ingresses=ingresses), moving.controller_named(name), Settings())
 
 
 WORLD = (

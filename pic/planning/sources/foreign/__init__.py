@@ -1,6 +1,7 @@
 """Knows the annotations of other controllers, and what becomes of them under pic.
 
-`nginx`, `proxies` and `clouds` hold the table, made from the public documentation of the
-controllers. `words` says what a row means, and `reading` applies the table to an Ingress.
+`nginx`, `proxies`, `clouds`, `balancers` and `peers` hold the table, made from the public
+documentation of the controllers. `words` says what a row means, and `reading` applies the table to
+a source. `backends` adds what protects a source at its Services.
 docs/moving-from-another-controller.md is generated from it.
 """

@@ -1,5 +1,6 @@
 """Lists the annotations of the controllers of clouds and platforms."""
 
+from pic.model.names import INGRESS, SERVICE
 from pic.planning.sources.foreign.words import Controller
 
 ALB = Controller(
@@ -50,13 +51,14 @@ ALB = Controller(
     target-node-labels | setup | nodes that get requests
     target-control-port.* | setup | control of targets
     multi-cluster-target-group | setup | target groups over several clusters
-    healthcheck-* | tuning | checks the pods
+    healthcheck-* | health | checks the pods
     healthy-threshold-count | tuning | checks the pods
     unhealthy-threshold-count | tuning | checks the pods
-    success-codes | tuning | checks the pods
+    success-codes | health | checks the pods
     frontend-nlb-* | setup | load balancer in front
     enable-frontend-nlb | setup | load balancer in front
     """,
+    kinds=(INGRESS, SERVICE),
 )
 
 GCE = Controller(
@@ -86,6 +88,7 @@ GCE = Controller(
     kubernetes.io/ingress.global-static-ip-name | setup | address of the load balancer
     kubernetes.io/ingress.regional-static-ip-name | setup | address of the load balancer
     """,
+    kinds=(INGRESS, SERVICE),
 )
 
 AZURE = Controller(
@@ -100,7 +103,7 @@ AZURE = Controller(
     appgw-ssl-profile | certificate | TLS profile, which may ask for a client certificate
     backend-protocol | scheme | protocol of the backend: http or https
     backend-path-prefix | rewrite | changes the path that the backend gets
-    backend-hostname | headers | sets the Host header for the backend
+    backend-hostname | host-header | sets the Host header for the backend
     rewrite-rule-set* | rewrite | changes headers and paths
     hostname-extension | host | answers for more hosts
     ssl-redirect | https | redirects to HTTPS
@@ -109,7 +112,7 @@ AZURE = Controller(
     cookie-based-affinity* | sticky | leads a visitor to the same pod
     request-timeout | tuning | time to wait for the backend
     connection-draining* | tuning | time for a pod that goes
-    health-probe-* | tuning | checks the pods
+    health-probe-* | health | checks the pods
     override-frontend-port | setup | port of the gateway
     rule-priority | routing | order of the rules
     """,
@@ -150,7 +153,7 @@ OPENSHIFT = Controller(
     set-forwarded-headers | headers | headers Forwarded and X-Forwarded-For
     timeout* | tuning | timeouts
     balance | tuning | how the pod is chosen
-    disable_cookies | sticky | leads a visitor to the same pod
+    disable_cookies | setup | turns sticky sessions off, as they are here
     pod-concurrent-connections | tuning | connections to a pod
     """,
     """

@@ -18,8 +18,8 @@ INGRESS_NGINX = Controller(
     """
     auth-url | login | asks an external service about each request
     auth-signin | detail | sends visitors without a session to a login page
-    auth-type | login | asks for a name and a password (basic or digest)
-    auth-secret | login | names the Secret with the names and passwords
+    auth-type | basic | asks for a name and a password (basic or digest)
+    auth-secret | basic | names the Secret with the names and passwords
     auth-realm | detail | text of the password dialog
     auth-secret-type | detail | form of the Secret with the passwords
     auth-signin-redirect-param | detail | parameter of the login page
@@ -54,7 +54,6 @@ INGRESS_NGINX = Controller(
     secure-backends | scheme | speaks HTTPS to the backend
     grpc-backend | scheme | speaks gRPC to the backend
     rewrite-target | rewrite | changes the path that the backend gets
-    add-base-url | rewrite | adds a base tag to pages
     x-forwarded-prefix | headers | tells the backend the part of the path that a rewrite took away
     use-regex | regex | reads paths as regular expressions
     app-root | redirect | redirects / to another path
@@ -127,7 +126,7 @@ F5_NGINX = Controller(
     ),
     ("nginx", "nginx-*"),
     """
-    basic-auth-secret | login | asks for a name and a password
+    basic-auth-secret | basic | asks for a name and a password
     basic-auth-realm | detail | text of the password dialog
     policies | plugins | policies, such as access lists, JWT, OIDC or client certificates
     server-snippets | snippet | nginx configuration of the host
@@ -168,7 +167,7 @@ F5_NGINX = Controller(
     nginx.com/jwt-token | detail | where the JSON Web Token is
     nginx.com/jwt-login-url | detail | where visitors without a token go
     nginx.com/sticky-cookie-services | sticky | leads a visitor to the same pod
-    nginx.com/health-checks* | tuning | checks the pods
+    nginx.com/health-checks* | health | checks the pods
     nginx.com/slow-start | tuning | lets a new pod begin slowly
     appprotect.f5.com/app-protect-enable | firewall | filters requests with App Protect
     appprotect.f5.com/app-protect-policy | firewall | policy of App Protect

@@ -1,23 +1,75 @@
 """Lists the annotations of the other controllers for Pangolin."""
 
+from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
 from pic.planning.sources.foreign.words import Controller
 
-# It shares class and prefix with pic, so only the keys that pic does not have are its own.
+# It shares class and prefix with pic, so only the keys that pic does not have are its own. It sends
+# no `sso` without the annotation, and Pangolin gives each new resource a login.
 CORELYR = Controller(
     "corelyr",
     "pangolin-ingress-controller of corelyr",
     "https://github.com/corelyr-oss/pangolin-ingress-controller",
     (),
-    (),
+    ("pangolin",),
     "",
     """
-    pangolin.ingress.k8s.io/email-whitelist | login | lets these addresses pass
-    pangolin.ingress.k8s.io/email-whitelist-enabled | login | asks for a code sent by email
-    pangolin.ingress.k8s.io/role-ids | login | lets these roles pass
-    pangolin.ingress.k8s.io/user-ids | login | lets these users pass
+    pangolin.ingress.k8s.io/email-whitelist | emails | lets these addresses pass
+    pangolin.ingress.k8s.io/email-whitelist-enabled | emails | asks for a code sent by email
+    pangolin.ingress.k8s.io/role-ids | members | lets these roles pass
+    pangolin.ingress.k8s.io/user-ids | members | lets these users pass
     pangolin.ingress.k8s.io/apply-rules | allowed | applies the rules of the dashboard
+    pangolin.ingress.k8s.io/skip-to-idp-id | dashboard | sends visitors to an identity provider
+    pangolin.ingress.k8s.io/post-auth-path | dashboard | where visitors land after the login
+    pangolin.ingress.k8s.io/ssl | https | serves HTTPS
+    pangolin.ingress.k8s.io/set-host-header | host-header | sets the Host header for the backend
+    pangolin.ingress.k8s.io/headers | headers | sets headers for the backend
+    pangolin.ingress.k8s.io/healthcheck-enabled | health | checks the backend
+    pangolin.ingress.k8s.io/healthcheck-path | health | path of the check
+    pangolin.ingress.k8s.io/healthcheck-scheme | health | scheme of the check
+    pangolin.ingress.k8s.io/healthcheck-mode | health | mode of the check
+    pangolin.ingress.k8s.io/healthcheck-hostname | health | host of the check
+    pangolin.ingress.k8s.io/healthcheck-port | health | port of the check
+    pangolin.ingress.k8s.io/healthcheck-interval | health | time between two checks
+    pangolin.ingress.k8s.io/healthcheck-unhealthy-interval | health | the same after a failure
+    pangolin.ingress.k8s.io/healthcheck-timeout | health | time for one check
+    pangolin.ingress.k8s.io/healthcheck-headers | health | headers of the check
+    pangolin.ingress.k8s.io/healthcheck-follow-redirects | health | the check follows redirects
+    pangolin.ingress.k8s.io/healthcheck-method | health | HTTP method of the check
+    pangolin.ingress.k8s.io/healthcheck-status | health | the healthy status
+    pangolin.ingress.k8s.io/healthcheck-tls-server-name | health | TLS server name of the check
+    pangolin.ingress.k8s.io/resource-id | record | written by the controller: id of the resource
+    pangolin.ingress.k8s.io/resource-ids | record | written by the controller: id of each host
+    pangolin.ingress.k8s.io/password-hash | record | written by the controller: last password
+    pangolin.ingress.k8s.io/pincode-hash | record | written by the controller: last PIN
     """,
+    login_switch="pangolin.ingress.k8s.io/sso",
 )
+
+# The two tools of home-operations have nearly the same annotations, on routes and on Services.
+_OF_HOME_OPERATIONS = """
+    auth-sso | login | requires a login
+    auth-sso-roles | members | lets these roles pass
+    auth-sso-users | members | lets these users pass
+    auth-sso-* | login | identity provider of the login
+    auth-whitelist-users | emails | lets these addresses pass
+    auth-secret | secret | names the Secret with a password, a PIN or a basic login
+    rules | allowed | allows or denies visitors
+    enabled | opt-out | false exposes nothing
+    target-enabled | opt-out | false sends no request to the backend
+    name | name | name of the resource
+    ssl | https | serves HTTPS
+    host-header | host-header | sets the Host header for the backend
+    tls-server-name | server-name | sets the TLS server name for the backend
+    headers | headers | sets headers for the backend
+    method | scheme | protocol of the backend
+    maintenance-* | dashboard | shows a maintenance page
+    full-domain | source | host of a Service
+    target-path* | source | the paths that are served
+    target-rewrite-* | rewrite | changes the path that the backend gets
+    target-priority | routing | order of the paths
+    port | ports | the port of a Service that is exposed
+    protocol | ports | TCP or UDP
+    all-ports | ports | exposes each port of a Service"""
 
 HOME_OPERATIONS = Controller(
     "home-operations",
@@ -25,34 +77,50 @@ HOME_OPERATIONS = Controller(
     "https://github.com/home-operations/pangolin-operator",
     ("pangolin-operator/",),
     (),
-    """
-    auth-sso | login | requires a login
-    auth-sso-* | login | roles, users and identity provider of the login
-    auth-whitelist-users | login | lets these addresses pass
-    auth-secret | login | names the Secret with the credentials
-    rules | allowed | allows or denies visitors
-    host-header | host-header | sets the Host header for the backend
-    tls-server-name | server-name | sets the TLS server name for the backend
-    method | scheme | protocol of the backend
+    f"""{_OF_HOME_OPERATIONS}
+    site-* | site | the site that exposes it
     """,
+    kinds=(HTTP_ROUTE, SERVICE),
 )
 
+NEWT_SIDECAR = Controller(
+    "newt-sidecar",
+    "newt-sidecar",
+    "https://github.com/home-operations/newt-sidecar",
+    ("newt-sidecar/",),
+    (),
+    f"""{_OF_HOME_OPERATIONS}
+    target-healthcheck | health | checks the backend
+    target-internal-port | setup | port of the target inside the tunnel
+    """,
+    kinds=(HTTP_ROUTE, SERVICE),
+)
+
+# It takes routes by the class of their Gateway, which pic does not read, so each route may be its.
 P3L1 = Controller(
     "p3l1",
     "pangolin-gateway of p3l1",
     "https://github.com/p3l1/pangolin-gateway",
     ("pangolin.p3l1.de/",),
-    (),
+    ("*",),
     """
-    basic-auth | login | asks for a name and a password
-    roles | login | lets these roles pass
-    users | login | lets these users pass
+    basic-auth | basic | asks for a name and a password
+    roles | members | lets these roles pass
+    users | members | lets these users pass
     access-rules | allowed | allows or denies visitors
+    mtls-ca* | certificate | asks visitors for a client certificate
+    site | site | the site that exposes it
+    display-name | name | name of the resource
+    maintenance-* | dashboard | shows a maintenance page
     """,
+    kinds=(HTTP_ROUTE,),
+    login_switch="pangolin.p3l1.de/sso",
 )
 
-# Stands for a controller that is known only by "pangolin" in its prefix.
-UNLISTED = Controller("", "another controller for Pangolin", "", (), (), "")
+# Stands for a controller that is known only by the words of its annotations.
+UNLISTED = Controller(
+    "", "another controller for Pangolin", "", (), (), "", kinds=(INGRESS, HTTP_ROUTE, SERVICE)
+)
 
-PEERS = (CORELYR, HOME_OPERATIONS, P3L1)
+PEERS = (CORELYR, HOME_OPERATIONS, NEWT_SIDECAR, P3L1)
 KEYS = frozenset(word.key for peer in PEERS for word in peer.words)

@@ -1,5 +1,6 @@
 """Lists the annotations of the other controllers that run a proxy in the cluster."""
 
+from pic.model.names import INGRESS, SERVICE
 from pic.planning.sources.foreign.words import Controller
 
 TRAEFIK = Controller(
@@ -15,16 +16,17 @@ TRAEFIK = Controller(
     router.pathmatcher | regex | how paths match: Path, PathPrefix or PathRegexp
     router.rulesyntax | detail | version of the rules
     router.tls | tls | serves HTTPS
-    router.tls.* | tls | certificates and TLS options
+    router.tls.options | certificate | TLS options, which may ask for a client certificate
+    router.tls.* | tls | certificates
     router.observability.* | setup | logs, metrics and traces
     service.serversscheme | scheme | protocol of the backend: http, https or h2c
     service.serverstransport | tuning | TLS and timeouts of the backend
-    service.passhostheader | headers | sends the host of the visitor to the backend
+    service.passhostheader | visitors-host | sends the host of the visitor to the backend
     service.nativelb | setup | sends to the Service in place of its pods, as pic does
     service.nodeportlb | setup | sends to the node ports
     service.sticky.* | sticky | leads a visitor to the same pod
-    auth-type | login | asks for a name and a password (Traefik 1)
-    auth-secret | login | names the Secret with the passwords (Traefik 1)
+    auth-type | basic | asks for a name and a password (Traefik 1)
+    auth-secret | basic | names the Secret with the passwords (Traefik 1)
     auth-url | login | asks an external service about each request (Traefik 1)
     whitelist-source-range | allowed | allows only these addresses (Traefik 1)
     rule-type | rewrite | how paths match, and whether they are stripped (Traefik 1)
@@ -34,7 +36,7 @@ TRAEFIK = Controller(
     redirect-entry-point | https | redirects to HTTPS (Traefik 1)
     redirect-* | redirect | redirects requests (Traefik 1)
     rate-limit | limits | limits requests (Traefik 1)
-    preserve-host | headers | sends the host of the visitor to the backend (Traefik 1)
+    preserve-host | visitors-host | sends the host of the visitor to the backend (Traefik 1)
     frontend-entry-points | setup | entry points (Traefik 1)
     """,
 )
@@ -46,8 +48,8 @@ HAPROXY = Controller(
     ("haproxy.org/", "haproxy.com/"),
     ("haproxy", "haproxy-*"),
     """
-    auth-type | login | asks for a name and a password
-    auth-secret | login | names the Secret with the passwords
+    auth-type | basic | asks for a name and a password
+    auth-secret | basic | names the Secret with the passwords
     auth-realm | detail | text of the password dialog
     whitelist | allowed | allows only these addresses
     allow-list | allowed | allows only these addresses
@@ -62,7 +64,7 @@ HAPROXY = Controller(
     server-ca | tuning | checks the certificate of the backend
     server-crt | tuning | client certificate for the backend
     path-rewrite | rewrite | changes the path that the backend gets
-    set-host | headers | sets the Host header for the backend
+    set-host | host-header | sets the Host header for the backend
     request-set-header | headers | sets headers for the backend
     response-set-header | headers | sets headers of responses
     request-redirect | redirect | redirects every request
@@ -74,7 +76,7 @@ HAPROXY = Controller(
     cookie-persistence* | sticky | leads a visitor to the same pod
     load-balance | tuning | how the pod is chosen
     pod-maxconn | tuning | connections to a pod
-    check* | tuning | checks the pods
+    check* | health | checks the pods
     timeout-* | tuning | timeouts
     forwarded-for | headers | header X-Forwarded-For
     src-ip-header | headers | header with the address of the visitor
@@ -84,6 +86,7 @@ HAPROXY = Controller(
     scale-server-slots | setup | places for pods
     standalone-backend | setup | a backend of its own
     """,
+    kinds=(INGRESS, SERVICE),
 )
 
 HAPROXY_INGRESS = Controller(
@@ -95,7 +98,7 @@ HAPROXY_INGRESS = Controller(
     """
     auth-url | login | asks an external service about each request
     auth-signin | detail | sends visitors without a session to a login page
-    auth-secret | login | asks for a name and a password
+    auth-secret | basic | asks for a name and a password
     auth-realm | detail | text of the password dialog
     auth-headers-* | detail | headers of the request to the external service
     auth-method | detail | HTTP method of the request to the external service
@@ -115,6 +118,7 @@ HAPROXY_INGRESS = Controller(
     config-frontend* | snippet | HAProxy configuration of the frontend
     backend-protocol | scheme | protocol of the backend: h1, h2, h1-ssl, h2-ssl
     secure-backends | scheme | speaks HTTPS to the backend
+    secure-sni | server-name | sets the TLS server name for the backend
     secure-* | tuning | certificates and names of TLS to the backend
     path-type | regex | how paths match: begin, exact, prefix or regex
     path-type-order | routing | order of the ways to match
@@ -132,16 +136,17 @@ HAPROXY_INGRESS = Controller(
     limit-* | limits | limits requests and connections of each address
     affinity | sticky | leads a visitor to the same pod
     session-cookie-* | sticky | cookie of sticky sessions
-    blue-green-* | canary | splits requests between groups of pods
+    blue-green-* | routing | splits requests between groups of pods
     balance-algorithm | tuning | how the pod is chosen
     proxy-body-size | tuning | size of a request
     timeout-* | tuning | timeouts
     maxconn-server | tuning | connections to a pod
-    health-check-* | tuning | checks the pods
+    health-check-* | health | checks the pods
     service-upstream | setup | sends to the Service in place of its pods, as pic does
     http-header-match* | routing | routes by headers
-    tcp-service-* | routing | serves plain TCP
+    tcp-service-* | ports | serves plain TCP
     """,
+    kinds=(INGRESS, SERVICE),
 )
 
 KONG = Controller(
@@ -158,8 +163,8 @@ KONG = Controller(
     strip-path | rewrite | takes the path of the rule off the request
     path | rewrite | puts a path in front of the request
     rewrite | rewrite | changes the path that the backend gets
-    preserve-host | headers | sends the host of the visitor to the backend
-    host-header | headers | sets the Host header for the backend
+    preserve-host | visitors-host | sends the host of the visitor to the backend
+    host-header | host-header | sets the Host header for the backend
     host-aliases | host | answers for more hosts
     methods | routing | serves only these HTTP methods
     headers* | routing | routes by headers
@@ -184,6 +189,7 @@ KONG = Controller(
     plugins.konghq.com | plugins | plugins (older releases)
     configuration.konghq.com | routing | settings of a KongIngress (older releases)
     """,
+    kinds=(INGRESS, SERVICE),
 )
 
 CONTOUR = Controller(
@@ -214,7 +220,7 @@ APISIX = Controller(
     ("k8s.apisix.apache.org/",),
     ("apisix",),
     """
-    auth-type | login | asks for a password, a key or a token
+    auth-type | basic | asks for a password, a key or a token
     auth-uri | login | asks an external service about each request
     auth-ssl-verify | detail | checks the certificate of the external service
     auth-request-headers | detail | headers of the request to the external service
@@ -257,7 +263,7 @@ SKIPPER = Controller(
     skipper-loadbalancer | tuning | how the pod is chosen
     skipper-backend-protocol | scheme | protocol of the backend
     ratelimit | limits | limits requests
-    backend-weights | canary | splits requests between Services
+    backend-weights | routing | splits requests between Services
     aws-load-balancer-* | setup | load balancer in front
     """,
 )

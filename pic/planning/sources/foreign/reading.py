@@ -10,9 +10,12 @@ from functools import cache, lru_cache
 
 from pic.core.frozen import frozen
 from pic.model.access import DENY
+from pic.model.ingress import Ingress
+from pic.model.names import SERVICE
 from pic.model.notices import Reason
-from pic.planning.sources.annotations import LOOK_ALIKES, PREFIX, IngressOptions
-from pic.planning.sources.foreign import clouds, nginx, peers, proxies
+from pic.model.ports import Port
+from pic.planning.sources.annotations import FALSE, LOOK_ALIKES, PREFIX, IngressOptions
+from pic.planning.sources.foreign import balancers, clouds, nginx, peers, proxies
 from pic.planning.sources.foreign.words import Controller, Effect, Topic, Word
 from pic.planning.trail import Problem
 
@@ -34,15 +37,15 @@ CONTROLLERS = (
     *peers.PEERS,
 )
 
-_OFF = frozenset({"", "false", "no", "off", "n", "0", "none", "null", "disabled"})
+_OFF = frozenset({"", "false", "no", "off", "n", "0", "none", "null", "disabled", "[]"})
 # Values that ask for no more than what happens here anyway.
 _DEFAULTS: Mapping[Topic, frozenset[str]] = {
     Topic.SCHEME: frozenset({"http", "http1", "h1", "auto_http"}),
     Topic.CERTIFICATE: frozenset({"optional", "optional_no_ca"}),
     Topic.REGEX: frozenset({"prefix", "exact", "begin", "path", "pathprefix"}),
     Topic.PASSTHROUGH: frozenset({"edge"}),
+    Topic.INTERNAL: frozenset({"internet-facing", "internet", "external", "public"}),
 }
-_INTERNAL = frozenset({"internal", "true"})
 _EVERYBODY = frozenset({"0.0.0.0/0", "::/0", "*"})
 _CHECKS_VISITORS = re.compile(
     r"(^|[\s;{])(deny|allow|auth_basic|auth_request|auth_jwt|ssl_verify_client)\s"
@@ -55,7 +58,10 @@ _PROTECTING = re.compile(
 )
 # Below a prefix that names Pangolin, its own words for access protect too.
 _OF_PANGOLIN = re.compile(r"(?<!disable-)\b(sso|roles?|users?|rules?|pin(code)?|policy)\b")
+# Tools that write blueprints take any prefix, but these names are theirs alone.
+_OF_BLUEPRINTS = re.compile(r"auth-(sso(-roles|-users|-idp)?|whitelist-users)")
 _GUESSED = "its name says that it limits who may enter"
+_BY_DEFAULT = "a host has a login there unless {} is false"
 
 
 @frozen
@@ -97,11 +103,25 @@ def kept(key: str, value: object) -> str | None:
     match = find(key)
     # What another tool wrote cannot be a map, except in a file, where it asks for something.
     text = value if isinstance(value, str) or value is None else "true"
-    if match is None or effect(match[1], text) is Effect.NONE:
+    if match is None:
         return None
-    topic = match[1].topic
-    protects = topic is Topic.SNIPPET and effect(match[1], text) is Effect.PROTECTS
-    return "deny all" if protects else "true"
+    controller, word = match
+    lost = effect(word, text)
+    if lost is Effect.NONE:
+        # The key alone shows whose the source is, and so that it has a login there.
+        return "" if controller.login_switch else None
+    if word.topic is Topic.OPT_OUT:
+        return "false"
+    return "deny all" if word.topic is Topic.SNIPPET and lost is Effect.PROTECTS else "true"
+
+
+def kept_at_backend(key: str, value: object) -> str | None:
+    """Return the same for a Service that is only a backend, where few controllers read any."""
+    match = find(key)
+    # A load balancer is another way to the Service, which requests for a host never took.
+    if match is None or match[0] is balancers.LOAD_BALANCERS or SERVICE not in match[0].kinds:
+        return None
+    return None if match[1].topic is Topic.OPT_OUT else kept(key, value)
 
 
 def effect(word: Word, value: str | None) -> Effect:
@@ -115,8 +135,8 @@ def effect(word: Word, value: str | None) -> Effect:
 
 
 def _asks(topic: Topic, text: str) -> bool:
-    if topic is Topic.INTERNAL:
-        return text in _INTERNAL
+    if topic is Topic.OPT_OUT:
+        return text in FALSE
     if topic is Topic.ALLOWED:
         parts = {part.strip() for part in re.split(r"[,\s]+", text)} - {""}
         return bool(parts) and not parts & _EVERYBODY and text not in _OFF
@@ -131,18 +151,22 @@ def find(key: str) -> tuple[Controller, Word] | None:
         return exact
     if LOOK_ALIKES.labelled(key):
         return None
-    prefix, slash, name = key.partition("/")
-    prefix += slash
+    prefix = key[: key.find("/") + 1]
     for begin, match in index.open_ended.get(prefix, ()):
         if key.startswith(begin):
             controller, word = match
             return controller, Word(key, word.topic, word.there)
-    owner = index.prefixes.get(prefix)
-    is_peer = "pangolin" in prefix
-    if owner is None and not is_peer:
-        return None
+    return _guessed(key, index.prefixes.get(prefix))
+
+
+def _guessed(key: str, owner: Controller | None) -> tuple[Controller, Word] | None:
+    """Return a row for an annotation that the table does not have, by its prefix and its name."""
     # A boundary is where the name has a dot, a dash or an underscore.
-    words = name.lower().replace("_", "-")
+    prefix, _, words = key.lower().replace("_", "-").partition("/")
+    is_peer = "pangolin" in prefix or "newt" in prefix.split(".")[0].split("-")
+    if owner is None and not is_peer and not _OF_BLUEPRINTS.fullmatch(words):
+        is_closed = balancers.restricts(f"{prefix}/{words}")
+        return (balancers.LOAD_BALANCERS, Word(key, Topic.ALLOWED, _GUESSED)) if is_closed else None
     protects = _PROTECTING.search(words) or (is_peer and _OF_PANGOLIN.search(words))
     if owner is None:
         return (peers.UNLISTED, Word(key, Topic.LOGIN, _GUESSED)) if protects else None
@@ -171,7 +195,7 @@ class _Index:
 @cache
 def _index() -> _Index:
     index = _Index({}, {}, {})
-    for controller in CONTROLLERS:
+    for controller in (*CONTROLLERS, balancers.LOAD_BALANCERS):
         for prefix in controller.prefixes:
             index.prefixes.setdefault(prefix, controller)
         for word in _everywhere(controller):
@@ -198,11 +222,49 @@ def _everywhere(controller: Controller) -> Iterator[Word]:
 
 MOST_KEYS = 10
 _SSO = f"{PREFIX}sso"
+_FOR_PORTS = (
+    f"pic cannot limit who connects to a port. Take it off the list, or set {_SSO} to false on the"
+    " Service if everyone may connect"
+)
 
 
 def is_decided(options: IngressOptions, annotations: Mapping[str, str | None]) -> bool:
     """Say whether annotations of ours say who may open the hosts; `sso: "false"` does too."""
     return options.restricts or _SSO in annotations
+
+
+def implied(
+    source: Ingress, others: Sequence[Found], origin: Controller | None = None
+) -> Iterator[Found]:
+    """Yield what protects a source although none of its annotations says so.
+
+    Args:
+        source: An Ingress, a route or a Service.
+        others: Its annotations of other controllers.
+        origin: The controller that it comes from, if the user has said so.
+    """
+    for guard in source.guards:
+        if match := find(guard.partition(" ")[0]):
+            yield Found(match[0], Word(guard, match[1].topic, match[1].there), Effect.PROTECTS)
+    # Whoever misspells an annotation of ours does not come from elsewhere for that.
+    signs = (it.controller for it in others if it.word.topic is not Topic.HEALTH)
+    for peer in dict.fromkeys((*signs, *([origin] if origin else ()))):
+        switch = peer.login_switch
+        if not switch or switch in source.annotations or source.kind not in peer.kinds:
+            continue
+        if not any(it.controller is peer and it.effect is Effect.PROTECTS for it in others):
+            word = Word(
+                f"the default login of {peer.title}", Topic.LOGIN, _BY_DEFAULT.format(switch)
+            )
+            yield Found(peer, word, Effect.PROTECTS)
+
+
+def unguarded(source: Ingress, options: IngressOptions, others: Sequence[Found]) -> tuple[str, ...]:
+    """Return all that protects a source elsewhere, and that no annotation of ours replaces."""
+    found = (*others, *implied(source, others))
+    # A Service that lists a port has opted in.
+    counting = [it for it in found if source.kind != SERVICE or it.word.topic is not Topic.OPT_OUT]
+    return protecting(counting, options, source.annotations)
 
 
 def protecting(
@@ -223,19 +285,25 @@ def unprotected(host: str, options: IngressOptions, *, hold: bool) -> Problem:
     """Return the warning about a host that only another controller protects.
 
     Args:
-        host: The public host.
+        host: The public host, or the name of a port.
         options: Has the annotations and policies that protect it there.
         hold: The host is not exposed for this reason.
     """
     keys = options.unguarded
-    effect = "so the host is not exposed" if hold else "so the host is public"
-    verb = "has" if len(keys) == 1 else "have"
+    lost = f"{_listed(keys)} {'has' if len(keys) == 1 else 'have'} no effect here"
     shared = [key for key in keys if key.startswith(PREFIX)]
+    if Port.named(host):
+        effect = "is not opened" if hold else "is open to everyone"
+        way_out = f"remove {_listed(shared)} if everyone may connect" if shared else _FOR_PORTS
+        return Problem(Reason.FOREIGN_PROTECTION, f"{lost}, so {host} {effect}: {way_out}", host)
     public = f"remove {_listed(shared)}" if shared else "to false"
     message = (
-        f"{_listed(keys)} {verb} no effect here, {effect}: set {_SSO} to true to require a login,"
-        f" or {public} if it should be public"
+        f"{lost}, so the host is {'not exposed' if hold else 'public'}: set {_SSO} to true to"
+        f" require a login, or {public} if it should be public"
     )
+    words = filter(None, (find(key.partition(" ")[0]) for key in keys))
+    for closest in filter(None, dict.fromkeys(word.closest for _, word in words)):
+        message += f". Alternatively, {closest}"
     if options.access.rules:
         message += ". Its rules count if they open no path, and end with deny path /*"
     return Problem(Reason.FOREIGN_PROTECTION, message, host)

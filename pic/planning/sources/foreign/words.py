@@ -10,10 +10,12 @@ from dataclasses import field
 from enum import StrEnum
 
 from pic.core.frozen import frozen
+from pic.model.names import INGRESS
 
 _SSO = 'set `pangolin.ingress.k8s.io/sso: "true"` to require a login'
-# Only Pangolin itself can do these, not an operator.
-_RULES = "no limit by address; with pangolin-api, write `pangolin.ingress.k8s.io/rules`"
+# Only Pangolin itself can do some things, not an operator.
+_API = "with pangolin-api"
+_OURS = "pangolin.ingress.k8s.io/"
 
 
 class Effect(StrEnum):
@@ -34,6 +36,12 @@ class Topic(StrEnum):
     """What happens here to what an annotation asks for."""
 
     LOGIN = "login"
+    BASIC = "basic"
+    SECRET = "secret"  # noqa: S105 - the name of a topic
+    MEMBERS = "members"
+    EMAILS = "emails"
+    OPT_OUT = "opt-out"
+    GATEWAY = "gateway"
     ALLOWED = "allowed"
     DENIED = "denied"
     CERTIFICATE = "certificate"
@@ -50,6 +58,14 @@ class Topic(StrEnum):
     HEADERS = "headers"
     HOST_HEADER = "host-header"
     SERVER_NAME = "server-name"
+    VISITORS_HOST = "visitors-host"
+    HEALTH = "health"
+    SITE = "site"
+    PORTS = "ports"
+    SOURCE = "source"
+    DASHBOARD = "dashboard"
+    NAME = "name"
+    RECORD = "record"
     LIMITS = "limits"
     ROUTING = "routing"
     TUNING = "tuning"
@@ -71,21 +87,41 @@ class Remedy:
     Attributes:
         effect: What an annotation of this topic loses.
         here: What happens here in its place, and what to use.
+        closest: What comes closer to its protection than `sso`, for the warning.
     """
 
     effect: Effect
     here: str
+    closest: str = ""
+
+
+def _protection(closest: str) -> Remedy:
+    return Remedy(Effect.PROTECTS, f"{closest}; else {_SSO}", closest)
 
 
 REMEDIES: Mapping[Topic, Remedy] = {
     Topic.LOGIN: Remedy(Effect.PROTECTS, _SSO),
-    Topic.ALLOWED: Remedy(Effect.PROTECTS, f"{_RULES} that end with `deny path /*`, else {_SSO}"),
-    Topic.DENIED: Remedy(Effect.PROTECTS, f"{_RULES}, else {_SSO}"),
+    Topic.BASIC: _protection(
+        f"{_API}, `{_OURS}basic-auth-secret-ref` names a Secret with a username and a password in"
+        " clear text"
+    ),
+    Topic.SECRET: _protection(
+        f"{_API}, `{_OURS}password-secret-ref`, `pincode-secret-ref` and `basic-auth-secret-ref`"
+        " name a Secret each"
+    ),
+    Topic.MEMBERS: _protection(f"{_API}, `{_OURS}sso-roles` and `sso-users` name who may log in"),
+    Topic.EMAILS: _protection(f"{_API}, `{_OURS}whitelist-emails` lets addresses pass with a code"),
+    Topic.OPT_OUT: _protection(f'`{_OURS}enabled: "false"` keeps pic from exposing it'),
+    Topic.GATEWAY: _protection("`target: gateway` in `pic:gateways` leads through the Gateway"),
+    Topic.ALLOWED: _protection(
+        f"{_API}, `{_OURS}rules` that end with `deny path /*` allow only some addresses"
+    ),
+    Topic.DENIED: _protection(f"{_API}, `{_OURS}rules` can deny addresses"),
     Topic.CERTIFICATE: Remedy(Effect.PROTECTS, f"no client certificates; {_SSO}"),
     Topic.FIREWALL: Remedy(Effect.PROTECTS, f"no request is filtered; {_SSO}"),
     Topic.PLUGINS: Remedy(Effect.PROTECTS, f"none of them runs; if one checks visitors, {_SSO}"),
-    Topic.INTERNAL: Remedy(
-        Effect.PROTECTS, f"the host is on the internet; {_SSO}, or change class"
+    Topic.INTERNAL: _protection(
+        f"{_API}, `{_OURS}visibility: private` keeps a host off the internet"
     ),
     Topic.SNIPPET: Remedy(Effect.LOST, "it is not run; if it checks visitors, use sso"),
     Topic.SCHEME: Remedy(
@@ -105,15 +141,38 @@ REMEDIES: Mapping[Topic, Remedy] = {
     Topic.PASSTHROUGH: Remedy(
         Effect.LOST,
         'Pangolin ends TLS; with `pangolin.ingress.k8s.io/backend-scheme: "https"` the way to the'
-        " backend is encrypted again",
+        f" backend is encrypted again; {_API}, `tcp-ports` on the Service passes TLS on, at a port"
+        " of its own",
     ),
-    Topic.HEADERS: Remedy(Effect.LOST, "headers stay unchanged; let the application set them"),
+    Topic.HEADERS: Remedy(
+        Effect.LOST,
+        f"headers stay unchanged; let the application set them, or, {_API}, a filter of an"
+        " HTTPRoute",
+    ),
     Topic.HOST_HEADER: Remedy(
         Effect.LOST, "with pangolin-api, set `pangolin.ingress.k8s.io/host-header`"
     ),
     Topic.SERVER_NAME: Remedy(
         Effect.LOST, "with pangolin-api, set `pangolin.ingress.k8s.io/tls-server-name`"
     ),
+    Topic.VISITORS_HOST: Remedy(
+        Effect.NONE, f"the backend gets the host of the visitor, unless `{_OURS}host-header` is set"
+    ),
+    Topic.HEALTH: Remedy(
+        Effect.LOST,
+        f"{_API}, set `{_OURS}health-check-path`, `health-check-interval`, `health-check-port`,"
+        " `health-check-mode` or `health-check-status`",
+    ),
+    Topic.SITE: Remedy(Effect.LOST, f"set `{_OURS}tunnel-name`"),
+    Topic.PORTS: Remedy(
+        Effect.LOST, f"{_API}, set `{_OURS}tcp-ports` or `udp-ports` on the Service"
+    ),
+    Topic.SOURCE: Remedy(Effect.LOST, "write it in the spec of an Ingress or an HTTPRoute"),
+    Topic.DASHBOARD: Remedy(
+        Effect.LOST, f"pic does not set it; {_API}, what you set in Pangolin's dashboard stays"
+    ),
+    Topic.NAME: Remedy(Effect.LOST, "a resource is named by its host"),
+    Topic.RECORD: Remedy(Effect.NONE, "pic keeps its own records"),
     Topic.LIMITS: Remedy(Effect.LOST, "no limit on requests"),
     Topic.ROUTING: Remedy(Effect.LOST, "requests are routed by host and path only"),
     Topic.TUNING: Remedy(Effect.LOST, "Pangolin's own limits and timeouts"),
@@ -156,6 +215,11 @@ class Word:
         return REMEDIES[self.topic].here
 
     @property
+    def closest(self) -> str:
+        """What comes closer to its protection than `sso`, without markup; empty for nothing."""
+        return REMEDIES[self.topic].closest.replace("`", "")
+
+    @property
     def here_in_text(self) -> str:
         """What happens here in its place, without markup."""
         return self.here.replace("`", "")
@@ -173,6 +237,8 @@ class Controller:
         classes: Patterns of the class names that its installation uses.
         table: The annotations with the first of the prefixes, as text.
         others: More annotations, with their whole key.
+        kinds: The kinds whose annotations it reads.
+        login_switch: The annotation without which it gives a host a login; empty if it does not.
     """
 
     name: str
@@ -182,6 +248,8 @@ class Controller:
     classes: tuple[str, ...]
     table: str = field(repr=False)
     others: str = field(default="", repr=False)
+    kinds: tuple[str, ...] = (INGRESS,)
+    login_switch: str = ""
 
     @property
     def words(self) -> tuple[Word, ...]:

@@ -26,6 +26,34 @@ def test_each_spelling_means_the_same(value: str) -> None:
     assert entries == [("tcp:15432", 5432, None), ("tcp:2222", "ssh", None), ("tcp:53", 53, None)]
 
 
+@pytest.mark.parametrize(
+    ("value", "backend"),
+    [
+        ("2456-2458", 2456),
+        ("- 2456 - 2458/tcp", 2456),
+        ("2456-2457, 2457-2458, 2458-2458", 2456),
+        ("2456-2458:80-82", 80),
+    ],
+)
+def test_a_range_stands_for_each_of_its_ports(value: str, backend: int) -> None:
+    entries = [it[1:] for it in port_lists.read({TCP: value})]
+
+    assert entries == [(f"tcp:{2456 + at}", backend + at, None) for at in range(3)]
+
+
+def test_a_range_beyond_the_bound_of_its_list_costs_no_other_entry() -> None:
+    *ports, broken = port_lists.read({TCP: "1-998, 2001-2003, 3001-3002, 4000:my-port"})
+
+    assert (len(ports), ports[-1].backend) == (1001, "my-port")
+    assert "'2001-2003'" in broken.problem.message
+
+
+def test_a_port_that_a_range_has_with_another_backend_is_unclear() -> None:
+    entries = port_lists.read({TCP: "1-3, 2:80"})
+
+    assert [it.host for it in entries if it.problem] == ["tcp:2"]
+
+
 @pytest.mark.parametrize("value", ["", " ", "[]", None])
 def test_an_empty_list_has_no_port(value: str | None) -> None:
     assert port_lists.read({TCP: value}) == []
@@ -36,12 +64,20 @@ def test_an_empty_list_has_no_port(value: str | None) -> None:
     [
         ("0", "must be from 1 to 65535"),
         ("65536:80", "must be from 1 to 65535"),
+        ("0-3", "must be from 1 to 65535"),
+        ("65535-65536", "must be from 1 to 65535"),
+        ("2458-2456", "begin with its lower port"),
+        ("1-3:3-1", "begin with its lower port"),
+        ("1-1001", "at most 1000 ports"),
+        ("1-999999999", "must be from 1 to 65535"),
+        *((it, "same number of ports") for it in ("1-3:80", "1-3:ssh", "1:1-3", "1-3:1-999999999")),
+        ("1-3/udp", f"belongs in {PREFIX}udp-ports"),
         ("53/udp", f"belongs in {PREFIX}udp-ports"),
         ("${PORT}:80", "not filled in"),
         ("1," * 3000, "over 4096 characters"),
         *(
             (value, "such as 15432:5432")
-            for value in ("ssh", "15432 5432", "1:", ":1", "1:2:3", "-1", "1-9", "٥٣", "true")
+            for value in ("ssh", "15432 5432", "1:", ":1", "1:2:3", "-1", "1-", "٥٣", "true")
         ),
     ],
     ids=lambda it: it[:20],

@@ -1,6 +1,7 @@
 """Tests what becomes of live ports. The scenarios `port-*` show new ones."""
 
 import json
+import tracemalloc
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -12,6 +13,7 @@ from pic.model.plan import Plan
 from pic.planning.dns import requests
 from pic.planning.trail import FullTrail
 from pic.run import planning
+from pic.settings.parse import ForeignProtection
 from pic.snapshot import assemble, projection
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files import branch
@@ -60,6 +62,7 @@ def test_a_live_port_is_remembered_and_needs_no_change(live: Publisher) -> None:
         service(tcp_ports="15432;5432x"),
         service(tcp_ports="15432=5432"),
         service(tcp_ports="15432:5433"),
+        service(tcp_ports="15433-15432"),
         service(tcp_ports="15432:5432, 15432:53"),
         service(tunnel_name="absent"),
         service(enabled="perhaps"),
@@ -196,3 +199,66 @@ def test_other_problems_of_many_ports_get_ten_notices_and_a_hint(
     messages = [it.message for it in plan.notices if it.reason is reason]
     assert (len(messages), kept(plan)) == (11, {PORT: False})
     assert any(it.startswith("more than 10 of its ports have this problem") for it in messages)
+
+
+def test_each_port_of_a_range_is_judged_by_itself() -> None:
+    ports = [{"port": it, "protocol": "UDP"} for it in (2456, 2457, 2459)]
+    body = annotated(named("Service", "prod/game", {"ports": ports}), udp_ports="2456-2459")
+    world = World(targets="pangolin-api", portPolicy={"prod": ["udp:2456-2458"]})
+
+    assert list(world.see(body)) == ["udp:2456", "udp:2457"]
+    assert [(it.host, it.reason) for it in world.plan.notices] == [
+        ("udp:2458", Reason.BACKEND_INVALID),
+        ("udp:2459", Reason.PORT_NOT_ALLOWED),
+    ]
+
+
+def test_a_live_port_stays_open_and_is_warned_of_if_its_service_gets_ranges(
+    live: Publisher,
+) -> None:
+    body = service()
+    body["metadata"]["annotations"]["service.beta.kubernetes.io/load-balancer-source-ranges"] = (
+        "192.0.2.0/24"
+    )
+    have(live, body)
+
+    plan = live.situation(foreign_protection=ForeignProtection.HOLD).plan
+
+    [notice] = plan.notices
+    assert (kept(plan), notice.reason) == ({PORT: False}, Reason.FOREIGN_PROTECTION)
+    assert f"{PORT} is open to everyone" in notice.message
+
+
+def peak_of_a_plan(services: int, **options: str) -> int:
+    """Return the most bytes that reading and planning some equal Services take at a time."""
+    world = World(targets="pangolin-api")
+    raw = world.raw(*(service(f"prod/db{at}", **options) for at in range(services)))
+    config = world.config
+    tracemalloc.start()
+    try:
+        planning.plan_for(config, assemble.snapshot(raw), FullTrail())
+        return tracemalloc.get_traced_memory()[1]
+    finally:
+        tracemalloc.stop()
+
+
+@pytest.mark.parametrize(
+    ("ports", "others"),
+    [
+        (",".join(map(str, range(1, 1001))), {}),
+        ("30001-31000", {}),
+        ("30001-31000", {"sso": "true"}),
+        ("30001-31000", {"sticky_session": "true"}),
+    ],
+    ids=["listed", "ranges", "protected", "with a notice"],
+)
+def test_a_service_with_2000_refused_ports_costs_little_memory(
+    ports: str, others: dict[str, str]
+) -> None:
+    options = {"tcp_ports": ports, "udp_ports": ports, **others}
+    peak_of_a_plan(1)  # loads the modules
+
+    for_each = (peak_of_a_plan(5, **options) - peak_of_a_plan(1, **options)) / 4
+
+    # pic takes over 30 MB for any plan, so 100 such Services must take well below that.
+    assert 100 * for_each < 10_000_000

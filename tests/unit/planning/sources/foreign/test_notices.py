@@ -25,7 +25,9 @@ def test_a_warning_names_the_annotations_and_the_ways_out() -> None:
     assert keys == (f"{NGINX}auth-type", f"{NGINX}auth-url")
     assert unprotected("a.example.com", IngressOptions(unguarded=keys), hold=False) == Problem(
         Reason.FOREIGN_PROTECTION,
-        f"{NGINX}auth-type, {NGINX}auth-url have no effect here, so the host is public: {WAYS_OUT}",
+        f"{NGINX}auth-type, {NGINX}auth-url have no effect here, so the host is public: {WAYS_OUT}"
+        ". Alternatively, with pangolin-api, pangolin.ingress.k8s.io/basic-auth-secret-ref names a"
+        " Secret with a username and a password in clear text",
         "a.example.com",
     )
 

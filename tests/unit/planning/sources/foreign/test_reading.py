@@ -1,11 +1,16 @@
 """Tests which annotations of other controllers are known, and what is lost with them."""
 
+import re
+
 import pytest
 
+from pic.planning.sources import annotations
+from pic.planning.sources.annotations import NAMES, PREFIX
 from pic.planning.sources.foreign.reading import CONTROLLERS, find, kept, read
 from pic.planning.sources.foreign.words import REMEDIES, Effect, Topic
 
 NGINX = "nginx.ingress.kubernetes.io/"
+LB = "service.beta.kubernetes.io/"
 PROTECTS, LOST, NONE = Effect.PROTECTS, Effect.LOST, Effect.NONE
 
 
@@ -63,6 +68,34 @@ PROTECTS, LOST, NONE = Effect.PROTECTS, Effect.LOST, Effect.NONE
         ("haproxy.org/backend-config-snippet", "http-request deny if x", PROTECTS),
         ("route.openshift.io/termination", "passthrough", LOST),
         ("route.openshift.io/termination", "edge", NONE),
+        (
+            "traefik.ingress.kubernetes.io/router.tls.options",
+            "default-mtls@kubernetescrd",
+            PROTECTS,
+        ),
+        ("konghq.com/preserve-host", "true", NONE),
+        ("newt-sidecar/auth-sso", "true", PROTECTS),
+        ("newt-sidecar/auth-sso", "false", NONE),
+        ("newt-sidecar/auth-secret", "door", PROTECTS),
+        ("newt-sidecar/rules", '[{"action": "deny"}]', PROTECTS),
+        ("newt-sidecar/rules", "[]", NONE),
+        ("newt-sidecar/enabled", "false", PROTECTS),
+        ("newt-sidecar/enabled", "true", NONE),
+        ("newt-sidecar/maintenance-enabled", "true", LOST),
+        ("newt.example.com/rules", "x", PROTECTS),
+        ("example.com/auth-sso", "true", PROTECTS),
+        (f"{LB}load-balancer-source-ranges", "192.0.2.0/24", PROTECTS),
+        (f"{LB}load-balancer-source-ranges", "0.0.0.0/0", NONE),
+        (f"{LB}aws-load-balancer-internal", "0.0.0.0/0", PROTECTS),
+        (f"{LB}aws-load-balancer-scheme", "internet-facing", NONE),
+        (f"{LB}aws-load-balancer-security-groups", "sg-1", PROTECTS),
+        (f"{LB}azure-load-balancer-internal", "false", NONE),
+        (f"{LB}azure-allowed-service-tags", "AzureCloud", PROTECTS),
+        (f"{LB}alibaba-cloud-loadbalancer-address-type", "intranet", PROTECTS),
+        (f"{LB}linode-loadbalancer-firewall-acl", "{}", PROTECTS),
+        ("service.kubernetes.io/qcloud-loadbalancer-internal-subnetid", "subnet-1", PROTECTS),
+        ("networking.gke.io/load-balancer-type", "Internal", PROTECTS),
+        ("networking.gke.io/load-balancer-type", "External", NONE),
     ],
 )
 def test_what_is_lost_depends_on_the_annotation_and_its_value(
@@ -81,6 +114,9 @@ def test_what_is_lost_depends_on_the_annotation_and_its_value(
         "external-dns.alpha.kubernetes.io/hostname",
         "example.com/auth-url",
         "auth-url",
+        f"{LB}aws-load-balancer-type",
+        "load-balancer.hetzner.cloud/use-private-ip",
+        "external-dns.alpha.kubernetes.io/internal-hostname",
         "pangolin.ingress.k8s.io/sso",
     ],
 )
@@ -115,8 +151,47 @@ def test_every_topic_has_a_remedy_and_is_used() -> None:
     used = {word.topic for controller in CONTROLLERS for word in controller.words}
 
     assert set(REMEDIES) == set(Topic)
-    # This one is for annotations that the table does not have.
-    assert set(Topic) - used == {Topic.UNKNOWN}
+    # These are for what the table does not have: other annotations, and policies.
+    assert set(Topic) - used == {Topic.UNKNOWN, Topic.GATEWAY}
+
+
+def test_advice_names_only_annotations_that_pic_has() -> None:
+    advice = " ".join(it.here for it in REMEDIES.values())
+
+    assert set(re.findall(rf"{PREFIX}([-a-z]+)", advice)) <= set(NAMES)
+
+
+@pytest.mark.parametrize(
+    ("key", "ours"),
+    [
+        (f"{NGINX}auth-secret", "basic-auth-secret-ref"),
+        ("nginx.org/basic-auth-secret", "basic-auth-secret-ref"),
+        ("haproxy.org/auth-type", "basic-auth-secret-ref"),
+        ("haproxy.org/set-host", "host-header"),
+        ("alb.ingress.kubernetes.io/healthcheck-path", "health-check-path"),
+        ("alb.ingress.kubernetes.io/scheme", "visibility: private"),
+        ("haproxy-ingress.github.io/tcp-service-port", "tcp-ports"),
+        ("newt-sidecar/auth-whitelist-users", "whitelist-emails"),
+        ("newt-sidecar/auth-secret", "password-secret-ref"),
+        ("pangolin-operator/site-ref", "tunnel-name"),
+        (f"{PREFIX}role-ids", "sso-roles"),
+        (f"{PREFIX}set-host-header", "host-header"),
+    ],
+)
+def test_advice_names_what_pic_has_in_its_place(key: str, ours: str) -> None:
+    assert f"{PREFIX}{ours}" in read({key: "x"})[0].word.here
+
+
+def test_no_annotation_of_corelyr_is_unknown_or_taken_for_a_slip() -> None:
+    checks = "enabled path scheme mode hostname port interval unhealthy-interval timeout headers"
+    checks += " follow-redirects method status tls-server-name"
+    names = "ssl email-whitelist-enabled apply-rules set-host-header post-auth-path headers"
+    names += " resource-id skip-to-idp-id"
+    keys = [*names.split(), *(f"healthcheck-{it}" for it in checks.split())]
+    values = {f"{PREFIX}{key}": "true" for key in keys}
+
+    assert annotations.read(values).problems == ()
+    assert [it.controller.name for it in read(values)] == ["corelyr"] * len(keys)
 
 
 @pytest.mark.parametrize(
@@ -130,6 +205,9 @@ def test_every_topic_has_a_remedy_and_is_used() -> None:
         (f"{NGINX}rewrite-target", ["x"], "true"),
         (f"{NGINX}rewrite-target", None, None),
         ("alb.ingress.kubernetes.io/scheme", "internal", "true"),
+        ("newt-sidecar/enabled", "0", "false"),
+        (f"{LB}load-balancer-source-ranges", "192.0.2.0/24", "true"),
+        ("pangolin.p3l1.de/site", "", ""),
     ],
 )
 def test_a_snapshot_keeps_of_a_value_only_that_it_asks_for_something(

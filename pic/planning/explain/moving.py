@@ -1,0 +1,281 @@
+"""Says what changes for each source when it moves from another controller to pic.
+
+What a source asks for, and which protection it loses, comes from the functions that a plan uses.
+"""
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import replace
+from fnmatch import fnmatchcase
+from typing import NamedTuple
+
+from pic.core.frozen import frozen
+from pic.model import names
+from pic.model.ingress import Ingress, PathType
+from pic.model.notices import Reason
+from pic.model.plan import Snapshot
+from pic.planning.hosts.gateway import claiming
+from pic.planning.hosts.gateway.attachment import Parents
+from pic.planning.sources import annotations, paths, selection
+from pic.planning.sources.annotations import IngressOptions, Switch
+from pic.planning.sources.foreign import backends, peers, reading
+from pic.planning.sources.foreign.reading import CONTROLLERS, Found
+from pic.planning.sources.foreign.words import Controller, Effect, Topic, Word
+from pic.planning.sources.paths import Dialect
+from pic.settings.fields import GatewayEntry, Lead, SourceName
+from pic.settings.parse import ForeignProtection, Settings
+
+_ANY_GATEWAY = GatewayEntry("*/*")
+_NO_SOURCE = (
+    "pic exposes no Service by itself: write an Ingress for its host, or list its ports in"
+    f" {annotations.PREFIX}tcp-ports or udp-ports"
+)
+
+
+@frozen
+class Move:
+    """What changes for one Ingress, HTTPRoute or Service.
+
+    Attributes:
+        class_name: Its class; empty if it has none.
+        hosts: As written.
+        found: What it asks of any other controller, what protects first.
+        safeguard: Why its hosts do not become public under pic, whatever protects them now.
+        patterns: Its paths that read like a pattern, with their places.
+        doubts: What stands in the way of its hosts.
+    """
+
+    kind: str
+    namespace: str
+    name: str
+    class_name: str
+    hosts: tuple[str, ...]
+    found: tuple[Found, ...]
+    safeguard: str
+    patterns: tuple[str, ...]
+    doubts: tuple[str, ...] = ()
+
+    @property
+    def exposes(self) -> bool:
+        """Whether its hosts become public, although they were not."""
+        return not self.safeguard and any(it.effect is Effect.PROTECTS for it in self.found)
+
+
+@frozen
+class Moves:
+    """What changes for the sources of a controller, sorted by namespace and name.
+
+    Attributes:
+        others: How many sources belong to another controller.
+    """
+
+    controller: Controller
+    moves: tuple[Move, ...]
+    others: int
+
+
+def controller_named(name: str) -> Controller:
+    """Return a controller by what `pic plan --from` calls it."""
+    return next(it for it in CONTROLLERS if it.name == name)
+
+
+def settings_for(controller: Controller, settings: Settings) -> Settings:
+    """Return settings with which pic reads the kinds of a controller, as it must after a move."""
+    kinds = (SourceName(it.lower()) for it in controller.kinds if it in names.SOURCE_KINDS)
+    sources = tuple(dict.fromkeys((*settings.sources, *kinds)))
+    return replace(settings, sources=sources, gateways=settings.gateways or (_ANY_GATEWAY,))
+
+
+def moves(snapshot: Snapshot, controller: Controller, settings: Settings) -> Moves:
+    """Return what changes for the sources of a controller.
+
+    A source belongs to it by its class, or by an annotation that the controller reads.
+    """
+    mover = _Mover(snapshot, controller, settings)
+    every = backends.guarded(snapshot).ingresses
+    asking = [mover.asked(it) for it in every if _belongs(it, controller)]
+    # One source with a login closes a host for all sources of its namespace.
+    closed = {
+        (it.source.namespace, host)
+        for it in asking
+        if it.options.restricts
+        for host in it.source.hosts
+    }
+    found = [mover.move(it, closed) for it in asking]
+    found += _of_services(snapshot, controller)
+    ordered = sorted(found, key=lambda it: (it.namespace, it.name, it.kind))
+    others = [it for it in every if it.kind != names.SERVICE and not _belongs(it, controller)]
+    return Moves(controller, tuple(ordered), len(others))
+
+
+def _belongs(source: Ingress, controller: Controller) -> bool:
+    # cert-manager and ingress-nginx make more Ingresses for a host. They do not move.
+    if selection.ignored(source):
+        return False
+    name = selection.class_of(source)
+    has_class = any(fnmatchcase(name, pattern) for pattern in controller.classes)
+    keys = (*source.annotations, *(it.partition(" ")[0] for it in source.guards))
+    return (has_class and source.kind in controller.kinds) or _has_words(keys, controller)
+
+
+def _has_words(keys: Iterable[str], controller: Controller) -> bool:
+    # The prefix ingress.kubernetes.io belongs to several controllers.
+    return any(
+        key.startswith(controller.prefixes) or ((it := reading.find(key)) and it[0] is controller)
+        for key in keys
+    )
+
+
+class _Asked(NamedTuple):
+    """A source, with the defaults of its Gateway, and what a plan makes of its annotations."""
+
+    source: Ingress
+    options: IngressOptions
+
+
+class _Mover:
+    """Reads sources as if they had pic's class, or pic:gateways listed their Gateway."""
+
+    def __init__(self, snapshot: Snapshot, controller: Controller, settings: Settings) -> None:
+        self._controller = controller
+        # Whoever asks what a move changes wants to know of protection.
+        self._settings = replace(settings, foreign_protection=ForeignProtection.WARN)
+        entries = (*settings.gateways, _ANY_GATEWAY)
+        self._parents = Parents(snapshot.gateways, snapshot.namespaces or (), entries, partial=True)
+
+    def asked(self, source: Ingress) -> _Asked:
+        """Return what a source asks for; for a route, at the Gateway that protects it least."""
+        if source.kind == names.SERVICE:
+            from pic.planning.hosts import ports  # noqa: PLC0415 - few runs need it
+
+            return _Asked(source, ports.options_of(source, self._settings))
+        alone = _Asked(source, selection.options_of(source, self._settings))
+        return min(
+            self._at_gateways(source),
+            key=lambda it: (not it.options.unguarded, it.options.restricts),
+            default=alone,
+        )
+
+    def _at_gateways(self, route: Ingress) -> Iterator[_Asked]:
+        if route.route is None:
+            return
+        hostnames = [names.normalised(host) for host in route.hosts] or [""]
+        attached, _ = self._parents.attach(route.route, route.namespace, hostnames)
+        for door in (it.door for it in attached):
+            head = door.gateway.head
+            inherited = annotations.read(head.annotations, head.labels, head.namespace)
+            written = {**claiming.gateway_defaults(head), **route.annotations}
+            source = replace(route, annotations=written)
+            options = claiming.route_options(source, inherited, self._settings)
+            if door.entry.target is Lead.ROUTES:
+                options = claiming.passing_by(options, source, [door], self._settings)
+            yield _Asked(source, options)
+
+    def move(self, asked: _Asked, closed: Collection[tuple[str, str]]) -> Move:
+        """Return what changes for a source, given the hosts that get a login anyway."""
+        source, options = asked
+        others = reading.read(source.annotations)
+        found = (*others, *reading.implied(source, others, self._controller))
+        found += tuple(_of_gateway(key) for key in _beyond(options, found))
+        problems = (*options.problems, *annotations.slips(source))
+        said = [it.message for it in problems if it.reason is not Reason.FOREIGN_ANNOTATION]
+        hosts = () if source.kind == names.SERVICE else source.hosts
+        return Move(
+            source.kind,
+            source.namespace,
+            source.name,
+            selection.class_of(source),
+            source.hosts,
+            _ordered(found),
+            safeguard=self._safeguard(asked, found, closed),
+            patterns=() if options.path_regex else tuple(_patterns(source)),
+            doubts=(*filter(None, map(_doubt, hosts)), *dict.fromkeys(said)),
+        )
+
+    def _safeguard(
+        self, asked: _Asked, found: Sequence[Found], closed: Collection[tuple[str, str]]
+    ) -> str:
+        source, options = asked
+        if not reading.unguarded(source, options, found):
+            return "an annotation of pic decides who may open the hosts"
+        if options.enabled is Switch.OFF or options.holds:
+            return "pic does not expose the hosts, because of an annotation of its own"
+        if source.hosts and all((source.namespace, host) in closed for host in source.hosts):
+            return "another source of the same hosts says who may open them"
+        has_default = self._settings.default_login and source.kind != names.SERVICE
+        return "pic:defaultLogin requires a login" if has_default and not options.no_sso else ""
+
+
+def _beyond(options: IngressOptions, found: Iterable[Found]) -> list[str]:
+    known = {it.key for it in found}
+    return [key for key in options.unguarded if key not in known]
+
+
+def _of_gateway(key: str) -> Found:
+    word = Word(key, Topic.GATEWAY, "protects the route at its Gateway")
+    return Found(peers.UNLISTED, word, Effect.PROTECTS)
+
+
+def _of_services(snapshot: Snapshot, controller: Controller) -> Iterator[Move]:
+    """Yield the Services that a controller exposes by their annotations, and pic does not."""
+    listing = {(it.namespace, it.name) for it in snapshot.ingresses if it.kind == names.SERVICE}
+    for it in () if names.INGRESS in controller.kinds else snapshot.services or ():
+        written = dict(it.foreign)
+        if (it.namespace, it.name) not in listing and _has_words(written, controller):
+            found = _ordered(reading.read(written))
+            why = "whatever exposes it under pic has to say who may open it"
+            yield Move(names.SERVICE, it.namespace, it.name, "", (), found, why, (), (_NO_SOURCE,))
+
+
+def _ordered(found: Iterable[Found]) -> tuple[Found, ...]:
+    return tuple(sorted(found, key=lambda it: (_ORDER[it.effect], it.key)))
+
+
+def _doubt(written: str) -> str:
+    try:
+        host = names.public(written)
+    except names.UnusableHostError as error:
+        return f"host {written[:253]} is refused: {error}"
+    if names.registrable(host) != host:
+        return ""
+    return f"host {host} has no subdomain, which an operator may refuse; pangolin-api takes it"
+
+
+def _patterns(ingress: Ingress) -> Iterable[str]:
+    for path in (path for rule in ingress.rules for path in rule.paths):
+        free = path.kind is PathType.IMPLEMENTATION_SPECIFIC
+        if paths.dialect(path.path, free=free) is Dialect.PATTERN:
+            yield paths.shown(path)
+
+
+_ORDER = {Effect.PROTECTS: 0, Effect.LOST: 1, Effect.NONE: 2}
+
+
+def as_json(all_moves: Moves) -> dict[str, object]:
+    """Return the moves as JSON."""
+    return {
+        "version": 1,
+        "from": all_moves.controller.name,
+        "ingresses": [
+            {
+                **({} if move.kind == names.INGRESS else {"kind": move.kind}),
+                "namespace": move.namespace,
+                "name": move.name,
+                "class": move.class_name or None,
+                "hosts": list(move.hosts),
+                "becomesPublic": move.exposes,
+                "annotations": [
+                    {
+                        "key": found.key,
+                        "effect": found.effect.value,
+                        "there": found.word.there or None,
+                        "here": found.word.here_in_text,
+                    }
+                    for found in move.found
+                ],
+                "patterns": list(move.patterns),
+                **({"problems": list(move.doubts)} if move.doubts else {}),
+            }
+            for move in all_moves.moves
+        ],
+        "others": all_moves.others,
+    }

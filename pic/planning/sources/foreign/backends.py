@@ -1,0 +1,41 @@
+"""Finds the protection that other controllers read at the Services of an Ingress or a route."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from pic.model.ingress import Ingress, ServiceBackend
+from pic.model.plan import Snapshot
+from pic.planning.sources.foreign import reading
+from pic.planning.sources.foreign.words import Effect
+
+_Guards = Mapping[tuple[str, str], Sequence[str]]
+
+
+def guarded(snapshot: Snapshot) -> Snapshot:
+    """Return a snapshot whose sources have the protection of their backends among their guards."""
+    guards = {
+        (service.namespace, service.name): keys
+        for service in snapshot.services or ()
+        if service.foreign and (keys := _protecting(dict(service.foreign)))
+    }
+    if not guards:
+        return snapshot
+    sources = (
+        replace(it, guards=(*it.guards, *sorted(set(_at_backends(it, guards)))))
+        for it in snapshot.ingresses
+    )
+    return replace(snapshot, ingresses=tuple(sources))
+
+
+def _protecting(annotations: Mapping[str, str]) -> list[str]:
+    return [it.key for it in reading.read(annotations) if it.effect is Effect.PROTECTS]
+
+
+def _at_backends(source: Ingress, guards: _Guards) -> Iterator[str]:
+    paths = [path for rule in (source.route or source).rules for path in rule.paths]
+    backends = (it for path in paths for it in (path.backend, *path.others))
+    for backend in (source.default_backend, *backends):
+        if isinstance(backend, ServiceBackend):
+            namespace, name = backend.namespace or source.namespace, backend.service
+            keys = guards.get((namespace, name), ())
+            yield from (f"{key} on Service {namespace}/{name}" for key in keys)
