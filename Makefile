@@ -7,7 +7,6 @@ ARGS ?=
 MANIFESTS ?= dev/try
 PUBLISHING := .toolchain/publishing
 TRY := .toolchain/try
-MOTO := .toolchain/moto
 # Most tests of the engine wait for processes. Three workers keep two processors busy.
 WORKERS ?= 3
 # The markers of the tests that need more than Python.
@@ -46,7 +45,7 @@ lock: COMPILE = $(VENV)/bin/uv pip compile --quiet --no-strip-extras --generate-
 lock: setup ## Compiles the lock files from pyproject.toml and dev/*.in
 	@for out in requirements.txt "requirements-dev.txt --extra dev"; do \
 	  $(COMPILE) --constraint dev/constraints.txt pyproject.toml --output-file $$out || exit; done
-	@for name in moto publishing; do $(COMPILE) dev/$$name.in --output-file dev/$$name.txt || exit; done
+	@$(COMPILE) dev/publishing.in --output-file dev/publishing.txt
 
 $(PUBLISHING)/.ready: dev/publishing.txt
 $(TRY)/.ready: requirements.txt
@@ -71,16 +70,10 @@ docs-site: setup $(PUBLISHING)/.ready ## Builds the documentation into site/, wh
 toolchain: setup ## Finds or builds the Pulumi engine, its Kubernetes plugin and the control plane
 	@$(PY) -m dev.toolchain
 
-servers: $(MOTO)/.ready ## Installs moto, which simulates S3 in tests, dnsmasq and the programs of dev/programs.py; as root on Debian also PostgreSQL and Chromium
+servers: setup ## Installs helm, actionlint, flux, promtool, Garage, Gitea and dnsmasq for the tests; as root on Debian also PostgreSQL and Chromium
 	@dev/packages.sh
 	@$(PY) -m dev.programs
 	@$(PY) -m dev.pihole fetch
-
-$(MOTO)/.ready: dev/moto.txt | $(VENV)/.ready
-	@echo "servers: installing moto into $(MOTO)"
-	@test -x $(MOTO)/bin/python || $(PYTHON) -m venv $(MOTO)
-	@dev/install.sh $(MOTO) --require-hashes -r dev/moto.txt
-	@touch $@
 
 cluster: toolchain ## Runs a control plane in the foreground, and prints its KUBECONFIG; ARGS="--gateway-api"
 	@$(PY) -m dev.controlplane $(ARGS)

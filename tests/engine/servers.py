@@ -1,29 +1,39 @@
-"""Starts state backends on 127.0.0.1: PostgreSQL, and a server with the API of S3."""
+"""Starts state backends on 127.0.0.1: PostgreSQL, and Garage, which has the API of S3."""
 
+import json
 import os
-import pwd
-import re
 import secrets
 import shutil
 import signal
-import socket
 import subprocess
-import sys
 import tempfile
-import urllib.request
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 import pytest
 
-from dev.workspace import ROOT, SUPERVISOR
-from tests.support.waiting import until
+from dev.programs import garage
+from tests.support.daemons import as_unprivileged_user, free_port, give, running, until_match
+from tests.support.installed import required
 
-MOTO = ROOT / ".toolchain" / "moto" / "bin" / "moto_server"
 BUCKET = "states"
 DATABASE = "states"
+_GARAGE = """\
+metadata_dir = "{folder}/meta"
+data_dir = "{folder}/data"
+db_engine = "sqlite"
+replication_factor = 1
+rpc_bind_addr = "127.0.0.1:{rpc}"
+rpc_public_addr = "127.0.0.1:{rpc}"
+rpc_secret = "{secret}"
+
+[s3_api]
+s3_region = "garage"
+api_bind_addr = "127.0.0.1:{port}"
+"""
 
 
 @dataclass(frozen=True)
@@ -42,22 +52,24 @@ class Backend:
 @contextmanager
 def bucket() -> Iterator[Backend]:
     """Serve one empty bucket."""
-    if not MOTO.exists():
-        pytest.skip("no S3 server: run `make servers` to install it")
-    with tempfile.TemporaryDirectory(prefix="pic-s3-") as folder:
-        log = Path(folder) / "log"
-        command = [str(MOTO), "--host", "127.0.0.1", "--port", "0"]
-        with _running(command, log, signal.SIGTERM):
-            address = until_match(r"Running on http://(127\.0\.0\.1:\d+)", log)
-            request = urllib.request.Request(f"http://{address}/{BUCKET}", method="PUT")
-            urllib.request.urlopen(request).close()  # noqa: S310
+    program, port = required(garage), free_port()
+    key, secret = f"GK{secrets.token_hex(12)}", secrets.token_hex(32)
+    with tempfile.TemporaryDirectory(prefix="pic-s3-") as name:
+        folder = Path(name)
+        (folder / "garage.toml").write_text(
+            _GARAGE.format(folder=folder, secret=secrets.token_hex(32), rpc=free_port(), port=port)
+        )
+        command = [str(program), "--config", str(folder / "garage.toml")]
+        with running([*command, "server"], folder / "log", signal.SIGTERM):
+            until_match(r"(S3 API server listening)", folder / "log")
+            _make_bucket(command, key, secret)
             yield Backend(
-                f"s3://{BUCKET}/deep/down?endpoint={address}"
-                "&s3ForcePathStyle=true&disableSSL=true&region=us-east-1"
+                f"s3://{BUCKET}/deep/down?endpoint=127.0.0.1:{port}"
+                "&s3ForcePathStyle=true&disableSSL=true&region=garage"
                 "&response_checksum_validation=when_required",
                 {
-                    "AWS_ACCESS_KEY_ID": "any-user",
-                    "AWS_SECRET_ACCESS_KEY": "any-secret",
+                    "AWS_ACCESS_KEY_ID": key,
+                    "AWS_SECRET_ACCESS_KEY": secret,
                     "AWS_SESSION_TOKEN": "",
                     "AWS_PROFILE": "",
                     "AWS_CONFIG_FILE": os.devnull,
@@ -67,6 +79,23 @@ def bucket() -> Iterator[Backend]:
             )
 
 
+def _make_bucket(command: list[str], key: str, secret: str) -> None:
+    def ask(endpoint: str, body: object = None) -> Any:
+        words, text = [*command, "json-api", endpoint, "-"], json.dumps(body)
+        done = subprocess.run(words, input=text, capture_output=True, text=True, check=False)
+        assert done.returncode == 0, done.stderr
+        return json.loads(done.stdout)
+
+    node = ask("GetClusterStatus")["nodes"][0]["id"]
+    role = {"id": node, "zone": "here", "capacity": 2**30, "tags": []}
+    ask("UpdateClusterLayout", {"roles": [role]})
+    ask("ApplyClusterLayout", {"version": 1})
+    ask("ImportKey", {"accessKeyId": key, "secretAccessKey": secret})
+    made = ask("CreateBucket", {"globalAlias": BUCKET})
+    rights = {"read": True, "write": True}
+    ask("AllowBucketKey", {"bucketId": made["id"], "accessKeyId": key, "permissions": rights})
+
+
 @contextmanager
 def database() -> Iterator[Backend]:
     """Serve one empty database that needs a password."""
@@ -74,9 +103,9 @@ def database() -> Iterator[Backend]:
     with tempfile.TemporaryDirectory(prefix="pic-postgres-") as name:
         folder, password = Path(name), secrets.token_hex(16)
         (folder / "password").write_text(password)
-        _give(folder)
+        give(folder)
         command = [
-            *_as_unprivileged_user(),
+            *as_unprivileged_user(),
             *(str(programs / "initdb"), "--pgdata", str(folder / "data"), "--username", "pulumi"),
             *("--pwfile", str(folder / "password"), "--auth", "scram-sha-256", "--no-sync"),
             *("--encoding", "UTF8", "--no-locale"),
@@ -87,14 +116,14 @@ def database() -> Iterator[Backend]:
 
 
 def _serve(programs: Path, folder: Path, password: str) -> Iterator[Backend]:
-    port = _free_port()
+    port = free_port()
     command = [
-        *_as_unprivileged_user(),
+        *as_unprivileged_user(),
         *(str(programs / "postgres"), "-D", str(folder / "data"), "-p", str(port)),
         *("-h", "127.0.0.1", "-k", str(folder), "-F"),
     ]
     # SIGINT: a fast shutdown, which frees the shared memory.
-    with _running(command, folder / "log", signal.SIGINT, folder / "data" / "postmaster.pid"):
+    with running(command, folder / "log", signal.SIGINT, folder / "data" / "postmaster.pid"):
         until_match(r"(ready to accept connections)", folder / "log")
         credentials = {**_no_libpq(), "PGPASSWORD": password}
         address = ["--host", "127.0.0.1", "--port", str(port), "--username", "pulumi"]
@@ -105,39 +134,6 @@ def _serve(programs: Path, folder: Path, password: str) -> Iterator[Backend]:
         )
         url = f"postgres://pulumi@127.0.0.1:{port}/{DATABASE}?sslmode=disable"
         yield Backend(url, credentials)
-
-
-def until_match(pattern: str, log: Path) -> str:
-    """Wait for a line in a log, and return the first group of the pattern."""
-    until(lambda: log.exists() and re.search(pattern, log.read_text()), f"{pattern} in {log}")
-    match = re.search(pattern, log.read_text())
-    assert match
-    return match[1]
-
-
-@contextmanager
-def _running(
-    command: Sequence[str], log: Path, stop: signal.Signals, pid_file: Path | None = None
-) -> Iterator[None]:
-    """Run a server that ends with the block, or with this process, even if SIGKILL ends it."""
-    supervisor = [sys.executable, "-I", "-S", str(SUPERVISOR), str(os.getpid())]
-    with log.open("ab") as output:
-        process = subprocess.Popen(
-            [*supervisor, *command],
-            cwd=log.parent,
-            stdin=subprocess.DEVNULL,
-            stdout=output,
-            stderr=output,
-            start_new_session=True,
-        )
-    with process:
-        try:
-            yield
-        finally:
-            if pid_file and pid_file.exists():
-                os.kill(int(pid_file.read_text().split()[0]), stop)
-                process.wait(timeout=30)
-            process.terminate()
 
 
 def _postgres_programs() -> Path:
@@ -151,32 +147,8 @@ def _postgres_programs() -> Path:
     pytest.skip("no PostgreSQL server: run apt-get install postgresql")
 
 
-def _unprivileged_user() -> pwd.struct_passwd:
-    """Return a user other than root, because PostgreSQL does not run as root."""
-    names = {user.pw_name: user for user in pwd.getpwall()}
-    return names.get("postgres") or names["nobody"]
-
-
-def _as_unprivileged_user() -> list[str]:
-    if os.getuid() != 0:
-        return []
-    user = _unprivileged_user()
-    return ["setpriv", f"--reuid={user.pw_uid}", f"--regid={user.pw_gid}", "--clear-groups", "--"]
-
-
-def _give(folder: Path) -> None:
-    if os.getuid() == 0:
-        for path in (folder, *folder.iterdir()):
-            os.chown(path, _unprivileged_user().pw_uid, _unprivileged_user().pw_gid)
-
-
 def _no_libpq() -> dict[str, str]:
     """Return an environment without the variables of the user's own databases."""
     return {name: "" for name in os.environ if name.startswith("PG")}
 
 
-def _free_port() -> int:
-    with socket.socket() as listener:
-        listener.bind(("127.0.0.1", 0))
-        port: int = listener.getsockname()[1]
-        return port
