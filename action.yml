@@ -31,7 +31,7 @@ inputs:
     description: The commit to compare with. The default is the target of the pull request.
     default: HEAD^1
   comment:
-    description: Whether diff uploads its report, for the job with the verb comment.
+    description: Whether diff uploads its report, for the job with the verb comment. On Gitea and Forgejo, diff also posts it.
     default: "true"
   acknowledge:
     description: Digests with commas, or "reviewed" for the labels and comments of merged pull requests.
@@ -70,6 +70,7 @@ runs:
         lock="$GITHUB_ACTION_PATH/requirements.txt"
         # A copy of this action in a project has no lock of its own.
         [ -f "$lock" ] || lock=requirements.txt
+        echo "gitea=${GITEA_ACTIONS:-${FORGEJO_ACTIONS:-}}" >> "$GITHUB_OUTPUT"
         echo "lock=$(git hash-object --stdin < "$lock")" >> "$GITHUB_OUTPUT"
     - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
       with:
@@ -108,6 +109,7 @@ runs:
         PIC_INPUT_SUBSTITUTE: ${{ inputs.substitute }}
         PIC_INPUT_SUBSTITUTE_FROM: ${{ inputs.substitute-from }}
         PIC_INPUT_BASE: ${{ inputs.base }}
+        PIC_INPUT_COMMENT: ${{ inputs.comment }}
         PIC_INPUT_ACKNOWLEDGE: ${{ inputs.acknowledge }}
         PIC_INPUT_SECRETS: ${{ inputs.secrets }}
         PIC_COMMENT_TOKEN: ${{ github.token }}
@@ -134,6 +136,8 @@ runs:
     # Also after a refusal: the report says what the guard refused.
     - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
       if: ${{ !cancelled() && steps.prepare.outputs.folder && (inputs.verb != 'diff' || inputs.comment == 'true') }}
+      # This action refuses every server but GitHub's, unless the runner patches it.
+      continue-on-error: ${{ steps.prepare.outputs.gitea == 'true' }}
       with:
         name: pic-${{ inputs.verb }}-${{ inputs.stack }}
         path: ${{ steps.prepare.outputs.folder }}/out

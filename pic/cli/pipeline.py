@@ -17,7 +17,7 @@ from pic.cli import main, reporting
 from pic.cluster import access, endpoint
 from pic.core.errors import PicError, SettingsError
 from pic.core.frozen import frozen
-from pic.forge import offer, reviews
+from pic.forge import gitea, offer, reviews
 from pic.forge.interface import REPORT, SNAPSHOT, variable
 from pic.settings.stack_file import StackFile
 
@@ -35,6 +35,7 @@ NO_KUBECONFIG = (
 # A forge turns a secret that nobody has stored into an empty text.
 _OPTIONAL = ("PULUMI_", "AWS_", "PG", "PANGOLIN_", "PIHOLE_")
 _ASSIGNMENT = re.compile(r"([A-Z][A-Z0-9_]*)=(.*)")
+_FIRST_PARENT = "HEAD^1"
 _TOKEN_FILE = "AWS_WEB_IDENTITY_TOKEN_FILE"  # noqa: S105 - the name of a variable
 
 
@@ -92,6 +93,12 @@ def _chosen(job: Job) -> Callable[[Job], int]:
         raise SettingsError(["pull_request_target gives secrets to forks: use pull_request"])
     if job.input("verb") not in VERBS:
         raise SettingsError([f"the input verb must be one of {', '.join(VERBS)}"])
+    if gitea.runs(job.environment):
+        if job.input("verb") == "diff" and job.input("comment") != "false":
+            return _diff_and_post
+        # pic comment names them itself.
+        if job.input("verb") != "comment":
+            print(gitea.LIMITS)
     return VERBS[job.input("verb")]
 
 
@@ -103,13 +110,26 @@ def _git(*words: str) -> bytes:
     return result.stdout
 
 
+def _base(job: Job) -> str:
+    """Return the commit to compare with. Only GitHub checks out a merge with the target branch."""
+    if job.input("base") != _FIRST_PARENT or not gitea.runs(job.environment):
+        return job.input("base")
+    target = gitea.Gitea(job.environment).target()
+    try:
+        return _git("merge-base", "--", "HEAD", target).decode().strip()
+    except SettingsError as error:
+        problem = "the checkout lacks the commit at which this pull request left its target branch"
+        remedy = "On Gitea and Forgejo, check out with fetch-depth: 0, or set the input base"
+        raise SettingsError([f"{problem}. {remedy}"]) from error
+
+
 @contextlib.contextmanager
 def _in_base(job: Job) -> Iterator[list[str]]:
     """Work in a checkout of the target branch, and yield the flags that name the branch's files."""
     branch = Path.cwd()
     with tempfile.TemporaryDirectory(prefix="pic-") as folder:
         base = f"{folder}/base"
-        _git("worktree", "add", "--detach", "--", base, job.input("base"))
+        _git("worktree", "add", "--detach", "--", base, _base(job))
         try:
             with contextlib.chdir(base):
                 yield _file_flags(job, branch)
@@ -178,6 +198,16 @@ def _diff(job: Job) -> int:
         with (job.out / REPORT).open("a", encoding="utf-8") as file:
             file.writelines(f"\n{note}\n" for note in job.notes)
     return code
+
+
+def _diff_and_post(job: Job) -> int:
+    """Review, and post the report or the failure. The exit code is that of the review."""
+    try:
+        return _diff(job)
+    finally:
+        if job.pic("comment") and (job.out / REPORT).exists():
+            print("The report is not posted. The token of a fork's job may not write comments.")
+            print((job.out / REPORT).read_text(encoding="utf-8"))
 
 
 def _plan_offline(job: Job, files: list[str], warning: str) -> int:

@@ -23,6 +23,7 @@ _COPIES = {
 FORGES = tuple(_COPIES)
 _ON_GITHUB = re.compile(r"(?:https://|ssh://git@)github\.com/([\w.-]+/[\w.-]+?)(?:\.git)?/?")
 _REQUIREMENT = re.compile(r"^[^#\n]*pangolin.ingress.controller.*", re.IGNORECASE | re.MULTILINE)
+_ONLY_PIC = re.compile(r"include:\s*(?:- local: pic[\w.-]*\.gitlab-ci\.yml\s*)*")
 _STACK = re.compile(r"""^ +stack: ["']?([\w.-]+)""", re.MULTILINE)
 
 
@@ -138,6 +139,12 @@ def _include(root: Path, file: str) -> Iterator[str]:
         yield _create(root, _MAIN, f"include:\n  - local: {file}\n")
     elif file not in _text(root / _MAIN):
         yield f"Add `- local: {file}` to the list `include` of {_MAIN}"
+        if not _ONLY_PIC.fullmatch(_text(root / _MAIN)):
+            yield (
+                "First give your own jobs there the rules of pic help pipelines. Without rules, a"
+                " merge request that pic reviews can be merged although they fail, and each"
+                " schedule of pic runs them too"
+            )
 
 
 def _source(root: Path, forge: str, pin: tuple[str, str] | None) -> Iterator[str]:

@@ -10,6 +10,7 @@ from functools import cached_property
 from pathlib import Path
 
 from pic.core.errors import ForgeError, SettingsError
+from pic.core.json_values import mapping
 from pic.forge.http import LARGEST, Client, Json, MissingError, TooLargeError
 from pic.forge.interface import (
     LABEL,
@@ -23,20 +24,24 @@ from pic.forge.interface import (
     variable,
 )
 
+# The second is what Gitea calls a push to a pull request.
+_OF_PULL_REQUESTS = ("pull_request", "pull_request_sync")
 _FAILED = frozenset({"failure", "timed_out", "startup_failure", "cancelled"})
 
 
 class GitHub:
     """The repository of the job."""
 
+    instead_of_label = ""
+
     def __init__(self, environment: Mapping[str, str]) -> None:
         self.absence = ""
         self._environment = environment
         server = variable(environment, "GITHUB_API_URL")
-        self._api = Client(
-            f"{server}/repos/{variable(environment, 'GITHUB_REPOSITORY')}",
-            ("Authorization", f"Bearer {variable(environment, 'PIC_COMMENT_TOKEN')}"),
-        )
+        repository = variable(environment, "GITHUB_REPOSITORY")
+        token = ("Authorization", f"Bearer {variable(environment, 'PIC_COMMENT_TOKEN')}")
+        self._api_root = Client(server, token)
+        self._api = Client(f"{server}/repos/{repository}", token)
 
     def bot(self) -> str:
         """Return the user of the token that every job gets."""
@@ -70,10 +75,17 @@ class GitHub:
         return ""
 
     @cached_property
+    def _event(self) -> Json:
+        path = variable(self._environment, "GITHUB_EVENT_PATH")
+        try:
+            return dict(mapping(json.loads(Path(path).read_bytes()), "the event"))
+        except (OSError, ValueError) as error:
+            raise SettingsError([f"GITHUB_EVENT_PATH names no readable event: {error}"]) from error
+
+    @cached_property
     def _run(self) -> Json:
-        event = json.loads(Path(variable(self._environment, "GITHUB_EVENT_PATH")).read_bytes())
-        run: Json = event.get("workflow_run", {})
-        if run.get("event") != "pull_request":
+        run: Json = self._event.get("workflow_run") or {}
+        if run.get("event") not in _OF_PULL_REQUESTS:
             raise SettingsError(["pic comment needs the event workflow_run of a pull request"])
         return run
 
@@ -94,7 +106,7 @@ class GitHub:
         if pull.commit != run["head_sha"]:
             return Report()
         content = self._artifact(run, f"pic-diff-{stack}", REPORT, LONGEST_REPORT)
-        return Report(content or b"", run["html_url"] if run["conclusion"] in _FAILED else "")
+        return Report(content or b"", run["html_url"] if run.get("conclusion") in _FAILED else "")
 
     def _artifact(self, run: Json, name: str, file: str, limit: int) -> bytes | None:
         artifacts = self._api.get(f"actions/runs/{run['id']}/artifacts", name=name)["artifacts"]

@@ -26,6 +26,8 @@ RECENT = 10
 class GitLab:
     """The project of the job."""
 
+    instead_of_label = ""
+
     def __init__(self, environment: Mapping[str, str]) -> None:
         self.absence = ""
         self._environment = environment

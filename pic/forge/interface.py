@@ -28,10 +28,12 @@ class Report:
     Attributes:
         content: Its artifact, which the author may have forged; empty if there is none.
         failed_run: The address of the run, if it failed.
+        may_be_posted: Whether the review may have posted its report itself, without an artifact.
     """
 
     content: bytes = b""
     failed_run: str = ""
+    may_be_posted: bool = False
 
 
 @frozen
@@ -57,6 +59,8 @@ class Forge(Protocol):
 
     # Why `snapshot` returned None, and what to do, as Markdown.
     absence: str
+    # How to acknowledge a change where no label or comment can; otherwise empty.
+    instead_of_label: str
 
     def bot(self) -> str:
         """Return the user that posts the reports."""

@@ -32,10 +32,10 @@ def _opening(stack: str, commit: str) -> str:
     return f"{marker(stack)}Planned for commit {commit}.\n"
 
 
-def comment(stack: str, commit: str, report: str) -> str:
+def comment(stack: str, commit: str, report: str, instead_of_label: str = "") -> str:
     """Return the comment for a report."""
     matches = filter(None, map(_HELD.fullmatch, report.split("\n")))
-    head = _table([match[1] + match[2] for match in matches][:MOST_ROWS])
+    head = _table([match[1] + match[2] for match in matches][:MOST_ROWS], instead_of_label)
     lines = [_opening(stack, commit), *head, _END]
     room = LONGEST - len("\n".join(lines))
     # A cut within a line could open a piece of code, and its text would be markup.
@@ -69,11 +69,12 @@ def is_about(text: str, stack: str, commit: str) -> bool:
     return f" for commit {commit}" in text.removeprefix(marker(stack)).partition("\n")[0]
 
 
-def _table(rows: list[str]) -> list[str]:
+def _table(rows: list[str], instead_of_label: str) -> list[str]:
     if not rows:
         return []
     return [
-        f"To acknowledge the changes in this table, add the label `{LABEL}`, or comment"
+        instead_of_label
+        or f"To acknowledge the changes in this table, add the label `{LABEL}`, or comment"
         f" `{COMMAND} DIGEST`. You need write access. After a push, do it again.",
         "",
         "| Host | Verdict | From | To | Digest |",

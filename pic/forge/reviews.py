@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime, timedelta
 
 from pic.core.errors import ForgeError, SettingsError
-from pic.forge import offer
+from pic.forge import gitea, offer
 from pic.forge.github import GitHub
 from pic.forge.gitlab import GitLab
 from pic.forge.http import RateLimitError
@@ -21,11 +21,14 @@ def forge_of(environment: Mapping[str, str]) -> Forge:
     Raises:
         SettingsError: This is not a job, or it lacks a variable.
     """
+    if gitea.runs(environment):
+        return gitea.Gitea(environment)
     if environment.get("GITHUB_ACTIONS"):
         return GitHub(environment)
     if environment.get("GITLAB_CI"):
         return GitLab(environment)
-    raise SettingsError(["this needs a job of GitHub Actions or GitLab CI: see docs/pipelines.md"])
+    forges = "GitHub Actions or GitLab CI, or of Gitea or Forgejo"
+    raise SettingsError([f"this needs a job of {forges}: see docs/pipelines.md"])
 
 
 def post(forge: Forge, stack: str) -> Iterator[str]:
@@ -63,11 +66,14 @@ def _post(forge: Forge, stack: str, pull: PullRequest) -> str:
 def _show(forge: Forge, stack: str, pull: PullRequest, report: Report) -> str:
     earlier = _own(forge.comments(pull.number), forge.bot(), stack)
     content = report.content.decode("utf-8", "replace")
+    is_current = earlier is not None and offer.is_about(earlier.text, stack, pull.commit)
     if content.startswith(offer.marker(stack)):
-        text, remark = offer.comment(stack, pull.commit, content), ""
+        text, remark = offer.comment(stack, pull.commit, content, forge.instead_of_label), ""
+    elif is_current and report.may_be_posted:
+        return "unchanged: the review has posted its report itself"
     elif report.failed_run:
         text, remark = offer.failure(stack, pull.commit, report.failed_run), ": the review failed"
-    elif earlier and not offer.is_about(earlier.text, stack, pull.commit):
+    elif earlier and not is_current:
         text, remark = offer.outdated(stack, pull.commit), ": its last commit has no report"
     else:
         return "not posted: the artifact is not a report of this stack" if content else ""

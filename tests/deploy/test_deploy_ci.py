@@ -264,3 +264,9 @@ def test_no_workflow_gives_the_code_of_a_fork_a_token_that_writes() -> None:
     texts = [path.read_text() for path in WORKFLOWS.values()]
     triggers = [line.strip() for text in texts for line in text.splitlines() if "_target" in line]
     assert [line for line in triggers if not line.startswith("#")] == []
+
+
+def test_all_pipelines_pin_the_same_commit_of_an_action() -> None:
+    used = {step["uses"] for step in steps() if "uses" in step}
+
+    assert len({action.partition("@")[0] for action in used}) == len(used)

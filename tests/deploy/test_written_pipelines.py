@@ -135,6 +135,13 @@ def test_the_workflows_of_two_stacks_share_no_name_group_or_secret(tmp_path: Pat
     assert "end with _EU_1_10" in said
 
 
+def test_a_gitlab_project_with_jobs_is_told_that_they_need_rules(tmp_path: Path) -> None:
+    assert "rules" not in write(tmp_path / "new", "gitlab", "prod", "lab")
+    (tmp_path / ".gitlab-ci.yml").write_text("test: {script: make test}")
+
+    assert "can be merged although they fail" in write(tmp_path, "gitlab", "prod")
+
+
 def test_the_jobs_of_two_stacks_share_no_name_and_no_cluster(tmp_path: Path) -> None:
     assert "Add `- local: pic-lab.gitlab-ci.yml`" in write(tmp_path, "gitlab", "prod", "lab")
 

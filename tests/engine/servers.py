@@ -150,5 +150,3 @@ def _postgres_programs() -> Path:
 def _no_libpq() -> dict[str, str]:
     """Return an environment without the variables of the user's own databases."""
     return {name: "" for name in os.environ if name.startswith("PG")}
-
-

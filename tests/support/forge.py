@@ -1,4 +1,7 @@
-"""Serves one pull request on a real socket, by the API of GitHub and by that of GitLab."""
+"""Serves one pull request on a real socket, by the APIs of GitHub, GitLab and Gitea.
+
+The answers of Gitea are those of 1.25.5, which tests/deploy/test_gitea.py runs.
+"""
 
 import io
 import json
@@ -47,6 +50,7 @@ class FakeForge:
         maintainer: Only a Maintainer deletes files of packages.
         packages: The copies of the snapshot in GitLab's generic package, by their ids.
         commands: The quick actions that GitLab took from notes.
+        target: On Gitea, the commit of the target branch. With it, the event is pull_request.
     """
 
     kind: str
@@ -74,6 +78,7 @@ class FakeForge:
     packages: dict[int, bytes] = field(default_factory=dict)
     commands: list[str] = field(default_factory=list)
     refusal: Refusal | None = None
+    target: str = ""
 
     def environment(self, token: str = WRITING) -> dict[str, str]:
         if self.kind == "gitlab":
@@ -97,8 +102,16 @@ class FakeForge:
             "html_url": RUN,
         }
         fork = {"head_repository": {"owner": {"login": "fork"}}}
-        self.event.write_text(json.dumps({"workflow_run": {**run, **fork}}))
+        event: Json = {"workflow_run": {**run, **fork}}
+        if self.kind == "gitea":
+            del run["head_branch"]
+            run["event"] = "pull_request_sync" if self.comments else "pull_request"
+            pull = {"number": 7, "head": {"sha": run["head_sha"]}, "base": {"sha": self.target}}
+            own = {"pull_request": pull, "repository": {"html_url": "https://forge.example.com"}}
+            event = own if self.target else {"workflow_run": run}
+        self.event.write_text(json.dumps(event))
         return {
+            **({"GITEA_ACTIONS": "true"} if self.kind == "gitea" else {}),
             "GITHUB_ACTIONS": "true",
             "GITHUB_API_URL": self.url,
             "GITHUB_REPOSITORY": "acme/apps",
@@ -187,12 +200,28 @@ class FakeForge:
     def read(self, address: str) -> object:
         asked = urlsplit(address)
         query = dict(parse_qsl(asked.query))
+        if self.kind == "gitea" and (answer := self._of_gitea(asked.path, query)) is not None:
+            return answer
         size, page = int(query.get("per_page", 20)), int(query.get("page", 1))
         for route, answer in (*self.overrides.items(), *self._routes().items()):
             path, _, required = route.partition("?")
             if path == asked.path and set(parse_qsl(required)) <= query.items():
                 return answer[(page - 1) * size :][:size] if isinstance(answer, list) else answer
         return 404
+
+    def _of_gitea(self, path: str, query: dict[str, str]) -> object:
+        """Return the answers that differ from GitHub's; None for the others."""
+        if path in self.overrides:
+            return self.overrides[path]
+        pulls = self._routes()[f"{HUB}/pulls?state=open&head=fork:a%26b"]
+        return {
+            "/user": {"id": -2, "login": "gitea-actions"},
+            f"{HUB}/pulls": pulls if query.get("page", "1") == "1" else [],
+            f"{HUB}/issues/7/comments": self.comments,
+            f"{HUB}/issues/7/events": 404,
+            f"{HUB}/actions/workflows/pic-snapshot.yml/runs": 404,
+            f"{HUB}/collaborators/{WRITER}/permission": 403,
+        }.get(path)
 
     def for_job(self, method: str, address: str, body: bytes) -> object:
         """Answer a job token of GitLab, which opens only a few routes."""
@@ -243,6 +272,8 @@ class FakeForge:
         parent, _, number = path.rpartition("/")
         if method == "POST" and path in {notes, f"{HUB}/issues/7/comments"}:
             self.say(BOT, text)
+            if self.kind == "gitea":
+                self.comments[-1]["user"] = {"id": -2, "login": "gitea-actions"}
         elif (method, parent) in {("PUT", notes), ("PATCH", f"{HUB}/issues/comments")}:
             self.edit(int(number), text)
         else:

@@ -19,7 +19,8 @@ concurrency:
 
 jobs:
   comment:
-    if: ${{ github.event.workflow_run.event == 'pull_request' }}
+    # The second is what Gitea calls a push to a pull request.
+    if: ${{ github.event.workflow_run.event == 'pull_request' || github.event.workflow_run.event == 'pull_request_sync' }}
     runs-on: ubuntu-24.04
     timeout-minutes: 5
     permissions:

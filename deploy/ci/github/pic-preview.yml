@@ -38,7 +38,10 @@ jobs:
       actions: read # to download the snapshot
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: {persist-credentials: false, fetch-depth: 2}
+        with:
+          persist-credentials: false
+          # Only Gitea and Forgejo name a merge base. They check out no merge, so pic needs the history.
+          fetch-depth: ${{ github.event.pull_request.merge_base && '0' || '2' }}
       - uses: ./.github/actions/pic
         with:
           verb: diff
@@ -58,7 +61,10 @@ jobs:
       id-token: write # only for AWS_ROLE_ARN
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: {persist-credentials: false, fetch-depth: 2}
+        with:
+          persist-credentials: false
+          # Only Gitea and Forgejo name a merge base. They check out no merge, so pic needs the history.
+          fetch-depth: ${{ github.event.pull_request.merge_base && '0' || '2' }}
       - uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c # v6.2.3
         if: ${{ vars.AWS_ROLE_ARN }}
         with:

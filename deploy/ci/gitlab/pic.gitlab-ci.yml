@@ -1,6 +1,9 @@
 # pic on GitLab. Include this file in .gitlab-ci.yml, and create pipeline schedules on the default branch,
 # with the descriptions "pic snapshot", "pic comment", "pic up" and "pic drift".
 #
+# Your own jobs need the rules of `pic help pipelines`. A job without rules is missing from the pipeline of a
+# merge request, so its failure does not stop the merge. It also runs in each of these schedules.
+#
 # Store the secrets as protected CI/CD variables of an environment, so that merge requests cannot read
 # them. Leave out what your backend and your targets do not need.
 #   pic-write:

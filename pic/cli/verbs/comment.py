@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from pic.cli import common
-from pic.forge import reviews
+from pic.forge import gitea, reviews
 from pic.run import stack_config
 from pic.settings.stack_file import short_name
 
@@ -17,7 +17,8 @@ def add(verbs: common.Verbs) -> None:
         "comment",
         "Post the report of pic diff on its pull request, or edit the earlier comment of this"
         " stack. Run it in a trusted job of GitHub Actions or GitLab CI, with a token in"
-        " PIC_COMMENT_TOKEN.\n\n"
+        " PIC_COMMENT_TOKEN. On Gitea and Forgejo it also runs in the job of the pull request, and"
+        " then posts the file comment.md.\n\n"
         "pic takes the report from the artifacts of the pull request, and only as text. It needs"
         " neither the cluster nor a checkout. If the review failed, the comment says so.",
         "  pic comment --stack prod",
@@ -28,6 +29,8 @@ def add(verbs: common.Verbs) -> None:
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Post the reports."""
     stack = short_name(options.stack or stack_config.only_stack(Path.cwd()))
+    if gitea.runs(environment):
+        print(gitea.LIMITS)
     line = ""
     # Each line at once: a later pull request may fail.
     for line in reviews.post(reviews.forge_of(environment), stack):

@@ -9,11 +9,12 @@ from pathlib import Path
 import pytest
 
 from pic.cli import pipeline
+from pic.forge import gitea
 from pic.settings.stack_file import StackFile
 from tests.support.api import Api, fill_cluster, ingress, live_object
 from tests.support.deploying import UseEngine
 from tests.support.fakes import ENVIRONMENT, FakeEngine
-from tests.support.forge import KINDS, WRITER, FakeForge, commit, serving
+from tests.support.forge import KINDS, WRITER, FakeForge, Refusal, commit, serving
 
 Capture = pytest.CaptureFixture[str]
 pytestmark = pytest.mark.usefixtures("api")
@@ -267,3 +268,59 @@ def test_drift_is_in_the_log_and_on_the_page_of_the_job(
 def test_a_wrong_job_is_refused(variables: dict[str, str], message: str, capsys: Capture) -> None:
     assert pipeline.run({"PIC_INPUT_STACK": "prod", "PIC_INPUT_VERB": "comment", **variables}) == 2
     assert message in capsys.readouterr().err
+
+
+on_gitea = pytest.mark.parametrize("forge", ["gitea"], indirect=True)
+
+
+@on_gitea
+def test_on_gitea_a_review_posts_itself_and_compares_with_the_target_branch(
+    forge: FakeForge, root: Path, capsys: Capture
+) -> None:
+    forge.target = commit(root)
+    push()
+    push("new.example.com")
+
+    assert [job(forge, verb) for verb in ("diff", "preview")] == [0, 0]
+
+    out = capsys.readouterr().out
+    assert "`new.example.com`" in forge.comments[0]["body"]
+    assert gitea.NO_SNAPSHOT in forge.comments[0]["body"]
+    assert "The target branch has no stack prod yet" in out
+    assert out.count(gitea.LIMITS) == 2
+
+
+@on_gitea
+def test_on_gitea_a_shallow_checkout_fails_the_review_with_the_remedy(
+    forge: FakeForge, capsys: Capture
+) -> None:
+    forge.target = "c" * 40
+    push()
+
+    assert job(forge, "diff") == 2
+    assert "fetch-depth: 0" in capsys.readouterr().err
+    assert "failed" in forge.comments[0]["body"]
+
+
+@on_gitea
+def test_on_gitea_a_report_that_cannot_be_posted_is_in_the_log(
+    forge: FakeForge, root: Path, capsys: Capture
+) -> None:
+    forge.target, forge.refusal = commit(root), Refusal(403)
+    push("new.example.com")
+
+    assert job(forge, "diff") == 0
+    assert "`new.example.com`" in capsys.readouterr().out
+
+
+@on_gitea
+@pytest.mark.usefixtures("weakened")
+def test_on_gitea_a_label_lets_no_held_change_through(forge: FakeForge, capsys: Capture) -> None:
+    forge.label(WRITER)
+    forge.merge()
+
+    job(forge, "up", acknowledge="reviewed")
+
+    said = capsys.readouterr()
+    assert f"no review counts in this run: {gitea.NO_ACKNOWLEDGEMENT}" in said.err
+    assert "is acknowledged by" not in said.out
