@@ -5,11 +5,13 @@ so pic logs out even after an error.
 """
 
 import contextlib
+import ssl
 from collections.abc import Callable
 from types import TracebackType
 from typing import Self
 
 from pic.core.errors import FailureClass, PiholeError
+from pic.core.http import NoAnswerError
 from pic.core.json_values import Raw, text
 from pic.targets.pihole.client import answers
 from pic.targets.pihole.client.http import Client, Response
@@ -17,7 +19,10 @@ from pic.targets.pihole.client.http import Client, Response
 ATTEMPTS = 3
 # Seconds. Pi-hole counts the logins within each second of its clock, so a longer pause is enough.
 PAUSE = 1.1
+# How many pauses Pi-hole may take to restart after a write, as it does with dns.hostsLocal.
+RESTART_PAUSES = 8
 
+_GONE = (ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError)
 _NOT_V6 = (
     "{} answers, but not as a Pi-hole of version 6 does ({}). pic:piholeApi v6 needs Pi-hole v6.0.3"
     " or newer; version 5 and older have another interface"
@@ -36,6 +41,7 @@ class Session:
         self._pause = pause
         # None before the login. It stays None if Pi-hole has no password: then it has no sessions.
         self._sid: str | None = None
+        self._may_restart = False
 
     def __enter__(self) -> Self:
         """Log in.
@@ -64,11 +70,30 @@ class Session:
         Raises:
             PiholeError: Pi-hole does not answer, or refuses a new login.
         """
-        answer = self._send(method, path, body)
+        may_restart, self._may_restart = self._may_restart, False
+        send = self._send_through_restart if may_restart else self._send
+        answer = send(method, path, body)
         if answer.status == 401:
             self._log_in()
             answer = self._send(method, path, body)
+        self._may_restart = may_restart or (method != "GET" and answer.status < 300)
         return answer
+
+    def _send_through_restart(self, method: str, path: str, body: Raw | None) -> Response:
+        """Repeat a request while Pi-hole is away. Each request of pic may arrive twice."""
+        for _ in range(RESTART_PAUSES):
+            try:
+                answer = self._send(method, path, body)
+            except PiholeError as error:
+                cause = error.__cause__
+                if not (isinstance(cause, NoAnswerError) and isinstance(cause.root, _GONE)):
+                    raise
+            else:
+                # A proxy answers so for a server that is away.
+                if answer.status != 502:
+                    return answer
+                self._sleep(self._pause)
+        return self._send(method, path, body)
 
     def get(self, path: str, action: str) -> Raw:
         """Return the JSON object at a path.
