@@ -87,14 +87,15 @@ class Listing:
         namespace: The namespace to list; empty for all namespaces.
         label: The label selector that the objects must match; empty lists all.
         fields: The same for a field selector.
-        cached: Whether the API server may answer from its watch cache, which lags by a moment.
+        not_older_than: A resource version. With it, the API server may answer from its watch
+            cache, once that has reached this version.
     """
 
     kind: Kind
     namespace: str = ""
     label: str = ""
     fields: str = ""
-    cached: bool = False
+    not_older_than: str = ""
 
     @property
     def path(self) -> str:
@@ -196,13 +197,14 @@ def read_resources(
     others = neighbours.find((register or {}).get(CONFIG_MAP, ()), settings)
     if not others:
         return list_objects(transport, Listing(kind))
+    own = _each(partial(_pages, transport), [Listing(kind, it) for it in settings.namespaces])
+    inside = [[body for page in pages for body in page.items] for pages in own]
+    version = next((page.resource_version for pages in own for page in pages), "")
     # With a selector, a read from etcd decodes the objects of all stacks, and takes seconds.
     elsewhere = ",".join(f"metadata.namespace!={it}" for it in settings.namespaces)
-    cached = [Listing(kind, "", it, elsewhere, cached=True) for it in neighbours.selectors(others)]
+    cached = [Listing(kind, "", it, elsewhere, version) for it in neighbours.selectors(others)]
     read = partial(list_objects, transport)
-    first, second, *inside = _each(
-        read, [*cached, *(Listing(kind, it) for it in settings.namespaces)]
-    )
+    first, second = _each(read, cached)
     # What a run may change must be current, and ours remain where it read Ingresses before.
     outside = [(*_place(body), body) for body in (*first, *second)]
     former = sorted({place for place, stack_id, _ in outside if stack_id == settings.stack_id})
@@ -444,14 +446,17 @@ def list_objects(transport: Transport, listing: Listing) -> list[Raw]:
     Raises:
         ClusterError: The collection could not be read completely.
     """
+    return [item for page in _pages(transport, listing) for item in page.items]
 
-    def read(served: Listing) -> list[Raw]:
-        return [item for page in list_pages(transport, served) for item in page.items]
 
+def _pages(transport: Transport, listing: Listing) -> list["ListPage"]:
     for _ in range(LISTING_ATTEMPTS):
         try:
-            return read_served(listing, read) or []
+            return read_served(listing, lambda served: list(list_pages(transport, served))) or []
         except StatusError as error:
+            # 504: the watch cache has not reached the version in time.
+            if error.status == 504 and listing.not_older_than:
+                return _pages(transport, replace(listing, not_older_than=""))
             if error.status != 410:  # 410 Gone: the continue token has expired.
                 raise listing_error(listing, "list", error) from error
     raise ClusterError(
@@ -500,11 +505,12 @@ def list_pages(transport: Transport, listing: Listing, size: int = PAGE_SIZE) ->
     # have the version of the first one.
     token = ""
     while True:
+        # With a limit, an older API server would pass over its cache.
+        cached = {"resourceVersion": listing.not_older_than, "resourceVersionMatch": "NotOlderThan"}
         query = {
-            "limit": size,
+            **(cached if listing.not_older_than and not token else {"limit": size}),
             **({"labelSelector": listing.label} if listing.label else {}),
             **({"fieldSelector": listing.fields} if listing.fields else {}),
-            **({"resourceVersion": "0"} if listing.cached and not token else {}),
             **({"continue": token} if token else {}),
         }
         page = _page(transport.get(f"{listing.path}?{urlencode(query)}"), listing)

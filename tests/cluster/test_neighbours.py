@@ -66,7 +66,7 @@ def test_a_run_leaves_out_only_what_a_whole_register_stands_for(stacks, target):
     def read():
         return listing.read_snapshot(stacks.transport, settings)
 
-    until(lambda: stacks.names(read().objects) == sorted(SEEN), "the watch cache has them")
+    assert stacks.names(read().objects) == sorted(SEEN)
     assert read().neighbours == {LABEL}
 
     stacks.lose_a_bucket()
@@ -80,7 +80,6 @@ def test_a_namespace_in_which_objects_of_ours_remain_is_read_whole(stacks):
     def names():
         return stacks.names({RESOURCE: listing.read_resources(stacks.transport, stacks.settings)})
 
-    until(lambda: "ours" in names(), "the watch cache has it")
     assert names() == sorted({*SEEN, "ours", "theirs"})
 
 

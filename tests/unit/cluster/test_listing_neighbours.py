@@ -11,7 +11,7 @@ EVERYWHERE = f"{PANGOLIN}/pangolinresources"
 
 
 def page(*items, kind="PangolinResourceList"):
-    return {"kind": kind, "metadata": {}, "items": list(items)}
+    return {"kind": kind, "metadata": {"resourceVersion": "42"}, "items": list(items)}
 
 
 def test_only_objects_of_others_come_from_the_watch_cache():
@@ -28,4 +28,25 @@ def test_only_objects_of_others_come_from_the_watch_cache():
 
     assert listing.read_resources(transport, OURS) == [inside, current, by_hand]
     for url in map(urlsplit, transport.requests):
-        assert ("resourceVersion" in parse_qs(url.query)) == (url.path == EVERYWHERE)
+        asked = [parse_qs(url.query).get(it) for it in ("resourceVersion", "resourceVersionMatch")]
+        assert asked == ([["42"], ["NotOlderThan"]] if url.path == EVERYWHERE else [None, None])
+
+
+def test_a_watch_cache_that_lags_is_passed_over():
+    by_hand = resource("by-hand", "team")
+
+    class Lagging(Canned):
+        def get(self, path):
+            if "resourceVersion" in path:
+                raise listing.StatusError(504, "Timeout: Too large resource version: 42")
+            return super().get(path)
+
+    transport = Lagging(
+        {
+            "/api/v1/namespaces/pic/configmaps#": page(*whole_register(), kind="ConfigMapList"),
+            f"{EVERYWHERE}#": [page(by_hand), page()],
+            f"{PANGOLIN}/namespaces/prod/pangolinresources#": page(),
+        }
+    )
+
+    assert listing.read_resources(transport, OURS) == [by_hand]
