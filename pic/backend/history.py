@@ -11,7 +11,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 
-from pic.backend import stores
+from pic.backend import layout, stores
 from pic.core.errors import EngineError
 from pic.settings import project_file
 
@@ -43,9 +43,10 @@ def prune(
     Returns:
         How many files were removed.
     """
-    kinds = {f"history/{project}/{stack}": _HISTORY, f"backups/{project}/{stack}": _BACKUP}
     try:
         with stores.open_store(backend_url) as store:
+            place = layout.place(store, project, stack)
+            kinds = {f"history/{place}": _HISTORY, f"backups/{place}": _BACKUP}
             return sum(
                 store.remove(folder, expired(store.names(folder), pattern, stack, keep))
                 for folder, pattern in kinds.items()

@@ -169,7 +169,7 @@ class BucketStore:
         """Return the content of an object; None if it does not exist."""
         with _as_engine_error(self.obstore.exceptions.BaseError):
             try:
-                answer = self.bucket.get(f"{self.base}.pulumi/{folder}/{name}")
+                answer = self.bucket.get(_key(self.base, folder, name))
                 return bytes(answer.bytes())
             except (FileNotFoundError, self.obstore.exceptions.NotFoundError):
                 return None
@@ -206,7 +206,7 @@ class TableStore:
 
     def read(self, folder: str, name: str) -> bytes | None:
         """Return the content of a row; None if it does not exist."""
-        key = f"{self.base}.pulumi/{folder}/{name}"
+        key = _key(self.base, folder, name)
         with _as_engine_error(self.psycopg.Error):
             rows = self._execute("SELECT data FROM {} WHERE key = %s", key).fetchall()
         return next((_content(row[0]) for row in rows), None)
@@ -223,6 +223,10 @@ class TableStore:
         # schema.
         name = self.psycopg.sql.Identifier(*self.table.lower().split("."))
         return self.connection.execute(self.psycopg.sql.SQL(statement).format(name), [value])
+
+
+def _key(base: str, folder: str, name: str) -> str:
+    return "/".join(filter(None, (f"{base}.pulumi", folder, name)))
 
 
 def _bucket(obstore: Any, parts: SplitResult, query: Query) -> BucketStore:

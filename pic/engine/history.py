@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 
-from pic.backend import state, stores
+from pic.backend import layout, state, stores
 from pic.backend.state import StackState, StateResource
 from pic.backend.stores import Store
 from pic.core.errors import EngineError
@@ -57,7 +57,7 @@ def read(backend_url: str, project: str, stack: str, most: int) -> Reading:
         stack: The name of the stack, without its project.
         most: How many deployments to read.
     """
-    reading, folder = Reading(), f"history/{project}/{stack}"
+    reading = Reading()
     try:
         with stores.open_store(backend_url) as store:
             if isinstance(store, stores.NoStore):
@@ -66,6 +66,7 @@ def read(backend_url: str, project: str, stack: str, most: int) -> Reading:
                     f" is shown; pulumi stack history --stack {stack} lists them"
                 )
                 return reading
+            folder = f"history/{layout.place(store, project, stack)}"
             entries = list(_entries(store.names(folder), stack).items())
             reading.older = len(entries[:-most])
             _read(store, folder, dict(entries[-most:]), reading)
@@ -111,12 +112,17 @@ def _read(
         before, is_after_gap = after, False
     reading.unmade -= {it.host for it in reading.happenings if not it.is_record}
     if unread:
-        reading.remarks.append(_unread(unread))
+        reading.remarks.append(_unread(unread, is_newest=unread[-1] is entries[max(entries)]))
 
 
-def _unread(entries: list[Mapping[str, str]]) -> str:
+def _unread(entries: list[Mapping[str, str]], *, is_newest: bool) -> str:
     noun = "deployment" if len(entries) == 1 else "deployments"
-    remark = f"{len(entries)} {noun} cannot be read; the next readable one shows what they did"
+    effect = (
+        "the newest is among them, so the latest changes are missing"
+        if is_newest
+        else "the next readable one shows what they did"
+    )
+    remark = f"{len(entries)} {noun} cannot be read; {effect}"
     if any(name.endswith(".zst") for names in entries for name in names.values()):
         return (
             f"{remark}. pic does not read zstd: set PULUMI_DIY_BACKEND_GZIP in place of"

@@ -35,6 +35,11 @@ def visible_lines(block: str) -> str:
 
 def horizon(past: Past) -> str:
     """Say how far back the past goes."""
+    if not past.deployments and past.older:
+        return (
+            f"No deployment was read, although the backend has {past.older}: what is shown is what"
+            " the register remembers."
+        )
     if not past.deployments:
         return "No deployment is known: what is shown is what the register remembers."
     made = past.deployments - past.failed

@@ -160,3 +160,26 @@ def the_history_is_pruned(stage, backend):
     assert history(stage) == [("update", "succeeded")]
     # Nothing is left of how the first two became what they are, but they are still known.
     assert told(stage) == [(word, "exposed") for word in ("new", "shop", "www")]
+
+
+def test_a_legacy_backend_is_pruned_and_its_compressed_history_is_named(stage, tmp_path):
+    extra = {
+        **stage.workspace.extra,
+        "PULUMI_BACKEND_URL": f"file://{tmp_path}",
+        "PULUMI_DIY_BACKEND_LEGACY_LAYOUT": "1",
+        "PULUMI_DIY_BACKEND_IGNORE_DEPRECATION_ERROR": "1",
+    }
+    zstd = {**extra, "PULUMI_DIY_BACKEND_ZSTD": "1"}
+    plain, packed = (
+        replace(stage, workspace=replace(stage.workspace, extra=it)) for it in (extra, zstd)
+    )
+    plain.workspace.pulumi("stack", "init", stage.name, "--no-select")
+
+    for host, run in (("a", packed), ("b", packed), ("c", plain)):
+        stage.ingress(host, host)
+        answer = run.pic("up", "--config", "keepHistory=2")
+        assert (answer.code, answer.err) == (0, "")
+
+    assert len(history(plain)) == 2
+    said = plain.pic("history").out
+    assert "The backend has 1 more, which pic has not read" in " ".join(said.split())

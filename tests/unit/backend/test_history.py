@@ -132,3 +132,16 @@ def test_the_login_of_a_user_is_in_the_home_folder(tmp_path: Path) -> None:
     (tmp_path / ".pulumi" / "credentials.json").write_text('{"current": "file:///login"}')
 
     assert backend_url(tmp_path, {"HOME": str(tmp_path)}) == "file:///login"
+
+
+@pytest.mark.parametrize(
+    ("meta", "pruned"), [(None, "prod"), ("version: 0\n", "prod"), ("version: 1\n", "pic/prod")]
+)
+def test_the_layout_that_pulumi_uses_is_pruned(tmp_path: Path, meta: str, pruned: str) -> None:
+    old = [f"history/{place}/prod-1.history.json" for place in ("prod", "pic/prod")]
+    url = make_backend(tmp_path, "stacks/prod.json.gz", *old)
+    if meta:
+        (tmp_path / ".pulumi/meta.yaml").write_text(meta)
+
+    assert prune(url, "pic", "prod", 0) == 1
+    assert f".pulumi/history/{pruned}/prod-1.history.json" not in files(tmp_path)

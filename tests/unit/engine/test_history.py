@@ -21,7 +21,7 @@ from pic.planning.explain.past import (
     never_made,
     tell,
 )
-from pic.report.history import row
+from pic.report.history import horizon, row
 from pic.snapshot import register as stored
 from tests.support import histories
 from tests.support.deployed import A, B, wanted
@@ -140,7 +140,7 @@ def test_entries_that_are_half_gone_and_objects_that_are_none_are_counted(tmp_pa
     (tmp_path / histories.FOLDER / "prod-2.checkpoint.json").unlink()
 
     assert read(tmp_path).remarks == [
-        "2 deployments cannot be read; the next readable one shows what they did"
+        "2 deployments cannot be read; the newest is among them, so the latest changes are missing"
     ]
 
 
@@ -237,3 +237,36 @@ def test_zstd_is_named_and_the_next_deployment_is_not_credited_for_sure(tmp_path
     assert "pic does not read zstd: set PULUMI_DIY_BACKEND_GZIP" in reading.remarks[0]
     assert [it.remark for it in reading.happenings] == [AFTER_GAP]
     assert [read(tmp_path, most).older for most in (1, 2, 3)] == [2, 2, 0]
+
+
+@pytest.mark.parametrize(
+    ("unread", "said", "effect"),
+    [
+        ((1, 2), "The backend has 2 more, which pic has not read", "the next readable one shows"),
+        ((1, 2, 3), "although the backend has 3", "the latest changes are missing"),
+        ((3,), "The backend has no older ones", "the latest changes are missing"),
+    ],
+)
+def test_deployments_in_zstd_are_counted_as_unread(
+    tmp_path: Path, unread: tuple[int, ...], said: str, effect: str
+) -> None:
+    for number in (1, 2, 3):
+        histories.write(tmp_path, number, wanted(A))
+    for number in unread:
+        for path in list((tmp_path / histories.FOLDER).glob(f"prod-{number}.*")):
+            path.rename(f"{path}.zst").write_bytes(b"\x28\xb5\x2f\xfd")
+
+    reading = read(tmp_path)
+
+    told = tell(reading.deployments, reading.happenings, register(()), (), reading.unmade)
+    assert said in horizon(replace(told, older=reading.older))
+    assert effect in reading.remarks[0]
+
+
+def test_the_legacy_layout_is_read(tmp_path: Path) -> None:
+    histories.write(tmp_path, 1, wanted(A), counts=FIRST)
+    (tmp_path / histories.FOLDER).rename(tmp_path / ".pulumi/history/prod")
+    (tmp_path / ".pulumi/stacks").mkdir(exist_ok=True)
+    (tmp_path / ".pulumi/stacks/prod.json").touch()
+
+    assert read(tmp_path).deployments == [made(1)]

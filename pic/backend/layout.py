@@ -1,0 +1,23 @@
+"""Says where a backend of files keeps a stack: below its project, or in Pulumi's legacy layout."""
+
+import re
+
+from pic.backend.stores import Store
+
+_LEGACY = re.compile(rb"(?m)^version:\s*0\s*$")
+
+
+def place(store: Store, project: str, stack: str) -> str:
+    """Return the path of a stack below `history` and below `backups`.
+
+    The rule is that of ensurePulumiMeta in pkg/backend/diy/meta.go of pulumi/pulumi.
+
+    Raises:
+        EngineError: The store cannot be used.
+    """
+    meta = store.read("", "meta.yaml")
+    if meta is None or _LEGACY.search(meta):
+        states = {f"{stack}.json{ending}" for ending in ("", ".gz", ".zst")}
+        if not states.isdisjoint(store.names("stacks")):
+            return stack
+    return f"{project}/{stack}"
