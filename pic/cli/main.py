@@ -15,7 +15,7 @@ from itertools import pairwise
 from types import ModuleType
 from typing import NoReturn
 
-from pic.cli import abbreviations, exits
+from pic.cli import abbreviations, exits, naming
 from pic.cli.verbs import GROUPS, SUMMARIES
 from pic.core import logs, windows
 from pic.core.errors import EXIT_CODES, INTERRUPTED, PicError, RefusedError, SettingsError
@@ -47,6 +47,8 @@ EPILOG = "\n".join(
 )
 # These start the engine, read its backend, or write the shell scripts of its plugins.
 UNIX_VERBS = ("init", "doctor", "preview", "up", "history", "drift", "watch", "destroy")
+# What these print is for other programs.
+_DATA_VERBS = ("admission", "completion", "page", "snapshot")
 
 
 class UsageError(Exception):
@@ -115,7 +117,7 @@ def parser(words: Sequence[str]) -> Parser:
     # After a verb, every word is for that verb: nothing can show the others.
     alone = chosen in SUMMARIES and chosen == words[0] and chosen != "completion"
     top = Parser(
-        prog="pic",
+        prog=naming.invoked(),
         usage="%(prog)s [-h] [--version] VERB ...",
         description=None if alone else "\n\n".join([DESCRIPTION, *map(_group, GROUPS)]),
         epilog=EPILOG,
@@ -123,7 +125,9 @@ def parser(words: Sequence[str]) -> Parser:
     )
     # argparse cannot group verbs, so its own list is hidden. But shtab completes nothing hidden.
     listed = None if chosen == "completion" else argparse.SUPPRESS
-    verbs = top.add_subparsers(prog="pic", dest="verb", required=True, metavar="VERB", help=listed)
+    verbs = top.add_subparsers(
+        prog=top.prog, dest="verb", required=True, metavar="VERB", help=listed
+    )
     for name, summary in SUMMARIES.items():
         if chosen in (name, "completion"):
             import_module(f"pic.cli.verbs.{name}").add(verbs)
@@ -145,19 +149,22 @@ def main(
         environment: The environment variables; None takes those of this process.
     """
     words = abbreviations.spelled_out(sys.argv[1:] if arguments is None else arguments)
-    try:
-        options = parser(words).parse_args(words)
-    except UsageError as error:
-        return _report_usage(error, words)
-    logs.configure(_log_format(options.log_format), logs.INFO)
+    with naming.in_hints():
+        try:
+            options = parser(words).parse_args(words)
+        except UsageError as error:
+            return _report_usage(error, words)
     if isinstance(sys.stdout, io.TextIOWrapper):
         # The encoding of a terminal may lack the arrows in a report. That must not fail a run.
         codecs.register_error("pic-plain", _plain)
         sys.stdout.reconfigure(errors="pic-plain")
-    code = _run(options, os.environ if environment is None else environment)
-    # The last line of a log for programs is the error itself (docs/monitoring.md).
-    if code and options.verbose and not options.log_format:
-        _explain(code)
+    is_data = options.verb in _DATA_VERBS or getattr(options, "output", "text") != "text"
+    with naming.in_hints(stdout=not is_data, stderr=not options.log_format):
+        logs.configure(_log_format(options.log_format), logs.INFO)
+        code = _run(options, os.environ if environment is None else environment)
+        # The last line of a log for programs is the error itself (docs/monitoring.md).
+        if code and options.verbose and not options.log_format:
+            _explain(code)
     return code
 
 
