@@ -10,7 +10,7 @@ import os
 import subprocess
 import threading
 import tomllib
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from importlib import metadata
 from pathlib import Path
 
@@ -48,7 +48,7 @@ class LanguageHost(LanguageRuntimeServicer):
     def GetRequiredPackages(
         self, request: proto.GetRequiredPackagesRequest, context: grpc.ServicerContext
     ) -> proto.GetRequiredPackagesResponse:
-        plugins = _with_pip(request.info, context, build=True).plugins()
+        plugins = _with_pip(request.info, context, build=virtualenvs.ensure).plugins()
         return proto.GetRequiredPackagesResponse(
             packages=[
                 PackageDependency(name=p.name, kind="resource", version=p.version, server=p.server)
@@ -59,7 +59,7 @@ class LanguageHost(LanguageRuntimeServicer):
     def GetRequiredPlugins(
         self, request: proto.GetRequiredPluginsRequest, context: grpc.ServicerContext
     ) -> proto.GetRequiredPluginsResponse:
-        plugins = _with_pip(request.info, context, build=True).plugins()
+        plugins = _with_pip(request.info, context, build=virtualenvs.ensure).plugins()
         return proto.GetRequiredPluginsResponse(
             plugins=[
                 PluginDependency(name=p.name, kind="resource", version=p.version, server=p.server)
@@ -86,8 +86,7 @@ class LanguageHost(LanguageRuntimeServicer):
     def InstallDependencies(
         self, request: proto.InstallDependenciesRequest, context: grpc.ServicerContext
     ) -> Iterator[proto.InstallDependenciesResponse]:
-        # Only a missing one, because the projects of the tests link to the one of the checkout.
-        python = _with_pip(request.info, context, build=True).command
+        python = _with_pip(request.info, context, build=virtualenvs.install).command
         yield proto.InstallDependenciesResponse(stdout=f"the program runs in {python}\n".encode())
 
     def Run(self, request: proto.RunRequest, context: grpc.ServicerContext) -> proto.RunResponse:
@@ -159,12 +158,15 @@ def _interpreter(info: proto.ProgramInfo, context: grpc.ServicerContext) -> Inte
 
 
 def _with_pip(
-    info: proto.ProgramInfo, context: grpc.ServicerContext, *, build: bool = False
+    info: proto.ProgramInfo,
+    context: grpc.ServicerContext,
+    *,
+    build: Callable[[Path, Path], None] | None = None,
 ) -> Interpreter:
     name = MessageToDict(info.options).get("virtualenv")
     try:
         if build and name:
-            virtualenvs.ensure(Path(info.root_directory, name), Path(info.program_directory))
+            build(Path(info.root_directory, name), Path(info.program_directory))
         python = Interpreter.of(MessageToDict(info.options), info.root_directory)
         python.require_pip()
     except InterpreterError as error:

@@ -20,6 +20,15 @@ def ensure(virtualenv: Path, program: Path) -> None:
     """
     if virtualenv.is_file() or (virtualenv.is_dir() and any(virtualenv.iterdir())):
         return
+    install(virtualenv, program)
+
+
+def install(virtualenv: Path, program: Path) -> None:
+    """Make an environment, also over an existing one, and install the requirements.txt.
+
+    Raises:
+        InterpreterError: A step fails, as the first does for a link.
+    """
     python = os.environ.get("PULUMI_PYTHON_CMD") or shutil.which("python3") or "python"
     _run(program, python, "-m", "venv", str(virtualenv))
     if (program / "requirements.txt").exists():

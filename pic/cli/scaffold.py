@@ -1,12 +1,10 @@
 """Writes the files of a new project for `pic init`. It never overwrites one."""
 
 import os
-import sys
 from collections.abc import Iterator
-from importlib.util import find_spec
 from pathlib import Path
 
-from pic.cli import requirements, shipped, wheel
+from pic.cli import environment_folder, requirements, shipped, wheel
 from pic.core.errors import SettingsError
 from pic.core.origin import origin
 
@@ -32,6 +30,7 @@ def write(root: Path) -> Iterator[str]:
         # A checkout of pic is a project too, and its program imports the folder next to it.
         elif (root / _PROGRAM).exists() and not (root / "pic" / "__init__.py").exists():
             yield from _requirements(root)
+            yield from environment_folder.repair(root)
     except OSError as error:
         problem = f"{error.filename}: {error.strerror}. Correct that, and run pic init again"
         raise SettingsError([problem]) from error
@@ -42,11 +41,7 @@ def _project(root: Path) -> Iterator[str]:
     yield from _requirements(root)
     for name in _COPIED:
         yield _create(root, name, (shipped.ROOT / name).read_bytes())
-    # Pulumi runs `python -m pip list` there, and an environment of uv has no pip. Without the
-    # link, Pulumi builds its own from requirements.txt.
-    if sys.prefix != sys.base_prefix and find_spec("pip") and not os.path.lexists(root / ".venv"):
-        (root / ".venv").symlink_to(sys.prefix)
-        yield "linked .venv to the environment of pic, for a plain pulumi up"
+    yield from environment_folder.create(root)
 
 
 def _requirements(root: Path) -> Iterator[str]:

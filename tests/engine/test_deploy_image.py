@@ -170,8 +170,6 @@ def test_the_commands_of_the_operator_expose_a_host_without_a_passphrase(
     missing = pulumi("stack", "select", "--stack", stage.name)
     steps = [
         *prepared,
-        # The official language host does this in `pulumi install`; that of the tests does not.
-        in_pod("python3", "-m", "venv", str(source / ".venv")),
         pulumi("install"),
         pulumi("stack", "init", stage.name),
         pulumi("stack", "select", "--stack", stage.name),

@@ -24,6 +24,7 @@ from dev.languagehost import interpreters
 from dev.languagehost.interpreters import Interpreter
 from dev.toolchain import layout
 from dev.toolchain.context import Context
+from pic.cli import environment_folder
 from tests.support.waiting import end, is_gone, pid_in, until
 
 NO_ENGINE = "127.0.0.1:1"
@@ -187,13 +188,23 @@ def test_the_host_reports_its_version_and_answers_a_handshake(host: Host) -> Non
     assert answer == proto.LanguageHandshakeResponse()
 
 
-def test_an_existing_environment_is_left_as_it_is(host: Host, project: Path) -> None:
-    request = proto.InstallDependenciesRequest(info=info(project, virtualenv="env"))
+def test_an_installation_refuses_a_link(host: Host, tmp_path: Path) -> None:
+    (tmp_path / "elsewhere").mkdir()
+    (tmp_path / "env").symlink_to("elsewhere")
+    request = proto.InstallDependenciesRequest(info=info(tmp_path, virtualenv="env"))
+
+    with pytest.raises(grpc.RpcError, match="Unable to create directory"):
+        list(host.calls.InstallDependencies(request))
+
+
+def test_an_installation_takes_the_environment_of_pic_init(host: Host, tmp_path: Path) -> None:
+    list(environment_folder.create(tmp_path))
+    (tmp_path / "requirements.txt").write_text("--no-index\npulumi\n")
+    request = proto.InstallDependenciesRequest(info=info(tmp_path, virtualenv=".venv"))
 
     (answer,) = host.calls.InstallDependencies(request)
 
-    python = project / "env" / "bin" / "python"
-    assert answer.stdout.decode() == f"the program runs in {python}\n"
+    assert answer.stdout.decode() == f"the program runs in {tmp_path}/.venv/bin/python\n"
 
 
 def test_an_environment_without_pip_cannot_list_its_packages(host: Host, tmp_path: Path) -> None:

@@ -1,12 +1,14 @@
 """Tests the files that `pic init` writes."""
 
 import os
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 import yaml
 
-from pic.cli import scaffold, wheel
+from pic.cli import environment_folder, scaffold, wheel
 from pic.core.errors import SettingsError
 from pic.core.origin import DISTRIBUTION, Origin
 
@@ -35,10 +37,10 @@ def test_no_file_is_overwritten_and_no_link_is_followed(tmp_path: Path) -> None:
     assert not (tmp_path / "elsewhere").exists()
 
 
-def test_an_environment_without_pip_is_not_linked(
+def test_an_environment_without_pip_is_not_used(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(scaffold, "find_spec", lambda _: None)
+    monkeypatch.setattr(environment_folder, "find_spec", lambda _: None)
 
     assert "wrote requirements.txt" in list(scaffold.write(tmp_path))
     assert not os.path.lexists(tmp_path / ".venv")
@@ -86,3 +88,52 @@ def test_a_second_run_completes_a_project_that_could_not_be_written(tmp_path: Pa
     (tmp_path / "plugins").unlink()
 
     assert "wrote plugins/start.sh" in list(scaffold.write(tmp_path))
+
+
+def runs_pic(root: Path) -> bool:
+    commands = (["python", "-I", "-c", "import pic, pip, pulumi"], ["pic", "--version"])
+    folder = root / ".venv/bin"
+    return not any(subprocess.call([folder / name, *words]) for name, *words in commands)
+
+
+def test_the_environment_is_a_folder_with_the_packages_of_pic(tmp_path: Path) -> None:
+    list(scaffold.write(tmp_path))
+
+    assert ((tmp_path / ".venv").is_symlink(), runs_pic(tmp_path)) == (False, True)
+
+
+def earlier_project(root: Path, target: str) -> Path:
+    (root / ".venv").symlink_to(target)
+    list(scaffold.write(root))
+    return root / ".venv"
+
+
+def test_the_link_of_an_earlier_release_becomes_a_folder(tmp_path: Path) -> None:
+    link = earlier_project(tmp_path, sys.prefix)
+
+    (line,) = scaffold.write(tmp_path)
+
+    assert (line.split()[0], link.is_symlink(), runs_pic(tmp_path)) == ("replaced", False, True)
+    assert list(scaffold.write(tmp_path)) == []
+
+
+@pytest.mark.parametrize("is_in_use", [False, True])
+def test_a_link_to_another_environment_or_one_in_use_is_only_named(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, *, is_in_use: bool
+) -> None:
+    link = earlier_project(tmp_path, sys.prefix if is_in_use else "elsewhere")
+    if is_in_use:
+        monkeypatch.setattr(sys, "prefix", str(link))
+
+    (line,) = scaffold.write(tmp_path)
+
+    assert ("pulumi install refuses" in line, link.is_symlink()) == (True, True)
+
+
+def test_half_an_environment_does_not_stay(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("venv.create", lambda folder, **_: folder.mkdir())
+
+    with pytest.raises(SettingsError):
+        list(scaffold.write(tmp_path))
+
+    assert not (tmp_path / ".venv").exists()
