@@ -9,6 +9,7 @@ import sys
 from collections.abc import Callable, Mapping
 
 from pic.cli import common, exits, file_flags, file_summary, reporting, screen
+from pic.core.errors import SettingsError
 from pic.model import serialise
 from pic.model.plan import Plan, gaps_json, require_read
 from pic.planning import gaps
@@ -74,6 +75,13 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     _, config = common.load(options, environment, offline=options.offline)
     origin = moving.controller_named(options.origin) if options.origin else None
     settings = moving.settings_for(origin, config.settings) if origin else config.settings
+    if options.snapshot and settings is not config.settings:
+        raise SettingsError(
+            [
+                f"--from {options.origin} needs kinds that the snapshot lacks: write it and read it"
+                f" with --config sources={','.join(settings.sources)}"
+            ]
+        )
     read = reporting.sources(options, environment).read(settings)
     snapshot = read.snapshot
     common.check_snapshot(options, snapshot.cluster_id)

@@ -82,6 +82,8 @@ def settings_for(controller: Controller, settings: Settings) -> Settings:
     """Return settings with which pic reads the kinds of a controller, as it must after a move."""
     kinds = (SourceName(it.lower()) for it in controller.kinds if it in names.SOURCE_KINDS)
     sources = tuple(dict.fromkeys((*settings.sources, *kinds)))
+    if sources == settings.sources:
+        return settings
     return replace(settings, sources=sources, gateways=settings.gateways or (_ANY_GATEWAY,))
 
 

@@ -214,3 +214,15 @@ def test_a_move_reads_routes_and_services_whatever_the_sources_are(
     ]
     assert "write an Ingress" in listed[0]["problems"][0]
     assert all(it in text for it in ("1 HTTPRoute and 1 Service of newt-sidecar", "pic:gateways"))
+
+
+def test_a_move_does_not_take_a_snapshot_without_routes_for_a_cluster_without_any(
+    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    (tmp_path / "stacks").mkdir()
+    (tmp_path / "stacks" / "Pulumi.prod.yaml").write_text("config: {}")
+    monkeypatch.chdir(tmp_path)
+
+    code, _, error = run_pic(capsys, "plan", "--snapshot", "cluster.json", "--from", "p3l1")
+
+    assert (code, "sources=ingress,httproute" in error) == (2, True)
