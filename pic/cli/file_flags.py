@@ -3,7 +3,9 @@
 import argparse
 
 from pic.cli import common
+from pic.model import names
 from pic.snapshot.files import variable_files
+from pic.snapshot.files.branch import check_stdin
 from pic.snapshot.files.manifests import FileOptions
 from pic.snapshot.files.rendering import Tool
 
@@ -39,10 +41,11 @@ def add_manifests(verb: argparse.ArgumentParser) -> None:
     )
     verb.add_argument(
         "--render",
-        type=Tool,
-        choices=tuple(Tool),
+        type=_rendering,
+        default=(None, ""),
         metavar="TOOL",
-        help="render each folder with your own kustomize or helm",
+        help="render each folder with your own tool: kustomize, helm=RELEASE, or kustomize-helm for"
+        " kustomize with --enable-helm",
     )
     verb.add_argument(
         "--substitute",
@@ -56,16 +59,39 @@ def add_manifests(verb: argparse.ArgumentParser) -> None:
         action="append",
         default=[],
         metavar="FILE",
-        help="take such values from NAME=VALUE lines, a ConfigMap or a Secret; repeatable",
+        help="take such values from NAME=VALUE lines, a ConfigMap or a Secret, in a file, a pipe or"
+        " - for standard input; repeatable",
     )
 
 
+def _rendering(text: str) -> tuple[Tool, str]:
+    """Return the tool that `--render` names, and the name of the release."""
+    tool, equals, release = text.partition("=")
+    is_release = tool == Tool.HELM and names.is_object_name(release)
+    if tool not in tuple(Tool) or (equals and not is_release):
+        raise argparse.ArgumentTypeError(
+            f"invalid choice: {text!r} (choose from kustomize, kustomize-helm, helm, or"
+            " helm=RELEASE with a release name such as shop)"
+        )
+    return Tool(tool), release
+
+
 def file_options(options: argparse.Namespace) -> FileOptions:
-    """Return how to read manifest files, as the flags say."""
+    """Return how to read manifest files, as the flags say.
+
+    Raises:
+        SettingsError: Two flags name standard input, or a variable is not NAME=VALUE.
+        ManifestError: A file with variables cannot be read.
+    """
+    deleted = (getattr(options, flag, ()) for flag in ("base", "removed"))
+    sources = variable_files.spelled_out(options.substitute_from)
+    check_stdin(options.manifests, *deleted, [options.snapshot], sources)
+    tool, release = options.render
     return FileOptions(
         options.namespace,
         exclude=options.exclude,
         skip_broken=options.skip_broken,
-        render=options.render,
+        render=tool,
+        release=release,
         variables=variable_files.values(options.substitute, options.substitute_from),
     )

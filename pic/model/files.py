@@ -3,8 +3,11 @@
 import shlex
 from collections.abc import Mapping
 from dataclasses import field
+from enum import StrEnum
 
 from pic.core.frozen import frozen
+from pic.model.notices import Ref
+from pic.model.unused import Unused
 
 
 @frozen
@@ -36,19 +39,58 @@ class Misspelt:
     problem: str
 
 
-@frozen
-class Release:
-    """A HelmRelease of Flux, whose objects the files do not have.
+class Output(StrEnum):
+    """How much the files show of what a producer makes.
 
-    Attributes:
-        digest: Of its content, to tell whether a branch changes it.
-        unchanged: Whether the target branch has the same.
+    SHOWN: They have its output, or it makes nothing that concerns pic.
+    IMPLIED: They seem to have the folder that it applies, or it is only an input of something else.
+        So only a change to it is worth a notice.
+    MISSING: They lack its output.
     """
 
-    namespace: str
-    name: str
+    SHOWN = "shown"
+    IMPLIED = "implied"
+    MISSING = "missing"
+
+
+@frozen
+class Producer:
+    """An object or a file from which a tool makes or changes Ingresses, such as a HelmRelease.
+
+    Attributes:
+        about: The object. A file has the kind `File`, and its path below the folder of its flag.
+        digest: Of its content, to tell whether a branch changes it.
+        inputs: The title and the digest of each object and file that feeds it.
+    """
+
+    about: Ref
     digest: str
-    unchanged: bool = False
+    output: Output
+    inputs: tuple[tuple[str, str], ...] = ()
+
+
+class Change(StrEnum):
+    """What a branch does to a producer. JSON has these words."""
+
+    ADDED = "added"
+    CHANGED = "changed"
+    REMOVED = "removed"
+    UNCHANGED = "unchanged"
+    UNKNOWN = "unknown"
+
+
+@frozen
+class Unrendered:
+    """A producer whose output a report does not show.
+
+    Attributes:
+        change: Unknown without the files of the target branch.
+        through: The titles of its inputs that the branch changes.
+    """
+
+    about: Ref
+    change: Change = Change.UNKNOWN
+    through: tuple[str, ...] = ()
 
 
 @frozen
@@ -67,8 +109,12 @@ class FilesRead:
         routes: The number of HTTPRoutes, whether pic reads them or not.
         namespaces: The namespaces that the files create.
         misspelt: The objects that pic does not read as their authors meant them.
-        releases: The HelmReleases that nothing has rendered.
+        producers: What tools make Ingresses of.
+        unrendered: Those of them whose output a report does not show.
         unfilled: The variables without a value, for which a review cannot judge an object.
+        unused: The objects that are no sources, and may be meant for pic.
+        secrets: Whether each Secret has pic's label; None where a controller makes the Secret.
+        unquoted: Each annotation that a variable turns into a number or a boolean, with its object.
     """
 
     partial: bool = False
@@ -82,8 +128,12 @@ class FilesRead:
     routes: int = 0
     namespaces: frozenset[str] = frozenset()
     misspelt: tuple[Misspelt, ...] = ()
-    releases: tuple[Release, ...] = ()
+    producers: tuple[Producer, ...] = ()
+    unrendered: tuple[Unrendered, ...] = ()
     unfilled: tuple[str, ...] = ()
+    unused: tuple[Unused, ...] = ()
+    secrets: Mapping[tuple[str, str], bool | None] = field(default_factory=dict)
+    unquoted: tuple[tuple[Ref, str], ...] = ()
 
     @property
     def ingresses(self) -> int:

@@ -72,6 +72,7 @@ class Reason(StrEnum):
     NO_LONGER_OURS = "NoLongerOurs"
     NO_PATHS = "NoPaths"
     NO_RULES = "NoRules"
+    OBJECT_IGNORED = "ObjectIgnored"
     ORGANIZATION_NOT_FOUND = "OrganizationNotFound"
     PATHS_MAY_MIX = "PathsMayMix"
     PATH_KEY_COLLISION = "PathKeyCollision"
@@ -127,6 +128,7 @@ NORMAL = frozenset(
         Reason.LABELS_REPAIRED,
         Reason.NAMESPACE_ASSUMED,
         Reason.NOT_IN_FILES,
+        Reason.OBJECT_IGNORED,
         Reason.PATH_PATTERN,
         Reason.POLICIES_UNREAD,
         Reason.RECORD_EXISTS,

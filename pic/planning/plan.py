@@ -15,7 +15,7 @@ from pic.planning.guard import judge, register_room
 from pic.planning.hosts import api_host
 from pic.planning.ownership import registering
 from pic.planning.ownership.memory import Planner, PlanRequest
-from pic.planning.sources import files, unreadable
+from pic.planning.sources import files, secret_names, unreadable, unused
 from pic.planning.trail import FullTrail, NoticeLog, Trail
 
 
@@ -43,7 +43,12 @@ def build(request: PlanRequest, planners: Sequence[Planner], trail: Trail | None
         resources=tuple(resource for part in parts for resource in part.resources),
         records=tuple(record for part in parts for record in part.records),
     )
-    for notice in unreadable.notices(request.snapshot, request.settings, plan):
+    snapshot, settings = request.snapshot, request.settings
+    for notice in (
+        *unreadable.notices(snapshot, settings, plan),
+        *secret_names.notices(snapshot, plan),
+        *unused.notices(snapshot, settings, notices.trail, notices.sorted()),
+    ):
         notices.put(notice)
     if request.memory.ownership.stack:
         plan = judge.judge(request, register_room.fitted(request, plan, notices), notices)
@@ -65,4 +70,6 @@ def _sources(request: PlanRequest, plan: Plan, trail: Trail) -> tuple[Source, ..
     # Without an answer of Pangolin itself, no Ingress was looked at.
     if not isinstance(trail, FullTrail) or request.snapshot.silent:
         return ()
-    return accounting.sources(request.snapshot, plan, trail)
+    rows = accounting.sources(request.snapshot, plan, trail)
+    others = unused.rows(request.snapshot, request.settings)
+    return tuple(sorted((*rows, *others), key=lambda row: row.about))

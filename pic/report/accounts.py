@@ -11,9 +11,11 @@ from pic.model.notices import Ending, HostFate, Ignored, Reason, Source, Stop, c
 from pic.model.plan import Plan
 from pic.model.serialise import Json
 from pic.planning.changes import Changes
+from pic.report import groups
 from pic.report.sections import Column, Section
 
 MOST_NEAR = 3
+_LONGEST_KIND = 63
 ABSENT = "-"
 # What a host is called that the plan exposes, but that pic has not seen live.
 FAILED, PLANNED, UNKNOWN = "failed", "planned", "unknown"
@@ -74,11 +76,16 @@ def line(sources: Sequence[Source], absent: Mapping[str, str] = ALL_LIVE) -> str
 
 def _kinds(sources: Sequence[Source]) -> str:
     tally = Counter(source.about.kind for source in sources)
-    return " and ".join(
+    parts = [
         f"{tally[kind]:,} {kind if tally[kind] == 1 else plural}"
         for kind, plural in _PLURALS.items()
         if tally[kind]
-    )
+    ]
+    # The names of other kinds come from files, and may be any text.
+    if others := sum(count for kind, count in tally.items() if kind not in _PLURALS):
+        kinds = groups.listed(sorted(it[:_LONGEST_KIND] for it in tally.keys() - _PLURALS.keys()))
+        parts.append(visible(f"{others:,} of other kinds ({kinds})"))
+    return " and ".join(parts)
 
 
 def _hosts(sources: Sequence[Source], absent: Mapping[str, str]) -> str:

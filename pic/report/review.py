@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from pic.core.frozen import frozen
 from pic.model import serialise
+from pic.model.files import Unrendered
 from pic.model.notices import Held, Level, Notice, Reason, Ref, Source
 from pic.model.plan import (
     LiveRecord,
@@ -101,6 +102,7 @@ class Review:
         all_sources: Whether to show them all, and not only their counts.
         explainer: Explains every host, for the page; None if it is not known.
         partial: Whether files were left out, or not rendered, so that they may change more.
+        unrendered: What the branch changes, or may change, and whose output is not among the files.
     """
 
     project: str
@@ -118,11 +120,12 @@ class Review:
     all_sources: bool = False
     explainer: "Explainer | None" = field(default=None, repr=False, compare=False)
     partial: bool = False
+    unrendered: tuple[Unrendered, ...] = ()
 
     @property
     def has_changes(self) -> bool:
-        """Whether a deployment, or the branch itself, would change what is exposed."""
-        return bool(self.changes or self.outside)
+        """Whether a deployment, or the branch itself, would or may change what is exposed."""
+        return bool(self.changes or self.outside or self.unrendered)
 
     @property
     def has_records(self) -> bool:
@@ -256,6 +259,7 @@ def as_json(review: Review) -> Json:
     """Return the review as JSON; `version` changes when readers have to change."""
     changes = review.changes
     gone = [{"host": entry.host, **_json_place(entry.key)} for entry in changes.collected]
+    unrendered = list(map(_json_unrendered, review.unrendered))
     return {
         "version": VERSION,
         "project": review.project,
@@ -286,6 +290,7 @@ def as_json(review: Review) -> Json:
             for loss in review.losses
         ],
         "outside": list(map(_json_outside, review.outside)),
+        **({"unrendered": unrendered} if unrendered else {}),
         "removed": [_json_removal(live, changes) for live in changes.removed],
         **({"gone": gone} if gone else {}),
         "moved": [
@@ -333,6 +338,11 @@ def _json_outside(exposure: OutsideExposure) -> Json:
     }
 
 
+def _json_unrendered(it: Unrendered) -> Json:
+    place = _json_place((it.about.namespace, it.about.name))
+    return {"change": it.change, "kind": it.about.kind, **place, "inputs": list(it.through)}
+
+
 def _json_records(review: Review) -> Json:
     """Return the DNS records; `compared` is false if Pi-hole was not read."""
     changes = review.changes.records
@@ -361,6 +371,7 @@ def _json_counts(review: Review) -> Mapping[str, int | None]:
         "public": len(review.openings),
         "weakened": len(review.losses),
         "outside": len(review.outside),
+        **({"unrendered": len(review.unrendered)} if review.unrendered else {}),
         "removed": len(changes.removed),
         "moved": len(changes.moved),
         "created": len(changes.created),

@@ -6,6 +6,7 @@ Text, Markdown and HTML take these lines from here, so that they agree.
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
+from pic.model.files import Change
 from pic.model.notices import Level
 from pic.model.plan import Gap, hosts_unread
 from pic.model.policy import AccessLevel
@@ -21,6 +22,7 @@ def counts(review: Review) -> str:
     taken = sum(update.live.offered for update in changes.updated)
     parts = [
         *incomplete(changes.unread),
+        *_unrendered(review),
         _many(len(review.openings) - opened.total(), "port becomes public", "ports become public"),
         _many(opened[AccessLevel.PUBLIC], "host becomes public", "hosts become public"),
         _many(opened[AccessLevel.RULES_ONLY], "host becomes rules-only", "hosts become rules-only"),
@@ -46,7 +48,15 @@ def counts(review: Review) -> str:
 
 def no_changes(review: Review) -> str:
     """Return the words for a review without changes, which claim no more than was read."""
+    if review.unrendered:
+        return "the effect of what is not rendered is unknown"
     return "no changes in what was read" if review.partial else "no changes"
+
+
+def _unrendered(review: Review) -> Iterator[str]:
+    unknown = sum(it.change is Change.UNKNOWN for it in review.unrendered)
+    yield _many(len(review.unrendered) - unknown, "change not rendered", "changes not rendered")
+    yield _many(unknown, "object not rendered", "objects not rendered")
 
 
 def incomplete(gaps: Sequence[Gap]) -> list[str]:

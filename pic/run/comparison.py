@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 from pic.core.frozen import frozen
+from pic.model.files import Change, FilesRead
 from pic.model.notices import Notice
 from pic.model.plan import OutsideExposure, Snapshot
 from pic.planning.changes import Changes
@@ -46,7 +47,9 @@ class Comparison:
         review = replace(review, explainer=explaining.explainer(self.situation))
         if self.notices_before is None:
             return review
-        review = replace(review, outside=self.outside)
+        files = self.situation.snapshot.files or FilesRead()
+        unrendered = tuple(it for it in files.unrendered if it.change is not Change.UNCHANGED)
+        review = replace(review, outside=self.outside, unrendered=unrendered)
         return reviews.hide_notices(review, self.notices_before)
 
 

@@ -9,6 +9,7 @@ I/O.
 
 from collections.abc import Callable, Iterable, Mapping
 
+from pic.core.json_values import text
 from pic.model import access, names
 from pic.model import plan as model
 from pic.planning.dns import requests
@@ -16,7 +17,8 @@ from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.foreign import reading as foreign
 from pic.settings import kinds
-from pic.snapshot import misplaced, parse
+from pic.snapshot import misplaced, parse, unused
+from pic.snapshot.loose import part
 
 Projection = Callable[[object], object]
 
@@ -54,7 +56,7 @@ def _list(item: Projection) -> Projection:
     """Return a projection of lists that projects each item."""
 
     def project(value: object) -> object:
-        return [item(part) for part in value] if isinstance(value, list) else _emptied(value)
+        return [item(it) for it in value] if isinstance(value, list) else _emptied(value)
 
     return project
 
@@ -74,7 +76,7 @@ def _texts(keys: Iterable[str], kept: Callable[[str, object], object] | None = N
         texts = {key: _scalar(value[key]) for key in sorted(with_value & value.keys())}
         others = sorted(value.keys() - with_value) if kept else ()
         rest = {key: kept(key, value[key]) for key in others} if kept else {}
-        return {**texts, **{key: part for key, part in rest.items() if part is not None}}
+        return {**texts, **{key: it for key, it in rest.items() if it is not None}}
 
     return project
 
@@ -106,11 +108,24 @@ def is_read_label(key: str) -> bool:
     return key == selection.SOLVER_LABEL or _label(key, "") is not None
 
 
+def _meaning(key: str, value: object) -> str:
+    """Return a value that switches and protects as the written one does, and tells no more."""
+    written = text(value)
+    is_off = written.strip().lower() in annotations.FALSE
+    candidates = ("false",) if is_off else ("", "true")
+    protects = annotations.is_guard(key, written)
+    return next((it for it in candidates if annotations.is_guard(key, it) == protects), written)
+
+
 def _with_misplaced(inner: Projection) -> Projection:
-    """Return a projection that also keeps which protecting annotations of ours an object has."""
+    """Return a projection that also keeps which annotations of ours an object has."""
 
     def project(value: object) -> object:
         projected, guards = inner(value), misplaced.keys(value)
+        written = part(value, "metadata", "annotations")
+        guards |= {
+            key: _meaning(key, written[key]) for key in sorted(filter(unused.is_our_key, written))
+        }
         if guards and isinstance(projected, dict):
             metadata = projected["metadata"]
             kept = metadata.get("annotations")
@@ -261,18 +276,20 @@ _GATEWAY = _object(
     },
     **_OF_ROUTED,
 )
-_SERVICE_PARTS = {
-    "spec": _map(
-        {
-            **dict.fromkeys(("type", "clusterIP", "externalName"), _scalar),
-            "ports": _list(_fields("name", "port", "targetPort", "appProtocol", "protocol")),
-        }
-    ),
-    "status": _BALANCER,
+_SERVICE_SPEC = {
+    **dict.fromkeys(("type", "clusterIP", "externalName"), _scalar),
+    "ports": _list(_fields("name", "port", "targetPort", "appProtocol", "protocol")),
 }
-_SERVICE = _with_misplaced(_object(_SERVICE_PARTS, labels=_texts([parse.GATEWAY_LABEL])))
+_SERVICE = _with_misplaced(
+    _object(
+        {"spec": _map(_SERVICE_SPEC), "status": _BALANCER}, labels=_texts([parse.GATEWAY_LABEL])
+    )
+)
 _PORT_SOURCE = _object(
-    _SERVICE_PARTS,
+    {
+        "spec": _map({**_SERVICE_SPEC, "loadBalancerSourceRanges": _list(_scalar)}),
+        "status": _BALANCER,
+    },
     labels=_texts([parse.GATEWAY_LABEL], _label),
     annotations=_texts(_INGRESS_ANNOTATIONS, _of_ports),
 )

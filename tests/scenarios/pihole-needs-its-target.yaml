@@ -1,4 +1,4 @@
-what: Without the target pihole there are no records.
+what: Without the target pihole there are no records, and one remark says so.
 area: pihole
 manifests: |
   apiVersion: networking.k8s.io/v1
@@ -17,4 +17,13 @@ manifests: |
         - path: /
           pathType: Prefix
           backend: {service: {name: web, port: {number: 80}}}
-plan: {version: 1, resources: [], records: [], notices: []}
+plan:
+  version: 1
+  resources: []
+  records: []
+  notices:
+  - level: Normal
+    reason: ObjectIgnored
+    object: {kind: Ingress, namespace: shop, name: web}
+    host: null
+    message: 'it asks for a DNS record, but pic:targets lacks pihole: add the target, unless another stack has it'

@@ -7,7 +7,7 @@ of a kind that was not read at all, unless the user says that the files hold eve
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from pic.model.files import FilesRead, Release, kustomize_command
+from pic.model.files import Change, FilesRead, Unrendered, kustomize_command
 from pic.model.notices import Notice, Reason, Ref
 from pic.planning.trail import Problem
 from pic.settings.kinds import INGRESS_CLASS, ORGANIZATION, SERVICE, TUNNEL
@@ -23,7 +23,9 @@ _ASSUMED: Mapping[str, str] = {
 DEFAULT_CLASS = "(default)"
 _NAMED = 3
 _MOST_NAMED = 10
-_RECIPE = "see Flux repositories in docs/deploying.md"
+_LONGEST = 120
+_RECIPE = "see pic help reviewing#argo-cd-flux-and-other-tools"
+_DEEDS = {Change.ADDED: "adds", Change.CHANGED: "changes", Change.REMOVED: "removes"}
 
 
 class Absences:
@@ -95,7 +97,17 @@ def notices(files: FilesRead | None) -> Iterator[Notice]:
         yield _not_rendered(*files.kustomizations)
     for it in files.misspelt:
         yield Notice(Reason.MISSPELT_OBJECT, Ref(it.kind, it.namespace, it.name), it.problem)
-    yield from _releases(files.releases)
+    yield from _unrendered(files.unrendered)
+    yield from _of_variables(files)
+
+
+def _of_variables(files: FilesRead) -> Iterator[Notice]:
+    for about, key in files.unquoted:
+        message = (
+            f"Flux drops the quotes around the variable in {key[:_LONGEST]}, and the API server"
+            ' takes only text: write ${quote}${NAME}${quote}, and set the variable quote to "'
+        )
+        yield Notice(Reason.ANNOTATION_NOT_TEXT, about, message)
     for variable in files.unfilled:
         message = (
             f"variable not filled in: {variable}, so this report does not show what the files make"
@@ -104,20 +116,29 @@ def notices(files: FilesRead | None) -> Iterator[Notice]:
         yield Notice(Reason.NOT_RENDERED, Ref("Variable", "", variable), message)
 
 
-def _releases(releases: Sequence[Release]) -> Iterator[Notice]:
-    for release in releases:
-        if not release.unchanged:
-            message = f"it is not rendered, so this report does not show its hosts: {_RECIPE}"
-            about = Ref("HelmRelease", release.namespace, release.name)
-            yield Notice(Reason.NOT_RENDERED, about, message)
+def _unrendered(found: Sequence[Unrendered]) -> Iterator[Notice]:
+    for it in found:
+        if it.change is not Change.UNCHANGED:
+            yield Notice(Reason.NOT_RENDERED, it.about, f"{_what(it)}: {_RECIPE}")
     # One notice for these, or those that a branch changes would be lost among them.
-    if names := sorted(release.name for release in releases if release.unchanged):
-        more = f" and {len(names) - _MOST_NAMED} more" if len(names) > _MOST_NAMED else ""
-        message = (
-            "HelmReleases that the branch leaves as they are, and that are not rendered:"
-            f" {', '.join(names[:_MOST_NAMED])}{more}; {_RECIPE}"
-        )
+    if names := [it.about.title for it in found if it.change is Change.UNCHANGED]:
+        message = f"not rendered, and left as they are by the branch: {_listed(names)}; {_RECIPE}"
         yield Notice(Reason.NOT_RENDERED, Ref("Flag", "", "--base"), message)
+
+
+def _what(it: Unrendered) -> str:
+    if it.change is Change.UNKNOWN:
+        return "it is not rendered, so this report does not show its hosts"
+    what = f"its input {_listed(it.through)}" if it.through else "it"
+    return (
+        f"the branch {_DEEDS[it.change]} {what}, but it is not rendered, so this report does not"
+        " show whether hosts come, go or lose their login"
+    )
+
+
+def _listed(names: Sequence[str]) -> str:
+    more = f" and {len(names) - _MOST_NAMED} more" if len(names) > _MOST_NAMED else ""
+    return f"{', '.join(names[:_MOST_NAMED])}{more}"
 
 
 def _assumed(count: int) -> Notice:

@@ -48,7 +48,8 @@ ADVICE: Mapping[Reason, Advice] = {
     Reason.ANNOTATION_NOT_TEXT: Advice(
         "The value of an annotation in a file has no quotes, and YAML reads it as a number, a date "
         "or a boolean. pic takes it as written, but the API server refuses the Ingress.",
-        "Put the value in quotes.",
+        "Put the value in quotes. Flux drops the quotes around a variable, so there write "
+        "${quote}${NAME}${quote}, with a double quote as the value of quote.",
     ),
     Reason.APEX_UNSUPPORTED: Advice(
         "The host is its own base domain, and the installed CRD requires a subdomain.",
@@ -248,12 +249,22 @@ ADVICE: Mapping[Reason, Advice] = {
         "and its host is planned all the same.",
     ),
     Reason.NOT_RENDERED: Advice(
-        "A folder contains a kustomization. pic reads the other files as they are, without its "
-        "namespace, prefixes and patches. Or the files have a HelmRelease, or a variable without a "
-        "value.",
-        "Pass the folder of the kustomization with --render kustomize, or pipe the output of "
-        "kustomize build into pic with --manifests -. The message has the command. For Flux, see "
-        "pic help deploying#argo-cd-and-flux.",
+        "The files have something that a tool turns into Ingresses, but not its output: a "
+        "kustomization, a HelmRelease, an Application of Argo CD, a values file or the like. Or a "
+        "variable has no value. If a branch changes such an object or file, --expect-no-changes "
+        "fails.",
+        "Render both branches, and pass the output. For a kustomization, pass its folder with "
+        "--render kustomize. For Argo CD, Flux and others, see "
+        "pic help reviewing#argo-cd-flux-and-other-tools.",
+    ),
+    Reason.OBJECT_IGNORED: Advice(
+        "An object has pic's class or annotations, or is attached to a Gateway of pic:gateways, "
+        "but pic does not use it. This is a warning for a kind from which pic takes no hosts, such "
+        "as an IngressRoute or a TLSRoute. It is a remark where another stack may be meant, as for "
+        "an Ingress of another class.",
+        "Write an Ingress or an HTTPRoute for the hosts, and move the annotations there. For a TCP "
+        "or UDP port, annotate the Service. If pic is not meant, remove its annotations, or set "
+        "the annotation enabled to false.",
     ),
     Reason.NO_HOSTS: Advice(
         "The Ingress requests DNS records but has no usable host.",
@@ -396,7 +407,9 @@ ADVICE: Mapping[Reason, Advice] = {
     ),
     Reason.SECRET_UNUSABLE: Advice(
         "The Secret of a password, a PIN or a basic login is missing, lacks pic's label or its "
-        "key, or has a value that Pangolin refuses. Or pic may not read it.",
+        "key, or has a value that Pangolin refuses. Or pic may not read it. A plan from files "
+        "also warns if they have the Secret under another name, as after kustomize has added a "
+        "hash, and then plans as if it were usable.",
         "Correct what the message names. Until then a new host is not exposed, and a live one "
         "keeps the login that it has: one without a login stays open.",
         Fate.HELD,
@@ -462,7 +475,7 @@ ADVICE: Mapping[Reason, Advice] = {
         "Run pic up, which deletes the object. pulumi up does not.",
     ),
     Reason.MISSPELT_OBJECT: Advice(
-        "An object in the files is nearly an Ingress or an HTTPRoute.",
+        "An object in the files is nearly an Ingress, a Service or another kind that pic reads.",
         "Correct the kind, the apiVersion or the key that the message names. Until then, the plan "
         "lacks the object, or what stands below that key, such as a login. If that is a "
         "protecting annotation of pic, live hosts stay unchanged and new hosts are not exposed.",

@@ -12,18 +12,23 @@ from typing import BinaryIO, TextIO
 
 from pic.core.errors import ManifestError, SettingsError
 from pic.core.frozen import frozen
-from pic.model.files import FilesRead
+from pic.model.files import FilesRead, Unrendered
 from pic.model.operators import Schema
 from pic.model.plan import PIHOLE, OutsideExposure, Snapshot
 from pic.planning.sources import selection
 from pic.settings.fields import SourceName
-from pic.settings.kinds import BY_NAME, INGRESS, KINDS, RESOURCE
+from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, KINDS, RESOURCE, SERVICE
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files import manifests, outside, overlay, unrendered
 from pic.snapshot.files.manifest_files import STDIN
 from pic.snapshot.files.manifests import FileOptions
+from pic.snapshot.files.unfilled import is_nameless, variable_of
+from pic.snapshot.loose import word
+
+# What `helm template` calls a release whose name it was not told.
+_NAMELESS_RELEASE = "release-name"
 
 
 @frozen
@@ -168,6 +173,7 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
     new, old, removed = (
         overlay.restrict(read_files(group, raw.schema, options), namespaces) for group in paths
     )
+    _refuse_nameless_release(new, raw)
     # An object that only moves to another file is in `new` as well, so it is not removed.
     remaining = overlay.remove(overlay.remove(raw, old, new), removed, new)
     # The notice that Pi-hole did not answer must count as new, so that the review shows it: its
@@ -175,21 +181,54 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
     live = replace(raw, unread={name: why for name, why in raw.unread.items() if name != PIHOLE})
     # A notice counts as new if it exists neither live nor on the target branch.
     filled_old, unfilled_old = _filled(old, raw)
-    before = (live, overlay.lay_over(live, filled_old)) if branch.base else (live,)
+    target = replace(overlay.lay_over(live, filled_old), files=_said_of_objects(old.files))
+    before = (live, target) if branch.base else (live,)
     exposures = outside.exposures(raw, new=new, old=old, removed=removed)
     # Only the files of the branch: a report always says what it could not show of them.
     filled, unfilled = _filled(new, raw)
     _refuse_changed(unfilled, new, old, settings)
     # With a variable in its name, pic cannot tell whether the branch deletes an object.
-    unfilled += [it for it in unfilled_old if unrendered.is_nameless(it.body)]
+    unfilled += [it for it in unfilled_old if is_nameless(it.body)]
     files = new.files or FilesRead()
-    releases = unrendered.compared(files.releases, old.files.releases if old.files else ())
     files = replace(
         files,
-        releases=(*releases, *(removed.files.releases if removed.files else ())),
+        unrendered=_unrendered(files, old.files if branch.base else None, removed.files),
         unfilled=tuple(sorted({it.variable for it in unfilled if it.is_live or branch.base})),
     )
     return Proposal(replace(overlay.lay_over(remaining, filled), files=files), before, exposures)
+
+
+def _said_of_objects(files: FilesRead | None) -> FilesRead | None:
+    """Return the findings of the target branch that are no news on a branch that has them too."""
+    return files and FilesRead(unused=files.unused, secrets=files.secrets, unquoted=files.unquoted)
+
+
+def _unrendered(
+    new: FilesRead, old: FilesRead | None, removed: FilesRead | None
+) -> tuple[Unrendered, ...]:
+    known = {it.about for it in (*new.producers, *(old.producers if old else ()))}
+    gone = [it for it in (removed.producers if removed else ()) if it.about not in known]
+    rest = unrendered.compared(new.producers, old.producers) if old else new.unrendered
+    return (*rest, *unrendered.compared((), gone))
+
+
+def _refuse_nameless_release(new: RawSnapshot, live: RawSnapshot) -> None:
+    """Refuse the output of Helm without a release name, which would stand beside the live objects.
+
+    Raises:
+        ManifestError: The files have it. A login that the branch drops would seem to stay.
+    """
+    for kind in (INGRESS, HTTP_ROUTE, SERVICE):
+        for body in new.objects.get(kind, ()):
+            name = word(body, "metadata", "name")
+            names = (word(it, "metadata", "name") for it in live.objects.get(kind, ()))
+            if _NAMELESS_RELEASE in name and name not in names:
+                raise ManifestError(
+                    new.origins.get(id(body), kind),
+                    f"Helm has named {kind} {name} without the name of its release, so pic cannot"
+                    " compare it with the live one: pass --render helm=RELEASE, or run helm"
+                    " template RELEASE CHART",
+                )
 
 
 @frozen
@@ -212,7 +251,7 @@ def _filled(files: RawSnapshot, raw: RawSnapshot) -> tuple[RawSnapshot, list[_Un
         live = {overlay.key_of(kind, body): body for body in raw.objects.get(kind, ())}
         for body in files.objects[kind]:
             twin = live.get(overlay.key_of(kind, body))
-            if variable := unrendered.variable_of(body, twin or {}):
+            if variable := variable_of(body, twin or {}):
                 unfilled.append(_Unfilled(kind, body, variable, twin is not None))
     left_out = {id(it.body) for it in unfilled if it.is_live}
     objects = {
@@ -235,7 +274,7 @@ def _refuse_changed(
         name = manifests.class_of(it.body) if it.kind == INGRESS else ""
         is_foreign = name and "${" not in name and not selection.is_ours(name, settings)
         # With a variable in its name, it may be any object that the branch seems to delete.
-        may_be_live = it.is_live or (before and unrendered.is_nameless(it.body))
+        may_be_live = it.is_live or (before and is_nameless(it.body))
         if may_be_live and not is_foreign and it.body not in before:
             raise ManifestError(
                 new.origins.get(id(it.body), it.kind),

@@ -4,9 +4,9 @@ Files may come from a pull request of a stranger. So YAML is read without PyYAML
 (`yaml_reader`), and no input makes pic run code, recurse without end or fill the memory.
 """
 
-import difflib
+import hashlib
 import json
-import unicodedata
+import os
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
@@ -15,17 +15,23 @@ from typing import BinaryIO, TextIO, TypeGuard
 
 from pic.core.errors import ManifestError
 from pic.core.frozen import frozen
-from pic.core.json_values import text
 from pic.core.json_values import text as as_text
 from pic.model.files import FilesRead, Misspelt, helm_command
+from pic.model.notices import Ref
+from pic.model.secrets import LABEL
+from pic.model.unused import Unused
 from pic.planning.sources.annotations import LEGACY_CLASS
 from pic.settings.fields import SourceName
-from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, KINDS, Kind
-from pic.snapshot.files import encodings, manifest_files, unrendered
+from pic.settings.kinds import HTTP_ROUTE, INGRESS, KINDS, RESOURCE, Kind
+from pic.snapshot import unused
+from pic.snapshot.files import encodings, feeds, manifest_files, unrendered
+from pic.snapshot.files.feeds import CHART, PlainFile
 from pic.snapshot.files.manifest_files import FileFilter, Renderer
+from pic.snapshot.files.misspelt import near_misses
 from pic.snapshot.files.rendering import Rendering, Tool
 from pic.snapshot.files.substitution import Substitution
 from pic.snapshot.files.yaml_reader import ParsedDocument, TextError, documents
+from pic.snapshot.loose import part, word
 
 NAMESPACE_HINT = "write metadata.namespace, or pass --namespace NAME"
 
@@ -33,11 +39,9 @@ DEFAULT_NAMESPACE = "default"
 _Raw = Mapping[str, object]
 _KINDS = {kind.name: kind for kind in KINDS}
 _INGRESS = _KINDS[INGRESS]
-CHART = "Chart.yaml"
-_VERSIONS = {INGRESS: "networking.k8s.io/v1", HTTP_ROUTE: "gateway.networking.k8s.io/v1"}
-_METADATA = ("annotations", "namespace")
-_CLOSE = 0.8
-_LONGEST = 60
+_OF_KUSTOMIZE = "kustomize.config.k8s.io"
+# The controllers of the last two make a Secret, of the same name unless they say another.
+_SECRETS = ("Secret", "SealedSecret", "ExternalSecret")
 
 
 @frozen
@@ -51,6 +55,7 @@ class FileOptions:
         exclude: Patterns of files that do not count, relative to their folder.
         skip_broken: Whether to leave out files that cannot be read.
         render: The tool that renders folders; None reads their files as they are.
+        release: The name of the release that Helm renders; empty if the user has not said it.
         sources: `pic:sources`. The kinds of other sources are like any kind that pic does not read.
         variables: The values for `${NAME}`. Without any, nothing is filled in, as in Flux.
     """
@@ -62,6 +67,7 @@ class FileOptions:
     render: Tool | None = None
     sources: Sequence[str] = (SourceName.INGRESS,)
     variables: Mapping[str, str] = field(default_factory=dict, repr=False)
+    release: str = ""
 
 
 @frozen
@@ -106,34 +112,23 @@ def read(
     """
     options = options or FileOptions()
     filter_ = FileFilter(options.exclude, skip_broken=options.skip_broken)
-    read_files, found = 0, list[Document]()
     misspelt: list[Misspelt] = []
-    for where, content in manifest_files.contents(
-        paths, stdin, files=filter_, renderer=_renderer(options)
-    ):
-        try:
-            # The whole file, so that a broken one leaves nothing behind.
-            objects = list(parse(content, where, misspelt))
-            found += objects
-            read_files += 1
-            if any(map(_is_of_flux, objects)):
-                filter_.forget(PurePath(where))
-        except ManifestError as error:
-            filter_.refuse(error)
-    if filter_.skipped and not read_files:
+    files = list(_files(paths, stdin, filter_, options, misspelt))
+    found = [document for file in files for document in file.objects]
+    if filter_.skipped and not files:
         first = filter_.skipped[0]
         problem = f"{first.problem} (--skip-broken skips every file: {len(filter_.skipped)})"
         raise ManifestError(first.where, problem)
-    if options.variables:
-        substitution = Substitution(options.variables)
-        for document in found:
-            substitution.fill(document.body, document.where)
+    unquoted = tuple(_substituted(found, options)) if options.variables else ()
+    plain = [file.plain for file in files if file.plain]
+    bodies, everything = [it.body for it in found], [file.path for file in files]
+    producers = tuple(unrendered.survey(bodies, plain, everything, options.namespace))
     wanted = [document for document in found if _is_wanted(document, options)]
     placed = [_placed(document, options) for document in wanted]
     return Manifests(
         tuple(_distinct(placed, filter_)),
         FilesRead(
-            files=read_files,
+            files=len(files),
             objects=len(found),
             excluded=filter_.excluded,
             skipped=tuple(filter_.skipped),
@@ -143,9 +138,90 @@ def read(
             kustomizations=tuple(filter_.kustomizations),
             namespaces=frozenset(filter(None, (_created_namespace(it.body) for it in found))),
             misspelt=tuple(misspelt),
-            releases=tuple(unrendered.releases([it.body for it in found])),
+            producers=producers,
+            unrendered=unrendered.uncompared(producers),
+            unused=tuple(_unused(found, misspelt, options)),
+            secrets=dict(_secrets(bodies, options.namespace or DEFAULT_NAMESPACE)),
+            unquoted=unquoted,
         ),
     )
+
+
+@frozen
+class _File:
+    """A file that was read, by its absolute path; `plain` is None if kubectl can apply it."""
+
+    path: str
+    objects: Sequence[Document]
+    plain: PlainFile | None
+
+
+def _files(
+    paths: Sequence[str],
+    stdin: TextIO | BinaryIO,
+    filter_: FileFilter,
+    options: FileOptions,
+    misspelt: list[Misspelt],
+) -> Iterator[_File]:
+    for where, content in manifest_files.contents(
+        paths, stdin, files=filter_, renderer=_renderer(options)
+    ):
+        values: list[object] = []
+        try:
+            # The whole file, so that a broken one leaves nothing behind.
+            objects = list(parse(content, where, misspelt, values))
+        except ManifestError as error:
+            filter_.refuse(error)
+            continue
+        if any(map(_is_of_flux, objects)):
+            filter_.forget(PurePath(where))
+        path, plain = os.path.abspath(where), None  # noqa: PTH100 - a link keeps its own name
+        if all(_group(it.body) == _OF_KUSTOMIZE for it in objects):
+            data = content.encode(errors="replace") if isinstance(content, str) else content
+            plain = PlainFile(_name(where, paths), path, hashlib.sha256(data).hexdigest(), values)
+        yield _File(path, objects, plain)
+
+
+def _name(where: str, paths: Sequence[str]) -> str:
+    """Return the path of a file below the folder that the user has named, or else its name."""
+    file = PurePath(where)
+    folder = next((it for it in map(PurePath, paths) if it in file.parents), file.parent)
+    return file.relative_to(folder).as_posix()
+
+
+def _substituted(found: Sequence[Document], options: FileOptions) -> Iterator[tuple[Ref, str]]:
+    """Fill in the variables, and yield each annotation that is no text afterwards."""
+    substitution = Substitution(options.variables)
+    for document in found:
+        keys = substitution.fill(document.body, document.where)
+        if keys and _kind(document.body):
+            about = feeds.about(_placed(document, replace(options, guess=True)).body)
+            yield from ((about, key) for key in keys)
+
+
+def _unused(
+    found: Sequence[Document], misspelt: Sequence[Misspelt], options: FileOptions
+) -> Iterator[Unused]:
+    told = {it.problem.partition(": ")[0] for it in misspelt}
+    for document in found:
+        kind = _kind(document.body)
+        is_source = kind and kind.name in (INGRESS, HTTP_ROUTE) and _is_wanted(document, options)
+        if is_source or kind is _KINDS[RESOURCE] or document.where in told:
+            continue
+        namespace = options.namespace or (DEFAULT_NAMESPACE if kind else "")
+        if said := unused.of(document.body, namespace, document.where):
+            yield said
+
+
+def _secrets(bodies: Iterable[_Raw], default: str) -> Iterator[tuple[tuple[str, str], bool | None]]:
+    """Yield the name of each Secret, and whether it has pic's label. No value is looked at."""
+    for body in bodies:
+        if body["kind"] in _SECRETS:
+            about = feeds.about(body)
+            name = word(body, "spec", "target", "name") or about.name
+            is_labelled = as_text(part(body, "metadata", "labels").get(LABEL)) == "true"
+            is_plain = body["kind"] == "Secret"
+            yield (about.namespace or default, name), is_labelled if is_plain else None
 
 
 def _created_namespace(body: Mapping[str, object]) -> str:
@@ -165,11 +241,16 @@ def _is_of_flux(document: Document) -> bool:
 
 
 def _renderer(options: FileOptions) -> Renderer | None:
-    return Rendering(options.render, options.namespace) if options.render else None
+    if options.render is None:
+        return None
+    return Rendering(options.render, options.namespace, release=options.release)
 
 
 def parse(
-    text: str | bytes, source: str, misspelt: list[Misspelt] | None = None
+    text: str | bytes,
+    source: str,
+    misspelt: list[Misspelt] | None = None,
+    values: list[object] | None = None,
 ) -> Iterator[Document]:
     """Yield the objects in a text, and those in lists such as `kind: List`.
 
@@ -180,7 +261,8 @@ def parse(
     Args:
         text: The content, perhaps of several documents.
         source: The name of the file, for messages.
-        misspelt: Gets what is nearly an Ingress or an HTTPRoute.
+        misspelt: Gets what is nearly of a kind that pic reads.
+        values: Gets each document, whether it is an object or not.
 
     Raises:
         ManifestError: The text cannot be read; the message names file and line.
@@ -188,6 +270,8 @@ def parse(
     decoded = encodings.decoded(text, source)
     try:
         for document in documents(decoded):
+            if values is not None:
+                values.append(document.value)
             yield from _objects(document, source, [] if misspelt is None else misspelt)
     except TextError as error:
         hint = f"; {_template_hint(source)}" if "{{" in decoded else ""
@@ -203,7 +287,7 @@ def _objects(document: ParsedDocument, source: str, misspelt: list[Misspelt]) ->
     stack: list[tuple[object, int]] = [(document.value, document.line)]
     while stack:
         body, line = stack.pop()
-        misspelt.extend(_near_misses(body, f"{source}:{line}"))
+        misspelt.extend(near_misses(body, f"{source}:{line}"))
         if not _is_object(body):
             continue
         items = _items(body)
@@ -366,60 +450,3 @@ def _is_chart(folder: Path) -> bool:
         return (folder / CHART).is_file()
     except OSError:
         return False
-
-
-def _near_misses(body: object, where: str) -> Iterator[Misspelt]:
-    """Yield what keeps pic from reading a document, or a part of it, as its author meant it."""
-    if not isinstance(body, dict):
-        return
-    lowered = {key.lower(): value for key, value in body.items()}
-    written = text(lowered.get("kind"))
-    kind = written if written in _VERSIONS else _near_kind(written, lowered.get("spec"))
-    if not kind:
-        return
-    metadata = lowered.get("metadata")
-    fields = metadata if isinstance(metadata, dict) else {}
-    for problem in _problems(body, fields, kind):
-        place = text(fields.get("namespace"))[:_LONGEST], text(fields.get("name"))[:_LONGEST]
-        yield Misspelt(kind, *place, f"{where}: {problem}")
-
-
-def _near_kind(written: str, spec: object) -> str:
-    # Without rules it is another kind, such as IngressClass or IngressRoute.
-    rules = spec.get("rules") if isinstance(spec, dict) else None
-    if not isinstance(spec, dict) or not isinstance(rules, list) or written in BY_NAME:
-        return ""
-    if not written:
-        has_paths = any(isinstance(rule, dict) and "http" in rule for rule in rules)
-        return HTTP_ROUTE if "parentRefs" in spec else INGRESS if has_paths else ""
-    names = {kind.lower(): kind for kind in _VERSIONS}
-    plain = unicodedata.normalize("NFKC", written[:_LONGEST]).lower()
-    near = difflib.get_close_matches(plain, names, n=1, cutoff=0.85)
-    return names[near[0]] if near else ""
-
-
-def _problems(
-    body: Mapping[str, object], metadata: Mapping[str, object], kind: str
-) -> Iterator[str]:
-    version = text(body.get("apiVersion"))
-    group = version.rpartition("/")[0]
-    if body.get("kind") != kind:
-        yield f"pic does not read this object: write kind: {kind}"
-    elif not BY_NAME[kind].is_in(group):
-        # Other projects have kinds of these names, in groups of their own.
-        if "." not in group or "k8s" in group.lower() or group.startswith("networking.k"):
-            yield f"pic does not read this object: write apiVersion: {_VERSIONS[kind]}"
-        return
-    yield from _keys(body, metadata)
-
-
-def _keys(body: Mapping[str, object], metadata: Mapping[str, object]) -> Iterator[str]:
-    for key in sorted(metadata.keys() - {*_METADATA, "name", "labels"}):
-        if near := difflib.get_close_matches(key[:_LONGEST].lower(), _METADATA, 1, _CLOSE):
-            yield f"pic does not read metadata.{key[:_LONGEST]}: write {near[0]}"
-        elif "/" in key:
-            yield f"pic does not read {key[:_LONGEST]} here: indent it below annotations"
-    spec = body.get("spec")
-    for key in (*body, *(spec if isinstance(spec, dict) else ())):
-        if key.lower().startswith("annotation"):
-            yield f"pic does not read {key[:_LONGEST]} here: it belongs in metadata.annotations"

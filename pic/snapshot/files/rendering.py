@@ -23,18 +23,25 @@ SECONDS = 300.0
 # The end of what a tool says has the cause of its failure.
 LONGEST_MESSAGE = 2000
 _LAST_WORDS_SECONDS = 1.0
+_ENABLE_HELM = "--enable-helm"
 
 
 class Tool(StrEnum):
     """A tool that can render a folder."""
 
     KUSTOMIZE = "kustomize"
+    # A kustomization can make Helm load plugins from the branch, so this is never the default.
+    KUSTOMIZE_HELM = "kustomize-helm"
     HELM = "helm"
 
 
 # The commands that a tool may be started with, the best one first. The path follows.
 _COMMANDS: dict[Tool, Sequence[Sequence[str]]] = {
     Tool.KUSTOMIZE: (("kustomize", "build"), ("kubectl", "kustomize")),
+    Tool.KUSTOMIZE_HELM: (
+        ("kustomize", "build", _ENABLE_HELM),
+        ("kubectl", "kustomize", _ENABLE_HELM),
+    ),
     Tool.HELM: (("helm", "template"),),
 }
 
@@ -47,12 +54,14 @@ class Rendering:
         namespace: The namespace of a Helm release; empty if the user has not said it.
         seconds: How long the tool may take.
         find: Finds a program on PATH.
+        release: The name of a Helm release; empty if the user has not said it.
     """
 
     tool: Tool
     namespace: str = ""
     seconds: float = SECONDS
     find: Callable[[str], str | None] = shutil.which
+    release: str = ""
 
     def __call__(self, path: str, limit: int) -> tuple[str, bytes]:
         """Render a folder, and return the command that did it, and its output.
@@ -64,7 +73,7 @@ class Rendering:
         Raises:
             ManifestError: The tool is not installed, fails, or takes or writes too much.
         """
-        command = self._command(path)
+        command = [*self._command(path), *filter(None, [self.release])]
         where = f"{' '.join(command)} {path}"
         # kustomize takes the namespace from its files.
         placed = self.namespace and self.tool is Tool.HELM
@@ -106,7 +115,10 @@ def _output(argv: Sequence[str], where: str, limit: int, seconds: float) -> byte
     if late.is_set():
         raise ManifestError(where, f"it did not end within {seconds:.0f} s")
     if code:
-        raise ManifestError(where, f"it failed with exit code {code}: {errors.text()}")
+        said = errors.text()
+        lacks_helm = _ENABLE_HELM in said and _ENABLE_HELM not in argv
+        hint = f"; pass --render {Tool.KUSTOMIZE_HELM}" if lacks_helm else ""
+        raise ManifestError(where, f"it failed with exit code {code}: {said}{hint}")
     return output
 
 

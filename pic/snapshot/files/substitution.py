@@ -11,7 +11,6 @@ from functools import lru_cache
 from typing import Any
 
 from pic.core.errors import ManifestError
-from pic.core.json_values import Unquoted
 from pic.model.names import LONGEST_NAME
 from pic.snapshot.files.bounded_reading import MIB
 from pic.snapshot.files.yaml_reader import parse_scalar
@@ -40,15 +39,16 @@ class Substitution:
         self._filled = 0
         self._where = ""
 
-    def fill(self, body: Mapping[str, object], where: str) -> None:
-        """Fill in the texts of an object, in place.
+    def fill(self, body: Mapping[str, object], where: str) -> list[str]:
+        """Fill in the texts of an object, in place; return the annotations that lose their quotes.
 
         Raises:
             ManifestError: The values make the objects too large.
         """
         if _is_disabled(body):
-            return
+            return []
         self._where = where
+        unquoted: list[str] = []
         metadata = body.get("metadata")
         annotations = metadata.get("annotations") if isinstance(metadata, dict) else None
         for holder, key, text, section in list(texts(body)):
@@ -61,13 +61,15 @@ class Substitution:
             if text.startswith("${") and (quoted := _QUOTED.fullmatch(filled)):
                 holder[key] = quoted[1] or quoted[2] or ""
             elif is_annotation and isinstance(value, int | float):
-                holder[key] = Unquoted(filled)
+                holder[key] = filled
+                unquoted.append(str(key))
             else:
                 is_number = section == "spec" and key in _NUMBERS and isinstance(value, int)
                 holder[key] = value if is_number else filled
         if isinstance(annotations, dict):
             for key in [key for key in annotations if "$" in key]:
                 annotations[_VARIABLE.sub(self._replace, key)] = annotations.pop(key)
+        return sorted(unquoted)
 
     def _replace(self, match: re.Match[str]) -> str:
         if not match[2]:

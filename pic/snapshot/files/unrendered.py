@@ -1,69 +1,115 @@
-"""Finds what Flux has yet to make of files: HelmReleases, and variables without a value. No I/O."""
+"""Finds the producers in files, and those whose output a report does not show. No I/O."""
 
-import hashlib
-import json
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import PurePosixPath
 
-from pic.core.json_values import text
-from pic.core.text import variable_in
-from pic.model.files import Release
-from pic.snapshot.files.substitution import texts
-
-_Raw = Mapping[str, object]
-# Annotations of others may hold the variables of a proxy.
-_OUR_KEYS = ("pangolin", "pihole")
+from pic.core.json_values import Raw
+from pic.model.files import Change, Output, Producer, Unrendered
+from pic.model.notices import Ref
+from pic.snapshot.files import feeds, producers
+from pic.snapshot.files.feeds import Feeds, PlainFile
+from pic.snapshot.files.producers import Mark, Row
 
 
-def releases(bodies: Sequence[_Raw]) -> Iterator[Release]:
-    """Yield the HelmReleases of which the files have no output of Helm."""
-    labels = (_part(body, "metadata", "labels") for body in bodies if not _is_release(body))
-    rendered = {
-        text(it.get("app.kubernetes.io/instance"))
-        for it in labels
-        if it.get("app.kubernetes.io/managed-by") == "Helm"
-    }
-    for body in filter(_is_release, bodies):
-        metadata = _part(body, "metadata")
-        name = text(metadata.get("name"))
-        if not name or (text(_part(body, "spec").get("releaseName")) or name) not in rendered:
-            digest = hashlib.sha256(json.dumps(body, sort_keys=True).encode()).hexdigest()
-            yield Release(text(metadata.get("namespace")), name, digest)
+def survey(
+    bodies: Sequence[Raw], plain: Sequence[PlainFile], paths: Iterable[str], namespace: str = ""
+) -> Iterator[Producer]:
+    """Yield the producers in some files, and then the inputs that none of these names.
+
+    Args:
+        bodies: The objects in the files.
+        plain: The files without objects.
+        paths: The absolute paths of all files.
+        namespace: The namespace of objects that name none; empty if the user has not said it.
+    """
+    found = [(body, row) for body in bodies if (row := producers.row_of(body))]
+    outputs, inputs = _Outputs(bodies, found, paths, namespace), Feeds(bodies, plain)
+    for body, row in found:
+        if row.applies(body):
+            fed = inputs.take(body, row.files(body))
+            yield Producer(feeds.about(body), feeds.digest(body), outputs.of(body, row), fed)
+        else:
+            # It may be a producer on the other branch.
+            yield Producer(feeds.about(body), "", Output.SHOWN)
+    yield from inputs.rest()
 
 
-def compared(new: Sequence[Release], old: Sequence[Release]) -> tuple[Release, ...]:
-    """Return the releases of a branch and those that it removes, and mark the unchanged ones."""
-    before, names = set(old), {(it.namespace, it.name) for it in new}
-    removed = [it for it in old if (it.namespace, it.name) not in names]
-    return (*(replace(it, unchanged=it in before) for it in new), *removed)
+class _Outputs:
+    """Tells whose output the files have."""
+
+    def __init__(
+        self,
+        bodies: Sequence[Raw],
+        found: Sequence[tuple[Raw, Row]],
+        paths: Iterable[str],
+        namespace: str,
+    ) -> None:
+        self._namespace = namespace
+        self._places: dict[tuple[str, str], set[str]] = defaultdict(set)
+        for body in bodies:
+            row = producers.row_of(body)
+            own = {it for marks in row.marks(body) for it in marks} if row else ()
+            # A producer that has the labels of its own release is not its output.
+            for mark in producers.marks_of(body):
+                if all((it.tool, it.name) != (mark.tool, mark.name) for it in own):
+                    self._places[mark.tool, mark.name].add(mark.namespace)
+        self._namesakes = Counter(
+            (it.tool, it.name) for body, row in found for marks in row.marks(body) for it in marks
+        )
+        files = list(map(PurePosixPath, paths))
+        charts = {it.parent for it in files if it.name == feeds.CHART}
+        self._folders = {
+            folder.parts[start:]
+            for folder in {parent for it in files for parent in it.parents} - charts
+            for start in range(len(folder.parts))
+        }
+
+    def of(self, body: Raw, row: Row) -> Output:
+        if any(marks and all(map(self._has, marks)) for marks in row.marks(body)):
+            return Output.SHOWN
+        folders = [PurePosixPath(it.lstrip("/")).parts for it in row.folders(body)]
+        is_there = folders and self._folders.issuperset(folders)
+        return Output.IMPLIED if is_there else Output.MISSING
+
+    def _has(self, mark: Mark) -> bool:
+        places = self._places.get((mark.tool, mark.name), set())
+        # Most charts leave the namespace out, and all leave it out of some kinds.
+        named = (places - {""}) or ({self._namespace} - {""} if places else set())
+        wanted = mark.namespace or self._namespace
+        if wanted and named and mark.tool != producers.ARGO:
+            return wanted in named
+        return bool(places) and self._namesakes[mark.tool, mark.name] == 1
 
 
-def variable_of(body: _Raw, live: _Raw) -> str:
-    """Return a variable in what pic reads of an object, unless the live one has the same text."""
-    literal = {value for _, _, value, _ in texts(live)}
-    metadata = _part(body, "metadata")
-    annotations = _part(metadata, "annotations")
-    read = {
-        "identity": [metadata.get("name"), metadata.get("namespace")],
-        "spec": {key: value for key, value in _part(body, "spec").items() if key != "tls"},
-        "annotations": [
-            value for key, value in annotations.items() if any(word in key for word in _OUR_KEYS)
-        ],
-    }
-    found = (value for _, _, value, _ in texts(read) if "${" in value and value not in literal)
-    return next((variable_in(value[value.index("${") :]) for value in found), "")
+def uncompared(found: Iterable[Producer]) -> tuple[Unrendered, ...]:
+    """Return the producers whose output the files lack, where no target branch is known."""
+    return tuple(map(Unrendered, sorted({it.about for it in found if it.output is Output.MISSING})))
 
 
-def is_nameless(body: _Raw) -> bool:
-    """Say whether the name or the namespace of an object has a variable."""
-    return any("${" in text(_part(body, "metadata").get(key)) for key in ("name", "namespace"))
+def compared(new: Sequence[Producer], old: Sequence[Producer]) -> tuple[Unrendered, ...]:
+    """Return the producers whose output a review lacks, each with what the branch does to it."""
+    after, before = _by_name(new), _by_name(old)
+    pairs = ((it, after.get(it, ()), before.get(it, ())) for it in sorted({*after, *before}))
+    return tuple(filter(None, (_compared(*pair) for pair in pairs)))
 
 
-def _is_release(body: _Raw) -> bool:
-    return body["kind"] == "HelmRelease" and "fluxcd.io/" in str(body["apiVersion"])
+def _by_name(found: Iterable[Producer]) -> Mapping[Ref, Sequence[Producer]]:
+    # Overlays have objects of one name, and folders of several flags have files of one name.
+    by_name: dict[Ref, list[Producer]] = defaultdict(list)
+    for producer in found:
+        by_name[producer.about].append(producer)
+    return by_name
 
 
-def _part(value: object, *path: str) -> _Raw:
-    for key in path:
-        value = value.get(key) if isinstance(value, Mapping) else None
-    return value if isinstance(value, Mapping) else {}
+def _compared(about: Ref, new: Sequence[Producer], old: Sequence[Producer]) -> Unrendered | None:
+    if [(it.digest, it.inputs) for it in new] == [(it.digest, it.inputs) for it in old]:
+        is_missing = any(it.output is Output.MISSING for it in new)
+        return Unrendered(about, Change.UNCHANGED) if is_missing else None
+    # Without the output of the target branch, a review would miss the Ingresses that go.
+    if all(it.output is Output.SHOWN for it in (*new, *old)):
+        return None
+    if not (new and old):
+        return Unrendered(about, Change.ADDED if new else Change.REMOVED)
+    after, before = ({fed for it in side for fed in it.inputs} for side in (new, old))
+    return Unrendered(about, Change.CHANGED, tuple(sorted({title for title, _ in after ^ before})))

@@ -2,11 +2,14 @@
 
 import base64
 import re
+import sys
 from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
 
 from pic.core.errors import ManifestError, SettingsError
 from pic.snapshot.files import encodings, manifests
-from pic.snapshot.files.bounded_reading import MIB, read_file
+from pic.snapshot.files.bounded_reading import MIB, read_file, read_stream
+from pic.snapshot.files.manifest_files import STDIN, STDIN_NAME
 from pic.snapshot.files.substitution import NAME
 
 LARGEST = MIB
@@ -14,6 +17,7 @@ _ASSIGNMENT = re.compile(rf"(?:export\s+)?({NAME.pattern})\s*=\s*(.*)", re.ASCII
 _QUOTED = re.compile(r"""(["'])(.*)\1(\s+#.*)?""")
 # What SOPS leaves of a value.
 _ENCRYPTED = "ENC["
+_STDIN_PATHS = (STDIN, "/dev/stdin", "/dev/fd/0")
 
 
 def values(pairs: Sequence[str], paths: Sequence[str]) -> dict[str, str]:
@@ -33,14 +37,32 @@ def values(pairs: Sequence[str], paths: Sequence[str]) -> dict[str, str]:
     return {name: value.replace("\n", "") for name, value in found.items()}
 
 
-def _of_file(path: str) -> list[tuple[str, str]]:
+def spelled_out(paths: Sequence[str]) -> list[str]:
+    """Return the paths with `-` for each name of standard input."""
+    return [STDIN if path in _STDIN_PATHS else path for path in paths]
+
+
+def _content(path: str) -> str | bytes:
+    """Read a file or a pipe, through which decrypted values come without touching a disk."""
+    if path in _STDIN_PATHS:
+        return read_stream(sys.stdin, LARGEST)
+    if not Path(path).is_fifo():
+        return read_file(path, LARGEST)
+    with Path(path).open("rb") as pipe:
+        return read_stream(pipe, LARGEST)
+
+
+def _of_file(named: str) -> list[tuple[str, str]]:
+    path = STDIN_NAME if named == STDIN else named
     try:
-        text = encodings.decoded(read_file(path, LARGEST), path)
+        text = encodings.decoded(_content(named), path)
     except OSError as error:
         raise ManifestError(path, f"cannot be read: {error.strerror or error}") from error
     numbered = ((number, line.strip()) for number, line in enumerate(text.split("\n"), 1))
     lines = [(number, line) for number, line in numbered if line and not line.startswith("#")]
-    if lines and _ASSIGNMENT.fullmatch(lines[0][1]):
+    if not lines:
+        raise ManifestError(path, "is empty: if it is a pipe, its command may have failed")
+    if _ASSIGNMENT.fullmatch(lines[0][1]):
         found = [_assignment(line, f"{path}:{number}") for number, line in lines]
     else:
         found = [pair for document in manifests.parse(text, path) for pair in _of_object(document)]

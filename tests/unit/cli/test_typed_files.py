@@ -5,7 +5,6 @@ from pathlib import Path
 import pytest
 import yaml
 
-from pic.core.json_values import Unquoted
 from pic.settings.parse import Settings
 from pic.snapshot import snapshot_file
 from pic.snapshot.assemble import RawSnapshot
@@ -154,10 +153,10 @@ def test_annotations_are_filled_in_as_yaml() -> None:
     annotations = {"${KEY}": "a", "bare": "${SSO}", "quoted": "${quote}${SSO}${quote}"}
 
     values = {"KEY": "key", "SSO": "true", "quote": '"'}
-    Substitution(values).fill({"metadata": {"annotations": annotations}}, "")
+    unquoted = Substitution(values).fill({"metadata": {"annotations": annotations}}, "")
 
     assert annotations == {"key": "a", "bare": "true", "quoted": "true"}
-    assert [type(annotations[key]) for key in ("bare", "quoted")] == [Unquoted, str]
+    assert unquoted == ["bare"]
 
 
 def test_an_object_can_refuse_substitution() -> None:

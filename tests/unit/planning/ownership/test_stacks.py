@@ -261,7 +261,7 @@ def test_no_plan_iterates_over_the_entries_of_another_stack(settings):
     plan = stacks.plan("wiki", NAMES["wiki"])
 
     assert (plan.resources, plan.records) == ((), ())
-    assert "stack pic.shop" in plan.notices[0].message
+    assert "stack pic.shop" in said(plan, Reason.HOST_CONFLICT) + said(plan, Reason.RECORD_CONFLICT)
 
 
 def test_a_record_is_reserved_across_the_stacks_of_one_pihole():

@@ -171,5 +171,4 @@ def test_only_the_proposal_says_that_records_were_not_compared(tmp_path: Path) -
 
     proposal = propose(RawSnapshot(unread={"pihole": why}), Branch([str(path)]), Settings())
 
-    after = RawSnapshot(unread={"pihole": why}, files=FilesRead(files=1))
-    assert proposal == Proposal(after, (RawSnapshot(),))
+    assert (proposal.after.unread, proposal.before) == ({"pihole": why}, (RawSnapshot(),))

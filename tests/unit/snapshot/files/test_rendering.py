@@ -62,6 +62,20 @@ def test_helm_gets_the_namespace(programs: Path) -> None:
     )
 
 
+def test_helm_gets_the_name_of_the_release(programs: Path) -> None:
+    program(programs, "helm", 'printf "%s|" "$@"')
+
+    assert Rendering(Tool.HELM, release="shop")("/app", MIB)[1] == b"template|shop|/app|"
+
+
+def test_kustomize_runs_helm_only_if_the_user_says_so(programs: Path) -> None:
+    script = '[ "$2" = --enable-helm ] || { echo must specify --enable-helm >&2; exit 1; }; echo a'
+    program(programs, "kustomize", script)
+
+    assert refusal(Rendering(Tool.KUSTOMIZE)).endswith("pass --render kustomize-helm")
+    assert Rendering(Tool.KUSTOMIZE_HELM)("/app", MIB)[1] == b"a\n"
+
+
 def test_a_missing_tool_is_named_with_what_to_do() -> None:
     rest = "install it, or render the folder elsewhere and pass the result with --manifests -"
 

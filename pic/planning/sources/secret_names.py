@@ -1,0 +1,52 @@
+"""Warns of a Secret of a login that the files have under another name, or without pic's label.
+
+Only the metadata of Secrets count. The host is planned all the same: the cluster may have the
+Secret, and a review must not hide what may be exposed.
+"""
+
+import re
+from collections.abc import Iterator, Mapping
+
+from pic.model.notices import Notice, Reason
+from pic.model.plan import Plan, Snapshot
+from pic.model.secrets import LABEL, Stamp
+
+# What a generator of kustomize adds to a name. A word of ten letters is none.
+_HASH = re.compile(r"-([bcdfghkmt]{10}|(?=[a-z]*\d)[a-z\d]{10})$")
+_Secrets = Mapping[tuple[str, str], bool | None]
+
+
+def notices(snapshot: Snapshot, plan: Plan) -> Iterator[Notice]:
+    """Yield a warning for each planned lock whose Secret a deployment is unlikely to find."""
+    files = snapshot.files
+    if not (files and files.secrets):
+        return
+    locks = [
+        (it, Stamp.of(lock)) for it in plan.resources for lock in it.spec.access.locks.values()
+    ]
+    named = {(stamp.namespace, stamp.name) for _, stamp in locks}
+    spare = {key: it for key, it in files.secrets.items() if key not in named}
+    is_complete = not (files.partial or snapshot.cluster_id)
+    for resource, stamp in locks:
+        why = _flaw(stamp, files.secrets, spare)
+        if not why and is_complete and (stamp.namespace, stamp.name) not in files.secrets:
+            why = f"the files have Secrets, but not {stamp.secret}: add it, or correct the name"
+        for owner in resource.owners[:1] if why else ():
+            yield Notice(Reason.SECRET_UNUSABLE, owner.about, why, resource.host)
+
+
+def _flaw(stamp: Stamp, secrets: _Secrets, spare: _Secrets) -> str:
+    key = stamp.namespace, stamp.name
+    if key in secrets:
+        lacking = f"Secret {stamp.secret} in the files lacks pic's label: add {LABEL}=true"
+        return lacking if secrets[key] is False else ""
+    for (namespace, name), is_labelled in sorted(spare.items()):
+        stem = _HASH.sub("", name)
+        is_affixed = is_labelled and f"-{stamp.name}-" in f"-{stem}-"
+        if namespace == stamp.namespace and (stem == stamp.name or is_affixed):
+            remedy = "set disableNameSuffixHash: true" if stem == stamp.name else "name that one"
+            return (
+                f"the files have no Secret {stamp.secret}, but {name}. kustomize does not rename a"
+                f" Secret in pic's annotations: {remedy}"
+            )
+    return ""

@@ -1,0 +1,149 @@
+"""Answers each object that asks pic for something and is not used, with the way forward."""
+
+from collections.abc import Iterator, Sequence
+from fnmatch import fnmatchcase
+
+from pic.model.ingress import Ingress
+from pic.model.names import GATEWAY, HTTP_ROUTE, INGRESS, SERVICE, is_port_list
+from pic.model.notices import Ending, Ignored, Notice, Reason, Source, Stop
+from pic.model.plan import PIHOLE, Snapshot
+from pic.model.unused import Unused
+from pic.planning.sources import annotations, selection
+from pic.planning.sources.annotations import MOST_SHOWN, PREFIX, Switch
+from pic.planning.trail import Trail
+from pic.settings.parse import Settings
+
+_DNS = "pihole.io/"
+_MOST_KEYS = 3
+_OF_PORTS = ("TLSRoute", "TCPRoute", "UDPRoute", "IngressRouteTCP", "IngressRouteUDP")
+_OTHER_STACK = {
+    **dict.fromkeys(
+        (Ignored.OTHER_CLASS, Ignored.NO_CLASS, Ignored.MISSPELT_CLASS),
+        "give it a class of pic:ingressClasses",
+    ),
+    Ignored.OTHER_GATEWAY: "attach it to a Gateway of pic:gateways",
+}
+
+
+def notices(
+    snapshot: Snapshot, settings: Settings, trail: Trail, told: Sequence[Notice]
+) -> Iterator[Notice]:
+    """Yield one notice for each such object.
+
+    Args:
+        snapshot: What was read.
+        settings: The settings of the stack.
+        trail: Says which sources planning has ignored.
+        told: The notices so far. An object that one of them explains gets no second one.
+    """
+    explained = {it.about for it in told}
+    # Protection at a Service or a Namespace is reported at the sources that it was meant for.
+    unknown = [it for it in told if it.reason is Reason.UNKNOWN_ANNOTATION]
+    misplaced, named = "\n".join(it.message for it in unknown), {it.about for it in unknown}
+    for it in _objects(snapshot, settings):
+        is_told = (it.about in named and it.about.kind != SERVICE) or any(
+            f"{key} on {it.about.title}{end}" in misplaced for key in it.keys for end in ":,"
+        )
+        if (asked := _asked(it, settings)) and not is_told:
+            # A stack with other settings may read it.
+            is_elsewhere = it.about.kind in (INGRESS, HTTP_ROUTE, GATEWAY)
+            message = f"{asked}, but {_way(it, settings)}"
+            yield Notice(Reason.OBJECT_IGNORED, it.about, message, urgent=not is_elsewhere)
+    # The component warns of an Ingress of another class, unless that has a notice already.
+    is_left = snapshot.is_chosen and settings.exposes
+    sources = [
+        it for it in snapshot.ingresses if it.route or not (is_left and it.key in trail.ignored)
+    ]
+    for source in sources if trail.ignored else ():
+        stop = trail.ignored.get(source.key)
+        if stop and stop.reason in _OTHER_STACK and source.about not in explained and _asks(source):
+            way = _OTHER_STACK[Ignored(stop.reason)]
+            message = f"it has annotations of pic, but this stack ignores it: {way}"
+            yield Notice(Reason.OBJECT_IGNORED, source.about, message)
+    yield from _without_target(sources, settings)
+
+
+def rows(snapshot: Snapshot, settings: Settings) -> Iterator[Source]:
+    """Yield what became of each such object, and of each route of a kind that pic does not read."""
+    sources = {it.about for it in snapshot.ingresses if it.kind == SERVICE}
+    for it in _objects(snapshot, settings):
+        if it.about not in sources and (it.is_route or _asked(it, settings)):
+            stop = Stop(Reason.OBJECT_IGNORED, _way(it, settings))
+            yield Source(it.about, Ending.IGNORED, stop, origin=it.origin)
+
+
+def _objects(snapshot: Snapshot, settings: Settings) -> list[Unused]:
+    found = {it.about: it for it in (snapshot.files.unused if snapshot.files else ())}
+    places = ("", *settings.namespaces)
+    return [it for it in found.values() if not settings.namespaces or it.about.namespace in places]
+
+
+def _asked(it: Unused, settings: Settings) -> str:
+    """Say how an object speaks to pic; empty if it does not, or if pic uses it."""
+    kind = it.about.kind
+    if kind == GATEWAY and _is_listed(str(it.about), settings):
+        return ""
+    if it.keys:
+        more = f" and {len(it.keys) - _MOST_KEYS} more" if len(it.keys) > _MOST_KEYS else ""
+        return f"it has {', '.join(key[:MOST_SHOWN] for key in it.keys[:_MOST_KEYS])}{more}"
+    if it.class_name and selection.is_ours(it.class_name, settings):
+        return f"it has the class {it.class_name[:MOST_SHOWN]}"
+    gateways = (f"{ref.namespace}/{ref.name}" for ref in it.parents if ref.kind == GATEWAY)
+    listed = next((name for name in gateways if _is_listed(name, settings)), "")
+    return listed and f"it is attached to Gateway {listed}"
+
+
+def _is_listed(gateway: str, settings: Settings) -> bool:
+    entries = settings.gateways if settings.reads(HTTP_ROUTE) else ()
+    return any(fnmatchcase(gateway, entry.gateway) for entry in entries)
+
+
+def _way(it: Unused, settings: Settings) -> str:
+    """Say why pic does not use an object, and what to write in its place."""
+    kind = it.about.kind
+    if kind in (INGRESS, HTTP_ROUTE):
+        return f"this stack reads no {kind}: add {kind.lower()} to pic:sources"
+    if kind == GATEWAY:
+        also = "" if settings.reads(HTTP_ROUTE) else ", and httproute to pic:sources"
+        return f"this stack does not use the Gateway: add it to pic:gateways{also}"
+    ports = f"write {PREFIX}tcp-ports or udp-ports on"
+    if kind == SERVICE:
+        if all(key.startswith(_DNS) for key in it.keys) and it.keys:
+            return (
+                "pic makes no DNS record for a Service: put the annotations on an Ingress or an"
+                f" HTTPRoute, with the names in {_DNS}hosts and the address in {_DNS}target-ip"
+            )
+        return f"a Service gets no host: write an Ingress for it, or for a port {ports} it"
+    if kind in _OF_PORTS or any(map(is_port_list, it.keys)):
+        return f"pic opens no port for the kind {kind[:MOST_SHOWN]}: {ports} the Service"
+    return (
+        f"pic takes no hosts from the kind {kind[:MOST_SHOWN]}: write an Ingress or an HTTPRoute,"
+        " and put pic's annotations there"
+    )
+
+
+def _asks(source: Ingress) -> bool:
+    is_off = annotations.switch(source.annotations, f"{PREFIX}enabled") is Switch.OFF
+    return not is_off and any(key.startswith(PREFIX) for key in source.annotations)
+
+
+def _registers(source: Ingress) -> bool:
+    is_on = annotations.switch(source.annotations, f"{_DNS}register") is Switch.ON
+    return is_on and source.kind != SERVICE
+
+
+def _without_target(sources: Sequence[Ingress], settings: Settings) -> Iterator[Notice]:
+    """Yield one notice for all sources that ask for a target which the stack does not have."""
+    wishes: dict[str, list[Ingress]] = {}
+    if PIHOLE not in settings.targets:
+        wishes[f"a DNS record, but pic:targets lacks {PIHOLE}"] = list(filter(_registers, sources))
+    if not settings.exposes:
+        ours = (it for it in sources if selection.is_ours(selection.class_of(it), settings))
+        wishes["Pangolin, but pic:targets has only Pi-hole"] = [
+            it for it in ours if not _registers(it)
+        ]
+    for wish, asking in wishes.items():
+        if asking:
+            who = "it asks" if len(asking) == 1 else f"it and {len(asking) - 1:,} more ask"
+            message = f"{who} for {wish}: add the target, unless another stack has it"
+            yield Notice(Reason.OBJECT_IGNORED, min(it.about for it in asking), message)

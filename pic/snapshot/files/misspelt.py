@@ -1,0 +1,90 @@
+"""Finds documents that are nearly of a kind that pic reads, or have a nearly right key. No I/O."""
+
+import difflib
+import unicodedata
+from collections.abc import Iterator, Mapping
+
+from pic.core.json_values import text
+from pic.model.files import Misspelt
+from pic.planning.sources.look_alikes import is_one_edit
+from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, KINDS, SERVICE
+from pic.snapshot.loose import maps_in, part
+from pic.snapshot.unused import is_our_key
+
+_SOURCES = (INGRESS, HTTP_ROUTE)
+_METADATA = ("annotations", "namespace")
+_CLOSE = 0.8
+_LONGEST = 60
+
+
+def near_misses(body: object, where: str) -> Iterator[Misspelt]:
+    """Yield what keeps pic from reading a document, or a part of it, as its author meant it."""
+    if not isinstance(body, dict):
+        return
+    lowered = {key.lower(): value for key, value in body.items()}
+    written = text(lowered.get("kind"))
+    metadata = lowered.get("metadata")
+    kind = written if written in _SOURCES else _near_kind(written, lowered.get("spec"))
+    kind = kind or (_other_kind(written, lowered) if isinstance(metadata, dict) else "")
+    if not kind:
+        return
+    fields = metadata if isinstance(metadata, dict) else {}
+    for problem in _problems(body, fields, kind):
+        place = text(fields.get("namespace"))[:_LONGEST], text(fields.get("name"))[:_LONGEST]
+        yield Misspelt(kind, *place, f"{where}: {problem}")
+
+
+def _near_kind(written: str, spec: object) -> str:
+    # Without rules it is another kind, such as IngressClass or IngressRoute.
+    rules = spec.get("rules") if isinstance(spec, dict) else None
+    if not isinstance(spec, dict) or not isinstance(rules, list) or written in BY_NAME:
+        return ""
+    if not written:
+        has_paths = any(isinstance(rule, dict) and "http" in rule for rule in rules)
+        return HTTP_ROUTE if "parentRefs" in spec else INGRESS if has_paths else ""
+    names = {kind.lower(): kind for kind in _SOURCES}
+    plain = unicodedata.normalize("NFKC", written[:_LONGEST]).lower()
+    near = difflib.get_close_matches(plain, names, n=1, cutoff=0.85)
+    return names[near[0]] if near else ""
+
+
+def _other_kind(written: str, body: Mapping[str, object]) -> str:
+    """Return the kind that pic reads and that an object seems to mean, whatever its spec has."""
+    word = written.strip().lower()
+    near = [it.name for it in KINDS if is_one_edit(word, it.name.lower()) or word == it.plural]
+    if not written and isinstance(part(body, "spec").get("ports"), list):
+        near = [SERVICE]
+    if not near:
+        return ""
+    # Kinds begin with a capital. Any other slip may be a kind of another project.
+    is_slip = word == near[0].lower() and written != near[0]
+    speaks = (any(map(is_our_key, it)) for it in maps_in(body))
+    return near[0] if is_slip or any(speaks) else ""
+
+
+def _problems(
+    body: Mapping[str, object], metadata: Mapping[str, object], kind: str
+) -> Iterator[str]:
+    version = text(body.get("apiVersion"))
+    group = version.rpartition("/")[0]
+    if body.get("kind") != kind:
+        yield f"pic does not read this object: write kind: {kind}"
+    elif not (version and BY_NAME[kind].is_in(group)):
+        # Other projects have kinds of these names, in groups of their own.
+        if "." not in group or "k8s" in group.lower() or group.startswith("networking.k"):
+            right = f"{BY_NAME[kind].group}/{BY_NAME[kind].version}".lstrip("/")
+            yield f"pic does not read this object: write apiVersion: {right}"
+        return
+    yield from _keys(body, metadata)
+
+
+def _keys(body: Mapping[str, object], metadata: Mapping[str, object]) -> Iterator[str]:
+    for key in sorted(metadata.keys() - {*_METADATA, "name", "labels"}):
+        if near := difflib.get_close_matches(key[:_LONGEST].lower(), _METADATA, 1, _CLOSE):
+            yield f"pic does not read metadata.{key[:_LONGEST]}: write {near[0]}"
+        elif "/" in key:
+            yield f"pic does not read {key[:_LONGEST]} here: indent it below annotations"
+    spec = body.get("spec")
+    for key in (*body, *(spec if isinstance(spec, dict) else ())):
+        if key.lower().startswith("annotation"):
+            yield f"pic does not read {key[:_LONGEST]} here: it belongs in metadata.annotations"

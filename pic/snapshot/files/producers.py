@@ -1,0 +1,226 @@
+"""Lists the kinds whose controllers create or change Ingresses inside the cluster. No I/O.
+
+A row of `_ROWS` says how to recognise the output of a kind among files, and what feeds it. A kind
+without a row counts too if its spec describes an Ingress, as that of many operators does.
+"""
+
+import hashlib
+import posixpath
+import re
+from collections.abc import Callable, Iterator, Mapping
+from typing import NamedTuple
+
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw, text
+from pic.model.names import GATEWAY, HTTP_ROUTE, INGRESS, SERVICE
+from pic.snapshot.loose import group_of, maps_at, maps_in, part, word
+from pic.snapshot.unused import is_our_key
+
+HELM, ARGO = "helm", "argo"
+_LONGEST_RELEASE = 53
+_TEMPLATE = re.compile(r"\{\{[^{}]*\}\}")
+_ROUTING = (INGRESS, HTTP_ROUTE, GATEWAY, SERVICE)
+# They speak of Ingresses, but make none that pic exposes.
+_HARMLESS = ("cert-manager.io", "tunnel.pangolin.io", "k8s.io")
+
+
+class Mark(NamedTuple):
+    """What the objects that a tool has made say about their origin.
+
+    Attributes:
+        tool: `HELM`, `ARGO`, or the API group of a controller of Flux.
+        namespace: Empty if it is not said.
+    """
+
+    tool: str
+    namespace: str
+    name: str
+
+
+def _nothing(_: Raw) -> tuple[()]:
+    return ()
+
+
+def _always(_: Raw) -> bool:
+    return True
+
+
+@frozen
+class Row:
+    """What pic knows about one kind.
+
+    Attributes:
+        marks: Returns sets of marks. The files have the output if they have all marks of one set.
+        files: Returns patterns for the ends of the paths of its values files.
+        folders: Returns the folders that it applies as they are, if it does nothing else.
+        applies: Says whether an object of the kind can affect a host at all.
+    """
+
+    marks: Callable[[Raw], tuple[tuple[Mark, ...], ...]] = _nothing
+    files: Callable[[Raw], tuple[str, ...]] = _nothing
+    folders: Callable[[Raw], tuple[str, ...]] = _nothing
+    applies: Callable[[Raw], bool] = _always
+
+
+def _own_mark(body: Raw) -> Mark:
+    return Mark(group_of(body), word(body, "metadata", "namespace"), word(body, "metadata", "name"))
+
+
+def _flux_release(body: Raw) -> tuple[tuple[Mark, ...], ...]:
+    own, target = _own_mark(body), word(body, "spec", "targetNamespace")
+    name = f"{target}-{own.name}" if target else own.name
+    if len(name) > _LONGEST_RELEASE:
+        name = f"{name[:40]}-{hashlib.sha256(name.encode(errors='replace')).hexdigest()[:12]}"
+    release = Mark(HELM, target or own.namespace, word(body, "spec", "releaseName") or name)
+    # `helm template` does not run post-renderers, which may patch an Ingress.
+    return ((own,),) if part(body, "spec").get("postRenderers") else ((own,), (release,))
+
+
+def _flux_folder(body: Raw) -> tuple[str, ...]:
+    changing = ("patches", "components", "targetNamespace", "namePrefix", "commonMetadata")
+    return () if any(map(part(body, "spec").get, changing)) else (word(body, "spec", "path"),)
+
+
+def _k3s_release(body: Raw) -> tuple[tuple[Mark, ...], ...]:
+    own = _own_mark(body)
+    return ((Mark(HELM, word(body, "spec", "targetNamespace") or own.namespace, own.name),),)
+
+
+def _argo_sources(body: Raw) -> list[Raw]:
+    spec = part(body, "spec", "template", "spec") or part(body, "spec")
+    return [*maps_at(spec, "sources")] or [*maps_at(spec, "source")]
+
+
+def _argo_contents(body: Raw) -> list[Raw]:
+    """Return the sources without those that only lend their files to another."""
+    return [it for it in _argo_sources(body) if "ref" not in it or "path" in it or "chart" in it]
+
+
+def _argo_releases(body: Raw) -> tuple[tuple[Mark, ...], ...]:
+    name, target = word(body, "metadata", "name"), word(body, "spec", "destination", "namespace")
+    marks = tuple(
+        Mark(HELM, target, word(it, "helm", "releaseName") or name) for it in _argo_contents(body)
+    )
+    # The output of one source does not stand for another source with the same release name.
+    return (Mark(ARGO, "", name),), marks if len(set(marks)) == len(marks) else ()
+
+
+def _argo_files(body: Raw) -> tuple[str, ...]:
+    generated = (word(it, "path") for of in maps_in(body) for it in maps_at(of, "files"))
+    paths = [*generated, *(it for source in _argo_sources(body) for it in _values_files(source))]
+    return tuple(posixpath.normpath(_TEMPLATE.sub("*", it)).lstrip("/") for it in paths if it)
+
+
+def _values_files(source: Raw) -> Iterator[str]:
+    listed, folder = part(source, "helm").get("valueFiles"), word(source, "path")
+    for path in map(text, listed if isinstance(listed, list) else ()):
+        if path.startswith("$"):
+            yield path.partition("/")[2]
+        elif folder:
+            yield posixpath.join(folder, path)
+
+
+def _argo_folders(body: Raw) -> tuple[str, ...]:
+    sources = _argo_contents(body)
+    is_plain = all(it.keys().isdisjoint(("chart", "helm", "kustomize", "plugin")) for it in sources)
+    return tuple(word(it, "path") for it in sources) if is_plain else ()
+
+
+def _rewrites_routing(body: Raw) -> bool:
+    """Say whether a policy of Kyverno mutates or generates what pic reads."""
+    rules = (it for it in maps_at(body, "spec", "rules") if "mutate" in it or "generate" in it)
+    return any(map(_names_routing, rules))
+
+
+def _names_routing(value: Raw) -> bool:
+    """Say whether a policy names such a kind, as `Ingress`, `v1/Service`, `ingresses` or `*`."""
+    meant = {"*", "ingresses", *_ROUTING, *(f"{kind.lower()}s" for kind in _ROUTING)}
+    for holder in maps_in(value):
+        for key in ("kind", "kinds", "resources"):
+            named = holder.get(key)
+            names = named if isinstance(named, list) else [named]
+            if any(isinstance(it, str) and it.rpartition("/")[2] in meant for it in names):
+                return True
+    return False
+
+
+def describes_ingress(value: object) -> bool:
+    """Say whether some values have annotations of pic, settings for an Ingress, or a whole one."""
+    return any(
+        any(map(is_our_key, it))
+        or "ingressClassName" in it
+        or isinstance(it.get("ingress"), dict)
+        or (it.get("kind") in (INGRESS, HTTP_ROUTE) and "spec" in it)
+        for it in maps_in(value)
+    )
+
+
+_OPAQUE = Row()
+_POLICY = Row(applies=lambda body: _names_routing(part(body, "spec")))
+_OF_OPERATOR = Row(applies=lambda body: describes_ingress(part(body, "spec")))
+# By API group, and by kinds with spaces between them.
+_ROWS: Mapping[str, Mapping[str, Row]] = {
+    "helm.toolkit.fluxcd.io": {"HelmRelease": Row(_flux_release)},
+    "helm.fluxcd.io": {"HelmRelease": Row(_flux_release)},
+    "kustomize.toolkit.fluxcd.io": {
+        "Kustomization": Row(lambda body: ((_own_mark(body),),), folders=_flux_folder)
+    },
+    "fluxcd.controlplane.io": {"ResourceSet FluxInstance": _OPAQUE},
+    "argoproj.io": {
+        "Application": Row(_argo_releases, _argo_files, _argo_folders),
+        "ApplicationSet": Row(files=_argo_files),
+    },
+    "helm.cattle.io": {"HelmChart": Row(_k3s_release), "HelmChartConfig": _OPAQUE},
+    "helm.k0sproject.io": {"Chart": _OPAQUE},
+    "fleet.cattle.io": {"GitRepo Bundle HelmOp": _OPAQUE},
+    "kappctrl.k14s.io": {"App": _OPAQUE},
+    "packaging.carvel.dev": {"PackageInstall": _OPAQUE},
+    "config.projectsveltos.io": {"ClusterProfile Profile": _OPAQUE},
+    "configsync.gke.io": {"RootSync RepoSync": _OPAQUE},
+    "core.oam.dev": {"Application": _OPAQUE},
+    "helm.crossplane.io": {"Release": _OPAQUE},
+    "helm.m.crossplane.io": {"Release": _OPAQUE},
+    "kubernetes.crossplane.io": {"Object": _POLICY},
+    "kubernetes.m.crossplane.io": {"Object": _POLICY},
+    "apiextensions.crossplane.io": {"Composition": _OPAQUE},
+    "kro.run": {"ResourceGraphDefinition": _OPAQUE},
+    "serving.knative.dev": {"Service Route DomainMapping": _OPAQUE},
+    "kyverno.io": {"ClusterPolicy Policy": Row(applies=_rewrites_routing)},
+    "policies.kyverno.io": {
+        "MutatingPolicy NamespacedMutatingPolicy": _POLICY,
+        "GeneratingPolicy NamespacedGeneratingPolicy": _OPAQUE,
+    },
+    "mutations.gatekeeper.sh": {"Assign AssignMetadata ModifySet": _POLICY},
+    "admissionregistration.k8s.io": {
+        "MutatingAdmissionPolicy MutatingWebhookConfiguration": _POLICY
+    },
+}
+_BY_KIND = {
+    (group, kind): row
+    for group, rows in _ROWS.items()
+    for kinds, row in rows.items()
+    for kind in kinds.split()
+}
+
+
+def row_of(body: Raw) -> Row | None:
+    """Return the row of an object; None for a kind that never produces an Ingress."""
+    group = group_of(body)
+    is_custom = "." in group and not group.endswith(_HARMLESS)
+    return _BY_KIND.get((group, text(body.get("kind"))), _OF_OPERATOR if is_custom else None)
+
+
+def marks_of(body: Raw) -> Iterator[Mark]:
+    """Yield what an object says about the tools that have made it."""
+    labels, notes = part(body, "metadata", "labels"), part(body, "metadata", "annotations")
+    namespace = word(body, "metadata", "namespace")
+    if labels.get("app.kubernetes.io/managed-by") == "Helm":
+        yield Mark(HELM, namespace, word(labels, "app.kubernetes.io/instance"))
+    if labels.get("heritage") == "Helm":
+        yield Mark(HELM, namespace, word(labels, "release"))
+    if tracked := word(notes, "argocd.argoproj.io/tracking-id"):
+        # An Application outside the namespace of Argo CD is called NAMESPACE_NAME there.
+        yield Mark(ARGO, "", tracked.partition(":")[0].rpartition("_")[2])
+    for group in ("helm.toolkit.fluxcd.io", "kustomize.toolkit.fluxcd.io"):
+        if name := word(labels, f"{group}/name"):
+            yield Mark(group, word(labels, f"{group}/namespace"), name)

@@ -1,0 +1,42 @@
+"""Looks into objects whose schema pic does not know. What has another shape counts as absent."""
+
+from collections.abc import Iterator
+
+from pic.core.json_values import Raw, text
+
+
+def part(value: object, *path: str) -> Raw:
+    """Return the map at a path of keys; an empty one if there is none."""
+    for key in path:
+        value = value.get(key) if isinstance(value, dict) else None
+    return value if isinstance(value, dict) else {}
+
+
+def word(value: object, *path: str) -> str:
+    """Return the text at a path of keys; an empty one if there is none."""
+    found = part(value, *path[:-1]).get(path[-1])
+    return found if isinstance(found, str) else ""
+
+
+def maps_at(value: object, *path: str) -> Iterator[Raw]:
+    """Yield the map at a path of keys, or the maps in the list there."""
+    found = part(value, *path[:-1]).get(path[-1])
+    return (it for it in (found if isinstance(found, list) else [found]) if isinstance(it, dict))
+
+
+def maps_in(value: object) -> Iterator[Raw]:
+    """Yield each map in a value, at any depth, and once however many aliases name it."""
+    # A stack instead of recursion: the depth comes from the file.
+    waiting, seen = [value], set[int]()
+    while waiting:
+        holder = waiting.pop()
+        if isinstance(holder, dict | list) and id(holder) not in seen:
+            seen.add(id(holder))
+            waiting.extend(holder.values() if isinstance(holder, dict) else holder)
+            if isinstance(holder, dict):
+                yield holder
+
+
+def group_of(body: Raw) -> str:
+    """Return the API group of an object; that of the core group is empty."""
+    return text(body.get("apiVersion")).rpartition("/")[0]

@@ -1,0 +1,89 @@
+"""Finds the objects that have pic's annotations or a class, or route hosts, and are no sources.
+
+No I/O.
+"""
+
+from pic.core.json_values import Raw, text
+from pic.model import names
+from pic.model.ingress import ParentRef
+from pic.model.notices import Ref
+from pic.model.unused import Unused
+from pic.planning.dns import requests
+from pic.planning.sources import annotations
+from pic.settings.kinds import BY_NAME
+from pic.snapshot import misplaced
+from pic.snapshot.gateway import kind_of
+from pic.snapshot.loose import group_of, maps_at, part, word
+
+_PREFIXES = (annotations.PREFIX, requests.PREFIX)
+# With the value false, each says that the other annotations of its prefix ask for nothing.
+_SWITCHES = (f"{annotations.PREFIX}enabled", requests.REGISTER)
+_CLASS_KEYS = (annotations.LEGACY_CLASS, "projectcontour.io/ingress.class")
+_ROUTES = {
+    names.GATEWAY_API: ("GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"),
+    "traefik.io": ("IngressRoute", "IngressRouteTCP", "IngressRouteUDP"),
+    "traefik.containo.us": ("IngressRoute", "IngressRouteTCP", "IngressRouteUDP"),
+    "projectcontour.io": ("HTTPProxy",),
+    "networking.istio.io": ("VirtualService",),
+    "k8s.nginx.org": ("VirtualServer", "TransportServer"),
+    "route.openshift.io": ("Route",),
+    "getambassador.io": ("Mapping",),
+    "apisix.apache.org": ("ApisixRoute",),
+}
+
+
+def is_our_key(key: object) -> bool:
+    """Say whether the key of an annotation has a prefix of pic."""
+    return isinstance(key, str) and key.startswith(_PREFIXES)
+
+
+def our_keys(body: Raw) -> tuple[str, ...]:
+    """Return the annotations by which an object or its template of pods asks pic for something."""
+    written = {
+        **misplaced.keys(body),  # it has the labels that were meant to protect
+        **part(body, "spec", "template", "metadata", "annotations"),
+        **part(body, "metadata", "annotations"),
+    }
+    keys = [key for key in written if is_our_key(key) and key != requests.MANAGED_HOSTS]
+    for prefix, switch in zip(_PREFIXES, _SWITCHES, strict=True):
+        if text(written.get(switch)).strip().lower() in annotations.FALSE:
+            keys = [key for key in keys if not key.startswith(prefix)]
+    return tuple(sorted(keys))
+
+
+def class_of(body: Raw) -> str:
+    """Return the ingress class that an object of any kind names; empty for none."""
+    annotated = (word(body, "metadata", "annotations", key) for key in _CLASS_KEYS)
+    return word(body, "spec", "ingressClassName") or next(filter(None, annotated), "")
+
+
+def of(body: Raw, namespace: str = "", origin: str = "") -> Unused | None:
+    """Return what an object that is no source of hosts says; None if that cannot concern pic.
+
+    Args:
+        body: The object.
+        namespace: Its namespace, if it names none.
+        origin: Its file and line.
+    """
+    kind, group = text(body.get("kind")), group_of(body)
+    is_known = kind in BY_NAME and BY_NAME[kind].is_in(group)
+    keys, is_route = our_keys(body), kind in _ROUTES.get(group, ())
+    class_name = class_of(body) if kind == names.INGRESS or not is_known else ""
+    if is_known and kind == names.SERVICE and any(map(names.is_port_list, keys)):
+        # It is a source of ports, and gets the notices of one.
+        keys = tuple(it for it in keys if it.startswith(requests.PREFIX))
+    if not (keys or class_name or is_route):
+        return None
+    is_namespaced = not is_known or BY_NAME[kind].namespaced
+    namespace = (word(body, "metadata", "namespace") or namespace) if is_namespaced else ""
+    enabled = text(part(body, "metadata", "annotations").get(_SWITCHES[0])).strip().lower()
+    parents = tuple(
+        ParentRef(kind_of(it, names.GATEWAY), word(it, "namespace") or namespace, word(it, "name"))
+        for it in maps_at(body, "spec", "parentRefs")
+    )
+    # As kubectl does, name the group where another project uses the name of a kind of Kubernetes.
+    shown = f"{kind}.{group}" if kind in BY_NAME and not is_known else kind
+    about = Ref(shown, namespace, word(body, "metadata", "name"))
+    if enabled in annotations.FALSE:
+        class_name, parents = "", ()
+    return Unused(about, keys, class_name, parents, is_route, origin)

@@ -1,0 +1,163 @@
+"""Tests that each object which asks pic for something is used, or named in one notice."""
+
+from pathlib import Path
+
+import pytest
+
+from tests.support.fakes import run_pic
+from tests.support.reviews import (
+    SSO,
+    Capture,
+    Object,
+    checkout,
+    ingress,
+    plan,
+    review,
+    thing,
+    told,
+)
+
+ENABLED, PORTS = "pangolin.ingress.k8s.io/enabled", "pangolin.ingress.k8s.io/tcp-ports"
+REGISTER = {"pihole.io/register": "true"}
+LOGIN = {SSO: "true"}
+GATEWAY_API, TRAEFIK = "gateway.networking.k8s.io/v1", "traefik.io/v1alpha1"
+ROUTES = ("--config", "sources=ingress,httproute", "--config", "gateways=edge/public")
+ATTACHED = {"parentRefs": [{"namespace": "edge", "name": "public"}]}
+ELSEWHERE = {"parentRefs": [{"name": "inner"}]}
+SQL = {"ports": [{"port": 5432}]}
+
+
+@pytest.fixture(autouse=True)
+def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("asking", "way"),
+    [
+        (thing(TRAEFIK, "IngressRoute", "apps/a", annotations=LOGIN), "write an Ingress"),
+        (thing(TRAEFIK, "IngressRouteTCP", "apps/a", annotations=LOGIN), "tcp-ports"),
+        (thing("a.io/v1", "Proxy", "apps/a", {"ingressClassName": "pangolin"}), "class pangolin"),
+        (thing(GATEWAY_API, "TLSRoute", "apps/a", ATTACHED), "Gateway edge/public"),
+        (thing(GATEWAY_API, "GRPCRoute", "apps/a", ATTACHED), "an HTTPRoute"),
+        (thing("v1", "Service", "apps/a", SQL, annotations=REGISTER), "pihole.io/hosts"),
+        (thing("v1", "Service", "apps/a", SQL, annotations={PORTS: "5432", **REGISTER}), "DNS"),
+        (thing("v1", "Service", "apps/a", SQL, annotations={ENABLED: "true"}), "write an Ingress"),
+        (thing("v1", "Namespace", "a", annotations=LOGIN), "write an Ingress"),
+        (
+            thing(
+                "apps/v1",
+                "Deployment",
+                "apps/a",
+                {"template": {"metadata": {"annotations": LOGIN}}},
+            ),
+            SSO,
+        ),
+    ],
+)
+def test_an_object_of_another_kind_gets_one_warning_and_one_row(
+    capsys: Capture, asking: Object, way: str
+) -> None:
+    report = plan(capsys, [asking], *ROUTES)
+
+    ((level, about, message),) = told(report, "ObjectIgnored")
+    assert (level, about, way in message) == ("Warning", f"{asking['kind']} a", True)
+    assert [it["kind"] for it in report["sources"]["rows"]] == [asking["kind"]]
+
+
+@pytest.mark.parametrize(
+    ("asking", "words", "way"),
+    [
+        (ingress("apps/a", "nginx", annotations=LOGIN), (), "pic:ingressClasses"),
+        (ingress("apps/a", annotations=REGISTER), (), "pic:targets lacks pihole"),
+        (ingress("apps/a"), ("--config", "targets=pihole"), "only Pi-hole"),
+        (ingress("apps/a"), ("--config", "sources=httproute", *ROUTES[2:]), "add ingress"),
+        (thing(GATEWAY_API, "HTTPRoute", "apps/a", {}, annotations=LOGIN), (), "add httproute"),
+        (thing(GATEWAY_API, "HTTPRoute", "apps/a", ELSEWHERE, annotations=LOGIN), ROUTES, "attach"),
+        (thing(GATEWAY_API, "Gateway", "apps/a", {}, annotations=LOGIN), ROUTES, "pic:gateways"),
+    ],
+)
+def test_what_another_stack_may_use_gets_a_remark(
+    capsys: Capture, asking: Object, words: tuple[str, ...], way: str
+) -> None:
+    ((level, about, message),) = told(plan(capsys, [asking], *words), "ObjectIgnored")
+
+    assert (level, about, way in message) == ("Normal", f"{asking['kind']} a", True)
+
+
+@pytest.mark.parametrize(
+    "quiet",
+    [
+        thing(GATEWAY_API, "TLSRoute", "apps/a", ELSEWHERE),
+        thing(GATEWAY_API, "TLSRoute", "apps/a", ATTACHED, annotations={ENABLED: "false"}),
+        thing(GATEWAY_API, "Gateway", "edge/public", {}, annotations=LOGIN),
+        thing(TRAEFIK, "IngressRoute", "apps/a", {"ingressClassName": "traefik"}),
+        thing(TRAEFIK, "IngressRoute", "other/a", annotations=LOGIN),
+        thing("v1", "Service", "apps/a", SQL, annotations={"pihole.io/register": "false"}),
+        thing("v1", "Service", "apps/a", SQL, annotations={PORTS: "5432"}),
+        ingress("apps/a", "nginx"),
+        ingress("apps/a", "nginx", annotations={**LOGIN, ENABLED: "false"}),
+    ],
+)
+def test_what_is_used_or_asks_for_nothing_gets_no_notice(capsys: Capture, quiet: Object) -> None:
+    report = plan(capsys, [quiet], *ROUTES, "--config", "namespaces=apps,edge")
+
+    assert told(report, "ObjectIgnored") == []
+
+
+def test_a_namesake_of_a_kind_is_named_with_its_group(capsys: Capture) -> None:
+    knative = thing("serving.knative.dev/v1", "Service", "apps/a", annotations=LOGIN)
+
+    ((_, about, _),) = told(plan(capsys, [knative]), "ObjectIgnored")
+
+    assert about == "Service.serving.knative.dev a"
+
+
+def test_protection_at_a_backend_is_told_only_at_its_ingress(capsys: Capture) -> None:
+    backend = thing("v1", "Service", "apps/web", {"ports": [{"port": 80}]}, annotations=LOGIN)
+
+    report = plan(capsys, [ingress("apps/a"), backend])
+
+    assert [it["reason"] for it in report["notices"]] == ["UnknownAnnotation"]
+
+
+def test_a_repository_of_ingress_routes_is_told_what_to_write(capsys: Capture) -> None:
+    plan(capsys, [thing(TRAEFIK, "IngressRoute", f"apps/{name}") for name in "ab"])
+
+    _, out, _ = run_pic(capsys, "plan", "--offline", "--manifests", "branch", "--all")
+
+    assert "2 of other kinds (IngressRoute): 2 ignored" in out
+    assert "write an Ingress" in " ".join(out.split())
+
+
+def test_a_review_names_only_the_objects_that_are_new(capsys: Capture) -> None:
+    checkout()
+    old, new = (thing(TRAEFIK, "IngressRoute", f"apps/{it}", annotations=LOGIN) for it in "ab")
+
+    _, report = review(capsys, {"a.yaml": [old]}, {"b.yaml": [new, old]})
+
+    assert [about for _, about, _ in told(report, "ObjectIgnored")] == ["IngressRoute b"]
+
+
+SERVICE = thing("v1", "Service", "apps/a", SQL, annotations={PORTS: "5432"})
+
+
+@pytest.mark.parametrize(
+    ("slip", "said"),
+    [
+        ({"kind": "service"}, "write kind: Service"),
+        ({"kind": "Serivce"}, "write kind: Service"),
+        ({"kind": "Services"}, "write kind: Service"),
+        ({"kind": None}, "write kind: Service"),
+        ({"kind": "gateway"}, "write kind: Gateway"),
+        ({"apiVersion": "apps/v1"}, "write apiVersion: v1"),
+        ({"apiVersion": None}, "write apiVersion: v1"),
+        ({"metadata": {"name": "a", "annotation": {PORTS: "5432"}}}, "write annotations"),
+    ],
+)
+def test_a_misspelt_kind_gets_one_notice(capsys: Capture, slip: Object, said: str) -> None:
+    report = plan(capsys, [{**SERVICE, **slip}], "--namespace", "apps")
+
+    assert [(it["reason"], said in it["message"]) for it in report["notices"]] == [
+        ("MisspeltObject", True)
+    ]
