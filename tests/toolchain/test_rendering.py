@@ -1,0 +1,89 @@
+"""Reviews a chart that drops its login, rendered by the real helm in each documented way."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from dev.programs import helm
+from tests.support.fakes import run_pic
+from tests.support.installed import required
+from tests.support.reviews import DIFF, SSO, Capture, checkout, ingress, thing, write
+
+PAGE = Path(__file__).parents[2] / "docs/reviewing.md"
+TEMPLATE = json.dumps(ingress("shop/NAME", annotations="ANNOTATIONS"))
+CHART = {
+    "Chart.yaml": "{apiVersion: v2, name: web, version: 1.0.0}",
+    "templates/ingress.yaml": TEMPLATE.replace("NAME", "{{ .Release.Name }}").replace(
+        '"ANNOTATIONS"', "{{ toJson .Values.annotations }}"
+    ),
+}
+LOGIN = json.dumps({"annotations": {SSO: "true"}})
+LOST = [("shop.example.com", "weakened")]
+NO_LOGIN = json.dumps({"annotations": {SSO: "false"}})
+
+
+@pytest.fixture(autouse=True)
+def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: Capture) -> None:
+    """Work in a checkout whose cluster has the host, with a login, as pic deploys it."""
+    monkeypatch.setenv("PATH", f"{required(helm).parent}:{os.environ['PATH']}")
+    monkeypatch.chdir(tmp_path)
+    live = ingress("shop/shop", annotations={SSO: "true"})
+    service = thing("v1", "Service", "shop/web", {"ports": [{"port": 80}]})
+    tunnel = thing("tunnel.pangolin.io/v1alpha1", "PangolinTunnel", "shop/default", {})
+    objects = {"Ingress": [live], "Service": [service], "PangolinTunnel": [tunnel]}
+    checkout(**objects)
+    _, out, _ = run_pic(capsys, "plan", "--snapshot", "prod.json", "--output", "json")
+    (planned,) = json.loads(out)["resources"]
+    name, spec, labels = f"shop/{planned['name']}", planned["spec"], planned["labels"]
+    deployed = thing(tunnel["apiVersion"], "PangolinResource", name, spec, labels=labels, uid="1")
+    checkout(**objects, PangolinResource=[deployed])
+
+
+def held(out: str) -> list[tuple[str, str]]:
+    return [(it["host"], it["verdict"]) for it in json.loads(out)["held"]]
+
+
+def test_a_chart_replaces_the_live_ingress_only_with_its_release_name(capsys: Capture) -> None:
+    write("base", {**CHART, "values.yaml": LOGIN})
+    write("branch", {**CHART, "values.yaml": NO_LOGIN})
+
+    code, _, err = run_pic(capsys, *DIFF, "--render", "helm")
+    _, out, _ = run_pic(capsys, *DIFF, "--render", "helm=shop", "--output", "json")
+
+    assert (code, "helm=RELEASE" in err) == (2, True)
+    assert held(out) == LOST
+
+
+@pytest.mark.parametrize("dropped_in", ["apps/shop.yaml", "values/shop.yaml"])
+def test_the_recipe_for_argo_cd_shows_a_lost_login(dropped_in: str) -> None:
+    if not shutil.which("yq"):
+        pytest.skip("needs yq")
+    write("chart", CHART)
+    for folder in ("base", "."):
+        is_dropped = folder == "."
+        inline = json.loads(NO_LOGIN) if is_dropped and dropped_in == "apps/shop.yaml" else {}
+        sources = [{"chart": "web", "helm": {"valuesObject": inline}}, {"ref": "values"}]
+        application = thing("argoproj.io/v1alpha1", "Application", "shop", {"sources": sources})
+        values = NO_LOGIN if is_dropped and not inline else LOGIN
+        write(folder, {"apps/shop.yaml": [application], "values/shop.yaml": values})
+    (recipe,) = re.findall(r"### Argo CD\n.*?```sh\n(.*?)```", PAGE.read_text(), re.DOTALL)
+    recipe = recipe.replace("CHART", "./chart").replace("VERSION", "1.0.0")
+    pic = 'pic() { "$0" -m pic "$@" --snapshot prod.json --output json; }\n'
+
+    done = subprocess.run(
+        ["/bin/sh", "-ec", pic + recipe, sys.executable],
+        env={**os.environ, "PYTHONPATH": str(PAGE.parents[1])},
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=120,
+    )
+
+    assert done.returncode == 0, done.stderr
+    assert held(done.stdout) == LOST
