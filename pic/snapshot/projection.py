@@ -282,7 +282,9 @@ _SERVICE_SPEC = {
 }
 _SERVICE = _with_misplaced(
     _object(
-        {"spec": _map(_SERVICE_SPEC), "status": _BALANCER}, labels=_texts([parse.GATEWAY_LABEL])
+        {"spec": _map(_SERVICE_SPEC), "status": _BALANCER},
+        labels=_texts([parse.GATEWAY_LABEL]),
+        annotations=_texts((), foreign.kept_at_backend),
     )
 )
 _PORT_SOURCE = _object(

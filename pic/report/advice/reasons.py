@@ -140,11 +140,12 @@ ADVICE: Mapping[Reason, Advice] = {
         "[Moving from another controller](moving-from-another-controller.md) lists them.",
     ),
     Reason.FOREIGN_PROTECTION: Advice(
-        "An annotation of another controller, or a SecurityPolicy, limits who may open the host, "
-        "but not here: the host is public. "
-        "With pic:foreignProtection hold, a new host is not exposed.",
+        "An annotation of another controller, a SecurityPolicy, or the load balancer of a Service "
+        "limits who may open the host or port, but not here: it is public. "
+        "With pic:foreignProtection hold, a new one is not exposed.",
         'Set the annotation sso to "true", or to "false" if the host should be public. Rules count '
-        "if they end with `deny path /*`. A SecurityPolicy applies with `target: gateway`.",
+        "if they end with `deny path /*`. A SecurityPolicy applies with `target: gateway`. "
+        'For a port, only sso "false" on the Service counts.',
     ),
     Reason.HELD: Advice(
         "The change needs an acknowledgement: the host would let more visitors in, move to "
