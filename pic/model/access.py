@@ -290,14 +290,28 @@ def health_json(health: Health | None) -> dict[str, object] | None:
 
 # Plans, reviews, the register and the state all show these lines.
 
-_SECRET = re.compile(
-    r"auth|cookie|token|secret|key|pass|credential|session|jwt|signature", re.IGNORECASE
+# Names often join words without a hyphen, as in X-Apikey and X-Sessionid.
+_SECRET_WORD = re.compile(
+    r"""(?<!mon)(?<!don)(?<!tur)(?<!hoc)(?<!joc)(?<!hot)(?<!whis)keys?(?:id|hash|value)?$
+    | (?<!by)(?<!com)(?<!sur)(?<!over)pass(?:word|wd|phrase|code)?s?(?:hash)?$
+    | auth(?:n|z|ori[sz]ation|enticat(?:e|ion)|code|data|hash|header|id|info|user|value)?$
+    | (?:cookie|token|secret|credential|session|jwt|signature)(?!i[sz]|ar|al$)""",
+    re.VERBOSE,
+)
+# Standard headers that have such a word, and whose values are for every client to read.
+_PUBLIC_HEADER = re.compile(
+    r"access-control-.+|(www|proxy)-authenticate|public-key-pins(-report-only)?|accept-signature"
+    r"|surrogate-key|(x-)?cache-key"
 )
 
 
 def is_secret_header(name: str) -> bool:
-    """Say whether the name of a header suggests that its value is a credential."""
-    return bool(_SECRET.search(name))
+    """Say whether a word in the name of a header suggests that its value is a credential."""
+    if _PUBLIC_HEADER.fullmatch(name.lower()):
+        return False
+    # Case means nothing in a name, but its author may have used it to separate words.
+    words = re.findall("[a-z]+", f"{name} {re.sub('(?<=[a-z])(?=[A-Z])', '-', name)}".lower())
+    return any(map(_SECRET_WORD.search, words))
 
 
 def header_lines(rows: object) -> tuple[str, ...]:

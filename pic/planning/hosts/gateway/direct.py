@@ -8,6 +8,7 @@ from pic.model.ingress import Grant, HttpRoute, PathType, ServiceBackend
 from pic.model.notices import Reason
 from pic.model.operators import Schema
 from pic.model.plan import Snapshot
+from pic.planning.hosts.gateway import header_variables
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.trail import Problem
 from pic.settings.fields import GatewayEntry
@@ -55,6 +56,8 @@ def options(
     # `whole_hosts` checks that all rules have the same.
     if schema.access and first.filters and first.for_host != NO_ACCESS:
         result = replace(result, access=first.for_host.over(result.access))
+        if variables := tuple(header_variables.problems(route)):
+            result = replace(result, problems=(*result.problems, *variables))
     if fields := [field for rule in route.rules for field in rule.ignored]:
         message = f"Pangolin cannot do {_listed(fields)}: the host goes without it"
         result = replace(
