@@ -6,10 +6,11 @@ part of one or its length.
 
 import base64
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import field
 
+from pic.cluster import secret_values
 from pic.cluster.connection import StatusError, Transport
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
@@ -93,7 +94,8 @@ def _fetched(transport: Transport, namespace: str, name: str) -> tuple[Secret, R
         problem = (
             f'{what} does not exist, or lacks the label {LABEL}: "true". Create it if it is'
             f" missing, and label it: kubectl label secret {name} --namespace {namespace}"
-            f" {LABEL}=true"
+            f" {LABEL}=true. An ExternalSecret has the label in"
+            " spec.target.template.metadata.labels, a SealedSecret in spec.template.metadata.labels"
         )
         return Secret(problem=problem), {}
     data = _map(body.get("data"))
@@ -132,7 +134,15 @@ def _unread(what: str, answer: str) -> str:
     return f"{what} could not be read, since the API server gave {answer}: the next run tries again"
 
 
-def _flaws(data: Raw, keys: Iterable[str]) -> Iterator[str]:
+def _flaws(data: Raw, keys: Sequence[str]) -> Iterator[str]:
+    values = (_decoded(it) or "" for it in data.values())
+    if "password" in keys and "password" not in data and any(map(secret_values.is_hash, values)):
+        # Told only to add the keys, its owner would copy the hash there.
+        yield (
+            "it has a hash, as htpasswd writes it, but Pangolin needs the password itself, so add"
+            f" {' and '.join(f'the key {key}' for key in keys)} in clear text"
+        )
+        return
     for key in keys:
         if key not in data:
             yield f"add the key {key}"
@@ -143,6 +153,10 @@ def _flaws(data: Raw, keys: Iterable[str]) -> Iterator[str]:
 def _flaw(key: str, value: str | None) -> str:
     if value is None:
         return "is no text in UTF-8, so write it again as text"
+    return secret_values.flaw(value) or _text_flaw(key, value)
+
+
+def _text_flaw(key: str, value: str) -> str:
     if value.endswith(("\n", "\r")):
         return (
             "ends with a line end, which no visitor can type, so write it again with printf %s"

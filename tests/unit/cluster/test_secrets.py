@@ -48,7 +48,9 @@ def test_a_secret_without_the_label_looks_like_a_missing_one(api, transport, lab
     assert missing == Secret(
         problem="the Secret prod/door does not exist, or lacks the label"
         ' pic.ingress.k8s.io/secret: "true". Create it if it is missing, and label it:'
-        " kubectl label secret door --namespace prod pic.ingress.k8s.io/secret=true"
+        " kubectl label secret door --namespace prod pic.ingress.k8s.io/secret=true."
+        " An ExternalSecret has the label in spec.target.template.metadata.labels, a SealedSecret"
+        " in spec.template.metadata.labels"
     )
 
 
@@ -148,3 +150,72 @@ def test_a_refusal_or_an_error_costs_only_its_secret(api, transport):
 def test_what_is_no_name_is_never_requested(api, transport, name):
     assert secrets.read(transport, "prod", name).problem
     assert api.requests == []
+
+
+APR1 = "$apr1$saltsalt$" + "Ab1./" * 4 + "xy"
+BCRYPT = "$2y$10$" + "Ab1./" * 10 + "xyz"
+
+
+@pytest.mark.parametrize(
+    ("value", "words"),
+    [
+        *(
+            (it, "is a hash")
+            for it in (
+                *(APR1, f"{APR1}\n", APR1.replace("$", "$$"), BCRYPT, BCRYPT.replace("$", "$$")),
+                *(f"anna:{APR1}\r\nbert:{BCRYPT}\r\n", "{SHA}" + "Ab1+" * 6 + "xyz="),
+                *("$6$rounds=5000$salt$" + "Ab" * 43, "$argon2id$v=19$m=65536,t=3,p=4$c2Fs$aGFz"),
+            )
+        ),
+        *(
+            (it, "is a placeholder")
+            for it in (
+                *("${DOOR_PASSWORD}", "${door:=open}", "my-${DOOR}-1", "$(DOOR)", "$DOOR_PASSWORD"),
+                *("<no value>", "<path:kv/data/web#door>", "<change-me>", "{{ .Values.door }}"),
+                *("${{ secrets.DOOR }}", "ref+vault://kv/web#/door", "vault:kv/data/web#door"),
+            )
+        ),
+        (f"ENC[AES256_GCM,data:{'Ab' * 8},iv:{'Ab' * 22},tag:{'Ab' * 12},type:str]", "encrypted"),
+    ],
+)
+def test_a_hash_or_a_placeholder_is_never_the_password(api, transport, value, words):
+    put(api, secret(username="anna", password=value, pincode=value))
+
+    found = secrets.read(transport, "prod", "door")
+
+    assert len(found.flaws) == 3
+    assert all(words in it and "clear text" in it for it in found.flaws.values())
+    assert not [at for at in range(len(value) - 6) if value[at : at + 7] in repr(found)]
+    with pytest.raises(SecretError, match=words):
+        secrets.login(transport, STAMP, "password")
+
+
+@pytest.mark.parametrize(
+    "password",
+    [
+        "pa$$word",
+        "$ecret",
+        "$ECRET1",
+        "$1$dollar",
+        "$2y$ok",
+        "a${b}c",
+        "${open",
+        "<3you>",
+        "{SHA}1",
+    ],
+)
+def test_a_password_may_have_the_characters_of_hashes_and_placeholders(api, transport, password):
+    put(api, secret(password=password))
+
+    assert secrets.login(transport, STAMP, "password").value == password
+
+
+@pytest.mark.parametrize("key", ["auth", "users"])
+def test_a_secret_of_htpasswd_is_told_that_the_hash_does_not_serve(api, transport, key):
+    put(api, secret(**{key: f"anna:{APR1}\n"}))
+
+    flaw = secrets.read(transport, "prod", "door").flaws["basic_auth"]
+
+    assert "htpasswd" in flaw
+    assert "the key username and the key password in clear text" in flaw
+    assert "anna" not in flaw
