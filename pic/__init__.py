@@ -9,12 +9,13 @@ TYPE_CHECKING = False
 
 if TYPE_CHECKING:
     from pic.component.exposure import Exposure as Exposure
+    from pic.component.exposure import Host as Host
 else:
 
     def __getattr__(name: str) -> object:
-        """Load `Exposure`, and Pulumi with it, only for a program that uses it."""
-        if name != "Exposure":
+        """Load `Exposure` and `Host`, and Pulumi with them, only for a program that uses them."""
+        if name not in ("Exposure", "Host"):
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-        from pic.component.exposure import Exposure  # noqa: PLC0415
+        from pic.component import exposure  # noqa: PLC0415
 
-        return Exposure
+        return getattr(exposure, name)

@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 from datetime import timedelta
 from os import PathLike
-from typing import Literal, Never, TypeAlias, TypedDict
+from typing import Literal, Never, NotRequired, TypeAlias, TypedDict
 
 import pulumi
 from pulumi import Input
@@ -15,19 +15,23 @@ _Names: TypeAlias = Input[Sequence[Input[str]]]
 
 
 class Host(TypedDict):
-    """One exposed host.
+    """One exposed host, or one public port.
 
     Attributes:
-        url: Where visitors reach it.
+        url: Where visitors reach it; empty for a port.
         access: Who may visit it.
         namespace: The namespace that has it.
         sources: The Ingresses and HTTPRoutes that ask for it, each as `Kind/namespace/name`.
+        protocol: `tcp` or `udp`. Only a port has it.
+        port: Its public number. Only a port has it.
     """
 
     url: str
     access: str
     namespace: str
     sources: list[str]
+    protocol: NotRequired[Literal["tcp", "udp"]]
+    port: NotRequired[int]
 
 
 class Exposure(pulumi.ComponentResource):
@@ -49,9 +53,9 @@ class Exposure(pulumi.ComponentResource):
         ingress_classes: _Names | None = None,
         namespaces: _Names | None = None,
         sources: Input[Sequence[Input[Literal["ingress", "httproute"]]]] | None = None,
-        gateways: Input[Sequence[Input[str | Mapping[str, Input[str]]]]] | None = None,
-        default_tunnel: Input[str] | None = None,
-        tunnel_class_mapping: Input[Mapping[str, Input[str]]] | None = None,
+        gateways: Input[Sequence[Input[str | Mapping[str, Input[str] | _Names]]]] | None = None,
+        default_tunnel: Input[str] | _Names | None = None,
+        tunnel_class_mapping: Input[Mapping[str, Input[str] | _Names]] | None = None,
         tunnel_namespace: Input[str] | None = None,
         tunnel_namespaces: _Names | None = None,
         backend_scheme: Input[Literal["http", "https"]] | None = None,
@@ -75,7 +79,7 @@ class Exposure(pulumi.ComponentResource):
         max_moves: Input[int] | None = None,
         move_after: Input[str | float | timedelta] | None = None,
         max_retargeted: Input[int] | None = None,
-        acknowledge: Input[str] | None = None,
+        acknowledge: Input[str] | _Names | None = None,
         adopt: Input[bool] | None = None,
         events: Input[bool] | None = None,
         ingress_status: Input[str] | None = None,
@@ -111,7 +115,7 @@ class Exposure(pulumi.ComponentResource):
             namespaces: The namespaces that pic reads. The default is all.
             sources: The kinds that ask for hosts. httproute needs `gateways`.
             gateways: The Gateways whose HTTPRoutes pic exposes: namespace/name patterns, or dicts.
-            default_tunnel: The tunnel or site of each class that does not start with pangolin-.
+            default_tunnel: The tunnel or sites of each class that does not start with pangolin-.
             tunnel_class_mapping: The tunnel for class pangolin-<suffix>, by suffix.
             tunnel_namespace: The namespace of the tunnels.
             tunnel_namespaces: More namespaces of tunnels; "." is that of the Ingress.

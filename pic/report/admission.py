@@ -285,7 +285,8 @@ def _host_rules(settings: Settings) -> list[Rule]:
 
 
 def _record_rules(settings: Settings) -> list[Rule]:
-    address = cel.whole(rf"{cel.IPV4}(?:[^0-9A-Za-z.].*)?")
+    # A list may begin with a dash, a bracket, a quote or a comment.
+    address = cel.whole(rf"""(?:[-\["',\s]|#.*\n)*{cel.IPV4}(?:[^0-9A-Za-z.](?s:.*))?""")
     key = dns_requests.TARGET_IP
     return [
         *_policy_rules(settings),

@@ -209,7 +209,7 @@ class GatewayEntry(NamedTuple):
 _TUNNEL = readers.matching(re.compile(r"([a-z0-9-]+/)?[^/]+"))
 _READERS: Mapping[str, readers.Reader[Any]] = {
     "gateway": readers.matching(re.compile(r"[a-z0-9*?-]+/[a-z0-9*?.-]+"), longest=317),
-    "tunnel": lambda value: _TUNNEL(readers.single_line(value)),
+    "tunnel": lambda value: _TUNNEL(readers.with_commas(value)),
     "target": readers.one_of(Lead),
     "service": readers.matching(re.compile(r"([a-z0-9-]+/)?[a-z0-9-]+:[a-z0-9-]+")),
     "scheme": readers.one_of(Scheme),
@@ -267,6 +267,10 @@ def _scheme(value: object) -> str:
     return readers.one_of(Scheme)(value).value
 
 
+def _digests(value: object) -> str:
+    return _DIGEST(",".join(readers.list_of(readers.plain_text)(value)))
+
+
 def _unpublish(value: object) -> Unpublish:
     # YAML reads `off` as a boolean, which the Pulumi CLI hands on as text.
     is_false = value is False or value == "false"
@@ -309,7 +313,7 @@ FIELDS = (
     Field(
         "defaultTunnel",
         readers.tunnel,
-        "the name of a PangolinTunnel, or the niceId or name of a site",
+        "the name of a PangolinTunnel, or the niceId or name of a site, or a list of sites",
         "The tunnel for class pangolin, and for every class that does not start with pangolin-.",
         ("PIC_DEFAULT_TUNNEL_NAME",),
     ),
@@ -477,9 +481,9 @@ FIELDS = (
     ),
     Field(
         "acknowledge",
-        _DIGEST,
+        _digests,
         # In quotes, because YAML reads digests such as 123456789012 and 1234567890e1 as numbers.
-        "a digest that an earlier run printed: hexadecimal, in quotes; several with commas",
+        "a digest that an earlier run printed: hexadecimal, in quotes; or a list of them",
         "Allows exactly the changes that an earlier run held or refused.",
         ("PIC_ACKNOWLEDGE",),
     ),

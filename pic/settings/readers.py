@@ -13,6 +13,7 @@ from ipaddress import IPv4Address, ip_network
 from typing import NoReturn, TypeVar
 from urllib.parse import urlsplit
 
+from pic.core import lists
 from pic.core.text import is_visible
 from pic.model.names import LONGEST_NAME
 
@@ -143,8 +144,15 @@ def is_object_name(text: str) -> bool:
 
 
 def tunnel(value: object) -> str:
-    """Read the name of a tunnel or of a site, which may have capitals and spaces."""
-    return matching(re.compile(r"[^/]+"))(single_line(value))
+    """Read the name of a tunnel, or a list of sites, whose names may have capitals and spaces."""
+    return matching(re.compile(r"[^/]+"))(with_commas(value))
+
+
+def with_commas(value: object) -> str:
+    """Read one name or a list of names, and return them on one line with commas."""
+    if isinstance(value, list | tuple):
+        return ", ".join(list_of(single_line)(value))
+    return single_line(lists.with_commas(plain_text(value)))
 
 
 def unless_empty(reader: Reader[T], empty: V) -> Reader[T | V]:
@@ -264,11 +272,10 @@ def read_part(reader: Reader[T], value: object) -> T:
 
 
 def _split(value: object) -> Iterable[object]:
-    if isinstance(value, str) and value.lstrip().startswith("["):
+    # Only JSON can have maps as items in a text, as those of pic:gateways.
+    if isinstance(value, str) and value.lstrip().startswith("[") and "{" in value:
         value = parse_json(value)
-    if isinstance(value, list | tuple):
-        return value
-    return (text for text in re.split(r"[,\n]", plain_text(value)) if text.strip())
+    return value if isinstance(value, list | tuple) else lists.items(plain_text(value))
 
 
 def map_of(keys: Reader[K], values: Reader[V]) -> Reader[dict[K, V]]:
@@ -292,7 +299,7 @@ def assignments_of(keys: Reader[K], values: Reader[V]) -> Reader[dict[K, V]]:
     def read(value: object) -> dict[K, V]:
         if not isinstance(value, str) or value.lstrip().startswith("{"):
             return structured(value)
-        pairs = (_assignment(text) for text in re.split(r"[,\n]", value) if text.strip())
+        pairs = map(_assignment, lists.items(value))
         return map_of_unique((read_part(keys, key), read_part(values, item)) for key, item in pairs)
 
     return read

@@ -256,7 +256,10 @@ values = {
     dns_requests.REGISTER: st.sampled_from(WORDS),
     dns_requests.HOSTS: st.lists(st.sampled_from((*HOSTS, *NAMES)), max_size=3).map(",".join),
     dns_requests.TARGET_IP: st.sampled_from(
-        ("192.0.2.1", "192.0.2.1, 2001:db8::1", "192.0.2.01", "nowhere", "2001:db8::1", "", "1.2.3")
+        (
+            *("192.0.2.1", "192.0.2.1, 2001:db8::1", '["192.0.2.1"]', "- 192.0.2.1\n- 2001:db8::1"),
+            *("192.0.2.01", "nowhere", "2001:db8::1", "", "1.2.3"),
+        )
     ),
     annotations.CANARY: st.sampled_from(WORDS),
     annotations.LEGACY_CLASS: st.sampled_from(("pangolin", "nginx", "pangolin-")),

@@ -108,9 +108,7 @@ class Tenants:
             parts["sso"] = True
         if annotations.get("block-access", "false") != "false":
             parts["blocked"] = True
-        is_impossible = is_private and (
-            not has_members or not parts.keys().isdisjoint((*LOCKS, "rules", "whitelist"))
-        )
+        is_impossible = is_private and not parts.keys().isdisjoint((*LOCKS, "rules", "whitelist"))
         if is_private:
             parts["private"] = True
         is_flawed = is_impossible or self._is_flawed(namespace, annotations, settings)
@@ -146,7 +144,7 @@ class Tenants:
             or self.namespaces[namespace]
             or not self.backends[namespace]
             or not (has_secret or annotations.keys().isdisjoint(SECRET_REFS))
-            or not set(_names(annotations.get("sso-roles", "Devs"))) <= self.roles.keys()
+            or not set(_names(annotations.get("sso-roles", "Devs"))) <= {"Admin", *self.roles}
             or not set(_names(annotations.get("tunnel-name", SITES[0]))) <= set(SITES)
         )
 

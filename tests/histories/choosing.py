@@ -24,7 +24,7 @@ ANNOTATIONS = {
     "password-secret-ref": (16, ("door",)),
     "pincode-secret-ref": (3, ("door",)),
     "basic-auth-secret-ref": (3, ("door",)),
-    "sso-roles": (10, ("Devs", "Devs", "Ops", "Devs, Ops", "Devs, Ops", "Nobody")),
+    "sso-roles": (10, ("Devs", "Devs", "Ops", "Devs, Ops", "Admin", "Nobody")),
     "sso-users": (4, ("ann@example.com", "ann@example.com, bob@example.com")),
     "whitelist-emails": (6, ("eve@example.org", "joe@example.org", "*@example.org")),
     "rules": (14, (*RULES, *RULES, UNREADABLE)),

@@ -346,3 +346,47 @@ def test_a_second_resource_of_a_host_makes_its_access_unknown(stack):
 
     assert stack.ask("status").code != 0
     assert "does not know who gets in" in stack.ask("explain", full_name("a")).out
+
+
+def with_clients(stack):
+    return [it for it in ("admin", "dev") if stack.reach(who=f"{it} with a client") == "open"]
+
+
+@pytest.mark.parametrize("only", [{}, {"sso-roles": "Admin"}])
+def test_a_private_host_may_be_for_administrators_alone(stack, only):
+    alone = {"visibility": "private", **only}
+
+    stack.up(Apply("red/a", alone))
+    assert (with_clients(stack), stack.reach(who="admin")) == (["admin"], "nothing")
+    assert "No changes" in stack.ask("diff").out
+
+    stack.up(Apply("red/a", {**PRIVATE, "sso-roles": "Admin, Devs"}), code=8)
+    assert with_clients(stack) == ["admin"]
+
+
+@pytest.mark.parametrize("only", [{}, {"sso-roles": "Admin"}])
+def test_a_private_host_loses_its_last_role_at_once(stack, only):
+    stack.up(Apply("red/a", PRIVATE))
+    assert with_clients(stack) == ["admin", "dev"]
+
+    stack.up(Apply("red/a", {"visibility": "private", **only}))
+
+    assert with_clients(stack) == ["admin"]
+    assert "No changes" in stack.ask("diff").out
+
+
+def test_admin_alone_lets_no_user_of_another_ingress_pass(stack):
+    stack.up(
+        Apply("red/a", {"sso-roles": "Admin"}), Apply("red/a2", {"sso-users": "ann@example.com"})
+    )
+
+    passing = [it for it in ("anonymous", "admin", "dev", "ann") if stack.reach(who=it) == "open"]
+    assert passing == ["admin"]
+
+
+def test_a_role_from_the_dashboard_does_not_stay_beside_admin(stack):
+    stack.up(Apply("red/a", {"sso-roles": "Admin"}))
+
+    stack.up(Edit("a", "roles", ("Devs",)), Set({"deepReadHours": 0}))
+
+    assert (stack.reach(who="admin"), stack.reach(who="dev") == "open") == ("open", False)

@@ -1,4 +1,4 @@
-what: A private host needs a role or a user, has no paths, rules or locks, and goes without a health check.
+what: A private host needs no role or user, has no paths, rules or locks, and goes without a health check.
 area: annotations
 settings: {targets: [pangolin-api]}
 schema: api
@@ -106,6 +106,35 @@ plan:
         roles:
         - Ops
         private: true
+  - host: b.example.net
+    namespace: shop
+    name: pic-shop-b-770d25e5
+    owners:
+    - namespace: shop
+      name: b
+    held: false
+    labels:
+      pic.ingress.k8s.io/name: b
+      pic.ingress.k8s.io/namespace: shop
+      pic.ingress.k8s.io/stack: pic.offline
+      pic.ingress.k8s.io/uid: uid-b
+    spec:
+      enabled: true
+      name: b.example.net
+      protocol: http
+      tunnelRef:
+        name: default
+      httpConfig:
+        domainName: example.net
+        subdomain: b
+        sso: true
+        blockAccess: false
+      targets:
+      - ip: web.shop.svc.cluster.local
+        port: 80
+        method: http
+      access:
+        private: true
   records: []
   notices:
   - level: Warning
@@ -116,15 +145,6 @@ plan:
       name: a
     host: a.example.net
     message: 'a private host cannot do health-check-path: the host goes without it'
-  - level: Warning
-    reason: ProtectionUnsupported
-    object:
-      kind: Ingress
-      namespace: shop
-      name: b
-    host: b.example.net
-    message: 'a private host needs a role or a user: name them in sso-roles or sso-users, or set visibility to public.
-      Until then b.example.net is not exposed'
   - level: Warning
     reason: ProtectionUnsupported
     object:

@@ -11,6 +11,7 @@ from difflib import get_close_matches
 from functools import lru_cache
 from typing import NamedTuple
 
+from pic.core import lists
 from pic.core.frozen import frozen
 from pic.model.ingress import Ingress, Owner
 from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise
@@ -282,7 +283,7 @@ def _usable(ingress: Ingress, settings: Settings, notices: NoticeLog) -> dict[st
 
 def _hosts(ingress: Ingress, settings: Settings, notices: NoticeLog) -> Iterator[str]:
     listed = ingress.annotations.get(HOSTS)
-    names = [rule.host for rule in ingress.rules] if listed is None else listed.split(",")
+    names = [rule.host for rule in ingress.rules] if listed is None else lists.items(listed)
     for name in (name.strip() for name in names):
         if name in ("", "_"):
             continue
@@ -311,7 +312,7 @@ def _addresses(
     if text is None:
         source, text = "pic:piholeTargetIp", settings.pihole_target_ip
     try:
-        addresses = [ipaddress.ip_address(part.strip()) for part in text.split(",")]
+        addresses = [ipaddress.ip_address(part) for part in lists.items(text)]
     except ValueError:
         addresses = []
     # A zone, as in fe80::1%eth0, has a meaning only on the host that wrote it.

@@ -107,7 +107,8 @@ def _excludes(options: IngressOptions, part: str) -> bool:
     if part in ("roles", "users"):
         # `sso` alone leaves open which members of the organisation pass.
         is_locked = names_lock(options) and not options.sso
-        return bool(access.roles or access.users or access.emails or is_locked)
+        # No role is left of `sso-roles: Admin`, which lets only administrators pass.
+        return access.roles is not None or bool(access.users or access.emails or is_locked)
     return part in _STRICTER and (options.sso or has_other(options))
 
 

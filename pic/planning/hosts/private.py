@@ -14,19 +14,14 @@ _PUBLIC_ONLY = ("emails", "rules", *LOCKS)
 
 
 def flaws(claims: Sequence[Claim]) -> Iterator[tuple[Claim, Problem]]:
-    """Yield what the annotations of a private host lack, or must not have."""
+    """Yield what the annotations of a private host must not have."""
     asking = [claim for claim in claims if claim.options.access.private]
     if not asking:
         return
     access = access_merge.merged(claims)
     if named := [PASSING[it] for it in _PUBLIC_ONLY if getattr(access, it) is not None]:
         problem = _problem(f"cannot have {', '.join(named)}", "remove that")
-    # An annotation that cannot be read may be the one that names them.
-    elif not (access.roles or access.users or any(claim.blocked for claim in claims)):
-        problem = _problem("needs a role or a user", "name them in sso-roles or sso-users")
-    else:
-        return
-    yield from ((claim, problem) for claim in asking)
+        yield from ((claim, problem) for claim in asking)
 
 
 def beyond(access: Access, targets: Sequence[Target]) -> Problem | None:

@@ -10,6 +10,7 @@ from ipaddress import ip_address, ip_network
 
 import yaml
 
+from pic.core import lists
 from pic.model.access import ALLOW, DENY, PASS, AccessRule
 
 _ISO_3166 = """
@@ -27,6 +28,8 @@ _ISO_3166 = """
 COUNTRIES = frozenset({*_ISO_3166.split(), "AN", "CS", "AP", "ALL"})
 
 
+# Pangolin gives the role of administrators this name, which cannot be changed.
+ADMIN = "Admin"
 MOST_RULES = 100
 MOST_EMAILS = 50  # Pangolin takes no longer whitelist
 LONGEST_INTERVAL = 86400  # seconds
@@ -60,11 +63,16 @@ class UnusableError(ValueError):
 
 
 def names(text: str) -> tuple[str, ...]:
-    """Return the names of roles or users, separated by commas or lines."""
-    found = sorted(set(map(str.strip, text.replace("\n", ",").split(","))) - {""})
+    """Return the names in a list of roles or users."""
+    found = sorted(set(lists.items(text)) - {""})
     if not found or not all(map(str.isprintable, found)):
         raise UnusableError("names, separated by commas")
     return tuple(found)
+
+
+def roles(text: str) -> tuple[str, ...]:
+    """Return the roles besides that of administrators, who pass every login without being named."""
+    return tuple(name for name in names(text) if name != ADMIN)
 
 
 def emails(text: str) -> tuple[str, ...]:
@@ -79,12 +87,14 @@ def emails(text: str) -> tuple[str, ...]:
 
 
 def rules(text: str) -> tuple[AccessRule, ...]:
-    """Return the rules of a YAML list, in their order; each of them once."""
+    """Return the rules of a list, in their order; each of them once."""
     try:
         _check_size(text)
         listed = yaml.load(text, Loader=_LOADER)  # noqa: S506 - it makes only text
     except (yaml.YAMLError, UnicodeError):
         raise UnusableError(_LIST) from None
+    if isinstance(listed, str):
+        listed = lists.items(text)
     if not isinstance(listed, list):
         raise UnusableError(_LIST)
     if len(listed) > MOST_RULES:

@@ -11,6 +11,7 @@ from enum import StrEnum
 from functools import partial
 from typing import TypeVar
 
+from pic.core import lists
 from pic.core.frozen import frozen
 from pic.core.text import not_filled_in
 from pic.model import names
@@ -90,7 +91,7 @@ class IngressOptions:
     """What the annotations of one Ingress ask for.
 
     Attributes:
-        tunnel: As written, with or without a namespace; None if no annotation names one.
+        tunnel: With or without a namespace, and several with commas; None if none is named.
         holds: A value is unreadable, so the hosts of the Ingress stay as they are.
         hosts_unknown: The unreadable value is one that decides the public hosts.
         unguarded: Annotations of another controller that limit who may open the hosts, if none of
@@ -237,7 +238,7 @@ class _Reader:
             self.report("enabled", "true or false")
         options = IngressOptions(
             enabled=enabled,
-            tunnel=self.value("tunnel-name", str.strip, "the name of a tunnel"),
+            tunnel=self.value("tunnel-name", lists.with_commas, "the name of a tunnel"),
             domain=self.value("domain-name", names.public, "a domain"),
             subdomain=self.value("subdomain", _labels, "one or more DNS labels"),
             sso=self.login(),
@@ -331,7 +332,7 @@ class _Reader:
             return self.parsed(SECRET_REFS[lock], parse)
 
         access = Access(
-            self.parsed("sso-roles", access_values.names),
+            self.parsed("sso-roles", access_values.roles),
             self.parsed("sso-users", access_values.names),
             self.parsed("whitelist-emails", access_values.emails),
             self.parsed("rules", access_values.rules),

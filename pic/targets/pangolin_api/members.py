@@ -6,6 +6,7 @@ from dataclasses import replace
 from pic.model.access import Access
 from pic.model.notices import Reason
 from pic.model.published import Members, Published
+from pic.planning.sources.access_values import ADMIN
 from pic.planning.trail import Problem
 
 _UNKNOWN = "#"
@@ -26,10 +27,10 @@ def problem(access: Access, published: Published | None, host: str) -> Problem |
 
 def _problems(access: Access, members: Members, org: str) -> Iterator[str]:
     admins = {role.name for role in members.roles if role.admin}
-    roles = sorted(role.name for role in members.roles if not role.admin)
+    roles = [ADMIN, *sorted(role.name for role in members.roles if not role.admin)]
     for name in access.roles or ():
         if name in admins:
-            yield f"sso-roles names {name}, who have access to every host and cannot be named"
+            yield f"sso-roles names {name}, the role of administrators, which pic calls {ADMIN}"
         elif role_id(members, name) is None:
             yield _missing("sso-roles", name, f"organisation {org} has no such role", roles)
     for name in access.users or ():

@@ -6,6 +6,8 @@ import pulumi
 import pytest
 
 import pic
+from pic.report import hosts_output
+from tests.support.deployed import A, wanted
 
 
 def test_importing_pic_loads_nothing_else():
@@ -16,6 +18,13 @@ def test_importing_pic_loads_nothing_else():
 
 def test_exposure_is_a_component():
     assert issubclass(pic.Exposure, pulumi.ComponentResource)
+
+
+def test_the_type_of_a_host_has_the_keys_of_the_output():
+    host, port = hosts_output.of([wanted(A), wanted("tcp:15432")]).values()
+
+    assert host.keys() == pic.Host.__required_keys__
+    assert port.keys() == pic.Host.__annotations__.keys()
 
 
 def test_another_name_is_missing_as_usual():

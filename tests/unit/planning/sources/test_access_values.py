@@ -40,7 +40,7 @@ def test_rules_are_lines_or_lists_in_their_order_and_each_of_them_once() -> None
     ("text", "problem"),
     [
         ("", "a list in YAML, such as '- allow cidr 10.0.0.0/8'"),
-        ("allow ip 10.0.0.1", "a list in YAML, such as '- allow cidr 10.0.0.0/8'"),
+        ("allow: ip 10.0.0.1", "a list in YAML, such as '- allow cidr 10.0.0.0/8'"),
         ("- [", "a list in YAML, such as '- allow cidr 10.0.0.0/8'"),
         ("[" * 5000, "a list in YAML, such as '- allow cidr 10.0.0.0/8'"),
         ("- x\n" * 101, "at most 100 rules, and not 101"),

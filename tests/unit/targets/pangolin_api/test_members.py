@@ -9,7 +9,7 @@ from pic.targets.pangolin_api import members
 from pic.targets.pangolin_api.rules import ApiRules
 
 KNOWN = Members(
-    (Role(1, "Admin", admin=True), Role(2, "Devs"), Role(3, "Twice"), Role(4, "Twice")),
+    (Role(1, "Owners", admin=True), Role(2, "Devs"), Role(3, "Twice"), Role(4, "Twice")),
     (User("u1", "Ann@Example.com", "ann"), User("u2", "", "bob"), User("u3", "", "bob")),
 )
 ORG = Published(org="home", members=KNOWN)
@@ -20,13 +20,13 @@ ORG = Published(org="home", members=KNOWN)
     [
         (Access(roles=("Devs",), users=("ann@example.com",)), ""),
         (
-            Access(roles=("Admin",)),
-            "sso-roles names Admin, who have access to every host and cannot be named",
+            Access(roles=("Owners",)),
+            "sso-roles names Owners, the role of administrators, which pic calls Admin",
         ),
         (
             Access(roles=("Ops",)),
             "sso-roles names Ops, but organisation home has no such role: create it, or use one of"
-            " Devs, Twice, Twice",
+            " Admin, Devs, Twice, Twice",
         ),
         (
             Access(users=("carl",)),

@@ -1,0 +1,51 @@
+"""Splits the text of an annotation or a setting into the items of a list. No I/O.
+
+These spellings are the same list, and may be mixed:
+
+    home, office        home        - home        [home, office]        ["home", "office"]
+                        office      - office
+
+A YAML parser would refuse `- *@example.com`, and would take the role `Dev: Berlin` for a map.
+Spaces separate nothing, because the names of roles and sites may have some.
+"""
+
+import json
+import re
+
+# The limit keeps the time linear for a text that is full of quotes which never close.
+_QUOTED = r""" "(?:[^"\\\n]|\\.){0,320}+" | '(?:[^'\n]|''){0,320}+' """
+# `C# team` and `Team #1` are names. `#- home` is an item that is commented out.
+_COMMENT = r"(?<!\S)\#(?![^\s-])"
+_IN_QUOTES = re.compile(_QUOTED, re.VERBOSE)
+_IN_BRACKETS = re.compile(rf"\[ ((?:{_QUOTED} | [^\[\]])*+) \] (?:\s+\#.*)?", re.VERBOSE)
+_TOKEN = re.compile(
+    rf"{_COMMENT}.* | -(?!\S) | ((?:{_QUOTED} | [^\s,]) (?:(?!{_COMMENT})[^,\n])*+)", re.VERBOSE
+)
+
+
+def items(text: str) -> list[str]:
+    """Return the items of a list in their order. An item is empty only if it is written as `""`."""
+    bracketed = _IN_BRACKETS.fullmatch(text.strip())
+    tokens = _TOKEN.findall(bracketed[1] if bracketed else text)
+    return [_unquoted(token.strip()) for token in tokens if token]
+
+
+def with_commas(text: str) -> str:
+    """Return a list on one line, with commas between its items.
+
+    A text that is already written so stays as it is, because it may be one name with a comma.
+    """
+    listed, plain = items(text), [part.strip() for part in text.split(",")]
+    is_plain = "\n" not in text and listed == [part for part in plain if part]
+    return text if is_plain else ", ".join(listed)
+
+
+def _unquoted(item: str) -> str:
+    if not _IN_QUOTES.fullmatch(item):
+        return item
+    if item.startswith("'"):
+        return item[1:-1].replace("''", "'")
+    try:
+        return str(json.loads(item))
+    except ValueError:
+        return item[1:-1]
