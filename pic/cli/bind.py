@@ -7,25 +7,21 @@ the guard refuses any other cluster.
 import secrets
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
-from pic.cli.setup import register, target
-from pic.cli.setup.questions import is_yes
+from pic.cli.setup import register, target, tunnels
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.cluster.review_access import CRDS, is_allowed, served_kinds
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.frozen import frozen
-from pic.settings.kinds import BY_NAME, PANGOLIN, TUNNEL, register_namespace
-from pic.settings.parse import Settings, Tenants, parse
+from pic.settings.kinds import PANGOLIN, register_namespace
+from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import StackFile
-from pic.snapshot.parse import identity
 from pic.targets import registry
-from pic.targets.base.setup import Ask, Review
+from pic.targets.base.setup import Ask, Review, setting
 from pic.targets.registry import permissions_for_up
-
-TUNNELS_QUESTION = """All tunnels are in namespace {}. Every host may use them.
-Can only the platform team create tunnels there? [y/N] """
 
 _SITE = "defaultTunnel"
 
@@ -71,7 +67,7 @@ def bind_stack(
         settings, _ = parse({**stored, **overrides}, environment)
     has_site = _SITE in given
     reviews = (
-        it.review(file, settings, environment, ask, has_site=has_site)
+        it.review(file, settings, environment, partial(setting, ask, key=_SITE), has_site=has_site)
         for it in registry.active(settings)
     )
     review = next(filter(None, reviews), Review())
@@ -115,13 +111,13 @@ def write_stack_file(  # noqa: PLR0913 - the last two are optional
                 f" {cluster_id}: check pic:context and KUBECONFIG, or use another stack"
             ]
         )
-    namespaces = _tunnel_namespaces(transport, settings)
-    chosen = _chosen_namespaces(namespaces, settings, ask)
+    found = tunnels.read(transport, settings)
+    chosen = _chosen(found or {}, settings, ask)
     values: dict[str, object] = {**overrides, "clusterId": cluster_id}
     if not settings.stack_id:
         values["stackId"] = secrets.token_hex(8)
     values.update(chosen)
-    settings = _with_namespaces(settings, chosen)
+    settings = _with_chosen(settings, chosen)
     crds = [] if settings.publishes else list(_missing_crds(transport))
     if crds:
         crds.append(f"or do without an operator: pic init --stack {file.stack} {target.FLAGS}")
@@ -132,20 +128,17 @@ def write_stack_file(  # noqa: PLR0913 - the last two are optional
     ]
     # Last, so that an error of the cluster leaves no file behind.
     file.merge(values)
-    needs_none = "tunnelNamespace" in chosen or settings.publishes
-    advice: Sequence[str] = () if needs_none else _tunnel_advice(file.stack, namespaces)
-    if chosen.get("registerNamespace") == register.DEFAULT:
-        advice = (*advice, *_register_advice(file.stack))
-    return _result(file, values, advice, missing, review or Review())
+    advice = _register_advice(file.stack)
+    advice = advice if chosen.get("registerNamespace") == register.DEFAULT else ()
+    needed = () if found is None else tunnels.still_needed(found, settings, file.stack)
+    written = [f"  pic:{key}: {value}" for key, value in values.items()]
+    lines = [f"wrote {file.display_path}", *written, *advice]
+    return _result(file.stack, lines, missing, needed, review or Review())
 
 
-def _chosen_namespaces(
-    tunnels: Sequence[str] | None, settings: Settings, ask: Ask
-) -> Mapping[str, str]:
-    """Return the namespaces of the tunnels and of the register that no setting names yet."""
-    chosen = {}
-    if tunnels and len(tunnels) == 1 and _is_trusted(tunnels[0], settings, ask):
-        chosen["tunnelNamespace"] = tunnels[0]
+def _chosen(found: tunnels.Tunnels, settings: Settings, ask: Ask) -> Mapping[str, str]:
+    """Return the settings for the tunnels and the register that the stack does not have yet."""
+    chosen = tunnels.choose(found, settings, ask)
     if not settings.register_namespace:
         suggested = settings.tunnel_namespace or chosen.get("tunnelNamespace")
         if namespace := suggested or register.choose(settings, ask):
@@ -153,18 +146,12 @@ def _chosen_namespaces(
     return chosen
 
 
-def _is_trusted(namespace: str, settings: Settings, ask: Ask) -> bool:
-    # A tenant who made the only tunnel would otherwise get the hosts of all, and the register.
-    if settings.tenants is Tenants.ONE:
-        return True
-    return is_yes(ask(TUNNELS_QUESTION.format(namespace)))
-
-
-def _with_namespaces(settings: Settings, chosen: Mapping[str, str]) -> Settings:
+def _with_chosen(settings: Settings, chosen: Mapping[str, str]) -> Settings:
     parsed, _ = parse(chosen, {})
     return replace(
         settings,
         tunnel_namespace=parsed.tunnel_namespace or settings.tunnel_namespace,
+        default_tunnel=chosen.get(_SITE, settings.default_tunnel),
         register_namespace=parsed.register_namespace or settings.register_namespace,
     )
 
@@ -203,53 +190,20 @@ def _register_advice(stack: str) -> Sequence[str]:
     )
 
 
-def _tunnel_namespaces(transport: Transport, settings: Settings) -> Sequence[str] | None:
-    """Return the namespaces with tunnels; None if the settings name some, or it is unknown."""
-    named = settings.tunnel_namespace or settings.tunnel_namespaces
-    if named or not settings.uses_operator:
-        return None
-    try:
-        tunnels = listing.list_objects(transport, listing.Listing(BY_NAME[TUNNEL]))
-    except ClusterError:
-        # The list of what the cluster lacks already contains the CRD or the permission.
-        return None
-    return sorted({identity(tunnel)[0] for tunnel in tunnels})
-
-
-def _tunnel_advice(stack: str, namespaces: Sequence[str] | None) -> Sequence[str]:
-    """Return what a user should know who has not named the namespace of the tunnels."""
-    if namespaces is None:
-        return ()
-    where = ", ".join(namespaces) if namespaces else "none yet"
-    example = namespaces[0] if len(namespaces) == 1 else "NAMESPACE"
-    return (
-        "",
-        f"pic:tunnelNamespace is not set. Namespaces with tunnels: {where}.",
-        "Until you set it, pic exposes no new host. If only the platform team can create tunnels"
-        " there:",
-        f"  pic init --stack {stack} --tunnel-namespace {example}",
-        "or, to use the tunnels in the namespace of each Ingress:",
-        f"  pic init --stack {stack} --config tunnelNamespaces=.",
-    )
-
-
 def _result(
-    file: StackFile,
-    values: Mapping[str, object],
-    advice: Sequence[str],
-    missing: Sequence[str],
-    review: Review,
+    stack: str, done: Sequence[str], missing: Sequence[str], needed: Sequence[str], review: Review
 ) -> BindResult:
-    written = [f"  pic:{key}: {value}" for key, value in values.items()]
-    lines = [f"wrote {file.display_path}", *written, *advice]
+    lines = list(done)
     if review.notes:
         lines += ["", *review.notes]
     if review.problems:
         lines += ["", "pic cannot use Pangolin yet:", *(f"  {line}" for line in review.problems)]
     if missing:
         lines += ["", "The cluster lacks:", *(f"  {line}" for line in missing)]
-    if missing or review.problems:
-        return BindResult("\n".join(lines), ClusterError.exit_code)
-    lines += ["", "The cluster has all CRDs and permissions that pic needs. Next:"]
-    lines += [f"  pic diff --stack {file.stack}", f"  pic up --stack {file.stack}"]
-    return BindResult("\n".join(lines), 0)
+    if needed:
+        # Last, and in place of the next steps, which would deploy nothing.
+        lines += ["", "The stack is not ready.", *needed]
+    elif not (missing or review.problems):
+        lines += ["", "The cluster has all CRDs and permissions that pic needs. Next:"]
+        lines += [f"  pic diff --stack {stack}", f"  pic up --stack {stack}"]
+    return BindResult("\n".join(lines), ClusterError.exit_code if missing or review.problems else 0)

@@ -5,10 +5,10 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from pic.backend import history, stores
-from pic.cli.setup.questions import is_yes
+from pic.cli.setup.questions import is_yes, not_yes_or_no
 from pic.core.errors import SettingsError
 from pic.settings import project_file
-from pic.targets.base.setup import Ask
+from pic.targets.base.setup import Ask, checked
 
 IN_FOLDER = "file://state"
 SCHEMES = ("file", "s3", "gs", "azblob", "postgres", "https", "http")
@@ -41,19 +41,25 @@ def choose(root: Path, named: str | None, environment: Mapping[str, str], ask: A
     url = named or ("" if _is_configured(root, environment) else _offer(root, ask))
     if not url:
         return ""
-    scheme, _, place = url.partition("://")
-    if scheme not in SCHEMES or not place:
-        schemes = ", ".join(f"{it}://" for it in SCHEMES)
-        raise SettingsError([f"the URL of a backend is a place after one of {schemes}"])
-    if _CREDENTIAL.search(url):
-        problem = "the URL of the backend has a credential, and Pulumi.yaml is committed"
-        raise SettingsError([f"{problem}: put it into the environment (pic help state)"])
+    if problem := _url_problem(url):
+        raise SettingsError([problem])
     if (recorded := project_file.backend(root)) not in ("", url):
         problem = "Pulumi.yaml names another backend, which may have the state"
         raise SettingsError(
             [f"{problem}: change backend.url there (pic help state#moving-a-stack)"]
         )
     return "" if recorded else url
+
+
+def _url_problem(url: str) -> str:
+    scheme, _, place = url.partition("://")
+    if scheme not in SCHEMES or not place:
+        schemes = ", ".join(f"{it}://" for it in SCHEMES)
+        return f"the URL of a backend is a place after one of {schemes}"
+    if _CREDENTIAL.search(url):
+        problem = "the URL of the backend has a credential, and Pulumi.yaml is committed"
+        return f"{problem}: put it into the environment (pic help state)"
+    return ""
 
 
 def _is_configured(root: Path, environment: Mapping[str, str]) -> bool:
@@ -64,10 +70,11 @@ def _is_configured(root: Path, environment: Mapping[str, str]) -> bool:
 def _offer(root: Path, ask: Ask) -> str:
     # An existing project may have a state that only the variables of its pipeline name.
     is_new = not (root / project_file.NAME).exists()
-    answer = ask(QUESTION + ("[Y/n] " if is_new else "[y/N] "))
+    question = QUESTION + ("[Y/n] " if is_new else "[y/N] ")
+    answer = checked(ask, question, lambda it: (_url_problem if "://" in it else not_yes_or_no)(it))
     if is_yes(answer) or (is_new and not answer):
         return IN_FOLDER
-    return answer if "://" in answer else ask(URL_QUESTION)
+    return answer if "://" in answer else checked(ask, URL_QUESTION, _url_problem)
 
 
 def record(root: Path, url: str) -> Iterator[str]:

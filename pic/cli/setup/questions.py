@@ -3,6 +3,10 @@
 import argparse
 import sys
 
+from pic.targets.base.setup import Ask, checked
+
+_YES, _NO = ("y", "yes"), ("n", "no")
+
 
 def ask(options: argparse.Namespace, question: str) -> str:
     """Return the answer of a user at a terminal; empty without a terminal."""
@@ -17,4 +21,15 @@ def ask(options: argparse.Namespace, question: str) -> str:
 
 def is_yes(answer: str) -> bool:
     """Say whether an answer agrees. An empty one does not."""
-    return answer.lower() in ("y", "yes")
+    return answer.lower() in _YES
+
+
+def not_yes_or_no(answer: str) -> str:
+    """Return what to say about an answer that is neither; empty for yes and for no."""
+    return "" if answer.lower() in (*_YES, *_NO) else "Answer y or n."
+
+
+def confirm(ask: Ask, question: str, *, default: bool = False, needed: str = "") -> bool:
+    """Ask until the user says yes or no, or takes the default; `needed` is as in `checked`."""
+    answer = checked(ask, question, not_yes_or_no, needed=needed)
+    return is_yes(answer) if answer else default

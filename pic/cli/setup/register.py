@@ -5,7 +5,7 @@ from pic.core.errors import ClusterError
 from pic.core.json_values import mapping, sequence
 from pic.report.findings import Finding, failed, passed, skipped
 from pic.settings.parse import Settings
-from pic.targets.base.setup import Ask
+from pic.targets.base.setup import Ask, setting
 
 NAME = "register"
 # Every cluster has it, and who may write there controls the cluster anyway.
@@ -18,8 +18,8 @@ def choose(settings: Settings, ask: Ask) -> str:
     """Return the namespace for a stack that names none, nor one of tunnels; empty if it is open."""
     if settings.uses_operator:
         # It follows the tunnels, once their namespace is known.
-        return ask(QUESTION)
-    return ask(f"{QUESTION}[{DEFAULT}] ") or DEFAULT
+        return setting(ask, QUESTION, "registerNamespace")
+    return setting(ask, f"{QUESTION}[{DEFAULT}] ", "registerNamespace") or DEFAULT
 
 
 def examine(transport: Transport, namespace: str, stack: str | None) -> Finding:

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator, Mapping
 
-from pic.cli.setup.questions import is_yes
+from pic.cli.setup.questions import confirm
 from pic.settings.parse import Settings
-from pic.targets.base.setup import Ask
+from pic.targets.base.setup import Ask, setting
 
 PANGOLIN_API = {"targets": ["pangolin-api"]}
 OPERATOR_QUESTION = "The cluster has the CRDs of Pangolin's operator. Use the operator? [Y/n] "
@@ -24,12 +24,13 @@ def offer(given: Mapping[str, object], ask: Ask, *, has_operator: bool) -> dict[
     """
     url = given.get("pangolinUrl")
     if not url:
-        if has_operator and is_yes(ask(OPERATOR_QUESTION) or "yes"):
+        if has_operator and confirm(ask, OPERATOR_QUESTION, default=True):
             return {}
-        url = ask(URL_QUESTION if has_operator else NO_OPERATOR + URL_QUESTION)
+        question = URL_QUESTION if has_operator else NO_OPERATOR + URL_QUESTION
+        url = setting(ask, question, "pangolinUrl")
     if not url:
         return {}
-    org = "" if "pangolinOrg" in given else ask(ORG_QUESTION)
+    org = "" if "pangolinOrg" in given else setting(ask, ORG_QUESTION, "pangolinOrg")
     return {**PANGOLIN_API, "pangolinUrl": url, **({"pangolinOrg": org} if org else {})}
 
 

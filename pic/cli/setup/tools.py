@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 
 from pic.backend import installation
-from pic.cli.setup.questions import is_yes
+from pic.cli.setup.questions import confirm
 from pic.targets.base.setup import Ask
 
 
@@ -20,7 +20,7 @@ def provide(environment: Mapping[str, str], ask: Ask, *, agreed: bool) -> Iterat
         return
     folder = installation.home(environment)
     question = f"pic up needs {missing}.\nLet Pulumi's installer download that to {folder}? [y/N] "
-    if not (agreed or is_yes(ask(question))):
+    if not (agreed or confirm(ask, question)):
         yield f"pic up needs {missing}: pic init --install-pulumi downloads that"
         return
     if not cli:

@@ -16,6 +16,7 @@ from pic.run import stack_config
 from pic.settings import other_sources, project_file
 from pic.settings.parse import Tenants
 from pic.settings.stack_file import StackFile, stacks
+from pic.targets.base.setup import setting
 
 DEFAULT_STACK = "prod"
 PLUGINS = ("pangolin", "pihole")
@@ -43,8 +44,9 @@ def add(verbs: common.Verbs) -> None:
         " that has other resources than its own. In a Python project of your own, it prints the"
         " lines that add pic.Exposure to the program, and changes nothing.\n\n"
         "At a terminal, ask for the backend and the target, and offer to install Pulumi if it is"
-        " missing. Without a terminal the flags answer: a new project without a backend keeps its"
-        " state in the folder, and nothing is downloaded.\n\n"
+        " missing. A question is repeated after a bad answer. Without a terminal the flags answer:"
+        " a new project without a backend keeps its state in the folder, and nothing is"
+        " downloaded.\n\n"
         "Then list what the cluster lacks: CRDs, permissions, the namespace of the register. With"
         " PANGOLIN_API_KEY, also check Pangolin itself if it is the target. The exit code is 5 if"
         " anything is missing. Nothing changes in the cluster or in Pangolin.",
@@ -181,7 +183,8 @@ def _overrides(options: argparse.Namespace, file: StackFile) -> dict[str, object
     overrides.update({key: it for flag, key in SETTINGS.items() if (it := getattr(options, flag))})
     given = {**stored, **overrides}
     question = f"{TENANTS_QUESTION}\n[many] "
-    if tenants := options.tenants or ("tenants" not in given and questions.ask(options, question)):
+    ask = partial(questions.ask, options)
+    if tenants := options.tenants or ("tenants" not in given and setting(ask, question, "tenants")):
         overrides["tenants"] = tenants
     return overrides
 

@@ -1,11 +1,38 @@
-"""Defines what a target tells `pic init`."""
+"""Defines how `pic init` asks the user, and what a target tells it."""
 
 from collections.abc import Callable, Sequence
 
 from pic.core.frozen import frozen
+from pic.settings.parse import TargetName, value_problems
 
 # Asks the user a question; the answer is empty without a terminal.
 Ask = Callable[[str], str]
+
+
+def checked(ask: Ask, question: str, problem: Callable[[str], str], *, needed: str = "") -> str:
+    """Ask until an answer can be used. An empty answer leaves the question open.
+
+    Args:
+        ask: Asks the user.
+        question: Its last line is repeated after a bad answer.
+        problem: Says what is wrong with an answer; empty if nothing is.
+        needed: What it costs to leave the question open. With it, a first empty answer is asked
+            again. A second one counts, because the end of the input looks the same.
+    """
+    answer, again = ask(question), question.rpartition("\n")[2]
+    while said := problem(answer) if answer else needed:
+        needed = needed if answer else ""
+        answer = ask(f"{said}\n{again}")
+    return answer
+
+
+def setting(ask: Ask, question: str, key: str, *, needed: str = "") -> str:
+    """Ask for the value of a setting, as `checked` does."""
+    # Only with this target may a site have any name.
+    known = {"targets": TargetName.PANGOLIN_API.value}
+    return checked(
+        ask, question, lambda it: "\n".join(value_problems({**known, key: it})), needed=needed
+    )
 
 
 @frozen

@@ -40,7 +40,8 @@ class Cluster:
         if path == PANGOLIN:
             return {"resources": [{"name": name} for name in answer(self.kinds)]}
         assert path == f"{PANGOLIN}/pangolintunnels?limit=500"
-        items = [{"metadata": {"namespace": n, "name": "t"}} for n in answer(self.tunnels)]
+        keys = (it.partition("/") for it in answer(self.tunnels))
+        items = [{"metadata": {"namespace": n, "name": name or "default"}} for n, _, name in keys]
         return {"kind": "PangolinTunnelList", "metadata": {}, "items": items}
 
     def now(self) -> str:
@@ -66,15 +67,15 @@ def answer(value: object) -> tuple[str, ...]:
 
 
 class User:
-    """A user at a terminal who gives the same answer to each question."""
+    """A user at a terminal who gives some answers, and then only presses Enter."""
 
-    def __init__(self, answer: str = "") -> None:
-        self.answer = answer
+    def __init__(self, *answers: str) -> None:
+        self.answers = iter(answers)
         self.questions: list[str] = []
 
     def ask(self, question: str) -> str:
         self.questions.append(question)
-        return self.answer
+        return next(self.answers, "")
 
 
 def init(
@@ -117,7 +118,7 @@ def test_a_new_stack_gets_the_cluster_id_and_the_namespace_of_the_tunnels(
 
     assert user.questions == [
         "All tunnels are in namespace tunnels. Every host may use them.\n"
-        "Can only the platform team create tunnels there? [y/N] "
+        "Can only the platform team create tunnels there? [y/n] "
     ]
     assert result == bind.BindResult(
         "wrote stacks/Pulumi.prod.yaml\n"
@@ -137,16 +138,17 @@ def test_a_new_stack_gets_the_cluster_id_and_the_namespace_of_the_tunnels(
     }
 
 
-@pytest.mark.parametrize("word", ["", "n", "tunnels"])
+@pytest.mark.parametrize(("word", "questions"), [("", 2), ("n", 1), ("tunnels", 3)])
 def test_08_the_only_tunnel_may_be_one_of_a_tenant_so_init_trusts_it_only_if_told(
-    tmp_path: Path, word: str
+    tmp_path: Path, word: str, questions: int
 ) -> None:
     user = User(word)
     result = init(tmp_path, Cluster("tenant"), {"registerNamespace": "pic"}, user)
 
-    assert len(user.questions) == 1
+    assert len(user.questions) == questions
     assert chosen(tmp_path) == {"registerNamespace": "pic"}
-    assert result.text.splitlines()[5:9] == [
+    assert result.text.splitlines()[5:10] == [
+        "The stack is not ready.",
         "pic:tunnelNamespace is not set. Namespaces with tunnels: tenant.",
         "Until you set it, pic exposes no new host. If only the platform team can create tunnels"
         " there:",
@@ -173,22 +175,23 @@ def test_one_team_is_not_asked_about_its_tunnels(tmp_path: Path) -> None:
 def test_tunnels_in_no_or_several_namespaces_set_no_namespace_and_init_says_so(
     tmp_path: Path, tunnels: tuple[str, ...], namespaces: str
 ) -> None:
-    user = User("pic")
+    user = User(*(("", "") if tunnels else ()), "pic")
     result = init(tmp_path, Cluster(*tunnels), user=user)
 
-    assert user.questions == [QUESTION]
+    assert user.questions[-1] == QUESTION
     assert result == bind.BindResult(
         "wrote stacks/Pulumi.prod.yaml\n"
         f"  pic:clusterId: {THIS_CLUSTER}\n"
         f"  pic:stackId: {stack_id(tmp_path)}\n"
         "  pic:registerNamespace: pic\n"
         "\n"
+        "The stack is not ready.\n"
         f"pic:tunnelNamespace is not set. Namespaces with tunnels: {namespaces}.\n"
         "Until you set it, pic exposes no new host. If only the platform team can create tunnels"
         " there:\n"
         "  pic init --stack prod --tunnel-namespace NAMESPACE\n"
         "or, to use the tunnels in the namespace of each Ingress:\n"
-        "  pic init --stack prod --config tunnelNamespaces=.\n" + READY,
+        "  pic init --stack prod --config tunnelNamespaces=.",
         0,
     )
     assert stack_file(tmp_path) == {
@@ -240,12 +243,49 @@ def test_a_stack_without_a_namespace_for_its_register_lacks_one(tmp_path: Path) 
     )
 
 
-def test_an_answer_that_is_no_namespace_is_refused(tmp_path: Path) -> None:
-    with pytest.raises(SettingsError) as caught:
-        init(tmp_path, Cluster(), user=User("Not one"))
+def test_an_answer_that_is_no_namespace_is_asked_again(tmp_path: Path) -> None:
+    user = User("Not one", "pic")
+    init(tmp_path, Cluster(), user=user)
 
-    assert str(caught.value).startswith("pic:registerNamespace is 'Not one'")
-    assert not (tmp_path / "stacks").exists()
+    assert user.questions[1].startswith("pic:registerNamespace is 'Not one'")
+    assert chosen(tmp_path) == {"registerNamespace": "pic"}
+
+
+def test_enter_at_each_question_ends_with_why_nothing_would_be_exposed(tmp_path: Path) -> None:
+    user = User()
+    result = init(tmp_path, Cluster("tunnels"), user=user)
+
+    assert "pic exposes no host" in user.questions[1]
+    assert (result.exit_code, "Next:" in result.text) == (5, False)
+    assert "--tunnel-namespace tunnels" in result.text.partition("The stack is not ready.")[2]
+
+
+@pytest.mark.parametrize(
+    ("tunnels", "answers", "default"),
+    [
+        (("net/home",), ("", "y"), "home"),
+        (("net/home", "net/lab", "other"), ("nte", "net", "Lab", "lab"), "lab"),
+        (("net/home", "net/default"), ("y",), None),
+    ],
+)
+def test_the_answers_lead_to_a_tunnel_that_exists(
+    tmp_path: Path, tunnels: tuple[str, ...], answers: tuple[str, ...], default: str | None
+) -> None:
+    result = init(tmp_path, Cluster(*tunnels), user=User(*answers))
+
+    settings = StackFile(tmp_path, "prod").settings()
+    assert (settings["tunnelNamespace"], settings.get("defaultTunnel")) == ("net", default)
+    assert result.text.endswith(READY)
+
+
+@pytest.mark.parametrize("given", [{"clusterId": THIS_CLUSTER}, {"defaultTunnel": "lab"}])
+def test_a_default_tunnel_of_the_stack_stays_and_init_says_that_it_is_missing(
+    tmp_path: Path, given: dict[str, object]
+) -> None:
+    result = init(tmp_path, Cluster("net/home"), given, User("y"))
+
+    assert StackFile(tmp_path, "prod").settings().get("defaultTunnel") == given.get("defaultTunnel")
+    assert ("has no tunnel" in result.text, "Next:" in result.text) == (True, False)
 
 
 def test_permissions_are_those_of_the_namespaces_that_init_chooses(tmp_path: Path) -> None:

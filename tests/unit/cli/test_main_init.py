@@ -155,15 +155,19 @@ def test_init_takes_an_empty_answer_as_the_default(
     assert StackFile(root, "prod").settings().keys() == {"tunnelNamespaces", "clusterId", "stackId"}
 
 
-def test_an_answer_that_is_not_allowed_writes_nothing(
+def test_a_bad_answer_is_asked_again_and_loses_no_other(
     root: Path, monkeypatch: pytest.MonkeyPatch, api: Api
 ) -> None:
     is_ready(api)
+    url = "https://api.example.com"
+    answers = ("me", "one", "nope", "n", "api", url, "my org", "home", "a/b", "Lab", "A b", "pic")
 
-    code, text = init_at_terminal(monkeypatch, Keyboard("me\n"))
+    code, text = init_at_terminal(monkeypatch, Keyboard("\n".join(answers)))
 
-    assert (code, text.splitlines()[-1]) == (2, "pic: pic:tenants is 'me'; allowed: many or one")
-    assert not (root / "stacks").exists()
+    assert (code, "pic:tenants is 'me'; allowed: many or one\n[many] " in text) == (0, True)
+    settings = StackFile(root, "prod").settings()
+    keys = ("tenants", "pangolinUrl", "pangolinOrg", "defaultTunnel", "registerNamespace")
+    assert [settings[key] for key in keys] == ["one", url, "home", "Lab", "pic"]
 
 
 @pytest.mark.parametrize("stdin", [io.StringIO("one\npic\n"), None], ids=["a file", "closed"])

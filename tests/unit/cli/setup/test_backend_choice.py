@@ -24,6 +24,10 @@ def test_a_new_project_is_offered_the_folder(tmp_path: Path, answers, url) -> No
     assert choose(tmp_path, *answers) == url
 
 
+def test_a_bad_answer_is_asked_again(tmp_path: Path) -> None:
+    assert choose(tmp_path, "yse", "s4://b", "n", "bucket", "s3://b") == "s3://b"
+
+
 def test_an_existing_project_gets_the_folder_only_by_a_yes(tmp_path: Path) -> None:
     (tmp_path / "Pulumi.yaml").write_text("name: pic\n")
 

@@ -1,0 +1,91 @@
+"""Chooses the operator's tunnels for a stack, and says when the stack can expose no host yet."""
+
+from collections.abc import Mapping, Sequence
+
+from pic.cli.setup.questions import confirm
+from pic.cluster import listing
+from pic.cluster.listing import Transport
+from pic.core.errors import ClusterError
+from pic.settings.kinds import BY_NAME, TUNNEL
+from pic.settings.parse import Settings, Tenants
+from pic.snapshot.parse import identity
+from pic.targets.base.setup import Ask, checked
+
+TRUST_QUESTION = """All tunnels are in namespace {}. Every host may use them.
+Can only the platform team create tunnels there? [y/n] """
+NAMESPACE_QUESTION = """The namespaces with tunnels are {}. Every host may use those of one of them.
+In which can only the platform team create tunnels? """
+NAME_QUESTION = """The tunnels of namespace {} are {}.
+Which is for the hosts that name no tunnel? """
+_NEEDED = "This question has no default. Without an answer, pic exposes no host."
+
+# The names of the tunnels in each namespace.
+Tunnels = Mapping[str, Sequence[str]]
+
+
+def read(transport: Transport, settings: Settings) -> Tunnels | None:
+    """Return the tunnels; None if the settings name their namespaces, or pic cannot list them."""
+    named = settings.tunnel_namespace or settings.tunnel_namespaces
+    if named or not settings.uses_operator:
+        return None
+    try:
+        listed = listing.list_objects(transport, listing.Listing(BY_NAME[TUNNEL]))
+    except ClusterError:
+        # The list of what the cluster lacks already contains the CRD or the permission.
+        return None
+    tunnels: dict[str, list[str]] = {}
+    for namespace, name in sorted(set(map(identity, listed))):
+        tunnels.setdefault(namespace, []).append(name)
+    return tunnels
+
+
+def choose(tunnels: Tunnels, settings: Settings, ask: Ask) -> dict[str, str]:
+    """Return the settings for the namespace of the tunnels and for the default one among them."""
+    namespace = _namespace(tuple(tunnels), settings, ask) if tunnels else ""
+    if not namespace:
+        return {}
+    names, default = tunnels[namespace], settings.default_tunnel
+    # A stack that is bound already keeps its default tunnel, and so does one that names it.
+    if settings.cluster_id or default in names or default != Settings().default_tunnel:
+        return {"tunnelNamespace": namespace}
+    question = NAME_QUESTION.format(namespace, ", ".join(names))
+    name = names[0] if len(names) == 1 else _one_of(names, question, ask)
+    return {"tunnelNamespace": namespace, **({"defaultTunnel": name} if name else {})}
+
+
+def _namespace(namespaces: Sequence[str], settings: Settings, ask: Ask) -> str:
+    if len(namespaces) > 1:
+        return _one_of(namespaces, NAMESPACE_QUESTION.format(", ".join(namespaces)), ask)
+    # A tenant who made the only tunnel would otherwise get the hosts of all, and the register.
+    is_trusted = settings.tenants is Tenants.ONE or confirm(
+        ask, TRUST_QUESTION.format(namespaces[0]), needed=_NEEDED
+    )
+    return namespaces[0] if is_trusted else ""
+
+
+def _one_of(names: Sequence[str], question: str, ask: Ask) -> str:
+    problem = f"Answer one of {', '.join(names)}."
+    return checked(ask, question, lambda it: "" if it in names else problem, needed=_NEEDED)
+
+
+def still_needed(tunnels: Tunnels, settings: Settings, stack: str) -> Sequence[str]:
+    """Return why the stack exposes no new host, with the remedy; nothing if it can expose one."""
+    namespace, default = settings.tunnel_namespace, settings.default_tunnel
+    if namespace and default in tunnels[namespace]:
+        return ()
+    if namespace:
+        return (
+            f"Namespace {namespace} has no tunnel {default}, but {', '.join(tunnels[namespace])}.",
+            "Until you choose one, pic exposes no host that names no tunnel:",
+            f"  pic init --stack {stack} --config defaultTunnel=NAME",
+        )
+    example = next(iter(tunnels)) if len(tunnels) == 1 else "NAMESPACE"
+    where = ", ".join(tunnels) or "none yet"
+    return (
+        f"pic:tunnelNamespace is not set. Namespaces with tunnels: {where}.",
+        "Until you set it, pic exposes no new host. If only the platform team can create tunnels"
+        " there:",
+        f"  pic init --stack {stack} --tunnel-namespace {example}",
+        "or, to use the tunnels in the namespace of each Ingress:",
+        f"  pic init --stack {stack} --config tunnelNamespaces=.",
+    )
