@@ -18,8 +18,11 @@ from pic.model.register import HostEntry, RecordEntry, RegisterStatus, StateMemo
 from pic.planning.ownership.memory import OwnerKind
 from pic.run import situation as situations
 from pic.run.situation import Situation
+from pic.snapshot import register
 
 OUTPUT = "register"
+# This output is empty after a run in which the engine may have skipped or failed a step.
+DIGEST = "digest"
 _DOUBTFUL = frozenset({OwnerKind.STRANGER, OwnerKind.FOREIGN})
 
 
@@ -64,7 +67,7 @@ def with_state(situation: Situation, state: StackState, outputs: Raw) -> Situati
     memory = StateMemory(
         tuple(_hosts(state, published)),
         tuple(_records(situation, state)),
-        serials(outputs),
+        _written(outputs, state, situation.config.label),
         carried,
         frozenset(carrying.moving(situation, state)),
     )
@@ -75,6 +78,17 @@ def serials(outputs: Raw) -> Mapping[str, int]:
     """Return the serial of each bucket that the last deployment wrote, by its digit."""
     written = mapping(outputs.get(OUTPUT) or {}, OUTPUT)
     return {digit: integer(written[digit]) or 0 for digit in written}
+
+
+def _written(outputs: Raw, state: StackState, label: str) -> Mapping[str, int]:
+    """Return the serials without those that a run has only planned, as under `--target`."""
+    planned = serials(outputs)
+    # Otherwise the outputs count, since a refresh copies a restored backup into the state.
+    if outputs.get(DIGEST) != "":
+        return planned
+    copy = register.read(state.config_maps).get(label)
+    buckets = copy.buckets if copy else {}
+    return {it: min(planned[it], buckets[it].serial) for it in planned if it in buckets}
 
 
 def _hosts(state: StackState, published: Published) -> Iterator[HostEntry]:

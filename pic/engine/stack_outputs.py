@@ -15,7 +15,7 @@ from pic.targets import registry as targets
 
 Export = Callable[[Mapping[str, object]], None]
 
-DIGEST = "digest"
+DIGEST = remembering.DIGEST
 # They change with every plan, and tell a reader of a preview nothing new. For one changed host,
 # the engine would print all of them.
 BOOKKEEPING = frozenset(

@@ -106,7 +106,17 @@ def _headline(explained: Explanation) -> str:
         return f"{host} is {word if ending is Ending.HELD else Ending.EXPOSED}: {now}"
     if ending is Ending.EXPOSED:
         return f"{host} {_without_object(explained)}"
-    return f"{host} is {word or 'asked for by no Ingress'}"
+    return f"{host} is {word or _unasked(explained)}"
+
+
+def _unasked(explained: Explanation) -> str:
+    """Say that no Ingress asks for a host, as far as this stack reads the cluster."""
+    if not explained.namespaces:
+        return "asked for by no Ingress"
+    entry = explained.entry
+    if entry and entry.namespace not in explained.namespaces:
+        return f"not part of this stack: pic:namespaces does not list {entry.namespace}"
+    return "asked for by no Ingress in pic:namespaces"
 
 
 def _without_object(explained: Explanation) -> str:

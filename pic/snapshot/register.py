@@ -75,13 +75,22 @@ def whole(config_maps: Iterable[Raw], cluster_id: str) -> dict[str, str]:
 
 
 def exposed(config_maps: Iterable[Raw], stacks: Collection[str]) -> int:
-    """Count the hosts of some stacks that have a tunnel and are not gone, without decoding them."""
+    """Count the hosts of some stacks that have a tunnel and are not gone."""
     return sum(
-        '"tunnel":' in value and '"gone":' not in value
+        _is_exposed(value)
         for stack, digit, body in _labelled(config_maps)
         if stack in stacks and digit in tuple(BUCKETS)
-        for value in map(text, mapping(body.get("data"), "data").values())
+        for key, value in mapping(body.get("data"), "data").items()
+        if key != HEAD
     )
+
+
+def _is_exposed(value: object) -> bool:
+    try:
+        entry = _decoded(value)
+    except (MalformedError, ValueError):
+        return False
+    return bool(entry.get("tunnel")) and not entry.get("gone")
 
 
 def _labelled(config_maps: Iterable[Raw]) -> Iterator[tuple[str, str, Raw]]:

@@ -219,6 +219,7 @@ class Explanation(HostOrPort):
         failure: Why its last change failed; empty if it did not.
         observed: Whether pic has looked at a cluster, and not only at files.
         is_read: Whether pic has asked Pangolin for every way into its resource.
+        namespaces: Those in which pic has looked for its Ingresses; empty for all.
     """
 
     host: str
@@ -238,6 +239,7 @@ class Explanation(HostOrPort):
     failure: str = ""
     observed: bool = True
     is_read: bool = False
+    namespaces: tuple[str, ...] = ()
 
     @property
     def is_kept(self) -> bool:
@@ -315,6 +317,7 @@ class Explainer:
             lookup.failures.get(host, ""),
             bool(self.snapshot.cluster_id),
             live is not None and live.published in entrances,
+            self.settings.namespaces,
         )
 
     def _claimants(self, host: str) -> Iterator[Claimant]:

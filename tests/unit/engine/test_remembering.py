@@ -7,12 +7,14 @@ import pytest
 from pic.backend.state import StateRecord
 from pic.engine import remembering
 from pic.model.ingress import Owner
-from pic.model.names import STACK_ID_LABEL
+from pic.model.names import BUCKET_LABEL, STACK_ID_LABEL, STACK_LABEL
+from pic.model.notices import Reason
 from pic.model.plan import HttpConfig, LiveResource, Plan, Record
 from pic.model.register import Bucket, RecordEntry, Register, RegisterStatus, StateMemory, bucket_of
 from pic.planning.ownership.registering import entry_of_live
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
+from pic.snapshot.register import data
 from tests.support.deployed import (
     CLUSTER,
     STACK,
@@ -23,7 +25,7 @@ from tests.support.deployed import (
     make_state,
     wanted,
 )
-from tests.support.memories import OURS, STACK_ID, entry, register
+from tests.support.memories import NOW, OURS, STACK_ID, entry, register
 
 SETTINGS = Settings(cluster_id=CLUSTER, stack_id=STACK_ID, register_namespace="pic")
 DIGIT = bucket_of(A)
@@ -139,3 +141,24 @@ def test_04_an_object_that_a_tenant_left_without_a_host_keeps_the_one_of_its_nam
 
     assert after.snapshot.state is not None
     assert [(it.host, it.key) for it in after.snapshot.state.hosts] == [(A, wanted(A).key)]
+
+
+@pytest.mark.parametrize(
+    ("digest", "in_state", "is_stale"), [("", 1, False), ("", 2, True), ("0a1b", 1, True)]
+)
+def test_a_bucket_that_a_run_has_planned_but_skipped_is_not_stale(
+    digest: str, in_state: int, *, is_stale: bool
+) -> None:
+    copy = replace(KNOWN, buckets={DIGIT: replace(KNOWN.buckets[DIGIT], serial=in_state)})
+    config_map = {
+        "metadata": {"namespace": "pic", "labels": {STACK_LABEL: STACK, BUCKET_LABEL: DIGIT}},
+        "data": data(copy)[DIGIT],
+    }
+    state = replace(make_state(), buckets={DIGIT: "urn"}, inputs={"urn": config_map})
+    outputs = {"register": {DIGIT: 2}, "digest": digest}
+    before = situation({STACK: KNOWN})
+    before = replace(before, snapshot=replace(before.snapshot, now=NOW))
+
+    after = remembering.with_state(before, state, outputs)
+
+    assert (Reason.REGISTER_STALE in {it.reason for it in after.plan.notices}) is is_stale

@@ -102,3 +102,13 @@ def test_the_objects_that_were_not_listed_are_counted_by_the_register():
     assert assemble.snapshot(raw).unlisted == 0
     # The register has a port besides the hosts.
     assert assemble.snapshot(neighbours.marked(raw, OURS)).unlisted == len(HOSTS)
+
+
+def test_a_host_counts_whatever_became_of_its_dns_record():
+    config_maps = whole_register()
+    values = ('{"tunnel":"t","A":{"gone":"2026"}}', '{"tunnel":"t","gone":"2026"}', '{"tunnel":')
+    for host, value in zip(HOSTS, values, strict=False):
+        config_maps[int(bucket_of(host), 16)]["data"][host] = value
+
+    # The port counts too. The host that is gone and the damaged entry do not.
+    assert register.exposed(config_maps, {LABEL}) == len(HOSTS) + 1 - 2

@@ -173,3 +173,15 @@ def test_a_dns_record_says_what_a_deployment_does_to_it() -> None:
     assert report.as_json(every.explain("a.lan"))["records"] == [
         {"type": "A", "ip": "192.0.2.1", "held": False, "change": "a deployment creates it"}
     ]
+
+
+@pytest.mark.parametrize(
+    ("namespace", "words"),
+    [("moved", "pic:namespaces does not list moved"), ("kept", "no Ingress in pic:namespaces")],
+)
+def test_a_stack_speaks_only_of_the_namespaces_that_it_reads(namespace: str, words: str) -> None:
+    gone = replace(entry(A, gone="2026-01-01T00:00:00Z"), namespace=namespace)
+
+    explanation = explainer(cluster([], [], [gone]), settled(namespaces=("kept",))).explain(A)
+
+    assert report.render(explanation, []).splitlines()[0].endswith(words)
