@@ -167,7 +167,7 @@ class TunnelRef:
 
     @classmethod
     def of_sites(cls, names: Iterable[str]) -> "TunnelRef":
-        """Return the reference to some sites, by their niceIds, which have no comma."""
+        """Return the reference to some sites, by `Site.reference`, which has no comma."""
         return cls(",".join(sorted(set(names))))
 
     @classmethod

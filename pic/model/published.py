@@ -4,7 +4,7 @@
 `pic.targets.pangolin_api.live` makes live resources of it.
 """
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import field
 
 from pic.core.frozen import frozen
@@ -14,6 +14,9 @@ from pic.model.policy import AccessPolicy
 from pic.model.ports import HostOrPort
 from pic.model.resource_id import ResourceId
 
+# In a reference to a site, it comes before the id.
+BY_ID = "#"
+
 
 @frozen
 class Site:
@@ -21,7 +24,8 @@ class Site:
 
     Attributes:
         online: Whether it is connected; always true for a kind that does not report it.
-        checks: Whether it can check the health of targets, as only the kind newt can.
+        checks: Whether it is of the kind newt, which alone checks health and has private hosts.
+        wireguard: Whether it is of that kind, whose targets must be addresses of its own subnet.
     """
 
     id: int
@@ -29,6 +33,13 @@ class Site:
     name: str
     online: bool = True
     checks: bool = True
+    wireguard: bool = False
+
+    @property
+    def reference(self) -> str:
+        """What a `TunnelRef` calls it: its niceId, unless that would read as a list or an id."""
+        is_plain = "," not in self.nice_id and not self.nice_id.startswith(BY_ID)
+        return self.nice_id if is_plain else f"{BY_ID}{self.id}"
 
 
 @frozen
@@ -182,6 +193,7 @@ class Detail:
         policy: The id of the shared policy that decides who passes; 0 for none.
         hides_users: Whether more users may pass than `access` has.
         role_ids: The roles of `access` by their ids, like `user_ids`: a name may not say which.
+        forwarding: How a report words each setting that changes requests, by Pangolin's field.
     """
 
     enabled: bool
@@ -194,6 +206,7 @@ class Detail:
     hides_users: bool = False
     role_ids: frozenset[int] = frozenset()
     user_ids: frozenset[str] = frozenset()
+    forwarding: Mapping[str, str] = field(default_factory=dict)
 
 
 @frozen
@@ -242,6 +255,10 @@ class Published:
         """Return the sites with a niceId, or else with a name: one, none, or an ambiguity."""
         by_id = tuple(site for site in self.sites if site.nice_id == text)
         return by_id or tuple(site for site in self.sites if site.name == text)
+
+    def sites_of(self, references: Iterable[str]) -> list[Site]:
+        """Return the sites of a `TunnelRef`, as far as they exist."""
+        return [site for it in references for site in self.sites if site.reference == it]
 
     def domain_named(self, base: str) -> BaseDomain | None:
         """Return the verified base domain with a name, or None."""

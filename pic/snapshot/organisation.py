@@ -11,7 +11,10 @@ T = TypeVar("T")
 
 def sites(rows: Iterable[Site]) -> list[list[object]]:
     """Return the rows of sites."""
-    return [[it.id, it.nice_id, it.name, it.online, it.checks] for it in rows]
+    # Other sites keep the row that earlier releases wrote, so an upgrade does not rewrite it.
+    return [
+        [it.id, it.nice_id, it.name, it.online, it.checks, *[True] * it.wireguard] for it in rows
+    ]
 
 
 def domains(rows: Iterable[BaseDomain]) -> list[list[object]]:
@@ -85,7 +88,8 @@ def flag(value: object) -> bool:
 def _site(row: Sequence[object]) -> Site:
     # A file of an earlier version does not say whether the site checks health.
     checks = len(row) < 5 or flag(row[4])
-    return Site(number(row[0]), text(row[1]), text(row[2]), flag(row[3]), checks)
+    wireguard = len(row) > 5 and flag(row[5])
+    return Site(number(row[0]), text(row[1]), text(row[2]), flag(row[3]), checks, wireguard)
 
 
 def _domain(row: Sequence[object]) -> BaseDomain:

@@ -44,7 +44,7 @@ class HandMade:
         made.send("POST", "/access-token")
         return made
 
-    def send(self, verb: str, path: str, **body: Any) -> None:
+    def send(self, verb: str, path: str, /, **body: Any) -> None:
         self.reader.request(verb, f"{self.reader.path(self.id)}{path}", "", body)
 
     def row(self) -> PublicResource:

@@ -20,6 +20,11 @@ _PATHS = {
     "health": tuple(name for name in NAMES if name.startswith("health-check-")),
     "rewrite": ("rewrite-path", "rewrite-type"),
 }
+_NO_NEWT = Problem(
+    Reason.TUNNEL_NOT_FOUND,
+    "a private host needs sites of the kind newt, and Pangolin refuses it on any other: name only"
+    " such sites",
+)
 
 
 def unsupported(claims: Sequence[Claim], schema: Schema) -> Iterator[tuple[Claim, str]]:
@@ -47,6 +52,10 @@ class Can:
         """Return a contest with what the target can do."""
         is_private = any(claim.options.access.private for claim in contest.claims)
         claims = tuple(self._said(claim, is_private=is_private) for claim in contest.claims)
+        if is_private and self.schema.access:
+            claims = tuple(
+                it if self._checks(it) else replace(it, tunnel=_NO_NEWT) for it in claims
+            )
         return Contest(contest.host, claims, contest.live)
 
     def _said(self, claim: Claim, *, is_private: bool) -> Claim:

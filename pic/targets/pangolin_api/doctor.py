@@ -6,12 +6,17 @@ self-test writes, to resources of its own.
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from pic.core.errors import FailureClass, PangolinError, TargetError
+from pic.model.notices import Reason
 from pic.model.plan import listed_sites
 from pic.model.ports import Port
-from pic.model.published import BaseDomain, PublicResource, Site
+from pic.model.published import BaseDomain, PublicResource, Published, Site
 from pic.planning.hosts import api_host
+from pic.planning.hosts import resources as planning
+from pic.planning.ownership.memory import Limits, Memory, Ownership, PlanRequest
+from pic.planning.trail import NoticeLog
 from pic.report.findings import UNREACHABLE, USAGE, Finding, failed, passed, run_check, skipped
 from pic.settings.parse import Settings
 from pic.settings.ports import allows
@@ -20,6 +25,7 @@ from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base import plugin_check
 from pic.targets.base.doctor_context import DoctorContext
 from pic.targets.pangolin_api import doctor_features as features
+from pic.targets.pangolin_api import rules
 from pic.targets.pangolin_api.client import client, naming, self_test
 from pic.targets.pangolin_api.client.client import Client, Server
 from pic.targets.pangolin_api.client.connection import Timeouts
@@ -32,7 +38,7 @@ KEY, SITES, DOMAINS, RESOURCES = (
     "pangolin domains",
     "pangolin resources",
 )
-MEMBERS, SELF_TEST = "pangolin members", "self-test"
+MEMBERS, HOSTS, SELF_TEST = "pangolin members", "pangolin hosts", "self-test"
 AFTER = (KEY, MEMBERS, SITES, DOMAINS, RESOURCES)
 CONNECT_SECONDS = 5.0
 _MOST_NAMES = 5
@@ -116,7 +122,10 @@ def _organisation(reader: Reader, settings: Settings, raw: RawSnapshot) -> Itera
     else:
         yield from run_check(KEY, lambda: _rights(reader, resources, settings))
     yield _members(reader)
-    yield _sites(sites, settings)
+    yield (default := _sites(sites, settings))
+    if not default.is_failure and not all(it.checks for it in sites):
+        published = Published(settings.pangolin_url, settings.pangolin_org, sites, domains)
+        yield from _hosts(published, raw, settings)
     yield _domains(domains)
     ours = [row for row in resources if _is_ours(row, settings)]
     yield passed(
@@ -177,8 +186,23 @@ def _sites(sites: Sequence[Site], settings: Settings) -> Finding:
         remedy = f"set pic:defaultTunnel to one of {known}"
         message = f"pic:defaultTunnel is {settings.default_tunnel}, which is no site"
         return failed(SITES, message, remedy, USAGE)
+    named = Published(sites=tuple(sites)).site_named
+    defaults = named(settings.default_tunnel) or [site for it in listed for site in named(it)]
+    if why := min(filter(None, map(rules.unusable, defaults)), default=""):
+        return failed(SITES, f"pic:defaultTunnel cannot be used, since {why}", exit_code=USAGE)
     advice = f"offline: {', '.join(offline[:_MOST_NAMES])}" if offline else ""
     return passed(SITES, f"{len(sites) - len(offline)} of {len(sites)} are online", advice)
+
+
+def _hosts(published: Published, raw: RawSnapshot, settings: Settings) -> Iterator[Finding]:
+    """Fail if a source cannot use its site. Only planning knows which site each one has."""
+    snapshot = replace(assemble.snapshot(raw), published=published, live=())
+    request = PlanRequest(snapshot, settings, "", Memory(Ownership(""), Limits(settings)))
+    notices = NoticeLog()
+    planning.plan(request, rules.ApiRules(snapshot, {}), notices)
+    if found := [it for it in notices.sorted() if it.reason is Reason.TUNNEL_NOT_FOUND]:
+        more = f" (and {len(found) - 1} more like this)" if found[1:] else ""
+        yield failed(HOSTS, f"{found[0].about.title}: {found[0].message}{more}", exit_code=USAGE)
 
 
 def _domains(domains: Sequence[BaseDomain]) -> Finding:

@@ -35,7 +35,7 @@ def needs_lists(published: Published, plan: Plan, *, everything: bool) -> bool:
 
 def _unproven(published: Published, resources: tuple[Resource, ...]) -> Iterator[Resource]:
     sites, domains = _in_use(published.resources)
-    names = {site.nice_id for site in published.sites if site.id in sites}
+    names = {site.reference for site in published.sites if site.id in sites}
     bases = {domain.base for domain in published.domains if domain.id in domains}
     for resource in resources:
         spec = resource.spec

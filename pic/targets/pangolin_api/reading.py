@@ -26,7 +26,7 @@ from pic.model.published import (
 from pic.model.resource_id import ResourceId
 from pic.settings.parse import Settings
 from pic.targets.base.interface import Look, ReadTimeouts
-from pic.targets.pangolin_api import access
+from pic.targets.pangolin_api import access, forwarding
 from pic.targets.pangolin_api.client import client, model, policies, private, readback
 from pic.targets.pangolin_api.client.client import Client, Server
 from pic.targets.pangolin_api.client.connection import IN_FLIGHT, Timeouts
@@ -374,6 +374,7 @@ def _detail(live: model.Live, asked: Access) -> Detail:
         hides_users=live.hides_users,
         role_ids=live.roles,
         user_ids=live.users,
+        forwarding=forwarding.of(fields, is_port=bool(live.port)),
     )
 
 

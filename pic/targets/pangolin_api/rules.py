@@ -17,13 +17,12 @@ from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel
 from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.planning.trail import Problem
 from pic.targets.pangolin_api import members
+from pic.targets.pangolin_api.client import naming
+from pic.targets.pangolin_api.live import is_usual
 
 OFFLINE = "offline"
 _MOST_NAMES = 10
-_WAYS_OUT = {
-    OwnerKind.OTHER_STACK: "another stack of pic made it: remove the host there",
-    OwnerKind.EARLIER: "it belongs to the stack in pic:adoptFrom: remove the host there",
-}
+_OF_EARLIER = "it belongs to the stack in pic:adoptFrom: remove the host there"
 _WAY_OUT = "pic did not make it: delete it in the dashboard of Pangolin, or use another {}"
 _TAKE_OVER = ". To keep it{}, the platform team adds {} to pic:takeOver"
 
@@ -62,16 +61,16 @@ class ApiRules(HostRules):
         return self._found[reference]
 
     def _find(self, reference: str) -> ResolvedTunnel | Problem:
-        if "/" in reference:
+        published = self._published
+        # The name and the niceId of a site may have a comma or a slash.
+        listed = listed_sites(reference)
+        is_one = len(listed) == 1 or (published and published.site_named(reference))
+        names = (reference,) if is_one else listed
+        if any("/" in it and not (published and published.site_named(it)) for it in names):
             return _problem(
                 f"tunnel {reference} names a namespace, but the sites of Pangolin are in none: name"
                 " the site alone"
             )
-        published = self._published
-        # The name of a site may have a comma.
-        listed = listed_sites(reference)
-        is_one = len(listed) == 1 or (published and published.site_named(reference))
-        names = (reference,) if is_one else listed
         if not is_one and not all(names):
             return _problem(f"the list of sites {reference[:80]!r} has an empty name: remove it")
         # A plan from files knows no site, so every name counts as correct.
@@ -82,9 +81,11 @@ class ApiRules(HostRules):
             matches = published.site_named(name)
             if len(matches) != 1:
                 return _problem(_missing(name, matches, published))
+            if why := unusable(matches[0]):
+                return _problem(why)
             sites += matches
         waiting = "" if all(site.online for site in sites) else OFFLINE
-        ref = TunnelRef.of_sites(site.nice_id for site in sites)
+        ref = TunnelRef.of_sites(site.reference for site in sites)
         return ResolvedTunnel(ref, self._organization, waiting)
 
     def not_ready(self, tunnel: ResolvedTunnel) -> str:
@@ -103,8 +104,7 @@ class ApiRules(HostRules):
         return all(site.checks for site in self._sites(tunnel))
 
     def _sites(self, tunnel: TunnelRef) -> list[Site]:
-        published = self._published or Published()
-        return [site for name in tunnel.sites for site in published.site_named(name)]
+        return (self._published or Published()).sites_of(tunnel.sites)
 
     def uncovered(self, placement: Placement) -> Problem | None:
         """Return that the organisation does not cover a host, which Pangolin does not check."""
@@ -148,19 +148,36 @@ class ApiRules(HostRules):
         if not other.published:
             return None
         is_private = other.published.private
-        usual = _WAY_OUT.format("port" if other.port else "host")
-        kept = "" if other.port else " with its protection"
-        usual += "" if is_private else _TAKE_OVER.format(kept, host)
-        usual = _WAYS_OUT.get(kind, usual)
-        others = self._memory.others(host) if self._memory and kind is OwnerKind.OTHER_STACK else ()
-        if stack := next((it.stack for it in others if it.alike and not it.entry.gone), ""):
-            usual = f"stack {stack} made it: remove the host there"
+        if kind is OwnerKind.OTHER_STACK:
+            usual = self._of_stack(host, other)
+        else:
+            usual = _OF_EARLIER if kind is OwnerKind.EARLIER else self._of_stranger(host, other)
         way_out = way_out or self._untaken.get(other.published) or usual
         message = (
             f"the {'private ' * is_private}resource {other.spec.name!r} ({other.name}) of Pangolin"
             f" already exposes {host}, and {way_out}"
         )
         return Problem(Reason.HOST_CONFLICT, message, host)
+
+    def _of_stack(self, host: str, other: LiveResource) -> str:
+        """Return what to do about a resource of another stack, which may be abandoned."""
+        others = self._memory.others(host) if self._memory else ()
+        stack = next((it.stack for it in others if it.alike and not it.entry.gone), "")
+        maker = f"stack {stack}" if stack else "another stack of pic"
+        way_out = f"{maker} made it: remove the host there"
+        name = stack.partition(".")[2] or naming.stack_of(other.name)
+        if not name or (other.published.private and not stack):
+            return way_out
+        also = "" if stack else f" and pic:takeOver to {host}"
+        return f"{way_out}. If that stack will never run again, set pic:adoptFrom to {name}{also}"
+
+    def _of_stranger(self, host: str, other: LiveResource) -> str:
+        """Return what to do about a resource that no stack made."""
+        published = self._published or Published()
+        way_out = _WAY_OUT.format("port" if other.port else "host")
+        if any(hindrance(it, published) for it in published.resources if it.id == other.published):
+            return way_out
+        return way_out + _TAKE_OVER.format("" if other.port else " with its protection", host)
 
     def unknown_member(self, access: Access, host: str) -> Problem | None:
         """Return which role or user the organisation does not have, or that pic cannot tell."""
@@ -174,6 +191,27 @@ class ApiRules(HostRules):
     def canonical(self, access: Access) -> Access:
         """Return the same with the names that Pangolin's answers have."""
         return members.canonical(access, self._published)
+
+
+def unusable(site: Site) -> str:
+    """Return why no host of pic can be on a site; empty if one can."""
+    if not site.wireguard:
+        return ""
+    return (
+        f"site {site.nice_id} is of the kind WireGuard. Pangolin takes only addresses of its subnet"
+        " as targets, and not the name of a Service: use a site of the kind newt"
+    )
+
+
+def hindrance(row: PublicResource, published: Published) -> str:
+    """Return why `pic:takeOver` cannot take a resource, with the remedy; empty if it can."""
+    if sum(it.host == row.host for it in published.resources) > 1:
+        return "several resources have the host: delete the others in the dashboard of Pangolin"
+    if not is_usual(row):
+        return "pic takes only public HTTP, TCP and UDP: delete it in the dashboard of Pangolin"
+    if not row.enabled and row.port:
+        return "it is disabled, and a port cannot be blocked: enable it in the dashboard"
+    return ""
 
 
 def _are_offline(sites: Sequence[str]) -> str:

@@ -39,10 +39,10 @@ def review(
     settings = replace(settings, default_tunnel=site or settings.default_tunnel)
     problems = []
     for finding in doctor.examine(context, settings):
-        # The plugin is of this machine, not of Pangolin.
-        if not finding.is_failure or finding.name == doctor.PLUGIN:
+        # The plugin is of this machine, not of Pangolin, and one host stops no run.
+        if not finding.is_failure or finding.name in (doctor.PLUGIN, doctor.HOSTS):
             continue
-        if finding.name == doctor.SITES and sites:
+        if finding.name == doctor.SITES and sites and not _exists(sites, settings):
             named = f"there is no site {settings.default_tunnel}"
             problem = named if has_site or site else "no site is chosen"
             problems.append(f"{problem}. The sites are {_listed(sites)}: {init} --site NAME")
@@ -83,11 +83,14 @@ def _sites(context: DoctorContext, settings: Settings) -> Sequence[Site]:
         return ()
 
 
+def _exists(sites: Sequence[Site], settings: Settings) -> bool:
+    names = {name for it in sites for name in (it.nice_id, it.name)}
+    return settings.default_tunnel in names or {*listed_sites(settings.default_tunnel)} <= names
+
+
 def _choose(sites: Sequence[Site], settings: Settings, ask: Ask) -> str:
     # A stack that relies on the default of the setting keeps its site.
-    names = {name for it in sites for name in (it.nice_id, it.name)}
-    listed = set(listed_sites(settings.default_tunnel))
-    if not sites or settings.default_tunnel in names or listed <= names:
+    if not sites or _exists(sites, settings):
         return ""
     if len(sites) == 1:
         return sites[0].nice_id

@@ -10,27 +10,26 @@ from dataclasses import replace
 from pic.model import serialise
 from pic.model.access import Health
 from pic.model.plan import Resource, Target, TunnelRef
-from pic.model.published import DetailedTarget, PublicTarget, Published
+from pic.model.published import BY_ID, DetailedTarget, PublicTarget, Published
 from pic.model.resource_id import ResourceId
 
-_UNKNOWN = "#"
 # It equals no check that is asked for.
 _MIXED = Health(path="")
 
 
 def site_name(published: Published, number: int) -> str:
-    """Return the niceId of a site; its number if it does not exist any more."""
+    """Return the reference to a site; its number if it does not exist any more."""
     for site in published.sites:
         if site.id == number:
-            return site.nice_id
-    return f"{_UNKNOWN}{number}"
+            return site.reference
+    return f"{BY_ID}{number}"
 
 
 def site_id(published: Published, reference: str) -> int | None:
     """Return the id of one site of a live or planned tunnel; None if it does not exist."""
-    if reference.startswith(_UNKNOWN):
-        return int(reference.removeprefix(_UNKNOWN))
-    return next((site.id for site in published.sites if site.nice_id == reference), None)
+    if reference.startswith(BY_ID):
+        return int(reference.removeprefix(BY_ID))
+    return next((site.id for site in published.sites if site.reference == reference), None)
 
 
 def placed(

@@ -15,7 +15,7 @@ from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.keys import SECRET_REFS
 from pic.planning.sources.paths import served_path
 from pic.targets.base.interface import StatusRequest
-from pic.targets.pangolin_api import rules
+from pic.targets.pangolin_api import forwarding, rules
 from pic.targets.pangolin_api.live import UNLISTED
 from pic.targets.pangolin_api.sites import site_name
 
@@ -59,6 +59,10 @@ def _is_unmet(notice: Notice, live: LiveResource) -> bool:
 def _row(live: LiveResource, row: PublicResource, published: Published, planned: Spec) -> StatusRow:
     sites = _sites(row, published)
     problems = [*_problems(live, row), *_offline(sites), *_of_access(live, row, planned)]
+    detail = published.details.get(row.id)
+    if sent := detail and detail.forwarding.get(forwarding.PROXY_PROTOCOL):
+        note = f"it sends {sent}, which its backend must expect: the dashboard sets that"
+        problems.append((ReadyState.READY, note))
     # Only a host on the internet has an address that anyone can open.
     has_url = not row.private and not row.port
     blocked = bool(live.spec.http.block_access)

@@ -20,8 +20,10 @@ from pic.planning.hosts import resources, weakening
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings
+from pic.settings.stack_file import short_name
+from pic.targets.pangolin_api import forwarding, rules
 from pic.targets.pangolin_api import live as publishing
-from pic.targets.pangolin_api import rules
+from pic.targets.pangolin_api.client import naming
 
 _SETTING = Ref("Setting", "", "takeOver")
 
@@ -29,7 +31,7 @@ _SETTING = Ref("Setting", "", "takeOver")
 def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     """Return a snapshot in which each resource to take over is the object of its source."""
     published = snapshot.published or Published()
-    rows = {it.host: it for it in _named(snapshot, settings) if not _hindrance(it, published)}
+    rows = {it.host: it for it in _named(snapshot, settings) if not rules.hindrance(it, published)}
     if not rows:
         return snapshot
     rest = tuple(it for it in snapshot.live if not it.published or it.host not in rows)
@@ -51,9 +53,18 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
 
 
 def _named(snapshot: Snapshot, settings: Settings) -> list[PublicResource]:
-    """Return the resources that the setting names, and that no stack of pic has."""
-    hosts = frozenset(settings.take_over)
-    ids = {it.published for it in snapshot.live if it.offered or not it.labels}
+    """Return the resources that the setting names, of no stack or of that in `pic:adoptFrom`.
+
+    Without its register, only the name tells that stack, and a stack of another cluster may have
+    the same. So `pic:adoptFrom` alone takes none of these.
+    """
+    hosts, earlier = frozenset(settings.take_over), short_name(settings.adopt_from)
+    ids = {
+        it.published
+        for it in snapshot.live
+        # Only what is foreign has its niceId for a name.
+        if it.offered or not it.labels or naming.is_of_stack(it.name, earlier)
+    }
     rows = (snapshot.published or Published()).resources
     return [row for row in rows if row.host in hosts and row.id in ids]
 
@@ -82,17 +93,6 @@ def _guard_holds(memory: Memory) -> bool:
     return memory.limits.weakened(len(memory.register.hosts)) == 0
 
 
-def _hindrance(row: PublicResource, published: Published) -> str:
-    """Return why pic takes a resource from no one, with the remedy; empty if it may."""
-    if sum(it.host == row.host for it in published.resources) > 1:
-        return "several resources have the host: delete the others in the dashboard of Pangolin"
-    if not publishing.is_usual(row):
-        return "pic takes only public HTTP, TCP and UDP: delete it in the dashboard of Pangolin"
-    if not row.enabled and row.port:
-        return "it is disabled, and a port cannot be blocked: enable it in the dashboard"
-    return ""
-
-
 def ways_out(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[ResourceId, str]:
     """Return why each resource that the setting names is not taken, by its id."""
     published = snapshot.published or Published()
@@ -101,7 +101,7 @@ def ways_out(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[
         waits += ", and that lets in nobody whom the resource keeps out"
     offers = {it.published for it in snapshot.live if it.offered}
     return {
-        row.id: f"pic:takeOver names it, but {_hindrance(row, published) or waits}"
+        row.id: f"pic:takeOver names it, but {rules.hindrance(row, published) or waits}"
         for row in _named(snapshot, settings)
         if row.id not in offers
     }
@@ -117,11 +117,13 @@ def notices(request: PlanRequest, plan: Plan, told: Sequence[Notice]) -> Iterato
         title = f"the resource {row.name!r} ({row.nice_id}) of Pangolin"
         if live := offers.get(row.id):
             resource = planned[live.key]
-            stays = ", ".join(("its id", *_staying(resource, live)))
+            kept, lost = forwarding.fates(snapshot.published or Published(), row.id, resource)
+            stays = ", ".join(("its id", *kept, *_staying(resource, live)))
             message = (
                 f"pic takes over {title}: it gets a niceId and a name of pic and the targets of"
                 f" its source, and is deleted with that source. It keeps {stays}"
             )
+            message += f". It loses {', '.join(lost)}" if lost else ""
             yield Notice(Reason.RESOURCE_TAKEN_OVER, resource.owners[0].about, message, row.host)
         elif row.host not in conflicts:
             message = f"no source gets {row.host}, so pic leaves {title} unchanged"

@@ -118,7 +118,9 @@ def _doubted(snapshot: Snapshot, look: Look) -> Iterator[ResourceId]:
         is_doubted = live.offered or (
             not memory.is_confirmed(live.host) and memory.kind_of(live) in USABLE
         )
-        if live.shallow and (is_doubted or live.published in look.also):
+        # A port has no login to report, but it may have the PROXY protocol.
+        is_reported = bool(live.port) and live.published in look.entrances
+        if live.shallow and (is_doubted or is_reported or live.published in look.also):
             yield live.published
 
 

@@ -26,6 +26,17 @@ def prefix(stack: str, stack_id: str) -> str:
     return f"{_MARK}{name}-{re.sub('[^A-Za-z0-9]', '', stack_id)[:8] or 'x'}-"
 
 
+def stack_of(nice: str) -> str:
+    """Return the name of a stack as a niceId of pic spells it; empty for any other niceId."""
+    match = re.fullmatch(rf"{_MARK}(.+)-[A-Za-z0-9]{{1,8}}-[0-9a-f]{{{_HASH_LENGTH}}}", nice)
+    return match[1] if match else ""
+
+
+def is_of_stack(nice: str, stack: str) -> bool:
+    """Say whether a stack with a name may have given a niceId, whatever its id is."""
+    return bool(stack) and stack_of(nice) == stack_of(nice_id(stack, "", ""))
+
+
 def nice_id(stack: str, stack_id: str, host: str) -> str:
     """Return the niceId of the resource of a host."""
     return f"{prefix(stack, stack_id)}{_digest(host)}"

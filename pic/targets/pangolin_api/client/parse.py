@@ -72,6 +72,7 @@ def site(row: Raw) -> Site:
         text(row.get("name")),
         online=flag(row.get("online")) is True or kind == _LOCAL,
         checks=kind == _CHECKING,
+        wireguard=kind == "wireguard",
     )
 
 

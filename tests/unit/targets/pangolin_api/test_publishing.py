@@ -219,7 +219,8 @@ def test_two_stacks_do_not_touch_each_other(publisher: Publisher) -> None:
     assert [it.host for it in situation.plan.resources] == [HOST]
     assert messages(situation, Reason.HOST_CONFLICT) == [
         f"the resource '{OTHER}' ({nice}) of Pangolin already exposes {OTHER}, and another stack of"
-        " pic made it: remove the host there"
+        " pic made it: remove the host there. If that stack will never run again, set pic:adoptFrom"
+        " to staging and pic:takeOver to shop.example.com"
     ]
 
 

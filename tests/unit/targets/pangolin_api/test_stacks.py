@@ -66,6 +66,7 @@ def test_a_conflict_names_the_stack_and_other_resources_of_it_are_not_converted(
     publisher.ingresses(api.ingress("web", "other.example.com"))
 
     assert (plan.resources, "stack pic.shop" in said(plan, Reason.HOST_CONFLICT)) == ((), True)
+    assert said(plan, Reason.HOST_CONFLICT).endswith("set pic:adoptFrom to shop")
     assert publisher.situation().snapshot.live == ()
 
 

@@ -3,8 +3,11 @@
 import pytest
 
 from pic.model.notices import Reason
+from pic.planning.sources.annotations import PREFIX
+from pic.run import explaining
+from pic.run.sources import Sources
 from pic.settings.parse import Tenants
-from tests.support.api import ingress
+from tests.support.api import CORE, ingress, service
 from tests.support.hand_made import HOST, HandMade
 from tests.support.publishing import publishing
 
@@ -206,3 +209,94 @@ def test_a_run_that_wrote_only_the_register_is_finished_or_forgotten(publisher):
     publisher.deploy()
 
     assert (publisher.id_of(), publisher.server.reach(HOST)) == (made.id, "login")
+
+
+def test_a_conflict_does_not_name_the_setting_where_it_would_refuse(publisher):
+    made = HandMade.of(publisher.server)
+    publisher.server.store.resource("home", name="Twin", fullDomain=HOST)
+
+    conflict = said(untouched(publisher, made, take_over=()), Reason.HOST_CONFLICT)
+
+    assert ("delete it in the dashboard" in conflict, "takeOver" in conflict) == (True, False)
+
+
+def test_each_setting_that_changes_requests_is_said_to_stay_or_to_go(publisher):
+    headers = [{"name": "X-Team", "value": "top secret"}]
+    made = HandMade.of(publisher.server, stickySession=True, ssl=False, headers=headers)
+    made.send("POST", "", setHostHeader="old.example", tlsServerName="tls.example")
+    site = made.row().targets[0].site
+    check = {"hcEnabled": True, "hcHostname": "x", "hcPort": 80, "hcInterval": 30, "hcMode": "tcp"}
+    route = {"path": "/api", "pathMatchType": "prefix", "rewritePathType": "stripPrefix"}
+    same = {"siteId": site, "ip": "web.prod.svc.cluster.local", "port": 80, "method": "http"}
+    made.send("PUT", "/target", **same, **check)
+    made.send("PUT", "/target", **same | {"ip": "192.0.2.8"}, **check, **route)
+    made.send("PUT", "/target", **same | {"ip": "192.0.2.9"}, enabled=False)
+    publisher.server.report_health("healthy")
+    publisher.ingresses(ingress("web", HOST, host_header="new.example"))
+
+    keeps, _, loses = said(publisher.deploy(), Reason.RESOURCE_TAKEN_OVER).partition("It loses")
+
+    staying = ("sticky", "HTTPS", "tls.example", "X-Team", "health check of web.prod")
+    going = ("old.example", "health check of 192.0.2.8", "route of /api", "rewrite", "192.0.2.9")
+    assert [it for it in (*staying, *going, "top secret") if it in keeps] == [*staying]
+    assert [it for it in (*staying, *going, "top secret") if it in loses] == [*going]
+    live = made.reader.live(made.id)
+    fields = ("stickySession", "ssl", "tlsServerName", "headers", "setHostHeader")
+    assert [live.fields[it] for it in fields] == [
+        True,
+        False,
+        "tls.example",
+        headers,
+        "new.example",
+    ]
+    assert [(it.fields["ip"], it.fields["hcEnabled"]) for it in live.targets] == [
+        (same["ip"], True)
+    ]
+
+
+@pytest.mark.parametrize(("protocol", "is_sent"), [("tcp", True), ("udp", False)])
+def test_take_over_and_explain_tell_of_the_proxy_protocol(publisher, protocol, is_sent):
+    port, reader = f"{protocol}:15432", publisher.client.reader
+    body = {"name": "Mail", "mode": protocol, "proxyPort": 15432}
+    row = reader.request("PUT", f"{reader.org_path}/resource", "", body)
+    HandMade(reader, row["resourceId"], "").send(
+        "POST", "", proxyProtocol=True, proxyProtocolVersion=2
+    )
+    source = service()
+    source["metadata"]["annotations"] = {f"{PREFIX}{protocol}-ports": "15432:80"}
+    source["spec"]["ports"] = [{"port": 80, "protocol": protocol.upper()}]
+    publisher.api.set_objects(f"{CORE}/services", source)
+    settings = {"take_over": (port,), "port_policy": {"prod": (port,)}}
+
+    taken = said(publisher.deploy(**settings), Reason.RESOURCE_TAKEN_OVER)
+
+    world = explaining.read(publisher.config(**settings), Sources(publisher.environment))
+    explained = explaining.explainer(world.situation).explain(port)
+    told = explaining.with_ways_in(world, [explained]).row(explained).message
+    assert [("PROXY protocol (version 2)" in it) for it in (taken, told)] == [is_sent, is_sent]
+
+
+ABANDONED = "pic-old-shop-12345678-0123456789ab"
+
+
+@pytest.mark.parametrize(
+    "settings",
+    [{}, {"adopt_from": "old"}, {"adopt_from": "old.shop", "take_over": ()}],
+    ids=["only the host", "another stack", "only the stack"],
+)
+def test_a_conflict_with_a_stack_without_a_register_names_both_settings(publisher, settings):
+    made = HandMade.of(publisher.server, niceId=ABANDONED)
+
+    conflict = said(untouched(publisher, made, **settings), Reason.HOST_CONFLICT)
+
+    assert conflict.endswith(f"set pic:adoptFrom to old-shop and pic:takeOver to {HOST}")
+
+
+@pytest.mark.parametrize("stack", ["old-shop", "old.shop", "acme/old-shop"])
+def test_both_settings_take_its_host_with_its_protection(publisher, stack):
+    made = HandMade.of(publisher.server, sso=True, niceId=ABANDONED)
+    before = made.entrance()
+
+    [held] = publisher.deploy(adopt_from=stack).plan.held
+
+    assert (held.host, publisher.id_of(), made.entrance()) == (HOST, made.id, before)

@@ -1,0 +1,116 @@
+"""Words the settings of a resource that change how requests reach its backends. No I/O.
+
+A take-over says which of them stay. The value of a header may be a secret, so only its name shows.
+"""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+
+from pic.core.json_values import Raw, integer, text
+from pic.model.access import header_lines
+from pic.model.plan import Resource, Target
+from pic.model.published import Published
+from pic.model.resource_id import ResourceId
+from pic.targets.pangolin_api import sites
+
+PROXY_PROTOCOL = "proxyProtocol"
+# The part of `Access` that replaces each of these fields.
+_PARTS = {
+    "setHostHeader": "host_header",
+    "tlsServerName": "tls_server_name",
+    "stickySession": "sticky",
+    "headers": "headers",
+    "responseHeaders": "response_headers",
+}
+_UNREAD = "the settings that pic has not read"
+
+
+def of(fields: Raw, *, is_port: bool) -> dict[str, str]:
+    """Return the words for each setting that is not as on a new resource, by its field."""
+    balancing = text(fields.get("loadBalancingStrategy"))
+    words = {
+        "stickySession": _is_on(fields, "stickySession") and "sticky sessions",
+        "loadBalancingStrategy": balancing not in ("", "wrr") and f"load balancing by {balancing}",
+        **(_of_port(fields) if is_port else _of_host(fields)),
+    }
+    return {name: it for name, it in words.items() if isinstance(it, str) and it}
+
+
+def _is_on(fields: Raw, name: str) -> bool:
+    return fields.get(name) in (True, 1)
+
+
+def _of_port(fields: Raw) -> Mapping[str, str | bool]:
+    version = integer(fields.get("proxyProtocolVersion")) or 1
+    # The proxy ignores the setting for UDP.
+    sends = _is_on(fields, PROXY_PROTOCOL) and "udp" not in map(fields.get, ("mode", "protocol"))
+    return {
+        PROXY_PROTOCOL: sends and f"the PROXY protocol (version {version})",
+        "enableProxy": fields.get("enableProxy") is False and "its proxy switched off",
+    }
+
+
+def _of_host(fields: Raw) -> Mapping[str, str | bool]:
+    values = {
+        "setHostHeader": ("the Host header", text(fields.get("setHostHeader"))),
+        "tlsServerName": ("the TLS server name", text(fields.get("tlsServerName"))),
+        "headers": ("request headers", _header_names(fields.get("headers"))),
+        "responseHeaders": ("response headers", _header_names(fields.get("responseHeaders"))),
+        "postAuthPath": ("the path after a login", text(fields.get("postAuthPath"))),
+    }
+    return {
+        "ssl": fields.get("ssl") is False and "HTTPS switched off",
+        **{name: value and f"{word} ({value})" for name, (word, value) in values.items()},
+        "skipToIdpId": bool(fields.get("skipToIdpId")) and "the redirect to an identity provider",
+        "maintenance": _is_on(fields, "maintenanceModeEnabled") and "the maintenance page",
+        "matchBaseDomain": _is_on(fields, "matchBaseDomain") and "the match of its base domain",
+    }
+
+
+def _header_names(rows: object) -> str:
+    return ", ".join(line.partition(":")[0] for line in header_lines(rows))
+
+
+def fates(
+    published: Published, number: ResourceId, resource: Resource
+) -> tuple[list[str], list[str]]:
+    """Return the settings that a resource keeps when a plan takes it over, and those it loses."""
+    detail = published.details.get(number)
+    if detail is None:
+        return [_UNREAD], []
+    asked = resource.spec.access
+    named = {name for name, part in _PARTS.items() if getattr(asked, part) is not None}
+    fated = [
+        (f"{word} in favour of its source", False) if name in named else (word, True)
+        for name, word in detail.forwarding.items()
+    ]
+    planned = {_key(*it): it[1] for it in sites.placed(published, resource, number) or ()}
+    for site, target in sites.in_force(detail.targets):
+        fated += _of_target(target, planned.get(_key(site, target)))
+    idle = (it for it in detail.targets if not it.enabled)
+    wanted = {(it.ip, it.port) for it in resource.spec.targets}
+    fated += [
+        (f"the disabled target {it.ip}:{it.port}", False)
+        for it in idle
+        if (it.ip, it.port) not in wanted
+    ]
+    once = dict.fromkeys(fated)
+    return [it for it, stays in once if stays], [it for it, stays in once if not stays]
+
+
+def _key(site: int, target: Target) -> tuple[int, Target]:
+    """Return what makes a target the same one in Pangolin, as `client.targets.compare` has it."""
+    address = Target(target.ip, target.port, target.method or "http")
+    return site, replace(address, path=target.path, match=target.match)
+
+
+def _of_target(live: Target, planned: Target | None) -> Iterator[tuple[str, bool]]:
+    """Yield the settings of a target, each with whether it stays. They go with their target."""
+    place = f"{live.ip}:{live.port}"
+    if live.health:
+        yield f"the health check of {place}", planned is not None and planned.health is None
+    if live.path and planned is None:
+        yield f"the route of {live.path} to {place}", False
+    if live.rewrite_type:
+        new = planned and (planned.rewrite, planned.rewrite_type)
+        yield f"the rewrite of {live.path}", new == (live.rewrite, live.rewrite_type)
