@@ -294,6 +294,8 @@ def remove(link: Link, number: ResourceId, state: Raw) -> None:
     _refuse_another(number, host, nice_id, state)
     if state.get(UNCLAIMED) and not naming.is_marker(nice_id) and not is_bare:
         return
+    if resource.is_taken(nice_id, state):
+        return
     if number.private:
         private_writing.delete(client.reader, number)
     else:

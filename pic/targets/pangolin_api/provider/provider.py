@@ -115,6 +115,9 @@ class Pangolin(sdk.Provider):
             return sdk.ReadResponse("")
         if not resource.is_same(live.host, text(live.fields.get("niceId")), state):
             return sdk.ReadResponse("")
+        if resource.is_taken(text(live.fields.get("niceId")), state):
+            # With the other marker in the state, a destroy would delete the host of that stack.
+            return sdk.ReadResponse(request.resource_id, request.properties, request.inputs)
         if state and readback.unknown(live, asked):
             # What is unread must not enter the state as absent. The update says what is wrong.
             left = resource.unfinished(given or state, state)

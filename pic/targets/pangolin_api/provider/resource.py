@@ -305,6 +305,13 @@ def is_same(host: str, nice_id: str, state: Raw) -> bool:
     return not state or host == known[0] or nice_id == known[1]
 
 
+def is_taken(nice_id: str, state: Raw) -> bool:
+    """Say whether another stack has given a resource its marker since the engine last wrote it."""
+    known = text(state.get("niceId"))
+    is_marked = naming.is_marker(known) and naming.is_marker(nice_id)
+    return is_marked and known.rpartition("-")[0] != nice_id.rpartition("-")[0]
+
+
 def _normal(properties: Raw) -> dict[str, object]:
     keys = HOST, "niceId", *_PLACE, OBJECT, UNREAD, REPAIRS
     texts = {name: text(properties.get(name)) for name in keys}

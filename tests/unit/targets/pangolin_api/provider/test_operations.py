@@ -312,3 +312,18 @@ def test_an_import_of_a_host_that_is_kept_without_its_secret_leaves_the_lock(ser
     writes(server)
     state = operations.update(link(server, readable=False), number, imported, asked)
     assert (writes(server), differing(state, asked)) == ([], {})
+
+
+@pytest.mark.parametrize(
+    ("nice_id", "stays"),
+    [("pic-shop-0b0b0b0b-0123456789ab", True), ("pic-prod-0a0a0a0a-ba9876543210", False)],
+    ids=["another stack", "this stack"],
+)
+def test_a_delete_only_forgets_what_another_stack_has_adopted(server, nice_id, stays):
+    ours = wanted(nice_id="pic-prod-0a0a0a0a-0123456789ab")
+    number, state = operations.create(link(server), properties(ours))
+    server.ask("POST", f"/resource/{number}", {"niceId": nice_id})
+
+    operations.remove(link(server), number, state)
+
+    assert bool(client_of(server).reader.resources()) is stays
