@@ -29,10 +29,11 @@ from pic.run import fingerprint, reading
 from pic.run.reading import Closer, Reading
 from pic.run.situation import Situation, gather
 from pic.run.stack_config import StackConfig
-from pic.settings.kinds import NAMESPACE
+from pic.settings.kinds import CONFIG_MAP, NAMESPACE
 from pic.snapshot import neighbours
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.interface import ReadTimeouts
+from pic.watch.rivals import Rivals, contested
 from pic.watch.schedule import Verdict
 from pic.watch.store import Store, UnpackedObjects, pack
 
@@ -128,6 +129,11 @@ class Evaluator:
     _secrets: dict[tuple[str, str], Secret] = field(default_factory=dict, init=False)
     # What the last plan has read of single resources; None for one that the next plan reads again.
     _details: Mapping[ResourceId, SingleReading | None] = field(default_factory=dict, init=False)
+    _rivals: Rivals = field(init=False)
+
+    def __post_init__(self) -> None:
+        """Begin without a host that waits for another stack."""
+        self._rivals = Rivals(self.config, self.transport)
 
     def refresh(self) -> None:
         """Read the id of the cluster, the CRD's schema and the Secrets, which no follower watches.
@@ -164,6 +170,18 @@ class Evaluator:
         """Ask again for some of the awaited Secrets, in turns, and say whether one has changed."""
         return self._read_again(self.awaited_secrets[:SECRETS_A_CHECK])
 
+    @property
+    def awaited_hosts(self) -> frozenset[str]:
+        """The hosts of the last plan that another stack has."""
+        return self._rivals.hosts
+
+    def check_rivals(self) -> bool:
+        """Say whether another stack may have given up one of the awaited hosts."""
+        is_due = self._rivals.check()
+        if is_due:
+            self._evaluation = None
+        return is_due
+
     def _read_again(self, keys: Sequence[tuple[str, str]]) -> bool:
         before = {key: self._secrets.pop(key) for key in keys}
         found = secrets.read_all(self.transport, keys)
@@ -199,6 +217,7 @@ class Evaluator:
         self._evaluation, self._version = _evaluation(situation), version
         self._next_change = situation.plan.next_change
         self._secrets, self._details = dict(situation.snapshot.secrets), _details(situation)
+        self._rivals.wait_for(contested(situation), self._register.get(CONFIG_MAP, ()))
         self.plan_count += 1
         return self._compare(self._evaluation), situation.plan
 

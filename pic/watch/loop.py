@@ -4,6 +4,8 @@ Everything here happens in the main thread. The followers and signal handlers wa
 also wakes up when the schedule, a run or the Lease needs it.
 """
 
+import os
+import socket
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from enum import Enum
@@ -13,11 +15,12 @@ from pic.core.errors import ClusterError
 from pic.core.json_values import text
 from pic.core.logs import Log
 from pic.model.plan import Plan
-from pic.watch import memory, schedule
+from pic.watch import memory, presence, schedule
 from pic.watch.evaluation import Evaluator
 from pic.watch.health import Health
 from pic.watch.leader import Leader
 from pic.watch.lookout import Lookout
+from pic.watch.presence import Presence
 from pic.watch.run_report import RunReport
 from pic.watch.runs import Runs
 from pic.watch.schedule import Action, Intervals, ScheduleState
@@ -28,6 +31,8 @@ from pic.watch.wakeup import Wakeup
 RENEWAL_SECONDS, SETTINGS_SECONDS = 2.0, 10.0
 # The same for the Secrets that hosts wait for, which pic may not watch.
 SECRETS_SECONDS = 10.0
+# The same for the hosts that another stack has. One that moves here is down for that long.
+RIVALS_SECONDS = 2.0
 
 
 class StopReason(Enum):
@@ -45,6 +50,7 @@ class Loop:
         leader: None if this is the only watcher.
         clock: Seconds that never go back.
         settings_changed: Says whether the settings differ from those at the start, and are valid.
+        up: The command that deploys this stack with the settings of this watcher.
     """
 
     store: Store
@@ -57,6 +63,8 @@ class Loop:
     clock: Callable[[], float]
     intervals: Intervals = field(default_factory=Intervals)
     settings_changed: Callable[[], bool] = lambda: False
+    up: str = "pic up"
+    presence: Presence | None = None
     state: ScheduleState = field(default_factory=ScheduleState)
     _lookout: Lookout = field(init=False)
     _leading: bool | None = field(default=None, init=False)
@@ -84,10 +92,13 @@ class Loop:
                     reason = "the settings have changed"
                     break
                 self.wakeup.wait(self._round() - self.clock())
+        except Exception:
+            reason = "the watcher has failed"
+            raise
         finally:
-            # Also after an error: Python would wait for the thread that reads its output.
+            # Also after an error: Python would wait for the threads that read their output.
             self.runs.dismiss()
-        self._finish(reason)
+            self._finish(reason)
         return StopReason.STOPPED if self.wakeup.stop_requested else StopReason.SETTINGS
 
     def _settings_differ(self) -> bool:
@@ -107,9 +118,10 @@ class Loop:
         self.health.beat(self.clock())
         # First the Lease, because a watcher that has lost it must not start a run.
         self._hold_lease()
+        self._announce()
         check_at = self._check_run()
         self._take_updates()
-        self._check_secrets()
+        self._check_unwatched()
         until = self._act()
         # Only now: the plan is gone, and a run has not waited for this.
         if self._has_planned:
@@ -134,6 +146,16 @@ class Loop:
         self._leading, self._lease_problem = leading, problem
         if not leading:
             self.runs.stop(self.clock(), "this watcher has lost the Lease")
+
+    @property
+    def _may_run(self) -> bool:
+        return self.leader is None or bool(self._leading)
+
+    def _announce(self) -> None:
+        if self.presence is None or not self._may_run:
+            self._due_at.pop("presence", None)
+        elif self._is_due("presence", presence.RENEWAL_SECONDS):
+            self.presence.announce(f"pid {os.getpid()} on {socket.gethostname()}")
 
     def _check_run(self) -> float:
         """Take in a run that has ended, and return when to check again."""
@@ -167,15 +189,20 @@ class Loop:
         if updates.contact_at is not None:
             self.health.contact(updates.contact_at)
         self.health.queue(schedule.oldest_pending(self.state))
-        may_run = self.leader is None or bool(self._leading)
-        self.state = schedule.with_readiness(self.state, ready=updates.complete and may_run)
+        self.state = schedule.with_readiness(self.state, ready=updates.complete and self._may_run)
 
-    def _check_secrets(self) -> None:
-        if not self.state.ready or self.state.running or not self.evaluator.awaited_secrets:
-            self._due_at.pop("secrets", None)
-        elif self._is_due("secrets", SECRETS_SECONDS) and self.evaluator.check_secrets():
-            now = self.clock()
-            self.state = schedule.after_changes(self.state, now, now)
+    def _check_unwatched(self) -> None:
+        """Ask for what the last plan waits for, and no follower watches."""
+        evaluator = self.evaluator
+        for task, period, awaited, has_changed in (
+            ("secrets", SECRETS_SECONDS, evaluator.awaited_secrets, evaluator.check_secrets),
+            ("rivals", RIVALS_SECONDS, evaluator.awaited_hosts, evaluator.check_rivals),
+        ):
+            if not self.state.ready or self.state.running or not awaited:
+                self._due_at.pop(task, None)
+            elif self._is_due(task, period) and has_changed():
+                now = self.clock()
+                self.state = schedule.after_changes(self.state, now, now)
 
     def _act(self) -> float:
         """Do what the schedule decides, and return when to decide again."""
@@ -211,6 +238,8 @@ class Loop:
         if plan is not None:
             self._report(plan, evaluation.removals)
             self._has_planned = True
+        if self.evaluator.awaited_hosts:
+            self._due_at.setdefault("rivals", now + RIVALS_SECONDS)
         self._last_problem = ""
         verdict = evaluation.verdict
         self.state = schedule.after_evaluation(self.state, now, verdict, self.intervals)
@@ -224,7 +253,7 @@ class Loop:
         notices = [*plan.notices, *self.evaluator.config.remarks]
         for held in plan.held:
             if held.digest not in self._reported_held:
-                command = f"pic up --acknowledge {held.digest}"
+                command = f"{self.up} --acknowledge {held.digest}"
                 self.log(
                     logs.WARN, f"{held.host} waits ({held.verdict}): {command} lets it through"
                 )
@@ -253,6 +282,8 @@ class Loop:
             else:
                 self.wakeup.wait(check_at - self.clock())
         # Only after the run: the next leader may start one at once.
+        if self.presence and self._may_run:
+            self.presence.withdraw()
         if self.leader:
             self.leader.release()
 

@@ -1,7 +1,7 @@
 """Wakes the loop from other threads and from signal handlers.
 
 A signal handler must not take a lock that the interrupted code may hold. So a wakeup is a byte in a
-pipe, on which the loop waits with `select`.
+pipe, on which the loop waits.
 """
 
 import contextlib
@@ -15,7 +15,7 @@ from typing import Self
 
 from pic.core import process_group
 
-# `select` does not accept infinity, which is how long the schedule may want to wait.
+# `poll` does not accept infinity, which is how long the schedule may want to wait.
 MAX_WAIT_SECONDS = 3600.0
 
 
@@ -58,7 +58,10 @@ class Wakeup:
     def wait(self, seconds: float) -> None:
         """Wait for a wakeup, for at most some seconds."""
         timeout = max(0.0, min(seconds, MAX_WAIT_SECONDS))
-        if select.select([self._reader], [], [], timeout)[0]:
+        # `select` fails for a descriptor beyond 1023.
+        waiting = select.poll()
+        waiting.register(self._reader, select.POLLIN)
+        if waiting.poll(timeout * 1000):
             # One read takes all wakeups so far: a Linux pipe holds 64 KiB.
             os.read(self._reader, 65536)
 

@@ -17,6 +17,7 @@ from pic.watch.evaluation import Evaluator
 from pic.watch.health import Health
 from pic.watch.leader import Leader
 from pic.watch.loop import Loop, StopReason
+from pic.watch.presence import Presence
 from pic.watch.runs import RunLimits, Runs
 from pic.watch.schedule import Intervals
 from pic.watch.store import Store
@@ -37,6 +38,7 @@ class WatchConfig:
         environment: The environment of this process and of its runs.
         limits: How long a run may take.
         intervals: When to evaluate and when to start a run.
+        up: The command with which a user deploys the stack with these settings.
     """
 
     config: StackConfig
@@ -44,6 +46,7 @@ class WatchConfig:
     environment: Mapping[str, str]
     limits: RunLimits
     intervals: Intervals
+    up: str
 
     def command(self, report: Path) -> Sequence[str]:
         """Return the command of a run."""
@@ -87,6 +90,8 @@ def watch(
             clock=time.monotonic,
             intervals=watch_config.intervals,
             settings_changed=dependencies.settings_changed,
+            up=watch_config.up,
+            presence=Presence(transport, config, log),
         )
         stack.enter_context(
             follower.following(listings, transport, store, log, settings=config.settings)

@@ -1,13 +1,22 @@
 """Runs two stacks by namespaces through a contested host."""
 
 import re
+import shutil
+import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
+from dataclasses import replace
 
 import pytest
 
 from dev.pangolin_api import Pangolin
+from pic.model.names import STACK_LABEL
+from pic.targets.pangolin_api.client.naming import stack_of
+from tests.engine.destroying import destroy, register
 from tests.engine.published import public_stage
-from tests.engine.stage import open_stage
+from tests.engine.stage import SECONDS, open_stage
+from tests.engine.watcher import watching
+from tests.support.waiting import until
 
 LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
 
@@ -68,3 +77,110 @@ def test_two_stacks_that_create_one_host_in_pangolin_at_once_settle_on_one(plane
     ):
         rows = pangolin.store.resources
         race(one.stage, other.stage, lambda: [it["niceId"] for it in rows.values()])
+
+
+@pytest.fixture(params=["pangolin", "pangolin-api"])
+def pair(request, plane, tools):
+    """Yield two stacks with one register namespace, and a function that lists what is live."""
+    with Pangolin() as pangolin, ExitStack() as stack:
+        if request.param == "pangolin":
+            old, new = (stack.enter_context(open_stage(plane, tools)) for _ in range(2))
+        else:
+            old, new = (
+                stack.enter_context(public_stage(plane, tools, pangolin)).stage for _ in range(2)
+            )
+        new.settings(registerNamespace=old.name, tunnelNamespace=old.name)
+
+        def live():
+            """Return the identity, the maker and the login of each host."""
+            found = {
+                it["spec"]["name"]: (
+                    it["metadata"]["uid"],
+                    it["metadata"]["labels"][STACK_LABEL].removeprefix("pic."),
+                    it["spec"]["httpConfig"]["sso"],
+                )
+                for namespace in old.namespaces
+                for it in old.objects(namespace)
+            }
+            for row in list(pangolin.store.resources.values()):
+                host = row["fullDomain"]
+                if (reach := pangolin.reach(host)) in ("open", "login"):
+                    found[host] = row["resourceId"], stack_of(row["niceId"]), reach == "login"
+            return found
+
+        yield old, new, live
+
+
+def test_a_namespace_moves_between_two_watchers_before_any_resync(pair, record_property):
+    old, new, live = pair
+    moving, host = old.add_namespace(), old.host("shop")
+    old.ingress("stays", "www")
+    old.ingress("shop", "shop", namespace=moving, annotations=LOGIN)
+    assert old.pic("up").code == 0
+    old.settings(namespaces=[old.name], resyncPeriod="1h")
+    new.settings(namespaces=[new.name, moving], resyncPeriod="1h")
+    seen = []
+
+    def has_moved():
+        seen.append((time.monotonic(), live().get(host)))
+        return seen[-1][1] and seen[-1][1][1] == new.name
+
+    with watching(old) as giving, watching(new) as taking:
+        giving.wait_for("waits (outside)")
+        taking.wait_for("HostConflict")
+        [words] = re.findall(r"outside\): pic (up .*) lets it through", "\n".join(giving.lines))
+        assert words.split()[:3] == ["up", "--stack", old.name]
+        old.settings(acknowledge=words.split()[-1])
+        until(has_moved, "the host has moved", SECONDS)
+
+    assert all(state[2] for _, state in seen if state), "it never lacks its login"
+    last = max(at for at, state in seen if state and state[1] == old.name)
+    record_property("outage", round(seen[-1][0] - last, 1))
+
+
+@pytest.mark.parametrize("has_register", [True, False], ids=["register", "no register"])
+def test_the_hosts_of_an_abandoned_stack_are_adopted_or_destroyed(pair, has_register):
+    old, new, live = pair
+    rest, wanted = old.add_namespace(), old.host("www")
+    old.ingress("web", "www", annotations=LOGIN)
+    old.ingress("rest", "rest", namespace=rest)
+    assert old.pic("up").code == 0
+    before = live()
+    for name in () if has_register else [it["metadata"]["name"] for it in config_maps(old)]:
+        old.cluster.delete("ConfigMap", old.name, name)
+    new.settings(namespaces=[old.name])
+
+    flags = ("--config", f"adoptFrom={old.name}")
+    if not has_register and not old.objects():
+        flags += ("--config", f"takeOver={wanted}")
+    adopted = new.pic("up", *flags)
+    assert (adopted.code, live()[wanted]) == (0, (before[wanted][0], new.name, True)), adopted
+
+    # Neither the file nor the state of the old stack is at hand in the project of the new one.
+    stacks = new.workspace.path / "stacks"
+    shutil.copy(stacks / f"Pulumi.{new.name}.yaml", stacks / f"Pulumi.{old.name}.yaml")
+    destroyed = destroy(replace(new, name=old.name), "--config", f"stackId={old.stack_id}")
+    assert (destroyed.code, [*live()], register(old)) == (0, [wanted], {}), destroyed
+
+    # The state of the old stack turns up, and still has the host that was adopted.
+    again = destroy(old) if has_register else old.pulumi("destroy", "--yes", "--run-program")
+    assert [*live()] == [wanted], again
+    # For an operator's object, the hook before the delete fails instead.
+    assert old.objects() or again.code == 0, again
+    assert (new.pic("up").code, live()[wanted][1:]) == (0, (new.name, True))
+
+
+def config_maps(stage):
+    bodies = stage.cluster.all("ConfigMap", stage.name)
+    return [it for it in bodies if it["metadata"]["name"].startswith("pic-")]
+
+
+def test_a_destroy_waits_for_the_watcher_to_stop(stage):
+    stage.ingress("web", "www")
+    with watching(stage) as watcher:
+        watcher.wait_for("Done:")
+        refused = destroy(stage)
+        assert (refused.code, "watcher" in refused.err, len(stage.objects())) == (3, True, 1)
+        assert watcher.terminate() == 0
+
+    assert (destroy(stage).code, stage.objects(), config_maps(stage)) == (0, [], [])

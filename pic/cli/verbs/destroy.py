@@ -8,6 +8,7 @@ from pic.cli import common, deploying
 from pic.core.errors import FailedError
 from pic.model.plan import Plan
 from pic.settings.parse import TargetName
+from pic.watch.presence import Presence
 
 
 def add(verbs: common.Verbs) -> None:
@@ -20,7 +21,8 @@ def add(verbs: common.Verbs) -> None:
         "The first call deletes nothing: it lists what it would delete, and ends with exit code 3"
         " and a digest. A second call with that digest deletes exactly this.\n\n"
         "If a target does not answer, nothing is deleted: exit code 5. If a deletion fails, the"
-        " register stays, and a second destroy finishes the work.",
+        " register stays, and a second destroy finishes the work.\n\n"
+        "While a watcher of the stack runs, nothing is deleted: exit code 3. Stop it first.",
         "  pic destroy --stack old                              list everything, and the digest\n"
         "  pic destroy --stack old --acknowledge 3f1c9a5d0e77   delete it",
     )
@@ -43,6 +45,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
     with deploying.stoppable():
         engine, situation = deploying.read_and_plan(options, environment)
+        presence = Presence(situation.transport, situation.config)
+        presence.refuse_destroy()
         removal = replace(situation, plan=Plan(), changes=driver.full_removal(situation))
         deploying.log_start(removal)
         tell = deploying.progress_reporter(options)
@@ -51,4 +55,6 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
             deploying.conclude(options, removal, result)
         except FailedError as error:
             raise FailedError(f"{error}\nCorrect that, and run pic destroy again.") from error
+        # A watcher that was killed has left its note.
+        presence.withdraw()
     return 0

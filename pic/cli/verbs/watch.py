@@ -4,6 +4,7 @@ import argparse
 import gc
 import os
 import secrets
+import shlex
 import socket
 import sys
 from collections.abc import Iterator, Mapping
@@ -144,6 +145,7 @@ def _watch(
         environment,
         RunLimits(options.run_timeout, options.grace),
         Intervals.of(config.settings),
+        shlex.join(["pic", "up", "--stack", stack, *_settings(options)]),
     )
     # Another process reads the credentials, so this one does not load the Kubernetes client.
     access = listing.resolve(config.settings, environment, in_subprocess=True)
@@ -171,9 +173,12 @@ def _arguments(
 
 def _shared(options: argparse.Namespace) -> list[str]:
     """Return the arguments that give a child the settings of this process."""
-    pairs = [word for pair in options.config for word in ("--config", pair)]
     form = ["--log-format", options.log_format] if options.log_format else []
-    return [*pairs, *form]
+    return [*_settings(options), *form]
+
+
+def _settings(options: argparse.Namespace) -> list[str]:
+    return [word for pair in options.config for word in ("--config", pair)]
 
 
 def _page_command(options: argparse.Namespace, stack: str, file: Path) -> list[str]:

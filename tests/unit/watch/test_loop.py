@@ -15,6 +15,7 @@ from pic.watch.evaluation import Evaluation, Evaluator
 from pic.watch.health import Health
 from pic.watch.leader import Leader
 from pic.watch.loop import Loop, StopReason
+from pic.watch.presence import Presence
 from pic.watch.run_report import RunReport
 from pic.watch.runs import Runs
 from pic.watch.schedule import Verdict
@@ -370,12 +371,13 @@ def test_each_held_change_is_logged_once_and_again_after_it_has_gone() -> None:
     )
     move = Held("b.example.com", notices.Verdict.MOVED, "prod", "prod", "team", "why", "22" * 8)
     stage.evaluator.held = [(weak,), (weak, move), (), (weak,)]
+    up = stage.loop.up = "pic up --stack prod"
 
     for _ in range(4):
         stage.loop._evaluate()  # noqa: SLF001
 
-    line = f"a.example.com waits (weakened): pic up --acknowledge {'11' * 8} lets it through"
-    other = f"b.example.com waits (moved): pic up --acknowledge {'22' * 8} lets it through"
+    line = f"a.example.com waits (weakened): {up} --acknowledge {'11' * 8} lets it through"
+    other = f"b.example.com waits (moved): {up} --acknowledge {'22' * 8} lets it through"
     assert stage.lines == [line, other, line]
 
 
@@ -407,3 +409,55 @@ def test_an_awaited_secret_is_asked_for_now_and_then_and_evaluated_once_it_is_th
     assert [it - checks[0] for it in checks] == [0, 10, 20]
     # No second refresh: the check is no resync, which would repeat work that has failed.
     assert stage.events == [LEADS, "refresh", *[("evaluate", None), ("ended", 0)] * 2]
+
+
+def test_a_host_of_another_stack_is_asked_for_every_two_seconds_until_it_is_free():
+    class Awaiting(ScriptedEvaluator):
+        awaited_hosts = frozenset({"a.example.com"})
+
+        def check_rivals(self):
+            checks.append(stage.wakeup.now)
+            if len(checks) == 3:
+                self.awaited_hosts = frozenset()
+            return len(checks) == 3
+
+    checks = []
+    stage = Stage([IN_SYNC, DIFFERS])
+    stage.loop.evaluator = Awaiting(stage.store, stage.events, stage.results)
+    stage.fill()
+
+    stage.play(*[do_nothing] * 5, stage.end)
+
+    assert [it - 100 for it in checks] == [0, 2, 4]
+    assert ("start", pytest.approx(105, abs=1)) in stage.events
+
+
+@pytest.mark.parametrize("leader", [None, [True], [False]], ids=["alone", "leader", "standby"])
+def test_only_a_watcher_that_deploys_says_that_it_is_there(leader):
+    class Logging(Presence):
+        def announce(self, watcher):
+            told.append(bool(watcher))
+
+        def withdraw(self):
+            told.append(False)
+
+    told = []
+    stage = Stage([], leader=leader)
+    stage.loop.presence = Logging(stage.evaluator.transport, stage.evaluator.config)
+
+    stage.play(lambda: setattr(stage.wakeup, "now", 131.0))
+
+    assert told == ([] if leader == [False] else [True, True, False])
+
+
+def test_a_watcher_that_fails_stops_its_run_first():
+    def fail():
+        raise ValueError("a defect")
+
+    stage = Stage([DIFFERS])
+    stage.fill()
+
+    with pytest.raises(ValueError, match="a defect"):
+        stage.play(fail, stage.end)
+
+    assert stage.events[-2:] == [("stop", "the watcher has failed"), ("ended", 0)]

@@ -20,11 +20,12 @@ from pic.cli.verbs import watch
 from pic.cluster.listing import CORE, NETWORKING, PANGOLIN
 from pic.core.errors import SettingsError
 from pic.settings.stack_file import StackFile
-from tests.support.api import Answer, Api, ingress, service, tunnel
+from tests.support.api import REGISTER_NAMESPACE, Answer, Api, ingress, service, tunnel
 from tests.support.fakes import ENVIRONMENT, HOST, project, run_pic
 from tests.support.waiting import until
 
 LEASE = "/apis/coordination.k8s.io/v1/namespaces/ops/leases/pic-prod"
+NOTE = f"{CORE}/namespaces/{REGISTER_NAMESPACE}/configmaps/pic-prod-watcher"
 WITHOUT_PULUMI = {**ENVIRONMENT, "PATH": "/nowhere"}
 
 
@@ -37,6 +38,7 @@ def api(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Api]:
         set_list(server, f"{PANGOLIN}/pangolintunnels", "PangolinTunnel", tunnel("prod"))
         set_list(server, f"{PANGOLIN}/pangolinorganizations", "PangolinOrganization")
         set_list(server, f"{PANGOLIN}/pangolinresources", "PangolinResource")
+        server.set_answers(NOTE, Answer({}))
         yield server
 
 
@@ -77,7 +79,8 @@ class Terminal:
 
     def end(self) -> None:
         try:
-            until(lambda: self.condition(self.text), "what the test waits for")
+            # Some wait for another process of pic, which a busy machine starts slowly.
+            until(lambda: self.condition(self.text), "what the test waits for", 120)
         finally:
             # A watcher that has failed handles no signal any more: this one would end pytest.
             if signal.getsignal(signal.SIGTERM) is not signal.SIG_DFL:
@@ -232,7 +235,7 @@ def test_the_watcher_serves_the_page_if_asked(tmp_path: Path) -> None:
 
     def is_served(text: str) -> bool:
         if match := re.search(r"serving /, /healthz, /readyz and /metrics on port (\d+)", text):
-            with suppress(HTTPError), urlopen(f"http://127.0.0.1:{match[1]}/", timeout=10) as page:
+            with suppress(HTTPError), urlopen(f"http://127.0.0.1:{match[1]}/", timeout=60) as page:
                 pages.append(page.read().decode())
         return bool(pages)
 

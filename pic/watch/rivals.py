@@ -1,0 +1,99 @@
+"""Notices when another stack gives up a host that this stack asks for.
+
+No follower sees that: roles grant only `list` on the registers, and Pangolin sends no events. So
+the watcher asks for the buckets of those hosts, but only while there are any.
+"""
+
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass, field
+
+from pic.cluster import listing
+from pic.cluster.listing import Listing, Transport
+from pic.core.errors import ClusterError
+from pic.core.json_values import Raw, mapping, text
+from pic.model import names
+from pic.model.notices import Reason
+from pic.model.plan import Family
+from pic.model.register import bucket_of
+from pic.planning.ownership.memory import OwnerKind
+from pic.run.situation import Situation
+from pic.run.stack_config import StackConfig
+from pic.settings.kinds import CONFIG_MAP, Kind, register_namespace
+
+_CONFIG_MAPS = Kind(CONFIG_MAP, "", "configmaps", "to read the register")
+_CONFLICTS = (Reason.HOST_CONFLICT, Reason.RECORD_CONFLICT, Reason.RECORD_EXISTS)
+# A lasting conflict must not make each check read whole registers.
+BUCKETS_A_CHECK = 4
+# A stack writes its register before it deletes a host. So after a change, a plan is due at each of
+# these checks as well.
+FOLLOW_UPS = frozenset({1, 2, 3, 4, 6, 8, 12, 16, 32, 64})
+
+
+def contested(situation: Situation) -> frozenset[str]:
+    """Return the hosts that a plan would expose, or give a record, if another stack let it."""
+    asked = {it.host for it in situation.plan.notices if it.host and it.reason in _CONFLICTS}
+    if not asked:
+        return frozenset()
+    memory = situation.memory
+    lives = (it for it in situation.snapshot.live if it.host in asked)
+    found = {it.host for it in lives if memory.kind_of(it) is OwnerKind.OTHER_STACK}
+    if others := memory.neighbours:
+        found |= {it for it in asked if others.hosts(it)}
+        found |= {it for it in asked for family in Family if others.records(f"{it}/{family}")}
+    return frozenset(found)
+
+
+@dataclass
+class Rivals:
+    """The hosts of other stacks that the last plan waits for.
+
+    Attributes:
+        hosts: Those hosts.
+    """
+
+    config: StackConfig
+    transport: Transport
+    hosts: frozenset[str] = field(default=frozenset(), init=False)
+    # What the other stacks had in the bucket of each host; the one asked for longest ago is first.
+    _buckets: dict[str, dict[str, object]] = field(default_factory=dict, init=False)
+    _checks: int = field(default=0, init=False)
+
+    def wait_for(self, hosts: frozenset[str], config_maps: Collection[Raw]) -> None:
+        """Take the hosts of a new plan, and the registers that it was made from."""
+        digits = {bucket_of(it) for it in hosts}
+        ordered = [it for it in (*self._buckets, *sorted(digits)) if it in digits]
+        buckets = {digit: self._of_others(config_maps, digit) for digit in ordered}
+        if (hosts, buckets) != (self.hosts, self._buckets):
+            self._checks = 0
+        self.hosts, self._buckets = hosts, buckets
+
+    def check(self) -> bool:
+        """Say whether a host may have become free, by one request."""
+        self._checks += 1
+        digits = list(self._buckets)[:BUCKETS_A_CHECK]
+        before = {digit: self._buckets.pop(digit) for digit in digits}
+        found = self._read(digits) or before
+        self._buckets.update(found)
+        if found != before:
+            self._checks = 0
+        return found != before or self._checks in FOLLOW_UPS
+
+    def _read(self, digits: Collection[str]) -> dict[str, dict[str, object]]:
+        """Return some buckets; none if they cannot be read, which the next plan reports."""
+        namespace = register_namespace(self.config.settings)
+        selector = f"{names.BUCKET_LABEL} in ({','.join(digits)})"
+        collection = Listing(_CONFIG_MAPS, namespace, selector)
+        try:
+            bodies = listing.list_objects(self.transport, collection) if namespace else []
+        except ClusterError:
+            return {}
+        return {digit: self._of_others(bodies, digit) for digit in digits}
+
+    def _of_others(self, config_maps: Iterable[Raw], digit: str) -> dict[str, object]:
+        found: dict[str, object] = {}
+        for body in config_maps:
+            labels = mapping(mapping(body.get("metadata"), "metadata").get("labels"), "labels")
+            stack = text(labels.get(names.STACK_LABEL))
+            if labels.get(names.BUCKET_LABEL) == digit and stack != self.config.label:
+                found[stack] = body.get("data")
+        return found
