@@ -39,6 +39,7 @@ from pic.model.register import HostEntry, Register, StateMemory
 from pic.model.resource_id import NO_ID, ResourceId
 from pic.model.secrets import Secret
 from pic.model.servers import Server
+from pic.model.unused import Unused
 from pic.model.writes import Writes
 
 # As in `pic:targets`: the targets whose contents a snapshot has fields for.
@@ -435,6 +436,7 @@ class Snapshot:
         secrets: The Secrets that sources name, by namespace and name, as far as the run has asked.
         servers: What pic depends on and no setting names, by `servers.key_of` of each name.
         writes: The record of writes of each stack, by its label.
+        unused: The Services, Namespaces, IngressClasses and Gateways with annotations of pic.
     """
 
     cluster_id: str = ""
@@ -464,6 +466,7 @@ class Snapshot:
     unlisted: int = 0
     servers: Mapping[str, Server] = field(default_factory=dict)
     writes: Mapping[str, Writes] = field(default_factory=dict)
+    unused: tuple[Unused, ...] = ()
 
     @property
     def silent(self) -> Unanswered | None:
