@@ -67,6 +67,20 @@ def test_a_given_service_learns_that_no_policy_allows_its_port(stack, api, serve
     assert "PortNotAllowed" in outcome.said("WARNING")
 
 
+def test_the_source_ranges_of_a_given_service_hold_its_port(stack, api, server):
+    given = service("db", PORTS)
+    given["spec"] = {**given["spec"], "loadBalancerSourceRanges": ["192.0.2.0/24"]}
+    api.set_objects(f"{CORE}/services", given)
+    arguments = {"port_policy": {"prod": ["tcp:15432"]}, "foreign_protection": "hold"}
+
+    outcome = stack.pulumi(
+        "preview", lambda: expose(server, "kubernetes:core/v1:Service", given, **arguments)
+    )
+
+    assert outcome.outputs["hosts"] == {}
+    assert "loadBalancerSourceRanges" in outcome.said("WARNING")
+
+
 def test_a_preview_shows_a_host_whose_secret_is_still_to_come_but_no_run_exposes_it(stack, server):
     def program():
         body = apis.ingress("web", HOST, pincode_secret_ref="door")  # noqa: S106 - a name

@@ -78,6 +78,19 @@ def test_a_field_that_planning_does_not_read_does_not_count_as_a_change() -> Non
     assert (store.change_count, wakeups.count) == (1, 1)
 
 
+@pytest.mark.parametrize(("key", "changes"), [("pangolin.ingress.k8s.io/tcp-ports", 3), ("a", 1)])
+def test_source_ranges_count_as_a_change_only_of_a_service_that_lists_ports(
+    key: str, changes: int
+) -> None:
+    store, wakeups = new_store(SERVICES_A)
+    for ranges in (["0.0.0.0/0"], ["192.0.2.0/24"], []):
+        body = raw_service("db", type="LoadBalancer", loadBalancerSourceRanges=ranges)
+        body["metadata"] = {"namespace": "a", "name": "db", "annotations": {key: "5432"}}
+        store.put(SERVICES_A, "a/db", pack(kinds.SERVICE, body))
+
+    assert (store.change_count, wakeups.count) == (changes, changes)
+
+
 def test_a_list_with_the_same_objects_does_not_count_as_a_change() -> None:
     store, _ = new_store(SERVICES_A)
     for _ in range(2):

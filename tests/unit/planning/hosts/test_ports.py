@@ -217,9 +217,7 @@ def test_a_live_port_stays_open_and_is_warned_of_if_its_service_gets_ranges(
     live: Publisher,
 ) -> None:
     body = service()
-    body["metadata"]["annotations"]["service.beta.kubernetes.io/load-balancer-source-ranges"] = (
-        "192.0.2.0/24"
-    )
+    body["spec"]["loadBalancerSourceRanges"] = ["192.0.2.0/24"]
     have(live, body)
 
     plan = live.situation(foreign_protection=ForeignProtection.HOLD).plan

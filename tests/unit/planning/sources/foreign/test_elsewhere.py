@@ -11,7 +11,6 @@ from pic.model.plan import Plan
 from pic.planning.explain import moving
 from pic.planning.sources.annotations import PREFIX
 from pic.report import move_report
-from pic.run import planning
 from pic.snapshot import assemble
 from tests.support.fakes import run_pic
 from tests.support.routes import THROUGH, World, ingress, with_metadata
@@ -42,8 +41,10 @@ def world(**values: object) -> World:
 
 
 def planned(*objects: Object, **values: object) -> Plan:
+    """Return the plan, which is also that of a snapshot file."""
     place = world(**values)
-    return planning.plan_for(place.config, assemble.snapshot(place.raw(*objects)))
+    place.see(*objects)
+    return place.plan
 
 
 def moved(name: str, *objects: Object, **values: object) -> moving.Moves:
