@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
+from pic.core import lists
 from pic.core.text import not_filled_in
 from pic.model import names
 from pic.model.notices import Reason
@@ -70,9 +71,9 @@ def _entries(key: str, value: str) -> Iterator[Entry]:
 
 def _words(value: str) -> Iterator[str]:
     """Yield the entries of a list with commas, in lines, or in the syntax of YAML."""
-    bare = re.sub(r"""(?m)#.*|^[ \t]*- |["'\[\]{}]""", "", value)
+    bare = re.sub(r"""#.*|["'\[\]{}]""", "", value).replace(";", ",")
     # Blanks alone separate nothing: `15432 5432` would open a port that was meant as a backend.
-    for item in re.split(r"[,;\n]", bare):
+    for item in lists.items(bare):
         if word := "".join(part.strip() for part in re.split(r"([:-])", item)):
             yield word
 

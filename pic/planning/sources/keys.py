@@ -59,7 +59,7 @@ _ACCESS_KEYS = (
     Key(
         "visibility",
         "public, private",
-        "private publishes only to Pangolin's clients, for sso-roles and sso-users",
+        "private publishes only to Pangolin's clients, for administrators, sso-roles and sso-users",
         HOLDS,
     ),
     Key("host-header", "a host name", "sets the host that backends see", HOLDS),
