@@ -215,13 +215,16 @@ def _port_variables(settings: Settings) -> dict[str, str]:
         cel.text(namespace): "[" + ", ".join(map(_span, texts)) + "]"
         for namespace, texts in sorted(settings.port_policy.items())
     }
-    plain, entry = cel.whole("[-a-z0-9:, ]*"), cel.whole("[0-9]{1,5}(?::[-a-z0-9]+)?")
+    plain = cel.whole("[-a-z0-9:, ]*")
+    entry = cel.whole("[0-9]{1,5}(?:-[0-9]{1,5})?(?::[-a-z0-9]+)?")
+    # A range is refused if one of its ends is outside the policy.
     refused = (
         f"(!{_value(key)}.matches({plain}) ? [] : {_value(key)}.split(',').map(it, it.trim())"
-        f".filter(it, it.matches({entry})).map(it, int(it.split(':')[0]))"
-        ".filter(port, !variables.spans[?request.namespace].orValue([]).exists(span,"
-        f" span[0] == {kind} && span[1] <= port && port <= span[2]))"
-        f".map(port, '{protocol}:' + string(port)))"
+        f".filter(it, it.matches({entry})).map(it, it.split(':')[0])"
+        ".filter(ports, ports.split('-').exists(port,"
+        " !variables.spans[?request.namespace].orValue([]).exists(span,"
+        f" span[0] == {kind} && span[1] <= int(port) && int(port) <= span[2])))"
+        f".map(ports, '{protocol}:' + ports))"
         for kind, (protocol, key) in enumerate(keys.items())
     )
     read = cel.texts([*keys.values(), f"{PREFIX}enabled"])

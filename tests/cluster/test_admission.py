@@ -332,6 +332,8 @@ def test_a_service_gets_only_the_ports_of_its_namespace(gate: Gate) -> None:
         "listed": service("shop", tcp_ports="15432:5432", udp_ports="5000, 5010:dns"),
         "off": service("web", tcp_ports="15432", enabled="false"),
         "comment": service("shop", tcp_ports="15432 # not 1, 22"),
+        "range": service("shop", udp_ports="5000-5002, 5008-5010:1-3"),
+        "udp:5009-5011": service("shop", udp_ports="5009-5011"),
         "tcp:22": service("shop", tcp_ports="15432:5432, 22:ssh"),
         "udp:15432": service("shop", udp_ports="15432"),
         "udp:5011": service("shop", udp_ports="5011:5000"),

@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from itertools import chain
+from itertools import chain, islice
 from typing import NamedTuple, TypeVar
 
 from pic.core.frozen import frozen
@@ -25,7 +25,7 @@ from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.keys import SECRET_REFS
 from pic.planning.sources.selection import Selected
-from pic.planning.trail import FullTrail, Problem
+from pic.planning.trail import MOST_PORTS, FullTrail, Problem
 from pic.settings.parse import Settings
 
 # Each index is made in one pass. Explaining every host of a large cluster then takes one step a
@@ -124,7 +124,9 @@ class Lookup:
 
 def _rules(ingress: Ingress) -> Mapping[str, str]:
     rules: dict[str, str] = {}
-    for rule in (it for it in ingress.rules if it.host):
+    # A Service may list thousands of ports. Those that get a row have a fate.
+    most = MOST_PORTS if ingress.kind == SERVICE else None
+    for rule in (it for it in islice(ingress.rules, most) if it.host):
         rules.setdefault(rule.host if rule.port else normalised(rule.host), rule.host)
     return rules
 
