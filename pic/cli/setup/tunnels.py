@@ -24,9 +24,8 @@ Tunnels = Mapping[str, Sequence[str]]
 
 
 def read(transport: Transport, settings: Settings) -> Tunnels | None:
-    """Return the tunnels; None if the settings name their namespaces, or pic cannot list them."""
-    named = settings.tunnel_namespace or settings.tunnel_namespaces
-    if named or not settings.uses_operator:
+    """Return the tunnels; None if they depend on the Ingress, or pic cannot list them."""
+    if settings.tunnel_namespaces or not settings.uses_operator:
         return None
     try:
         listed = listing.list_objects(transport, listing.Listing(BY_NAME[TUNNEL]))
@@ -41,7 +40,8 @@ def read(transport: Transport, settings: Settings) -> Tunnels | None:
 
 def choose(tunnels: Tunnels, settings: Settings, ask: Ask) -> dict[str, str]:
     """Return the settings for the namespace of the tunnels and for the default one among them."""
-    namespace = _namespace(tuple(tunnels), settings, ask) if tunnels else ""
+    is_open = tunnels and not settings.tunnel_namespace
+    namespace = _namespace(tuple(tunnels), settings, ask) if is_open else ""
     if not namespace:
         return {}
     names, default = tunnels[namespace], settings.default_tunnel
@@ -71,7 +71,8 @@ def _one_of(names: Sequence[str], question: str, ask: Ask) -> str:
 def still_needed(tunnels: Tunnels, settings: Settings, stack: str) -> Sequence[str]:
     """Return why the stack exposes no new host, with the remedy; nothing if it can expose one."""
     namespace, default = settings.tunnel_namespace, settings.default_tunnel
-    if namespace and default in tunnels[namespace]:
+    # Whoever names a namespace without tunnels is about to create them.
+    if namespace and default in tunnels.get(namespace, (default,)):
         return ()
     if namespace:
         return (

@@ -278,7 +278,9 @@ def test_the_answers_lead_to_a_tunnel_that_exists(
     assert result.text.endswith(READY)
 
 
-@pytest.mark.parametrize("given", [{"clusterId": THIS_CLUSTER}, {"defaultTunnel": "lab"}])
+@pytest.mark.parametrize(
+    "given", [{"clusterId": THIS_CLUSTER}, {"defaultTunnel": "lab"}, {"tunnelNamespace": "net"}]
+)
 def test_a_default_tunnel_of_the_stack_stays_and_init_says_that_it_is_missing(
     tmp_path: Path, given: dict[str, object]
 ) -> None:
