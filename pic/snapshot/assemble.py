@@ -35,7 +35,16 @@ from pic.settings.kinds import (
     SERVICE,
     TUNNEL,
 )
-from pic.snapshot import gateway, http_route, misplaced, pangolin, parse, register, security_policy
+from pic.snapshot import (
+    gateway,
+    http_route,
+    misplaced,
+    pangolin,
+    parse,
+    register,
+    security_policy,
+    unused,
+)
 from pic.snapshot.pangolin import SCHEMA_TARGETS
 
 if TYPE_CHECKING:
@@ -153,6 +162,7 @@ class _Assembly:
             now=parse.timestamp(self.raw.now),
             files=self.raw.files,
             servers=self.raw.servers,
+            unused=tuple(unused.among(self.raw.objects)),
         )
 
     def gateway_api(self) -> Snapshot:

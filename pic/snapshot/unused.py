@@ -3,6 +3,8 @@
 No I/O.
 """
 
+from collections.abc import Iterator, Mapping, Sequence
+
 from pic.core.json_values import Raw, text
 from pic.model import names
 from pic.model.ingress import ParentRef
@@ -10,7 +12,7 @@ from pic.model.notices import Ref
 from pic.model.unused import Unused
 from pic.planning.dns import requests
 from pic.planning.sources import annotations
-from pic.settings.kinds import BY_NAME
+from pic.settings.kinds import BY_NAME, INGRESS_CLASS, LISTENER_SET, NAMESPACE
 from pic.snapshot import misplaced
 from pic.snapshot.gateway import kind_of
 from pic.snapshot.loose import group_of, maps_at, part, word
@@ -19,6 +21,8 @@ _PREFIXES = (annotations.PREFIX, requests.PREFIX)
 # With the value false, each says that the other annotations of its prefix ask for nothing.
 _SWITCHES = (f"{annotations.PREFIX}enabled", requests.REGISTER)
 _CLASS_KEYS = (annotations.LEGACY_CLASS, "projectcontour.io/ingress.class")
+# The kinds that a run lists for other reasons. It asks for no permission to see more.
+_LISTED = (names.SERVICE, NAMESPACE, INGRESS_CLASS, names.GATEWAY, LISTENER_SET)
 _ROUTES = {
     names.GATEWAY_API: ("GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"),
     "traefik.io": ("IngressRoute", "IngressRouteTCP", "IngressRouteUDP"),
@@ -55,6 +59,17 @@ def class_of(body: Raw) -> str:
     """Return the ingress class that an object of any kind names; empty for none."""
     annotated = (word(body, "metadata", "annotations", key) for key in _CLASS_KEYS)
     return word(body, "spec", "ingressClassName") or next(filter(None, annotated), "")
+
+
+def among(objects: Mapping[str, Sequence[Raw]]) -> Iterator[Unused]:
+    """Yield what the objects of a run say to pic, apart from the sources of hosts."""
+    for kind in _LISTED:
+        for body in objects.get(kind, ()):
+            metadata = part(body, "metadata")
+            if any(map(is_our_key, (*part(metadata, "annotations"), *part(metadata, "labels")))):
+                # The objects of a listing bear neither kind nor version.
+                head = {"kind": kind, "apiVersion": f"{BY_NAME[kind].group}/v1"}
+                yield from filter(None, [of({**head, "metadata": metadata}, "default")])
 
 
 def of(body: Raw, namespace: str = "", origin: str = "") -> Unused | None:

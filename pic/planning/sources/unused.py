@@ -73,7 +73,10 @@ def rows(snapshot: Snapshot, settings: Settings) -> Iterator[Source]:
 
 
 def _objects(snapshot: Snapshot, settings: Settings) -> list[Unused]:
-    found = {it.about: it for it in (snapshot.files.unused if snapshot.files else ())}
+    # A program that has named its sources does not mean other objects.
+    live = () if snapshot.is_chosen else snapshot.unused
+    # An object of the files may be among both, and only the files know its line.
+    found = {it.about: it for it in (*live, *(snapshot.files.unused if snapshot.files else ()))}
     places = ("", *settings.namespaces)
     return [it for it in found.values() if not settings.namespaces or it.about.namespace in places]
 

@@ -1,5 +1,6 @@
 """Tests that each object which asks pic for something is used, or named in one notice."""
 
+import json
 from pathlib import Path
 
 import pytest
@@ -128,6 +129,25 @@ def test_a_repository_of_ingress_routes_is_told_what_to_write(capsys: Capture) -
 
     assert "2 of other kinds (IngressRoute): 2 ignored" in out
     assert "write an Ingress" in " ".join(out.split())
+
+
+@pytest.mark.parametrize(
+    ("written", "count"),
+    [
+        ({**REGISTER, "pihole.io/hosts": "private.example.com"}, 1),
+        ({SSO: "false"}, 1),
+        ({"pihole.io/register": "No", "pihole.io/hosts": "private.example.com"}, 0),
+    ],
+)
+def test_a_live_service_is_answered_and_its_values_stay_out_of_a_snapshot(
+    capsys: Capture, written: Object, count: int
+) -> None:
+    checkout(Service=[thing("v1", "Service", "apps/a", SQL, annotations=written)])
+
+    _, out, _ = run_pic(capsys, "plan", "--snapshot", "prod.json", "--output", "json")
+
+    assert [it[1] for it in told(json.loads(out), "ObjectIgnored")] == ["Service a"] * count
+    assert "private.example.com" not in Path("prod.json").read_text()
 
 
 def test_a_review_names_only_the_objects_that_are_new(capsys: Capture) -> None:
