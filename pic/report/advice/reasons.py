@@ -167,7 +167,8 @@ ADVICE: Mapping[Reason, Advice] = {
         "own.",
         "Remove the host from one of the two. The message names the other one. If the current "
         "owner gives the host up, the next Ingress gets it. To move a host between namespaces, "
-        "acknowledge the digest in the message. Another stack gives a host up only when it runs.",
+        "acknowledge the digest in the message. Another stack gives a host up only when it runs. "
+        "For one that will never run again, see pic help safety#an-abandoned-stack.",
         Fate.HELD,
     ),
     Reason.CREATED_TWICE: Advice(
@@ -273,7 +274,8 @@ ADVICE: Mapping[Reason, Advice] = {
     ),
     Reason.NO_LONGER_OURS: Advice(
         "Someone gave an object that pic made other labels, and no Ingress asks for its host.",
-        "Delete the object with kubectl if nothing needs it. Until then it keeps its host exposed.",
+        "Nothing, if another stack has taken it. Otherwise delete the object with kubectl if "
+        "nothing needs it. Until then it keeps its host exposed.",
     ),
     Reason.NO_PATHS: Advice(
         "A rule has no paths and the Ingress has no default backend.",
@@ -447,9 +449,10 @@ ADVICE: Mapping[Reason, Advice] = {
     ),
     Reason.TUNNEL_NOT_FOUND: Advice(
         "The tunnel, or one of its sites, does not exist, its name is ambiguous, or the namespace "
-        "of the Ingress may not use it.",
+        "of the Ingress may not use it. Or the kind of a site does not suit the host: WireGuard "
+        "never does, and a private host needs newt.",
         "Create the PangolinTunnel, correct its name, or set pic:tunnelNamespace with pic init, or "
-        "pic:tunnelNamespaces.",
+        "pic:tunnelNamespaces. With pangolin-api, name a site of the kind newt.",
         Fate.HELD,
     ),
     Reason.TUNNEL_NOT_READY: Advice(
