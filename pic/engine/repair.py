@@ -209,7 +209,7 @@ def adopting(plan: Plan, strays: Sequence[LiveResource], state: StackState) -> P
         if not name or name in taken:
             name = "/".join([live.host, *live.key])
         taken.add(name)
-        declared[name] = _without_locks(replace(live_form(live), host=name))
+        declared[name] = _without_locks(replace(live_form(live), host=name, leaves=True))
     return replace(plan, resources=tuple(resource for _, resource in sorted(declared.items())))
 
 

@@ -491,6 +491,7 @@ class Resource(HostOrPort):
         inherits: This live object belongs to the Go controller, whose fields pic takes over.
         tenants: The namespaces with routes for it, if it leads through a Gateway.
         unmanaged: The protection of others that its resource in Pangolin keeps.
+        leaves: It is only imported so that the engine can delete it, and must get no other write.
     """
 
     host: str
@@ -504,6 +505,7 @@ class Resource(HostOrPort):
     inherits: bool = False
     tenants: tuple[str, ...] = ()
     unmanaged: AccessPolicy = field(default=OPEN, compare=False)
+    leaves: bool = field(default=False, compare=False)
 
     @property
     def policy(self) -> AccessPolicy:

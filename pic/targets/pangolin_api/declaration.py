@@ -1,6 +1,7 @@
 """Declares planned hosts as resources of pic's own provider for Pangolin."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
@@ -121,6 +122,8 @@ def _declaration(
             kind=FailureClass.TEMPORARY,
         )
     wanted = _wanted(resource, rows, live)
+    if live and live.renamed and resource.leaves:
+        wanted = _as_renamed(wanted, rows.published, live)
     properties = {**inputs.encode(wanted), OBJECT: "/".join(resource.key)}
     if unread:
         properties[UNREAD] = unread
@@ -133,6 +136,16 @@ def _declaration(
     import_id = str(live.published) if live and resource.adopts and not is_replaced else ""
     # The engine hangs if a delete fails that it has put first. A failed create is a plain failure.
     return Declaration(resource.host, properties, import_id, creates_first=is_replaced)
+
+
+def _as_renamed(wanted: Wanted, published: Published, live: LiveResource) -> Wanted:
+    """Keep the host that someone has given a resource: to move it back would publish it again."""
+    row = next(it for it in published.resources if it.id == live.published)
+    base = next((it.base for it in published.domains if it.id == row.domain_id), "")
+    subdomain = row.host.removesuffix(base).rstrip(".") or None
+    return replace(
+        wanted, host=row.host, domain_id=row.domain_id or _NO_DOMAIN, subdomain=subdomain
+    )
 
 
 def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wanted:
