@@ -5,6 +5,7 @@ time, so pic reads it only where the register leaves a question open.
 """
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 
 from pic.backend import obstacles
 from pic.backend.state import StackState
@@ -71,7 +72,12 @@ def with_state(situation: Situation, state: StackState, outputs: Raw) -> Situati
         carried,
         frozenset(carrying.moving(situation, state)),
     )
-    return situations.with_memory(situation, memory)
+    situation = situations.with_memory(situation, memory)
+    # The state has roles and users by their ids, and only now has the run read their names.
+    read = situation.snapshot.published
+    if read and read.members != published.members:
+        return situations.with_memory(situation, replace(memory, hosts=tuple(_hosts(state, read))))
+    return situation
 
 
 def serials(outputs: Raw) -> Mapping[str, int]:

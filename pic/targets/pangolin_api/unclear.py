@@ -106,7 +106,9 @@ def _missed(snapshot: Snapshot, published: Published, plan: Plan, memory: Memory
     is_lost = memory.stored.status is RegisterStatus.ABSENT or bool(memory.stored.unreadable)
     names = (is_new or is_lost) and not (published.private_asked or published.private_refused)
     # A hold may keep the members of a host that only the state remembers.
-    is_named = any(it.spec.access.roles or it.spec.access.users for it in plan.resources)
+    remembered = (it.access for it in snapshot.state.hosts) if snapshot.state else ()
+    planned = (it.spec.access for it in plan.resources)
+    is_named = any(it.roles or it.users for it in (*planned, *remembered))
     members = (private or is_named) and published.members is None
     return Needs(members, private, headers, names=names)
 
