@@ -103,8 +103,12 @@ def arguments(pid: int, proc: Path = PROC) -> tuple[str, ...]:
 
 
 def command_line() -> Sequence[str] | None:
-    """Return the arguments of the CLI that runs this program; None if the system hides them."""
-    return None if this_machine() is None else arguments(cli_above(os.getppid()))
+    """Return the arguments of the CLI that runs this program; None if they are unknown.
+
+    They are unknown if the system hides them, if the CLI has another name, and if the program has
+    started the CLI itself, through the Automation API.
+    """
+    return None if this_machine() is None else arguments(cli_above(os.getppid())) or None
 
 
 def is_targeted_update(words: Sequence[str]) -> bool:

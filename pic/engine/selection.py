@@ -66,7 +66,10 @@ def may_skip(words: Sequence[str] | None, environment: Mapping[str, str]) -> boo
     """Say whether a plain `pulumi up` may skip steps.
 
     Args:
-        words: Its command line; None if the system does not show it.
+        words: Its command line; None if that is unknown.
         environment: Its environment.
     """
-    return words is None or any(map(_FLAG.match, words)) or bool(variables(environment))
+    # Words without an operation are those of some other process, such as a wrapper.
+    if not words or not operation(words):
+        return True
+    return any(map(_FLAG.match, words)) or bool(variables(environment))

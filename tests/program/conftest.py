@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from pic.backend import processes
 from pic.engine import program
 from tests.support import engine
 from tests.support.api import Api, serving
@@ -25,8 +26,12 @@ def state_engine() -> StateEngine:
 
 
 @pytest.fixture
-def run(api: Api, state_engine: StateEngine, tmp_path: Path) -> RunProgram:
+def run(
+    api: Api, state_engine: StateEngine, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> RunProgram:
     """Run the program against the API server, with a stack that belongs to it."""
+    # No CLI runs these tests, so the program would assume that it skips steps.
+    monkeypatch.setattr(processes, "command_line", lambda: ("up", "--yes"))
     environment = {"KUBECONFIG": api.kubeconfig(tmp_path / "config")}
 
     def run(

@@ -93,3 +93,9 @@ def test_the_command_line_has_no_program(machine: FakeMachine) -> None:
 
     assert processes.arguments(2, machine.proc)[:2] == ("up", "--yes")
     assert processes.arguments(3, machine.proc) == ()
+
+
+def test_a_cli_that_is_not_found_has_an_unknown_command_line(monkeypatch) -> None:
+    monkeypatch.setattr(processes, "is_cli", lambda *_: False)
+
+    assert processes.command_line() is None

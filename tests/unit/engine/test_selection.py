@@ -19,6 +19,8 @@ from pic.engine import selection, stack_outputs
         (("up", "-yt", "urn"), {}, True),
         (("up",), {"PULUMI_OPTION_TARGET": "urn"}, True),
         (None, {}, True),
+        ((), {}, True),
+        (("deploy.sh", "prod"), {}, True),
     ],
 )
 def test_flags_variables_and_a_hidden_command_line_may_skip(words, environment, skips) -> None:
