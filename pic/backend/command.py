@@ -5,11 +5,13 @@ supervisor ends them in both cases.
 """
 
 import contextlib
+import math
 import os
 import signal
 import subprocess
 import sys
 import threading
+import time
 from collections.abc import Callable, Iterator, Mapping
 from functools import cached_property
 from types import FrameType
@@ -29,6 +31,10 @@ OnOutput: TypeAlias = Callable[[str], object]
 SIGNAL_DELAY_SECONDS = 0.5
 # The first signal lets the engine finish its steps; the second ends it at once.
 PATIENCE_SIGNALS = 2
+# No step of pic takes so long. A CLI that prints nothing for this time hangs, as at a dead backend.
+SILENCE_SECONDS = 600.0
+# How long such a CLI then has to save its state.
+GRACE_SECONDS = 30.0
 
 
 @frozen
@@ -83,10 +89,10 @@ class Command:
         """The version of the CLI."""
         from semver import VersionInfo  # noqa: PLC0415 - only some runs need it
 
-        answer = subprocess.run(
-            [self.command, "version"], capture_output=True, text=True, check=False
-        )
-        with contextlib.suppress(ValueError):
+        with contextlib.suppress(ValueError, subprocess.TimeoutExpired):
+            answer = subprocess.run(
+                [self.command, "version"], capture_output=True, text=True, check=False, timeout=60
+            )
             return VersionInfo.parse(answer.stdout.strip().removeprefix("v"))
         return None
 
@@ -98,7 +104,11 @@ class Command:
         on_output: OnOutput | None = None,
         on_error: OnOutput | None = None,
     ) -> CommandResult:
-        """Run a command to its end and return what it printed, whatever its exit code."""
+        """Run a command to its end and return what it printed, whatever its exit code.
+
+        Raises:
+            EngineError: It printed nothing for `SILENCE_SECONDS`, and was stopped.
+        """
         supervised = (sys.executable, "-I", "-S", process_group.SUPERVISOR, str(os.getpid()))
         process = subprocess.Popen(
             [*supervised, self.command, "--non-interactive", *args],
@@ -113,8 +123,13 @@ class Command:
             start_new_session=True,
         )
         with process, self._passing_on(process):
-            out, err = _read(process, on_output, on_error)
+            out, err, has_hung = _read(process, on_output, on_error)
             self.code = process.wait()
+        if has_hung and self.code:
+            raise EngineError(
+                f"pulumi {args[0]} printed nothing for {SILENCE_SECONDS:g} s, so pic stopped it."
+                " It may have changed hosts: run pic doctor, and then run again"
+            )
         return CommandResult(self.code, out, err)
 
     @contextlib.contextmanager
@@ -145,12 +160,15 @@ class Command:
 
 def _read(
     process: "subprocess.Popen[str]", on_output: OnOutput | None, on_error: OnOutput | None
-) -> tuple[str, str]:
-    """Read both streams to their ends, line by line."""
+) -> tuple[str, str, bool]:
+    """Read both streams to their ends, line by line; also return whether the process has hung."""
     lines: dict[str, list[str]] = {"out": [], "err": []}
+    heard, stopped = time.monotonic(), math.inf
 
     def consume(name: str, stream: IO[str], on_line: OnOutput | None) -> None:
+        nonlocal heard
         for line in stream:
+            heard = time.monotonic()
             if on_line:
                 on_line(line.rstrip("\n"))
             else:
@@ -160,9 +178,14 @@ def _read(
     output = threading.Thread(target=consume, args=("out", process.stdout, on_output), daemon=True)
     for thread in (errors, output):
         thread.start()
-    for thread in (errors, output):
-        # Python runs a signal handler when a blocking call returns or is interrupted. A signal that
-        # arrives just before the call is handled at its end, so the call is kept short.
-        while thread.is_alive():
-            thread.join(SIGNAL_DELAY_SECONDS)
-    return "".join(lines["out"]), "".join(lines["err"])
+    # Python runs a signal handler when a blocking call returns or is interrupted. A signal that
+    # arrives just before the call is handled at its end, so the call is kept short.
+    while reading := [thread for thread in (errors, output) if thread.is_alive()]:
+        reading[0].join(SIGNAL_DELAY_SECONDS)
+        now = time.monotonic()
+        if now - stopped > GRACE_SECONDS:
+            process.terminate()
+        elif now - heard > SILENCE_SECONDS and stopped == math.inf:
+            stopped = now
+            process_group.interrupt(process)
+    return "".join(lines["out"]), "".join(lines["err"]), stopped < math.inf

@@ -89,8 +89,9 @@ def _add(package: str, script: str, environment: Mapping[str, str]) -> None:
                 text=True,
                 errors="replace",
                 check=False,
+                timeout=120,
             )
-    except OSError as error:
+    except (OSError, subprocess.TimeoutExpired) as error:
         raise EngineError(f"{failure}: {error}") from error
     if answer.returncode != 0:
         reason = answer.stderr.strip().rpartition("\n")[2].removeprefix("error: ")

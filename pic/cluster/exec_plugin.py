@@ -24,6 +24,8 @@ from pic.core.json_values import Raw, mapping, sequence
 _GROUP = "client.authentication.k8s.io"
 _V1, _BETA = f"{_GROUP}/v1", f"{_GROUP}/v1beta1"
 _KIND = "ExecCredential"
+# At a terminal, the plugin may wait for its user to log in.
+SECONDS, LOGIN_SECONDS = 120, 600
 
 
 @frozen
@@ -97,7 +99,12 @@ def run(plugin: Plugin, access: Access, cluster: Raw, environment: Mapping[str, 
             stdout=subprocess.PIPE,
             env={**environment, **plugin.variables, "KUBERNETES_EXEC_INFO": info},
             check=False,
+            timeout=LOGIN_SECONDS if interactive else SECONDS,
         )
+    except subprocess.TimeoutExpired as error:
+        raise _error(
+            plugin, f"gave no answer in {error.timeout:g} s. Log in, and try again"
+        ) from None
     except OSError as error:
         raise _error(plugin, f"cannot be started: {error.strerror}") from error
     if result.returncode:

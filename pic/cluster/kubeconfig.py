@@ -58,14 +58,18 @@ def read_in_subprocess(pinned: Pinned, environment: Mapping[str, str]) -> str:
     Raises:
         ClusterError: The provider gives no token.
     """
-    result = subprocess.run(
-        [sys.executable, "-m", __name__],
-        input=pinned.as_text(),
-        capture_output=True,
-        text=True,
-        check=False,
-        env=dict(environment),
-    )
+    try:
+        result = subprocess.run(
+            [sys.executable, "-m", __name__],
+            input=pinned.as_text(),
+            capture_output=True,
+            text=True,
+            check=False,
+            env=dict(environment),
+            timeout=120,
+        )
+    except subprocess.TimeoutExpired as error:
+        raise no_access_error(f"the auth-provider gave no token in {error.timeout:g} s") from None
     if result.returncode == 0:
         return result.stdout.strip()
     raise ClusterError(result.stderr.strip() or no_access_error(f"exit code {result.returncode}"))

@@ -147,3 +147,14 @@ def test_the_error_for_a_missing_cli_names_the_next_step(tmp_path: Path) -> None
     assert str(caught.value) == (
         "there is no pulumi on PATH: install the Pulumi CLI, or run pic init --install-pulumi"
     )
+
+
+@pytest.mark.parametrize("script", [f"trap 'exit 1' INT\n{WAITS}", f"trap '' INT\n{WAITS}"])
+def test_a_command_that_stays_silent_is_stopped_even_if_it_ignores_the_request(
+    make_command: MakeCommand, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, script: str
+) -> None:
+    monkeypatch.setattr("pic.backend.command.SILENCE_SECONDS", 0)
+    monkeypatch.setattr("pic.backend.command.GRACE_SECONDS", 0)
+
+    with pytest.raises(EngineError, match="pulumi up printed nothing"):
+        make_command(script).run(["up"], str(tmp_path), {})
