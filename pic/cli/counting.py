@@ -19,7 +19,7 @@ def split(outcome: Outcome, listed: Collection[str]) -> tuple[dict[str, int], di
         outcome: What the engine did.
         listed: The hosts and records that the report names.
     """
-    updated = set(outcome.steps.get(_UPDATE, ())).difference(outcome.failed_urns)
+    updated = outcome.succeeded(_UPDATE)
     unlisted = sum(not is_bookkeeping(urn) and host_of(urn) not in listed for urn in updated)
     moved = Counter({_UPDATE: unlisted})
     return dict(Counter(outcome.changed) - moved), dict(Counter(outcome.bookkeeping) + moved)

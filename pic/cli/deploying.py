@@ -201,7 +201,7 @@ def _print_changes(situation: Situation, result: DeployResult) -> Sequence[str]:
     if changes or changes.collected:
         print(text_report.render_changes(changes))
     # Without a register, only the engine knows what Kubernetes has deleted.
-    deleted = set(result.outcome.hosts("delete") if result.outcome else ())
+    deleted = set(result.outcome.hosts("delete") if result.outcome else ()) & taken
     deleted -= {*result.changes.names, *(it.host for it in changes.collected)}
     deleted -= {it.host for it in result.failures} | {it.host for it in situation.plan.resources}
     settings = situation.settings

@@ -98,7 +98,7 @@ def outcome_lines(outcome: Outcome, context: LogContext) -> tuple[LogLine, ...]:
 
 def _steps(outcome: Outcome) -> Iterator[tuple[str, str]]:
     for op in RESULTS:
-        urns = sorted(set(outcome.steps.get(op, ())))
+        urns = sorted({it for it in outcome.steps.get(op, ()) if outcome.running.get(it) != op})
         yield from ((op, urn) for urn in urns if _is_logged(urn))
 
 

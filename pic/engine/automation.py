@@ -29,7 +29,6 @@ GOGC = "800"
 # A limit below what the engine keeps alive makes it collect all the time. With 10,000 hosts, 1 GiB
 # doubles its processor time (docs/performance.md).
 LEAST_MIB, MIB_PER_HOST = 1024, 0.3
-AS_JSON = "PULUMI_OPTION_JSON"
 # If this process has one of these variables, its value replaces pic's own.
 OVERRIDES = ("GOGC", "GOMEMLIMIT", "KUBECONFIG", "PULUMI_PARALLEL")
 
@@ -92,7 +91,7 @@ class Automation:
                 "PULUMI_CONTINUE_ON_ERROR": "false" if operation == "destroy" else "true",
                 # The Python that the plugins of pic run on.
                 "PIC_PYTHON": sys.executable,
-                AS_JSON: "true",
+                "PULUMI_OPTION_JSON": "true",
                 "PULUMI_ENABLE_STREAMING_JSON_PREVIEW": "true",
                 "PULUMI_EXPERIMENTAL": "",
                 **({run_records.VARIABLE: str(self.record)} if self.record else {}),

@@ -6,6 +6,7 @@ Outputs and state come from the backend or the CLI. Only an operation imports th
 import contextlib
 import json
 import os
+import threading
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field
@@ -33,7 +34,7 @@ from pic.core.errors import EngineError, InterruptedRunError, LockedError
 from pic.core.file_lock import try_lock
 from pic.core.json_values import MalformedError, Raw, mapping
 from pic.engine import private_kubeconfig
-from pic.engine.outcome import Display, Outcome
+from pic.engine.outcome import Outcome
 
 NO_STACK = 6  # the exit code of the CLI if the backend has no such stack
 # A pattern, since the engine refuses a plain URN that it does not know.
@@ -184,7 +185,7 @@ class Engine:
         """Deploy only these resources, and keep all others in the state; raises as `up` does."""
         # Without any target, the engine would delete all that the program leaves out.
         targets = sorted(urns) or [NO_RESOURCE]
-        return self._run("up", program=program, target=targets, color="never", **self._told)
+        return self._run("up", program=program, target=targets, **self._told)
 
     def preview(self, program: Program) -> Outcome:
         """Run the program and return what `up` would do; raises as `up` does."""
@@ -264,23 +265,25 @@ class Engine:
 
         outcome, errors = Outcome(), list[str]()
         record = self._begin_record(operation)
-        targets = arguments.get("target")
-        # As JSON, the engine would report each resource that it keeps twice, with all its fields.
-        display = (
-            Display(outcome, targets) if operation == "up" and isinstance(targets, list) else None
-        )
+        turn = threading.Lock()
 
         def add(line: str) -> None:
             record.confirm()
-            (display or outcome).add_line(line)
-            self.on_progress(outcome)
+            with turn:
+                outcome.add_line(line)
+                self.on_progress(outcome)
 
-        with self._pinned_environment() as environment:
+        def tick() -> None:
+            # An engine that waits prints nothing, so the time has to trigger the progress too.
+            with turn:
+                if outcome.running:
+                    self.on_progress(outcome)
+
+        with self._pinned_environment() as environment, _each_second(tick):
             program = arguments.get("program")
             parallel = getattr(program, "parallel", automation.PARALLEL)
             given = environment, self.command, record.path, parallel
             variables = getattr(program, "variables", {})
-            variables = {**variables, automation.AS_JSON: "false"} if display else variables
             api = automation.Automation(self.root, self.stack, *given, variables, self.hosts)
             try:
                 api.run(operation, on_output=add, on_error=errors.append, **arguments)
@@ -311,6 +314,11 @@ class Engine:
 
     def _check(self, outcome: Outcome, stderr: str) -> None:
         self._check_interrupted()
+        if self.command.code == 0 and not outcome.is_understood:
+            raise EngineError(
+                "pic could not read the events of the engine, which may have changed hosts: run"
+                " pic status to see what is live, and pic doctor to check the Pulumi CLI"
+            )
         if self.command.code == 0 or outcome.failures or outcome.pardoned:
             return
         self._check_whole(stderr)
@@ -367,6 +375,23 @@ class _DeadLocksError(LockedError):
     def __init__(self, message: str, owners: Sequence[locks.Lock]) -> None:
         self.owners = owners
         super().__init__(message)
+
+
+@contextlib.contextmanager
+def _each_second(action: Callable[[], None]) -> Iterator[None]:
+    ended = threading.Event()
+
+    def repeat() -> None:
+        while not ended.wait(1):
+            action()
+
+    thread = threading.Thread(target=repeat)
+    thread.start()
+    try:
+        yield
+    finally:
+        ended.set()
+        thread.join()
 
 
 def _checked(answer: CommandResult) -> CommandResult:

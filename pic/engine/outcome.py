@@ -1,9 +1,4 @@
-"""Reads from the engine's events, or from what it displays, how a run ended.
-
-The events are lines of JSON (`pulumi … --json`). Most of them contain a whole resource and only say
-that a step has ended. Decoding all of them takes longer than the steps. So only the start of a line
-is matched, and only errors and warnings are decoded.
-"""
+"""Reads from the engine's events how a run went. They are lines of JSON (`pulumi … --json`)."""
 
 import contextlib
 import json
@@ -15,15 +10,15 @@ from dataclasses import dataclass, field
 from pic.backend.obstacles import is_bookkeeping
 from pic.core.errors import FailureClass, PicError, TargetError, with_class
 from pic.core.frozen import frozen
-from pic.core.json_values import mapping, text
+from pic.core.json_values import MalformedError, Raw, mapping, text
 from pic.model.names import BUCKET_TYPE
 from pic.model.plan import KIND, RECORD_TYPE, is_host
 from pic.planning.changes import Changes
 from pic.targets import registry as targets
 from pic.targets.base.interface import Target
 
-_KIND = re.compile(r'\{"sequence":\d+,"timestamp":\d+,"(\w+)":')
-_STEP = re.compile(r'\{"metadata":\{"op":"([\w-]+)","urn":"([^"]+)"')
+# What a message of the program begins with if pic has to show it at once.
+WAITING = "waiting for "
 RATE_LIMITED_SECONDS = 60
 UNREGISTERED = "the register could not be written, so pic changed no host and no DNS record"
 UNCHANGED = ("same", "read", "refresh")
@@ -57,18 +52,6 @@ _CLASSES = (
 _NAMESPACE_GONE = re.compile(
     r'because it is being terminated|namespaces \\?"[^"]+" not found', re.IGNORECASE
 )
-_DISPLAYED_STEP = re.compile(r" [-+~=<> ]{2} (\S+) (\S+) (\*\*)?([a-z]+)( replacement| original)?")
-_HEADING = re.compile(r"  (\S+) \((\S+)\):")
-_MESSAGE = re.compile(r"    (?:(error|warning): )?(.*)")
-_BEGUN = {
-    "creating": "create",
-    "updating": "update",
-    "deleting": "delete",
-    "importing": "import",
-    "replacing": "replace",
-}
-_ENDED = frozenset({"created", "updated", "deleted", "imported", "replaced"})
-_PARTS = {" replacement": "-replacement", " original": "-replaced", None: ""}
 
 
 @frozen
@@ -117,6 +100,11 @@ class Outcome:
         warnings: Warnings of the engine and the program.
         failed_urns: The resources that failed, once for each step that failed.
         errors: The error messages by the resource that they are about, or by an empty text.
+        running: The operation of each step that has begun and not ended, by URN. Only the end of a
+            step says that the engine has taken it.
+        waits: What the program has said about the causes of slow steps.
+        summary: The number of steps of each operation, as the engine gives it at its end; None
+            before that.
     """
 
     steps: dict[str, list[str]] = field(default_factory=dict)
@@ -124,21 +112,26 @@ class Outcome:
     warnings: list[str] = field(default_factory=list)
     failed_urns: list[str] = field(default_factory=list)
     errors: dict[str, list[str]] = field(default_factory=dict)
+    running: dict[str, str] = field(default_factory=dict)
+    waits: list[str] = field(default_factory=list)
+    summary: Raw | None = field(default=None, compare=False)
 
     def add_line(self, line: str) -> None:
         """Add one line of the engine's output."""
-        kind = _KIND.match(line)
-        if not kind:
-            return
-        name = kind[1]
-        if name == "resourcePreEvent":
-            self._add_step(line[kind.end() :])
-        elif name == "resOutputsEvent":
-            self._add_done(line[kind.end() :])
-        elif name in ("diagnosticEvent", "resOpFailedEvent"):
-            # The last line of a killed engine may be incomplete.
-            with contextlib.suppress(ValueError):
-                self._add_problem(name, mapping(json.loads(line)[name], name))
+        # The last line of a killed engine may be incomplete. `is_understood` notices other gaps.
+        with contextlib.suppress(ValueError, MalformedError):
+            for kind, event in mapping(json.loads(line), "event").items():
+                if kind.endswith("Event"):
+                    self._add_event(kind, mapping(event, kind))
+
+    @property
+    def is_understood(self) -> bool:
+        """Whether the events that were read account for the summary of the engine."""
+        if self.summary is None:
+            return False
+        changing = {op for op, count in self.summary.items() if count and op not in UNCHANGED}
+        # A refresh sums up what it has found, in the words of other operations.
+        return changing <= self.steps.keys() or "refresh" in self.steps
 
     @property
     def failures(self) -> tuple[Failure, ...]:
@@ -184,10 +177,9 @@ class Outcome:
         return self._counts(bookkeeping=True)
 
     def _counts(self, *, bookkeeping: bool) -> dict[str, int]:
-        failed = set(self.failed_urns)
         counts = {
-            op: sum(is_bookkeeping(urn) == bookkeeping for urn in set(urns) - failed)
-            for op, urns in sorted(self.steps.items())
+            op: sum(is_bookkeeping(urn) == bookkeeping for urn in self.succeeded(op))
+            for op in sorted(self.steps)
             if op not in UNCHANGED
         }
         return {op: count for op, count in counts.items() if count}
@@ -195,31 +187,40 @@ class Outcome:
     @property
     def taken(self) -> frozenset[str]:
         """The hosts and the ids of the records for which the engine has taken a step."""
-        urns = (urn for op, urns in self.steps.items() if op not in UNCHANGED for urn in urns)
+        urns = (urn for op in self.steps if op not in UNCHANGED for urn in self.succeeded(op))
         # The name of a stray has its object after the host.
         return frozenset(
             host_of(it).partition("/")[0] if is_host(it) else host_of(it) for it in urns
         )
+
+    def succeeded(self, operation: str) -> set[str]:
+        """Return the URNs for which a step of an operation has ended, and no step has failed."""
+        begun = set(self.steps.get(operation, ())).difference(self.failed_urns)
+        return {urn for urn in begun if self.running.get(urn) != operation}
 
     def hosts(self, *operations: str) -> tuple[str, ...]:
         """Return the hosts of the PangolinResources that went through some operations."""
         urns = (urn for op in operations for urn in self.steps.get(op, ()) if is_host(urn))
         return tuple(sorted({host_of(urn) for urn in urns}))
 
-    def _add_step(self, rest: str) -> None:
-        if step := _STEP.match(rest):
-            self.steps.setdefault(step[1], []).append(step[2])
-
-    def _add_done(self, rest: str) -> None:
-        step = _STEP.match(rest)
-        if step and step[1] not in UNCHANGED and (is_host(step[2]) or RECORD_TYPE in step[2]):
-            self.done |= {host_of(step[2])}
-
-    def _add_problem(self, name: str, event: Mapping[str, object]) -> None:
-        if name == "resOpFailedEvent":
-            self.failed_urns.append(text(mapping(event.get("metadata"), "metadata").get("urn")))
-        else:
+    def _add_event(self, kind: str, event: Raw) -> None:
+        step = mapping(event.get("metadata"), "metadata")
+        operation, urn = text(step.get("op")), text(step.get("urn"))
+        if kind == "resourcePreEvent" and operation and urn:
+            self.steps.setdefault(operation, []).append(urn)
+            if operation != "same":
+                self.running[urn] = operation
+        elif kind == "resOutputsEvent":
+            is_change = self.running.pop(urn, "same") not in UNCHANGED
+            if is_change and (is_host(urn) or RECORD_TYPE in urn):
+                self.done |= {host_of(urn)}
+        elif kind == "resOpFailedEvent":
+            self.running.pop(urn, None)
+            self.failed_urns.append(urn)
+        elif kind == "diagnosticEvent":
             self._add_message(event)
+        elif kind == "summaryEvent":
+            self.summary = mapping(event.get("resourceChanges"), "resourceChanges")
 
     def _add_message(self, event: Mapping[str, object]) -> None:
         severity, message = event.get("severity"), without_colours(text(event.get("message")))
@@ -227,6 +228,8 @@ class Outcome:
             self.errors.setdefault(text(event.get("urn")), []).append(_ONE_ERROR.sub("", message))
         elif severity == "warning":
             self.warnings.append(message)
+        elif message.startswith(WAITING):
+            self.waits.append(message)
 
     def _messages(self, host: str) -> str:
         messages = [
@@ -248,6 +251,7 @@ class Outcome:
             _distinct(earlier.warnings, self.warnings),
             _distinct(earlier.failed_urns, self.failed_urns),
             _joined(earlier.errors, self.errors),
+            {**earlier.running, **self.running},
         )
 
     def other_errors(self) -> Iterator[str]:
@@ -342,57 +346,3 @@ class DeployResult:
             Failure("", with_class(error), name) for name, error in self.unread_targets.items()
         )
         return (*self.failures, *unread)
-
-
-class Display:
-    """Adds to the outcome of a targeted pass what the CLI displays without a terminal.
-
-    That is a line for each step as it begins and ends, and then the messages of each resource.
-    Whether the pass succeeded does not depend on it: the exit code says that.
-    """
-
-    def __init__(self, outcome: Outcome, urns: Iterable[str]) -> None:
-        self._outcome = outcome
-        self._urns = {_key(urn.split("::")[-2], host_of(urn)): urn for urn in urns}
-        self._urn: str | None = None
-        self._error: list[str] | None = None
-
-    def add_line(self, line: str) -> None:
-        """Add one line of the engine's output."""
-        if heading := _HEADING.fullmatch(line):
-            self._urn, self._error = self._urns.get(_key(*heading.groups()), ""), None
-        elif self._urn is not None and (message := _MESSAGE.fullmatch(line)):
-            self._add_message(self._urn, *message.groups())
-        elif step := _DISPLAYED_STEP.match(line):
-            self._add_step(step)
-        elif line:
-            self._urn = None
-
-    def _add_step(self, step: re.Match[str]) -> None:
-        token, name, has_failed, word, part = step.groups()
-        urn, outcome = self._urns.get(_key(token, name)), self._outcome
-        if urn is None:
-            return
-        if word in _BEGUN:
-            # A step that takes long is displayed again.
-            begun = outcome.steps.setdefault(f"{_BEGUN[word]}{_PARTS[part]}", [])
-            begun += {urn}.difference(begun)
-            outcome.failed_urns += [urn] if has_failed else []
-        elif word in _ENDED and (is_host(urn) or RECORD_TYPE in urn):
-            outcome.done |= {name}
-
-    def _add_message(self, urn: str, severity: str | None, text: str) -> None:
-        if severity == "error":
-            self._error = self._outcome.errors.setdefault(urn, [])
-            self._error.append(text)
-        elif severity == "warning":
-            # A line without a severity may be a remark of its own, so a warning is one line.
-            self._error = None
-            self._outcome.warnings.append(text)
-        elif self._error:
-            self._error[-1] += f"\n{text}"
-
-
-def _key(token: str, name: str) -> tuple[str, str]:
-    # The display shortens the module in the middle of a type.
-    return token.rpartition(":")[2], name

@@ -13,14 +13,6 @@ echo "$@" >> {calls}
 {pulumi} "$@" | tee -a {events}
 exit ${{PIPESTATUS[0]}}
 """
-# A targeted pass has no events.
-DISPLAYED = {
-    "creating": "create",
-    "updating": "update",
-    "deleting": "delete",
-    "importing": "import",
-}
-STEP = re.compile(rf"^ .. \S+:PangolinResource (\S+) ({'|'.join(DISPLAYED)})")
 
 
 @dataclass(frozen=True)
@@ -51,13 +43,11 @@ class Recorder:
         (self.folder / "calls").unlink(missing_ok=True)
         events = (json.loads(line) for line in lines if '"resourcePreEvent"' in line[:60])
         steps = (event["resourcePreEvent"]["metadata"] for event in events)
-        full = [
+        return sorted(
             (step["op"], step["urn"].rpartition("::")[2])
             for step in steps
             if "PangolinResource" in step["type"]
-        ]
-        targeted = {(DISPLAYED[it[2]], it[1]) for it in map(STEP.search, lines) if it}
-        return sorted([*full, *targeted])
+        )
 
 
 def record(folder: Path, tools: Toolchain) -> tuple[Recorder, str]:

@@ -47,7 +47,8 @@ def the_next_pass_finishes_one_that_failed_half_way(large, proxy, tmp_path):
     large.ingress("c", "c", class_name="nginx")
     proxy.rule = rule
 
-    assert large.pic("up", "--report", str(report), PATH=path).code == 6
+    # The variable changes what the CLI displays, and must not change the report.
+    assert large.pic("up", "--report", str(report), PATH=path, PULUMI_OPTION_DIFF="true").code == 6
 
     assert recorder.targets == list(map(large.host, "abc"))
     reported = json.loads(report.read_text())

@@ -17,6 +17,12 @@ def step_event(operation: str, resource_urn: str) -> str:
     return event_line("resourcePreEvent", metadata=metadata)
 
 
+def taken_events(operation: str, resource_urn: str) -> tuple[str, str]:
+    """Return the events that begin and end a step."""
+    end = event_line("resOutputsEvent", metadata={"op": operation, "urn": resource_urn})
+    return step_event(operation, resource_urn), end
+
+
 def failure_event(host: str) -> str:
     """Return the event of a PangolinResource that failed."""
     return event_line("resOpFailedEvent", metadata={"op": "create", "urn": urn(host)}, status=2)

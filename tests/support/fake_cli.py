@@ -11,6 +11,7 @@ from semver import VersionInfo
 from pic.backend.command import Command, CommandResult, OnOutput
 from pic.core.errors import PicError
 from pic.engine.engine import Engine
+from tests.support.events import event_line
 
 INTERRUPTED = "interrupted: the engine has stopped and saved what was done. Run again to finish"
 
@@ -23,6 +24,7 @@ class CliAnswer:
     err: str = ""
     code: int = 0
     interrupted: bool = False
+    summary: str = event_line("summaryEvent", resourceChanges={})
 
 
 class FakeCli(Command):
@@ -49,7 +51,8 @@ class FakeCli(Command):
         self.command_lines.append(re.sub(r"127\.0\.0\.1:\d+", "HERE", " ".join(args)))
         self.environment, self.folder = additional_env, cwd
         self.code, self.interrupted = answer.code, answer.interrupted
-        for on_line, text in ((on_output, answer.out), (on_error, answer.err)):
+        out = answer.out if answer.code else f"{answer.out}\n{answer.summary}".lstrip()
+        for on_line, text in ((on_output, out), (on_error, answer.err)):
             for line in text.splitlines() if on_line else ():
                 on_line(line)  # type: ignore[misc] # mypy does not narrow it in this loop
         return CommandResult(answer.code, answer.out, answer.err)

@@ -17,7 +17,7 @@ from pic.core.errors import EngineError
 from pic.engine.engine import Engine
 from pic.engine.outcome import Failure, Outcome
 from tests.support.deployed import TYPE, A, state_resource, urn, wanted
-from tests.support.events import event_line, failure_event, message_event, step_event
+from tests.support.events import event_line, failure_event, message_event, step_event, taken_events
 from tests.support.fake_cli import CliAnswer, FakeCli, empty_program, error_of, make_engine
 
 ENVIRONMENT = {"PULUMI_SKIP_UPDATE_CHECK": "true"}
@@ -146,7 +146,7 @@ def test_a_run_saves_its_state_once_and_reports_progress_for_each_event() -> Non
 
     outcome = engine.up(empty_program)
 
-    assert (outcome, progress) == (Outcome({"create": [urn(A)]}, done=frozenset({A})), [0, 1])
+    assert (outcome, progress) == (Outcome({"create": [urn(A)]}, done=frozenset({A})), [0, 1, 1])
     assert cli.command_lines == [
         "up --yes --skip-preview --client=HERE --exec-kind auto.inline --stack prod"
     ]
@@ -220,7 +220,7 @@ def test_the_environment_can_set_the_number_of_parallel_steps() -> None:
 def test_a_refresh_reads_only_the_given_resources() -> None:
     cli = FakeCli(CliAnswer(step_event("refresh", urn(A))))
 
-    assert make_engine(cli).refresh([urn(A), "urn:b"]) == Outcome({"refresh": [urn(A)]})
+    assert make_engine(cli).refresh([urn(A), "urn:b"]).steps == {"refresh": [urn(A)]}
     assert cli.command_lines == [
         f"refresh --skip-preview --yes --run-program=false --target {urn(A)}"
         " --target urn:b --client=HERE --exec-kind auto.inline --stack prod"
@@ -230,7 +230,7 @@ def test_a_refresh_reads_only_the_given_resources() -> None:
 def test_a_destroy_runs_the_program_for_its_hooks() -> None:
     cli = FakeCli(CliAnswer(step_event("delete", urn(A))))
 
-    assert make_engine(cli).destroy(empty_program) == Outcome({"delete": [urn(A)]})
+    assert make_engine(cli).destroy(empty_program).steps == {"delete": [urn(A)]}
     assert cli.command_lines == [
         "destroy --skip-preview --yes --run-program=true --client=HERE"
         " --exec-kind auto.inline --stack prod"
@@ -248,9 +248,9 @@ def test_an_engine_that_is_too_old_is_an_error() -> None:
 
 
 def test_a_preview_returns_the_steps_that_up_would_take() -> None:
-    cli = PreviewCli(CliAnswer(step_event("create", urn(A))))
+    cli = PreviewCli(CliAnswer("\n".join(taken_events("create", urn(A)))))
 
-    assert make_engine(cli).preview(empty_program) == Outcome({"create": [urn(A)]})
+    assert make_engine(cli).preview(empty_program).changed == {"create": 1}
     assert cli.command_lines == [
         "preview --client=HERE --exec-kind auto.inline --event-log tcp://HERE --stack prod"
     ]
@@ -268,6 +268,24 @@ def test_a_preview_that_does_not_finish_is_an_error(answer: CliAnswer, message: 
         EngineError,
         message,
     )
+
+
+@pytest.mark.parametrize(
+    "answer",
+    [
+        CliAnswer(f" +  kubernetes:PangolinResource {A} created", summary="Resources: 1 created"),
+        CliAnswer(
+            event_line("stepBegunEvent", operation="create", urn=urn(A)),
+            summary=event_line("summaryEvent", resourceChanges={"create": 1, "same": 3}),
+        ),
+    ],
+    ids=["text", "other events"],
+)
+def test_a_success_whose_output_is_not_understood_may_have_changed_hosts(answer) -> None:
+    kind, message = error_of(lambda: make_engine(FakeCli(answer)).up(empty_program))
+
+    assert kind is EngineError
+    assert "may have changed hosts" in message
 
 
 def test_failed_resources_are_returned_and_do_not_stop_the_others() -> None:

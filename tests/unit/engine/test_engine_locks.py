@@ -17,7 +17,6 @@ from pic.backend import processes, stores
 from pic.core import logs, private_folder
 from pic.core.errors import EngineError, InterruptedRunError, LockedError
 from pic.engine.engine import Engine
-from pic.engine.outcome import Outcome
 from tests.support.deployed import A, urn
 from tests.support.events import failure_event, step_event
 from tests.support.fake_cli import (
@@ -120,7 +119,7 @@ def test_where_pic_reaches_no_locks_all_must_be_dead_and_the_cli_removes_them(
 ) -> None:
     cli = FakeCli(locked((HERE, ENDED)), CliAnswer(), CREATED)
 
-    assert engine_of(cli, runtime).up(empty_program) == Outcome({"create": [urn(A)]})
+    assert engine_of(cli, runtime).up(empty_program).steps == {"create": [urn(A)]}
     assert cli.command_lines == [UP, "cancel --yes --stack prod", UP]
 
 
@@ -166,7 +165,7 @@ def test_an_abandoned_lock_of_an_unknown_run_is_removed_only_with_an_age_limit(
     logs.configure(None, logs.INFO)
     thief = replace(engine_of(stealing, runtime), steal_after=timedelta(minutes=30))
 
-    assert thief.up(empty_program) == Outcome({"create": [urn(A)]})
+    assert thief.up(empty_program).steps == {"create": [urn(A)]}
     assert stealing.command_lines == [UP, "cancel --yes --stack prod", UP]
     assert capsys.readouterr().err == (
         "pic: removing the lock that was left by me@far (pid 7) since 2000-01-01 00:00:00 UTC\n"

@@ -1,12 +1,14 @@
 """Tests what pic reads from the events of the engine."""
 
+import json
+
 import pytest
 
 from pic.core.errors import FailureClass, PicError, PiholeError, SettingsError, with_class
 from pic.engine.outcome import Failure, Outcome, counts_as_text
 from pic.model.plan import RECORD_TYPE
 from tests.support.deployed import URN, urn
-from tests.support.events import event_line, failure_event, message_event, step_event
+from tests.support.events import event_line, failure_event, message_event, step_event, taken_events
 
 A, B, C = "a.example.com", "b.example.com", "c.example.com"
 
@@ -25,7 +27,7 @@ def test_steps_are_grouped_by_operation_in_the_order_in_which_they_begin() -> No
         step_event("create-replacement", urn(C)),
         step_event("same", f"{URN}pulumi:pulumi:Stack::pic-prod"),
         event_line("resOutputsEvent", metadata={"op": "create", "urn": urn(A)}),
-        event_line("resOutputsEvent", metadata={"op": "same", "urn": urn(B)}),
+        event_line("resOpFailedEvent", metadata={"op": "create", "urn": urn(B)}),
         event_line("resOutputsEvent", metadata={"op": "create", "urn": f"{URN}pulumi:x:Y::z"}),
         event_line("resOutputsEvent", metadata={}),
     )
@@ -37,6 +39,8 @@ def test_steps_are_grouped_by_operation_in_the_order_in_which_they_begin() -> No
             "same": [f"{URN}pulumi:pulumi:Stack::pic-prod"],
         },
         done=frozenset({A}),
+        failed_urns=[urn(B)],
+        running={urn(C): "create-replacement"},
     )
     assert outcome.hosts("create", "create-replacement", "delete") == (A, B, C)
     assert outcome.hosts("same") == ()
@@ -49,7 +53,8 @@ def test_steps_are_grouped_by_operation_in_the_order_in_which_they_begin() -> No
         "Updating (prod)",
         '{"version": 3, "deployment": {}}',
         event_line("preludeEvent", config={}),
-        event_line("resourcePreEvent", metadata={"urn": urn(A), "op": "create"}),
+        event_line("resourcePreEvent", metadata={"urn": urn(A)}),
+        "[]",
         message_event("info", "all is well")[:-9],
         event_line("diagnosticEvent")[:-3] + "7}",
         event_line("summaryEvent", resourceChanges={"create": 2}),
@@ -63,8 +68,8 @@ def test_a_failed_resource_has_the_message_of_the_engine_without_colours() -> No
     outcome = outcome_of(
         step_event("create", urn(A)),
         step_event("create", urn(B)),
-        step_event("update", urn(C)),
-        step_event("refresh", urn(C)),
+        *taken_events("refresh", urn(C)),
+        *taken_events("update", urn(C)),
         failure_event(B),
         failure_event(A),
         message_event("error", "<{%reset%}>it is wrong<{%reset%}>\n", urn(B)),
@@ -82,6 +87,30 @@ def test_a_failed_resource_has_the_message_of_the_engine_without_colours() -> No
     assert list(outcome.other_errors()) == ["elsewhere", "update failed"]
     assert outcome.warnings == ["take care"]
     assert outcome.changed == {"update": 1}
+
+
+def test_a_step_that_has_only_begun_is_not_taken() -> None:
+    outcome = outcome_of(step_event("create", urn(A)), *taken_events("create", urn(B)))
+
+    assert (outcome.changed, outcome.taken, outcome.done) == ({"create": 1}, {B}, {B})
+
+
+def test_the_order_of_fields_and_the_spacing_of_an_event_do_not_matter() -> None:
+    step = {"metadata": {"urn": urn(A), "op": "delete"}}
+    lines = (
+        json.dumps({it: step, "sequence": 1}) for it in ("resourcePreEvent", "resOutputsEvent")
+    )
+
+    assert outcome_of(*lines).changed == {"delete": 1}
+
+
+def test_a_refresh_that_finds_a_change_has_written_nothing() -> None:
+    found = event_line("resOutputsEvent", metadata={"op": "update", "urn": urn(A)})
+    summary = event_line("summaryEvent", resourceChanges={"update": 1})
+
+    outcome = outcome_of(step_event("refresh", urn(A)), found, summary)
+
+    assert (outcome.changed, outcome.done, outcome.is_understood) == ({}, set(), True)
 
 
 def test_an_outcome_without_events_has_no_failures() -> None:
@@ -134,9 +163,9 @@ PIHOLE = f"{URN}pulumi:providers:pihole::pihole"
 
 def test_records_count_as_changed_and_their_failures_keep_their_class() -> None:
     outcome = outcome_of(
-        step_event("create", urn(A)),
+        *taken_events("create", urn(A)),
         step_event("create", RECORD),
-        step_event("create", RECORD.replace("/A", "/AAAA")),
+        *taken_events("create", RECORD.replace("/A", "/AAAA")),
         step_event("create", PIHOLE),
         event_line("resOpFailedEvent", metadata={"op": "create", "urn": RECORD}, status=2),
         event_line("resOpFailedEvent", metadata={"op": "create", "urn": PIHOLE}, status=2),
