@@ -2,6 +2,7 @@
 
 The engine compares a declaration with its state alone. So a declaration counts its repairs: in its
 replacement trigger those of a deletion, and in an input those of an edit. Later runs keep both.
+A DNS record counts both in an input, and only in the run that repairs it.
 The edits in Pangolin itself are counted by `pic.engine.rewriting`, for every way to run.
 """
 
@@ -13,13 +14,15 @@ from pic.component.past import Past
 from pic.core.json_values import Raw, mapping, text
 from pic.engine.rewriting import next_count
 from pic.model.names import BUCKET_TYPE, REPAIRS_ANNOTATION
-from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE, record_id
+from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE, REPAIRS, record_id
 from pic.run.situation import Situation
 from pic.targets.base.interface import Declaration, Declarations, Provider
 
 _PROVIDER = "pulumi:providers:"
 # Without a trigger in the state, the engine would ignore the next one.
 _FIRST = "0"
+# The engine first deletes what is lost. That is quick, unless it fails and the engine hangs.
+_REPAIR_SECONDS = 60
 
 
 def counted(
@@ -45,14 +48,17 @@ def counted(
         last = _as_stored(entry)
         repairs = text(_annotations(last.inputs).get(REPAIRS_ANNOTATION))
         new = replace(new, inputs=_with_repairs(new.inputs, repairs), trigger=last.trigger)
-        is_edited = token != PUBLIC_TYPE and new.name in edited and new.inputs == last.inputs
         if token == RECORD_TYPE:
-            is_lost = is_edited or (new.name in planned and not new.import_id)
-        else:
-            is_lost = not new.import_id and (token == BUCKET_TYPE or new.name in missing_hosts)
-        if is_lost:
-            return replace(new, trigger=next_count(last.trigger), import_id="")
-        if is_edited:
+            is_lost = new.name in planned and not new.import_id
+            return _rewritten(new, entry) if is_lost or new.name in edited else new
+        # To create first under the old name would end with the deletion of the new object.
+        is_renamed = _key(new.inputs) != _key(last.inputs)
+        if token != PUBLIC_TYPE:
+            new = replace(new, creates_first=is_renamed)
+        if not new.import_id and (token == BUCKET_TYPE or new.name in missing_hosts):
+            patience = new.patience if new.creates_first else _REPAIR_SECONDS
+            return replace(new, trigger=next_count(last.trigger), patience=patience)
+        if token != PUBLIC_TYPE and new.name in edited and new.inputs == last.inputs:
             return replace(new, inputs=_with_repairs(new.inputs, next_count(repairs)))
         return new
 
@@ -86,6 +92,17 @@ def unchanged(children: Sequence[Raw], kubernetes: Provider) -> Iterator[Declara
 def _as_stored(entry: Raw) -> Declaration:
     inputs, trigger = mapping(entry.get("inputs"), "inputs"), entry.get("replacementTrigger")
     return Declaration(components.name_of(entry), inputs, trigger=text(trigger) or _FIRST)
+
+
+def _rewritten(record: Declaration, entry: Raw) -> Declaration:
+    """Return a DNS record for which the engine calls an update, which writes it in any case."""
+    count = text(mapping(entry.get("outputs"), "outputs").get(REPAIRS))
+    return replace(record, inputs={**record.inputs, REPAIRS: next_count(count)})
+
+
+def _key(inputs: Raw) -> tuple[object, object]:
+    metadata = mapping(inputs.get("metadata"), "metadata")
+    return metadata.get("namespace"), metadata.get("name")
 
 
 def _with_repairs(inputs: Raw, count: str) -> Raw:

@@ -20,13 +20,17 @@ from pic.snapshot import failures, register
 
 
 def moving(situation: Situation, state: StackState) -> dict[str, str]:
-    """Return the former namespace of each ConfigMap that the state has in one, by its digit."""
+    """Return the former namespace of each ConfigMap that another one replaces, by its digit."""
     namespaces = (
         mapping(it.get("metadata"), "metadata").get("namespace") for it in state.config_maps
     )
     found = dict(zip(state.buckets, map(text, namespaces), strict=True))
-    now = register_namespace(situation.settings)
-    return {digit: it for digit, it in found.items() if now and it not in ("", now)}
+    now, label = register_namespace(situation.settings), situation.config.label
+    # A ConfigMap is named after its stack.
+    renamed = {it for it, urn in state.buckets.items() if state.label_of(urn) not in ("", label)}
+    return {
+        digit: it for digit, it in found.items() if now and it and (it != now or digit in renamed)
+    }
 
 
 def carried(situation: Situation, state: StackState) -> tuple[Situation, Register]:
@@ -65,7 +69,8 @@ def carried(situation: Situation, state: StackState) -> tuple[Situation, Registe
 
 
 def _former(situation: Situation, state: StackState) -> Iterator[Raw]:
-    settings, namespaces = situation.settings, sorted({*moving(situation, state).values()})
+    settings = situation.settings
+    namespaces = sorted({*moving(situation, state).values()} - {register_namespace(settings)})
     if namespaces and situation.memory.stored.status is RegisterStatus.FORBIDDEN:
         raise RefusedError(
             f"The register is in namespace {namespaces[0]}, and cannot move to"

@@ -20,6 +20,7 @@ from pic.core.errors import (
 )
 from pic.core.frozen import frozen
 from pic.engine import (
+    finalizers,
     registration,
     revocations,
     scope,
@@ -99,6 +100,7 @@ def bind(situation: Situation, hooks: Hooks) -> None:
         event_shares(situation.changes, owners[TargetName.PIHOLE], situation.unrecorded).quiet
         | situation.going_namespaces,
         unpublish=settings.unpublish is Unpublish.BLOCK,
+        replaced={move.resource.key: move.live for move in situation.changes.moved},
     )
     hooks.bind(context)
 
@@ -220,7 +222,8 @@ def _batch(
     bind_hooks = partial(hooks.binding, declarations.token, deletions=place.parent is None)
     bindings = {True: bind_hooks(events=events), False: bind_hooks(events=False)}
     # The state says which hooks a deletion calls, and no pass may declare the resource until then.
-    bindings[False].usual.after_delete = bindings[True].usual.after_delete
+    for silent in (bindings[False].usual, bindings[False].replacing):
+        silent.after_delete = bindings[True].usual.after_delete
     return Batch(declarations, provider, bindings, place=place)
 
 
@@ -237,6 +240,9 @@ async def register(
         checks.report(situation.changes)
         return
     checks.check_cluster()
+    changes = situation.changes
+    leaving = [*(move.live for move in changes.moved), *changes.removed]
+    finalizers.report(situation.transport, leaving, checks.info)
     warning = asyncio.ensure_future(_warn(situation, hooks, checks))
     try:
         failed = await stack_outputs.vouching(registration.register_in_order(order), checks.export)
@@ -282,7 +288,9 @@ async def _preview(order: Order, checks: Checks) -> None:
     failed = None
     try:
         # A preview writes nothing, so it can show the register after what the reader looks for.
-        reordered = replace(order, first=order.then, then=order.first, stop="")
+        reordered = replace(
+            order, first=[*order.then, *order.last], then=order.first, stop="", last=()
+        )
         failed = await registration.register_in_order(reordered)
     finally:
         if failed != frozenset() and checks.notes_failures:
@@ -293,19 +301,22 @@ def _order(batches: Sequence[Batch], changes: Changes) -> Order:
     """Return what the engine gets first, after that, and meanwhile.
 
     The register comes before what changes: a run that is killed must not have forgotten what it
-    exposed. A host that stays as it is is exposed already, so it waits for nothing.
+    exposed. A host that stays as it is is exposed already, so it waits for nothing. Moves come
+    last, since others can hold up their deletions, and a failure may end a plain `pulumi up`.
     """
     changing = stack_outputs.written(changes)
-    first, then, meanwhile = list[Batch](), list[Batch](), list[Batch]()
+    moving = {move.resource.host for move in changes.moved if not move.live.published}
+    first, then, meanwhile, last = list[Batch](), list[Batch](), list[Batch](), list[Batch]()
     for batch in batches:
         if batch.declarations.token == BUCKET_TYPE:
             first.append(batch)
         elif batch.declarations.token == RECORD_TYPE:
             then.append(batch)
         else:
-            then.append(batch.only(lambda name: name in changing))
+            then.append(batch.only(lambda name: name in changing and name not in moving))
+            last.append(batch.only(lambda name: name in moving))
             meanwhile.append(batch.only(lambda name: name not in changing))
-    return Order(first, then, meanwhile, stop=UNREGISTERED)
+    return Order(first, then, meanwhile, UNREGISTERED, last)
 
 
 async def _warn(situation: Situation, hooks: Hooks, checks: Checks) -> None:

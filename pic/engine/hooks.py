@@ -35,10 +35,16 @@ Callback = Callable[[ResourceHookArgs], Awaitable[None]]
 
 @frozen
 class Bindings:
-    """The hooks of resources: `adopting` is for objects of the Go controller."""
+    """The hooks of resources.
+
+    Attributes:
+        adopting: For the objects of the Go controller.
+        replacing: For the resources whose create removes what they replace.
+    """
 
     usual: ResourceHookBinding
     adopting: ResourceHookBinding
+    replacing: ResourceHookBinding
 
 
 class Hooks:
@@ -80,7 +86,11 @@ class Hooks:
             ("Deleted", hooks.after_delete),
         ):
             add(event.name, partial(self._post, target, event, reason), is_event=True)
-        for what, check in (("deleted", hooks.before_delete), ("taken over", hooks.before_adopt)):
+        for what, check in (
+            ("deleted", hooks.before_delete),
+            ("taken over", hooks.before_adopt),
+            ("moved", hooks.before_replace),
+        ):
             if check:
                 add(check.name, partial(self._check, target, hooks, check, what))
 
@@ -90,11 +100,11 @@ class Hooks:
         Every call of a hook costs time, so without Events only the checks are bound. Without
         `deletions`, the engine can delete the resources without running the program.
         """
-        usual, adopting = ResourceHookBinding(), ResourceHookBinding()
+        usual, adopting, replacing = (ResourceHookBinding() for _ in range(3))
         hooks = self._by_token.get(token)
         if hooks is None:
-            return Bindings(usual, usual)
-        for binding in (usual, adopting):
+            return Bindings(usual, usual, usual)
+        for binding in (usual, adopting, replacing):
             if deletions:
                 binding.before_delete = [self._registered[hooks.before_delete.name]]
             if events:
@@ -102,10 +112,11 @@ class Hooks:
                 binding.after_update = [self._registered[hooks.after_update.name]]
             if events and deletions:
                 binding.after_delete = [self._registered[hooks.after_delete.name]]
-        if hooks.before_adopt is None:
-            return Bindings(usual, usual)
-        adopting.before_update = [self._registered[hooks.before_adopt.name]]
-        return Bindings(usual, adopting)
+        if hooks.before_adopt:
+            adopting.before_update = [self._registered[hooks.before_adopt.name]]
+        if hooks.before_replace:
+            replacing.before_create = [self._registered[hooks.before_replace.name]]
+        return Bindings(usual, adopting, replacing)
 
     def bind(self, context: RunContext) -> None:
         """Set the context of the run, before the first resource is declared."""

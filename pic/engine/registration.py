@@ -23,6 +23,7 @@ from pulumi_kubernetes import Provider as KubernetesProvider
 from pulumi_kubernetes.provider import KubeClientSettingsArgs
 
 from pic.core.frozen import frozen
+from pic.engine import stalls
 from pic.engine.hooks import Bindings
 from pic.targets.base.interface import Declaration, Declarations, Provider
 
@@ -67,7 +68,9 @@ class Batch:
     def binding(self, declaration: Declaration) -> pulumi.ResourceHookBinding:
         """Return the hooks of a resource. Resources with the same hooks have the same object."""
         bindings = self.hooks[declaration.name not in self.silent]
-        return bindings.adopting if declaration.adopting else bindings.usual
+        if declaration.adopting:
+            return bindings.adopting
+        return bindings.replacing if declaration.creates_first else bindings.usual
 
     def only(self, has: Callable[[str], bool]) -> "Batch":
         """Return a batch of the resources with a name that fulfils a condition."""
@@ -85,12 +88,14 @@ class Order:
         meanwhile: What waits for nothing.
         stop: The error that ends the program instead of `then`, if something of `first` fails.
             Without one, the program goes on.
+        last: What comes after `then`.
     """
 
     first: Sequence[Batch] = ()
     then: Sequence[Batch] = ()
     meanwhile: Sequence[Batch] = ()
     stop: str = ""
+    last: Sequence[Batch] = ()
 
 
 async def register_in_order(order: Order) -> frozenset[str]:
@@ -115,7 +120,7 @@ async def _one_after_another(order: Order) -> frozenset[str]:
     if failed and order.stop:
         # The engine deletes what a program leaves out, unless the program fails.
         raise pulumi.RunError(order.stop)
-    return failed | await register_all(order.then)
+    return failed | await register_all(order.then) | await register_all(order.last)
 
 
 async def register_all(batches: Sequence[Batch]) -> frozenset[str]:
@@ -202,14 +207,14 @@ def _call(monitor: Any, shared: Request, prefix: str, declaration: Declaration) 
     """Register a resource, and return whether it succeeded. The engine reports the reason."""
     request = Request()
     request.CopyFrom(shared)
-    # Two objects for one host, even for a moment, make their operator switch back and forth.
+    # Else the engine would create what exists already, and then delete it as the old resource.
     request.deleteBeforeReplace = not declaration.creates_first
     request.name, request.importId = prefix + declaration.name, declaration.import_id
     if declaration.trigger:
         request.replacement_trigger.string_value = declaration.trigger
     request.object.update(declaration.inputs)
     try:
-        answer = monitor.RegisterResource(request)
+        answer = stalls.call(monitor.RegisterResource, request, declaration.patience)
     except grpc.RpcError as error:
         handle_grpc_error(error)
     return bool(answer.result == resource_pb2.SUCCESS)

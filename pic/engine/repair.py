@@ -148,11 +148,8 @@ def strays(changes: Changes, state: StackState) -> tuple[LiveResource, ...]:
     A run that was killed before it saved its state leaves them. The engine cannot delete them
     before it has imported them.
     """
-    # A host that moves in Pangolin itself keeps its resource.
-    moved = [move.live for move in changes.moved if not move.live.published]
-    removals = [*changes.removed, *moved]
     known = state.identities
-    return tuple(live for live in removals if live.identity not in known)
+    return tuple(live for live in changes.removed if live.identity not in known)
 
 
 def is_marked(settings: Settings) -> bool:
@@ -200,7 +197,7 @@ def adopting(plan: Plan, strays: Sequence[LiveResource], state: StackState) -> P
     """Return a plan that imports strays, so that the engine can delete them afterwards.
 
     A stray gets the Pulumi name of its host if that is free. Then the resource that replaces it
-    waits until the stray is deleted.
+    waits for the next pass.
     """
     taken = set(state.resources)
     declared = {resource.host: resource for resource in plan.resources}

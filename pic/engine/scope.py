@@ -52,10 +52,14 @@ def declarations(situation: Situation) -> list[Declarations]:
     plan, snapshot, settings = situation.plan, situation.snapshot, situation.settings
     label = situation.config.label
     declared = [register.declarations(plan, snapshot, settings, label)] if plan.register else []
+    moved = {move.resource.host for move in situation.changes.moved if not move.live.published}
     for target in targets.active(settings):
         planned = target.declare(plan, snapshot, settings)
         kept = situation.kept.get(str(target.name), ())
-        resources = (_counted(it, situation.repairs) for it in planned.resources)
+        resources = (
+            _counted(replace(it, creates_first=True) if it.name in moved else it, situation.repairs)
+            for it in planned.resources
+        )
         declared.append(replace(planned, resources=[*resources, *kept]))
     return declared
 

@@ -117,6 +117,7 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         form=entry.form,
         tenants=" ".join(entry.tenants),
         movedFrom=entry.moved_from,
+        formerUid=entry.former_uid,
         access=access.as_json(entry.access),
         roleIds=list(entry.role_ids),
         unmanaged=unmanaged.as_json(entry.unmanaged),

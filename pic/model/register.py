@@ -61,6 +61,7 @@ class HostEntry(HostOrPort):
         unmanaged: The protection that others had set when pic last read the host.
         withheld: Whether pic keeps the host blocked or unpublished while a change waits, since it
             cannot write this protection.
+        former_uid: The object that this one replaced in a move. It is ours until it is gone.
     """
 
     host: str
@@ -81,6 +82,7 @@ class HostEntry(HostOrPort):
     role_ids: tuple[int, ...] = ()
     unmanaged: AccessPolicy = OPEN
     withheld: bool = False
+    former_uid: str = ""
 
     @property
     def declared(self) -> AccessPolicy:

@@ -8,11 +8,13 @@ from collections.abc import Mapping
 
 from pic.cluster import wait
 from pic.cluster.wait import Clock
+from pic.model.ingress import Deletion
 from pic.planning.sources import deletions
 from pic.run import situation as situations
 from pic.run.situation import Situation
 
 SECONDS = 10.0
+MOST_NAMED = 5
 
 
 def settle(situation: Situation, environment: Mapping[str, str], clock: Clock) -> Situation:
@@ -36,7 +38,7 @@ def settle(situation: Situation, environment: Mapping[str, str], clock: Clock) -
     ]
     if not going:
         return situation
-    noun = "object" if len(going) == 1 else "objects"
-    clock.tell(f"waiting for {len(going)} {noun} that Kubernetes is deleting")
+    for live in going[:MOST_NAMED]:
+        clock.tell(deletions.waiting(live, live.going or Deletion()))
     wait.wait_until_gone(situation.transport, going, SECONDS, clock)
     return situations.read_and_plan(situation.config, situation.transport, environment)

@@ -246,6 +246,7 @@ def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
         role_ids=tuple(integer(it) or 0 for it in sequence(value.get("roleIds"), "roleIds")),
         unmanaged=unmanaged.from_json(mapping(value.get("unmanaged"), "unmanaged")),
         withheld=value.get("withheld") is True,
+        former_uid=text(value.get("formerUid")),
     )
 
 

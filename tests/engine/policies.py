@@ -44,6 +44,21 @@ def denied(stage: Stage, word: str, also: str = "CREATE") -> Iterator[None]:
 
 
 @contextmanager
+def undeletable(stage: Stage, namespace: str) -> Iterator[None]:
+    """Let the API server refuse to delete the PangolinResources of a namespace."""
+    probe = {
+        "apiVersion": "tunnel.pangolin.io/v1alpha1",
+        "kind": "PangolinResource",
+        "metadata": {"name": "probe"},
+        "spec": {"name": stage.host("probe")},
+    }
+    expression = "request.operation != 'DELETE' && request.name != 'probe'"
+    kind = "tunnel.pangolin.io", "pangolinresources"
+    with _refused(stage, _Refusal(namespace, *kind, expression, "keep it", probe, "DELETE")):
+        yield
+
+
+@contextmanager
 def without_config_maps(stage: Stage, namespace: str) -> Iterator[None]:
     """Let the API server refuse every ConfigMap of pic in a namespace."""
     probe = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "pic-probe"}}

@@ -18,6 +18,7 @@ from pic.cluster.listing import CORE, IDENTITY, NETWORKING, PANGOLIN
 from pic.component.past import Past
 from pic.core.errors import EngineError
 from pic.model.names import REPAIRS_ANNOTATION
+from pic.targets.pihole.provider.resource import check_inputs, differences
 from tests.support import api as apis
 from tests.support.api import CLUSTER, REGISTER, Answer
 from tests.support.component_mocks import INGRESS, MockedStack
@@ -494,13 +495,17 @@ def test_an_edited_object_is_updated_once(deployed, api):
     assert next_run == repaired
 
 
-def test_a_deleted_record_is_replaced(stack, pihole):
+def test_a_deleted_record_is_written_again_in_each_run_without_a_replacement(stack, pihole):
     _, arguments = pihole
 
     # The mocks write nothing to Pi-hole.
-    first, second = (forms(stack.pulumi("up", lambda: one_host(**arguments))) for _ in range(2))
+    runs = [forms(stack.pulumi("up", lambda: one_host(**arguments))) for _ in range(3)]
 
-    assert first[f"public/{A}/A"][1] != second[f"public/{A}/A"][1]
+    inputs, triggers = zip(*(it[f"public/{A}/A"] for it in runs), strict=True)
+    assert ([it.get("repairs") for it in inputs], triggers) == ([None, "1", "2"], ("0",) * 3)
+    assert [*differences(inputs[1], inputs[2])] == [("repairs", False)]
+    assert [*differences(inputs[2], check_inputs(inputs[0])[0])] == []
+    assert check_inputs(inputs[1]) == (inputs[1], [])
 
 
 def test_what_an_interrupted_run_left_is_imported_and_then_deleted(deployed):

@@ -9,7 +9,11 @@ from tests.support.programs import RunProgram, StateEngine
 A, NAME_A = "a.example.com", "pic-prod-web-a85a2439"
 RESOURCES = f"{PANGOLIN}/pangolinresources"
 IN_PROD = f"{PANGOLIN}/namespaces/prod/pangolinresources"
-WAITING = ("INFO", "waiting for 1 object that Kubernetes is deleting")
+WAITING = (
+    "INFO",
+    f"waiting for Kubernetes to delete PangolinResource prod/{NAME_A} of {A} (finalizer"
+    " tunnel.pangolin.io/finalizer)",
+)
 WARNING = (
     f"{A}: HeldByFinalizer: Kubernetes is still deleting PangolinResource prod/{NAME_A} (finalizer"
     " tunnel.pangolin.io/finalizer), which has this host: run pic up again once it is gone"

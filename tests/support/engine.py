@@ -21,6 +21,7 @@ HOOKS = [
     "pic:after-create",
     "pic:after-delete",
     "pic:after-update",
+    "pic:before-create",
     "pic:before-delete",
     "pic:before-update",
     "pic:pihole-after-create",

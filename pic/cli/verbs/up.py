@@ -109,7 +109,7 @@ def up(options: argparse.Namespace, environment: Mapping[str, str], record: _Rec
     # Read and plan. If a host needs an object to be gone, wait a moment and do both again.
     engine, situation = deploying.read_and_plan(options, environment, everything=options.full)
     engine.obstacles().refuse(engine.stack)
-    situation = settling.settle(situation, environment, wait.Clock(tell))
+    situation = settling.settle(situation, environment, wait.Clock(partial(common.say, options)))
 
     # Guard. The plan has left out what waits for an acknowledgement; this refuses a whole run.
     asking.ask(situation, options, environment)

@@ -365,8 +365,12 @@ class Memory:
             return kind if live.key in self.hosts else self.ownership.without_manager(live)
         if kind is not OwnerKind.OURS or not self.strict or live.key in self.hosts:
             return kind
-        is_new = self.entry(live.host) is None and self.ownership.could_have_made(live)
-        return OwnerKind.OURS if is_new else OwnerKind.STRANGER
+        entry = self.entry(live.host)
+        if entry is None:
+            is_made = self.ownership.could_have_made(live)
+        else:
+            is_made = bool(live.uid) and live.uid == entry.former_uid
+        return OwnerKind.OURS if is_made else OwnerKind.STRANGER
 
 
 def _recency(entry: HostEntry) -> tuple[bool, bool, datetime, bool, bool]:

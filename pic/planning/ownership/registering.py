@@ -36,7 +36,7 @@ from pic.settings.parse import Settings
 Entry = TypeVar("Entry", HostEntry, RecordEntry)
 _UNREAD = (RegisterStatus.UNSET, RegisterStatus.FORBIDDEN)
 # What pic has only observed is no change of an entry, so it voids no digest.
-_OBSERVED = ("role_ids", "unmanaged")
+_OBSERVED = ("role_ids", "unmanaged", "former_uid")
 # What an entry says, without its time and its serial.
 _CONTENT = {
     kind: attrgetter(
@@ -169,7 +169,16 @@ class Registrar:
             moved_from="" if left == resource.namespace else left,
             role_ids=self._role_ids(host, spec.access.roles or ()),
             unmanaged=replace(others, enabled=False) if is_disabled else others,
+            former_uid=self._former_uid(resource),
         )
+
+    def _former_uid(self, resource: Resource) -> str:
+        """The register is written before a move, so it has to vouch for both objects."""
+        lives = self.inventory.ours_for(resource.host)
+        if former := [it for it in lives if it.key != resource.key and not it.published]:
+            return former[0].uid
+        old = self.memory.register.hosts.get(resource.host)
+        return old.former_uid if old and old.key == resource.key else ""
 
     def _withheld(self, withheld: Withheld, is_live: bool) -> HostEntry:  # noqa: FBT001
         entry, policy = self._entry(withheld.resource), withheld.approved

@@ -38,6 +38,14 @@ def description(deletion: Deletion) -> str:
     return f" ({', '.join(parts)})" if parts else ""
 
 
+def waiting(live: LiveResource, deletion: Deletion) -> str:
+    """Return what to say while a run waits for an object to go."""
+    return (
+        f"waiting for Kubernetes to delete {KIND} {'/'.join(live.key)} of"
+        f" {live.host}{description(deletion)}"
+    )
+
+
 def source_notice(ingress: Ingress, going: Deletion, host: str, effect: str, now: str) -> Notice:
     """Return the notice about a host whose Ingress is being deleted.
 

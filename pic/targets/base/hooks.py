@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 
 from pic.core.frozen import frozen
 from pic.model.ingress import Owner
-from pic.model.plan import Plan, Snapshot
+from pic.model.plan import LiveResource, Plan, Snapshot
 from pic.planning.ownership.memory import Ownership
 
 if TYPE_CHECKING:
@@ -29,6 +29,7 @@ class RunContext:
         quiet: The namespaces that get no Event for each change, or none at all: the API server
             creates nothing in one that is being deleted.
         unpublish: Whether a host is blocked in Pangolin before its object is deleted.
+        replaced: The live object that each new one replaces, by the new one's namespace and name.
     """
 
     transport: "Transport"
@@ -38,6 +39,7 @@ class RunContext:
     owners: Mapping[str, Owners] = field(default_factory=dict)
     quiet: frozenset[str] = frozenset()
     unpublish: bool = False
+    replaced: Mapping[tuple[str, str], LiveResource] = field(default_factory=dict)
 
 
 @frozen
@@ -88,6 +90,7 @@ class TargetHooks:
         before_delete: Also without a check, it fails if this run has not read the target.
         before_adopt: Runs before the update of what the Go controller made.
         owners: Returns the Ingresses by host, also of what is removed.
+        before_replace: Runs before the create of a declaration with `creates_first`.
     """
 
     system: str
@@ -97,6 +100,7 @@ class TargetHooks:
     after_delete: EventHook
     before_adopt: CheckHook | None = None
     owners: Callable[[Snapshot, Plan], Owners] | None = None
+    before_replace: CheckHook | None = None
 
 
 def saying(name: str, text: str) -> EventHook:

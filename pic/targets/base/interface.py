@@ -120,6 +120,8 @@ class Declaration:
         adopting: The live object belongs to the Go controller, and pic takes it over.
         trigger: The engine replaces the resource if this differs from the last one.
         creates_first: Its create removes what it replaces, so the engine does not delete first.
+            With `--continue-on-error`, the engine hangs if a delete fails that it has put first.
+        patience: For how many seconds the engine may end no step at all while this one waits.
     """
 
     name: str
@@ -128,6 +130,7 @@ class Declaration:
     adopting: bool = False
     trigger: str = ""
     creates_first: bool = False
+    patience: float = 300
 
 
 @frozen

@@ -22,7 +22,7 @@ from pic.targets.base.hooks import (
     TargetHooks,
     Values,
 )
-from pic.targets.operator import managed_fields
+from pic.targets.operator import deleting, managed_fields
 
 # The operator may write in between. The Go controller, if it still runs, writes all the time.
 ATTEMPTS = 3
@@ -142,15 +142,27 @@ def _messages(step: Step, what: str) -> Messages:
 async def _before_delete(step: Step, in_thread: InThread) -> None:
     """Fail if the object meanwhile has another owner. With `pic:unpublish`, block its host."""
     namespace, name, _ = _identity(step.inputs)
-    live = await in_thread(partial(_check, step.run, namespace, name))
-    if live and step.run.unpublish:
-        await Unpublisher(
-            step.run.transport,
-            _path(namespace, name),
-            f"{namespace}/{name}",
-            in_thread,
-            LONGEST_SECONDS,
-        ).block(live)
+    await _release(step.run, namespace, name, in_thread)
+
+
+async def _before_replace(step: Step, in_thread: InThread) -> None:
+    """Delete the object that a new one replaces, with the checks of any other deletion.
+
+    Two objects for one host, even for a moment, make their operator switch back and forth. The
+    engine could delete first itself, but it hangs if that fails under `--continue-on-error`.
+    """
+    old = step.run.replaced.get(_identity(step.inputs)[:2])
+    if old and (live := await _release(step.run, *old.key, in_thread)):
+        await deleting.delete(step.run.transport, live, in_thread, LONGEST_SECONDS)
+
+
+async def _release(run: RunContext, namespace: str, name: str, in_thread: InThread) -> Raw | None:
+    """Return a live object once it may be deleted; None if it does not exist."""
+    live = await in_thread(partial(_check, run, namespace, name))
+    if live and run.unpublish:
+        path, title = _path(namespace, name), f"{namespace}/{name}"
+        await Unpublisher(run.transport, path, title, in_thread, LONGEST_SECONDS).block(live)
+    return live
 
 
 async def _before_adopt(step: Step, in_thread: InThread) -> None:
@@ -166,6 +178,7 @@ HOOKS = TargetHooks(
     CheckHook("pic:before-delete", _before_delete),
     EventHook("pic:after-delete", _deleted),
     CheckHook("pic:before-update", _before_adopt),
+    before_replace=CheckHook("pic:before-create", _before_replace),
 )
 
 

@@ -71,7 +71,7 @@ def test_23_a_run_plans_again_once_the_object_is_gone() -> None:
 
     after = settled(situation, cluster)
 
-    assert cluster.lines == ["waiting for 1 object that Kubernetes is deleting"]
+    assert [A in line and "prod/pic-a" in line for line in cluster.lines] == [True]
     assert 0.5 <= cluster.seconds < 1
     assert cluster.paths[0] == f"{PLURAL}?fieldSelector=metadata.name%3Dpic-a"
     assert (after.changes.going, after.plan.resources) == ((), ())
@@ -83,7 +83,7 @@ def test_23_a_run_waits_ten_seconds_for_all_objects_together() -> None:
 
     settled(situation, cluster)
 
-    assert cluster.lines == ["waiting for 2 objects that Kubernetes is deleting"]
+    assert [(A in line, B in line) for line in cluster.lines] == [(True, False), (False, True)]
     assert cluster.seconds == pytest.approx(10, abs=0.3)
 
 

@@ -5,12 +5,13 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from pic.core.errors import FailureClass, PiholeError
 from pic.model import names
-from pic.model.plan import RECORD_TYPE, Family, LiveRecord
+from pic.model.plan import RECORD_TYPE, REPAIRS, Family, LiveRecord
 
 _TEXT = {"type": "string"}
 _FIELDS = {
     "host": {**_TEXT, "description": "The name, without a wildcard."},
     "ip": {**_TEXT, "description": "Its IPv4 or IPv6 address."},
+    REPAIRS: {**_TEXT, "description": "A new value writes the record again."},
 }
 # Only in the outputs: the marker that pic gave the line. Without it, an earlier version wrote it.
 MARKER = "marker"
@@ -44,6 +45,8 @@ def check_inputs(inputs: Mapping[str, object]) -> tuple[dict[str, object], list[
             valid[name] = reader(inputs.get(name))
         except ValueError as error:
             problems.append((name, str(error)))
+    if REPAIRS in inputs:
+        valid[REPAIRS] = inputs[REPAIRS]
     problems += [
         (name, "is not a property of a record") for name in sorted(set(inputs) - {*_FIELDS})
     ]
@@ -100,6 +103,9 @@ def differences(old: Mapping[str, object], new: Mapping[str, object]) -> Iterato
         # The id of a resource names the family, and an update cannot change the id.
         families = {Family.of(str(properties.get("ip"))) for properties in (old, new)}
         yield "ip", len(families) > 1
+    # Only the run that makes a repair declares its count.
+    if new.get(REPAIRS, old.get(REPAIRS)) != old.get(REPAIRS):
+        yield REPAIRS, False
 
 
 def find_live(

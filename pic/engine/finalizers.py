@@ -1,0 +1,64 @@
+"""Names the finalizers that hold up the deletions of a run.
+
+The engine deletes after the program has declared everything, and says nothing while it waits. But
+the program's event loop runs until the engine has ended, so timers on it can look and report.
+"""
+
+import asyncio
+from collections import deque
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+
+from pic.cluster.listing import StatusError, Transport
+from pic.core.errors import ClusterError
+from pic.model.plan import LiveResource
+from pic.planning.sources import deletions
+from pic.targets.operator import deleting
+
+# An object is named at the second look that finds it going, since most go within a second.
+PAUSE_SECONDS = 3.0
+# A run may delete thousands of objects. Those that are gone leave the queue, and the rest rotates.
+OBJECTS_A_LOOK = 20
+
+
+def report(
+    transport: Transport, leaving: Iterable[LiveResource], tell: Callable[[str], None]
+) -> None:
+    """Begin to look at the objects that the run deletes, and tell once about each that stays."""
+    queue = deque(live for live in leaving if not live.published)
+    loop = asyncio.get_running_loop()
+
+    def schedule() -> None:
+        if queue:
+            loop.call_later(PAUSE_SECONDS, begin)
+
+    def begin() -> None:
+        loop.run_in_executor(None, look, transport, queue).add_done_callback(end)
+
+    def end(looked: "asyncio.Future[list[str]]") -> None:
+        if not looked.cancelled():
+            for message in looked.result():
+                tell(message)
+            schedule()
+
+    schedule()
+
+
+def look(transport: Transport, queue: deque[LiveResource]) -> list[str]:
+    """Read the next objects, and return a message for each that was going at the last look too."""
+    messages = []
+    looked = [queue.popleft() for _ in range(min(len(queue), OBJECTS_A_LOOK))]
+    for before in looked:
+        now: LiveResource | None = before
+        # The engine reports a cluster that does not answer.
+        with suppress(StatusError, ClusterError):
+            now = deleting.current(transport, before)
+        if now is None:
+            continue
+        if not now.going:
+            queue.append(now)
+        elif before.going:
+            messages.append(deletions.waiting(now, now.going))
+        else:
+            queue.appendleft(now)
+    return messages

@@ -1,0 +1,42 @@
+"""Ends the wait for a registration that the engine will never answer.
+
+With `--continue-on-error`, the engine forgets a registration if the delete fails that it has put
+before a replacement. pic asks for that order only where a resource is replaced under its own name,
+as for `pulumi up --replace`. The engine tells a program nothing of the failure, so time has to.
+"""
+
+import time
+from collections.abc import Callable
+from typing import Any
+
+import grpc
+import pulumi
+
+# A step may wait long for its turn, so what counts is whether the engine answers any call.
+_answered = 0.0
+
+
+def call(register: Callable[[Any], Any], request: Any, patience: float) -> Any:
+    """Return the engine's answer to a registration.
+
+    Raises:
+        pulumi.RunError: The engine has answered no registration for `patience` seconds.
+        grpc.RpcError: The call failed.
+    """
+    global _answered  # noqa: PLW0603 - the threads of all targets and components share it
+    if not isinstance(register, grpc.UnaryUnaryMultiCallable):
+        return register(request)  # Pulumi's mocks answer at once
+    pending, began = register.future(request), time.monotonic()
+    while (left := max(began, _answered) + patience - time.monotonic()) > 0:
+        try:
+            answer = pending.result(left)
+        except grpc.FutureTimeoutError:
+            continue
+        _answered = time.monotonic()
+        return answer
+    pending.cancel()
+    raise pulumi.RunError(
+        f"the engine has not finished {request.name}, nor any other step, for {patience:g} s."
+        " With --continue-on-error, it hangs if it cannot delete what it replaces: mend the cause"
+        " in its error, and run again"
+    )

@@ -1,0 +1,58 @@
+"""Deletes the PangolinResource that a moved host leaves, and waits until it is gone."""
+
+import asyncio
+from functools import partial
+
+from pic.cluster.listing import PANGOLIN, StatusError, Transport
+from pic.core.json_values import Raw, mapping
+from pic.model.ingress import Deletion
+from pic.model.notices import Reason
+from pic.model.plan import KIND, LiveResource
+from pic.planning.sources.deletions import description
+from pic.snapshot.pangolin import live_resource
+from pic.targets.base.hooks import InThread
+
+PAUSE_SECONDS = 0.2
+
+
+async def delete(transport: Transport, body: Raw, in_thread: InThread, seconds: float) -> None:
+    """Delete an object, and wait for its finalizers.
+
+    Raises:
+        RuntimeError: The API server refuses, or the object is still there after `seconds`.
+    """
+    old = live_resource(body)
+    title = f"{KIND} {'/'.join(old.key)}"
+    options = {"preconditions": {"uid": old.uid}, "propagationPolicy": "Background"}
+    try:
+        await in_thread(partial(transport.request, "DELETE", _path(old), options))
+    except StatusError as error:
+        if error.status != 404:
+            raise RuntimeError(
+                f"the host stays where it is, since {title} could not be deleted: {error}"
+            ) from error
+    loop = asyncio.get_running_loop()
+    end = loop.time() + seconds
+    while left := await in_thread(partial(current, transport, old)):
+        if loop.time() >= end:
+            raise RuntimeError(
+                f"{Reason.HELD_BY_FINALIZER}: Kubernetes is still deleting {title}"
+                f"{description(left.going or Deletion())}, which has this host: run pic up again"
+                " once it is gone"
+            )
+        await asyncio.sleep(PAUSE_SECONDS)
+
+
+def current(transport: Transport, old: LiveResource) -> LiveResource | None:
+    """Return an object as it is now; None if it is gone, even if another one has its name."""
+    try:
+        live = live_resource(mapping(transport.get(_path(old)), KIND))
+    except StatusError as error:
+        if error.status == 404:
+            return None
+        raise
+    return live if live.uid == old.uid else None
+
+
+def _path(live: LiveResource) -> str:
+    return f"{PANGOLIN}/namespaces/{live.namespace}/pangolinresources/{live.name}"
