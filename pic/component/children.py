@@ -114,6 +114,9 @@ class Children:
         await self._guard(request.past, declared, request.objects)
         if is_in_doubt:
             outputs |= await asyncio.to_thread(_observed, situation, outside.environment)
+        if may_skip and situation.changes.register and not request.is_preview:
+            # The next run must not take the planned serials of the register for written ones.
+            outputs[stack_outputs.DIGEST] = ""
         for failure in withholding.failures(situation.withheld):
             self.warn(f"{failure.host}: {failure.message}")
         return outputs

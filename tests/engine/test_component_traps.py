@@ -295,6 +295,17 @@ def test_hosts_tells_only_what_a_run_has_deployed(plane, tools):
         assert (project.published, project.records, project.register) == ({}, [], [])
 
 
+def test_a_run_with_a_target_leaves_no_stale_register(plane, tools):
+    with open_project(plane, tools) as project:
+        deploy(project, 'web = ingress("web", "www")', EXPOSE)
+        web = next(it["urn"] for it in project.resources if it["urn"].endswith(":Ingress::web"))
+        project.write(WEB, EXPOSE)
+        targeted = project.stage.pulumi("up", "--target", web, "--yes", "--skip-preview")
+        assert targeted.code == 0, targeted.printed
+
+        assert "RegisterStale" not in deploy(project, WEB, EXPOSE).printed
+
+
 def test_a_secret_kubeconfig_stays_secret(plane, tools):
     provider = """
         with open(os.environ["KUBECONFIG"]) as file:
