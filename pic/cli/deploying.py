@@ -148,6 +148,7 @@ def conclude(options: argparse.Namespace, situation: Situation, result: DeployRe
     failing.post_events(situation, result.reasons)
     if result.outcome is None:
         _raise_unread(result)
+        _log_untaken(options, situation)
         print("Nothing to do: everything is as it was deployed.")
         _print_held(options, result)
         _print_going(situation)
@@ -287,6 +288,12 @@ def _log_outcome(options: argparse.Namespace, outcome: Outcome, context: LogCont
             logs.log(logs.WARN, warning)
     if options.log_format or logs.is_debug():
         _log(run_log.outcome_lines(outcome, context))
+
+
+def _log_untaken(options: argparse.Namespace, situation: Situation) -> None:
+    """Say why a run takes no host, although its settings ask for that."""
+    if situation.settings.take_over or situation.settings.adopt_from:
+        _log_warnings(options, situation.plan)
 
 
 def _log_warnings(options: argparse.Namespace, plan: Plan) -> None:

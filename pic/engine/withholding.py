@@ -15,6 +15,7 @@ from pic.core.json_values import mapping
 from pic.engine import unread
 from pic.engine.outcome import Failure, target_of
 from pic.model.ingress import Deletion
+from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import KIND, LiveRecord, LiveResource, record_id
 from pic.planning.ownership.memory import OwnerKind
@@ -132,6 +133,10 @@ def untaken(situation: Situation, state: StackState) -> list[str]:
 
 
 def _disowned_notice(live: LiveResource) -> Notice:
+    if STACK_LABEL in live.labels:
+        message = "another stack has taken it, so this stack neither changes nor deletes it"
+        about = Ref("Resource" if live.published else KIND, live.namespace, live.name)
+        return Notice(Reason.NO_LONGER_OURS, about, message, live.host or None)
     if live.published:
         message = (
             "someone gave its resource in Pangolin another niceId, so pic neither changes nor"

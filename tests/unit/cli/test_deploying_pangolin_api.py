@@ -197,3 +197,14 @@ def test_only_up_runs_during_a_migration(
     code, _, err = pic(capsys, publisher, verb, "--config", "targets=pangolin,pangolin-api")
 
     assert (code, "only pic up moves the hosts" in err, engine.log) == (3, True, [])
+
+
+def test_a_run_with_nothing_to_do_says_why_it_takes_nothing(capsys, caplog, publisher) -> None:
+    theirs = {"niceId": "pic-old-0b0b0b0b-0123456789ab", "fullDomain": HOST, "name": HOST}
+    publisher.server.store.resource("home", **theirs)
+    situation = publisher.situation(take_over=(HOST,))
+
+    deploying.conclude(OPTIONS, situation, DeployResult(situation.changes))
+
+    assert "Nothing to do" in capsys.readouterr().out
+    assert "pic:adoptFrom to old" in " ".join(caplog.text.split())

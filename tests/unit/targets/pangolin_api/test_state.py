@@ -302,3 +302,13 @@ def test_a_run_in_which_a_host_fails_leaves_no_digest(publisher: Publisher) -> N
 
     assert mocks.run(program).outputs["digest"]
     assert mocks.run(program, faults=mocks.Faults(fails=HOST)).outputs["digest"] == ""
+
+
+def test_nobody_is_told_to_delete_what_another_stack_has_taken(publisher: Publisher) -> None:
+    state = state_of(publisher, publisher.deploy())
+    theirs = {"niceId": "pic-shop-0b0b0b0b-0123456789ab"}
+    publisher.server.ask("POST", f"/resource/{publisher.id_of()}", theirs)
+
+    [notice] = withholding.withhold(publisher.situation(), state).config.remarks
+
+    assert ("another stack" in notice.message, "delete it" in notice.message) == (True, False)
