@@ -270,3 +270,11 @@ def test_all_pipelines_pin_the_same_commit_of_an_action() -> None:
     used = {step["uses"] for step in steps() if "uses" in step}
 
     assert len({action.partition("@")[0] for action in used}) == len(used)
+
+
+def test_the_rules_that_the_manual_gives_other_jobs_are_valid(tmp_path: Path) -> None:
+    page = (ROOT / "docs/pipelines.md").read_text()
+    (rules,) = re.findall(r"(?s)```yaml\n(\.not-for-pic:.*?)```", page)
+    (file := tmp_path / "rules.yml").write_text(rules)
+
+    assert validate("gitlab-ci", "--regex-variant", "nonunicode", file) == "ok -- validation done\n"
