@@ -19,7 +19,7 @@ inputs:
     description: The namespace of the objects that name none.
     default: default
   render:
-    description: Renders each folder with the runner's helm or kustomize.
+    description: Renders each folder with kustomize, kustomize-helm or helm=RELEASE. The runner must have the tool.
     default: ""
   substitute:
     description: Values for the variables of Flux in the manifests, one NAME=VALUE on each line.

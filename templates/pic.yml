@@ -31,9 +31,8 @@ spec:
       description: The namespace of the objects that name none.
       default: default
     render:
-      description: Renders the folder. The image must contain the tool.
+      description: Renders the folder with kustomize, kustomize-helm or helm=RELEASE. The image must contain the tool.
       default: ""
-      options: ["", helm, kustomize]
     substitute:
       description: Values for the variables of Flux in the manifests, one NAME=VALUE on each line.
       default: ""

@@ -39,14 +39,14 @@ def test_init_diff_and_up_reach_a_host_and_a_passphrase_stays(tmp_path: Path) ->
 
         pic = (sys.executable, "-m", "pic")
         plane.kubectl("apply", f"--filename={EXAMPLE}")
-        flags = ("--pangolin-url", pangolin.url, "--pangolin-org", ORG)
-        run(*pic, "init", *flags)
+        run(*pic, "init", "--pangolin-url", pangolin.url, "--pangolin-org", ORG)
         assert "+ hello.example.com" in run(*pic, "diff")
         assert "1 created" in run(*pic, "up")
         assert "0 failed" in run(*pic, "doctor")
         # The program and the plugin start in the .venv that pic init has made.
-        plain = ("pulumi", "preview", "--stack", "prod", "--non-interactive")
-        assert "unchanged" in run(*plain, **{passphrase.VARIABLE: ""})
+        assert "unchanged" in run(
+            "pulumi", "preview", "--stack", "prod", **{passphrase.VARIABLE: ""}
+        )
 
         # It is meant to be committed.
         state = (root / "state/.pulumi/stacks/pic/prod.json").read_text()
