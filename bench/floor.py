@@ -36,7 +36,7 @@ def declare(objects: list[Object]) -> None:
     batch = Batch(
         replace(empty, resources=resources),
         registration.provider_resource(empty.provider),
-        dict.fromkeys((True, False), Bindings(no_hooks, no_hooks)),
+        dict.fromkeys((True, False), Bindings(no_hooks, no_hooks, no_hooks)),
     )
 
     async def register() -> None:
