@@ -8,7 +8,7 @@ from fnmatch import fnmatchcase
 
 from pic.cluster import listing
 from pic.cluster.listing import Transport
-from pic.model.names import HTTP_ROUTE, SERVICE
+from pic.model.names import HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ending, Reason
 from pic.model.operators import Organization, Tunnel
 from pic.model.plan import Plan, Snapshot
@@ -65,7 +65,7 @@ def _examine(transport: Transport, config: StackConfig) -> Iterator[Finding]:
 
 
 def _ingresses(plan: Plan) -> Finding:
-    sources = [source for source in plan.sources if source.about.kind != SERVICE]
+    sources = [source for source in plan.sources if source.about.kind in SOURCE_KINDS]
     ours = sum(source.ending is not Ending.IGNORED for source in sources)
     count = f"{len(sources)} in the cluster, {ours} of them for this stack"
     is_odd = sources and not ours

@@ -11,7 +11,7 @@ from pic.model.published import Site
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from pic.targets.base.doctor_context import DoctorContext
-from pic.targets.base.setup import Ask, Review
+from pic.targets.base.setup import Ask, Review, checked
 from pic.targets.pangolin_api import doctor
 from pic.targets.pangolin_api.client import client
 from pic.targets.pangolin_api.client.connection import KEY, Timeouts
@@ -42,7 +42,7 @@ def review(
         # The plugin is of this machine, not of Pangolin, and one host stops no run.
         if not finding.is_failure or finding.name in (doctor.PLUGIN, doctor.HOSTS):
             continue
-        if finding.name == doctor.SITES and sites and not _exists(sites, settings):
+        if finding.name == doctor.SITES and sites and not _exists(sites, settings.default_tunnel):
             named = f"there is no site {settings.default_tunnel}"
             problem = named if has_site or site else "no site is chosen"
             problems.append(f"{problem}. The sites are {_listed(sites)}: {init} --site NAME")
@@ -83,18 +83,19 @@ def _sites(context: DoctorContext, settings: Settings) -> Sequence[Site]:
         return ()
 
 
-def _exists(sites: Sequence[Site], settings: Settings) -> bool:
+def _exists(sites: Sequence[Site], reference: str) -> bool:
     names = {name for it in sites for name in (it.nice_id, it.name)}
-    return settings.default_tunnel in names or {*listed_sites(settings.default_tunnel)} <= names
+    return reference in names or {*listed_sites(reference)} <= names
 
 
 def _choose(sites: Sequence[Site], settings: Settings, ask: Ask) -> str:
     # A stack that relies on the default of the setting keeps its site.
-    if not sites or _exists(sites, settings):
+    if not sites or _exists(sites, settings.default_tunnel):
         return ""
     if len(sites) == 1:
         return sites[0].nice_id
-    return ask(f"The sites of the organisation are {_listed(sites)}.\n{SITE_QUESTION}")
+    question = f"The sites of the organisation are {_listed(sites)}.\n{SITE_QUESTION}"
+    return checked(ask, question, lambda it: "" if _exists(sites, it) else "There is no such site.")
 
 
 def _listed(sites: Sequence[Site]) -> str:

@@ -120,3 +120,14 @@ def test_such_a_nice_id_names_its_site_too(publisher, nice_id):
     publisher.deploy(default_tunnel=nice_id)
 
     assert [it["siteId"] for it in store.targets.values()] == [office]
+
+
+def test_init_asks_again_for_a_site_that_does_not_exist(publisher, tmp_path):
+    settings, answers = publisher.config(default_tunnel="default").settings, ["hom", "home"]
+    file, environment = StackFile(tmp_path, "prod"), publisher.environment
+
+    review = PangolinApi().review(
+        file, settings, environment, lambda _: answers.pop(0), has_site=False
+    )
+
+    assert (answers, list(review.problems)) == ([], [])
