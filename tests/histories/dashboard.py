@@ -2,6 +2,7 @@
 
 from typing import NamedTuple
 
+from pic.targets.pangolin_api.client.naming import is_for
 from tests.histories import doors
 from tests.histories.asks import rule
 from tests.histories.doors import HAND, LOCKS, Door
@@ -163,6 +164,13 @@ def rename(server, host):
     for row in () if host in PORTS else _rows(server.store, host):
         row["subdomain"] = f"old-{row['resourceId']}"
         row["fullDomain"] = f"{row['subdomain']}.example.com"
+
+
+def is_displaced(store, host):
+    """Say whether pic's resource of a host was renamed, and another one has that host now."""
+    name = full_name(host)
+    made = (it for it in store.resources.values() if is_for(it["niceId"], name))
+    return bool(_rows(store, host)) and any(str(it["fullDomain"]).startswith("old-") for it in made)
 
 
 def rename_role(server):

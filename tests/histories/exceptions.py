@@ -65,6 +65,10 @@ class Excuse(Enum):
         "While wider access is held, the rules and the login methods stay that it would replace.",
     )
     SHARED_POLICY = (2, 5), "Under a shared policy pic writes only a block, and may fail for good."
+    NAME_TAKEN = (
+        (5,),
+        "A resource that was renamed in the dashboard cannot move back while another has its host.",
+    )
     BY_HAND = (
         (2,),
         "What no annotation names stays as the dashboard has it, and an edit of roles, users or"

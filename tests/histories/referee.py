@@ -272,4 +272,7 @@ class Referee:
     def has_lasting_cause(self, failed):
         """Say whether each of some failed hosts has a cause that only a user can remove."""
         shared = {full_name(it) for it in HOSTS if any(o.is_shared for o in self.sights[it].lives)}
-        return self._excuse(Excuse.SHARED_POLICY, applies=bool(failed) and failed <= shared)
+        taken = {full_name(it) for it in HOSTS if dashboard.is_displaced(self._server.store, it)}
+        if not failed or not failed <= shared | taken:
+            return False
+        return self._excuse(Excuse.NAME_TAKEN if failed & taken else Excuse.SHARED_POLICY)

@@ -46,7 +46,7 @@ class ApiRules(HostRules):
             memory: Says which other stack has a host.
         """
         super().__init__(snapshot)
-        self._published = snapshot.published
+        self._snapshot, self._published = snapshot, snapshot.published
         self._organization = organization(snapshot.published) if snapshot.published else None
         self._unmoved = unmoved
         self._untaken = untaken or {}
@@ -173,9 +173,9 @@ class ApiRules(HostRules):
 
     def _of_stranger(self, host: str, other: LiveResource) -> str:
         """Return what to do about a resource that no stack made."""
-        published = self._published or Published()
+        rows = (self._published or Published()).resources
         way_out = _WAY_OUT.format("port" if other.port else "host")
-        if any(hindrance(it, published) for it in published.resources if it.id == other.published):
+        if any(hindrance(it, self._snapshot) for it in rows if it.id == other.published):
             return way_out
         return way_out + _TAKE_OVER.format("" if other.port else " with its protection", host)
 
@@ -203,9 +203,11 @@ def unusable(site: Site) -> str:
     )
 
 
-def hindrance(row: PublicResource, published: Published) -> str:
+def hindrance(row: PublicResource, snapshot: Snapshot) -> str:
     """Return why `pic:takeOver` cannot take a resource, with the remedy; empty if it can."""
-    if sum(it.host == row.host for it in published.resources) > 1:
+    if any(it.renamed and it.host == row.host for it in snapshot.live):
+        return "pic has a resource for the host under another name: delete one in the dashboard"
+    if sum(it.host == row.host for it in (snapshot.published or Published()).resources) > 1:
         return "several resources have the host: delete the others in the dashboard of Pangolin"
     if not is_usual(row):
         return "pic takes only public HTTP, TCP and UDP: delete it in the dashboard of Pangolin"

@@ -31,7 +31,7 @@ _SETTING = Ref("Setting", "", "takeOver")
 def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     """Return a snapshot in which each resource to take over is the object of its source."""
     published = snapshot.published or Published()
-    rows = {it.host: it for it in _named(snapshot, settings) if not rules.hindrance(it, published)}
+    rows = {it.host: it for it in _named(snapshot, settings) if not rules.hindrance(it, snapshot)}
     if not rows:
         return snapshot
     rest = tuple(it for it in snapshot.live if not it.published or it.host not in rows)
@@ -95,13 +95,12 @@ def _guard_holds(memory: Memory) -> bool:
 
 def ways_out(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[ResourceId, str]:
     """Return why each resource that the setting names is not taken, by its id."""
-    published = snapshot.published or Published()
     waits = "pic takes it only for a public host that has no other problem"
     if not _guard_holds(memory):
         waits += ", and that lets in nobody whom the resource keeps out"
     offers = {it.published for it in snapshot.live if it.offered}
     return {
-        row.id: f"pic:takeOver names it, but {rules.hindrance(row, published) or waits}"
+        row.id: f"pic:takeOver names it, but {rules.hindrance(row, snapshot) or waits}"
         for row in _named(snapshot, settings)
         if row.id not in offers
     }

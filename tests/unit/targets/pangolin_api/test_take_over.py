@@ -300,3 +300,17 @@ def test_both_settings_take_its_host_with_its_protection(publisher, stack):
     [held] = publisher.deploy(adopt_from=stack).plan.held
 
     assert (held.host, publisher.id_of(), made.entrance()) == (HOST, made.id, before)
+
+
+def test_none_is_taken_while_ours_for_the_host_has_another_name(publisher):
+    publisher.deploy()
+    publisher.server.ask(
+        "POST", f"/resource/{publisher.id_of()}", {"subdomain": "old", "domainId": "domain1"}
+    )
+    made = HandMade.protected(publisher.server)
+
+    situation = publisher.situation()
+
+    assert [it.published for it in situation.snapshot.live if it.offered] == []
+    assert "under another name" in said(situation, Reason.HOST_CONFLICT)
+    assert made.nice_id in said(situation, Reason.HOST_CONFLICT)
