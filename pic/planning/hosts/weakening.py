@@ -72,7 +72,19 @@ def approved(
         )
     if Part.RULES in own.managed and is_confirmed:
         before = replace(before, rules=_with_denials(own.rules, has.rules))
-    return before
+    return _of_others(has, before) if objects[0].offered else before
+
+
+def _of_others(has: AccessPolicy, remembered: AccessPolicy) -> AccessPolicy:
+    """Return what is approved for a resource that pic takes over.
+
+    What pic remembers was on another resource, so it replaces no protection of this one.
+    """
+    blocked = has.blocked or remembered.blocked
+    if has.has_login:
+        return replace(has, blocked=blocked)
+    has_rules = has.rules or has.unread(Part.RULES)
+    return replace(remembered.taking(has, [Part.RULES] if has_rules else []), blocked=blocked)
 
 
 def _with_possible_rules(policy: AccessPolicy) -> AccessPolicy:

@@ -1,0 +1,54 @@
+"""Examples of a take-over where pic has, or had, another resource for the host."""
+
+import pytest
+
+from tests.histories.replaying import account, new_world
+from tests.histories.steps import Apply, Create, Delete, Rename, Settle, Up
+from tests.histories.test_writes import DENY, LOCK, SSO, Stack
+
+
+def test_a_take_over_leaves_the_password_of_a_resource_that_has_the_name_of_ours():
+    with new_world() as world:
+        stack = Stack(world)
+        stack.up(Apply("red/a", LOCK))
+
+        said = stack.up(Rename("a"), Create("a", {"password": True}), take_over="a", code=6)
+        stack.do(Up(), Settle())
+
+        assert "under another name" in said
+        assert not world.violations, account(world)
+
+
+@pytest.mark.parametrize(
+    ("asked", "by_hand"),
+    [
+        (LOCK, {"password": True}),
+        (SSO, {"whitelist": ("eve@example.org",)}),
+        ({"sso-roles": "Ops"}, {"sso": True, "roles": ("Devs",)}),
+        (DENY, {"rules": ("deny path /*",)}),
+    ],
+    ids=["password", "sso", "role", "rules"],
+)
+def test_what_pic_had_set_on_a_former_resource_approves_nothing_on_this_one(asked, by_hand):
+    with new_world() as world:
+        stack = Stack(world)
+        stack.up(Apply("red/c"), Apply("red/a", asked))
+        stack.up(Delete("red/a"))
+
+        stack.up(Create("a", by_hand), Apply("red/a", asked), take_over="a", code=8)
+        stack.up(code=8)
+        stack.up(acknowledge="a")
+        stack.do(Settle())
+
+        assert not world.violations, account(world)
+
+
+def test_a_login_that_pic_remembers_still_counts_on_an_open_resource():
+    with new_world() as world:
+        stack = Stack(world)
+        stack.up(Apply("red/c"), Apply("red/a", SSO))
+        stack.up(Delete("red/a"))
+
+        stack.up(Create("a", {}), Apply("red/a"), take_over="a", code=8)
+
+        assert not world.violations, account(world)
