@@ -101,6 +101,8 @@ class Destruction:
                 yield warning, urns
         if urns := withholding.untaken(self.situation, state):
             yield f"not deleted: {counted(len(urns))} of others that pic had not taken over", urns
+        if urns := withholding.adopted(self.situation, state):
+            yield f"not deleted: {counted(len(urns))} that another stack has taken", urns
         if shared := withholding.shared_records(self.situation, state):
             warning = f"not deleted: the records that {shared[min(shared)].doubt}"
             yield f"{warning}: {twins.listed(shared)}", [state.records[it].urn for it in shared]

@@ -132,6 +132,15 @@ def untaken(situation: Situation, state: StackState) -> list[str]:
     return [entry.urn for entry in entries if entry.unclaimed]
 
 
+def adopted(situation: Situation, state: StackState) -> list[str]:
+    """Return the URNs of the resources in Pangolin that another stack has taken from this one."""
+    return [
+        state.resources[name].urn
+        for name, live in _disowned(situation, state).items()
+        if live.published and STACK_LABEL in live.labels and not state.resources[name].unclaimed
+    ]
+
+
 def _disowned_notice(live: LiveResource) -> Notice:
     if STACK_LABEL in live.labels:
         message = "another stack has taken it, so this stack neither changes nor deletes it"

@@ -312,3 +312,5 @@ def test_nobody_is_told_to_delete_what_another_stack_has_taken(publisher: Publis
     [notice] = withholding.withhold(publisher.situation(), state).config.remarks
 
     assert ("another stack" in notice.message, "delete it" in notice.message) == (True, False)
+    # A destroy forgets it, and so does not report it as gone.
+    assert withholding.adopted(publisher.situation(), state) == [state.resources[HOST].urn]
