@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace
 
 from pic.backend.state import StackState
+from pic.core.errors import PangolinError
 from pic.engine import prepare, repair, unread, withholding
 from pic.engine.engine import Engine
 from pic.engine.operator import bulk_deletion
@@ -138,6 +139,9 @@ class Destruction:
         # What is deleted already must not come back.
         left = {live.key for live in removal.removed}
         detailed = tuple(live for live in full_removal(situation).removed if live.key in left)
+        lacking = {live.key for live in strays}
+        if blind := [it for it in detailed if it.key in lacking and it.shallow and it.unread]:
+            raise PangolinError(f"host {blind[0].host} cannot be imported: {blind[0].unread}")
         plan = repair.as_live(replace(removal, removed=detailed), state)
         # What the state has stays declared, or this pass would already delete it.
         recorded = (Record(entry.host, entry.ip, ()) for entry in state.records.values())

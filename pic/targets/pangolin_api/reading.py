@@ -88,7 +88,7 @@ def answered(
     """Return the same with the answers to some questions.
 
     Raises:
-        PangolinError: Pangolin does not answer, or the key may read no resource.
+        PangolinError: Pangolin does not answer.
     """
     if questions.lists:
         return with_lists(published, settings, look)
@@ -311,7 +311,7 @@ def detailed(
         look: How to read it.
 
     Raises:
-        PangolinError: Pangolin does not answer, or the key may read no resource.
+        PangolinError: Pangolin does not answer.
     """
     reader = _reader(published, settings, look)
     started = time.time()
@@ -356,8 +356,7 @@ def _live(
     except GoneError:
         return None
     except RejectedError as error:
-        if error.kind is FailureClass.AUTH:
-            raise
+        # Also if the key lacks an action for it: a block needs only the list.
         return str(error)
 
 
