@@ -14,6 +14,7 @@ from dataclasses import replace
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw
+from pic.model.published import PublicResource
 from pic.targets.pangolin_api.client import (
     answers,
     lag,
@@ -280,7 +281,7 @@ class Update:
 
     def _in_force(self, wanted: Wanted) -> Live:
         """Read the list, which has the login of the proxy, and what else has been asked for."""
-        number, rows = self._live.id, self._reader.at(wanted.host)
+        number, rows = self._live.id, self._rows()
         if self._is_new and any(row.id < number for row in rows):
             raise ConflictError(f"another resource has {wanted.host}", kind=FailureClass.INVALID)
         row = next((row for row in rows if row.id == number), None)
@@ -291,6 +292,14 @@ class Update:
             return Live(number, row.host, fields, locks=row.lock_ids)
         live = reading.as_listed(self._reader.resource(number), rows)
         return self._reader.with_access(live, wanted)
+
+    def _rows(self) -> Sequence[PublicResource]:
+        """Return what the list has at the host. One that was renamed gets its host back late."""
+        rows, found = self._reader.at(self._wanted.host), self._live
+        is_elsewhere = found.host not in ("", self._wanted.host)
+        if is_elsewhere and all(row.id != found.id for row in rows):
+            return self._reader.at(found.host)
+        return rows
 
     def _not_in_force(self, gaps: Sequence[Gap]) -> NotInForceError:
         fate = "It is not published"
@@ -325,7 +334,7 @@ class Update:
         what = "block" if BLOCK in fields or ENABLED in fields else "login"
         try:
             self._update(fields)
-            rows = self._reader.at(self._wanted.host)
+            rows = self._rows()
             live = reading.as_listed(self._reader.resource(self._live.id), rows)
         except PangolinError as error:
             return f"Its {what} may not be in force: {error}"
@@ -347,7 +356,7 @@ class Update:
         ):
             return ""
         with contextlib.suppress(PangolinError):
-            row = next((it for it in self._reader.at(wanted.host) if it.id == live.id), None)
+            row = next((it for it in self._rows() if it.id == live.id), None)
             if row and not (row.locks or row.sso or row.whitelist):
                 return "The host still has no login"
         return ""
