@@ -5,7 +5,7 @@ forms of each kind differ, and in which words. Digests are made of these words, 
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cached_property
 from operator import attrgetter
 
@@ -113,12 +113,24 @@ class Host:
         """Return the addresses if a live one is gone, or the tunnel has another name."""
         if self.live is None or self.planned is None or self.planned.held:
             return None
+        if self._finishes_a_move():
+            return None
         old, new = self.live.spec, self.planned.spec
         was, will = old.tunnel, new.tunnel
         renamed = was and will and was.name != will.name and not {*was.sites} <= {*will.sites}
         if renamed or not {*map(_ADDRESS, old.targets)} <= {*map(_ADDRESS, new.targets)}:
             return _addresses(old.targets), _addresses(new.targets)
         return None
+
+    def _finishes_a_move(self) -> bool:
+        """Say whether a failed move has left the host at a backend of its former namespace.
+
+        To hold its address would put the login of the new namespace before that backend.
+        """
+        if self.is_confirmed or self.live is None or self.planned is None:
+            return False
+        old, new = (_backend_namespaces(it.spec.targets) for it in (self.live, self.planned))
+        return bool(old) and self.entry.namespace in new - old
 
     def with_tunnels(self, addresses: Difference) -> Difference:
         """Add the names of both tunnels to the addresses, if they differ."""
@@ -423,6 +435,11 @@ def is_outside(namespace: str | None, settings: Settings) -> bool:
 
 def _within(namespace: str, stack: str) -> str:
     return f"{namespace} of stack {stack}" if stack else namespace
+
+
+def _backend_namespaces(targets: Iterable[Target]) -> set[str]:
+    labels = (it.ip.split(".") for it in targets)
+    return {it[1] for it in labels if it[2:3] == ["svc"]}
 
 
 def _named(namespace: str, policy: AccessPolicy) -> str:

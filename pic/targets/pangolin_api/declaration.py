@@ -130,7 +130,9 @@ def _declaration(
     if live and _lacks_secret(resource, secrets):
         properties[KEEPS_LOCKS] = True
     # Pangolin cannot turn the one kind into the other, so the engine replaces the resource.
-    is_replaced = live is not None and live.published.private != wanted.private
+    # A host that comes from another namespace has no live resource under its key.
+    has_other = (wanted.nice_id, not wanted.private) in rows.ids
+    is_replaced = live.published.private != wanted.private if live else has_other
     if is_replaced and not wanted.private:
         properties[WAS_PRIVATE] = True
     import_id = str(live.published) if live and resource.adopts and not is_replaced else ""
