@@ -66,7 +66,7 @@ class Trail:
         weakenings: Which Ingresses no longer ask for the protection of a host.
         handovers: The digest of each acknowledged move that both namespaces ask for, by host.
         moved_from: The namespace that lost a host by such a move and still asks for it, by host.
-        closed_ports: Namespace and name of each port whose Service asks for protection.
+        closed_ports: Namespace and name of each port whose Service asks for protection or is off.
     """
 
     def __init__(self) -> None:

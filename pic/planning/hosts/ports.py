@@ -53,6 +53,8 @@ class PortMerger(Merger):
         options = options_of(service, self.settings)
         if options.enabled is Switch.OFF:
             self.notices.trail.ignored[service.key] = selection.DISABLED
+            closed = ((service.namespace, host) for host in self._owned(service))
+            self.notices.trail.closed_ports.update(closed)
             return
         selected = Selected(service, options, self.settings.default_tunnel, "", "pic:defaultTunnel")
         self.notices.trail.select(selected)

@@ -41,7 +41,7 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
             unmet = next((it for it in notices.get(live.host, ()) if _is_unmet(it, live)), None)
             problem = unmet and f"it lacks a protection that its source asks for ({unmet.reason})"
             if (live.namespace, live.host) in request.closed_ports and live.key not in specs:
-                problem = "it is still open, although its Service asks for protection: run pic up"
+                problem = "it is still open, although its Service asks to close it: run pic up"
             if problem:
                 message = "; ".join(filter(None, (problem, row.message)))
                 row = replace(row, readiness=ReadyState.ERROR, message=message)
