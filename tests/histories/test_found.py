@@ -3,8 +3,20 @@
 import pytest
 
 from tests.histories import replaying
-from tests.histories.steps import Apply, Fail, Lose, MoveRegister, Rename, Up
+from tests.histories.steps import (
+    Apply,
+    Fail,
+    Forbid,
+    Lose,
+    MoveRegister,
+    Ports,
+    Rename,
+    Set,
+    Status,
+    Up,
+)
 
+BLOCK, PASSWORD = {"block-access": "true"}, {"password-secret-ref": "door"}
 FOUND = {
     "a renamed resource is not moved back before its deletion": [
         Apply("red/a"),
@@ -22,9 +34,46 @@ FOUND = {
         Up(acknowledge="all"),
         MoveRegister(),
     ],
+    "a block arrives although the key may not list targets": [
+        Apply("red/a"),
+        Up(),
+        Forbid("listTargets"),
+        Apply("red/a", annotations=BLOCK),
+        Up(),
+    ],
+    "a move that has failed is not held as a change of address": [
+        Set({"maxRetargeted": 0}),
+        Apply("red/a"),
+        Apply("blue/a", annotations=PASSWORD),
+        Up(),
+        Fail(0, 500),
+        Up(acknowledge="all"),
+        Up(),
+    ],
+    "a private host that moves and becomes public leaves no private twin": [
+        Apply("red/a", annotations={"visibility": "private", "sso-roles": "Devs"}),
+        Up(),
+        Lose("state"),
+        Apply("blue/a", annotations=BLOCK),
+        Up(acknowledge="a"),
+    ],
+    "status fails while a port is open that its Service has switched off": [
+        Ports("red", {"tcp-ports": "15432:5432"}),
+        Up(),
+        Ports("red", {"tcp-ports": "15432:5432", "enabled": "false"}),
+        Status(),
+    ],
 }
 
 
 @pytest.mark.parametrize("name", FOUND)
 def test_a_history_that_broke_an_invariant_breaks_none(name):
     assert [str(it) for it in replaying.replay(FOUND[name]).violations] == []
+
+
+def test_the_password_of_a_renamed_host_is_read_back_under_the_name_that_it_has():
+    history = [Apply("red/a"), Up(), Apply("red/a", annotations=PASSWORD), Rename("a"), Up()]
+
+    trace = replaying.replay(history).trace
+
+    assert {line.split()[-1] for line in trace if line.startswith("  exit code")} == {"0"}

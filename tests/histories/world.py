@@ -228,6 +228,9 @@ class World:
             return document, ()
         changed = {it.get("host") or it.get("spec", {}).get("name") for it in _changes(document)}
         unchanged = [host for host in HOSTS if full_name(host) not in changed]
+        # Only the state says where the register was, and a review does not read it.
+        if self._registers.get(stack, self._register) != self._register:
+            return document, ()
         if not self.referee.forbidden:
             self.referee.reviewed(unchanged, result.held)
         return document, unchanged
