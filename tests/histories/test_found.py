@@ -72,7 +72,10 @@ def test_a_history_that_broke_an_invariant_breaks_none(name):
 
 
 def test_the_password_of_a_renamed_host_is_read_back_under_the_name_that_it_has():
-    history = [Apply("red/a"), Up(), Apply("red/a", annotations=PASSWORD), Rename("a"), Up()]
+    # Its rules go in the same run, so the access is checked before the host gets its name back.
+    ruled = Apply("red/a", annotations={"rules": "- pass cidr 10.0.0.0/8\n- deny country NL"})
+    history = [ruled, Apply("blue/a", annotations=PASSWORD), Up(), Apply("red/a"), Rename("a")]
+    history.append(Up(acknowledge="all"))
 
     trace = replaying.replay(history).trace
 
