@@ -108,4 +108,5 @@ def _is_inside(ip: str, subnet: str) -> bool:
     try:
         return ip_address(ip) in ip_network(subnet, strict=False)
     except ValueError:
-        return False
+        # Pangolin throws when it reads a name as an address.
+        raise Refusal(500, "An error occurred") from None

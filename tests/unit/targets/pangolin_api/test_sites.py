@@ -131,3 +131,15 @@ def test_init_asks_again_for_a_site_that_does_not_exist(publisher, tmp_path):
     )
 
     assert (answers, list(review.problems)) == ([], [])
+
+
+@pytest.mark.parametrize(
+    ("address", "status"), [("web.prod.svc", 500), ("192.0.2.1", 400), ("100.89.128.5", 201)]
+)
+def test_pangolin_takes_only_its_subnet_on_a_wireguard_site(publisher, address, status):
+    server = publisher.server
+    site = server.store.site("home", "other", "wireguard")
+    number = server.store.resource("home", name="web", fullDomain=HOST)["resourceId"]
+    body = {"siteId": site, "ip": address, "port": 80}
+
+    assert server.ask("PUT", f"/resource/{number}/target", body).status == status
