@@ -140,7 +140,7 @@ def _without_target(sources: Sequence[Ingress], settings: Settings) -> Iterator[
     wishes: dict[str, list[Ingress]] = {}
     if PIHOLE not in settings.targets:
         wishes[f"a DNS record, but pic:targets lacks {PIHOLE}"] = list(filter(_registers, sources))
-    if not settings.exposes:
+    if {*settings.targets} == {PIHOLE}:
         ours = (it for it in sources if selection.is_ours(selection.class_of(it), settings))
         wishes["Pangolin, but pic:targets has only Pi-hole"] = [
             it for it in ours if not _registers(it)
