@@ -49,7 +49,9 @@ class Progress:
         if outcome.running != self._running:
             self._running, self._since = dict(outcome.running), now
         is_silent = now - self._since >= SILENCE_SECONDS
-        for line in (*outcome.waits, *(_waits(self._running) if is_silent else ())):
+        running = self._running.items() if is_silent else ()
+        unexplained = {urn: it for urn, it in running if not outcome.wait_of(host_of(urn))}
+        for line in (*outcome.waits, *_waits(unexplained)):
             if line not in self._said:
                 self._said.add(line)
                 common.say(self.options, line)

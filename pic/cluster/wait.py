@@ -16,6 +16,7 @@ from pic.model.plan import LiveResource
 from pic.planning.ownership.memory import Ownership
 from pic.settings.kinds import BY_NAME, RESOURCE
 from pic.settings.parse import Settings
+from pic.snapshot.pangolin import live_resource
 
 RESOURCES = Listing(BY_NAME[RESOURCE])
 # The seconds between two listings grow, because a few objects are ready soon and many take longer.
@@ -102,6 +103,22 @@ def wait_until_gone(
     for live in objects:
         while _exists(transport, live) and clock.now() < end:
             clock.sleep(DELETION_PAUSE)
+
+
+def current(transport: Transport, old: LiveResource) -> LiveResource | None:
+    """Return an object as it is now; None if it is gone, even if another one has its name."""
+    try:
+        live = live_resource(mapping(transport.get(path_of(old)), RESOURCE))
+    except listing.StatusError as error:
+        if error.status == 404:
+            return None
+        raise
+    return live if live.uid == old.uid else None
+
+
+def path_of(live: LiveResource) -> str:
+    """Return the path of an object on the API server."""
+    return f"{Listing(RESOURCES.kind, live.namespace).path}/{live.name}"
 
 
 def _exists(transport: Transport, live: LiveResource) -> bool:

@@ -88,7 +88,7 @@ class Destruction:
             declared = register.declarations(
                 Plan(register=kept), situation.snapshot, situation.settings, situation.config.label
             )
-            yield releasing(situation, declared).run(engine.up)
+            yield releasing(replace(situation, changes=removal), declared).run(engine.up)
         yield releasing(situation).run(engine.destroy)
 
     def _to_forget(self, state: StackState) -> Iterator[tuple[str, list[str]]]:

@@ -9,11 +9,11 @@ from collections import deque
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 
+from pic.cluster import wait
 from pic.cluster.listing import StatusError, Transport
 from pic.core.errors import ClusterError
 from pic.model.plan import LiveResource
 from pic.planning.sources import deletions
-from pic.targets.operator import deleting
 
 # An object is named at the second look that finds it going, since most go within a second.
 PAUSE_SECONDS = 3.0
@@ -52,7 +52,7 @@ def look(transport: Transport, queue: deque[LiveResource]) -> list[str]:
         now: LiveResource | None = before
         # The engine reports a cluster that does not answer.
         with suppress(StatusError, ClusterError):
-            now = deleting.current(transport, before)
+            now = wait.current(transport, before)
         if now is None:
             continue
         if not now.going:

@@ -9,7 +9,6 @@ from pic.core.errors import EngineError, PicError
 from pic.engine import finalizers
 from pic.engine.automation import PARALLEL
 from pic.engine.declaring import bind, declare, keep, release
-from pic.engine.destruction import full_removal
 from pic.engine.hooks import Hooks
 from pic.engine.outcome import Outcome
 from pic.engine.scope import Scope
@@ -75,7 +74,7 @@ def releasing(situation: Situation, kept: Declarations | None = None) -> Program
 
     def body(hooks: Hooks) -> None:
         release(situation.config, situation.transport, hooks, situation.unread_targets)
-        finalizers.report(situation.transport, full_removal(situation).removed, pulumi.log.info)
+        finalizers.report(situation.transport, situation.changes.removed, pulumi.log.info)
         if kept and kept.resources:
             keep(kept, hooks)
 

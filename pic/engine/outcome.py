@@ -19,6 +19,7 @@ from pic.targets.base.interface import Target
 
 # What a message of the program begins with if pic has to show it at once.
 WAITING = "waiting for "
+_TIMED_OUT = "timed out waiting for the condition"
 RATE_LIMITED_SECONDS = 60
 UNREGISTERED = "the register could not be written, so pic changed no host and no DNS record"
 UNCHANGED = ("same", "read", "refresh")
@@ -33,10 +34,10 @@ WORDS = {
 # Steps of a replacement that end with another step, which counts.
 REPLACEMENT_PARTS = ("delete-replaced", "replace")
 
+# What the engine writes before the error of a hook, or of a resource that was changed in part.
+_PREAMBLE = re.compile(r'\A(?:1 error occurred:\s*\* |before hook "pic:[\w-]+" failed: )')
 # `with_class` ends a message like this. Pi-hole's provider is another process, so the class of its
 # errors reaches pic only inside the message.
-# What the engine writes before the error of a resource that was changed in part.
-_ONE_ERROR = re.compile(r"\A1 error occurred:\s*\* ")
 _CLASS = re.compile(r" \[(invalid|auth|temporary|rateLimited)(?:, retry after (\d+) s)?\]\s*$")
 # Words of the API server's answers, which the messages of the Kubernetes plugin quote.
 _CLASSES = (
@@ -225,7 +226,7 @@ class Outcome:
     def _add_message(self, event: Mapping[str, object]) -> None:
         severity, message = event.get("severity"), without_colours(text(event.get("message")))
         if severity == "error":
-            self.errors.setdefault(text(event.get("urn")), []).append(_ONE_ERROR.sub("", message))
+            self.errors.setdefault(text(event.get("urn")), []).append(_PREAMBLE.sub("", message))
         elif severity == "warning":
             self.warnings.append(message)
         elif message.startswith(WAITING):
@@ -238,7 +239,14 @@ class Outcome:
             if urn and host_of(urn) == host
             for message in messages
         ]
+        # The Kubernetes plugin names neither the object nor its finalizers when it gives up.
+        if (wait := self.wait_of(host)) and any(_TIMED_OUT in it for it in messages):
+            return f"gave up {wait}. The object goes once its finalizers are removed"
         return "\n".join(messages) or "the engine gave no reason"
+
+    def wait_of(self, host: str) -> str:
+        """Return what the program has said about a slow step of a host; empty for nothing."""
+        return next((it for it in self.waits if f" of {host} " in f"{it} "), "")
 
     def including(self, earlier: "Outcome") -> "Outcome":
         """Return this outcome together with that of an earlier pass of the same run.
@@ -252,6 +260,7 @@ class Outcome:
             _distinct(earlier.failed_urns, self.failed_urns),
             _joined(earlier.errors, self.errors),
             {**earlier.running, **self.running},
+            _distinct(earlier.waits, self.waits),
         )
 
     def other_errors(self) -> Iterator[str]:

@@ -3,11 +3,12 @@
 import asyncio
 from functools import partial
 
-from pic.cluster.listing import PANGOLIN, StatusError, Transport
-from pic.core.json_values import Raw, mapping
+from pic.cluster import wait
+from pic.cluster.listing import StatusError, Transport
+from pic.core.json_values import Raw
 from pic.model.ingress import Deletion
 from pic.model.notices import Reason
-from pic.model.plan import KIND, LiveResource
+from pic.model.plan import KIND
 from pic.planning.sources.deletions import description
 from pic.snapshot.pangolin import live_resource
 from pic.targets.base.hooks import InThread
@@ -25,7 +26,7 @@ async def delete(transport: Transport, body: Raw, in_thread: InThread, seconds: 
     title = f"{KIND} {'/'.join(old.key)}"
     options = {"preconditions": {"uid": old.uid}, "propagationPolicy": "Background"}
     try:
-        await in_thread(partial(transport.request, "DELETE", _path(old), options))
+        await in_thread(partial(transport.request, "DELETE", wait.path_of(old), options))
     except StatusError as error:
         if error.status != 404:
             raise RuntimeError(
@@ -33,26 +34,11 @@ async def delete(transport: Transport, body: Raw, in_thread: InThread, seconds: 
             ) from error
     loop = asyncio.get_running_loop()
     end = loop.time() + seconds
-    while left := await in_thread(partial(current, transport, old)):
+    while left := await in_thread(partial(wait.current, transport, old)):
         if loop.time() >= end:
             raise RuntimeError(
-                f"{Reason.HELD_BY_FINALIZER}: Kubernetes is still deleting {title}"
-                f"{description(left.going or Deletion())}, which has this host: run pic up again"
-                " once it is gone"
+                f"{Reason.HELD_BY_FINALIZER}: pic has begun to delete {title}"
+                f"{description(left.going or Deletion())}, and the host may be down until its new"
+                " object exists: run pic up again once the old one is gone"
             )
         await asyncio.sleep(PAUSE_SECONDS)
-
-
-def current(transport: Transport, old: LiveResource) -> LiveResource | None:
-    """Return an object as it is now; None if it is gone, even if another one has its name."""
-    try:
-        live = live_resource(mapping(transport.get(_path(old)), KIND))
-    except StatusError as error:
-        if error.status == 404:
-            return None
-        raise
-    return live if live.uid == old.uid else None
-
-
-def _path(live: LiveResource) -> str:
-    return f"{PANGOLIN}/namespaces/{live.namespace}/pangolinresources/{live.name}"

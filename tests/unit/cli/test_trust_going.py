@@ -63,9 +63,10 @@ def test_23_up_waits_for_the_object_and_makes_a_new_one(
     engine = FakeEngine(root, None, None, CREATING)
     engines(engine)
 
-    answer = run_pic(capsys, "up")
+    code, out, err = run_pic(capsys, "up")
 
-    assert answer == (0, f"{CREATED}Done: 1 created.\n", "")
+    assert (code, out) == (0, f"{CREATED}Done: 1 created.\n")
+    assert [HOST in it and "finalizer" in it for it in err.splitlines()] == [True]
     assert ("up", {HOST: ""}) in engine.log
 
 

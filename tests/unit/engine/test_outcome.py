@@ -113,6 +113,20 @@ def test_a_refresh_that_finds_a_change_has_written_nothing() -> None:
     assert (outcome.changed, outcome.done, outcome.is_understood) == ({}, set(), True)
 
 
+def test_a_failure_names_its_finalizer_and_not_the_hook() -> None:
+    outcome = outcome_of(
+        message_event("info", f"waiting for Kubernetes to delete x/y of {A} (finalizer keep)"),
+        *map(failure_event, (A, B, C)),
+        message_event("error", "timed out waiting for the condition", urn(A)),
+        message_event("error", "timed out waiting for the condition", urn(B)),
+        message_event("error", 'before hook "pic:before-create" failed: denied', urn(C)),
+    ).including(Outcome())
+
+    first, second, third = (it.message for it in outcome.failures)
+    assert (f"x/y of {A} (finalizer keep)" in first, "keep" in second) == (True, False)
+    assert third == "denied"
+
+
 def test_an_outcome_without_events_has_no_failures() -> None:
     assert (outcome_of().failures, list(outcome_of().other_errors()), outcome_of().changed) == (
         (),
