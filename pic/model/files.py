@@ -61,12 +61,15 @@ class Producer:
         about: The object. A file has the kind `File`, and its path below the folder of its flag.
         digest: Of its content, to tell whether a branch changes it.
         inputs: The title and the digest of each object and file that feeds it.
+        shown: A digest of the objects that seem to be its output; empty if none of them runs or
+            routes anything. None if the files have no such objects.
     """
 
     about: Ref
     digest: str
     output: Output
     inputs: tuple[tuple[str, str], ...] = ()
+    shown: str | None = None
 
 
 class Change(StrEnum):

@@ -60,15 +60,16 @@ def test_a_chart_replaces_the_live_ingress_only_with_its_release_name(capsys: Ca
     assert held(out) == LOST
 
 
-@pytest.mark.parametrize("dropped_in", ["apps/shop.yaml", "values/shop.yaml"])
+@pytest.mark.parametrize("dropped_in", ["valuesObject", "values", "a file"])
 def test_the_recipe_for_argo_cd_shows_a_lost_login(dropped_in: str) -> None:
     if not shutil.which("yq"):
         pytest.skip("needs yq")
     write("chart", CHART)
     for folder in ("base", "."):
         is_dropped = folder == "."
-        inline = json.loads(NO_LOGIN) if is_dropped and dropped_in == "apps/shop.yaml" else {}
-        sources = [{"chart": "web", "helm": {"valuesObject": inline}}, {"ref": "values"}]
+        inline = json.loads(NO_LOGIN) if is_dropped and dropped_in != "a file" else {}
+        own = {"values": json.dumps(inline)} if dropped_in == "values" else {"valuesObject": inline}
+        sources = [{"chart": "web", "helm": own}, {"ref": "values"}]
         application = thing("argoproj.io/v1alpha1", "Application", "shop", {"sources": sources})
         values = NO_LOGIN if is_dropped and not inline else LOGIN
         write(folder, {"apps/shop.yaml": [application], "values/shop.yaml": values})

@@ -8,6 +8,7 @@ import os
 import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import field, replace
+from pathlib import Path
 from typing import BinaryIO, TextIO
 
 from pic.core.errors import ManifestError, SettingsError
@@ -168,6 +169,7 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
     if not branch:
         return Proposal(raw)
     paths = (_existing_manifests(branch), branch.base, branch.removed)
+    _refuse_empty([*paths[0], *branch.base] if branch.base else ())
     namespaces = namespaces_read(settings)
     options = replace(branch.careful_options, sources=settings.sources)
     new, old, removed = (
@@ -196,6 +198,19 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
         unfilled=tuple(sorted({it.variable for it in unfilled if it.is_live or branch.base})),
     )
     return Proposal(replace(overlay.lay_over(remaining, filled), files=files), before, exposures)
+
+
+def _refuse_empty(paths: Sequence[str]) -> None:
+    """Refuse two branches that both are empty files, as a failed `helm template > FILE` leaves.
+
+    Raises:
+        ManifestError: They are.
+    """
+    if paths and all(it.is_file() and not it.stat().st_size for it in map(Path, paths)):
+        problem = (
+            "the files of both branches are empty: the command that wrote them may have failed"
+        )
+        raise ManifestError(paths[0], problem)
 
 
 def _said_of_objects(files: FilesRead | None) -> FilesRead | None:

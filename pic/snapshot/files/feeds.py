@@ -100,7 +100,8 @@ class Feeds:
         named = {name for it in steering for name in _file_names(it.values)}
         for file in self._plain:
             name = PurePosixPath(file.path).name
-            is_input = name in named or _STEERING.fullmatch(name) or _VALUES.search(file.name)
+            is_values = _VALUES.search(f"{PurePosixPath(file.path).parent.name}/{file.name}")
+            is_input = name in named or _STEERING.fullmatch(name) or is_values
             counts = is_input or producers.describes_ingress(file.values)
             output = self._output(file, counts=bool(counts))
             yield Producer(Ref(FILE, "", file.name), file.digest, output)

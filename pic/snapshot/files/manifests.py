@@ -24,7 +24,7 @@ from pic.planning.sources.annotations import LEGACY_CLASS
 from pic.settings.fields import SourceName
 from pic.settings.kinds import HTTP_ROUTE, INGRESS, KINDS, RESOURCE, Kind
 from pic.snapshot import unused
-from pic.snapshot.files import encodings, feeds, manifest_files, unrendered
+from pic.snapshot.files import encodings, feeds, manifest_files, unrendered, unused_values
 from pic.snapshot.files.feeds import CHART, PlainFile
 from pic.snapshot.files.manifest_files import FileFilter, Renderer
 from pic.snapshot.files.misspelt import near_misses
@@ -123,6 +123,8 @@ def read(
     plain = [file.plain for file in files if file.plain]
     bodies, everything = [it.body for it in found], [file.path for file in files]
     producers = tuple(unrendered.survey(bodies, plain, everything, options.namespace))
+    if options.render is Tool.HELM:
+        producers = (*map(unrendered.with_default_values, producers), *unused_values.of(paths))
     wanted = [document for document in found if _is_wanted(document, options)]
     placed = [_placed(document, options) for document in wanted]
     return Manifests(

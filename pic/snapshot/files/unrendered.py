@@ -2,14 +2,19 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import PurePosixPath
 
 from pic.core.json_values import Raw
 from pic.model.files import Change, Output, Producer, Unrendered
+from pic.model.names import HTTP_ROUTE, INGRESS
 from pic.model.notices import Ref
 from pic.snapshot.files import feeds, producers
 from pic.snapshot.files.feeds import Feeds, PlainFile
 from pic.snapshot.files.producers import Mark, Row
+
+# Objects of other kinds often have a release's labels by hand, such as a volume that Helm adopts.
+_TELLING = frozenset({INGRESS, HTTP_ROUTE, "Deployment", "StatefulSet", "DaemonSet"})
 
 
 def survey(
@@ -28,7 +33,8 @@ def survey(
     for body, row in found:
         if row.applies(body):
             fed = inputs.take(body, row.files(body))
-            yield Producer(feeds.about(body), feeds.digest(body), outputs.of(body, row), fed)
+            output, shown = outputs.of(body, row), outputs.digest(body, row)
+            yield Producer(feeds.about(body), feeds.digest(body), output, fed, shown)
         else:
             # It may be a producer on the other branch.
             yield Producer(feeds.about(body), "", Output.SHOWN)
@@ -47,6 +53,7 @@ class _Outputs:
     ) -> None:
         self._namespace = namespace
         self._places: dict[tuple[str, str], set[str]] = defaultdict(set)
+        self._marked: dict[tuple[str, str], list[Raw]] = defaultdict(list)
         for body in bodies:
             row = producers.row_of(body)
             own = {it for marks in row.marks(body) for it in marks} if row else ()
@@ -54,6 +61,7 @@ class _Outputs:
             for mark in producers.marks_of(body):
                 if all((it.tool, it.name) != (mark.tool, mark.name) for it in own):
                     self._places[mark.tool, mark.name].add(mark.namespace)
+                    self._marked[mark.tool, mark.name].append(body)
         self._namesakes = Counter(
             (it.tool, it.name) for body, row in found for marks in row.marks(body) for it in marks
         )
@@ -72,6 +80,20 @@ class _Outputs:
         is_there = folders and self._folders.issuperset(folders)
         return Output.IMPLIED if is_there else Output.MISSING
 
+    def digest(self, body: Raw, row: Row) -> str | None:
+        """Return the value of `Producer.shown`."""
+        marks = [it for marks in row.marks(body) for it in marks if self._has(it)]
+        objects = [
+            it
+            for mark in marks
+            for it in self._marked[mark.tool, mark.name]
+            if mark.namespace in ("", place := feeds.about(it).namespace) or not place
+        ]
+        if not marks:
+            return None
+        is_telling = any(it["kind"] in _TELLING for it in objects)
+        return feeds.digest({"all": sorted(map(feeds.digest, objects))}) if is_telling else ""
+
     def _has(self, mark: Mark) -> bool:
         places = self._places.get((mark.tool, mark.name), set())
         # Most charts leave the namespace out, and all leave it out of some kinds.
@@ -80,6 +102,11 @@ class _Outputs:
         if wanted and named and mark.tool != producers.ARGO:
             return wanted in named
         return bool(places) and self._namesakes[mark.tool, mark.name] == 1
+
+
+def with_default_values(producer: Producer) -> Producer:
+    """Return a producer whose chart pic has rendered itself, and so without its values."""
+    return producer if producer.shown is None else replace(producer, output=Output.MISSING)
 
 
 def uncompared(found: Iterable[Producer]) -> tuple[Unrendered, ...]:
@@ -107,9 +134,15 @@ def _compared(about: Ref, new: Sequence[Producer], old: Sequence[Producer]) -> U
         is_missing = any(it.output is Output.MISSING for it in new)
         return Unrendered(about, Change.UNCHANGED) if is_missing else None
     # Without the output of the target branch, a review would miss the Ingresses that go.
-    if all(it.output is Output.SHOWN for it in (*new, *old)):
+    if all(it.output is Output.SHOWN for it in (*new, *old)) and _shows_the_change(new, old):
         return None
     if not (new and old):
         return Unrendered(about, Change.ADDED if new else Change.REMOVED)
     after, before = ({fed for it in side for fed in it.inputs} for side in (new, old))
     return Unrendered(about, Change.CHANGED, tuple(sorted({title for title, _ in after ^ before})))
+
+
+def _shows_the_change(new: Sequence[Producer], old: Sequence[Producer]) -> bool:
+    """Say whether the output has followed a change. Labels alone do not prove that it is fresh."""
+    after, before = ([it.shown for it in side if it.shown is not None] for side in (new, old))
+    return not (after or before) or (after != before and any((*after, *before)))

@@ -201,14 +201,71 @@ def test_an_input_counts_without_its_producer(capsys: Capture, files: Files, nam
     assert (code, [it[2] for it in changes(report)]) == (7, [name])
 
 
+def workload(replicas: int = 1, kind: str = "Deployment") -> Object:
+    labels = output()["metadata"]["labels"]
+    return thing("apps/v1", kind, "apps/web", {"replicas": replicas}, labels=labels)
+
+
 def test_a_change_with_its_output_on_both_branches_is_shown(capsys: Capture) -> None:
     base, branch = (
-        {"a.yaml": [MULTI, output()], "env/shop.yaml": f"ingress: {{{it}}}"} for it in "ab"
+        {"a.yaml": [MULTI, workload(it)], "env/shop.yaml": f"replicas: {it}"} for it in (1, 2)
     )
 
     code, report = review(capsys, base, branch)
 
     assert (code, report["notices"]) == (0, [])
+
+
+VOLUMES = [workload(it, "PersistentVolumeClaim") for it in (1, 2)]
+
+
+@pytest.mark.parametrize(
+    ("base", "branch", "change"),
+    [
+        ([release(), workload()], [release(a=1), workload()], "changed"),
+        ([release(), VOLUMES[0]], [release(a=1), VOLUMES[1]], "changed"),
+        ([release(), VOLUMES[0]], [VOLUMES[0]], "removed"),
+    ],
+    ids=["stale output", "labels by hand", "labels that stay"],
+)
+def test_labels_alone_hide_no_change(capsys: Capture, base, branch, change: str) -> None:
+    code, report = review(capsys, {"a.yaml": base}, {"a.yaml": branch})
+
+    assert (code, changes(report)) == (7, [(change, "HelmRelease", "shop")])
+
+
+def test_a_file_in_a_folder_of_values_counts_if_only_that_is_passed(capsys: Capture) -> None:
+    write("base/values", {"shop.yaml": "sso: true"})
+    write("branch/values", {"shop.yaml": "sso: false"})
+    words = [f"{it}/values" if it in ("base", "branch") else it for it in DIFF]
+
+    assert run_pic(capsys, *words, "--expect-no-changes")[0] == 7
+
+
+def test_two_empty_files_are_no_unchanged_branch(capsys: Capture) -> None:
+    write(".", {"base": "", "branch": ""})
+
+    code, _, err = run_pic(capsys, *DIFF)
+
+    assert (code, "empty" in err) == (2, True)
+
+
+def test_helm_is_not_given_the_values_of_a_release_or_of_other_files(
+    capsys: Capture, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for side, login in (("base", True), ("branch", False)):
+        write(side, {"values-prod.yaml": f"sso: {login}", "values.yaml": f"size: {login}"})
+        write(".", {f"{side}.yaml": [release(values={"sso": login})]})
+    rendered = {"base": workload(1), "branch": workload(2)}
+    monkeypatch.setattr(
+        "pic.snapshot.files.rendering.Rendering.__call__",
+        lambda _, path, __: (path, json.dumps(rendered[Path(path).name]).encode()),
+    )
+    words = [it for word in DIFF for it in ([word, f"{word}.yaml"] if word in rendered else [word])]
+
+    _, out, _ = run_pic(capsys, *words, "--render", "helm=shop", "--output", "json")
+
+    assert [it[2] for it in changes(json.loads(out))] == ["values-prod.yaml", "shop"]
 
 
 def test_the_output_of_the_branch_alone_does_not_show_what_goes(capsys: Capture) -> None:
