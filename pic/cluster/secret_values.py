@@ -23,6 +23,7 @@ _PLACEHOLDER = re.compile(
     | \$\( [A-Za-z_]\w* \)  # Kubernetes and kustomize
     | \$ (?:[A-Z0-9]+_)* (?:PASS(?:WORD)? | PWD | PIN(?:CODE)? | USER(?:NAME)? | SECRET) (?:_\w+)?
     | \$?\{\{ .* \}\} | <no\ value> | %!\w\(.*\)  # templates of Go and of pipelines
+    | \#\{ [A-Za-z_][\w.]* \}\#?  # Azure DevOps and Octopus
     | <path:.+\#.+> | <[A-Za-z][-A-Za-z_\ ]*>  # argocd-vault-plugin, and examples
     | ref\+\w+://.+ | op://.+/.+ | vault:.+\#.+  # vals, 1Password and Bank-Vaults
     """,
