@@ -6,6 +6,7 @@ import re
 from pic.core import logs
 
 _PROPOSED = re.compile(r"\bpic (?:up|destroy)(?= --(?!stack))")
+_STACK_ID = re.compile(r"(pic:)?stackId=\w+")
 
 
 def fail(options: argparse.Namespace, message: str, exit_code: int, digest: str = "") -> None:
@@ -31,6 +32,8 @@ def worded(text: str, options: argparse.Namespace) -> str:
 
 
 def with_stack(text: str, options: argparse.Namespace) -> str:
-    """Put the user's `--stack` into the commands that a text proposes."""
+    """Put the flags that name the user's stack into the commands that a text proposes."""
     stack = getattr(options, "stack", None)
-    return _PROPOSED.sub(lambda it: f"{it[0]} --stack {stack}", text) if stack else text
+    ids = [it for it in getattr(options, "config", ()) if _STACK_ID.fullmatch(it)]
+    flags = f" --stack {stack}" + "".join(f" --config {it}" for it in ids)
+    return _PROPOSED.sub(lambda it: it[0] + flags, text) if stack else text

@@ -207,9 +207,7 @@ def _refuse_empty(paths: Sequence[str]) -> None:
         ManifestError: They are.
     """
     if paths and all(it.is_file() and not it.stat().st_size for it in map(Path, paths)):
-        problem = (
-            "the files of both branches are empty: the command that wrote them may have failed"
-        )
+        problem = "the files of both branches are empty: what wrote them may have failed"
         raise ManifestError(paths[0], problem)
 
 

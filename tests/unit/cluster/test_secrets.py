@@ -170,7 +170,7 @@ BCRYPT = "$2y$10$" + "Ab1./" * 10 + "xyz"
         *(
             (it, "is a placeholder")
             for it in (
-                "#{DoorPassword}#",
+                "#{DoorToken}#",
                 *("${DOOR_PASSWORD}", "${door:=open}", "my-${DOOR}-1", "$(DOOR)", "$DOOR_PASSWORD"),
                 *("<no value>", "<path:kv/data/web#door>", "<change-me>", "{{ .Values.door }}"),
                 *("${{ secrets.DOOR }}", "ref+vault://kv/web#/door", "vault:kv/data/web#door"),
