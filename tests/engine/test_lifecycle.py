@@ -145,7 +145,8 @@ def test_a_host_keeps_its_object_in_another_ingress_and_never_has_two_in_another
 
     moved, renamed = stage.host("moved"), stage.host("renamed")
     assert answer == succeeded(
-        *(("delete-replaced", moved), ("replace", moved), ("create-replacement", moved)),
+        # A hook has deleted the old object before the create: see test_stuck_moves.py.
+        *(("create-replacement", moved), ("replace", moved), ("delete-replaced", moved)),
         ("update", renamed),
     )
     assert (set(stage.identities()), set(stage.identities(elsewhere))) == ({renamed}, {moved})
