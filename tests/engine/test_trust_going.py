@@ -110,7 +110,7 @@ def test_23_a_recreated_ingress_gets_its_object_once_the_old_one_is_gone(stage: 
     command = (str(stage.workspace.python), "-m", "pic", "up", "--stack", stage.name)
     with stage.workspace.start(*command, "--log-format", "text", stderr=-1) as process:
         lines = iter(process.stderr or ())
-        assert any("waiting for 1 object" in line for line in lines)
+        assert any("waiting for Kubernetes" in line for line in lines)
         release(stage, "www")
         rest = list(lines)
 
