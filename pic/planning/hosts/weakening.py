@@ -115,7 +115,8 @@ def _is_allowed(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) 
         # Each role and user that comes with a login is a widening of its own.
         is_named = bool(wanted.roles or wanted.users)
         replaces_whitelist = wanted.emails is None and not widening.remark
-        return wanted.private or (not before.locks and (is_named or replaces_whitelist))
+        is_told = is_named and (wanted.private or not before.locks)
+        return is_told or (not before.locks and (wanted.private or replaces_whitelist))
     # To leave the internet is worth more than the rules of a host that anyone can open.
     is_leaving = wanted.private and not before.has_login and not before.unread(Part.RULES)
     is_public = (
