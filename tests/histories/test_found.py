@@ -17,6 +17,7 @@ from tests.histories.steps import (
 )
 
 BLOCK, PASSWORD = {"block-access": "true"}, {"password-secret-ref": "door"}
+SSO = {"sso": "true"}
 FOUND = {
     "a renamed resource is not moved back before its deletion": [
         Apply("red/a"),
@@ -57,6 +58,23 @@ FOUND = {
         Apply("blue/a", annotations=BLOCK),
         Up(acknowledge="a"),
     ],
+    "a private host for administrators does not replace a password unasked": [
+        Apply("red/a", annotations=PASSWORD),
+        Up(),
+        Apply("red/a", annotations={"visibility": "private"}),
+        Up(),
+    ],
+    **{
+        f"a failed move to {asked} and then {then} takes no password along": [
+            Apply("red/a", annotations=PASSWORD),
+            Up(),
+            Apply("blue/a", annotations=asked),
+            Fail(0, 500),
+            Up(acknowledge="all"),
+            Apply("blue/a", annotations=then),
+        ]
+        for asked, then in (({}, {}), (SSO, SSO), (SSO, {}), (PASSWORD, PASSWORD), (PASSWORD, {}))
+    },
     "status fails while a port is open that its Service has switched off": [
         Ports("red", {"tcp-ports": "15432:5432"}),
         Up(),

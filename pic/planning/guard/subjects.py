@@ -11,6 +11,7 @@ from operator import attrgetter
 
 from pic.core.frozen import frozen
 from pic.model import names
+from pic.model.access import LOCKS
 from pic.model.ingress import Ingress
 from pic.model.notices import Ref, Verdict
 from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, Target, record_id
@@ -41,6 +42,7 @@ class Host:
         stack: The other stack whose register has the entry; empty for ours.
         objects: `live`, and what else protects the host: one that is going, or is taken over.
         is_confirmed: Whether its last write is known to be complete.
+        ending: The locks that an unconfirmed write was to end, and that the entry no longer has.
     """
 
     id: str
@@ -50,6 +52,7 @@ class Host:
     stack: str = ""
     objects: tuple[LiveResource, ...] = ()
     is_confirmed: bool = True
+    ending: frozenset[str] = frozenset()
 
     @property
     def port(self) -> Port | None:
@@ -64,7 +67,11 @@ class Host:
     @property
     def approved(self) -> AccessPolicy:
         """Who may get in without another acknowledgement."""
-        return weakening.approved(self.entry, self.objects, is_confirmed=self.is_confirmed)
+        policy = weakening.approved(self.entry, self.objects, is_confirmed=self.is_confirmed)
+        # To keep these for a hold would put the old namespace's password before the new backend.
+        for lock in self.ending if self.ending and self._finishes_a_move() else ():
+            policy = policy.setting(Part(lock), None)
+        return policy
 
     @property
     def namespace(self) -> str:
@@ -340,7 +347,10 @@ class Hosts:
         others = (it for it in self._others(host, planned) if it is not live)
         objects = (live, *others) if live else tuple(others)
         is_confirmed = self._memory.is_confirmed(host)
-        return Host(host, entry, live, planned, stack, objects, is_confirmed)
+        ended = self._memory.ended(host)
+        unnamed = (it for it in LOCKS if it not in entry.access.locks)
+        ending = frozenset(it for it in unnamed if getattr(ended, it) is not None)
+        return Host(host, entry, live, planned, stack, objects, is_confirmed, ending)
 
     def _others(self, host: str, planned: Resource | None) -> list[LiveResource]:
         inventory = self._inventory
