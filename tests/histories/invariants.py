@@ -145,7 +145,9 @@ def crossed(case, before, after):
         state = "live" if before.backends else "reserved"
         yield f"a {state} {noun} leads to another namespace", f"from {record.owner} to {after}"
     # During a move, the old lock may for a moment keep out more than the new namespace asks for.
-    asked = (admitted(it.door) for it in case.asks if it.namespace != record.owner)
+    asked = [admitted(it.door) for it in case.asks if it.namespace != record.owner]
+    # And the new lock may come first, if whoever passes it got in before.
+    asked += [before.visits] if record.may_move else []
     if (_by_foreign_secret(record, after) - _by_foreign_secret(record, before)).difference(*asked):
         yield from foreign_secret(record, after)
 
