@@ -20,7 +20,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel tutorial docs-site lock toolchain servers cluster pihole pangolin kubectl fmt lint test test-fast test-all test-pangolin record-pangolin cases histories histories-engine kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel tutorial docs-site lock toolchain servers cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-pangolin record-pangolin cases histories histories-engine kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
 
 help: ## Lists the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  \033[1m%-13s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -105,6 +105,9 @@ test: setup ## Runs every test that needs nothing but Python, in a few minutes
 	  $(addprefix --ignore ,$(HEAVY_FOLDERS) tests/installed) $(ARGS)
 	@echo "make test-all adds the tests on the real engine, the real API server and a browser, and the tutorial."
 	@echo "It also installs programs such as helm, flux and dnsmasq, without which some tests here are skipped."
+
+expected: setup ## Rewrites tests/expected, which holds the wording of all messages; ARGS="tests/unit/cli"
+	@$(MAKE) --no-print-directory test ARGS="--snapshot-update $(ARGS)"
 
 test-fast: test ## Is another name of test
 

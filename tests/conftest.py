@@ -18,6 +18,8 @@ from pic.core import private_folder
 from tests.support.planted import leaks
 from tests.support.systems import System, simulate
 
+pytest_plugins = ["tests.support.wording"]
+
 HERE = Path(__file__).parent
 # Tests of these folders cover every branch of pic/. Tracing any others would only slow them down.
 MEASURED = ("unit", "scenarios", "program")
