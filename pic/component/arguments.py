@@ -19,30 +19,8 @@ from pic.settings.parse import value_problems
 
 __all__ = ["REFUSED", "by_key", "check", "reworded", "settings"]
 
-_NO_WATCHER = "a component has no watcher: remove it, or use pic watch with a stack of pic"
-_OF_PROVIDER = (
-    "the cluster is that of the Kubernetes provider: set it there, and pass"
-    " opts=pulumi.ResourceOptions(providers=[provider])"
-)
 # The settings that are no arguments, each with its reason and what to do instead.
-REFUSED = {
-    "unpublish": (
-        "a component cannot block a host before its deletion: remove it, and use the target"
-        " pangolin-api, which deletes the host itself, or a stack of pic"
-    ),
-    "resync_period": _NO_WATCHER,
-    "quiet_ms": _NO_WATCHER,
-    "quiet_max_ms": _NO_WATCHER,
-    "keep_history": "the history is your stack's, and pic does not prune it: remove it",
-    "full_hours": "a component gives the engine every host in every run: remove it",
-    "adopt_from": (
-        "a component cannot take over a stack of pic: keep that stack, or destroy it first"
-    ),
-    "lock_timeout": "the lock is your stack's: remove it, and end a stale lock with pulumi cancel",
-    "log_level": "a component logs through Pulumi: remove it, and run pulumi with --debug",
-    "kubeconfig": _OF_PROVIDER,
-    "context": _OF_PROVIDER,
-}
+REFUSED = {row.attribute: row.not_in_component for row in FIELDS if row.not_in_component}
 _KEYS = {row.attribute: row.key for row in FIELDS if row.attribute not in REFUSED}
 _OPTIONS = ("provider", "providers", "parent", "depends_on", "protect", "aliases")
 

@@ -48,12 +48,10 @@ class Exposure(pulumi.ComponentResource):
         name: str,
         *,
         ingresses: Input[Sequence[Input[pulumi.Resource]] | pulumi.Resource] | None = None,
-        targets: Input[Sequence[Input[Literal["pangolin", "pangolin-api", "pihole"]]]]
-        | None = None,
+        # `make docs` writes the keywords of the settings and their descriptions from
+        # pic/settings/fields.py. Do not edit them here.
         ingress_classes: _Names | None = None,
         namespaces: _Names | None = None,
-        sources: Input[Sequence[Input[Literal["ingress", "httproute"]]]] | None = None,
-        gateways: Input[Sequence[Input[str | Mapping[str, Input[str] | _Names]]]] | None = None,
         default_tunnel: Input[str] | _Names | None = None,
         tunnel_class_mapping: Input[Mapping[str, Input[str] | _Names]] | None = None,
         tunnel_namespace: Input[str] | None = None,
@@ -67,10 +65,9 @@ class Exposure(pulumi.ComponentResource):
         path_routing: Input[Literal["warn", "trusted"]] | None = None,
         foreign_protection: Input[Literal["warn", "hold", "ignore"]] | None = None,
         operator_limit: Input[int] | None = None,
-        tenants: Input[Literal["many", "one"]] | None = None,
+        tenants: Input[Literal["one", "many"]] | None = None,
         register_namespace: Input[str] | None = None,
         stack_id: Input[str] | None = None,
-        cluster_id: Input[str] | None = None,
         max_removals: Input[int] | None = None,
         max_removal_ratio: Input[float] | None = None,
         removal_window: Input[str | float | timedelta] | None = None,
@@ -80,10 +77,15 @@ class Exposure(pulumi.ComponentResource):
         move_after: Input[str | float | timedelta] | None = None,
         max_retargeted: Input[int] | None = None,
         acknowledge: Input[str] | _Names | None = None,
+        cluster_id: Input[str] | None = None,
         adopt: Input[bool] | None = None,
         events: Input[bool] | None = None,
         ingress_status: Input[str] | None = None,
+        targets: Input[Sequence[Input[Literal["pangolin", "pangolin-api", "pihole"]]]]
+        | None = None,
         owner_references: Input[bool] | None = None,
+        sources: Input[Sequence[Input[Literal["ingress", "httproute"]]]] | None = None,
+        gateways: Input[Sequence[Input[str | Mapping[str, Input[str] | _Names]]]] | None = None,
         pangolin_url: Input[str] | None = None,
         pangolin_org: Input[str] | None = None,
         pangolin_ca: Input[str | PathLike[str]] | None = None,
@@ -106,63 +108,148 @@ class Exposure(pulumi.ComponentResource):
     ) -> None:
         """Declare the hosts. `pic help settings` has the default of each setting.
 
+        Two defaults differ from those of a stack: `pihole_annotate` is False, and the register is
+        in kube-system unless `register_namespace` or `tunnel_namespace` is set. Credentials come
+        from the variables PANGOLIN_API_KEY and PIHOLE_PASSWORD.
+
         Args:
             name: With project and stack, it says whose the hosts are. A new name needs an alias.
             ingresses: The Ingresses and HTTPRoutes to expose, or charts and groups that have them.
                 Without it, pic exposes all of its classes in the cluster.
-            targets: The systems in which pic declares hosts. The default is pangolin, the operator.
-            ingress_classes: Patterns for the classes of the Ingresses that pic exposes.
-            namespaces: The namespaces that pic reads. The default is all.
-            sources: The kinds that ask for hosts. httproute needs `gateways`.
-            gateways: The Gateways whose HTTPRoutes pic exposes: namespace/name patterns, or dicts.
-            default_tunnel: The tunnel or sites of each class that does not start with pangolin-.
-            tunnel_class_mapping: The tunnel for class pangolin-<suffix>, by suffix.
-            tunnel_namespace: The namespace of the tunnels.
-            tunnel_namespaces: More namespaces of tunnels; "." is that of the Ingress.
-            backend_scheme: What Pangolin speaks to backends, unless annotation or Service differ.
-            cluster_domain: The DNS domain with which the addresses of Services end.
-            domains: Base domains at which pic splits a host, when no verified domain matches.
-            host_policy: The host patterns of each namespace. One that is not listed may use none.
+            ingress_classes: The classes of the Ingresses that pic exposes. "" in the list adds
+                Ingresses without a class, if the cluster's default class matches a pattern.
+                Allowed: one or more class name patterns, where * and ? match, as a list or
+                separated by commas.
+            namespaces: The namespaces in which pic reads Ingresses and Services. Empty means all
+                namespaces. Objects of other namespaces do not count in manifest files either.
+                Allowed: namespace names, as a list or separated by commas.
+            default_tunnel: The tunnel for class pangolin, and for every class that does not start
+                with pangolin-. Allowed: the name of a PangolinTunnel, or the niceId or name of a
+                site, or a list of sites.
+            tunnel_class_mapping: The tunnel for class pangolin-<suffix>. Without an entry, pic
+                takes the tunnel that is named like the suffix. Allowed: a map from class suffix to
+                tunnel name, or suffix=tunnel pairs, one per line or separated by commas.
+            tunnel_namespace: The namespace of the tunnels, in which only the platform team should
+                create any. If it is not set, live hosts keep their tunnels, and a new host needs a
+                tunnel in tunnel_namespaces. Allowed: a namespace name.
+            tunnel_namespaces: More namespaces of tunnels. pic looks for a name in tunnel_namespace
+                first, then in these in their order, and last in the namespace of the Ingress if "."
+                is among them. An annotation may select a tunnel in any of them as namespace/name.
+                Allowed: namespace names, as a list or separated by commas; "." is the namespace of
+                the Ingress.
+            backend_scheme: The protocol that Pangolin speaks to backends, unless an annotation or
+                the Service says otherwise. Allowed: http or https.
+            cluster_domain: The DNS domain of the cluster: Service addresses end with it. Allowed: a
+                DNS name such as cluster.local.
+            domains: Base domains at which pic splits a host into subdomain and domain, when no
+                verified domain of the organisation matches. Allowed: DNS names without wildcards
+                (Unicode names as xn--…), as a list or separated by commas.
+            host_policy: The hosts that each namespace may use. Once it is set, a namespace that it
+                does not list may use none. Allowed: a map from namespace to host patterns such as
+                app.example.com or *.example.com.
             allow_external_name: Allow backends that are Services of type ExternalName.
-            resource_schema: The form of PangolinResource that pic writes; auto follows the CRD.
-            path_routing: trusted if the operator can send a host's paths to different backends.
-            foreign_protection: What to do about a host that only another controller would protect.
-            operator_limit: The number of PangolinResources beyond which pic warns; 0 for none.
-            tenants: many protects the hosts of each namespace from the others; one does not.
-            register_namespace: Where pic remembers who has which host. The default is
-                `tunnel_namespace`, or else kube-system.
-            stack_id: 8 to 32 hexadecimal digits that tell this stack from others of its name.
-            cluster_id: The uid of the namespace kube-system of the only cluster that may change.
-            max_removals: The number of hosts that pic may always remove within `removal_window`.
-            max_removal_ratio: The share of hosts that it may remove in that time, if that is more.
-            removal_window: The time over which pic counts removals, such as "24h".
-            ephemeral: Patterns for the namespaces whose removals no limit counts.
-            max_weakened: The number of hosts that may lose their login or block in one run.
-            max_moves: The number of hosts that may move to another namespace in one run.
-            move_after: How long a host that is gone stays reserved for its namespace.
-            max_retargeted: The number of hosts that one run may always lead to another backend.
-            acknowledge: The digest that an earlier run printed: allows exactly the changes it held.
-            adopt: Take over the objects of the earlier controller, which was written in Go.
-            events: Write Kubernetes Events about the Ingresses.
-            ingress_status: A name or address of Pangolin, for the status of each exposed Ingress.
-            owner_references: Let Kubernetes delete pic's objects together with their Ingress.
-            pangolin_url: The URL of the Integration API. Its key is in PANGOLIN_API_KEY.
-            pangolin_org: The organisation whose sites, base domains and resources pic uses.
-            pangolin_ca: A PEM file with certificates that pic trusts for the Integration API.
-            deep_read_hours: After so many hours, a run reads each resource in Pangolin on its own.
-            read_secrets: Read passwords, PINs and basic logins from labelled Secrets.
-            port_policy: The public ports of each namespace, such as "tcp:15432" or "udp:5000-5010".
-            take_over: The hosts and ports whose resources pic takes over although others made them.
-            default_login: Give Pangolin's login to each new host that has no annotation for one.
-            pihole_url: The URL of Pi-hole. Its password is in PIHOLE_PASSWORD.
-            pihole_target_ip: The address in DNS records, unless an annotation sets another one.
-            pihole_allow_addresses: Addresses, such as loopback ones, that records may have anyway.
-            pihole_api: The Pi-hole API that pic uses.
-            pihole_take_over: Which existing records of its hosts pic takes over.
-            pihole_annotate: Annotate each Ingress with its hosts in Pi-hole. The default is False.
-            pihole_ca: A PEM file with certificates that pic trusts for Pi-hole.
-            pihole_server_name: The name in Pi-hole's certificate, if the URL has another.
-            pihole_insecure: Accept any certificate from Pi-hole, which exposes its password.
+            resource_schema: The form of PangolinResource that pic writes. auto follows the
+                installed CRD. Allowed: auto, targets or target.
+            path_routing: Set it to trusted if your operator can send the paths of one host to
+                different backends. pic then stops warning about them. Allowed: warn or trusted.
+            foreign_protection: What to do about a host that annotations of another controller would
+                protect, but none of pic: warn, hold it back if it is new, or ignore it: see
+                moving-from-another-controller.md. Allowed: warn, hold or ignore.
+            operator_limit: The number of PangolinResources beyond which pic warns that the Pangolin
+                operator does not find all of them in Pangolin. 0 means that there is no limit.
+            tenants: many protects the hosts of each namespace from the people of the others. one is
+                for a cluster with one team, such as a home lab: hosts move between namespaces
+                freely. Allowed: many or one.
+            register_namespace: The namespace of the register, in which pic remembers who has which
+                host. Only the platform team may write there. Empty means tunnel_namespace. Allowed:
+                a namespace name.
+            stack_id: Tells this stack from others with the same name. Allowed: 8 to 32 hexadecimal
+                digits, in quotes.
+            max_removals: The number of hosts that pic may always remove within removal_window, in
+                each namespace and in all. The larger of this and max_removal_ratio is the limit.
+            max_removal_ratio: The share of the hosts in the register that pic may remove within
+                removal_window. The larger of this and max_removals is the limit. Allowed: a number
+                from 0 to 1.
+            removal_window: The time over which pic counts the hosts that it removes. Allowed: a
+                duration from 1s to 720h, such as 30s, 5m or 1h30m, or a number of seconds.
+            ephemeral: The namespaces of preview environments. No limit counts the hosts that pic
+                removes there, and pic does not remember their protection. Allowed: namespace name
+                patterns, where * and ? match, as a list or separated by commas.
+            max_weakened: The number of hosts that may let more visitors in with one run. If it is
+                not set: 0, or with tenants one the limit of removals.
+            max_moves: The number of hosts that may move to another namespace in one run where
+                host_policy does not permit it. If it is not set: 0, or with tenants one no limit.
+            move_after: How long a host that is gone stays reserved for its namespace. If it is not
+                set: 24h, or with tenants one 0. Its protection is remembered for 30 days in any
+                case. Allowed: 0, or a duration from 1s to 720h, such as 30s, 5m or 1h30m, or a
+                number of seconds.
+            max_retargeted: The number of hosts that one run may always lead to another tunnel,
+                address or port. The larger of this and 30 percent of the hosts in the register is
+                the limit.
+            acknowledge: Allows exactly the changes that an earlier run held or refused. Allowed: a
+                digest that an earlier run printed: hexadecimal, in quotes; or a list of them.
+            cluster_id: The only cluster that this stack may change. Allowed: the uid of the
+                namespace kube-system.
+            adopt: Take over the objects of the earlier controller, which was written in Go: see
+                migrating.md.
+            events: Write Kubernetes Events on the Ingresses, so that their owners see the result.
+            ingress_status: Write this name or address of Pangolin to the status of each Ingress
+                that is exposed, so that Argo CD and others take it for healthy: see deploying.md.
+                Allowed: off, a DNS name or an IP address.
+            targets: The systems in which pic declares hosts: pangolin declares objects for the
+                operator of Pangolin, and pangolin-api uses its Integration API: see
+                pangolin-api.md. Allowed: pangolin, pangolin-api and pihole, as a list or separated
+                by commas; only one of the first two.
+            owner_references: Let Kubernetes delete our objects together with their Ingress. With
+                false, pic deletes them itself, and its removal limits apply.
+            sources: The kinds that ask for hosts. httproute needs gateways: see gateway-api.md.
+                Allowed: one or more of ingress and httproute, as a list or separated by commas.
+            gateways: The Gateways whose HTTPRoutes pic exposes. The first entry that matches
+                counts. Allowed: a list of namespace/name patterns, or of maps with gateway (a
+                pattern), tunnel, target (routes or gateway), service (name:port, only with target
+                gateway), scheme (http or https) and status (require or ignore).
+            pangolin_url: The URL of Pangolin's Integration API, such as https://api.example.com,
+                for the target pangolin-api. Allowed: an http or https URL without user, password
+                and query.
+            pangolin_org: The organisation whose sites, base domains and resources pic uses, for the
+                target pangolin-api. Allowed: the id of an organisation in Pangolin.
+            pangolin_ca: A PEM file with certificates that pic trusts when it connects to Pangolin's
+                Integration API. Allowed: a path.
+            deep_read_hours: After so many hours, the next run reads each resource in Pangolin on
+                its own, since the list shows neither paths nor blocks, and reads sites and base
+                domains again. 0 does so in every run.
+            read_secrets: Read passwords, PINs and basic logins from the labelled Secrets that
+                annotations name, for the target pangolin-api. It needs the permission to get
+                Secrets: see access.md.
+            port_policy: The public ports that the Services of each namespace may take, for the
+                target pangolin-api. A namespace that it does not list may take none: see ports.md.
+                Allowed: a map from namespace to ports from 1 to 65535 with their protocol, such as
+                tcp:15432, or to ranges with the lower port first, such as udp:5000-5010.
+            take_over: The hosts and ports whose resources in Pangolin pic takes over although
+                others made them, for the target pangolin-api: see pangolin-api.md. Allowed: hosts
+                without wildcards, and single ports such as tcp:15432, as a list or separated by
+                commas.
+            default_login: Give Pangolin's login to each new host that has no annotation for a
+                login. Hosts that are public stay so, and the annotation sso with "false" opts out.
+            pihole_url: The URL of Pi-hole. Allowed: an http or https URL without user, password and
+                query.
+            pihole_target_ip: The address in DNS records, unless an annotation of the Ingress sets
+                another one. Allowed: an IPv4 address.
+            pihole_allow_addresses: Addresses that DNS records may have although they lead nowhere
+                on another host: loopback, link-local, multicast and unspecified ones. Allowed: IP
+                addresses and networks, as a list or separated by commas.
+            pihole_api: The Pi-hole API that pic uses. Allowed: v6 or dns-local.
+            pihole_take_over: Take over existing records of our hosts that this stack did not
+                create: pic takes those that pic made in another cluster or for another stack, all
+                takes those that no other stack of this cluster made. Allowed: pic, all or none;
+                true is all, false is none.
+            pihole_annotate: Annotate each Ingress with the hosts that pic registered in Pi-hole.
+            pihole_ca: A PEM file with certificates that pic trusts when it connects to Pi-hole.
+                Allowed: a path.
+            pihole_server_name: The name in Pi-hole's certificate, when it differs from the name in
+                the URL. Allowed: a DNS name such as pi.hole.
+            pihole_insecure: Accept any certificate from Pi-hole. Whoever can intercept the
+                connection can then read the password.
             opts: Pulumi's options. The cluster is that of their Kubernetes provider.
             **others: Refused, each with its reason.
 

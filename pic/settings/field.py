@@ -1,10 +1,14 @@
 """Defines what a setting is, and the words that some settings allow. No I/O."""
 
-import re
+import dataclasses
 from enum import StrEnum
+from typing import Any, Generic, TypeVar, cast
 
 from pic.core.frozen import frozen
 from pic.settings import readers
+
+T = TypeVar("T")
+T_co = TypeVar("T_co", covariant=True)
 
 
 class Tenants(StrEnum):
@@ -92,25 +96,75 @@ class Scheme(StrEnum):
 
 
 @frozen
-class Field:
-    """One setting.
+class Values(Generic[T_co]):
+    """The values that a setting allows.
 
     Attributes:
-        key: The name in a stack file, without `pic:`.
         reader: Checks a value and converts it.
         allowed: The allowed values, as error messages name them.
+    """
+
+    reader: readers.Reader[T_co]
+    allowed: str
+
+
+def setting(
+    default: T,
+    values: Values[T],
+    description: str,
+    *,
+    environment: tuple[str, ...] = (),
+    not_in_component: str = "",
+) -> T:
+    """Declare an attribute of `Settings`. mypy checks the default and the reader against its type.
+
+    Args:
+        default: The value if neither the stack nor the environment sets one.
+        values: The values that the setting allows.
         description: The effect, as docs/settings.md explains it.
         environment: The variables that supply a value when the stack does not set one. The first
             variable that is not empty counts.
+        not_in_component: Why `pic.Exposure` has no such argument, and what to do instead. Empty
+            if the component takes the setting.
+    """
+    metadata = {
+        "reader": values.reader,
+        "allowed": values.allowed,
+        "description": description,
+        "environment": environment,
+        "not_in_component": not_in_component,
+    }
+    if isinstance(default, dict):
+        return cast("T", dataclasses.field(default_factory=default.copy, metadata=metadata))
+    return dataclasses.field(default=default, metadata=metadata)
+
+
+@frozen
+class Field:
+    """The declaration of one setting. `setting` and `Values` describe the other attributes.
+
+    Attributes:
+        attribute: The name in `Settings` and in `pic.Exposure`, such as `max_removals`.
+        key: The name in a stack file without `pic:`, such as `maxRemovals`.
     """
 
+    attribute: str
     key: str
     reader: readers.Reader[object]
     allowed: str
     description: str
-    environment: tuple[str, ...] = ()
+    environment: tuple[str, ...]
+    not_in_component: str
 
-    @property
-    def attribute(self) -> str:
-        """The name of the attribute in Settings."""
-        return re.sub(r"[A-Z]", lambda match: f"_{match[0].lower()}", self.key)
+
+def fields_of(settings: type[Any]) -> tuple[Field, ...]:
+    """Return the declarations of a class whose attributes were declared with `setting`."""
+    return tuple(
+        Field(field.name, _camel_case(field.name), **field.metadata)
+        for field in dataclasses.fields(settings)
+    )
+
+
+def _camel_case(name: str) -> str:
+    first, *others = name.split("_")
+    return first + "".join(map(str.capitalize, others))

@@ -1,19 +1,23 @@
-"""Describes every setting in one table: name, allowed values, effect, environment variables.
+"""Declares every setting: name, type, default, allowed values, description and variables.
 
-Error messages and docs/settings.md are made from this table. `parse.py` holds the defaults. Pulumi
-can check settings too, but it requires every one declared without a default. No I/O.
+The parser, its error messages, docs/settings.md and the keywords of `pic.Exposure` all come from
+the class `Settings`. Run `make docs` after you change it. Pulumi can check settings too, but it
+requires every one declared without a default. No I/O.
 """
+
+# ruff: noqa: FBT003 - the first argument of `setting` is the default, which may be a boolean
 
 import ipaddress
 import re
 from collections.abc import Mapping
+from datetime import timedelta
 from enum import StrEnum
 from typing import Any, NamedTuple
 
+from pic.core.frozen import frozen
 from pic.model import names
 from pic.settings import ports, readers
 from pic.settings.field import (
-    Field,
     ForeignProtection,
     LogLevel,
     PathRouting,
@@ -24,146 +28,11 @@ from pic.settings.field import (
     TargetName,
     Tenants,
     Unpublish,
+    Values,
+    fields_of,
+    setting,
 )
 from pic.settings.readers import InvalidValueError
-
-BOOLEAN = "true or false (also yes, no, on, off, 1, 0)"
-_ORG = readers.matching(re.compile(r"[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?"), longest=64)
-
-
-def _host_or_port(value: object) -> str:
-    text = readers.plain_text(value)
-    if ":" in text:
-        return ports.single(text)
-    try:
-        return names.public(text)
-    except names.UnusableHostError as error:
-        raise InvalidValueError from error
-
-
-TARGET_FIELDS = (
-    Field(
-        "pangolinUrl",
-        readers.unless_empty(readers.web_address, ""),
-        "an http or https URL without user, password and query",
-        "The URL of Pangolin's Integration API, such as https://api.example.com, for the target"
-        " pangolin-api.",
-        ("PANGOLIN_URL",),
-    ),
-    Field(
-        "pangolinOrg",
-        readers.unless_empty(_ORG, ""),
-        "the id of an organisation in Pangolin",
-        "The organisation whose sites, base domains and resources pic uses, for the target"
-        " pangolin-api.",
-        ("PANGOLIN_ORG",),
-    ),
-    Field(
-        "pangolinCa",
-        readers.single_line,
-        "a path",
-        "A PEM file with certificates that pic trusts when it connects to Pangolin's Integration"
-        " API.",
-    ),
-    Field(
-        "deepReadHours",
-        readers.whole_number,
-        f"a whole number from 0 to {readers.LARGEST}",
-        "After so many hours, the next run reads each resource in Pangolin on its own, since the"
-        " list shows neither paths nor blocks, and reads sites and base domains again. 0 does so in"
-        " every run.",
-    ),
-    Field(
-        "readSecrets",
-        readers.boolean,
-        BOOLEAN,
-        "Read passwords, PINs and basic logins from the labelled Secrets that annotations name, for"
-        " the target pangolin-api. It needs the permission to get Secrets: see access.md.",
-    ),
-    Field(
-        "portPolicy",
-        readers.map_of(readers.namespace, readers.list_of(ports.span)),
-        "a map from namespace to ports from 1 to 65535 with their protocol, such as tcp:15432, or"
-        " to ranges with the lower port first, such as udp:5000-5010",
-        "The public ports that the Services of each namespace may take, for the target"
-        " pangolin-api. A namespace that it does not list may take none: see ports.md.",
-    ),
-    Field(
-        "takeOver",
-        readers.list_of(_host_or_port),
-        "hosts without wildcards, and single ports such as tcp:15432, as a list or separated by"
-        " commas",
-        "The hosts and ports whose resources in Pangolin pic takes over although others made them,"
-        " for the target pangolin-api: see pangolin-api.md.",
-    ),
-    Field(
-        "defaultLogin",
-        readers.boolean,
-        BOOLEAN,
-        "Give Pangolin's login to each new host that has no annotation for a login. Hosts that are"
-        ' public stay so, and the annotation sso with "false" opts out.',
-    ),
-    Field(
-        "piholeUrl",
-        readers.unless_empty(readers.web_address, ""),
-        "an http or https URL without user, password and query",
-        "The URL of Pi-hole.",
-        ("PIHOLE_URL",),
-    ),
-    Field(
-        "piholeTargetIp",
-        readers.unless_empty(readers.ipv4, ""),
-        "an IPv4 address",
-        "The address in DNS records, unless an annotation of the Ingress sets another one.",
-        ("DEFAULT_TARGET_IP",),
-    ),
-    Field(
-        "piholeAllowAddresses",
-        readers.list_of(readers.network),
-        "IP addresses and networks, as a list or separated by commas",
-        "Addresses that DNS records may have although they lead nowhere on another host: loopback,"
-        " link-local, multicast and unspecified ones.",
-    ),
-    Field(
-        "piholeApi",
-        readers.one_of(PiholeApi),
-        "v6 or dns-local",
-        "The Pi-hole API that pic uses.",
-    ),
-    Field(
-        "piholeTakeOver",
-        readers.boolean_or({"pic": "pic", "all": "true", "none": "false"}, TakeOver),
-        "pic, all or none; true is all, false is none",
-        "Take over existing records of our hosts that this stack did not create: pic takes those"
-        " that pic made in another cluster or for another stack, all takes those that no other"
-        " stack of this cluster made.",
-    ),
-    Field(
-        "piholeAnnotate",
-        readers.boolean,
-        BOOLEAN,
-        "Annotate each Ingress with the hosts that pic registered in Pi-hole.",
-    ),
-    Field(
-        "piholeCa",
-        readers.single_line,
-        "a path",
-        "A PEM file with certificates that pic trusts when it connects to Pi-hole.",
-    ),
-    Field(
-        "piholeServerName",
-        readers.unless_empty(readers.domain, ""),
-        "a DNS name such as pi.hole",
-        "The name in Pi-hole's certificate, when it differs from the name in the URL.",
-    ),
-    Field(
-        "piholeInsecure",
-        readers.boolean,
-        BOOLEAN,
-        "Accept any certificate from Pi-hole. Whoever can intercept the connection can then"
-        " read the password.",
-    ),
-)
 
 
 class SourceName(StrEnum):
@@ -228,27 +97,17 @@ def _entry(value: object) -> GatewayEntry:
     return entry
 
 
-SOURCE_FIELDS = (
-    Field(
-        "sources",
-        readers.list_of(readers.one_of(SourceName), at_least=1),
-        "one or more of ingress and httproute, as a list or separated by commas",
-        "The kinds that ask for hosts. httproute needs pic:gateways: see gateway-api.md.",
-    ),
-    Field(
-        "gateways",
-        readers.list_of(_entry),
-        "a list of namespace/name patterns, or of maps with gateway (a pattern), tunnel, target"
-        " (routes or gateway), service (name:port, only with target gateway), scheme (http or"
-        " https) and status (require or ignore)",
-        "The Gateways whose HTTPRoutes pic exposes. The first entry that matches counts.",
-    ),
+_BOOLEAN = Values(readers.boolean, "true or false (also yes, no, on, off, 1, 0)")
+_WHOLE_NUMBER = Values(readers.whole_number, f"a whole number from 0 to {readers.LARGEST}")
+_OPTIONAL_NUMBER = Values(readers.unless_empty(readers.whole_number, None), _WHOLE_NUMBER.allowed)
+_DURATION = Values(
+    readers.duration, "a duration from 1s to 720h, such as 30s, 5m or 1h30m, or a number of seconds"
 )
-
-
-_WHOLE_NUMBER = f"a whole number from 0 to {readers.LARGEST}"
-_DURATION = "a duration from 1s to 720h, such as 30s, 5m or 1h30m, or a number of seconds"
-_PAUSE = f"0, or {_DURATION}"
+_PATH = Values(readers.single_line, "a path")
+_URL = Values(
+    readers.unless_empty(readers.web_address, ""),
+    "an http or https URL without user, password and query",
+)
 _NAMESPACES = "namespace names, as a list or separated by commas"
 # In pic:tunnelNamespaces, this stands for the namespace of the Ingress.
 OWN_NAMESPACE = "."
@@ -261,6 +120,13 @@ _CLUSTER_ID = readers.matching(re.compile(r"[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9]
 _DIGEST = readers.matching(re.compile(r"([0-9a-f]+(,[0-9a-f]+)*)?"), longest=4096)
 _STACK_ID = readers.matching(re.compile(r"[0-9a-f]{8,32}"), longest=32)
 _NAMESPACE_PATTERN = readers.matching(re.compile(r"[a-z0-9*?-]+"), longest=63)
+_ORG = readers.matching(re.compile(r"[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?"), longest=64)
+
+_NO_WATCHER = "a component has no watcher: remove it, or use pic watch with a stack of pic"
+_OF_PROVIDER = (
+    "the cluster is that of the Kubernetes provider: set it there, and pass"
+    " opts=pulumi.ResourceOptions(providers=[provider])"
+)
 
 
 def _scheme(value: object) -> str:
@@ -292,317 +158,493 @@ def _tunnel_namespace(value: object) -> str:
     return OWN_NAMESPACE if text == OWN_NAMESPACE else readers.namespace(text)
 
 
-# Most environment variables are those of the Go controller and of the specification of the Pi-hole
-# operator, so a deployment of either can keep them.
-FIELDS = (
-    Field(
-        "ingressClasses",
-        readers.list_of(_CLASS, at_least=1),
-        "one or more class name patterns, where * and ? match, as a list or separated by commas",
+def _host_or_port(value: object) -> str:
+    text = readers.plain_text(value)
+    if ":" in text:
+        return ports.single(text)
+    try:
+        return names.public(text)
+    except names.UnusableHostError as error:
+        raise InvalidValueError from error
+
+
+@frozen
+class Settings:
+    """The parsed settings of a stack. `max_removals` is `pic:maxRemovals` in a stack file.
+
+    Most environment variables are those of the Go controller and of the specification of the
+    Pi-hole operator, so a deployment of either can keep them.
+    """
+
+    ingress_classes: tuple[str, ...] = setting(
+        ("pangolin", "pangolin-*"),
+        Values(
+            readers.list_of(_CLASS, at_least=1),
+            "one or more class name patterns, where * and ? match, as a list or separated by"
+            " commas",
+        ),
         'The classes of the Ingresses that pic exposes. "" in the list adds Ingresses without a'
         " class, if the cluster's default class matches a pattern.",
-    ),
-    Field(
-        "namespaces",
-        readers.list_of(readers.namespace),
-        _NAMESPACES,
-        "The namespaces in which pic reads Ingresses and Services. Empty means all namespaces. "
-        "Objects of other namespaces do not count in manifest files either.",
-        ("PIC_WATCH_NAMESPACES", "WATCH_NAMESPACE"),
-    ),
-    Field(
-        "defaultTunnel",
-        readers.tunnel,
-        "the name of a PangolinTunnel, or the niceId or name of a site, or a list of sites",
+    )
+    namespaces: tuple[str, ...] = setting(
+        (),
+        Values(readers.list_of(readers.namespace), _NAMESPACES),
+        "The namespaces in which pic reads Ingresses and Services. Empty means all namespaces."
+        " Objects of other namespaces do not count in manifest files either.",
+        environment=("PIC_WATCH_NAMESPACES", "WATCH_NAMESPACE"),
+    )
+    default_tunnel: str = setting(
+        "default",
+        Values(
+            readers.tunnel,
+            "the name of a PangolinTunnel, or the niceId or name of a site, or a list of sites",
+        ),
         "The tunnel for class pangolin, and for every class that does not start with pangolin-.",
-        ("PIC_DEFAULT_TUNNEL_NAME",),
-    ),
-    Field(
-        "tunnelClassMapping",
-        readers.assignments_of(_CLASS_SUFFIX, readers.tunnel),
-        "a map from class suffix to tunnel name, or suffix=tunnel pairs, one per line or"
-        " separated by commas",
+        environment=("PIC_DEFAULT_TUNNEL_NAME",),
+    )
+    tunnel_class_mapping: Mapping[str, str] = setting(
+        {},
+        Values(
+            readers.assignments_of(_CLASS_SUFFIX, readers.tunnel),
+            "a map from class suffix to tunnel name, or suffix=tunnel pairs, one per line or"
+            " separated by commas",
+        ),
         "The tunnel for class pangolin-<suffix>. Without an entry, pic takes the tunnel that is"
         " named like the suffix.",
-        ("PIC_TUNNEL_CLASS_MAPPING",),
-    ),
-    Field(
-        "tunnelNamespace",
-        readers.unless_empty(readers.namespace, None),
-        "a namespace name",
+        environment=("PIC_TUNNEL_CLASS_MAPPING",),
+    )
+    tunnel_namespace: str | None = setting(
+        None,
+        Values(readers.unless_empty(readers.namespace, None), "a namespace name"),
         "The namespace of the tunnels, in which only the platform team should create any. If it is"
         " not set, live hosts keep their tunnels, and a new host needs a tunnel in"
         " pic:tunnelNamespaces. pic init sets it.",
-    ),
-    Field(
-        "tunnelNamespaces",
-        readers.list_of(_tunnel_namespace),
-        f'{_NAMESPACES}; "." is the namespace of the Ingress',
+    )
+    tunnel_namespaces: tuple[str, ...] = setting(
+        (),
+        Values(
+            readers.list_of(_tunnel_namespace),
+            f'{_NAMESPACES}; "." is the namespace of the Ingress',
+        ),
         "More namespaces of tunnels. pic looks for a name in pic:tunnelNamespace first, then in"
         ' these in their order, and last in the namespace of the Ingress if "." is among them. An'
         " annotation may select a tunnel in any of them as namespace/name.",
-    ),
-    Field(
-        "backendScheme",
-        _scheme,
-        "http or https",
-        "The protocol that Pangolin speaks to backends, unless an annotation or the Service"
-        " says otherwise.",
-        ("PIC_BACKEND_SCHEME",),
-    ),
-    Field(
-        "clusterDomain",
-        readers.domain,
-        "a DNS name such as cluster.local",
+    )
+    backend_scheme: str = setting(
+        "http",
+        Values(_scheme, "http or https"),
+        "The protocol that Pangolin speaks to backends, unless an annotation or the Service says"
+        " otherwise.",
+        environment=("PIC_BACKEND_SCHEME",),
+    )
+    cluster_domain: str = setting(
+        "cluster.local",
+        Values(readers.domain, "a DNS name such as cluster.local"),
         "The DNS domain of the cluster: Service addresses end with it.",
-    ),
-    Field(
-        "domains",
-        readers.list_of(readers.domain),
-        "DNS names without wildcards (Unicode names as xn--…), as a list or separated by commas",
+    )
+    domains: tuple[str, ...] = setting(
+        (),
+        Values(
+            readers.list_of(readers.domain),
+            "DNS names without wildcards (Unicode names as xn--…), as a list or separated by"
+            " commas",
+        ),
         "Base domains at which pic splits a host into subdomain and domain, when no verified"
         " domain of the organisation matches.",
-    ),
-    Field(
-        "hostPolicy",
-        readers.map_of(readers.namespace, readers.list_of(readers.host_pattern)),
-        "a map from namespace to host patterns such as app.example.com or *.example.com",
-        "The hosts that each namespace may use. Once it is set, a namespace that it does not"
-        " list may use none.",
-    ),
-    Field(
-        "allowExternalName",
-        readers.boolean,
-        BOOLEAN,
-        "Allow backends that are Services of type ExternalName.",
-    ),
-    Field(
-        "resourceSchema",
-        readers.one_of(ResourceSchema),
-        "auto, targets or target",
+    )
+    # None allows every host, and an empty map allows none.
+    host_policy: Mapping[str, tuple[str, ...]] | None = setting(
+        None,
+        Values(
+            readers.map_of(readers.namespace, readers.list_of(readers.host_pattern)),
+            "a map from namespace to host patterns such as app.example.com or *.example.com",
+        ),
+        "The hosts that each namespace may use. Once it is set, a namespace that it does not list"
+        " may use none.",
+    )
+    allow_external_name: bool = setting(
+        False, _BOOLEAN, "Allow backends that are Services of type ExternalName."
+    )
+    resource_schema: ResourceSchema = setting(
+        ResourceSchema.AUTO,
+        Values(readers.one_of(ResourceSchema), "auto, targets or target"),
         "The form of PangolinResource that pic writes. auto follows the installed CRD.",
-    ),
-    Field(
-        "pathRouting",
-        readers.one_of(PathRouting),
-        "warn or trusted",
-        "Set it to trusted if your operator can send the paths of one host to different"
-        " backends. pic then stops warning about them.",
-    ),
-    Field(
-        "foreignProtection",
-        readers.one_of(ForeignProtection),
-        "warn, hold or ignore",
+    )
+    path_routing: PathRouting = setting(
+        PathRouting.WARN,
+        Values(readers.one_of(PathRouting), "warn or trusted"),
+        "Set it to trusted if your operator can send the paths of one host to different backends."
+        " pic then stops warning about them.",
+    )
+    foreign_protection: ForeignProtection = setting(
+        ForeignProtection.WARN,
+        Values(readers.one_of(ForeignProtection), "warn, hold or ignore"),
         "What to do about a host that annotations of another controller would protect, but none of"
         " pic: warn, hold it back if it is new, or ignore it: see"
         " moving-from-another-controller.md.",
-    ),
-    Field(
-        "operatorLimit",
-        readers.whole_number,
+    )
+    operator_limit: int = setting(
+        20,
         _WHOLE_NUMBER,
-        "The number of PangolinResources beyond which pic warns that the Pangolin operator does not"
-        " find all of them in Pangolin. 0 means that there is no limit.",
-    ),
-    Field(
-        "tenants",
-        readers.one_of(Tenants),
-        "many or one",
+        "The number of PangolinResources beyond which pic warns that the Pangolin operator does"
+        " not find all of them in Pangolin. 0 means that there is no limit.",
+    )
+    tenants: Tenants = setting(
+        Tenants.MANY,
+        Values(readers.one_of(Tenants), "many or one"),
         "many protects the hosts of each namespace from the people of the others. one is for a"
         " cluster with one team, such as a home lab: hosts move between namespaces freely.",
-    ),
-    Field(
-        "registerNamespace",
-        readers.unless_empty(readers.namespace, ""),
-        "a namespace name",
+    )
+    register_namespace: str = setting(
+        "",
+        Values(readers.unless_empty(readers.namespace, ""), "a namespace name"),
         "The namespace of the register, in which pic remembers who has which host. Only the"
         " platform team may write there. Empty means pic:tunnelNamespace.",
-    ),
-    Field(
-        "stackId",
-        readers.unless_empty(_STACK_ID, ""),
-        "8 to 32 hexadecimal digits, in quotes",
+    )
+    stack_id: str = setting(
+        "",
+        Values(readers.unless_empty(_STACK_ID, ""), "8 to 32 hexadecimal digits, in quotes"),
         "Tells this stack from others with the same name. pic init sets it.",
-    ),
-    Field(
-        "maxRemovals",
-        readers.whole_number,
+    )
+    max_removals: int = setting(
+        5,
         _WHOLE_NUMBER,
         "The number of hosts that pic may always remove within pic:removalWindow, in each"
         " namespace and in all. The larger of this and pic:maxRemovalRatio is the limit.",
-    ),
-    Field(
-        "maxRemovalRatio",
-        readers.ratio,
-        "a number from 0 to 1",
+    )
+    max_removal_ratio: float = setting(
+        0.2,
+        Values(readers.ratio, "a number from 0 to 1"),
         "The share of the hosts in the register that pic may remove within pic:removalWindow. The"
         " larger of this and pic:maxRemovals is the limit.",
-    ),
-    Field(
-        "removalWindow",
-        readers.duration,
-        _DURATION,
-        "The time over which pic counts the hosts that it removes.",
-    ),
-    Field(
-        "ephemeral",
-        readers.list_of(_NAMESPACE_PATTERN),
-        "namespace name patterns, where * and ? match, as a list or separated by commas",
+    )
+    removal_window: timedelta = setting(
+        timedelta(hours=24), _DURATION, "The time over which pic counts the hosts that it removes."
+    )
+    ephemeral: tuple[str, ...] = setting(
+        (),
+        Values(
+            readers.list_of(_NAMESPACE_PATTERN),
+            "namespace name patterns, where * and ? match, as a list or separated by commas",
+        ),
         "The namespaces of preview environments. No limit counts the hosts that pic removes there,"
         " and pic does not remember their protection.",
-    ),
-    Field(
-        "maxWeakened",
-        readers.unless_empty(readers.whole_number, None),
-        _WHOLE_NUMBER,
-        "The number of hosts that may let more visitors in with one run. If it"
-        " is not set: 0, or with pic:tenants one the limit of removals.",
-    ),
-    Field(
-        "maxMoves",
-        readers.unless_empty(readers.whole_number, None),
-        _WHOLE_NUMBER,
+    )
+    max_weakened: int | None = setting(
+        None,
+        _OPTIONAL_NUMBER,
+        "The number of hosts that may let more visitors in with one run. If it is not set: 0, or"
+        " with pic:tenants one the limit of removals.",
+    )
+    max_moves: int | None = setting(
+        None,
+        _OPTIONAL_NUMBER,
         "The number of hosts that may move to another namespace in one run where pic:hostPolicy"
         " does not permit it. If it is not set: 0, or with pic:tenants one no limit.",
-    ),
-    Field(
-        "moveAfter",
-        readers.unless_empty(readers.pause, None),
-        _PAUSE,
+    )
+    move_after: timedelta | None = setting(
+        None,
+        Values(readers.unless_empty(readers.pause, None), f"0, or {_DURATION.allowed}"),
         "How long a host that is gone stays reserved for its namespace. If it is not set: 24h, or"
         " with pic:tenants one 0. Its protection is remembered for 30 days in any case.",
-    ),
-    Field(
-        "maxRetargeted",
-        readers.whole_number,
+    )
+    max_retargeted: int = setting(
+        10,
         _WHOLE_NUMBER,
         "The number of hosts that one run may always lead to another tunnel, address or port. The"
         " larger of this and 30 percent of the hosts in the register is the limit.",
-    ),
-    Field(
-        "acknowledge",
-        _digests,
-        # In quotes, because YAML reads digests such as 123456789012 and 1234567890e1 as numbers.
-        "a digest that an earlier run printed: hexadecimal, in quotes; or a list of them",
+    )
+    # In quotes, because YAML reads digests such as 123456789012 and 1234567890e1 as numbers.
+    acknowledge: str = setting(
+        "",
+        Values(
+            _digests,
+            "a digest that an earlier run printed: hexadecimal, in quotes; or a list of them",
+        ),
         "Allows exactly the changes that an earlier run held or refused.",
-        ("PIC_ACKNOWLEDGE",),
-    ),
-    Field(
-        "clusterId",
-        readers.unless_empty(_CLUSTER_ID, ""),
-        "the uid of the namespace kube-system",
+        environment=("PIC_ACKNOWLEDGE",),
+    )
+    cluster_id: str = setting(
+        "",
+        Values(readers.unless_empty(_CLUSTER_ID, ""), "the uid of the namespace kube-system"),
         "The only cluster that this stack may change. pic init sets it.",
-    ),
-    Field(
-        "adopt",
-        readers.boolean,
-        BOOLEAN,
+    )
+    adopt: bool = setting(
+        False,
+        _BOOLEAN,
         "Take over the objects of the earlier controller, which was written in Go: see"
         " migrating.md.",
-    ),
-    Field(
-        "adoptFrom",
-        readers.unless_empty(_STACK, ""),
-        "a stack name",
+    )
+    adopt_from: str = setting(
+        "",
+        Values(readers.unless_empty(_STACK, ""), "a stack name"),
         "An earlier stack of this project. pic takes over its objects: see state.md.",
-    ),
-    Field(
-        "context",
-        readers.single_line,
-        "the name of a context in the kubeconfig",
+        not_in_component=(
+            "a component cannot take over a stack of pic: keep that stack, or destroy it first"
+        ),
+    )
+    context: str = setting(
+        "",
+        Values(readers.single_line, "the name of a context in the kubeconfig"),
         "The kubeconfig context to use. Empty means the current context.",
-    ),
-    Field(
-        "kubeconfig",
-        readers.single_line,
-        "a path",
+        not_in_component=_OF_PROVIDER,
+    )
+    kubeconfig: str = setting(
+        "",
+        _PATH,
         "The path of the kubeconfig. Empty means the usual places, such as $KUBECONFIG and"
         " ~/.kube/config.",
-    ),
-    Field(
-        "events",
-        readers.boolean,
-        BOOLEAN,
+        not_in_component=_OF_PROVIDER,
+    )
+    events: bool = setting(
+        True,
+        _BOOLEAN,
         "Write Kubernetes Events on the Ingresses, so that their owners see the result.",
-    ),
-    Field(
-        "ingressStatus",
-        _ingress_status,
-        "off, a DNS name or an IP address",
+    )
+    ingress_status: str = setting(
+        "",
+        Values(_ingress_status, "off, a DNS name or an IP address"),
         "Write this name or address of Pangolin to the status of each Ingress that is exposed, so"
         " that Argo CD and others take it for healthy: see deploying.md.",
-    ),
-    Field(
-        "targets",
-        readers.list_of(readers.one_of(TargetName), at_least=1),
-        "pangolin, pangolin-api and pihole, as a list or separated by commas; only one of the first"
-        " two",
+    )
+    targets: tuple[TargetName, ...] = setting(
+        (TargetName.PANGOLIN,),
+        Values(
+            readers.list_of(readers.one_of(TargetName), at_least=1),
+            "pangolin, pangolin-api and pihole, as a list or separated by commas; only one of the"
+            " first two",
+        ),
         "The systems in which pic declares hosts: pangolin declares objects for the operator of"
         " Pangolin, and pangolin-api uses its Integration API: see pangolin-api.md.",
-    ),
-    Field(
-        "resyncPeriod",
-        readers.duration,
+    )
+    resync_period: timedelta = setting(
+        timedelta(minutes=5),
         _DURATION,
         "How often pic watch checks everything again, even if nothing has changed.",
-        ("PIC_RESYNC_PERIOD",),
-    ),
-    Field(
-        "logLevel",
-        readers.one_of(LogLevel),
-        "debug, info, warn or error",
+        environment=("PIC_RESYNC_PERIOD",),
+        not_in_component=_NO_WATCHER,
+    )
+    log_level: LogLevel = setting(
+        LogLevel.INFO,
+        Values(readers.one_of(LogLevel), "debug, info, warn or error"),
         "How much pic logs.",
-        ("PIC_LOG_LEVEL", "LOG_LEVEL"),
-    ),
-    Field(
-        "ownerReferences",
-        readers.boolean,
-        BOOLEAN,
+        environment=("PIC_LOG_LEVEL", "LOG_LEVEL"),
+        not_in_component=(
+            "a component logs through Pulumi: remove it, and run pulumi with --debug"
+        ),
+    )
+    owner_references: bool = setting(
+        True,
+        _BOOLEAN,
         "Let Kubernetes delete our objects together with their Ingress. With false, pic deletes"
         " them itself, and its removal limits apply.",
-    ),
-    Field(
-        "unpublish",
-        _unpublish,
-        "off or block",
+    )
+    unpublish: Unpublish = setting(
+        Unpublish.OFF,
+        Values(_unpublish, "off or block"),
         "block sets blockAccess on an object before pic deletes it, and waits for the operator, so"
         " that a host which is no longer declared is not public. It needs pic:ownerReferences"
         " false. For operators that leave the route of a deleted object in Pangolin: see"
         " operator.md.",
-    ),
-    Field(
-        "lockTimeout",
-        readers.duration,
+        not_in_component=(
+            "a component cannot block a host before its deletion: remove it, and use the target"
+            " pangolin-api, which deletes the host itself, or a stack of pic"
+        ),
+    )
+    # pic cannot see the processes of another machine, so it judges their locks by age alone.
+    lock_timeout: timedelta = setting(
+        timedelta(minutes=30),
         _DURATION,
-        # pic cannot see the processes of another machine. Only the age of a lock tells it anything.
         "The age at which pic treats a state lock as left behind whose run left no record here.",
-    ),
-    Field(
-        "keepHistory",
-        readers.whole_number,
+        not_in_component=(
+            "the lock is your stack's: remove it, and end a stale lock with pulumi cancel"
+        ),
+    )
+    keep_history: int = setting(
+        50,
         _WHOLE_NUMBER,
         "The number of entries that pic keeps in the stack's history.",
-    ),
-    Field(
-        "fullHours",
-        readers.whole_number,
+        not_in_component=("the history is your stack's, and pic does not prune it: remove it"),
+    )
+    full_hours: int = setting(
+        24,
         _WHOLE_NUMBER,
         "In a large stack, pic up gives the engine only what differs. So many hours later, a full"
         " pass checks that. 0 makes every pass a full one.",
-    ),
-    Field(
-        "quietMs",
-        readers.whole_number,
+        not_in_component=("a component gives the engine every host in every run: remove it"),
+    )
+    quiet_ms: int = setting(
+        100,
         _WHOLE_NUMBER,
         "How many milliseconds pic watch waits after a single change. Each further change of a"
         " burst doubles the time.",
-    ),
-    Field(
-        "quietMaxMs",
-        readers.whole_number,
+        not_in_component=_NO_WATCHER,
+    )
+    quiet_max_ms: int = setting(
+        2000,
         _WHOLE_NUMBER,
         "The longest such time in milliseconds. A removal always waits this long.",
-    ),
-    *SOURCE_FIELDS,
-    *TARGET_FIELDS,
-)
+        not_in_component=_NO_WATCHER,
+    )
+    sources: tuple[SourceName, ...] = setting(
+        (SourceName.INGRESS,),
+        Values(
+            readers.list_of(readers.one_of(SourceName), at_least=1),
+            "one or more of ingress and httproute, as a list or separated by commas",
+        ),
+        "The kinds that ask for hosts. httproute needs pic:gateways: see gateway-api.md.",
+    )
+    gateways: tuple[GatewayEntry, ...] = setting(
+        (),
+        Values(
+            readers.list_of(_entry),
+            "a list of namespace/name patterns, or of maps with gateway (a pattern), tunnel,"
+            " target (routes or gateway), service (name:port, only with target gateway), scheme"
+            " (http or https) and status (require or ignore)",
+        ),
+        "The Gateways whose HTTPRoutes pic exposes. The first entry that matches counts.",
+    )
+    pangolin_url: str = setting(
+        "",
+        _URL,
+        "The URL of Pangolin's Integration API, such as https://api.example.com, for the target"
+        " pangolin-api.",
+        environment=("PANGOLIN_URL",),
+    )
+    pangolin_org: str = setting(
+        "",
+        Values(readers.unless_empty(_ORG, ""), "the id of an organisation in Pangolin"),
+        "The organisation whose sites, base domains and resources pic uses, for the target"
+        " pangolin-api.",
+        environment=("PANGOLIN_ORG",),
+    )
+    pangolin_ca: str = setting(
+        "",
+        _PATH,
+        "A PEM file with certificates that pic trusts when it connects to Pangolin's Integration"
+        " API.",
+    )
+    deep_read_hours: int = setting(
+        24,
+        _WHOLE_NUMBER,
+        "After so many hours, the next run reads each resource in Pangolin on its own, since the"
+        " list shows neither paths nor blocks, and reads sites and base domains again. 0 does so"
+        " in every run.",
+    )
+    read_secrets: bool = setting(
+        False,
+        _BOOLEAN,
+        "Read passwords, PINs and basic logins from the labelled Secrets that annotations name,"
+        " for the target pangolin-api. It needs the permission to get Secrets: see access.md.",
+    )
+    port_policy: Mapping[str, tuple[str, ...]] = setting(
+        {},
+        Values(
+            readers.map_of(readers.namespace, readers.list_of(ports.span)),
+            "a map from namespace to ports from 1 to 65535 with their protocol, such as tcp:15432,"
+            " or to ranges with the lower port first, such as udp:5000-5010",
+        ),
+        "The public ports that the Services of each namespace may take, for the target"
+        " pangolin-api. A namespace that it does not list may take none: see ports.md.",
+    )
+    take_over: tuple[str, ...] = setting(
+        (),
+        Values(
+            readers.list_of(_host_or_port),
+            "hosts without wildcards, and single ports such as tcp:15432, as a list or separated"
+            " by commas",
+        ),
+        "The hosts and ports whose resources in Pangolin pic takes over although others made them,"
+        " for the target pangolin-api: see pangolin-api.md.",
+    )
+    default_login: bool = setting(
+        False,
+        _BOOLEAN,
+        "Give Pangolin's login to each new host that has no annotation for a login. Hosts that are"
+        ' public stay so, and the annotation sso with "false" opts out.',
+    )
+    pihole_url: str = setting("", _URL, "The URL of Pi-hole.", environment=("PIHOLE_URL",))
+    pihole_target_ip: str = setting(
+        "",
+        Values(readers.unless_empty(readers.ipv4, ""), "an IPv4 address"),
+        "The address in DNS records, unless an annotation of the Ingress sets another one.",
+        environment=("DEFAULT_TARGET_IP",),
+    )
+    pihole_allow_addresses: tuple[str, ...] = setting(
+        (),
+        Values(
+            readers.list_of(readers.network),
+            "IP addresses and networks, as a list or separated by commas",
+        ),
+        "Addresses that DNS records may have although they lead nowhere on another host: loopback,"
+        " link-local, multicast and unspecified ones.",
+    )
+    pihole_api: PiholeApi = setting(
+        PiholeApi.V6,
+        Values(readers.one_of(PiholeApi), "v6 or dns-local"),
+        "The Pi-hole API that pic uses.",
+    )
+    pihole_take_over: TakeOver = setting(
+        TakeOver.NONE,
+        Values(
+            readers.boolean_or({"pic": "pic", "all": "true", "none": "false"}, TakeOver),
+            "pic, all or none; true is all, false is none",
+        ),
+        "Take over existing records of our hosts that this stack did not create: pic takes those"
+        " that pic made in another cluster or for another stack, all takes those that no other"
+        " stack of this cluster made.",
+    )
+    pihole_annotate: bool = setting(
+        True, _BOOLEAN, "Annotate each Ingress with the hosts that pic registered in Pi-hole."
+    )
+    pihole_ca: str = setting(
+        "", _PATH, "A PEM file with certificates that pic trusts when it connects to Pi-hole."
+    )
+    pihole_server_name: str = setting(
+        "",
+        Values(readers.unless_empty(readers.domain, ""), "a DNS name such as pi.hole"),
+        "The name in Pi-hole's certificate, when it differs from the name in the URL.",
+    )
+    pihole_insecure: bool = setting(
+        False,
+        _BOOLEAN,
+        "Accept any certificate from Pi-hole. Whoever can intercept the connection can then read"
+        " the password.",
+    )
+
+    def reads(self, kind: str) -> bool:
+        """Say whether `pic:sources` lists a kind, such as HTTPRoute. Services always count."""
+        return kind == names.SERVICE or kind.lower() in self.sources
+
+    @property
+    def publishes(self) -> bool:
+        """Whether pic changes Pangolin itself, without an operator in between."""
+        return TargetName.PANGOLIN_API in self.targets
+
+    @property
+    def reads_secrets(self) -> bool:
+        """Whether `pic:readSecrets` is on, and a target has a use for them."""
+        return self.read_secrets and self.publishes
+
+    @property
+    def uses_operator(self) -> bool:
+        """Whether pic writes objects for an operator."""
+        return TargetName.PANGOLIN in self.targets and not self.publishes
+
+    @property
+    def migrates(self) -> bool:
+        """Whether the hosts move from the objects of an operator to Pangolin itself."""
+        return TargetName.PANGOLIN in self.targets and self.publishes
+
+    @property
+    def pihole_has_ipv6(self) -> bool:
+        """Whether the API of Pi-hole that pic uses takes IPv6 addresses."""
+        return self.pihole_api is not PiholeApi.DNS_LOCAL
+
+    @property
+    def exposes(self) -> bool:
+        """Whether pic exposes hosts, with an operator or without."""
+        return self.publishes or TargetName.PANGOLIN in self.targets
+
+
+FIELDS = fields_of(Settings)

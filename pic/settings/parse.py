@@ -1,18 +1,14 @@
 """Parses the settings of a stack and reports every problem at once.
 
-`Settings` holds the parsed values and their defaults. `pic.settings.fields` describes each setting.
-The rest of pic reads only `Settings`, so no other module has to check a value. No I/O.
+`pic.settings.fields` declares the settings. The rest of pic reads only the parsed `Settings`, so no
+other module has to check a value. No I/O.
 """
 
 import difflib
 from collections.abc import Mapping
-from dataclasses import field
-from datetime import timedelta
 from typing import Any
 
 from pic.core.errors import SettingsError
-from pic.core.frozen import frozen
-from pic.model.names import SERVICE
 from pic.model.notices import Notice, Reason, Ref
 from pic.settings import other_sources, readers
 from pic.settings.field import (
@@ -27,7 +23,7 @@ from pic.settings.field import (
     Tenants,
     Unpublish,
 )
-from pic.settings.fields import FIELDS, GatewayEntry, SourceName
+from pic.settings.fields import FIELDS, Settings
 from pic.settings.readers import InvalidValueError, describe, format_value
 
 __all__ = [
@@ -54,117 +50,6 @@ _CREDENTIALS = {
     **dict.fromkeys(("pangolinapikey", "pangolinkey", "pangolintoken"), "PANGOLIN_API_KEY"),
     **dict.fromkeys(("piholepassword", "piholeapitoken"), "PIHOLE_PASSWORD"),
 }
-
-
-@frozen
-class Settings:
-    """The settings of a stack; the table FIELDS describes each of them.
-
-    Attributes:
-        namespaces: Empty means all namespaces.
-        tunnel_namespace: None means that live hosts keep their tunnels.
-        host_policy: None allows every host. Otherwise a namespace that is not a key has no host.
-        max_weakened: None means the default of `tenants`, like max_moves and move_after.
-        lock_timeout: The age at which the lock of another machine counts as left behind.
-    """
-
-    ingress_classes: tuple[str, ...] = ("pangolin", "pangolin-*")
-    namespaces: tuple[str, ...] = ()
-    default_tunnel: str = "default"
-    tunnel_class_mapping: Mapping[str, str] = field(default_factory=dict)
-    tunnel_namespace: str | None = None
-    tunnel_namespaces: tuple[str, ...] = ()
-    backend_scheme: str = "http"
-    cluster_domain: str = "cluster.local"
-    domains: tuple[str, ...] = ()
-    host_policy: Mapping[str, tuple[str, ...]] | None = None
-    allow_external_name: bool = False
-    resource_schema: ResourceSchema = ResourceSchema.AUTO
-    path_routing: PathRouting = PathRouting.WARN
-    foreign_protection: ForeignProtection = ForeignProtection.WARN
-    operator_limit: int = 20
-    tenants: Tenants = Tenants.MANY
-    register_namespace: str = ""
-    stack_id: str = ""
-    max_removals: int = 5
-    max_removal_ratio: float = 0.2
-    removal_window: timedelta = timedelta(hours=24)
-    ephemeral: tuple[str, ...] = ()
-    max_weakened: int | None = None
-    max_moves: int | None = None
-    move_after: timedelta | None = None
-    max_retargeted: int = 10
-    acknowledge: str = ""
-    cluster_id: str = ""
-    adopt: bool = False
-    adopt_from: str = ""
-    context: str = ""
-    kubeconfig: str = ""
-    events: bool = True
-    ingress_status: str = ""
-    targets: tuple[TargetName, ...] = (TargetName.PANGOLIN,)
-    resync_period: timedelta = timedelta(minutes=5)
-    log_level: LogLevel = LogLevel.INFO
-    owner_references: bool = True
-    unpublish: Unpublish = Unpublish.OFF
-    lock_timeout: timedelta = timedelta(minutes=30)
-    keep_history: int = 50
-    full_hours: int = 24
-    quiet_ms: int = 100
-    quiet_max_ms: int = 2000
-    sources: tuple[SourceName, ...] = (SourceName.INGRESS,)
-    gateways: tuple[GatewayEntry, ...] = ()
-    pangolin_url: str = ""
-    pangolin_org: str = ""
-    pangolin_ca: str = ""
-    deep_read_hours: int = 24
-    read_secrets: bool = False
-    port_policy: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
-    take_over: tuple[str, ...] = ()
-    default_login: bool = False
-    pihole_url: str = ""
-    pihole_target_ip: str = ""
-    pihole_allow_addresses: tuple[str, ...] = ()
-    pihole_api: PiholeApi = PiholeApi.V6
-    pihole_take_over: TakeOver = TakeOver.NONE
-    pihole_annotate: bool = True
-    pihole_ca: str = ""
-    pihole_server_name: str = ""
-    pihole_insecure: bool = False
-
-    def reads(self, kind: str) -> bool:
-        """Say whether `pic:sources` lists a kind, such as HTTPRoute. Services always count."""
-        return kind == SERVICE or kind.lower() in self.sources
-
-    @property
-    def publishes(self) -> bool:
-        """Whether pic changes Pangolin itself, without an operator in between."""
-        return TargetName.PANGOLIN_API in self.targets
-
-    @property
-    def reads_secrets(self) -> bool:
-        """Whether `pic:readSecrets` is on, and a target has a use for them."""
-        return self.read_secrets and self.publishes
-
-    @property
-    def uses_operator(self) -> bool:
-        """Whether pic writes objects for an operator."""
-        return TargetName.PANGOLIN in self.targets and not self.publishes
-
-    @property
-    def migrates(self) -> bool:
-        """Whether the hosts move from the objects of an operator to Pangolin itself."""
-        return TargetName.PANGOLIN in self.targets and self.publishes
-
-    @property
-    def pihole_has_ipv6(self) -> bool:
-        """Whether the API of Pi-hole that pic uses takes IPv6 addresses."""
-        return self.pihole_api is not PiholeApi.DNS_LOCAL
-
-    @property
-    def exposes(self) -> bool:
-        """Whether pic exposes hosts, with an operator or without."""
-        return self.publishes or TargetName.PANGOLIN in self.targets
 
 
 def parse(

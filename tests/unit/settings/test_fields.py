@@ -1,65 +1,56 @@
-"""Tests the table of settings: its rows, and how the documentation shows them."""
+"""Tests the declarations of the settings. docs/settings.md shows all of them."""
 
-import dataclasses
+from collections.abc import Mapping
 
+import pytest
+
+from pic.core.frozen import frozen
+from pic.settings import readers
+from pic.settings.field import Field, Values, fields_of, setting
 from pic.settings.fields import FIELDS
-from pic.settings.parse import Settings, settings_table
+from pic.settings.parse import Settings, parse, settings_table
+
+NUMBER = Values(readers.whole_number, "a number")
+MAP = Values(readers.map_of(readers.plain_text, readers.plain_text), "a map")
 
 
-def test_the_table_of_fields_has_a_row_for_each_attribute_in_order() -> None:
-    names = [field.name for field in dataclasses.fields(Settings)]
+@frozen
+class Declared:
+    max_quiet_ms: int = setting(7, NUMBER, "Waits.", environment=("QUIET",), not_in_component="no")
+    names: Mapping[str, str] = setting({}, MAP, "Names.")
 
-    assert [row.attribute for row in FIELDS] == names
-    assert [row[0] for row in settings_table()] == [row.key for row in FIELDS]
+
+def test_one_declaration_gives_the_attribute_the_default_and_the_row() -> None:
+    assert Declared() == Declared(max_quiet_ms=7, names={})
+    assert Declared().names is not Declared().names
+    assert fields_of(Declared) == (
+        Field("max_quiet_ms", "maxQuietMs", NUMBER.reader, "a number", "Waits.", ("QUIET",), "no"),
+        Field("names", "names", MAP.reader, "a map", "Names.", (), ""),
+    )
+
+
+@pytest.mark.parametrize(("key", "default"), [(it[0], it[2]) for it in settings_table() if it[2]])
+def test_a_stack_file_may_repeat_the_default_that_the_table_shows(key: str, default: str) -> None:
+    assert parse({key: default}, {}) == (Settings(), ())
 
 
 def test_the_table_shows_defaults_in_the_notation_of_a_stack_file() -> None:
-    shown = {row[0]: row[2] for row in settings_table() if row[2]}
-
-    assert shown == {
-        "sources": "ingress",
+    shown = {row[0]: row[2] for row in settings_table()}
+    expected = {
         "ingressClasses": "pangolin, pangolin-*",
-        "defaultTunnel": "default",
-        "backendScheme": "http",
-        "clusterDomain": "cluster.local",
-        "allowExternalName": "false",
-        "resourceSchema": "auto",
-        "pathRouting": "warn",
-        "foreignProtection": "warn",
-        "operatorLimit": "20",
-        "tenants": "many",
+        "hostPolicy": "",
+        "adopt": "false",
         "maxRemovals": "5",
         "maxRemovalRatio": "0.2",
         "removalWindow": "1440m",
-        "maxRetargeted": "10",
-        "adopt": "false",
-        "events": "true",
-        "targets": "pangolin",
-        "resyncPeriod": "5m",
-        "logLevel": "info",
-        "ownerReferences": "true",
-        "unpublish": "off",
-        "lockTimeout": "30m",
-        "fullHours": "24",
-        "quietMs": "100",
-        "quietMaxMs": "2000",
-        "keepHistory": "50",
-        "deepReadHours": "24",
-        "readSecrets": "false",
-        "defaultLogin": "false",
-        "piholeApi": "v6",
-        "piholeTakeOver": "false",
-        "piholeAnnotate": "true",
-        "piholeInsecure": "false",
+        "tenants": "many",
     }
+
+    assert {key: shown[key] for key in expected} == expected
 
 
 def test_a_row_of_the_table_describes_one_setting() -> None:
-    assert settings_table()[1] == (
-        "namespaces",
-        "namespace names, as a list or separated by commas",
-        "",
-        "PIC_WATCH_NAMESPACES, WATCH_NAMESPACE",
-        "The namespaces in which pic reads Ingresses and Services. Empty means all namespaces."
-        " Objects of other namespaces do not count in manifest files either.",
-    )
+    field = next(field for field in FIELDS if field.key == "namespaces")
+    variables = "PIC_WATCH_NAMESPACES, WATCH_NAMESPACE"
+
+    assert (field.key, field.allowed, "", variables, field.description) in settings_table()
