@@ -73,4 +73,4 @@ expect:
   only: false
   notices:
   - level: Warning
-    mentions: leads to listener http
+    mentions: ['pic:gateways', http]

@@ -11,7 +11,9 @@ files are all there is. `expect` names only what the case is about:
     stderr      texts that must be said, there or in a notice
     refusal     the run fails: `settings`, or its `exit` and what it `mentions`
 
-With `samePlanAs`, the whole plan equals that of another case.
+`mentions` and `stderr` hold names and numbers, never pic's own words. The messages that they are
+looked for in are compared with tests/expected. With `samePlanAs`, the whole plan equals that of
+another case.
 """
 
 import json
@@ -22,6 +24,7 @@ import pytest
 import yaml
 
 from pic.cli import main
+from tests.support.wording import says
 
 HERE = Path(__file__).parent
 EXPECTED = {"resources", "records", "only", "absent", "notices", "noNotices", "stderr", "refusal"}
@@ -75,10 +78,13 @@ def check(plan: Json, expect: Json, errors: str) -> None:
         )
     assert {*resources, *records}.isdisjoint(listed(expect.get("absent")))
     for wanted in listed(expect.get("notices")):
-        assert any(fits(it, wanted) for it in plan["notices"]), (wanted, plan["notices"])
+        messages = [it["message"] for it in plan["notices"] if fits(it, wanted)]
+        assert messages, (wanted, plan["notices"])
+        if "mentions" in wanted:
+            assert says(messages)
     assert {it["reason"] for it in plan["notices"]}.isdisjoint(listed(expect.get("noNotices")))
-    said = errors + "".join(it["message"] for it in plan["notices"])
-    assert [text for text in listed(expect.get("stderr")) if text not in said] == []
+    if facts := listed(expect.get("stderr")):
+        assert says([*errors.splitlines(), *(it["message"] for it in plan["notices"])], *facts)
 
 
 @pytest.mark.parametrize("path", sorted(HERE.glob("*.yaml")), ids=lambda path: path.stem)
@@ -94,7 +100,7 @@ def test_a_case_is_planned_as_expected(
     if refusal := expect.get("refusal"):
         wanted = {} if refusal == "settings" else refusal
         assert code == wanted.get("exit", 2)
-        assert [it for it in listed(wanted.get("mentions")) if it not in printed + errors] == []
+        assert says(printed + errors, *listed(wanted.get("mentions")))
         return
     assert code == 0, errors
     check(json.loads(printed), expect, errors)

@@ -82,8 +82,7 @@ plan:
       namespace: shop
       name: guarded
     host: a.example.net
-    message: 'an operator of Pangolin cannot express sso-roles, whitelist-emails, rules, so others could open the
-      host: use the target pangolin-api, or remove the annotation'
+    mentions: [sso-roles, whitelist-emails]
   - level: Warning
     reason: TargetCannot
     object:
@@ -91,5 +90,4 @@ plan:
       namespace: shop
       name: plain
     host: b.example.net
-    message: 'an operator of Pangolin cannot do host-header, sticky-session, health-check-path, rewrite-path: the
-      host goes without it'
+    mentions: [host-header, sticky-session, health-check-path, rewrite-path]

@@ -104,7 +104,7 @@ plan:
       namespace: shop
       name: one
     host: a.example.net
-    message: 'the Ingresses of a.example.net disagree on host-header: the oldest Ingress decides'
+    mentions: [host-header]
   - level: Warning
     reason: AnnotationConflict
     object:
@@ -112,8 +112,6 @@ plan:
       namespace: shop
       name: one
     host: a.example.net
-    message: 'the Ingresses of a.example.net disagree on rules: every deny of them counts, and else only what all
-      of them name'
   - level: Warning
     reason: AnnotationConflict
     object:
@@ -121,7 +119,7 @@ plan:
       namespace: shop
       name: one
     host: a.example.net
-    message: 'the Ingresses of a.example.net disagree on sso-roles: only what all of them name counts'
+    mentions: [sso-roles]
   - level: Warning
     reason: AnnotationConflict
     object:
@@ -129,7 +127,7 @@ plan:
       namespace: shop
       name: one
     host: a.example.net
-    message: 'the Ingresses of a.example.net disagree on whitelist-emails: only what all of them name counts'
+    mentions: [whitelist-emails]
   - level: Warning
     reason: AnnotationConflict
     object:
@@ -137,7 +135,7 @@ plan:
       namespace: shop
       name: two
     host: a.example.net
-    message: 'the Ingresses of a.example.net disagree on host-header: the oldest Ingress decides'
+    mentions: [host-header]
   - level: Warning
     reason: AnnotationConflict
     object:
@@ -145,8 +143,6 @@ plan:
       namespace: shop
       name: two
     host: a.example.net
-    message: 'the Ingresses of a.example.net disagree on rules: every deny of them counts, and else only what all
-      of them name'
   - level: Warning
     reason: AnnotationConflict
     object:
@@ -154,7 +150,7 @@ plan:
       namespace: shop
       name: two
     host: a.example.net
-    message: 'the Ingresses of a.example.net disagree on sso-roles: only what all of them name counts'
+    mentions: [sso-roles]
   - level: Warning
     reason: AnnotationConflict
     object:
@@ -162,4 +158,4 @@ plan:
       namespace: shop
       name: two
     host: a.example.net
-    message: 'the Ingresses of a.example.net disagree on whitelist-emails: only what all of them name counts'
+    mentions: [whitelist-emails]

@@ -59,5 +59,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'the API server takes only text: put the value of pangolin.ingress.k8s.io/subdomain, pangolin.ingress.k8s.io/sso,
-      example.com/since in quotes'
+    mentions: [pangolin.ingress.k8s.io/subdomain, pangolin.ingress.k8s.io/sso, example.com/since]

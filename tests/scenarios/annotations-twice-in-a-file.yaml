@@ -105,17 +105,15 @@ plan:
     object: {kind: Ingress, namespace: shop, name: map}
     host: null
     hosts: [b.example.net]
-    message: 'annotations occurs twice: all annotations of the first one are lost'
   - level: Warning
     reason: AnnotationNotText
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'the API server takes only text: put the value of pangolin.ingress.k8s.io/subdomain in
-      quotes'
+    mentions: [pangolin.ingress.k8s.io/subdomain]
   - level: Warning
     reason: DuplicateKey
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'pangolin.ingress.k8s.io/sso occurs twice: the last value counts'
+    mentions: [pangolin.ingress.k8s.io/sso]

@@ -53,6 +53,4 @@ plan:
     reason: ApexUnsupported
     object: {kind: Ingress, namespace: shop, name: web}
     host: example.net
-    message: 'example.net is its own base domain, and the CRD that pic assumes for files requires a subdomain: use a
-      subdomain, name a parent domain in the annotation domain-name or in pic:domains, or upgrade the
-      Pangolin operator'
+    mentions: ['pic:domains']

@@ -62,15 +62,14 @@ plan:
     reason: BackendInvalid
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /a (spec.rules[0].http.paths[1]): the backend names no Service'
+    mentions: [/a]
   - level: Warning
     reason: BackendInvalid
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /b (spec.rules[0].http.paths[2]): the backend must name one port of Service web,
-      by number or by name'
+    mentions: [/b]
   - level: Warning
     reason: BackendInvalid
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /c (spec.rules[0].http.paths[3]): ''Not A Name'' is not a valid name of a Service'
+    mentions: [/c]

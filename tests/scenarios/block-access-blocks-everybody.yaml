@@ -83,4 +83,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net, b.example.net]
-    message: block-access blocks all access, for logged-in users as well
+    mentions: [block-access]

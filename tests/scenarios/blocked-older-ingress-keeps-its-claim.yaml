@@ -45,10 +45,8 @@ plan:
     object: {kind: Ingress, namespace: attic, name: old}
     host: null
     hosts: [a.example.net]
-    message: 'pangolin.ingress.k8s.io/enabled is ''perhaps'', but must be true or false: live hosts
-      stay unchanged, new hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/enabled]
   - level: Warning
     reason: HostConflict
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: a.example.net goes to Ingress attic/old, because it is older

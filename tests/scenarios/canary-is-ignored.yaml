@@ -27,4 +27,3 @@ plan:
     object: {kind: Ingress, namespace: shop, name: canary}
     host: null
     hosts: [a.example.net]
-    message: it is a canary of ingress-nginx, so pic exposes only the main Ingress

@@ -52,5 +52,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'no effect here: nginx.ingress.kubernetes.io/canary (pic ignores a canary, and exposes
-      the main Ingress)'
+    mentions: [nginx.ingress.kubernetes.io/canary]

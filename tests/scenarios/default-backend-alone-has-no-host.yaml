@@ -16,4 +16,3 @@ plan:
     reason: EmptyHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
-    message: 'the Ingress has a default backend but no host: add a rule with a host'

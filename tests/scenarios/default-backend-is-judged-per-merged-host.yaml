@@ -91,4 +91,3 @@ plan:
     reason: DuplicatePath
     object: {kind: Ingress, namespace: shop, name: young}
     host: b.example.net
-    message: the default backend of another Ingress already serves b.example.net

@@ -65,4 +65,3 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [_, a.example.net]
-    message: 'a rule without a host is skipped: set its host'

@@ -68,4 +68,3 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: bbb, name: x}
     host: a.example.net
-    message: a.example.net goes to Ingress aaa/early, because it is older

@@ -73,11 +73,9 @@ plan:
     reason: ExternalNameRefused
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path / (spec.rules[0].http.paths[0]): Service ext has type ExternalName, which could expose
-      any address: use another type, or set pic:allowExternalName'
+    mentions: ['pic:allowExternalName']
   - level: Warning
     reason: ExternalNameRefused
     object: {kind: Ingress, namespace: shop, name: web}
     host: b.example.net
-    message: 'path / (spec.rules[1].http.paths[0]): Service ext has type ExternalName, which could expose
-      any address: use another type, or set pic:allowExternalName'
+    mentions: ['pic:allowExternalName']

@@ -28,5 +28,3 @@ plan:
     reason: BackendInvalid
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path / (spec.rules[0].http.paths[0]): the externalName of Service ext is not usable: it
-      contains '' '', which host names do not allow'

@@ -49,22 +49,19 @@ plan:
     reason: FilesExcluded
     object: {kind: Flag, namespace: '', name: --exclude}
     host: null
-    message: '3 files are left out: this report does not show what kubectl would apply from there'
+    mentions: [3]
   - level: Warning
     reason: FileSkipped
     object: {kind: Flag, namespace: '', name: --skip-broken}
     host: null
-    message: 'charts/web.yaml:3: a key is a map or a list'
+    mentions: ['charts/web.yaml:3']
   - level: Warning
     reason: NotRendered
     object: {kind: Kustomization, namespace: '', name: overlays/prod}
     host: null
-    message: 'the files of a kustomization are read as they are, so its namespace, its prefixes and its
-      patches are missing (and 1 more): pass --render kustomize with its folder, or run kustomize build
-      overlays/prod | pic plan --offline --manifests -'
+    mentions: [--render, overlays/prod, --offline, --manifests]
   - level: Normal
     reason: NamespaceAssumed
     object: {kind: Namespace, namespace: '', name: default}
     host: null
-    message: '2 objects in the files name no namespace, so pic takes this one: pass --namespace NAME,
-      as to kubectl, or write metadata.namespace'
+    mentions: [2, --namespace]

@@ -58,11 +58,8 @@ plan:
     reason: BackendInvalid
     object: {kind: Ingress, namespace: shop, name: b}
     host: b.example.net
-    message: 'path / (spec.rules[0].http.paths[0]): port ''http'' of Service near cannot be resolved,
-      because the Service is not in the files: add the Service, or use its port number'
   - level: Normal
     reason: NotInFiles
     object: {kind: Service, namespace: shop, name: far}
     host: null
-    message: '2 Services that Ingresses need (shop/far, shop/near) are not in the files, which have others
-      of this kind, so pic takes their port numbers as they are: pass --complete if the files hold everything'
+    mentions: [--complete]

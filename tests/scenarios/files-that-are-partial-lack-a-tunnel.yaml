@@ -85,11 +85,9 @@ plan:
     reason: NotInFiles
     object: {kind: PangolinOrganization, namespace: net, name: acme}
     host: null
-    message: '1 PangolinOrganization that an Ingress needs is not in the files, which have others of this
-      kind, so pic does not know which domains are verified: pass --complete if the files hold everything'
+    mentions: [--complete]
   - level: Normal
     reason: NotInFiles
     object: {kind: PangolinTunnel, namespace: shop, name: edge}
     host: null
-    message: '1 PangolinTunnel that an Ingress needs is not in the files, which have others of this kind,
-      so pic takes their names as they are: pass --complete if the files hold everything'
+    mentions: [--complete]

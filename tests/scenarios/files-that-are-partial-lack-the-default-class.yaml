@@ -51,5 +51,4 @@ plan:
     reason: NotInFiles
     object: {kind: IngressClass, namespace: '', name: (default)}
     host: null
-    message: 'the default class is not in the files, which have others of this kind, so Ingresses without
-      a class count as those of pic: pass --complete if the files hold everything'
+    mentions: [--complete]

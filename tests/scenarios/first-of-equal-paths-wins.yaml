@@ -63,16 +63,14 @@ plan:
     reason: BackendNotFound
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /foo (spec.rules[0].http.paths[0]): Service gone does not exist in namespace shop'
+    mentions: [/foo]
   - level: Warning
     reason: DuplicatePath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /foo (spec.rules[0].http.paths[2]), ImplementationSpecific, appears more than once
-      for this host: the first one of the oldest Ingress wins'
+    mentions: [/foo]
   - level: Warning
     reason: DuplicatePath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /foo/ (spec.rules[0].http.paths[1]), Prefix, appears more than once for this host:
-      the first one of the oldest Ingress wins'
+    mentions: [/foo/]

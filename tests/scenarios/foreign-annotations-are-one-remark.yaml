@@ -107,6 +107,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'no effect here: nginx.ingress.kubernetes.io/backend-protocol (set pangolin.ingress.k8s.io/backend-scheme,
-      or appProtocol of the Service port); nginx.ingress.kubernetes.io/rewrite-target (the backend gets
-      the path as the visitor sent it; with pangolin-api, set pangolin.ingress.k8s.io/rewrite-path); nginx.ingress.kubernetes.io/unheard-of (pic does not read it)'
+    mentions: [nginx.ingress.kubernetes.io/backend-protocol, nginx.ingress.kubernetes.io/rewrite-target, nginx.ingress.kubernetes.io/unheard-of]

@@ -56,4 +56,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'no effect here: nginx.ingress.kubernetes.io/auth-type (its protection does not apply)'
+    mentions: [nginx.ingress.kubernetes.io/auth-type]

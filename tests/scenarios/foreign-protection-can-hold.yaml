@@ -71,5 +71,4 @@ plan:
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'nginx.ingress.kubernetes.io/auth-tls-secret has no effect here, so the host is not exposed:
-      set pangolin.ingress.k8s.io/sso to true to require a login, or to false if it should be public'
+    mentions: [nginx.ingress.kubernetes.io/auth-tls-secret]

@@ -246,22 +246,20 @@ plan:
     object: {kind: Ingress, namespace: shop, name: login}
     host: null
     hosts: [c.example.net]
-    message: 'no effect here: nginx.ingress.kubernetes.io/auth-url (its protection does not apply)'
+    mentions: [nginx.ingress.kubernetes.io/auth-url]
   - level: Normal
     reason: ForeignAnnotation
     object: {kind: Ingress, namespace: shop, name: public}
     host: null
     hosts: [d.example.net]
-    message: 'no effect here: nginx.ingress.kubernetes.io/whitelist-source-range (its protection does not apply)'
+    mentions: [nginx.ingress.kubernetes.io/whitelist-source-range]
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'nginx.ingress.kubernetes.io/auth-url has no effect here, so the host is public: set pangolin.ingress.k8s.io/sso
-      to true to require a login, or to false if it should be public'
+    mentions: [nginx.ingress.kubernetes.io/auth-url, pangolin.ingress.k8s.io/sso]
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web}
     host: b.example.net
-    message: 'nginx.ingress.kubernetes.io/auth-url has no effect here, so the host is public: set pangolin.ingress.k8s.io/sso
-      to true to require a login, or to false if it should be public'
+    mentions: [nginx.ingress.kubernetes.io/auth-url, pangolin.ingress.k8s.io/sso]

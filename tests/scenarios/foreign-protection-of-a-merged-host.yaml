@@ -81,9 +81,7 @@ plan:
     reason: AnnotationConflict
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'the Ingresses of a.example.net disagree on sso: true wins'
   - level: Warning
     reason: AnnotationConflict
     object: {kind: Ingress, namespace: shop, name: zlogin}
     host: a.example.net
-    message: 'the Ingresses of a.example.net disagree on sso: true wins'

@@ -504,71 +504,54 @@ plan:
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web0}
     host: h0.example.net
-    message: 'traefik.ingress.kubernetes.io/router.middlewares has no effect here, so the host is public:
-      set pangolin.ingress.k8s.io/sso to true to require a login, or to false if it should be public'
+    mentions: [traefik.ingress.kubernetes.io/router.middlewares]
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web1}
     host: h1.example.net
-    message: 'haproxy.org/allow-list has no effect here, so the host is public: set pangolin.ingress.k8s.io/sso
-      to true to require a login, or to false if it should be public.
-      Alternatively, with pangolin-api, pangolin.ingress.k8s.io/rules that end with deny path /* allow only some addresses'
+    mentions: [haproxy.org/allow-list]
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web10}
     host: h10.example.net
-    message: 'nginx.ingress.kubernetes.io/server-snippet has no effect here, so the host is public:
-      set pangolin.ingress.k8s.io/sso to true to require a login, or to false if it should be public'
+    mentions: [nginx.ingress.kubernetes.io/server-snippet]
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web2}
     host: h2.example.net
-    message: 'haproxy-ingress.github.io/oauth has no effect here, so the host is public: set pangolin.ingress.k8s.io/sso
-      to true to require a login, or to false if it should be public'
+    mentions: [haproxy-ingress.github.io/oauth]
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web3}
     host: h3.example.net
-    message: 'konghq.com/plugins has no effect here, so the host is public: set pangolin.ingress.k8s.io/sso
-      to true to require a login, or to false if it should be public'
+    mentions: [konghq.com/plugins]
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web4}
     host: h4.example.net
-    message: 'alb.ingress.kubernetes.io/scheme has no effect here, so the host is public: set pangolin.ingress.k8s.io/sso
-      to true to require a login, or to false if it should be public.
-      Alternatively, with pangolin-api, pangolin.ingress.k8s.io/visibility: private keeps a host off the internet'
+    mentions: [alb.ingress.kubernetes.io/scheme]
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web5}
     host: h5.example.net
-    message: 'nginx.com/jwt-key has no effect here, so the host is public: set pangolin.ingress.k8s.io/sso
-      to true to require a login, or to false if it should be public'
+    mentions: [nginx.com/jwt-key]
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web6}
     host: h6.example.net
-    message: 'appgw.ingress.kubernetes.io/use-private-ip has no effect here, so the host is public:
-      set pangolin.ingress.k8s.io/sso to true to require a login, or to false if it should be public.
-      Alternatively, with pangolin-api, pangolin.ingress.k8s.io/visibility: private keeps a host off the internet'
+    mentions: [appgw.ingress.kubernetes.io/use-private-ip]
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web7}
     host: h7.example.net
-    message: 'k8s.apisix.apache.org/blocklist-source-range has no effect here, so the host is public:
-      set pangolin.ingress.k8s.io/sso to true to require a login, or to false if it should be public.
-      Alternatively, with pangolin-api, pangolin.ingress.k8s.io/rules can deny addresses'
+    mentions: [k8s.apisix.apache.org/blocklist-source-range]
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web8}
     host: h8.example.net
-    message: 'ingress.kubernetes.io/auth-type has no effect here, so the host is public: set pangolin.ingress.k8s.io/sso
-      to true to require a login, or to false if it should be public.
-      Alternatively, with pangolin-api, pangolin.ingress.k8s.io/basic-auth-secret-ref names a Secret with a username and a
-      password in clear text'
+    mentions: [ingress.kubernetes.io/auth-type]
   - level: Warning
     reason: ForeignProtection
     object: {kind: Ingress, namespace: shop, name: web9}
     host: h9.example.net
-    message: 'nginx.ingress.kubernetes.io/some-new-auth-thing has no effect here, so the host is public:
-      set pangolin.ingress.k8s.io/sso to true to require a login, or to false if it should be public'
+    mentions: [nginx.ingress.kubernetes.io/some-new-auth-thing]

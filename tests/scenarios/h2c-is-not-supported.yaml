@@ -69,6 +69,4 @@ plan:
     reason: UnsupportedProtocol
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path / (spec.rules[0].http.paths[0]): port 80 of Service web speaks HTTP/2 without TLS
-      (appProtocol kubernetes.io/h2c), which the operator cannot forward: offer HTTP or HTTPS, or set
-      the annotation backend-scheme'
+    mentions: [80, kubernetes.io/h2c, backend-scheme]

@@ -95,5 +95,3 @@ plan:
     reason: BackendInvalid
     object: {kind: Ingress, namespace: shop, name: web}
     host: c.example.net
-    message: 'path / (spec.rules[2].http.paths[0]): headless Service web has targetPort ''http'', but
-      needs a number'

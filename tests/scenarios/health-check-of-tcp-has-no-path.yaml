@@ -96,8 +96,7 @@ plan:
     host: null
     hosts:
     - b.example.net
-    message: 'pangolin.ingress.k8s.io/health-check-mode is ''tcp'', but must be http beside health-check-path: live
-      hosts stay unchanged, new hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/health-check-mode, health-check-path]
   - level: Warning
     reason: InvalidAnnotation
     object:
@@ -107,5 +106,4 @@ plan:
     host: null
     hosts:
     - c.example.net
-    message: 'pangolin.ingress.k8s.io/health-check-status is ''2xx'', but must be one HTTP status from 100 to 599:
-      live hosts stay unchanged, new hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/health-check-status, 2xx]

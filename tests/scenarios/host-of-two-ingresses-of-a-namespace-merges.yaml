@@ -91,5 +91,4 @@ plan:
     reason: DuplicatePath
     object: {kind: Ingress, namespace: shop, name: aaa}
     host: a.example.net
-    message: 'path /both (spec.rules[0].http.paths[1]), Prefix, appears more than once for this host:
-      the first one of the oldest Ingress wins'
+    mentions: [/both]

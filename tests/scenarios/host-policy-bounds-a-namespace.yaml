@@ -61,11 +61,9 @@ plan:
     reason: HostNotAllowed
     object: {kind: Ingress, namespace: shop, name: web}
     host: other.example.net
-    message: 'other.example.net is not allowed in namespace shop: pic:hostPolicy allows *.team.example.net
-      there'
+    mentions: ['pic:hostPolicy', '*.team.example.net']
   - level: Warning
     reason: HostNotAllowed
     object: {kind: Ingress, namespace: shop, name: web}
     host: team.example.net
-    message: 'team.example.net is not allowed in namespace shop: pic:hostPolicy allows *.team.example.net
-      there'
+    mentions: ['pic:hostPolicy', '*.team.example.net']

@@ -69,4 +69,4 @@ plan:
     reason: HostNotAllowed
     object: {kind: Ingress, namespace: attic, name: old}
     host: a.example.net
-    message: 'a.example.net is not allowed in namespace attic: pic:hostPolicy allows no hosts there'
+    mentions: ['pic:hostPolicy']

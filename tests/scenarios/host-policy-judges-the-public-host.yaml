@@ -27,4 +27,4 @@ plan:
     reason: HostNotAllowed
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.org
-    message: 'a.example.org is not allowed in namespace shop: pic:hostPolicy allows a.example.net there'
+    mentions: ['pic:hostPolicy', a.example.net]

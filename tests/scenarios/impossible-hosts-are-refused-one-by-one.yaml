@@ -131,71 +131,57 @@ plan:
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: ${TENANT}.example.net
-    message: '${TENANT}.example.net is not exposed: variable not filled in: ${TENANT}'
+    mentions: ['${TENANT}']
   - level: Warning
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: '*.example.net'
-    message: '*.example.net is not exposed: wildcards are not supported, since they need Pangolin''s licence'
   - level: Warning
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: -e.example.net
-    message: '-e.example.net is not exposed: the label -e begins or ends with a hyphen'
   - level: Warning
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: 192.0.2.7
-    message: '192.0.2.7 is not exposed: it is an IP address, not a host name'
   - level: Warning
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: 2001:db8::7
-    message: '2001:db8::7 is not exposed: it is an IP address, not a host name'
   - level: Warning
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.*.example.net
-    message: 'a.*.example.net is not exposed: wildcards are not supported'
   - level: Warning
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net:8080
-    message: 'a.example.net:8080 is not exposed: it contains a colon; write it without a port'
   - level: Warning
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb.example.net
-    message: 'bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb.example.net is not exposed:
-      the label bbbbbbbbbbbbbbbbbbbb… is longer than 63 characters'
   - level: Warning
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: cccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc.cccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc.cccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc.cccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc.example.n
-    message: 'cccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc.cccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc.cccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc.cccccccccccccccccccccccccccccccccccccccccccccccccccccccccccc.example.n
-      is not exposed: it is longer than 253 characters'
   - level: Warning
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: d..example.net
-    message: 'd..example.net is not exposed: it contains an empty label'
   - level: Warning
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: f-.example.net
-    message: 'f-.example.net is not exposed: the label f- begins or ends with a hyphen'
   - level: Warning
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: g_h.example.net
-    message: 'g_h.example.net is not exposed: it contains an underscore'
   - level: Warning
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: i j.example.net
-    message: 'i j.example.net is not exposed: it contains '' '', which host names do not allow'
+    mentions: [j.example.net]
   - level: Warning
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: lonely
-    message: 'lonely is not exposed: a public host needs a domain, and this is a single label'

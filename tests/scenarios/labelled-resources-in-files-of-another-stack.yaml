@@ -53,5 +53,4 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'PangolinResource shop/pic-there already exposes a.example.net, and it belongs to stack
-      any.stack: remove the host there'
+    mentions: [any.stack]

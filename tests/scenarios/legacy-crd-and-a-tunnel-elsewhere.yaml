@@ -61,5 +61,3 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'tunnel default is in namespace net, but the CRD that pic assumes for files allows only tunnels in namespace
-      shop: upgrade the Pangolin operator'

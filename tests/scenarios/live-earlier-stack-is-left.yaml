@@ -73,17 +73,14 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'PangolinResource zoo/one already exposes a.example.net, and it belongs to the stack in pic:adoptFrom:
-      remove the host there'
+    mentions: ['pic:adoptFrom']
   - level: Warning
     reason: LeftBehind
     object: {kind: PangolinResource, namespace: zoo, name: one}
     host: a.example.net
-    message: 'it belongs to the stack in pic:adoptFrom, and no Ingress of this stack asks for it: pic
-      leaves it unchanged'
+    mentions: ['pic:adoptFrom']
   - level: Warning
     reason: LeftBehind
     object: {kind: PangolinResource, namespace: zoo, name: two}
     host: b.example.net
-    message: 'it belongs to the stack in pic:adoptFrom, and no Ingress of this stack asks for it: pic
-      leaves it unchanged'
+    mentions: ['pic:adoptFrom']

@@ -102,6 +102,4 @@ plan:
     reason: EditedByHand
     object: {kind: PangolinResource, namespace: shop, name: pic-shop-web-6d208acc}
     host: a.example.net
-    message: 'kubectl-edit set spec.targets to [{"ip": "old.shop.svc.cluster.local", "port": 80, "method":
-      "http"}]: pic sets it to [{"ip": "web.shop.svc.cluster.local", "port": 80, "method": "http"}] again.
-      To keep a change, make it in the Ingress'
+    mentions: [kubectl-edit, old.shop.svc.cluster.local, 80, 80]

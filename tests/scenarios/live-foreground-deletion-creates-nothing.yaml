@@ -115,8 +115,6 @@ plan:
       namespace: shop
       name: going
     host: a.example.net
-    message: 'Kubernetes is deleting the Ingress (since 2025-01-01T00:00:00+00:00, finalizer foregroundDeletion):
-      nothing new is made for a.example.net'
   - level: Normal
     reason: BeingDeleted
     object:
@@ -124,5 +122,3 @@ plan:
       namespace: shop
       name: going
     host: b.example.net
-    message: 'Kubernetes is deleting the Ingress (since 2025-01-01T00:00:00+00:00, finalizer foregroundDeletion):
-      b.example.net stays until the Ingress is gone'

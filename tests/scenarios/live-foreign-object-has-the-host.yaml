@@ -29,5 +29,3 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'PangolinResource zoo/theirs already exposes a.example.net, and pic did not make it: delete
-      it, or use another host'

@@ -43,5 +43,3 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'PangolinResource shop/pic-shop-web-6d208acc has the name that a.example.net needs, and pic
-      did not make it: delete it, or use another host'

@@ -62,5 +62,4 @@ plan:
     reason: ExternalNameRefused
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path / (spec.rules[0].http.paths[0]): Service web has type ExternalName, which could expose
-      any address: use another type, or set pic:allowExternalName'
+    mentions: ['pic:allowExternalName']

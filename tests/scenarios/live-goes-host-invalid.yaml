@@ -53,4 +53,3 @@ plan:
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: '*.a.example.net'
-    message: '*.a.example.net is not exposed: wildcards are not supported, since they need Pangolin''s licence'

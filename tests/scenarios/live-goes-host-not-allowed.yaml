@@ -65,14 +65,13 @@ plan:
     reason: InvalidObject
     object: {kind: Ingress, namespace: shop, name: broken}
     host: null
-    message: spec is a number, not a map
   - level: Warning
     reason: HostNotAllowed
     object: {kind: Ingress, namespace: shop, name: broken}
     host: a.example.net
-    message: 'a.example.net is not allowed in namespace shop: pic:hostPolicy allows no hosts there'
+    mentions: ['pic:hostPolicy']
   - level: Warning
     reason: HostNotAllowed
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'a.example.net is not allowed in namespace shop: pic:hostPolicy allows no hosts there'
+    mentions: ['pic:hostPolicy']

@@ -87,5 +87,4 @@ plan:
     reason: SolverIgnored
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: path /.well-known/acme-challenge/t (spec.rules[1].http.paths[0]) serves a challenge of
-      cert-manager, so pic leaves it out
+    mentions: [/.well-known/acme-challenge/t]

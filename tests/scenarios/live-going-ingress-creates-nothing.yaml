@@ -34,5 +34,4 @@ plan:
       namespace: shop
       name: web
     host: a.example.net
-    message: 'Kubernetes is deleting the Ingress (since 2025-01-01T00:00:00+00:00, finalizer example.org/cleanup):
-      nothing new is made for a.example.net'
+    mentions: [example.org/cleanup]

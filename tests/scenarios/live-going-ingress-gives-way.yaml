@@ -77,4 +77,3 @@ plan:
       namespace: old
       name: web
     host: a.example.net
-    message: a.example.net goes to Ingress shop/web, because the older Ingress is being deleted

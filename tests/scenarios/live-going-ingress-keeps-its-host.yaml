@@ -95,5 +95,4 @@ plan:
     reason: BeingDeleted
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'Kubernetes is deleting the Ingress (since 2025-01-01T00:00:00+00:00, finalizers example.org/cleanup,
-      example.org/dns): a.example.net stays until the Ingress is gone'
+    mentions: [example.org/cleanup, example.org/dns]

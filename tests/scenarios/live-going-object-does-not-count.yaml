@@ -94,5 +94,4 @@ plan:
     reason: HeldByFinalizer
     object: {kind: PangolinResource, namespace: shop, name: pic-shop-web-6d208acc}
     host: a.example.net
-    message: 'Kubernetes is deleting it (since 2025-01-01T00:00:00+00:00, finalizer tunnel.pangolin.io/finalizer):
-      pic exposes a.example.net again once it is gone'
+    mentions: [tunnel.pangolin.io/finalizer]

@@ -55,5 +55,4 @@ plan:
       namespace: shop
       name: pic-shop-web-6d208acc
     host: a.example.net
-    message: 'Kubernetes is deleting it (since 2025-01-01T00:00:00+00:00, finalizer tunnel.pangolin.io/finalizer):
-      pic forgets it once it is gone'
+    mentions: [tunnel.pangolin.io/finalizer]

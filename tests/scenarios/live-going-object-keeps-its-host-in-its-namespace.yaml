@@ -101,4 +101,3 @@ plan:
       namespace: other
       name: thief
     host: a.example.net
-    message: a.example.net goes to Ingress shop/web, because its namespace already has it

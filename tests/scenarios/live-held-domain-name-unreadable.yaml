@@ -83,5 +83,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [b.example.org]
-    message: 'pangolin.ingress.k8s.io/domain-name is ''?'', but must be a domain: live hosts stay unchanged,
-      new hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/domain-name]

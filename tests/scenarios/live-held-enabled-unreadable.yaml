@@ -83,5 +83,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'pangolin.ingress.k8s.io/enabled is ''perhaps'', but must be true or false: live hosts
-      stay unchanged, new hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/enabled]

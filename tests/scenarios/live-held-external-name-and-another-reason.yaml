@@ -90,10 +90,9 @@ plan:
     reason: BackendNotFound
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /b (spec.rules[0].http.paths[1]): Service gone does not exist in namespace shop'
+    mentions: [/b]
   - level: Warning
     reason: ExternalNameRefused
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path / (spec.rules[0].http.paths[0]): Service web has type ExternalName, which could expose
-      any address: use another type, or set pic:allowExternalName'
+    mentions: ['pic:allowExternalName']

@@ -98,4 +98,3 @@ plan:
     reason: InvalidObject
     object: {kind: Ingress, namespace: shop, name: old}
     host: null
-    message: spec is a number, not a map

@@ -102,12 +102,9 @@ plan:
     reason: DuplicatePath
     object: {kind: Ingress, namespace: shop, name: late}
     host: a.example.net
-    message: 'path / (spec.rules[0].http.paths[0]), Prefix, appears more than once for this host: the
-      first one of the oldest Ingress wins'
   - level: Warning
     reason: TunnelNotFound
     object: {kind: Ingress, namespace: shop, name: new}
     host: null
     hosts: [a.example.net]
-    message: 'PangolinTunnel default does not exist in namespace shop: create it, correct the name,
-      or set pic:tunnelNamespace with pic init'
+    mentions: ['pic:tunnelNamespace']

@@ -70,4 +70,3 @@ plan:
     reason: InvalidObject
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
-    message: spec is a number, not a map

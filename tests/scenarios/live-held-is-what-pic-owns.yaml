@@ -111,5 +111,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'PangolinTunnel default does not exist in namespace shop: create it, correct the name,
-      or set pic:tunnelNamespace with pic init'
+    mentions: ['pic:tunnelNamespace']

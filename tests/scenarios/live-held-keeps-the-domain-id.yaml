@@ -92,5 +92,3 @@ plan:
     reason: DomainNotVerified
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'no verified domain of the tunnel''s organisation covers a.example.net: it stays unchanged
-      until a domain is verified'

@@ -82,5 +82,4 @@ plan:
     reason: ResourceBackend
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /files (spec.rules[0].http.paths[0]): the backend is Bucket/media, but must be a
-      Service'
+    mentions: [/files]

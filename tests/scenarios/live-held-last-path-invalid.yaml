@@ -78,4 +78,4 @@ plan:
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /a b (spec.rules[0].http.paths[0]) is not usable: it contains a space'
+    mentions: [/a]

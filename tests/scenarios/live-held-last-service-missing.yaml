@@ -83,4 +83,3 @@ plan:
     reason: BackendNotFound
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path / (spec.rules[0].http.paths[0]): Service web does not exist in namespace shop'

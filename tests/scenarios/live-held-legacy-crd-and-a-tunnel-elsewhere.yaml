@@ -75,5 +75,3 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'tunnel default is in namespace net, but the installed CRD allows only tunnels in namespace
-      shop: upgrade the Pangolin operator'

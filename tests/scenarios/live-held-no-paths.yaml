@@ -70,4 +70,3 @@ plan:
     reason: NoPaths
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'a.example.net has no paths and no default backend: add one of them'

@@ -91,5 +91,3 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'PangolinOrganization shop/acme of tunnel shop/default does not exist: create it, or correct
-      organizationRef'

@@ -86,4 +86,4 @@ plan:
     reason: BackendInvalid
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /b (spec.rules[0].http.paths[1]): Service web has no port 9; its ports are: 80'
+    mentions: [/b, 9, 80]

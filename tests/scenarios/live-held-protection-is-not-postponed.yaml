@@ -89,11 +89,10 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: block-access blocks all access, for logged-in users as well
+    mentions: [block-access]
   - level: Warning
     reason: TunnelNotFound
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'PangolinTunnel default does not exist in namespace shop: create it, correct the name,
-      or set pic:tunnelNamespace with pic init'
+    mentions: ['pic:tunnelNamespace']

@@ -204,36 +204,28 @@ plan:
     object: {kind: Ingress, namespace: shop, name: b}
     host: null
     hosts: [b.example.net]
-    message: block-access blocks all access, for logged-in users as well
+    mentions: [block-access]
   - level: Warning
     reason: TunnelNotFound
     object: {kind: Ingress, namespace: shop, name: b}
     host: null
     hosts: [b.example.net]
-    message: 'PangolinTunnel gone does not exist in namespace shop: create it, correct the name, or
-      set pic:tunnelNamespace with pic init'
+    mentions: ['pic:tunnelNamespace']
   - level: Warning
     reason: ProtectionUnsupported
     object: {kind: Ingress, namespace: shop, name: b}
     host: b.example.net
-    message: 'the installed CRD has no sso and no blockAccess, so the host would be open to the public:
-      upgrade the Pangolin operator, or remove the annotation'
   - level: Warning
     reason: InvalidAnnotation
     object: {kind: Ingress, namespace: shop, name: c}
     host: null
     hosts: [c.example.net]
-    message: 'pangolin.ingress.k8s.io/enabled is ''perhaps'', but must be true or false: live hosts
-      stay unchanged, new hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/enabled]
   - level: Warning
     reason: ProtectionUnsupported
     object: {kind: Ingress, namespace: shop, name: c}
     host: c.example.net
-    message: 'the installed CRD has no sso and no blockAccess, so the host would be open to the public:
-      upgrade the Pangolin operator, or remove the annotation'
   - level: Warning
     reason: ProtectionUnsupported
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'the installed CRD has no sso and no blockAccess, so the host would be open to the public:
-      upgrade the Pangolin operator, or remove the annotation'

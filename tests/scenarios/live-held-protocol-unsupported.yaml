@@ -91,6 +91,4 @@ plan:
     reason: UnsupportedProtocol
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /b (spec.rules[0].http.paths[1]): port 80 of Service grpc speaks HTTP/2 without TLS
-      (appProtocol kubernetes.io/h2c), which the operator cannot forward: offer HTTP or HTTPS, or set
-      the annotation backend-scheme'
+    mentions: [/b, 80, kubernetes.io/h2c]

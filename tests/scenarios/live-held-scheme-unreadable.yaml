@@ -83,5 +83,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'pangolin.ingress.k8s.io/backend-scheme is ''ftp'', but must be http or https: live hosts
-      stay unchanged, new hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/backend-scheme]

@@ -86,4 +86,4 @@ plan:
     reason: BackendNotFound
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /b (spec.rules[0].http.paths[1]): Service api does not exist in namespace shop'
+    mentions: [/b]

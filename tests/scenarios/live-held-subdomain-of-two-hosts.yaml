@@ -89,5 +89,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [b.example.net, c.example.net]
-    message: 'pangolin.ingress.k8s.io/subdomain needs an Ingress with one host, but this one has 2:
-      live hosts stay unchanged, new hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/subdomain]

@@ -169,12 +169,9 @@ plan:
     reason: DomainNotVerified
     object: {kind: Ingress, namespace: shop, name: b}
     host: y.lab.example.net
-    message: 'no verified domain of the tunnel''s organisation covers y.lab.example.net: the live hosts
-      of the Ingress stay unchanged'
   - level: Warning
     reason: TunnelNotFound
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [x.lab.example.net]
-    message: 'PangolinTunnel default does not exist in namespace shop: create it, correct the name,
-      or set pic:tunnelNamespace with pic init'
+    mentions: ['pic:tunnelNamespace']

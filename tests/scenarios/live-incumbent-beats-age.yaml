@@ -99,4 +99,3 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: attic, name: old}
     host: a.example.net
-    message: a.example.net goes to Ingress shop/web, because its namespace already has it

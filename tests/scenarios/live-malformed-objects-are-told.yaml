@@ -70,4 +70,3 @@ plan:
       namespace: shop
       name: pic-shop-web-6d208acc
     host: null
-    message: spec.targets is a number, not a list

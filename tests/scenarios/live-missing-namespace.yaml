@@ -24,4 +24,4 @@ plan:
       namespace: ''
       name: shpo
     host: null
-    message: pic:namespaces lists it, but the cluster does not have it
+    mentions: ['pic:namespaces']

@@ -54,5 +54,3 @@ plan:
     reason: Held
     object: {kind: Ingress, namespace: zoo, name: web}
     host: a.example.net
-    message: 'a.example.net is kept for shop (public): Ingress zoo/web of another namespace claims it. This
-      waits for an acknowledgement'

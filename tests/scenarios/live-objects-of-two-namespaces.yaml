@@ -147,9 +147,7 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: aaa, name: web}
     host: a.example.net
-    message: a.example.net goes to Ingress bbb/web, because its namespace already has it
   - level: Warning
     reason: HostConflict
     object: {kind: Ingress, namespace: ccc, name: web}
     host: a.example.net
-    message: a.example.net goes to Ingress bbb/web, because its namespace already has it

@@ -89,5 +89,4 @@ plan:
       namespace: shop
       name: web
     host: a.example.net
-    message: 'Kubernetes is deleting the Ingress (since 2025-01-01T00:00:00+00:00, finalizer example.net/guard):
-      a.example.net stays until the Ingress is gone'
+    mentions: [example.net/guard]

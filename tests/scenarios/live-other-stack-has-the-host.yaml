@@ -53,5 +53,4 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'PangolinResource zoo/theirs already exposes a.example.net, and it belongs to stack pic.test:
-      remove the host there'
+    mentions: [pic.test]

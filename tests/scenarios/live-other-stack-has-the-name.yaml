@@ -53,5 +53,4 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'PangolinResource shop/pic-shop-web-6d208acc has the name that a.example.net needs, and it
-      belongs to stack pic.test: remove the host there'
+    mentions: [pic.test]

@@ -67,5 +67,4 @@ plan:
       namespace: shop
       name: web
     host: a.example.net
-    message: 'Kubernetes is deleting the Ingress (since 2025-01-01T00:00:00+00:00, finalizer example.org/cleanup):
-      no DNS record is made for a.example.net'
+    mentions: [example.org/cleanup]

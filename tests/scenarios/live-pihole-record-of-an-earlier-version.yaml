@@ -37,6 +37,4 @@ plan:
       namespace: shop
       name: web
     host: other.lan
-    message: 'Pi-hole has other.lan with 192.0.2.9, which pic made for another stack of this cluster,
-      but the Ingress requests 192.0.2.1: the other record stays, because pic:piholeTakeOver all does
-      not cover it, or its line has more names'
+    mentions: [192.0.2.9, 192.0.2.1, 'pic:piholeTakeOver']

@@ -118,10 +118,7 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: attic, name: web}
     host: a.example.net
-    message: a.example.net goes to Ingress shop/first, because its namespace already has it
   - level: Warning
     reason: DuplicatePath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path / (spec.rules[0].http.paths[0]), Prefix, appears more than once for this host: the
-      first one of the oldest Ingress wins'

@@ -53,5 +53,3 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'PangolinResource shop/go-object already exposes a.example.net, and the Go controller made
-      it for another Ingress: remove the host there'

@@ -52,5 +52,4 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'PangolinResource shop/go-object already exposes a.example.net, and it belongs to the Go
-      controller: scale that controller to 0 replicas, then set pic:adopt'
+    mentions: ['pic:adopt']

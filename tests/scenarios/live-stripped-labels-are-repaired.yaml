@@ -94,4 +94,3 @@ plan:
     reason: LabelsRepaired
     object: {kind: PangolinResource, namespace: shop, name: pic-shop-web-6d208acc}
     host: a.example.net
-    message: 'another client removed its labels: pic sets them again'

@@ -88,8 +88,6 @@ plan:
       namespace: shop
       name: new
     host: b.example.net
-    message: 'Kubernetes is deleting the Ingress (since 2025-01-01T00:00:00+00:00): nothing new is made
-      for b.example.net'
   - level: Normal
     reason: BeingDeleted
     object:
@@ -97,5 +95,3 @@ plan:
       namespace: shop
       name: web
     host: a.example.net
-    message: 'Kubernetes is deleting the Ingress (since 2025-01-01T00:00:00+00:00): nothing new is made
-      for a.example.net'

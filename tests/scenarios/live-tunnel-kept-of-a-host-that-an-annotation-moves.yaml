@@ -103,6 +103,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: new}
     host: null
     hosts: [y.lab.example.net]
-    message: 'PangolinTunnel acme is not looked for, because pic:tunnelNamespace is not set: run pic
-      init --tunnel-namespace NAMESPACE, or list "." in pic:tunnelNamespaces to use the tunnels in the
-      namespace of the Ingress'
+    mentions: ['pic:tunnelNamespace', --tunnel-namespace, 'pic:tunnelNamespaces']

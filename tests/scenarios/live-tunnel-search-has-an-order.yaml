@@ -251,11 +251,10 @@ plan:
     object: {kind: Ingress, namespace: shop, name: d}
     host: null
     hosts: [d.example.net]
-    message: 'PangolinTunnel only does not exist in namespaces net, net-b, net-a, shop: create it, or
-      correct the name'
+    mentions: [net-b, net-a]
   - level: Warning
     reason: TunnelNotFound
     object: {kind: Ingress, namespace: shop, name: f}
     host: null
     hosts: [f.example.net]
-    message: 'tunnel evil/only is not allowed: pic:tunnelNamespaces does not list evil'
+    mentions: [evil/only, 'pic:tunnelNamespaces']

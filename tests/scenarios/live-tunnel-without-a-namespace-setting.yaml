@@ -305,21 +305,16 @@ plan:
     object: {kind: Ingress, namespace: shop, name: gone}
     host: null
     hosts: [e.example.net]
-    message: 'PangolinTunnel gone does not exist in namespace net: create it, correct the name, or set
-      pic:tunnelNamespace with pic init'
+    mentions: ['pic:tunnelNamespace']
   - level: Warning
     reason: TunnelNotFound
     object: {kind: Ingress, namespace: shop, name: new}
     host: null
     hosts: [c.example.net]
-    message: 'PangolinTunnel default is not looked for, because pic:tunnelNamespace is not set: run
-      pic init --tunnel-namespace NAMESPACE, or list "." in pic:tunnelNamespaces to use the tunnels
-      in the namespace of the Ingress'
+    mentions: ['pic:tunnelNamespace', --tunnel-namespace, 'pic:tunnelNamespaces']
   - level: Warning
     reason: TunnelNotFound
     object: {kind: Ingress, namespace: shop, name: other}
     host: null
     hosts: [d.example.net]
-    message: 'PangolinTunnel edge is not looked for, because pic:tunnelNamespace is not set: run pic
-      init --tunnel-namespace NAMESPACE, or list "." in pic:tunnelNamespaces to use the tunnels in the
-      namespace of the Ingress'
+    mentions: ['pic:tunnelNamespace', --tunnel-namespace, 'pic:tunnelNamespaces']

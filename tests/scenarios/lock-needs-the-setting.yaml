@@ -30,5 +30,4 @@ plan:
       namespace: shop
       name: a
     host: a.example.net
-    message: 'pangolin.ingress.k8s.io/password-secret-ref: pic does not read the Secret shop/door: the platform
-      team has to set pic:readSecrets. Until then a.example.net is not exposed'
+    mentions: [pangolin.ingress.k8s.io/password-secret-ref, 'pic:readSecrets']

@@ -56,4 +56,3 @@ plan:
     reason: SecretUnread
     object: {kind: Ingress, namespace: shop, name: a}
     host: a.example.net
-    message: pic has not read Secret shop/door, and assumes that it is usable

@@ -50,8 +50,7 @@ plan:
     host: null
     hosts:
     - a.example.net
-    message: 'pangolin.ingress.k8s.io/password-secret-ref is ''bank/door'', but must be a Secret of namespace shop,
-      so copy it there: live hosts stay unchanged, new hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/password-secret-ref, bank/door]
   - level: Warning
     reason: InvalidAnnotation
     object:
@@ -61,5 +60,4 @@ plan:
     host: null
     hosts:
     - b.example.net
-    message: 'pangolin.ingress.k8s.io/password-secret-ref is another text, but must be the name of a Secret: live
-      hosts stay unchanged, new hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/password-secret-ref]

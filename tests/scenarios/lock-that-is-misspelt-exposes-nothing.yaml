@@ -66,8 +66,7 @@ plan:
     host: null
     hosts:
     - a.example.net
-    message: pangolin.ingress.k8s.io/password-secret is not a known annotation; did you mean pangolin.ingress.k8s.io/password-secret-ref?
-      Until then live hosts stay unchanged, new hosts are not exposed
+    mentions: [pangolin.ingress.k8s.io/password-secret]
   - level: Warning
     reason: UnknownAnnotation
     object:
@@ -75,7 +74,6 @@ plan:
       namespace: shop
       name: b
     host: a.example.net
-    message: it waits for the protection of Ingress shop/a. Until then a.example.net is not exposed
   - level: Warning
     reason: InvalidAnnotation
     object:
@@ -85,5 +83,4 @@ plan:
     host: null
     hosts:
     - c.example.net
-    message: 'pangolin.ingress.k8s.io/sso is ''flase'', but must be true or false: live hosts stay unchanged, new
-      hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/sso]

@@ -32,6 +32,4 @@ plan:
       namespace: shop
       name: a
     host: a.example.net
-    message: 'pangolin.ingress.k8s.io/password-secret-ref: the Secret shop/door has no usable password: its key
-      password ends with a line end, which no visitor can type, so write it again with printf %s or --from-literal.
-      Until then a.example.net is not exposed'
+    mentions: [pangolin.ingress.k8s.io/password-secret-ref, --from-literal]

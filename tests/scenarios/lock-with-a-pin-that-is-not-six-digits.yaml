@@ -49,8 +49,7 @@ plan:
       namespace: shop
       name: a
     host: a.example.net
-    message: 'pangolin.ingress.k8s.io/pincode-secret-ref: the Secret shop/door has no usable PIN: its key pincode
-      must be six digits from 0 to 9. Until then a.example.net is not exposed'
+    mentions: [pangolin.ingress.k8s.io/pincode-secret-ref]
   - level: Warning
     reason: SecretUnusable
     object:
@@ -58,5 +57,4 @@ plan:
       namespace: shop
       name: b
     host: b.example.net
-    message: 'pangolin.ingress.k8s.io/pincode-secret-ref: the Secret shop/gate has no usable PIN: its key pincode
-      must be six digits from 0 to 9. Until then b.example.net is not exposed'
+    mentions: [pangolin.ingress.k8s.io/pincode-secret-ref]

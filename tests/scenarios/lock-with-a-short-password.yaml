@@ -32,5 +32,4 @@ plan:
       namespace: shop
       name: a
     host: a.example.net
-    message: 'pangolin.ingress.k8s.io/password-secret-ref: the Secret shop/door has no usable password: its key
-      password must have 4 to 100 characters. Until then a.example.net is not exposed'
+    mentions: [pangolin.ingress.k8s.io/password-secret-ref]

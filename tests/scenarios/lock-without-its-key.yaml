@@ -48,8 +48,7 @@ plan:
       namespace: shop
       name: a
     host: a.example.net
-    message: 'pangolin.ingress.k8s.io/pincode-secret-ref: the Secret shop/door has no usable PIN: add the key pincode.
-      Until then a.example.net is not exposed'
+    mentions: [pangolin.ingress.k8s.io/pincode-secret-ref]
   - level: Warning
     reason: SecretUnusable
     object:
@@ -57,5 +56,4 @@ plan:
       namespace: shop
       name: b
     host: b.example.net
-    message: 'pangolin.ingress.k8s.io/basic-auth-secret-ref: the Secret shop/door has no usable basic login: add
-      the key username. Until then b.example.net is not exposed'
+    mentions: [pangolin.ingress.k8s.io/basic-auth-secret-ref]

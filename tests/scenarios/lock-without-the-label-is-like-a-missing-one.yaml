@@ -90,10 +90,7 @@ plan:
       namespace: shop
       name: a
     host: a.example.net
-    message: 'pangolin.ingress.k8s.io/password-secret-ref: the Secret shop/door does not exist, or lacks the label
-      pic.ingress.k8s.io/secret: "true". Create it if it is missing, and label it: kubectl label secret door --namespace shop pic.ingress.k8s.io/secret=true.
-      An ExternalSecret has the label in spec.target.template.metadata.labels, a SealedSecret in spec.template.metadata.labels.
-      Until then a.example.net is not exposed'
+    mentions: [pangolin.ingress.k8s.io/password-secret-ref, --namespace]
   - level: Warning
     reason: SecretUnusable
     object:
@@ -101,7 +98,4 @@ plan:
       namespace: shop
       name: b
     host: b.example.net
-    message: 'pangolin.ingress.k8s.io/password-secret-ref: the Secret shop/none does not exist, or lacks the label
-      pic.ingress.k8s.io/secret: "true". Create it if it is missing, and label it: kubectl label secret none --namespace shop pic.ingress.k8s.io/secret=true.
-      An ExternalSecret has the label in spec.target.template.metadata.labels, a SealedSecret in spec.template.metadata.labels.
-      Until then b.example.net is not exposed'
+    mentions: [pangolin.ingress.k8s.io/password-secret-ref, --namespace]

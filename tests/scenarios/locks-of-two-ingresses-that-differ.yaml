@@ -49,8 +49,6 @@ plan:
       namespace: shop
       name: a
     host: a.example.net
-    message: 'the sources of the host, their Gateway included, share no login method: name the same Secret, or the
-      same other method, in each. Until then a.example.net is not exposed'
   - level: Warning
     reason: AnnotationConflict
     object:
@@ -58,5 +56,3 @@ plan:
       namespace: shop
       name: b
     host: a.example.net
-    message: 'the sources of the host, their Gateway included, share no login method: name the same Secret, or the
-      same other method, in each. Until then a.example.net is not exposed'

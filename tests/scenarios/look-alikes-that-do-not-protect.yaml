@@ -58,16 +58,16 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'label pangolin.ingress.k8s.io/subdomain is not read: write the annotation pangolin.ingress.k8s.io/subdomain.'
+    mentions: [pangolin.ingress.k8s.io/subdomain]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: pangolin.io/enabled is not a known annotation; did you mean pangolin.ingress.k8s.io/enabled?
+    mentions: [pangolin.io/enabled]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: pangolin.k8s.io/backend-scheme is not a known annotation; did you mean pangolin.ingress.k8s.io/backend-scheme?
+    mentions: [pangolin.k8s.io/backend-scheme]

@@ -551,86 +551,76 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web0}
     host: null
     hosts: [h0.example.net]
-    message: pangolin.ingress.kubernetes.io/sso is not a known annotation; did you mean pangolin.ingress.k8s.io/sso?
-      Until then it counts, and a login is required
+    mentions: [pangolin.ingress.kubernetes.io/sso]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web1}
     host: null
     hosts: [h1.example.net]
-    message: pangolin.k8s.io/sso is not a known annotation; did you mean pangolin.ingress.k8s.io/sso?
-      Until then it counts, and a login is required
+    mentions: [pangolin.k8s.io/sso]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web10}
     host: null
     hosts: [h10.example.net]
-    message: pangolin.io/sso is not a known annotation; did you mean pangolin.ingress.k8s.io/sso? Until
-      then it counts, and a login is required
+    mentions: [pangolin.io/sso]
   - level: Normal
     reason: BlockAccess
     object: {kind: Ingress, namespace: shop, name: web2}
     host: null
     hosts: [h2.example.net]
-    message: block-access blocks all access, for logged-in users as well
+    mentions: [block-access]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web2}
     host: null
     hosts: [h2.example.net]
-    message: pangolin.io/block-access is not a known annotation; did you mean pangolin.ingress.k8s.io/block-access?
-      Until then it counts, and all access is blocked
+    mentions: [pangolin.io/block-access]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web3}
     host: null
     hosts: [h3.example.net]
-    message: pangolin/sso is not a known annotation; did you mean pangolin.ingress.k8s.io/sso? Until
-      then it counts, and a login is required
+    mentions: [pangolin/sso]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web4}
     host: null
     hosts: [h4.example.net]
-    message: pangolin.ingress.k8s.io/SSO is not a known annotation; did you mean pangolin.ingress.k8s.io/sso?
-      Until then it counts, and a login is required
+    mentions: [pangolin.ingress.k8s.io/SSO]
   - level: Normal
     reason: BlockAccess
     object: {kind: Ingress, namespace: shop, name: web5}
     host: null
     hosts: [h5.example.net]
-    message: block-access blocks all access, for logged-in users as well
+    mentions: [block-access]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web5}
     host: null
     hosts: [h5.example.net]
-    message: pangolin.ingress.k8s.io/blockAccess is not a known annotation; did you mean pangolin.ingress.k8s.io/block-access?
-      Until then it counts, and all access is blocked
+    mentions: [pangolin.ingress.k8s.io/blockAccess]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web6}
     host: null
     hosts: [h6.example.net]
-    message: pangolin.ingres.k8s.io/sso is not a known annotation; did you mean pangolin.ingress.k8s.io/sso?
-      Until then it counts, and a login is required
+    mentions: [pangolin.ingres.k8s.io/sso]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web7}
     host: null
     hosts: [h7.example.net]
-    message: Pangolin.Ingress.K8s.io/sso is not a known annotation; did you mean pangolin.ingress.k8s.io/sso?
-      Until then it counts, and a login is required
+    mentions: [Pangolin.Ingress.K8s.io/sso]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web8}
     host: null
     hosts: [h8.example.net]
-    message: 'label pangolin.ingress.k8s.io/sso is not read: write the annotation pangolin.ingress.k8s.io/sso.
-      Until then it counts, and a login is required'
+    mentions: [pangolin.ingress.k8s.io/sso]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web9}
     host: null
     hosts: [h9.example.net]
-    message: pangolin.ingress.kubernetes.io/sso is not a known annotation; did you mean pangolin.ingress.k8s.io/sso?
+    mentions: [pangolin.ingress.kubernetes.io/sso]

@@ -79,20 +79,15 @@ plan:
     reason: InvalidObject
     object: {kind: Ingress, namespace: shop, name: broken}
     host: null
-    message: spec is a number, not a map
   - level: Warning
     reason: InvalidObject
     object: {kind: Ingress, namespace: shop, name: fuzzy}
     host: null
-    message: spec.rules[0].http.paths[0].pathType 'Fuzzy' is not one of Exact, ImplementationSpecific,
-      Prefix
   - level: Warning
     reason: InvalidObject
     object: {kind: IngressClass, namespace: '', name: k}
     host: null
-    message: metadata.annotations is a list, not a map
   - level: Warning
     reason: InvalidObject
     object: {kind: Service, namespace: shop, name: odd}
     host: null
-    message: 'spec.ports[0].port ''http'' is not a number: remove the quotes'

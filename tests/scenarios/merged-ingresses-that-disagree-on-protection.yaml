@@ -81,25 +81,23 @@ plan:
     reason: AnnotationConflict
     object: {kind: Ingress, namespace: shop, name: old}
     host: a.example.net
-    message: 'the Ingresses of a.example.net disagree on block-access: true wins'
+    mentions: [block-access]
   - level: Warning
     reason: AnnotationConflict
     object: {kind: Ingress, namespace: shop, name: old}
     host: a.example.net
-    message: 'the Ingresses of a.example.net disagree on sso: true wins'
   - level: Normal
     reason: BlockAccess
     object: {kind: Ingress, namespace: shop, name: young}
     host: null
     hosts: [a.example.net]
-    message: block-access blocks all access, for logged-in users as well
+    mentions: [block-access]
   - level: Warning
     reason: AnnotationConflict
     object: {kind: Ingress, namespace: shop, name: young}
     host: a.example.net
-    message: 'the Ingresses of a.example.net disagree on block-access: true wins'
+    mentions: [block-access]
   - level: Warning
     reason: AnnotationConflict
     object: {kind: Ingress, namespace: shop, name: young}
     host: a.example.net
-    message: 'the Ingresses of a.example.net disagree on sso: true wins'

@@ -83,19 +83,15 @@ plan:
     reason: AnnotationConflict
     object: {kind: Ingress, namespace: shop, name: old}
     host: a.b.example.net
-    message: 'the Ingresses of a.b.example.net disagree on domain: the oldest Ingress decides'
   - level: Warning
     reason: AnnotationConflict
     object: {kind: Ingress, namespace: shop, name: old}
     host: a.b.example.net
-    message: 'the Ingresses of a.b.example.net disagree on tunnel: the oldest Ingress decides'
   - level: Warning
     reason: AnnotationConflict
     object: {kind: Ingress, namespace: shop, name: young}
     host: a.b.example.net
-    message: 'the Ingresses of a.b.example.net disagree on domain: the oldest Ingress decides'
   - level: Warning
     reason: AnnotationConflict
     object: {kind: Ingress, namespace: shop, name: young}
     host: a.b.example.net
-    message: 'the Ingresses of a.b.example.net disagree on tunnel: the oldest Ingress decides'

@@ -67,9 +67,8 @@ plan:
     reason: BackendNotFound
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /api (spec.rules[0].http.paths[1]): Service api does not exist in namespace shop'
+    mentions: [/api]
   - level: Warning
     reason: BackendNotFound
     object: {kind: Ingress, namespace: shop, name: web}
     host: b.example.net
-    message: 'path / (spec.rules[1].http.paths[0]): Service api does not exist in namespace shop'

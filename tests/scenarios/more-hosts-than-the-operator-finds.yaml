@@ -97,6 +97,5 @@ plan:
     reason: TooManyHosts
     object: {kind: Setting, namespace: '', name: operatorLimit}
     host: null
-    message: 'there are 2 PangolinResources, but the operators that pic knows find only 1 in Pangolin: the
-      others may never be ready, and may not get a login or a block that is added later'
+    mentions: [1]
 

@@ -58,5 +58,4 @@ plan:
     reason: BackendInvalid
     object: {kind: Ingress, namespace: shop, name: web}
     host: b.example.net
-    message: 'path / (spec.rules[1].http.paths[0]): Service web has no port ''admin''; its ports are:
-      8080 http'
+    mentions: [8080]

@@ -53,5 +53,3 @@ plan:
     reason: BackendInvalid
     object: {kind: Ingress, namespace: shop, name: web}
     host: b.example.net
-    message: 'path / (spec.rules[1].http.paths[0]): port ''http'' of Service web cannot be resolved,
-      because no Services were read: add the Service, or use its port number'

@@ -19,9 +19,7 @@ plan:
     reason: NoRules
     object: {kind: Ingress, namespace: shop, name: empty}
     host: null
-    message: 'the Ingress has no rules: add a rule with a host'
   - level: Warning
     reason: NoRules
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
-    message: 'the Ingress has no rules: add a rule with a host'

@@ -82,9 +82,7 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: aaa, name: late}
     host: a.example.net
-    message: a.example.net goes to Ingress ccc/first, because it is older
   - level: Warning
     reason: HostConflict
     object: {kind: Ingress, namespace: bbb, name: mid}
     host: a.example.net
-    message: a.example.net goes to Ingress ccc/first, because it is older

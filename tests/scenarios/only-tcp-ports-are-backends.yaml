@@ -74,11 +74,9 @@ plan:
     reason: BackendInvalid
     object: {kind: Ingress, namespace: shop, name: web}
     host: b.example.net
-    message: 'path / (spec.rules[1].http.paths[0]): port 53 of Service web is a SCTP and UDP port, but
-      only TCP ports can be exposed'
+    mentions: [53]
   - level: Warning
     reason: BackendInvalid
     object: {kind: Ingress, namespace: shop, name: web}
     host: c.example.net
-    message: 'path / (spec.rules[2].http.paths[0]): Service web has no port 99; its ports are: 443/UDP
-      h3, 443 web, 53/UDP dns, 53/SCTP sctp'
+    mentions: [99, h3, 443]

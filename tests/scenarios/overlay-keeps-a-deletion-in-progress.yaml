@@ -102,5 +102,3 @@ plan:
       namespace: shop
       name: web
     host: a.example.net
-    message: 'Kubernetes is deleting the Ingress (since 2025-01-01T00:00:00+00:00, finalizer foregroundDeletion):
-      a.example.net stays until the Ingress is gone'

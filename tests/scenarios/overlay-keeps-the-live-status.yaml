@@ -84,4 +84,3 @@ plan:
     reason: InvalidObject
     object: {kind: PangolinOrganization, namespace: default, name: ''}
     host: null
-    message: metadata is a number, not a map

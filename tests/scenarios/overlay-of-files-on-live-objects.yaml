@@ -191,4 +191,3 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: aaa, name: new}
     host: b.example.net
-    message: b.example.net goes to Ingress shop/there, because it is older

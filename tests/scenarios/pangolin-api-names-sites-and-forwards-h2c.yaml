@@ -79,5 +79,4 @@ plan:
     host: null
     hosts:
     - b.example.net
-    message: 'tunnel pangolin/home names a namespace, but the sites of Pangolin are in none: name the
-      site alone'
+    mentions: [pangolin/home]

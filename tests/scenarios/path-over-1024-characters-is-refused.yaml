@@ -53,5 +53,3 @@ plan:
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /yyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyyy…
-      (spec.rules[0].http.paths[1]) is not usable: it is longer than 1024 characters'

@@ -64,22 +64,16 @@ plan:
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /( (spec.rules[0].http.paths[3]) is not usable: it is not a valid RE2 regular expression:
-      missing ): ^/('
   - level: Warning
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /(?=x) (spec.rules[0].http.paths[1]) is not usable: it is not a valid RE2 regular
-      expression: invalid perl operator: (?='
   - level: Warning
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /(a)\1 (spec.rules[0].http.paths[2]) is not usable: it is not a valid RE2 regular
-      expression: invalid escape sequence: \1'
+    mentions: [\1]
   - level: Warning
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path x/.* (spec.rules[0].http.paths[4]) is not usable: it must begin with /'

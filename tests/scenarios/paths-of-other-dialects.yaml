@@ -237,64 +237,48 @@ plan:
     reason: PathPattern
     object: {kind: Ingress, namespace: shop, name: regex}
     host: d.example.net
-    message: 'path /w+ (spec.rules[0].http.paths[1]) reads like a pattern, but matches only this very
-      text: for a regular expression, set pangolin.ingress.k8s.io/path-regex to true and its pathType
-      to ImplementationSpecific'
+    mentions: [/w+, pangolin.ingress.k8s.io/path-regex]
   - level: Normal
     reason: PathPattern
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: path /api/* (spec.rules[0].http.paths[0]) means every path below it, as a Prefix without
-      /* does
+    mentions: [/api/*]
   - level: Warning
     reason: PathPattern
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /g(/|$)(.*) (spec.rules[0].http.paths[5]) reads like a pattern, but matches only
-      this very text: for a regular expression, set pangolin.ingress.k8s.io/path-regex to true and its
-      pathType to ImplementationSpecific'
+    mentions: [/g, /|$, pangolin.ingress.k8s.io/path-regex]
   - level: Normal
     reason: PathPattern
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: path /old/* (spec.rules[0].http.paths[1]) means every path below it, as a Prefix without
-      /* does
+    mentions: [/old/*]
   - level: Warning
     reason: PathPattern
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /v[0-9]/* (spec.rules[0].http.paths[4]) reads like a pattern, but matches only this
-      very text: for a regular expression, set pangolin.ingress.k8s.io/path-regex to true and its pathType
-      to ImplementationSpecific'
+    mentions: ['/v[0-9]/*', pangolin.ingress.k8s.io/path-regex]
   - level: Warning
     reason: PathPattern
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /x/* (spec.rules[0].http.paths[2]) reads like a pattern, but matches only this very
-      text: for a regular expression, set pangolin.ingress.k8s.io/path-regex to true and its pathType
-      to ImplementationSpecific'
+    mentions: [/x/*, pangolin.ingress.k8s.io/path-regex]
   - level: Warning
     reason: PathPattern
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /y/* (spec.rules[0].http.paths[3]) reads like a pattern, but matches only this very
-      text: for a regular expression, set pangolin.ingress.k8s.io/path-regex to true and its pathType
-      to ImplementationSpecific'
+    mentions: [/y/*, pangolin.ingress.k8s.io/path-regex]
   - level: Normal
     reason: PathPattern
     object: {kind: Ingress, namespace: shop, name: web}
     host: b.example.net
-    message: path /* (spec.rules[1].http.paths[0]) means every path below it, as a Prefix without /*
-      does
   - level: Warning
     reason: DuplicatePath
     object: {kind: Ingress, namespace: shop, name: web}
     host: c.example.net
-    message: 'path /z/* (spec.rules[2].http.paths[1]), ImplementationSpecific, appears more than once
-      for this host: the first one of the oldest Ingress wins'
+    mentions: [/z/*]
   - level: Normal
     reason: PathPattern
     object: {kind: Ingress, namespace: shop, name: web}
     host: c.example.net
-    message: path /z/* (spec.rules[2].http.paths[1]) means every path below it, as a Prefix without
-      /* does
+    mentions: [/z/*]

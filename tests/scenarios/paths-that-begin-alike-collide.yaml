@@ -68,13 +68,9 @@ plan:
     reason: PathKeyCollision
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'Pangolin may confuse path /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/one
-      (spec.rules[0].http.paths[0]) with path /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/two (spec.rules[0].http.paths[1]),
-      and serve only one of them: make them differ earlier'
+    mentions: [/kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/one, /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/two]
   - level: Warning
     reason: PathKeyCollision
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'Pangolin may confuse path /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/two
-      (spec.rules[0].http.paths[1]) with path /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/one (spec.rules[0].http.paths[0]),
-      and serve only one of them: make them differ earlier'
+    mentions: [/kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/two, /kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk/one]

@@ -27,5 +27,4 @@ plan:
       name: web
     host: null
     hosts: [nas.lan]
-    message: 'pihole.io/target-ip is ''192.0.2.1, fe80::1'', but fe80::1 is a link-local address, which
-      leads nowhere from another network: if you mean it, add it to pic:piholeAllowAddresses'
+    mentions: [pihole.io/target-ip, 192.0.2.1, 'fe80::1', 'pic:piholeAllowAddresses']

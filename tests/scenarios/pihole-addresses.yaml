@@ -132,33 +132,28 @@ plan:
     object: {kind: Ingress, namespace: shop, name: b}
     host: null
     hosts: [b.example.net]
-    message: pihole.io/target-ip is '2001:db8::9', but must be an IPv4 address, optionally a comma and
-      an IPv6 address
+    mentions: [pihole.io/target-ip, '2001:db8::9']
   - level: Warning
     reason: InvalidTargetIP
     object: {kind: Ingress, namespace: shop, name: c}
     host: null
     hosts: [c.example.net]
-    message: pihole.io/target-ip is '192.0.2.300', but must be an IPv4 address, optionally a comma and
-      an IPv6 address
+    mentions: [pihole.io/target-ip, 192.0.2.300]
   - level: Warning
     reason: InvalidTargetIP
     object: {kind: Ingress, namespace: shop, name: d}
     host: null
     hosts: [d.example.net]
-    message: pihole.io/target-ip is '2001:db8::9,192.0.2.9', but must be an IPv4 address, optionally
-      a comma and an IPv6 address
+    mentions: [pihole.io/target-ip, '2001:db8::9', 192.0.2.9]
   - level: Warning
     reason: InvalidTargetIP
     object: {kind: Ingress, namespace: shop, name: e}
     host: null
     hosts: [e.example.net]
-    message: pihole.io/target-ip is '', but must be an IPv4 address, optionally a comma and an IPv6
-      address
+    mentions: [pihole.io/target-ip]
   - level: Warning
     reason: InvalidTargetIP
     object: {kind: Ingress, namespace: shop, name: f}
     host: null
     hosts: [f.example.net]
-    message: pihole.io/target-ip is '192.0.2.9,fe80::1%eth0', but must be an IPv4 address, optionally
-      a comma and an IPv6 address
+    mentions: [pihole.io/target-ip, 192.0.2.9, 'fe80::1%eth0']

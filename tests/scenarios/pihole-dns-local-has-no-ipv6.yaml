@@ -28,4 +28,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [web.lan]
-    message: '2001:db8::1 gets no record: pic:piholeApi dns-local supports IPv4 addresses only'
+    mentions: ['2001:db8::1', 'pic:piholeApi', dns-local]

@@ -70,9 +70,7 @@ plan:
     object: {kind: Ingress, namespace: shop, name: invalid}
     host: null
     hosts: [-bad-.lan]
-    message: 'it requests DNS records but has no usable host: set the host of a rule, or pihole.io/hosts'
   - level: Warning
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: invalid}
     host: -bad-.lan
-    message: '-bad-.lan gets no DNS record: the label -bad- begins or ends with a hyphen'

@@ -43,5 +43,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: young}
     host: null
     hosts: [web.lan]
-    message: pihole.io/target-ip is 'none', but must be an IPv4 address, optionally a comma and an IPv6
-      address
+    mentions: [pihole.io/target-ip]

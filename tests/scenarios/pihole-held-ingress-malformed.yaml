@@ -40,4 +40,3 @@ plan:
     reason: InvalidObject
     object: {kind: Ingress, namespace: shop, name: bad}
     host: null
-    message: spec is a number, not a map

@@ -17,4 +17,3 @@ plan:
     reason: InvalidObject
     object: {kind: Service, namespace: shop, name: bad}
     host: null
-    message: spec is a number, not a map

@@ -38,5 +38,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [web.lan, new.lan, '*.lan']
-    message: 'pihole.io/register is ''ture'', but must be true or false: live records stay unchanged,
-      new ones are not made'
+    mentions: [pihole.io/register]

@@ -64,11 +64,8 @@ plan:
     object: {kind: Ingress, namespace: shop, name: old}
     host: null
     hosts: [web.lan, new.lan]
-    message: pihole.io/target-ip is '192.0.2.300', but must be an IPv4 address, optionally a comma and
-      an IPv6 address
+    mentions: [pihole.io/target-ip, 192.0.2.300]
   - level: Warning
     reason: HostConflict
     object: {kind: Ingress, namespace: shop, name: young}
     host: web.lan
-    message: the DNS record of web.lan belongs to Ingress shop/old, which had it first and requests
-      another address

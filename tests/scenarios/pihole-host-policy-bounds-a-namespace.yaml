@@ -44,4 +44,4 @@ plan:
     reason: HostNotAllowed
     object: {kind: Ingress, namespace: zoo, name: web}
     host: b.example.net
-    message: 'b.example.net is not allowed in namespace zoo: pic:hostPolicy allows no hosts there'
+    mentions: ['pic:hostPolicy']

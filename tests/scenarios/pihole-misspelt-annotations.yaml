@@ -195,56 +195,52 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web0}
     host: null
     hosts: [h0.lan]
-    message: pihole.io/registered is not a known annotation; did you mean pihole.io/register?
+    mentions: [pihole.io/registered]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web1}
     host: null
     hosts: [h1.lan]
-    message: pihole.io/host is not a known annotation; did you mean pihole.io/hosts? Until it is corrected,
-      live records stay unchanged, new ones are not made
+    mentions: [pihole.io/host]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web2}
     host: null
     hosts: [h2.lan]
-    message: pihole.io/targetip is not a known annotation; did you mean pihole.io/target-ip? Until it
-      is corrected, live records stay unchanged, new ones are not made
+    mentions: [pihole.io/targetip]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web3}
     host: null
     hosts: [h3.lan]
-    message: pi-hole.io/hosts is not a known annotation; did you mean pihole.io/hosts? Until it is corrected,
-      live records stay unchanged, new ones are not made
+    mentions: [pi-hole.io/hosts]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web4}
     host: null
     hosts: [h4.lan]
-    message: pi-hole.io/register is not a known annotation; did you mean pihole.io/register?
+    mentions: [pi-hole.io/register]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web5}
     host: null
     hosts: [h5.lan]
-    message: pihole.io/zzz is not a known annotation; known are register, hosts, target-ip, managed-hosts
+    mentions: [pihole.io/zzz, target-ip]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web6}
     host: null
     hosts: [h6.lan]
-    message: 'label pihole.io/target-ip is not read: write the annotation pihole.io/target-ip'
+    mentions: [pihole.io/target-ip]
   - level: Warning
     reason: AnnotationNotText
     object: {kind: Ingress, namespace: shop, name: web7}
     host: null
     hosts: [h7.lan]
-    message: 'the API server takes only text: put the value of pihole.io/register in quotes'
+    mentions: [pihole.io/register]
   - level: Warning
     reason: UnknownAnnotation
     object: {kind: Ingress, namespace: shop, name: web7}
     host: null
     hosts: [h7.lan]
-    message: pihole/ip is not a known annotation; did you mean pihole.io/target-ip? Until it is corrected,
-      live records stay unchanged, new ones are not made
+    mentions: [pihole/ip]

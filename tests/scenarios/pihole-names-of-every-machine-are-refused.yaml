@@ -35,7 +35,6 @@ plan:
       namespace: shop
       name: web
     host: app.localhost
-    message: 'app.localhost gets no DNS record: every machine uses this name for itself'
   - level: Warning
     reason: InvalidHost
     object:
@@ -43,7 +42,6 @@ plan:
       namespace: shop
       name: web
     host: localhost
-    message: 'localhost gets no DNS record: every machine uses this name for itself'
   - level: Warning
     reason: InvalidHost
     object:
@@ -51,7 +49,6 @@ plan:
       namespace: shop
       name: web
     host: pi.hole
-    message: 'pi.hole gets no DNS record: it is the name of the Pi-hole itself'
   - level: Warning
     reason: InvalidHost
     object:
@@ -59,4 +56,3 @@ plan:
       namespace: shop
       name: web
     host: pihole.lan
-    message: 'pihole.lan gets no DNS record: it is the name of the Pi-hole itself'

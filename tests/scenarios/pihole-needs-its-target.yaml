@@ -26,4 +26,4 @@ plan:
     reason: ObjectIgnored
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
-    message: 'it asks for a DNS record, but pic:targets lacks pihole: add the target, unless another stack has it'
+    mentions: ['pic:targets']

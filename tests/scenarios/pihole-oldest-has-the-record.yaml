@@ -71,5 +71,3 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: shop, name: aaa}
     host: a.example.net
-    message: the DNS record of a.example.net belongs to Ingress shop/old, which had it first and requests
-      another address

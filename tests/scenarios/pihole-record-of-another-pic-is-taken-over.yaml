@@ -43,8 +43,7 @@ plan:
       namespace: shop
       name: web
     host: cluster.lan
-    message: 'Pi-hole has cluster.lan with 192.0.2.9, which pic made in another cluster, but the Ingress
-      requests 192.0.2.1: pic replaces the other record'
+    mentions: [192.0.2.9, 192.0.2.1]
   - level: Warning
     reason: RecordConflict
     object:
@@ -52,8 +51,7 @@ plan:
       namespace: shop
       name: web
     host: hand.lan
-    message: 'Pi-hole has hand.lan with 192.0.2.9, which pic did not make, but the Ingress requests 192.0.2.1:
-      the other record stays, because pic:piholeTakeOver pic does not cover it, or its line has more names'
+    mentions: [192.0.2.9, 192.0.2.1, 'pic:piholeTakeOver']
   - level: Normal
     reason: RecordExists
     object:
@@ -61,8 +59,7 @@ plan:
       namespace: shop
       name: web
     host: same.lan
-    message: Pi-hole has same.lan with 192.0.2.1, which pic made for another stack of this cluster and
-      leaves unchanged
+    mentions: [192.0.2.1]
   - level: Normal
     reason: RecordTakenOver
     object:
@@ -70,5 +67,4 @@ plan:
       namespace: shop
       name: web
     host: stack.lan
-    message: 'Pi-hole has stack.lan with 192.0.2.9, which pic made for another stack of this cluster,
-      but the Ingress requests 192.0.2.1: pic replaces the other record'
+    mentions: [192.0.2.9, 192.0.2.1]

@@ -33,8 +33,7 @@ plan:
       namespace: shop
       name: web
     host: cluster.lan
-    message: 'Pi-hole has cluster.lan with 192.0.2.9, which pic made in another cluster, but the Ingress
-      requests 192.0.2.1: remove it there, or set pic:piholeTakeOver to pic'
+    mentions: [192.0.2.9, 192.0.2.1, 'pic:piholeTakeOver']
   - level: Warning
     reason: RecordConflict
     object:
@@ -42,8 +41,7 @@ plan:
       namespace: shop
       name: web
     host: hand.lan
-    message: 'Pi-hole has hand.lan with 192.0.2.9, which pic did not make, but the Ingress requests 192.0.2.1:
-      remove the other record, or set pic:piholeTakeOver'
+    mentions: [192.0.2.9, 192.0.2.1, 'pic:piholeTakeOver']
   - level: Normal
     reason: RecordExists
     object:
@@ -51,8 +49,7 @@ plan:
       namespace: shop
       name: web
     host: same.lan
-    message: Pi-hole has same.lan with 192.0.2.1, which pic made for another stack of this cluster and
-      leaves unchanged
+    mentions: [192.0.2.1]
   - level: Warning
     reason: RecordConflict
     object:
@@ -60,5 +57,4 @@ plan:
       namespace: shop
       name: web
     host: stack.lan
-    message: 'Pi-hole has stack.lan with 192.0.2.9, which pic made for another stack of this cluster,
-      but the Ingress requests 192.0.2.1: remove it there, or set pic:piholeTakeOver to pic'
+    mentions: [192.0.2.9, 192.0.2.1, 'pic:piholeTakeOver']

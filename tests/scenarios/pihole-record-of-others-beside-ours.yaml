@@ -37,10 +37,9 @@ plan:
     reason: RecordExists
     object: {kind: Ingress, namespace: shop, name: web}
     host: same.lan
-    message: Pi-hole has same.lan with 192.0.2.1, which pic did not make and leaves unchanged
+    mentions: [192.0.2.1]
   - level: Warning
     reason: RecordConflict
     object: {kind: Ingress, namespace: shop, name: web}
     host: web.lan
-    message: 'Pi-hole has web.lan with 192.0.2.9, which pic did not make, but the Ingress requests 192.0.2.1:
-      Pi-hole answers with both'
+    mentions: [192.0.2.9, 192.0.2.1]

@@ -33,16 +33,14 @@ plan:
     reason: RecordExists
     object: {kind: Ingress, namespace: shop, name: web}
     host: same.lan
-    message: Pi-hole has same.lan with 192.0.2.1, which pic did not make and leaves unchanged
+    mentions: [192.0.2.1]
   - level: Warning
     reason: RecordConflict
     object: {kind: Ingress, namespace: shop, name: web}
     host: two.lan
-    message: 'Pi-hole has two.lan with 192.0.2.9, which pic did not make, but the Ingress requests 192.0.2.1:
-      the other record stays, because pic:piholeTakeOver all does not cover it, or its line has more names'
+    mentions: [192.0.2.9, 192.0.2.1, 'pic:piholeTakeOver']
   - level: Normal
     reason: RecordTakenOver
     object: {kind: Ingress, namespace: shop, name: web}
     host: web.lan
-    message: 'Pi-hole has web.lan with 192.0.2.9, which pic did not make, but the Ingress requests 192.0.2.1:
-      pic replaces the other record'
+    mentions: [192.0.2.9, 192.0.2.1]

@@ -31,5 +31,4 @@ plan:
     reason: RecordConflict
     object: {kind: Ingress, namespace: shop, name: web}
     host: web.lan
-    message: 'Pi-hole has web.lan with 192.0.2.8, 192.0.2.9, which pic did not make, but the Ingress
-      requests 192.0.2.1: remove the other record, or set pic:piholeTakeOver'
+    mentions: [192.0.2.8, 192.0.2.9, 192.0.2.1, 'pic:piholeTakeOver']

@@ -39,9 +39,9 @@ plan:
     reason: RecordExists
     object: {kind: Ingress, namespace: shop, name: nas}
     host: nas.lan
-    message: Pi-hole has nas.lan with 192.0.2.1, 192.0.2.9, which pic did not make and leaves unchanged
+    mentions: [192.0.2.1, 192.0.2.9]
   - level: Normal
     reason: RecordExists
     object: {kind: Ingress, namespace: shop, name: web}
     host: web.lan
-    message: Pi-hole has web.lan with 192.0.2.1, which pic did not make and leaves unchanged
+    mentions: [192.0.2.1]

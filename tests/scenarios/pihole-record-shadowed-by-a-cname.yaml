@@ -40,8 +40,7 @@ plan:
       namespace: shop
       name: web
     host: app.lan
-    message: 'Pi-hole has app.lan with 192.0.2.9, which pic did not make, but the Ingress requests 192.0.2.1:
-      Pi-hole has both'
+    mentions: [192.0.2.9, 192.0.2.1]
   - level: Warning
     reason: RecordShadowed
     object:
@@ -49,4 +48,4 @@ plan:
       namespace: shop
       name: web
     host: app.lan
-    message: Pi-hole answers app.lan with nas.lan, a CNAME of dns.cnameRecords, so its record has no effect
+    mentions: [nas.lan, dns.cnameRecords]

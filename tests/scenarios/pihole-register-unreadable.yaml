@@ -28,5 +28,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'pihole.io/register is ''maybe'', but must be true or false: live records stay unchanged,
-      new ones are not made'
+    mentions: [pihole.io/register]

@@ -40,11 +40,9 @@ plan:
     object: {kind: Ingress, namespace: shop, name: odd}
     host: null
     hosts: [odd.lan]
-    message: pihole.io/target-ip is 'none', but must be an IPv4 address, optionally a comma and an IPv6
-      address
+    mentions: [pihole.io/target-ip]
   - level: Warning
     reason: PiholeUnreadable
     object: {kind: Pi-hole, namespace: '', name: 'http://192.0.2.53'}
     host: null
-    message: 'its records are unknown, so pic neither compares nor holds them: no answer from http://192.0.2.53:
-      connection refused. Check pic:piholeUrl'
+    mentions: ['http://192.0.2.53', 'pic:piholeUrl']

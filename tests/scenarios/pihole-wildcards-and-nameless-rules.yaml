@@ -48,4 +48,3 @@ plan:
     reason: InvalidHost
     object: {kind: Ingress, namespace: shop, name: web}
     host: '*.example.net'
-    message: '*.example.net gets no DNS record: Pi-hole has no wildcard records: list each name in pihole.io/hosts'

@@ -50,10 +50,10 @@ plan:
     object: {kind: Ingress, namespace: shop, name: empty}
     host: null
     hosts: [a.example.net]
-    message: 'it requests DNS records but has no usable host: set the host of a rule, or pihole.io/hosts'
+    mentions: [pihole.io/hosts]
   - level: Warning
     reason: NoHosts
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [_]
-    message: 'it requests DNS records but has no usable host: set the host of a rule, or pihole.io/hosts'
+    mentions: [pihole.io/hosts]

@@ -28,4 +28,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: pic:piholeTargetIp is '', but must be an IPv4 address, optionally a comma and an IPv6 address
+    mentions: ['pic:piholeTargetIp']

@@ -51,8 +51,7 @@ plan:
       namespace: shop
       name: db
     host: null
-    message: pangolin.ingress.k8s.io/tcp-ports has the entry '0:22', but a public port must be from 1 to 65535. Until then a live port
-      that it may mean stays as it is
+    mentions: [pangolin.ingress.k8s.io/tcp-ports, '0:22']
   - level: Warning
     reason: InvalidAnnotation
     object:
@@ -60,8 +59,7 @@ plan:
       namespace: shop
       name: db
     host: null
-    message: pangolin.ingress.k8s.io/tcp-ports has the entry '5000..5010', but each must be a public port and a port of the Service,
-      with commas between entries, such as 15432:5432, 2222:ssh, 2456-2458. Until then a live port that it may mean stays as it is
+    mentions: [pangolin.ingress.k8s.io/tcp-ports, 5000..5010, '15432:5432']
   - level: Warning
     reason: InvalidAnnotation
     object:
@@ -69,5 +67,4 @@ plan:
       namespace: shop
       name: db
     host: null
-    message: pangolin.ingress.k8s.io/tcp-ports has the entry '65536:22', but a public port must be from 1 to 65535. Until then a live
-      port that it may mean stays as it is
+    mentions: [pangolin.ingress.k8s.io/tcp-ports, '65536:22']

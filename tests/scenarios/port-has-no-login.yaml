@@ -52,8 +52,7 @@ plan:
     host: null
     hosts:
     - tcp:15432
-    message: 'a port has no login, so pangolin.ingress.k8s.io/sso cannot protect it, and pic opens no port of this Service: remove the
-      annotation if everyone may connect'
+    mentions: [pangolin.ingress.k8s.io/sso]
   - level: Warning
     reason: ProtectionUnsupported
     object:
@@ -63,8 +62,7 @@ plan:
     host: null
     hosts:
     - tcp:15432
-    message: 'a port has no login, so pangolin.ingress.k8s.io/password-secret-ref cannot protect it, and pic opens no port of this Service:
-      remove the annotation if everyone may connect'
+    mentions: [pangolin.ingress.k8s.io/password-secret-ref]
   - level: Warning
     reason: ProtectionUnsupported
     object:
@@ -74,5 +72,4 @@ plan:
     host: null
     hosts:
     - tcp:15432
-    message: 'a port has no login, so pangolin.ingress.k8s.io/visibility cannot protect it, and pic opens no port of this Service: remove
-      the annotation if everyone may connect'
+    mentions: [pangolin.ingress.k8s.io/visibility]

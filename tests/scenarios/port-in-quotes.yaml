@@ -65,5 +65,4 @@ plan:
     reason: BackendInvalid
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path / (spec.rules[0].http.paths[0]): port ''80'' of Service web is text, and no name
-      of a port has only digits: remove the quotes'
+    mentions: [80]

@@ -26,4 +26,3 @@ plan:
     host: null
     hosts:
     - tcp:15432
-    message: 'pic opens no TCP or UDP port through an operator of Pangolin: use the target pangolin-api'

@@ -25,5 +25,4 @@ plan:
       namespace: shop
       name: db
     host: tcp:15432
-    message: 'tcp:15432 is not allowed in namespace shop: pic:portPolicy allows no ports there. A port has no login, so the platform
-      team has to list it'
+    mentions: ['pic:portPolicy']

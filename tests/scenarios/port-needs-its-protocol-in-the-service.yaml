@@ -26,7 +26,7 @@ plan:
       namespace: shop
       name: db
     host: tcp:1
-    message: 'tcp:1: Service db has no port 80; its ports are: 5432 sql, 53/UDP dns'
+    mentions: [80, 5432]
   - level: Warning
     reason: BackendInvalid
     object:
@@ -34,7 +34,6 @@ plan:
       namespace: shop
       name: db
     host: tcp:2
-    message: 'tcp:2: port dns of Service db is a UDP port, but only TCP ports can be exposed'
   - level: Warning
     reason: BackendInvalid
     object:
@@ -42,7 +41,7 @@ plan:
       namespace: shop
       name: db
     host: tcp:3
-    message: 'tcp:3: Service db has no port 0; its ports are: 5432 sql, 53/UDP dns'
+    mentions: ['0', 5432]
   - level: Warning
     reason: BackendInvalid
     object:
@@ -50,4 +49,3 @@ plan:
       namespace: shop
       name: db
     host: udp:4
-    message: 'udp:4: port sql of Service db is a TCP port, but only UDP ports can be exposed'

@@ -62,4 +62,4 @@ plan:
       namespace: shop
       name: out
     host: tcp:2
-    message: 'tcp:2: Service out has type ExternalName, which could expose any address: use another type, or set pic:allowExternalName'
+    mentions: ['pic:allowExternalName']

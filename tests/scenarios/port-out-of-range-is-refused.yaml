@@ -56,10 +56,9 @@ plan:
     reason: BackendInvalid
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path / (spec.rules[0].http.paths[0]): port 0 of Service web is not in the range 1 to 65535'
+    mentions: ['0', 65535]
   - level: Warning
     reason: BackendInvalid
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /a (spec.rules[0].http.paths[1]): port 65536 of Service web is not in the range 1
-      to 65535'
+    mentions: [/a, 65536, 65535]

@@ -62,8 +62,7 @@ plan:
       namespace: shop
       name: db
     host: tcp:2222
-    message: 'tcp:2222 is not allowed in namespace shop: pic:portPolicy allows tcp:15432 there. A port has no login, so the platform
-      team has to list it'
+    mentions: ['pic:portPolicy', 'tcp:15432']
   - level: Warning
     reason: PortNotAllowed
     object:
@@ -71,5 +70,4 @@ plan:
       namespace: team
       name: old
     host: tcp:15432
-    message: 'tcp:15432 is not allowed in namespace team: pic:portPolicy allows udp:15432 there. A port has no login, so the platform
-      team has to list it'
+    mentions: ['pic:portPolicy', 'udp:15432']

@@ -68,7 +68,7 @@ plan:
     host: null
     hosts:
     - tcp:15432
-    message: 'a port cannot do sticky-session: it goes without'
+    mentions: [sticky-session]
   - level: Warning
     reason: UnknownAnnotation
     object:
@@ -78,5 +78,4 @@ plan:
     host: null
     hosts:
     - tcp:15432
-    message: pangolin.ingress.k8s.io/udp-port is not a known annotation; did you mean pangolin.ingress.k8s.io/udp-ports? Until then
-      a live port that it may mean stays as it is
+    mentions: [pangolin.ingress.k8s.io/udp-port]

@@ -73,7 +73,6 @@ plan:
       namespace: shop
       name: copy
     host: tcp:15432
-    message: 'tcp:15432 goes to Service shop/db, which is the oldest Service: use another public port'
   - level: Warning
     reason: HostConflict
     object:
@@ -81,4 +80,3 @@ plan:
       namespace: team
       name: sql
     host: tcp:15432
-    message: tcp:15432 goes to Service shop/db, because it is older

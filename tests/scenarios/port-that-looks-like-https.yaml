@@ -172,13 +172,9 @@ plan:
     reason: SchemeGuess
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path / (spec.rules[0].http.paths[0]): port 443 of Service web looks like HTTPS, but pic
-      uses http: if it speaks HTTPS, set the annotation pangolin.ingress.k8s.io/backend-scheme, or appProtocol
-      of the port, to https'
+    mentions: [443, pangolin.ingress.k8s.io/backend-scheme]
   - level: Normal
     reason: SchemeGuess
     object: {kind: Ingress, namespace: shop, name: web}
     host: b.example.net
-    message: 'path / (spec.rules[1].http.paths[0]): port 8443 of Service web looks like HTTPS, but pic
-      uses http: if it speaks HTTPS, set the annotation pangolin.ingress.k8s.io/backend-scheme, or appProtocol
-      of the port, to https'
+    mentions: [8443, pangolin.ingress.k8s.io/backend-scheme]

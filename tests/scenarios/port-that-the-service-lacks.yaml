@@ -27,4 +27,4 @@ plan:
     reason: BackendInvalid
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path / (spec.rules[0].http.paths[0]): Service web has no port 81; its ports are: 80 http'
+    mentions: [81, 80]

@@ -51,5 +51,4 @@ plan:
       namespace: shop
       name: db
     host: tcp:2222
-    message: 'pangolin.ingress.k8s.io/tcp-ports lists tcp:2222 twice, with different ports of the Service: remove one. Until then a
-      live port that it may mean stays as it is'
+    mentions: [pangolin.ingress.k8s.io/tcp-ports]

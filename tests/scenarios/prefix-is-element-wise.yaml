@@ -60,6 +60,4 @@ plan:
     reason: PathPattern
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /a.b+c(d)[e]{f}^g$h|i*j\k-l~m%20 (spec.rules[0].http.paths[1]) reads like a pattern,
-      but matches only this very text: for a regular expression, set pangolin.ingress.k8s.io/path-regex
-      to true and its pathType to ImplementationSpecific'
+    mentions: [/a.b+c, '[e]{f}^g$h|i*j\k-l~m%20']

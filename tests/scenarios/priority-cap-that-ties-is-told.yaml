@@ -59,13 +59,7 @@ plan:
     reason: PathTooLong
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: '2 paths have the highest priority, so the proxy may match them in any order: shorten path
-      /aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa…
-      (spec.rules[0].http.paths[0])'
   - level: Warning
     reason: PathTooLong
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: '2 paths have the highest priority, so the proxy may match them in any order: shorten path
-      /bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb…
-      (spec.rules[0].http.paths[1])'

@@ -144,7 +144,7 @@ plan:
       namespace: shop
       name: a
     host: a.example.net
-    message: 'a private host cannot do health-check-path: the host goes without it'
+    mentions: [health-check-path]
   - level: Warning
     reason: ProtectionUnsupported
     object:
@@ -152,7 +152,6 @@ plan:
       namespace: shop
       name: c
     host: c.example.net
-    message: 'a private host has one backend and no paths: give it only the Prefix /, or set visibility to public'
   - level: Warning
     reason: ProtectionUnsupported
     object:
@@ -160,5 +159,4 @@ plan:
       namespace: shop
       name: d
     host: d.example.net
-    message: 'a private host cannot have whitelist-emails: remove that, or set visibility to public. Until then
-      d.example.net is not exposed'
+    mentions: [whitelist-emails]

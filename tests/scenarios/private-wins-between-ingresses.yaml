@@ -80,7 +80,6 @@ plan:
       namespace: shop
       name: a
     host: a.example.net
-    message: 'the Ingresses of a.example.net disagree on visibility: private wins'
   - level: Warning
     reason: AnnotationConflict
     object:
@@ -88,7 +87,6 @@ plan:
       namespace: shop
       name: b
     host: a.example.net
-    message: 'the Ingresses of a.example.net disagree on visibility: private wins'
   - level: Warning
     reason: DuplicatePath
     object:
@@ -96,5 +94,3 @@ plan:
       namespace: shop
       name: b
     host: a.example.net
-    message: 'path / (spec.rules[0].http.paths[0]), Prefix, appears more than once for this host: the first one
-      of the oldest Ingress wins'

@@ -62,5 +62,3 @@ plan:
     reason: ProtectionUnsupported
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'the CRD that pic assumes for files has no sso and no blockAccess, so the host would be open to the public:
-      upgrade the Pangolin operator, or remove the annotation'

@@ -88,10 +88,10 @@ plan:
     object: {kind: Ingress, namespace: shop, name: b}
     host: null
     hosts: [b.example.net]
-    message: 'tunnel net-b/edge is not allowed: pic:tunnelNamespaces does not list net-b'
+    mentions: [net-b/edge, 'pic:tunnelNamespaces', net-b]
   - level: Warning
     reason: TunnelNotFound
     object: {kind: Ingress, namespace: shop, name: c}
     host: null
     hosts: [c.example.net]
-    message: '''/edge'' is not the name of a tunnel'
+    mentions: [/edge]

@@ -73,9 +73,7 @@ plan:
     reason: RegisterBegun
     object: {kind: Register, namespace: '', name: register}
     host: null
-    message: pic up writes it for the first time, in pic
   - level: Warning
     reason: StackIdMissing
     object: {kind: Setting, namespace: '', name: stackId}
     host: null
-    message: 'it is not set, so pic cannot tell this stack from another with its name: run pic init'

@@ -76,6 +76,4 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: zoo, name: web}
     host: a.example.net
-    message: a.example.net goes to Ingress shop/web, because its namespace already has it.
-      To move it from shop (public) to zoo (public), the platform team runs
-      pic up --acknowledge c7224b9a8146d361
+    mentions: [--acknowledge, c7224b9a8146d361]

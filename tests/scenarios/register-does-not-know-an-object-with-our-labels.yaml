@@ -61,5 +61,3 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'PangolinResource zoo/by-hand already exposes a.example.net, and it has the labels of this
-      stack, but pic did not make it: delete it'

@@ -147,5 +147,4 @@ plan:
     reason: LeftOutside
     object: {kind: Ingress, namespace: zoo, name: web}
     host: a.example.net
-    message: 'a.example.net stays in zoo (public): pic:namespaces does not list zoo. This waits for an
-      acknowledgement'
+    mentions: ['pic:namespaces']

@@ -87,4 +87,4 @@ plan:
     reason: AcknowledgementUnused
     object: {kind: Setting, namespace: '', name: acknowledge}
     host: null
-    message: '0123456789abcdef fits nothing that waits: it was used, or something has changed'
+    mentions: [0123456789abcdef]

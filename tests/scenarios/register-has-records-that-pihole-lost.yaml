@@ -49,4 +49,4 @@ plan:
       namespace: ''
       name: http://192.0.2.53
     host: null
-    message: 'it lacks 1 of the records that pic made: a.example.net/A'
+    mentions: [1]

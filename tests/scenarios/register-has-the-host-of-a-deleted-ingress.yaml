@@ -37,6 +37,3 @@ plan:
     reason: Held
     object: {kind: Ingress, namespace: zoo, name: web}
     host: a.example.net
-    message: 'a.example.net is kept for shop (login): it is gone, and Ingress zoo/web of another
-      namespace claims it.
-      This waits for an acknowledgement'

@@ -86,5 +86,4 @@ plan:
     reason: RegisterStale
     object: {kind: Register, namespace: '', name: register}
     host: null
-    message: 'bucket 6 is not the one that pic wrote last: pic completes it from the state and from what
-      is live'
+    mentions: [6]

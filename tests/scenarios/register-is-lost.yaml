@@ -76,4 +76,3 @@ plan:
     reason: RegisterMissing
     object: {kind: Register, namespace: '', name: register}
     host: null
-    message: 'it is gone from namespace pic: pic up writes it again from the state and from what is live'

@@ -63,5 +63,3 @@ plan:
     reason: Held
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'a.example.net keeps its login: no Ingress asks for its login any more: Ingress shop/web
-      has no annotation sso. This waits for an acknowledgement'

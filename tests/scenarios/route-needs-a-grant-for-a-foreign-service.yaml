@@ -37,5 +37,3 @@ plan:
     reason: RefNotPermitted
     object: {kind: HTTPRoute, namespace: apps, name: web}
     host: app.example.com
-    message: 'spec.rules[0].backendRefs: no ReferenceGrant in namespace data lets HTTPRoutes of namespace
-      apps use Service web'

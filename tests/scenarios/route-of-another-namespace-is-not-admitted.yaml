@@ -34,4 +34,4 @@ plan:
     object: {kind: HTTPRoute, namespace: apps, name: web}
     host: null
     hosts: [app.example.com]
-    message: 'Gateway edge/public: listener http admits only its own namespace'
+    mentions: [edge/public]

@@ -75,5 +75,3 @@ plan:
     reason: SourcesDiffer
     object: {kind: HTTPRoute, namespace: apps, name: web}
     host: app.example.com
-    message: path / (spec.rules[0].matches[0]) leads elsewhere in Ingress apps/web, which is older and
-      wins

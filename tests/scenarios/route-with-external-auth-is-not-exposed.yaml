@@ -44,5 +44,4 @@ plan:
     reason: RouteUnsupported
     object: {kind: HTTPRoute, namespace: apps, name: web}
     host: app.example.com
-    message: 'Pangolin cannot express spec.rules[1].filters[0] (ExternalAuth): change the route, or set
-      target: gateway in pic:gateways'
+    mentions: ['pic:gateways']

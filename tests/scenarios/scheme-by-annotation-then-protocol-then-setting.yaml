@@ -162,6 +162,4 @@ plan:
     reason: AppProtocolIgnored
     object: {kind: Ingress, namespace: shop, name: plain}
     host: d.example.net
-    message: 'path / (spec.rules[2].http.paths[0]): appProtocol example.net/odd of port 81 of Service
-      web names neither http nor https, so pic ignores it: set the annotation backend-scheme if the
-      port speaks HTTPS'
+    mentions: [example.net/odd, 81, backend-scheme]

@@ -58,7 +58,6 @@ plan:
     host: null
     hosts:
     - a.example.net
-    message: 'an operator of Pangolin cannot do several tunnels: the host gets only west'
   - level: Warning
     reason: UnknownAnnotation
     object:
@@ -68,4 +67,4 @@ plan:
     host: null
     hosts:
     - a.example.net
-    message: 'pangolin.ingress.k8s.io/tcp-ports has no effect on an Ingress: write it on the Service'
+    mentions: [pangolin.ingress.k8s.io/tcp-ports]

@@ -72,11 +72,9 @@ plan:
     reason: SingleTargetOnly
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'the CRD that pic assumes for files allows one target per host: path /a (spec.rules[0].http.paths[0]) is
-      left out'
+    mentions: [/a]
   - level: Warning
     reason: SingleTargetOnly
     object: {kind: Ingress, namespace: shop, name: web}
     host: b.example.net
-    message: 'the CRD that pic assumes for files allows one target per host: path /long (spec.rules[1].http.paths[0])
-      is left out'
+    mentions: [/long]

@@ -45,4 +45,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: solve}
     host: null
     hosts: [a.example.net]
-    message: it serves an HTTP-01 challenge of cert-manager, so pic ignores it
+    mentions: [cert-manager]

@@ -61,5 +61,4 @@ plan:
     reason: SolverIgnored
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: path /.well-known/acme-challenge/t0ken (spec.rules[0].http.paths[1]) serves a challenge
-      of cert-manager, so pic leaves it out
+    mentions: [/.well-known/acme-challenge/t0ken]

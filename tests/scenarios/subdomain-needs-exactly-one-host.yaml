@@ -33,5 +33,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net, b.example.net]
-    message: 'pangolin.ingress.k8s.io/subdomain needs an Ingress with one host, but this one has 2:
-      live hosts stay unchanged, new hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/subdomain]

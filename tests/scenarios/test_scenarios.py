@@ -1,10 +1,12 @@
 """Plans each scenario of this folder: one YAML file with manifests, settings and the whole plan.
 
-Each scenario shows one rule.
+Each scenario shows one rule. Its notices have no `message`: that is in tests/expected. A notice may
+have `mentions`, the names and numbers that its message must contain in any wording.
 """
 
 import json
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -17,12 +19,14 @@ from pic.snapshot import assemble
 from pic.snapshot.files.branch import offline_snapshot
 from pic.targets.registry import build_plan
 from tests.support.scenarios import SCENARIOS, Scenario, load, raw_snapshot, with_secrets
+from tests.support.wording import says
 
 HERE = Path(__file__).parent
 EXAMPLES = HERE.parent.parent / "dev" / "examples"
+Json = dict[str, Any]
 
 
-def planned(scenario: Scenario) -> object:
+def planned(scenario: Scenario) -> Json:
     settings, _ = parse(scenario.get("settings", {}), {})
     stack = scenario.get("stack")
     label = stack_label(stack or OFFLINE_STACK)
@@ -37,11 +41,36 @@ def planned(scenario: Scenario) -> object:
     return json.loads(json.dumps(serialise.plan(build_plan(snapshot, settings, label, ownership))))
 
 
+def facts(notice: Json) -> Json:
+    return {key: value for key, value in notice.items() if key not in ("message", "mentions")}
+
+
+def unworded(plan: Json) -> Json:
+    """Return a plan with only the facts of its notices, in an order that no wording decides."""
+    notices = sorted(map(facts, plan["notices"]), key=lambda it: json.dumps(it, sort_keys=True))
+    return {**plan, "notices": notices}
+
+
+def line(notice: Json) -> str:
+    subject = filter(None, (*notice["object"].values(), notice["host"]))
+    return f"{notice['reason']} ({' '.join(subject)}): {notice['message']}"
+
+
+def check(plan: Json, expected: Json, what: str) -> None:
+    assert unworded(plan) == unworded(expected), what
+    for wanted in expected["notices"]:
+        messages = [it["message"] for it in plan["notices"] if facts(it) == facts(wanted)]
+        mentions = [str(fact) for fact in wanted.get("mentions", ())]
+        assert any(all(fact in text for fact in mentions) for text in messages), (wanted, messages)
+    if plan["notices"]:
+        assert says(map(line, plan["notices"]))
+
+
 @pytest.mark.parametrize("path", SCENARIOS, ids=lambda path: path.stem)
 def test_the_plan_of_a_scenario_is_the_expected_one(path: Path) -> None:
     scenario = load(path)
 
-    assert planned(scenario) == scenario["plan"], scenario["what"]
+    check(planned(scenario), scenario["plan"], scenario["what"])
 
 
 @pytest.mark.parametrize(
@@ -56,4 +85,4 @@ def test_the_plan_of_an_example_is_the_expected_one(folder: Path) -> None:
     plan = build_plan(snapshot, settings, stack_label(OFFLINE_STACK), Ownership(""))
 
     expected = json.loads((HERE / "examples" / f"{folder.name}.json").read_text(encoding="utf-8"))
-    assert json.loads(json.dumps(serialise.plan(plan))) == expected
+    check(json.loads(json.dumps(serialise.plan(plan))), expected, folder.name)

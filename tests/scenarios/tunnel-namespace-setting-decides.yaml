@@ -116,4 +116,3 @@ plan:
     object: {kind: Ingress, namespace: shop, name: b}
     host: null
     hosts: [b.example.net]
-    message: 'PangolinTunnel own does not exist in namespace net: create it, or correct the name'

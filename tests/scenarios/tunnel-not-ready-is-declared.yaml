@@ -132,10 +132,8 @@ plan:
     object: {kind: Ingress, namespace: shop, name: c}
     host: null
     hosts: [c.example.net]
-    message: 'tunnel new is not ready (status: none); its hosts are declared all the same'
   - level: Normal
     reason: TunnelNotReady
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net, b.example.net]
-    message: 'tunnel default is not ready (status: Creating); its hosts are declared all the same'

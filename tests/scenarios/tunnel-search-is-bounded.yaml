@@ -84,5 +84,4 @@ plan:
     object: {kind: Ingress, namespace: shop, name: b}
     host: null
     hosts: [b.example.net]
-    message: 'PangolinTunnel far does not exist in namespace net-a: create it, correct the name, or
-      set pic:tunnelNamespace with pic init'
+    mentions: [net-a, 'pic:tunnelNamespace']

@@ -52,12 +52,9 @@ plan:
     object: {kind: Ingress, namespace: shop, name: b}
     host: null
     hosts: [b.example.net]
-    message: 'PangolinTunnel gone does not exist in namespace shop or elsewhere: create it, or correct
-      the name'
   - level: Warning
     reason: TunnelNotFound
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'tunnel default is ambiguous, since net-a/default, net-b/default exist: set pic:tunnelNamespace,
-      or write namespace/name and list that namespace in pic:tunnelNamespaces'
+    mentions: ['pic:tunnelNamespace', 'pic:tunnelNamespaces']

@@ -60,7 +60,7 @@ plan:
     host: null
     hosts:
     - a.example.net
-    message: pangolin.ingress.k8s.io/tunel-name is not a known annotation; did you mean pangolin.ingress.k8s.io/tunnel-name?
+    mentions: [pangolin.ingress.k8s.io/tunel-name]
   - level: Warning
     reason: UnknownAnnotation
     object:
@@ -70,8 +70,4 @@ plan:
     host: null
     hosts:
     - a.example.net
-    message: pangolin.ingress.k8s.io/zzz is not a known annotation; known are enabled, tunnel-name, domain-name,
-      subdomain, sso, block-access, path-regex, backend-scheme, sso-roles, sso-users, whitelist-emails, rules, password-secret-ref,
-      pincode-secret-ref, basic-auth-secret-ref, visibility, host-header, tls-server-name, sticky-session, health-check-path,
-      health-check-interval, health-check-port, health-check-mode, health-check-status, rewrite-path, rewrite-type,
-      tcp-ports, udp-ports
+    mentions: [pangolin.ingress.k8s.io/zzz]

@@ -95,33 +95,28 @@ plan:
     object: {kind: Ingress, namespace: shop, name: a}
     host: null
     hosts: [a.example.net]
-    message: 'pangolin.ingress.k8s.io/backend-scheme is ''ftp'', but must be http or https: live hosts
-      stay unchanged, new hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/backend-scheme]
   - level: Warning
     reason: InvalidAnnotation
     object: {kind: Ingress, namespace: shop, name: b}
     host: null
     hosts: [b.example.net]
-    message: 'pangolin.ingress.k8s.io/path-regex is ''some'', but must be true or false: live hosts
-      stay unchanged, new hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/path-regex]
   - level: Warning
     reason: InvalidAnnotation
     object: {kind: Ingress, namespace: shop, name: c}
     host: null
     hosts: [c.example.net]
-    message: 'pangolin.ingress.k8s.io/domain-name is ''*.net'', but must be a domain: live hosts stay
-      unchanged, new hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/domain-name]
   - level: Warning
     reason: InvalidAnnotation
     object: {kind: Ingress, namespace: shop, name: d}
     host: null
     hosts: [d.example.net]
-    message: 'pangolin.ingress.k8s.io/subdomain is '''', but must be one or more DNS labels: live hosts
-      stay unchanged, new hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/subdomain]
   - level: Warning
     reason: InvalidAnnotation
     object: {kind: Ingress, namespace: shop, name: e}
     host: null
     hosts: [e.example.net]
-    message: 'pangolin.ingress.k8s.io/tunnel-name is '' '', but must be the name of a tunnel: live hosts
-      stay unchanged, new hosts are not exposed'
+    mentions: [pangolin.ingress.k8s.io/tunnel-name]

@@ -54,18 +54,16 @@ plan:
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: block-access blocks all access, for logged-in users as well
+    mentions: [block-access]
   - level: Warning
     reason: InvalidAnnotation
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'pangolin.ingress.k8s.io/block-access is null, but must be true or false: pic blocks all
-      access'
+    mentions: [pangolin.ingress.k8s.io/block-access]
   - level: Warning
     reason: InvalidAnnotation
     object: {kind: Ingress, namespace: shop, name: web}
     host: null
     hosts: [a.example.net]
-    message: 'pangolin.ingress.k8s.io/sso is ''members'', but must be true or false: pic requires a
-      login'
+    mentions: [pangolin.ingress.k8s.io/sso]

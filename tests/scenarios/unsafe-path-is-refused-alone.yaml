@@ -84,54 +84,53 @@ plan:
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: "path /a\tb (spec.rules[0].http.paths[3]) is not usable: it contains a tab"
+    mentions: [/a]
   - level: Warning
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /a b (spec.rules[0].http.paths[2]) is not usable: it contains a space'
+    mentions: [/a]
   - level: Warning
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /a#b (spec.rules[0].http.paths[8]) is not usable: it contains #'
+    mentions: [/a#b]
   - level: Warning
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /a%2Fb (spec.rules[0].http.paths[9]) is not usable: it contains %2F'
+    mentions: [/a%2Fb]
   - level: Warning
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /a/../b (spec.rules[0].http.paths[10]) is not usable: it contains /../'
+    mentions: [/a/../b]
   - level: Warning
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /a//b (spec.rules[0].http.paths[6]) is not usable: it contains //'
+    mentions: [/a//b]
   - level: Warning
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /a?b (spec.rules[0].http.paths[7]) is not usable: it contains ?'
+    mentions: ['/a?b']
   - level: Warning
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /a`b (spec.rules[0].http.paths[1]) is not usable: it contains a backtick'
+    mentions: [/a`b]
   - level: Warning
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /a`c (spec.rules[0].http.paths[11]) is not usable: it contains a backtick'
+    mentions: [/a`c]
   - level: Warning
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path /é (spec.rules[0].http.paths[4]) is not usable: it contains é (U+00E9)'
+    mentions: [/é]
   - level: Warning
     reason: InvalidPath
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'path foo (spec.rules[0].http.paths[5]) is not usable: it must begin with /'

@@ -62,5 +62,4 @@ plan:
     reason: DomainNotVerified
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'no verified domain of the tunnel''s organisation covers a.example.net: pic uses base domain
-      example.net'
+    mentions: [example.net]

@@ -64,5 +64,4 @@ plan:
     reason: PathsMayMix
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    message: 'a.example.net has 2 backends on different paths, which operators that ignore paths would
-      mix: if yours routes by path, set pic:pathRouting to trusted'
+    mentions: ['pic:pathRouting']

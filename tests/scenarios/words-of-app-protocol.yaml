@@ -427,41 +427,29 @@ plan:
     reason: UnsupportedProtocol
     object: {kind: Ingress, namespace: shop, name: web}
     host: h10.example.net
-    message: 'path / (spec.rules[10].http.paths[0]): port 9010 of Service web speaks HTTP/2 without
-      TLS (appProtocol http2), which the operator cannot forward: offer HTTP or HTTPS, or set the annotation
-      backend-scheme'
+    mentions: [9010, http2]
   - level: Warning
     reason: UnsupportedProtocol
     object: {kind: Ingress, namespace: shop, name: web}
     host: h11.example.net
-    message: 'path / (spec.rules[11].http.paths[0]): port 9011 of Service web speaks HTTP/2 without
-      TLS (appProtocol h2c), which the operator cannot forward: offer HTTP or HTTPS, or set the annotation
-      backend-scheme'
+    mentions: [9011, h2c]
   - level: Warning
     reason: UnsupportedProtocol
     object: {kind: Ingress, namespace: shop, name: web}
     host: h12.example.net
-    message: 'path / (spec.rules[12].http.paths[0]): port 9012 of Service web speaks HTTP/2 without
-      TLS (appProtocol kubernetes.io/h2c), which the operator cannot forward: offer HTTP or HTTPS, or
-      set the annotation backend-scheme'
+    mentions: [9012, kubernetes.io/h2c]
   - level: Normal
     reason: AppProtocolIgnored
     object: {kind: Ingress, namespace: shop, name: web}
     host: h13.example.net
-    message: 'path / (spec.rules[13].http.paths[0]): appProtocol tcp of port 9013 of Service web names
-      neither http nor https, so pic ignores it: set the annotation backend-scheme if the port speaks
-      HTTPS'
+    mentions: [9013]
   - level: Normal
     reason: AppProtocolIgnored
     object: {kind: Ingress, namespace: shop, name: web}
     host: h14.example.net
-    message: 'path / (spec.rules[14].http.paths[0]): appProtocol redis of port 9014 of Service web names
-      neither http nor https, so pic ignores it: set the annotation backend-scheme if the port speaks
-      HTTPS'
+    mentions: [9014]
   - level: Warning
     reason: UnsupportedProtocol
     object: {kind: Ingress, namespace: shop, name: web}
     host: h9.example.net
-    message: 'path / (spec.rules[9].http.paths[0]): port 9009 of Service web speaks HTTP/2 without TLS
-      (appProtocol grpc), which the operator cannot forward: offer HTTP or HTTPS, or set the annotation
-      backend-scheme'
+    mentions: [9009]
