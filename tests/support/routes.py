@@ -21,7 +21,6 @@ from tests.support.memories import NOW
 TO_WEB = "http://web.apps.svc.cluster.local:80"
 EXPOSED, HELD = {HOST: "public"}, {HOST: "public (kept)"}
 THROUGH = {"gateway": "edge/public", "target": "gateway", "service": "proxy:80"}
-WAY_OUT = "or set target: gateway in pic:gateways"
 
 
 def with_metadata(body: Object, **fields: object) -> Object:

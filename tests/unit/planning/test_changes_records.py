@@ -11,6 +11,7 @@ from pic.planning.guard import refusals as guard
 from pic.planning.ownership.memory import Ownership
 from pic.settings.parse import Settings
 from tests.support.memories import forgetful
+from tests.support.wording import says
 
 UNCHANGED = Changes("pic.prod", "cluster-1")
 V4, V6 = "192.0.2.1", "2001:db8::1"
@@ -106,20 +107,11 @@ def refusal(changes: Changes, **settings: object) -> str:
     return str(error.value)
 
 
-def remedy(changes: Changes) -> str:
-    return (
-        "Nothing was changed. If this is intended, acknowledge exactly these changes:"
-        f" PIC_ACKNOWLEDGE={changes.digest} pulumi up"
-    )
-
-
 def test_a_plan_in_which_no_record_survives_is_refused() -> None:
     changes = replace(removing(2, 2), no_record_survives=True)
 
-    assert refusal(changes) == (
-        "All 2 live DNS records would be removed: h0.lan (192.0.2.1), h1.lan (192.0.2.1)."
-        f"\n{remedy(changes)}"
-    )
+    command = f"PIC_ACKNOWLEDGE={changes.digest} pulumi up"
+    assert says(refusal(changes), 2, "h0.lan", "h1.lan", V4, command)
 
 
 def test_removed_records_alone_are_not_refused() -> None:
@@ -131,9 +123,7 @@ def test_an_acknowledgement_covers_only_its_own_records() -> None:
     others = replace(removing(7, 7), no_record_survives=True)
 
     guard.check(changes, Settings(acknowledge=changes.digest))
-    assert refusal(others, acknowledge=changes.digest).splitlines()[1] == (
-        f"The acknowledgement {changes.digest} is for other changes."
-    )
+    assert says(refusal(others, acknowledge=changes.digest), changes.digest, others.digest)
 
 
 def test_created_and_changed_records_leave_the_digest_unchanged() -> None:

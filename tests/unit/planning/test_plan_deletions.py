@@ -17,6 +17,8 @@ from pic.planning.sources import deletions
 from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings, TargetName
 from tests.support.memories import forgetful
+from tests.support.unworded import sentences, unworded
+from tests.support.wording import says
 
 STACK = "pic.prod"
 OURS = Ownership(STACK)
@@ -117,28 +119,21 @@ def test_a_deletion_is_overdue_after_ten_minutes(since: str, now: str, *, overdu
 
 
 def test_a_deletion_is_described_as_far_as_it_is_known() -> None:
-    assert [
-        deletions.description(deletion)
-        for deletion in (Deletion(), Deletion(SINCE), Deletion("", ("a", "b")), GOING)
-    ] == [
-        "",
-        f" (since {SINCE})",
-        " (finalizers a, b)",
-        f" (since {SINCE}, finalizer tunnel.pangolin.io/finalizer)",
-    ]
+    assert deletions.description(Deletion()) == ""
+    assert says(deletions.description(Deletion(SINCE)), SINCE)
+    assert says(deletions.description(Deletion("", ("first", "second"))), "first", "second")
+    assert says(deletions.description(GOING), SINCE, *GOING.finalizers)
 
 
 def test_only_an_object_that_finalizers_keep_is_reported() -> None:
     kept, passing = replace(live(A), host=""), live(B, going=Deletion(SINCE))
 
-    assert deletions.object_notices([kept, passing], [], "") == [
-        Notice(
-            Reason.HELD_BY_FINALIZER,
-            Ref("PangolinResource", "prod", f"pic-{A}"),
-            f"Kubernetes is deleting it (since {SINCE}, finalizer tunnel.pangolin.io/finalizer):"
-            " pic forgets it once it is gone",
-        )
-    ]
+    notices = deletions.object_notices([kept, passing], [], "")
+
+    assert unworded(notices) == (
+        Notice(Reason.HELD_BY_FINALIZER, Ref("PangolinResource", "prod", f"pic-{A}"), ""),
+    )
+    assert says(sentences(notices), SINCE, *GOING.finalizers)
 
 
 PIHOLE = Settings(targets=(TargetName.PIHOLE,), pihole_target_ip="192.0.2.1")

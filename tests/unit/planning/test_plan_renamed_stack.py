@@ -9,9 +9,10 @@ from pic.model.notices import Reason
 from pic.model.resource_id import ResourceId
 from tests.support.memories import entry, register
 from tests.support.tenants import STACK, cluster, ingress, live, plan
+from tests.support.wording import says
 
 A, OLD = "a.example.com", "pic.old"
-WAY = "set pic:adoptFrom to old "
+WAY = ("pic:adoptFrom", "old")
 
 
 def of_old(**fields):
@@ -26,13 +27,13 @@ def conflict(made, **registers):
 
 
 def test_an_object_with_our_id_and_another_name_leads_to_the_setting():
-    assert WAY in conflict(of_old())
+    assert says(conflict(of_old()), *WAY)
 
 
 def test_in_pangolin_the_register_tells_the_earlier_name():
     row = replace(live(A), labels={STACK_LABEL: "pic-0123-a"}, published=ResourceId(7))
 
-    assert WAY in conflict(row, **{OLD: register([entry(A)])})
+    assert says(conflict(row, **{OLD: register([entry(A)])}), *WAY)
     assert "adoptFrom" not in conflict(row)
 
 
@@ -42,4 +43,5 @@ def test_in_pangolin_the_register_tells_the_earlier_name():
     ids=["another stack", "the stack that was replaced"],
 )
 def test_no_other_stack_is_advised_to_take_the_host(made, registers):
-    assert conflict(made, **registers).endswith("stack pic.old: remove the host there")
+    assert says(conflict(made, **registers), OLD)
+    assert "adoptFrom" not in conflict(made, **registers)

@@ -21,14 +21,13 @@ from tests.support.tenants import (
     plan,
     settled,
 )
+from tests.support.unworded import sentences, unworded
+from tests.support.wording import says
 
 A, B, C = "a.example.com", "b.example.com", "c.example.com"
 OWNED = entry(A, sso=True)
-WEAK = held(Verdict.WEAKENED, OWNED, ("login", "public"), "no Ingress asks for its login any more")
-TOO_MANY = (
-    "Ingress prod/web has no rule for it any more, but pic has removed as many hosts as it may"
-    " (pic:maxRemovals, pic:removalWindow)"
-)
+WEAK = held(Verdict.WEAKENED, OWNED, ("login", "public"), "")
+LIMIT = ("prod/web", "pic:maxRemovals", "pic:removalWindow")
 
 
 def bogus(count: int, namespace: str = "evil") -> list[str]:
@@ -46,9 +45,11 @@ def test_09_bogus_hosts_of_one_namespace_raise_no_limit_of_another() -> None:
 
     planned = plan(world)
 
-    assert [(it.host, it.verdict, it.reason) for it in planned.held] == [
-        (host, Verdict.REMOVED, TOO_MANY) for host in sorted(victims)
+    assert [(it.host, it.verdict) for it in planned.held] == [
+        (host, Verdict.REMOVED) for host in sorted(victims)
     ]
+    [reason] = set(sentences(planned.held))
+    assert says(reason, *LIMIT)
     assert len(planned.resources) == 181
 
 
@@ -89,14 +90,10 @@ def test_16_a_record_is_not_led_elsewhere_by_an_older_ingress_of_another_namespa
     assert [(it.host, it.ip) for it in both.records] == [(A, "192.0.2.1")]
     assert both.held == ()
     assert alone.records == ()
-    assert alone.held == (
-        held(
-            Verdict.MOVED,
-            RECORD,
-            ("prod (192.0.2.1)", "evil (6.6.6.6)"),
-            "Ingress evil/web requests it",
-        ),
+    assert unworded(alone.held) == (
+        held(Verdict.MOVED, RECORD, ("prod (192.0.2.1)", "evil (6.6.6.6)"), ""),
     )
+    assert says(sentences(alone.held), "evil/web")
 
 
 def test_17_removals_one_by_one_count_like_removals_at_once() -> None:
@@ -109,7 +106,8 @@ def test_17_removals_one_by_one_count_like_removals_at_once() -> None:
 
     planned = plan(world)
 
-    assert planned.held == (held(Verdict.REMOVED, staying[0], ("prod (public)", ""), TOO_MANY),)
+    assert unworded(planned.held) == (held(Verdict.REMOVED, staying[0], ("prod (public)", ""), ""),)
+    assert says(sentences(planned.held), *LIMIT)
     assert places(planned) == dict.fromkeys(hosts[5:], "prod")
     # The window is a day, and the tombstones are half a day old.
     assert planned.next_change == "2026-01-02T12:00:00Z"

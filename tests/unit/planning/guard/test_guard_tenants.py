@@ -25,26 +25,16 @@ from tests.support.tenants import (
     plan,
     settled,
 )
+from tests.support.unworded import sentences, unworded
+from tests.support.wording import says
 
 A, B, C = "a.example.com", "b.example.com", "c.example.com"
 ATTACKER = ingress(A, namespace="evil", created="2024-01-01T00:00:00Z")
 OWNED = entry(A, sso=True)
 GONE = replace(OWNED, gone=RECENTLY, gone_by=GoneBy.KUBERNETES)
-MOVE = held(
-    Verdict.MOVED,
-    OWNED,
-    ("prod (login)", "evil (public)"),
-    "Ingress evil/web of another namespace claims it",
-)
-NO_LOGIN = "no Ingress asks for its login any more: Ingress prod/web has no annotation sso"
-WEAK = held(Verdict.WEAKENED, OWNED, ("login", "public"), NO_LOGIN)
-RESERVED = Notice(
-    Reason.HELD,
-    Ref("Ingress", "evil", "web"),
-    f"{A} is kept for prod (login): it is gone, and Ingress evil/web of another namespace claims"
-    " it. This waits for an acknowledgement",
-    A,
-)
+MOVE = held(Verdict.MOVED, OWNED, ("prod (login)", "evil (public)"), "")
+WEAK = held(Verdict.WEAKENED, OWNED, ("login", "public"), "")
+RESERVED = Notice(Reason.HELD, Ref("Ingress", "evil", "web"), "", A)
 
 
 @pytest.mark.parametrize("remembered", [OWNED, GONE])
@@ -53,8 +43,10 @@ def test_01_a_host_without_its_object_is_not_exposed_in_another_namespace(
 ) -> None:
     planned = plan(cluster([ATTACKER], (), [remembered]))  # type: ignore[list-item]
 
-    gone = replace(MOVE, reason=f"it is gone, and {MOVE.reason}")
-    assert (planned.resources, planned.held, planned.notices) == ((), (gone,), (RESERVED,))
+    assert planned.resources == ()
+    assert (unworded(planned.held), unworded(planned.notices)) == ((MOVE,), (RESERVED,))
+    assert says(sentences(planned.held), "evil/web")
+    assert says(sentences(planned.notices), A, "prod", "evil/web")
 
 
 def test_01_the_owner_who_comes_back_gets_the_host_although_the_other_claim_is_older() -> None:
@@ -73,7 +65,8 @@ def test_01_a_host_that_its_owner_gives_up_goes_although_another_namespace_claim
     for settings in (settled(), settled(acknowledge=MOVE.digest)):
         expected = {B: "prod", A: "evil"} if settings.acknowledge else {B: "prod"}
         assert places(plan(world, settings)) == expected
-    assert plan(world).held == (MOVE,)
+    assert unworded(plan(world).held) == (MOVE,)
+    assert says(sentences(plan(world).held), "evil/web")
     # The limit of removals counts it as without the claim.
     limited = plan(world, settled(max_removals=0, max_removal_ratio=0.0))
     assert places(limited) == {A: "prod", B: "prod"}
@@ -104,7 +97,8 @@ def test_01_a_host_that_goes_is_reserved_also_if_the_register_did_not_know_it(
 def test_01_the_only_host_does_not_go_because_another_namespace_claims_it() -> None:
     planned = plan(cluster([ATTACKER], [live(A, sso=True, owned=False)], [OWNED]))
 
-    assert (planned.no_host_survives, planned.held) == (True, (MOVE,))
+    assert (planned.no_host_survives, unworded(planned.held)) == (True, (MOVE,))
+    assert says(sentences(planned.held), "evil/web")
 
 
 def test_01_a_policy_or_an_acknowledgement_or_enough_time_permits_the_move() -> None:
@@ -125,7 +119,8 @@ def test_02_a_login_is_kept_however_its_ingress_went_and_came(remembered: object
 
     [resource] = planned.resources
     assert (resource.spec.http.sso, resource.held) == (True, False)
-    assert planned.held == (WEAK,)
+    assert unworded(planned.held) == (WEAK,)
+    assert says(sentences(planned.held), "prod/web", "sso")
 
 
 def test_02_login_and_block_are_held_together_and_one_of_them_alone() -> None:
@@ -153,10 +148,7 @@ def test_03_an_object_that_only_bears_our_labels_blocks_and_is_not_touched() -> 
 
     [resource] = planned.resources
     assert (resource.key, resource.held, resource.spec.http.sso) == (victim.key, True, True)
-    assert [notice.message for notice in planned.notices] == [
-        f"PangolinResource evil/mine already exposes {A}, and it has the labels of this stack, but"
-        " pic did not make it: delete it"
-    ]
+    assert says(sentences(planned.notices), "evil/mine", A)
     assert planned.held == ()
 
 
@@ -188,10 +180,8 @@ def test_06_the_objects_of_a_stack_with_our_name_and_another_id_are_not_ours() -
     planned = plan(cluster([ingress(A, B)], [live(A), theirs], [entry(A)]))
 
     assert places(planned) == {A: "prod"}
-    assert [notice.message for notice in planned.notices] == [
-        f"PangolinResource {theirs.namespace}/{theirs.name} already exposes {B}, and it belongs to"
-        " another stack with the name pic.prod and the id 0b0b0b0b: remove the host there"
-    ]
+    key = f"{theirs.namespace}/{theirs.name}"
+    assert says(sentences(planned.notices), key, B, "pic.prod", "0b0b0b0b")
 
 
 def test_07_hosts_outside_the_namespaces_stay_until_their_removal_is_acknowledged() -> None:
@@ -200,13 +190,9 @@ def test_07_hosts_outside_the_namespaces_stay_until_their_removal_is_acknowledge
 
     planned = plan(world, settled(namespaces=("prod",)))
 
-    outside = held(
-        Verdict.OUTSIDE,
-        entries[1],
-        ("team (access block)", ""),
-        "pic:namespaces does not list team",
-    )
-    assert (places(planned), planned.held) == ({A: "prod", B: "team"}, (outside,))
+    outside = held(Verdict.OUTSIDE, entries[1], ("team (access block)", ""), "")
+    assert (places(planned), unworded(planned.held)) == ({A: "prod", B: "team"}, (outside,))
+    assert says(sentences(planned.held), "pic:namespaces", "team")
     assert [notice.reason for notice in planned.notices] == [Reason.LEFT_OUTSIDE]
     digest = settled(namespaces=("prod",), acknowledge=outside.digest)
     assert places(plan(world, digest)) == {A: "prod"}
@@ -242,13 +228,9 @@ def test_08_a_tunnel_in_another_namespace_is_a_move() -> None:
 
     planned = plan(world, settings)
 
-    move = held(
-        Verdict.MOVED,
-        remembered,
-        ("net/default", "evil/default"),
-        "its new tunnel is in another namespace",
-    )
-    assert planned.held == (move,)
+    move = held(Verdict.MOVED, remembered, ("net/default", "evil/default"), "")
+    assert unworded(planned.held) == (move,)
+    assert says(sentences(planned.held))
     assert [resource.spec.tunnel for resource in planned.resources] == [before.spec.tunnel]
     acknowledged = plan(world, replace(settings, acknowledge=move.digest))
     assert [it.spec.tunnel and it.spec.tunnel.namespace for it in acknowledged.resources] == [

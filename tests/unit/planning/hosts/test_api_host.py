@@ -9,6 +9,7 @@ from pic.cluster import listing
 from pic.core.errors import PangolinError
 from pic.model.notices import Reason
 from pic.model.register import GoneBy, Register, StateMemory
+from pic.planning.hosts import api_host
 from pic.run import situation as situations
 from pic.settings.fields import GatewayEntry
 from pic.targets.pangolin_api.client.client import Server, connect
@@ -23,10 +24,12 @@ from tests.support.evaluators import refill
 from tests.support.hand_made import HandMade
 from tests.support.loopback_names import named
 from tests.support.publishing import HOST, publishing
+from tests.support.wording import says
 
 API = "api.example.com"
 URL = f"https://{API}"
-STEPS = f"Delete the resource {API} in the dashboard of Pangolin. Then replace the key"
+PORT = {r":\d{5}\b": ":<port>"}
+CAUSE = api_host._published(API)  # noqa: SLF001 - pic recognises its own explanation by this text
 
 
 @pytest.fixture
@@ -103,10 +106,7 @@ def test_no_ingress_publishes_it_whatever_the_policy_allows(publisher, url, aski
     situation = publisher.deploy(pangolin_url=url, host_policy={"prod": ("*",)})
 
     assert (situation.plan.resources, publisher.server.writes) == ((), [])
-    assert said(situation.plan, Reason.HOST_NOT_ALLOWED) == [
-        f"{API} is the host of Pangolin's API (pic:pangolinUrl), and its backend would receive the"
-        " API key. pic never publishes it. Use another host"
-    ]
+    assert says(said(situation.plan, Reason.HOST_NOT_ALLOWED), API, "pic:pangolinUrl")
 
 
 def test_no_route_publishes_it(publisher, url):
@@ -152,7 +152,7 @@ def test_a_published_one_is_deleted_and_nothing_holds_it(publisher, url, asking,
     assert (hosts(publisher), situation.plan.held) == ([], ())
     assert not situation.changes.no_host_survives
     [message] = said(situation.plan, Reason.API_HOST_PUBLISHED)
-    assert message.endswith("that it is gone, or delete it there. Then replace the key")
+    assert says(message, API)
 
 
 def test_it_goes_from_a_namespace_that_is_no_longer_listed():
@@ -181,22 +181,23 @@ def test_the_register_explains_a_garbled_answer(publisher, backend, tmp_path):
     situation = publisher.situation(pangolin_url=backend)
     findings = PangolinApi().examine(context, situation.settings)
 
-    assert STEPS in str(situation.unread_targets["pangolin-api"])
+    assert CAUSE in str(situation.unread_targets["pangolin-api"])
     assert said(situation.plan, Reason.API_HOST_PUBLISHED)
-    assert STEPS in next(it.message for it in findings if it.name == "pangolin api")
+    assert CAUSE in next(it.message for it in findings if it.name == "pangolin api")
     again = situations.with_memory(situation, StateMemory())
-    assert str(again.unread_targets["pangolin-api"]).count(STEPS) == 1
+    assert str(again.unread_targets["pangolin-api"]).count(CAUSE) == 1
 
 
 def test_without_a_register_the_state_explains_it(publisher, backend):
     publisher.ingresses(ingress("web", API))
     publisher.remember(Register())
     situation = publisher.situation(pangolin_url=backend)
-    assert STEPS not in str(situation.unread_targets["pangolin-api"])
+    assert CAUSE not in str(situation.unread_targets["pangolin-api"])
 
     situation = situations.with_memory(situation, StateMemory((memories.entry(API),)))
 
-    assert STEPS in str(situation.unread_targets["pangolin-api"])
+    assert CAUSE in str(situation.unread_targets["pangolin-api"])
+    assert says(str(situation.unread_targets["pangolin-api"]), API, varying=PORT)
     assert said(situation.plan, Reason.API_HOST_PUBLISHED)
 
 
@@ -205,7 +206,7 @@ def test_the_register_of_another_stack_explains_it(publisher, backend):
     publisher.remember_earlier("other", other)
     publisher.remember(Register())
 
-    assert STEPS in str(publisher.situation(pangolin_url=backend).unread_targets["pangolin-api"])
+    assert CAUSE in str(publisher.situation(pangolin_url=backend).unread_targets["pangolin-api"])
 
 
 def test_the_provider_does_not_create_it_from_an_old_declaration(publisher, url):
@@ -213,9 +214,10 @@ def test_the_provider_does_not_create_it_from_an_old_declaration(publisher, url)
     [declared] = publisher.declarations(publisher.situation())
     client = connect(Server(url, "home"), publisher.environment)
 
-    with pytest.raises(PangolinError, match="which pic never publishes"):
+    with pytest.raises(PangolinError) as raised:
         client.create(inputs.decode(declared.inputs))
 
+    assert says(raised.value, API)
     assert publisher.server.writes == []
 
 

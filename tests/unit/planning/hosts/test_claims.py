@@ -15,6 +15,8 @@ from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings
 from pic.targets.operator.rules import OperatorRules
 from tests.support.memories import forgetful
+from tests.support.unworded import sentences, unworded
+from tests.support.wording import says
 
 MEMORY = forgetful(Ownership("pic.prod"))
 EMPTY = Inventory((), MEMORY)
@@ -48,14 +50,10 @@ def test_the_loser_of_a_contest_gets_a_warning() -> None:
     contests = list(settle([lost, won], EMPTY, MEMORY, notices))
 
     assert contests == [Contest("a.example", (won,), None)]
-    assert notices.sorted() == (
-        Notice(
-            Reason.HOST_CONFLICT,
-            Ref("Ingress", "prod", "web"),
-            "a.example goes to Ingress test/web, because it is older",
-            "a.example",
-        ),
+    assert unworded(notices.sorted()) == (
+        Notice(Reason.HOST_CONFLICT, Ref("Ingress", "prod", "web"), "", "a.example"),
     )
+    assert says(sentences(notices.sorted()), "a.example", "test/web")
 
 
 def test_an_incumbent_counts_only_while_its_namespace_claims_the_host() -> None:

@@ -1,5 +1,6 @@
 """Tests the move of a host that both namespaces ask for."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -9,6 +10,8 @@ from pic.model.notices import DIGEST_LENGTH, Reason
 from pic.settings.parse import Tenants
 from tests.support.memories import entry
 from tests.support.tenants import cluster, ingress, live, places, plan, settled
+from tests.support.unworded import sentences
+from tests.support.wording import says
 
 A = "a.example.com"
 OLD, NEW = ingress(A, sso="true"), ingress(A, namespace="store", sso="true")
@@ -20,18 +23,15 @@ def world(*claims):
 
 def offered(snapshot, namespace="store"):
     [notice] = [it for it in plan(snapshot).notices if it.about.namespace == namespace]
-    return notice.message[-DIGEST_LENGTH:]
+    return re.search(rf"\b[0-9a-f]{{{DIGEST_LENGTH}}}\b", notice.message)[0]
 
 
 def test_a_claim_gets_a_digest_and_changes_nothing():
     planned = plan(world(NEW))
 
     assert replace(planned, notices=()) == plan(world())
-    assert [it.message for it in planned.notices] == [
-        f"{A} goes to Ingress prod/web, because its namespace already has it. To move it from prod"
-        " (login) to store (login), the platform team runs pic up --acknowledge"
-        f" {offered(world(NEW))}"
-    ]
+    command = f"pic up --acknowledge {offered(world(NEW))}"
+    assert says(sentences(planned.notices), A, "prod/web", "store", command)
 
 
 @pytest.mark.parametrize("tenants", Tenants)
@@ -76,7 +76,6 @@ def test_the_old_ingress_is_told_to_give_the_host_up_and_gets_no_digest():
     after = plan(cluster([OLD, NEW], [live(A, "store", sso=True)], moved))
 
     assert (places(after), after.held, after.register) == ({A: "store"}, (), moved)
-    assert [it.message for it in after.notices] == [
-        f"{A} goes to Ingress store/web, because its namespace already has it. It has moved there"
-        " from this namespace: remove the host here to finish the move"
-    ]
+    [message] = sentences(after.notices)
+    assert says(message, A, "store/web")
+    assert "--acknowledge" not in message

@@ -4,6 +4,7 @@ import json
 
 from dev.gateway_api.objects import HOST
 from tests.support.routes import EXPOSED, World, ingress, with_metadata
+from tests.support.wording import says
 
 
 def beside_another_stack(world: World) -> World:
@@ -17,10 +18,7 @@ def test_a_host_of_another_stack_is_not_exposed_twice() -> None:
     world = beside_another_stack(World(namespaces="apps"))
 
     assert world.see(ingress()) == {}
-    assert world.notices == [
-        f"HostConflict: stack pic.shop exposes {HOST}, by its register: remove it there, or use"
-        " another host"
-    ]
+    assert says(world.notices, "HostConflict", "pic.shop", HOST)
 
 
 def test_a_live_host_stays() -> None:

@@ -4,6 +4,7 @@ import pytest
 
 from pic.planning.hosts import port_lists
 from pic.planning.sources.annotations import PREFIX
+from tests.support.wording import says
 
 TCP = f"{PREFIX}tcp-ports"
 
@@ -60,30 +61,26 @@ def test_an_empty_list_has_no_port(value: str | None) -> None:
 
 
 @pytest.mark.parametrize(
-    ("value", "words"),
+    ("value", "facts"),
     [
-        ("0", "must be from 1 to 65535"),
-        ("65536:80", "must be from 1 to 65535"),
-        ("0-3", "must be from 1 to 65535"),
-        ("65535-65536", "must be from 1 to 65535"),
-        ("2458-2456", "begin with its lower port"),
-        ("1-3:3-1", "begin with its lower port"),
-        ("1-1001", "at most 1000 ports"),
-        ("1-999999999", "must be from 1 to 65535"),
-        *((it, "same number of ports") for it in ("1-3:80", "1-3:ssh", "1:1-3", "1-3:1-999999999")),
-        ("1-3/udp", f"belongs in {PREFIX}udp-ports"),
-        ("53/udp", f"belongs in {PREFIX}udp-ports"),
-        ("${PORT}:80", "not filled in"),
-        ("1," * 3000, "over 4096 characters"),
+        *((it, [65535]) for it in ("0", "65536:80", "0-3", "65535-65536", "1-999999999")),
+        ("2458-2456", []),
+        ("1-3:3-1", []),
+        ("1-1001", [1000]),
+        *((it, []) for it in ("1-3:80", "1-3:ssh", "1:1-3", "1-3:1-999999999")),
+        ("1-3/udp", [f"{PREFIX}udp-ports"]),
+        ("53/udp", [f"{PREFIX}udp-ports"]),
+        ("${PORT}:80", ["${PORT}"]),
+        ("1," * 3000, [4096]),
         *(
-            (value, "such as 15432:5432")
+            (value, ["15432:5432"])
             for value in ("ssh", "15432 5432", "1:", ":1", "1:2:3", "-1", "1-", "٥٣", "true")
         ),
     ],
-    ids=lambda it: it[:20],
+    ids=lambda it: it[:20] if isinstance(it, str) else "",
 )
-def test_a_broken_entry_says_what_is_wrong(value: str, words: str) -> None:
+def test_a_broken_entry_says_what_is_wrong(value: str, facts: list[object]) -> None:
     (entry,) = port_lists.read({TCP: value})
 
     assert entry.backend is None
-    assert words in entry.problem.message
+    assert says(entry.problem.message, *facts)

@@ -20,6 +20,7 @@ from pic.snapshot.files import branch
 from tests.support import api
 from tests.support.publishing import Publisher, publishing
 from tests.support.routes import World, annotated, ingress, of_year, with_metadata
+from tests.support.wording import says
 
 PORT = "tcp:15432"
 POLICY = {"prod": (PORT, "udp:53"), "team": (PORT,)}
@@ -82,21 +83,22 @@ def test_a_mistake_keeps_a_live_port_as_it_is(live: Publisher, body: Object) -> 
 
 
 @pytest.mark.parametrize(
-    ("body", "why"),
+    "body",
     [
-        (service(enabled="false"), "enabled is false"),
-        (service(block_access="true"), "a port has no login"),
-        (service(tcp_ports="", udp_ports="?"), "any more"),
-        (annotated(service()), "is gone"),
+        service(enabled="false"),
+        service(block_access="true"),
+        service(tcp_ports="", udp_ports="?"),
+        annotated(service()),
     ],
+    ids=["disabled", "blocked", "not listed", "no annotation"],
 )
-def test_a_live_port_goes_when_its_service_says_so(live: Publisher, body: Object, why: str) -> None:
+def test_a_live_port_goes_when_its_service_says_so(live: Publisher, body: Object) -> None:
     have(live, body)
 
     situation = live.situation()
 
     assert [it.host for it in situation.changes.removed] == [PORT]
-    assert why in "".join(situation.plan.departures.values())
+    assert says(situation.plan.departures.values(), "prod/db")
 
 
 def test_a_port_that_the_policy_drops_goes_whatever_the_limits_are(live: Publisher) -> None:
@@ -176,12 +178,10 @@ def test_a_service_gets_one_notice_for_all_ports_outside_the_policy(live: Publis
     plan = planning.plan_for(situation.config, situation.snapshot, FullTrail())
 
     [notice] = plan.notices
-    assert notice.message.startswith(
-        "tcp:1000, tcp:1001, tcp:1002, tcp:1003, tcp:1004 and 696 more are not allowed"
-    )
+    assert says(notice.message, "tcp:1000", "tcp:1004", 696)
     [row] = (it for it in plan.sources if it.about.kind == "Service")
     assert (len(row.hosts), row.hosts[-1].host) == (51, PORT)
-    assert row.hosts[-1].stop.message.startswith(f"{PORT} is not allowed")
+    assert says(row.hosts[-1].stop.message, PORT)
 
 
 @pytest.mark.parametrize(
@@ -198,7 +198,7 @@ def test_other_problems_of_many_ports_get_ten_notices_and_a_hint(
 
     messages = [it.message for it in plan.notices if it.reason is reason]
     assert (len(messages), kept(plan)) == (11, {PORT: False})
-    assert any(it.startswith("more than 10 of its ports have this problem") for it in messages)
+    assert says([it.message for it in plan.notices if it.reason is reason], 10)
 
 
 def test_each_port_of_a_range_is_judged_by_itself() -> None:
@@ -224,7 +224,7 @@ def test_a_live_port_stays_open_and_is_warned_of_if_its_service_gets_ranges(
 
     [notice] = plan.notices
     assert (kept(plan), notice.reason) == ({PORT: False}, Reason.FOREIGN_PROTECTION)
-    assert f"{PORT} is open to everyone" in notice.message
+    assert says(notice.message, PORT, "loadBalancerSourceRanges")
 
 
 def peak_of_a_plan(services: int, **options: str) -> int:

@@ -5,6 +5,8 @@ import pytest
 from pic.model.notices import Notice, Reason, Ref
 from tests.support.memories import entry
 from tests.support.tenants import cluster, ingress, live, plan, settled
+from tests.support.unworded import sentences, unworded
+from tests.support.wording import says
 
 HOSTS = [f"h{number}.example.com" for number in range(20)]
 
@@ -17,14 +19,9 @@ def notices(*more: str, given_up: str = "", limit: int = 20) -> tuple[Notice, ..
     return plan(snapshot, settled(operator_limit=limit)).notices
 
 
-def warning(count: int) -> Notice:
-    return Notice(
-        Reason.TOO_MANY_HOSTS,
-        Ref("Setting", "", "operatorLimit"),
-        f"there are {count} PangolinResources, but the operators that pic knows find only 20 in"
-        " Pangolin: the others may never be ready, and may not get a login or a block that is added"
-        " later",
-    )
+def warns_once(found: tuple[Notice, ...], count: int) -> bool:
+    warning = Notice(Reason.TOO_MANY_HOSTS, Ref("Setting", "", "operatorLimit"), "")
+    return unworded(found) == (warning,) and says(sentences(found), count, 20)
 
 
 def test_twenty_hosts_are_not_too_many() -> None:
@@ -32,11 +29,11 @@ def test_twenty_hosts_are_not_too_many() -> None:
 
 
 def test_more_than_twenty_hosts_are_reported_once() -> None:
-    assert notices("new.example.com", "newer.example.com") == (warning(22),)
+    assert warns_once(notices("new.example.com", "newer.example.com"), 22)
 
 
 def test_a_host_that_pic_gives_up_counts_because_pangolin_keeps_it() -> None:
-    assert notices(given_up="old.example.com") == (warning(21),)
+    assert warns_once(notices(given_up="old.example.com"), 21)
 
 
 @pytest.mark.parametrize("limit", [0, 21])

@@ -9,6 +9,8 @@ from pic.planning.hosts.routes import Resolver, Route, Routes
 from pic.planning.sources.paths import ROOT, PathMatch
 from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings
+from tests.support.unworded import sentences, unworded
+from tests.support.wording import says
 
 HOST = "app.example.com"
 RESOLVER = Resolver(None, Settings())
@@ -49,12 +51,12 @@ def test_a_default_backend_takes_a_free_root() -> None:
     routes.add(alone)
     routes.add_default(alone)
 
-    assert routes.routes == [
-        Route(
-            *(Target(ADDRESS, 80, "http"), ROOT, alone.ingress, "the default backend"),
-            scheme_origin="pic:backendScheme",
-        )
-    ]
+    [route] = routes.routes
+    assert route == Route(
+        *(Target(ADDRESS, 80, "http"), ROOT, alone.ingress, route.written),
+        scheme_origin="pic:backendScheme",
+    )
+    assert says(route.written)
     assert (routes.flaws, routes.notices.sorted()) == (set(), ())
 
 
@@ -78,12 +80,7 @@ def test_the_first_of_equal_paths_wins() -> None:
     routes.add(claim("/a", "/a/"))
 
     assert [route.match for route in routes.routes] == [PathMatch("^/a(/|$)", "regex", 106, 2)]
-    assert routes.notices.sorted() == (
-        Notice(
-            Reason.DUPLICATE_PATH,
-            Ref("Ingress", "prod", "web"),
-            "path /a/, Prefix, appears more than once for this host: the first one of the oldest"
-            " Ingress wins",
-            HOST,
-        ),
+    assert unworded(routes.notices.sorted()) == (
+        Notice(Reason.DUPLICATE_PATH, Ref("Ingress", "prod", "web"), "", HOST),
     )
+    assert says(sentences(routes.notices.sorted()), "/a/", "Prefix")

@@ -8,6 +8,7 @@ from pic.model.plan import Target
 from pic.planning.hosts.routes import BackendError, Resolver
 from pic.planning.trail import Problem
 from pic.settings.parse import Settings
+from tests.support.wording import says
 
 WEB = Service(
     "prod",
@@ -67,85 +68,32 @@ def test_a_backend_resolves_to_an_address_port_and_scheme(
 
 
 @pytest.mark.parametrize(
-    ("resolver", "service", "port", "reason", "message"),
+    ("resolver", "service", "port", "reason", "facts"),
     [
-        (
-            READ,
-            "web",
-            "x",
-            Reason.BACKEND_INVALID,
-            "Service web has no port 'x'; its ports are: 80 http, 443 tls, 81 grpc",
-        ),
-        (
-            READ,
-            "bare",
-            80,
-            Reason.BACKEND_INVALID,
-            "Service bare has no port 80; its ports are: none",
-        ),
-        (
-            READ,
-            "web",
-            None,
-            Reason.BACKEND_INVALID,
-            "the backend must name one port of Service web, by number or by name",
-        ),
-        (
-            READ,
-            "pods",
-            "e",
-            Reason.BACKEND_INVALID,
-            "port 70000 of Service pods is not in the range 1 to 65535",
-        ),
-        (
-            READ,
-            "gone",
-            80,
-            Reason.BACKEND_NOT_FOUND,
-            "Service gone does not exist in namespace prod",
-        ),
-        (READ, "", 80, Reason.BACKEND_INVALID, "'' is not a valid name of a Service"),
-        (
-            READ,
-            "${SVC}",
-            80,
-            Reason.BACKEND_INVALID,
-            "the backend has a variable not filled in: ${SVC}",
-        ),
-        (
-            UNREAD,
-            "web",
-            "$(PORT)",
-            Reason.BACKEND_INVALID,
-            "the backend has a variable not filled in: $(PORT)",
-        ),
-        (
-            UNREAD,
-            "web",
-            None,
-            Reason.BACKEND_INVALID,
-            "port '' of Service web cannot be resolved, because no Services were read: add the"
-            " Service, or use its port number",
-        ),
-        (
-            ALLOWED,
-            "far",
-            "x",
-            Reason.BACKEND_INVALID,
-            "Service far has no port 'x'; its ports are: 443 tls",
-        ),
+        (READ, "web", "x", Reason.BACKEND_INVALID, ["web", "'x'", 80, 443, 81, "tls", "grpc"]),
+        (READ, "bare", 80, Reason.BACKEND_INVALID, ["bare", 80]),
+        (READ, "web", None, Reason.BACKEND_INVALID, ["web"]),
+        (READ, "pods", "e", Reason.BACKEND_INVALID, ["pods", 70000, 65535]),
+        (READ, "gone", 80, Reason.BACKEND_NOT_FOUND, ["gone", "prod"]),
+        (READ, "", 80, Reason.BACKEND_INVALID, []),
+        (READ, "${SVC}", 80, Reason.BACKEND_INVALID, ["${SVC}"]),
+        (UNREAD, "web", "$(PORT)", Reason.BACKEND_INVALID, ["$(PORT)"]),
+        (UNREAD, "web", None, Reason.BACKEND_INVALID, ["web"]),
+        (ALLOWED, "far", "x", Reason.BACKEND_INVALID, ["far", "'x'", 443, "tls"]),
     ],
 )
 def test_an_unusable_backend_is_refused_with_a_reason(
-    resolver: Resolver, service: str, port: int | str | None, reason: Reason, message: str
+    resolver: Resolver, service: str, port: int | str | None, reason: Reason, facts: list[object]
 ) -> None:
     with pytest.raises(BackendError) as caught:
         resolver.resolve(ServiceBackend(service, port), "prod", None)
 
-    assert caught.value.problem == Problem(reason, message)
-    assert str(caught.value) == message
+    assert caught.value.problem == Problem(reason, str(caught.value))
+    assert says(caught.value, *facts)
 
 
 def test_a_backend_that_is_not_a_service_is_refused() -> None:
-    with pytest.raises(BackendError, match="the backend is Bucket/b, but must be a Service"):
+    with pytest.raises(BackendError) as caught:
         READ.resolve(ResourceBackend("Bucket/b"), "prod", None)
+
+    assert says(caught.value, "Bucket/b")

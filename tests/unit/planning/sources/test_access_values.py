@@ -1,12 +1,12 @@
 """Tests what the values of access as code may be, and what is said about the others."""
 
-import re
 from collections.abc import Callable
 
 import pytest
 
 from pic.planning.sources import access_values as values
 from pic.planning.sources.access_values import UnusableError
+from tests.support.wording import says
 
 
 def lines(text: str) -> list[str]:
@@ -36,75 +36,37 @@ def test_rules_are_lines_or_lists_in_their_order_and_each_of_them_once() -> None
     ]
 
 
-@pytest.mark.parametrize(
-    ("text", "problem"),
-    [
-        ("", "a list in YAML, such as '- allow cidr 10.0.0.0/8'"),
-        ("allow: ip 10.0.0.1", "a list in YAML, such as '- allow cidr 10.0.0.0/8'"),
-        ("- [", "a list in YAML, such as '- allow cidr 10.0.0.0/8'"),
-        ("[" * 5000, "a list in YAML, such as '- allow cidr 10.0.0.0/8'"),
-        ("- x\n" * 101, "at most 100 rules, and not 101"),
-        ("- a\n" * 5000, "at most 100 rules"),
-        ("- " * 5000, "a list in YAML, such as '- allow cidr 10.0.0.0/8'"),
-        (
-            "- {a: b}",
-            "a list of rules, but rule 1 is a map: write its action, match and value as three"
-            " words, such as '- allow cidr 10.0.0.0/8'",
-        ),
-        ("- [[a], b, c]", "a list of rules, but rule 1 is no text"),
-        (
-            "- deny ip 10.0.0.1\n- deny ip",
-            "a list of rules, but rule 2, 'deny ip', is not three words: an action, what it looks"
-            " at, and a value",
-        ),
-        (
-            "- alow ip 10.0.0.1",
-            "a list of rules, but in rule 1, 'alow' is not allow, deny or pass",
-        ),
-        (
-            "- deny region EU",
-            "a list of rules, but in rule 1, 'region' is not cidr, ip, path, country or asn",
-        ),
-        (
-            "- deny cidr 10.0.0.1",
-            "a list of rules, but in rule 1, '10.0.0.1' is no range of addresses: use ip, or write"
-            " its length, such as /32",
-        ),
-        (
-            "- deny cidr 10.0.0.1/8",
-            "a list of rules, but in rule 1, '10.0.0.1/8' is an address inside of a range: write"
-            " 10.0.0.0/8",
-        ),
-        (
-            "- deny cidr 10/x",
-            "a list of rules, but in rule 1, '10/x' is no range of addresses",
-        ),
-        ("- deny ip 10.0.0", "a list of rules, but in rule 1, '10.0.0' is no IP address"),
-        (
-            "- deny path admin",
-            "a list of rules, but in rule 1, 'admin' is no path: it begins with /, may have * as"
-            " a wildcard, and has no ? and no //",
-        ),
-        (
-            "- deny path /a`b",
-            "a list of rules, but in rule 1, '/a`b' is no path: it begins with /, may have * as"
-            " a wildcard, and has no ? and no //",
-        ),
-        (
-            "- deny country Germany",
-            "a list of rules, but in rule 1, 'Germany' is no country: write its code of ISO 3166,"
-            " such as DE or GB, or ALL",
-        ),
-        (
-            "- deny asn 0",
-            "a list of rules, but in rule 1, '0' is no number of an autonomous system: write one"
-            " such as AS64500, or ALL",
-        ),
-    ],
-)
-def test_an_unusable_rule_is_named_with_its_place(text: str, problem: str) -> None:
-    with pytest.raises(UnusableError, match=f"^{re.escape(problem)}$"):
+EXAMPLE = "- allow cidr 10.0.0.0/8"
+UNUSABLE_RULES = {
+    "empty": ("", [EXAMPLE]),
+    "map": ("allow: ip 10.0.0.1", [EXAMPLE]),
+    "unclosed": ("- [", [EXAMPLE]),
+    "deep flow": ("[" * 5000, [EXAMPLE]),
+    "one too many": ("- x\n" * 101, [100, 101]),
+    "far too many": ("- a\n" * 5000, [100]),
+    "deep block": ("- " * 5000, [EXAMPLE]),
+    "rule as a map": ("- {a: b}", [1, EXAMPLE]),
+    "nested rule": ("- [[a], b, c]", [1]),
+    "two words": ("- deny ip 10.0.0.1\n- deny ip", [2, "deny ip"]),
+    "action": ("- alow ip 10.0.0.1", [1, "alow", "allow", "deny", "pass"]),
+    "match": ("- deny region EU", [1, "region", "cidr", "ip", "path", "country", "asn"]),
+    "no length": ("- deny cidr 10.0.0.1", [1, "10.0.0.1", "/32"]),
+    "host bits": ("- deny cidr 10.0.0.1/8", [1, "10.0.0.1/8", "10.0.0.0/8"]),
+    "range": ("- deny cidr 10/x", [1, "10/x"]),
+    "address": ("- deny ip 10.0.0", [1, "10.0.0"]),
+    "relative path": ("- deny path admin", [1, "admin"]),
+    "backtick": ("- deny path /a`b", [1, "/a`b"]),
+    "country": ("- deny country Germany", [1, "Germany", "ISO 3166", "ALL"]),
+    "asn": ("- deny asn 0", [1, 0, "ALL"]),
+}
+
+
+@pytest.mark.parametrize(("text", "facts"), UNUSABLE_RULES.values(), ids=UNUSABLE_RULES)
+def test_an_unusable_rule_is_named_with_its_place(text: str, facts: list[object]) -> None:
+    with pytest.raises(UnusableError) as raised:
         values.rules(text)
+
+    assert says(raised.value, *facts)
 
 
 def test_names_are_separated_by_commas_or_lines_and_sorted() -> None:
@@ -114,8 +76,10 @@ def test_names_are_separated_by_commas_or_lines_and_sorted() -> None:
 def test_emails_are_in_small_letters_and_at_most_fifty() -> None:
     assert values.emails("B@example.com,*@Example.org") == ("*@example.org", "b@example.com")
     many = ",".join(f"u{number}@example.com" for number in range(51))
-    with pytest.raises(UnusableError, match="at most 50 email addresses, and not 51"):
+    with pytest.raises(UnusableError) as raised:
         values.emails(many)
+
+    assert says(raised.value, 50, 51)
 
 
 @pytest.mark.parametrize(

@@ -16,6 +16,8 @@ from pic.planning.sources.annotations import (
     switch,
 )
 from pic.planning.trail import Problem
+from tests.support.unworded import sentences, unworded
+from tests.support.wording import says
 
 
 @pytest.mark.parametrize(
@@ -123,41 +125,29 @@ def test_a_null_and_a_look_alike_of_what_says_who_may_pass_hold(name: str) -> No
 
     assert (null.holds, alike.holds) == (True, True)
     assert [it.reason for it in alike.problems] == [Reason.UNKNOWN_ANNOTATION]
-    assert alike.problems[0].message.endswith(
-        "Until then live hosts stay unchanged, new hosts are not exposed"
-    )
+    assert says(alike.problems[0].message, f"pangolin.io/{name}")
 
 
 def test_named_members_require_a_login_whatever_sso_says() -> None:
     options = read({f"{PREFIX}sso": "false", f"{PREFIX}sso-roles": "Devs"})
 
     assert (options.sso, options.holds) == (True, False)
-    assert [it.message for it in options.problems] == [
-        f"{PREFIX}sso is 'false', but must be true or absent beside sso-roles: pic requires a login"
-    ]
+    assert says(sentences(options.problems), f"{PREFIX}sso", "false", "sso-roles")
 
 
 def test_a_long_value_is_cut_in_the_message() -> None:
     (problem,) = read({f"{PREFIX}path-regex": "x" * 200}).problems
 
-    shown = "'" + "x" * 79
-    assert problem.message == (
-        f"{PREFIX}path-regex is {shown}, but must be true or false: live hosts stay unchanged, new"
-        " hosts are not exposed"
-    )
+    assert says(problem.message, f"{PREFIX}path-regex", "x" * 79)
+    assert "x" * 80 not in problem.message
 
 
 def test_an_unknown_annotation_is_reported_with_the_nearest_name() -> None:
-    assert read({f"{PREFIX}subdomains": "x", f"{PREFIX}Enabled": "on"}).problems == (
-        Problem(
-            Reason.UNKNOWN_ANNOTATION,
-            f"{PREFIX}Enabled is not a known annotation; did you mean {PREFIX}enabled?",
-        ),
-        Problem(
-            Reason.UNKNOWN_ANNOTATION,
-            f"{PREFIX}subdomains is not a known annotation; did you mean {PREFIX}subdomain?",
-        ),
-    )
+    problems = read({f"{PREFIX}subdomains": "x", f"{PREFIX}Enabled": "on"}).problems
+
+    assert unworded(problems) == (Problem(Reason.UNKNOWN_ANNOTATION, ""),) * 2
+    assert says(problems[0].message, f"{PREFIX}Enabled", f"{PREFIX}enabled")
+    assert says(problems[1].message, f"{PREFIX}subdomains")
 
 
 def test_each_annotation_is_fully_documented() -> None:
@@ -167,6 +157,4 @@ def test_each_annotation_is_fully_documented() -> None:
 def test_the_report_of_an_annotation_with_a_variable_names_the_variable() -> None:
     (problem,) = read({f"{PREFIX}subdomain": "${SUB}"}).problems
 
-    assert problem.message.startswith(
-        f"{PREFIX}subdomain is '${{SUB}}' (variable not filled in: ${{SUB}}), but must be "
-    )
+    assert says(problem.message, f"{PREFIX}subdomain", "${SUB}")

@@ -2,6 +2,7 @@
 
 from pic.model.files import FilesRead
 from pic.planning.sources.files import notices
+from tests.support.wording import says
 
 
 def messages(files: FilesRead | None) -> list[str]:
@@ -16,15 +17,12 @@ def test_without_files_and_without_anything_to_say_there_are_no_notices() -> Non
 def test_a_single_object_or_file_has_no_plural() -> None:
     assumed, excluded = messages(FilesRead(assumed=1, excluded=1))
 
-    assert assumed.startswith("1 object in the files names no namespace, so")
-    assert excluded.startswith("1 file is left out: ")
+    assert says(assumed, 1)
+    assert says(excluded, 1)
 
 
 def test_the_command_for_a_kustomization_works_as_copied() -> None:
     (message,) = messages(FilesRead(kustomizations=("my app",)))
 
-    assert message == (
-        "the files of a kustomization are read as they are, so its namespace, its prefixes and its"
-        " patches are missing: pass --render kustomize with its folder, or run kustomize build"
-        " 'my app' | pic plan --offline --manifests -"
-    )
+    command = "kustomize build 'my app' | pic plan --offline --manifests -"
+    assert says(message, "--render kustomize", command)

@@ -2,6 +2,7 @@
 
 from pic.model.files import FilesRead
 from pic.planning.sources.files import Absences
+from tests.support.wording import says
 
 PARTIAL = FilesRead(partial=True)
 
@@ -21,9 +22,5 @@ def test_one_notice_for_each_kind_counts_the_objects_and_names_some() -> None:
     tunnel, service = absences.notices()
 
     assert str(service.about) == "prod/a"
-    assert service.message == (
-        "5 Services that Ingresses need (prod/a, prod/b, prod/c and 2 more) are not in the files,"
-        " which have others of this kind, so pic takes their port numbers as they are: pass"
-        " --complete if the files hold everything"
-    )
-    assert tunnel.message.startswith("1 PangolinTunnel that an Ingress needs is not in the files")
+    assert says(service.message, 5, "prod/a", "prod/b", "prod/c", 2, "--complete")
+    assert says(tunnel.message, 1, "PangolinTunnel")

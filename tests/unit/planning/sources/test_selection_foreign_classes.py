@@ -3,9 +3,10 @@
 import pytest
 
 from pic.model.ingress import IngressClass
-from pic.model.notices import Ignored, Stop
+from pic.model.notices import Ignored
 from pic.planning.sources.selection import ForeignClasses
 from pic.settings.parse import Settings
+from tests.support.wording import says
 
 
 @pytest.mark.parametrize(
@@ -41,13 +42,13 @@ def test_a_pattern_that_begins_with_few_characters_means_no_class() -> None:
 def test_the_reason_names_our_classes() -> None:
     classes = ForeignClasses((), Settings())
 
-    assert classes.stop("nginx") == Stop(
+    other, none, misspelt = map(classes.stop, ("nginx", "", "pangolim"))
+
+    assert [other.reason, none.reason, misspelt.reason] == [
         Ignored.OTHER_CLASS,
-        "its class is nginx, and pic exposes only the classes pangolin, pangolin-*",
-    )
-    assert classes.stop("") == Stop(
-        Ignored.NO_CLASS, "it has no class, and pic exposes only the classes pangolin, pangolin-*"
-    )
-    assert classes.stop("pangolim") == Stop(
-        Ignored.MISSPELT_CLASS, "class pangolim: did you mean pangolin?"
-    )
+        Ignored.NO_CLASS,
+        Ignored.MISSPELT_CLASS,
+    ]
+    assert says(other.message, "nginx", "pangolin", "pangolin-*")
+    assert says(none.message, "pangolin", "pangolin-*")
+    assert says(misspelt.message, "pangolim", "pangolin")

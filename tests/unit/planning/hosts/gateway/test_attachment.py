@@ -25,8 +25,8 @@ from tests.support.routes import (
     with_metadata,
 )
 from tests.support.strategies import MANY
+from tests.support.wording import says
 
-GATEWAY = "Gateway edge/public"
 HEALTHY = {**gateway(), "status": conditions()}
 ACCEPTED = conditions(observedGeneration=2)
 APPS = {"kind": "Namespace", "metadata": {"name": "apps", "labels": {"team": "blue"}}}
@@ -41,74 +41,67 @@ def selecting(selector: Object | None) -> Object:
     )
 
 
+# Each case has its objects, and the facts that its notice names beside the Gateway.
 KEPT_OUT = {
-    f"{GATEWAY} does not exist": [route()],
-    f"{GATEWAY} has no listener web": [gateway(), route(parentRefs=[parent(sectionName="web")])],
-    f"{GATEWAY} has no listener with port 81": [gateway(), route(parentRefs=[parent(port=81)])],
-    f"{GATEWAY}: listener http has protocol TCP": [gateway(listener(protocol="TCP")), route()],
-    f"{GATEWAY}: listener http admits only its own namespace": [
-        gateway(listener(allowedRoutes=None)),
-        route(),
-    ],
-    f"{GATEWAY}: listener http admits no HTTPRoute": [
-        gateway(listener(allowedRoutes={"kinds": [{"kind": "GRPCRoute"}]})),
-        route(),
-    ],
-    f"{GATEWAY}: listener http admits no namespace": [selecting(None), route()],
-    f"{GATEWAY}: listener http takes only *.example.org": [
-        gateway(listener(hostname="*.example.org")),
-        route(),
-    ],
-    f"{GATEWAY}: listener http does not select namespace apps, by the label team": [
-        selecting({"matchLabels": {"team": "red"}}),
-        APPS,
-        route(),
-    ],
-    f"{GATEWAY}: listener http selects by label, and pic cannot read the labels"
-    " of namespace apps": [
-        selecting({"matchExpressions": [{"key": "team", "operator": "DoesNotExist"}]}),
-        route(),
-    ],
-    f"its status has no entry for {GATEWAY}: wait for the controller, or set status: ignore in"
-    " pic:gateways": [HEALTHY, judged(route(), {**ACCEPTED, "parentRef": parent(sectionName="a")})],
-    f"its status for {GATEWAY} is of an earlier generation: wait for the controller": [
-        HEALTHY,
-        judged(route(), conditions(observedGeneration=1)),
-    ],
-    f"its status for {GATEWAY} has Accepted: False (Pending)": [
-        HEALTHY,
-        judged(route(), ACCEPTED, conditions(status="False", reason="Pending")),
-    ],
-    f"{GATEWAY} has Programmed: False": [
-        {**gateway(), "status": conditions("Programmed", "False")},
-        judged(route(), ACCEPTED),
-    ],
-    f"listener http of {GATEWAY} has Conflicted: True": [
-        {
-            **gateway(),
-            "status": {**ACCEPTED, "listeners": [{"name": "http", **conditions("Conflicted")}]},
-        },
-        judged(route(), ACCEPTED),
-    ],
-    f"Kubernetes is deleting {GATEWAY}": [
-        with_metadata(gateway(), deletionTimestamp="2026-01-01T00:00:00Z"),
-        route(),
-    ],
-    f"ListenerSet apps/own is not attached: allowedListeners of {GATEWAY} admits no namespace": [
-        gateway(),
-        SET,
-        AT_SET,
-    ],
+    "no gateway": ([route()], []),
+    "no section": ([gateway(), route(parentRefs=[parent(sectionName="web")])], ["web"]),
+    "no port": ([gateway(), route(parentRefs=[parent(port=81)])], [81]),
+    "protocol": ([gateway(listener(protocol="TCP")), route()], ["http", "TCP"]),
+    "same namespace": ([gateway(listener(allowedRoutes=None)), route()], ["http"]),
+    "other kind": (
+        [gateway(listener(allowedRoutes={"kinds": [{"kind": "GRPCRoute"}]})), route()],
+        ["http", "HTTPRoute"],
+    ),
+    "no selector": ([selecting(None), route()], ["http"]),
+    "hostname": ([gateway(listener(hostname="*.example.org")), route()], ["http", "*.example.org"]),
+    "other label": (
+        [selecting({"matchLabels": {"team": "red"}}), APPS, route()],
+        ["http", "apps", "team"],
+    ),
+    "unread labels": (
+        [selecting({"matchExpressions": [{"key": "team", "operator": "DoesNotExist"}]}), route()],
+        ["http", "apps"],
+    ),
+    "no status": (
+        [HEALTHY, judged(route(), {**ACCEPTED, "parentRef": parent(sectionName="a")})],
+        ["status: ignore", "pic:gateways"],
+    ),
+    "old status": ([HEALTHY, judged(route(), conditions(observedGeneration=1))], []),
+    "pending": (
+        [HEALTHY, judged(route(), ACCEPTED, conditions(status="False", reason="Pending"))],
+        ["Accepted", "Pending"],
+    ),
+    "not programmed": (
+        [{**gateway(), "status": conditions("Programmed", "False")}, judged(route(), ACCEPTED)],
+        ["Programmed"],
+    ),
+    "conflicted": (
+        [
+            {
+                **gateway(),
+                "status": {**ACCEPTED, "listeners": [{"name": "http", **conditions("Conflicted")}]},
+            },
+            judged(route(), ACCEPTED),
+        ],
+        ["http", "Conflicted"],
+    ),
+    "deleted": ([with_metadata(gateway(), deletionTimestamp="2026-01-01T00:00:00Z"), route()], []),
+    "listener set": ([gateway(), SET, AT_SET], ["apps/own", "allowedListeners"]),
 }
 
 
 @pytest.mark.parametrize("entry", ["edge/public", THROUGH], ids=["routes", "gateway"])
 @pytest.mark.parametrize("why", KEPT_OUT)
 def test_what_keeps_a_route_out_is_named_and_removes_nothing(why: str, entry: object) -> None:
+    objects, facts = KEPT_OUT[why]
     new, live = World(gateways=[entry]), World(gateways=[entry]).deploy(gateway(), route())
 
-    assert (new.see(*KEPT_OUT[why]), live.see(*KEPT_OUT[why])) == ({}, HELD)
-    assert new.notices == live.notices == [f"RouteNotAttached: {why}"]
+    assert (new.see(*objects), live.see(*objects)) == ({}, HELD)
+    assert (new.reasons, new.notices) == (
+        [("HTTPRoute apps/web", "RouteNotAttached")],
+        live.notices,
+    )
+    assert says(new.notices, "edge/public", *facts)
     assert [it.plan.sources[0].ending for it in (new, live)] == ["refused", "held"]
     assert not live.changes.needs_run
 

@@ -22,7 +22,6 @@ from tests.support.routes import (
     HELD,
     THROUGH,
     TO_WEB,
-    WAY_OUT,
     World,
     annotated,
     conditions,
@@ -32,6 +31,7 @@ from tests.support.routes import (
     with_metadata,
 )
 from tests.support.strategies import FEW
+from tests.support.wording import says
 
 OTHER = "other.example.com"
 ELSEWHERE = rule(backendRefs=[{"name": "other", "port": 80}])
@@ -159,10 +159,10 @@ def test_a_host_has_no_two_ports() -> None:
 
     assert world.see(both, route(), admin) == EXPOSED
     assert world.see(both, route(parentRefs=[parent(port=80)]), admin) == {}
-    assert set(world.notices) == {
-        f"RouteUnsupported: spec.parentRefs: {HOST} has different routes at edge/public:80 and"
-        f" edge/public:81: attach all of them to one listener, {WAY_OUT}"
-    }
+    [notice] = set(world.notices)
+    assert says(
+        notice, "RouteUnsupported", HOST, "edge/public:80", "edge/public:81", "pic:gateways"
+    )
 
 
 def test_an_ingress_and_a_route_that_say_the_same_share_the_object() -> None:

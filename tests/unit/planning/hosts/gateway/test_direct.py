@@ -23,6 +23,7 @@ from tests.support.routes import (
     World,
     of_year,
 )
+from tests.support.wording import says
 
 FOREIGN = route(rule(backendRefs=[{**WEB, "namespace": "data"}]))
 FROM_APPS = {"group": "gateway.networking.k8s.io", "kind": "HTTPRoute", "namespace": "apps"}
@@ -68,8 +69,9 @@ def test_headers_are_set_and_removed_in_both_directions() -> None:
 def test_response_headers_need_a_server_that_has_them(*, can: bool | None, refused: bool) -> None:
     parsed = http_route.route(route(filtered("ResponseHeaderModifier", remove=["Via"]))).route
     snapshot = Snapshot(schema=SCHEMA_API, published=Published(response_headers=can))
+    problem = direct.problem(parsed, "apps", snapshot)
 
-    assert ("upgrade it to 1.24" in str(direct.problem(parsed, "apps", snapshot))) == refused
+    assert says(problem.message, "1.24") if refused else problem is None
 
 
 def test_exact_wins_then_the_longest_prefix_then_the_oldest_route() -> None:

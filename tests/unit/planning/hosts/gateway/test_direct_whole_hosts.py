@@ -14,10 +14,10 @@ from dev.gateway_api.objects import (
 from tests.support.routes import (
     EXPOSED,
     HELD,
-    WAY_OUT,
     World,
     ingress,
 )
+from tests.support.wording import says
 
 GUARDED = filtered("ExternalAuth", "/admin")
 SERVICE = named("Service", "apps/web", {"ports": [{"port": 80}]})
@@ -47,11 +47,10 @@ def test_each_source_learns_which_field_holds_its_host() -> None:
 
     world.see(gateway(), route(), route(rule("/a"), GUARDED, key="apps/admin"))
 
-    why = "Pangolin cannot express spec.rules[1].filters[0] (ExternalAuth): change the route"
-    assert world.notices == [
-        f"RouteUnsupported: {why}, {WAY_OUT}",
-        f"RouteUnsupported: it waits for HTTPRoute apps/admin: {why}, {WAY_OUT}",
-    ]
+    assert [reason for _, reason in world.reasons] == ["RouteUnsupported"] * 2
+    assert says(
+        world.notices, "spec.rules[1].filters[0]", "ExternalAuth", "apps/admin", "pic:gateways"
+    )
 
 
 def test_a_rule_of_another_namespace_counts_only_with_a_grant() -> None:

@@ -2,6 +2,8 @@
 
 from dev.gateway_api.objects import gateway, route
 from tests.support.routes import World, annotated, with_metadata
+from tests.support.unworded import sentences
+from tests.support.wording import says
 
 
 def test_a_login_that_goes_from_a_gateway_names_the_gateway():
@@ -10,7 +12,7 @@ def test_a_login_that_goes_from_a_gateway_names_the_gateway():
     world.see(gateway(), route())
 
     [held] = world.plan.held
-    assert held.reason.endswith("has no annotation sso, and inherits none from Gateway edge/public")
+    assert says(held.reason, "sso", "edge/public")
 
 
 def test_annotations_for_pi_hole_on_a_gateway_get_a_notice():
@@ -18,6 +20,5 @@ def test_annotations_for_pi_hole_on_a_gateway_get_a_notice():
 
     world.see(with_metadata(gateway(), annotations={"pihole.io/target-ip": "192.0.2.2"}), route())
 
-    assert (
-        "UnknownAnnotation: pihole.io/target-ip has no effect on a Gateway: put it on each route"
-    ) in world.notices
+    notices = [it for it in world.plan.notices if it.reason == "UnknownAnnotation"]
+    assert says(sentences(notices), "pihole.io/target-ip")

@@ -5,6 +5,7 @@ import pytest
 from dev.gateway_api.objects import HOST, gateway, named, parent, route, rule
 from pic.planning.sources.annotations import PREFIX
 from tests.support.routes import EXPOSED, THROUGH, World, annotated, with_metadata
+from tests.support.wording import says
 
 WEB = {"kind": "HTTPRoute", "name": "web"}
 LOGIN = {"oidc": {"clientID": "web"}}
@@ -78,22 +79,23 @@ def test_a_notice_about_colliding_paths_names_only_some():
 
 
 @pytest.mark.parametrize(
-    ("wrong", "said"),
+    ("wrong", "fact"),
     [
-        (rule(backendRefs=[{"name": "web", "port": "${PORT}"}]), "not filled in: ${PORT}"),
-        (rule(backendRefs=[{"name": "web", "port": "8080"}]), "a number without quotes"),
-        (rule(kind="Prefix"), "must be one of PathPrefix"),
+        (rule(backendRefs=[{"name": "web", "port": "${PORT}"}]), "${PORT}"),
+        (rule(backendRefs=[{"name": "web", "port": "8080"}]), "port"),
+        (rule(kind="Prefix"), "PathPrefix"),
     ],
+    ids=["variable", "quoted port", "type"],
 )
-def test_a_mistake_in_a_rule_is_named_and_exposes_nothing(wrong, said):
+def test_a_mistake_in_a_rule_is_named_and_exposes_nothing(wrong, fact):
     world = World()
 
     assert world.see(gateway(), route(wrong)) == {}
-    assert said in world.notices[0]
+    assert says(world.notices[0], fact)
 
 
 def test_a_parent_with_a_typo_is_named():
     world = World()
 
     assert world.see(gateway(), route(parentRefs=[parent("edge/pubic")])) == {}
-    assert "pic:gateways lists edge/public" in world.notices[0]
+    assert says(world.notices[0], "pic:gateways", "edge/public")

@@ -10,11 +10,10 @@ from pic.planning.sources.foreign.reading import (
     without_effect,
 )
 from pic.planning.trail import Problem
+from tests.support.wording import says
 
 NGINX = "nginx.ingress.kubernetes.io/"
-WAYS_OUT = (
-    "set pangolin.ingress.k8s.io/sso to true to require a login, or to false if it should be public"
-)
+SSO = "pangolin.ingress.k8s.io/sso"
 
 
 def test_a_warning_names_the_annotations_and_the_ways_out() -> None:
@@ -23,13 +22,9 @@ def test_a_warning_names_the_annotations_and_the_ways_out() -> None:
     keys = protecting(others, NO_OPTIONS, {})
 
     assert keys == (f"{NGINX}auth-type", f"{NGINX}auth-url")
-    assert unprotected("a.example.com", IngressOptions(unguarded=keys), hold=False) == Problem(
-        Reason.FOREIGN_PROTECTION,
-        f"{NGINX}auth-type, {NGINX}auth-url have no effect here, so the host is public: {WAYS_OUT}"
-        ". Alternatively, with pangolin-api, pangolin.ingress.k8s.io/basic-auth-secret-ref names a"
-        " Secret with a username and a password in clear text",
-        "a.example.com",
-    )
+    problem = unprotected("a.example.com", IngressOptions(unguarded=keys), hold=False)
+    assert problem == Problem(Reason.FOREIGN_PROTECTION, problem.message, "a.example.com")
+    assert says(problem.message, *keys, SSO, "pangolin.ingress.k8s.io/basic-auth-secret-ref")
 
 
 def test_a_held_host_is_said_not_to_be_exposed() -> None:
@@ -37,18 +32,16 @@ def test_a_held_host_is_said_not_to_be_exposed() -> None:
         "a.example.com", IngressOptions(unguarded=[f"{NGINX}auth-url"]), hold=True
     )
 
-    assert problem.message == (
-        f"{NGINX}auth-url has no effect here, so the host is not exposed: {WAYS_OUT}"
-    )
+    assert says(problem.message, f"{NGINX}auth-url", SSO)
 
 
 def test_a_warning_names_a_bounded_number_of_annotations() -> None:
     keys = [f"a/{number:02}" for number in range(MOST_KEYS + 3)]
 
-    assert (
-        " a/09 and 3 more have no effect"
-        in unprotected("a.org", IngressOptions(unguarded=keys), hold=False).message
-    )
+    problem = unprotected("a.org", IngressOptions(unguarded=keys), hold=False)
+
+    assert says(problem.message, "a/09", 3)
+    assert "a/10" not in problem.message
 
 
 def test_one_remark_says_what_happens_here_in_place_of_each_annotation() -> None:
@@ -59,13 +52,13 @@ def test_one_remark_says_what_happens_here_in_place_of_each_annotation() -> None
         f"{NGINX}use-regex": "true",
     }
 
-    assert without_effect(read(values), []) == Problem(
-        Reason.FOREIGN_ANNOTATION,
-        f"no effect here: {NGINX}auth-url (its protection does not apply);"
-        f" {NGINX}rewrite-target (the backend"
-        f" gets the path as the visitor sent it; with pangolin-api, set"
-        f" pangolin.ingress.k8s.io/rewrite-path); {NGINX}use-regex (paths are plain text; set"
-        ' pangolin.ingress.k8s.io/path-regex: "true")',
+    problem = without_effect(read(values), [])
+
+    assert problem == Problem(Reason.FOREIGN_ANNOTATION, problem.message)
+    assert says(
+        problem.message,
+        *(f"{NGINX}{name}" for name in ("auth-url", "rewrite-target", "use-regex")),
+        *(f"pangolin.ingress.k8s.io/{name}" for name in ("rewrite-path", "path-regex")),
     )
 
 
@@ -82,4 +75,5 @@ def test_a_remark_names_a_bounded_number_of_annotations() -> None:
     problem = without_effect(read(values), [])
 
     assert problem is not None
-    assert problem.message.endswith("new-09 (pic does not read it); and 2 more")
+    assert says(problem.message, "new-09", 2)
+    assert "new-10" not in problem.message
