@@ -1,5 +1,7 @@
 """Tests how a snapshot is built from raw objects."""
 
+from dataclasses import replace
+
 from pic.core.json_values import Raw
 from pic.model.ingress import Deletion, Ingress, Namespace, Service
 from pic.model.names import STACK_LABEL, derived_uid
@@ -7,6 +9,7 @@ from pic.model.plan import LiveResource, Snapshot, Unreadable
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.pangolin import SCHEMA_TARGET, SCHEMA_TARGETS
+from tests.support.wording import says
 
 NETWORKING = "networking.k8s.io/v1"
 PANGOLIN = "tunnel.pangolin.io/v1alpha1"
@@ -72,30 +75,14 @@ def test_a_malformed_object_is_reported_with_everything_known_about_it() -> None
         "IngressClass": [{"metadata": {"name": "X"}}],
     }
 
-    assert assemble.snapshot(RawSnapshot(malformed)).unreadable == (
-        Unreadable(
-            "Ingress",
-            "prod",
-            "web",
-            "spec is a number, not a map",
-            uid="u",
-            created="2025-01-01T00:00:00+00:00",
-        ),
-        Unreadable(
-            "Ingress",
-            "default",
-            "",
-            "metadata is a number, not a map",
-            uid=derived_uid("Ingress", "default", ""),
-        ),
-        Unreadable(
-            "IngressClass",
-            "",
-            "X",
-            "metadata.name 'X' is not a legal name: it contains 'X'",
-            uid=derived_uid("IngressClass", "", "X"),
-        ),
-    )
+    unreadable = assemble.snapshot(RawSnapshot(malformed)).unreadable
+
+    assert [replace(it, problem="") for it in unreadable] == [
+        Unreadable("Ingress", "prod", "web", "", uid="u", created="2025-01-01T00:00:00+00:00"),
+        Unreadable("Ingress", "default", "", "", uid=derived_uid("Ingress", "default", "")),
+        Unreadable("IngressClass", "", "X", "", uid=derived_uid("IngressClass", "", "X")),
+    ]
+    assert says([it.problem for it in unreadable], "spec", "metadata", "metadata.name", "'X'")
 
 
 def test_everything_in_a_namespace_that_is_being_deleted_is_being_deleted_too() -> None:

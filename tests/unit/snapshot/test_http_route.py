@@ -18,6 +18,7 @@ from tests.support.planted import TOKEN
 from tests.support.routes import (
     World,
 )
+from tests.support.wording import says
 
 HEADERS, MODIFIER = "RequestHeaderModifier", "filters[0].requestHeaderModifier"
 PREFIX = {"type": "ReplacePrefixMatch", "replacePrefixMatch": "/x"}
@@ -28,58 +29,63 @@ def setting(*pairs: tuple[str, str]) -> Object:
 
 
 @pytest.mark.parametrize(
-    ("body", "field"),
+    ("body", "field", "detail"),
     [
-        (rule(authorization={"a": 1}), "authorization"),
-        (rule(matches=[{"cookies": [1]}]), "matches[0].cookies"),
-        (rule(kind="Glob"), "matches[0].path.type"),
-        (rule(backendRefs=[{**WEB, "weight": "1"}]), "backendRefs[0].weight"),
-        (rule(backendRefs=[WEB, WEB, {**WEB, "port": 81}]), "backendRefs (unequal weights)"),
-        (rule(backendRefs=[{**WEB, "group": "x"}]), "backendRefs[0].kind (Service.x)"),
-        ({**filtered("URLRewrite", path=PREFIX), **rule("/a", "Exact")}, "matches[0].path.type"),
+        (rule(authorization={"a": 1}), "authorization", ""),
+        (rule(matches=[{"cookies": [1]}]), "matches[0].cookies", ""),
+        (rule(kind="Glob"), "matches[0].path.type", ""),
+        (rule(backendRefs=[{**WEB, "weight": "1"}]), "backendRefs[0].weight", ""),
+        (rule(backendRefs=[WEB, WEB, {**WEB, "port": 81}]), "backendRefs", ""),
+        (rule(backendRefs=[{**WEB, "group": "x"}]), "backendRefs[0].kind", "Service.x"),
+        (
+            {**filtered("URLRewrite", path=PREFIX), **rule("/a", "Exact")},
+            *("matches[0].path.type", ""),
+        ),
         (
             filtered("URLRewrite", path={**PREFIX, "replacePrefixMatch": "/$1"}),
-            "filters[0].urlRewrite.path",
+            *("filters[0].urlRewrite.path", ""),
         ),
-        (filtered("URLRewrite", hostname="a b"), "filters[0].urlRewrite.hostname"),
-        (filtered("RequestRedirect", scheme="https", port=8443), "filters[0] (RequestRedirect)"),
+        (filtered("URLRewrite", hostname="a b"), "filters[0].urlRewrite.hostname", ""),
+        (filtered("RequestRedirect", scheme="https", port=8443), "filters[0]", "RequestRedirect"),
         (
             filtered("RequestRedirect", scheme="https", hostname="a.org"),
-            "filters[0] (RequestRedirect)",
+            *("filters[0]", "RequestRedirect"),
         ),
-        (setting(("Host", "a")), f"{MODIFIER} (header Host)"),
-        (setting(("A", "{{x}}")), f"{MODIFIER} (header A)"),
-        (setting(("A", "a\nb")), f"{MODIFIER} (header A)"),
-        (filtered(HEADERS, remove=["host"]), f"{MODIFIER} (header host)"),
-        (filtered(HEADERS, remove=["A: b"]), f"{MODIFIER} (header A: b)"),
-        (
-            filtered(HEADERS, set=[{"name": "A", "value": "b"}], remove=["a"]),
-            f"{MODIFIER} (header A)",
-        ),
+        (setting(("Host", "a")), MODIFIER, "Host"),
+        (setting(("A", "{{x}}")), MODIFIER, "A"),
+        (setting(("A", "a\nb")), MODIFIER, "A"),
+        (filtered(HEADERS, remove=["host"]), MODIFIER, "host"),
+        (filtered(HEADERS, remove=["A: b"]), MODIFIER, "A: b"),
+        (filtered(HEADERS, set=[{"name": "A", "value": "b"}], remove=["a"]), MODIFIER, "A"),
         (
             rule(filters=[*setting(("A", "b"))["filters"], *setting(("B", "c"))["filters"]]),
-            f"filters[1] (a second {HEADERS})",
+            *("filters[1]", HEADERS),
         ),
         # As snapshot files of earlier releases have them.
-        (filtered(HEADERS, remove=True), f"{MODIFIER}.remove"),
-        (rule(filters=[{"type": "ResponseHeaderModifier"}]), "filters[0] (ResponseHeaderModifier)"),
+        (filtered(HEADERS, remove=True), f"{MODIFIER}.remove", ""),
+        (
+            rule(filters=[{"type": "ResponseHeaderModifier"}]),
+            *("filters[0]", "ResponseHeaderModifier"),
+        ),
     ],
 )
-def test_a_field_that_does_not_fit_is_named(body: Object, field: str) -> None:
+def test_a_field_that_does_not_fit_is_named(body: Object, field: str, detail: str) -> None:
     parsed = http_route.route(route(body)).route
 
     assert parsed
-    assert parsed.rules[0].unsupported == (f"spec.rules[0].{field}",)
+    [unsupported] = parsed.rules[0].unsupported
+    assert unsupported.split()[0] == f"spec.rules[0].{field}"
+    assert says(unsupported, detail)
 
 
 @pytest.mark.parametrize(
-    ("body", "problem"),
+    ("body", "facts"),
     [
-        (route(parentRefs=[parent(port="80")]), "the port '80' of a parentRef is not a number"),
-        (route(rule(matches=[1])), "spec.rules[0].matches[0] is a number, not a map"),
+        (route(parentRefs=[parent(port="80")]), ["port", 80, "parentRef"]),
+        (route(rule(matches=[1])), ["spec.rules[0].matches[0]"]),
         (
             gateway(listener(allowedRoutes={"namespaces": {"from": "all"}})),
-            "namespaces.from 'all' is not one of All, Same, Selector, None",
+            ["namespaces.from", "'all'", "All", "Same", "Selector", "None"],
         ),
         (
             gateway(
@@ -87,14 +93,15 @@ def test_a_field_that_does_not_fit_is_named(body: Object, field: str) -> None:
                     "namespaces": {"from": "Selector", "selector": {"matchExpressions": [{}]}}
                 }
             ),
-            "operator '' is not one of In, NotIn, Exists, DoesNotExist",
+            ["operator", "In", "NotIn", "Exists", "DoesNotExist"],
         ),
     ],
 )
-def test_what_the_api_server_would_refuse_is_unreadable(body: Object, problem: str) -> None:
+def test_what_the_api_server_would_refuse_is_unreadable(body: Object, facts: list[object]) -> None:
     world = World()
 
-    assert (world.see(body), world.notices) == ({}, [f"InvalidObject: {problem}"])
+    assert (world.see(body), [reason for _, reason in world.reasons]) == ({}, ["InvalidObject"])
+    assert says(world.notices, *facts)
 
 
 def test_a_snapshot_file_has_no_value_that_planning_does_not_need() -> None:

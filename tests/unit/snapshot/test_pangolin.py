@@ -11,6 +11,7 @@ from pic.model.ingress import Owner
 from pic.model.operators import Schema
 from pic.model.plan import HttpConfig, LiveResource, Spec, Target, TunnelRef
 from pic.snapshot import pangolin
+from tests.support.wording import says
 
 CRDS = Path(__file__).parents[3] / "dev" / "crds"
 
@@ -170,5 +171,7 @@ def test_without_a_required_subdomain_the_crd_allows_apex_hosts() -> None:
     "versions", [[], [{"name": "v1alpha1", "served": False}], [{"name": "v2"}]]
 )
 def test_a_crd_without_our_version_is_an_error(versions: list[Raw]) -> None:
-    with pytest.raises(ClusterError, match="does not serve v1alpha1: install"):
+    with pytest.raises(ClusterError) as raised:
         pangolin.crd_schema({"spec": {"versions": versions}})
+
+    assert says(raised.value, "v1alpha1")

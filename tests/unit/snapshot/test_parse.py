@@ -22,6 +22,7 @@ from pic.model.ingress import (
 from pic.model.names import derived_uid
 from pic.model.operators import Organization, Tunnel
 from pic.snapshot import parse
+from tests.support.wording import says
 
 NAMED = {"metadata": {"name": "web", "namespace": "prod"}}
 
@@ -143,76 +144,55 @@ def test_a_backend_is_parsed_from_either_version(
 
 
 @pytest.mark.parametrize(
-    ("reader", "body", "problem"),
+    ("reader", "body", "facts"),
     [
-        (parse.ingress, {}, "metadata.name is missing"),
-        (
-            parse.ingress,
-            {"metadata": {"name": "$(APP)"}},
-            "metadata.name '$(APP)' is not a legal name: variable not filled in: $(APP)",
-        ),
-        (
-            parse.ingress,
-            {"metadata": {"name": "Web"}},
-            "metadata.name 'Web' is not a legal name: it contains 'W'",
-        ),
-        (parse.ingress, {"metadata": {"name": "-a"}}, "metadata.name '-a' is not a legal name"),
-        (parse.ingress, {"metadata": {"name": 7}}, "metadata.name '7' is not a legal name"),
-        (parse.ingress, {"metadata": []}, "metadata is a list, not a map"),
+        (parse.ingress, {}, ["metadata.name"]),
+        (parse.ingress, {"metadata": {"name": "$(APP)"}}, ["metadata.name", "$(APP)"]),
+        (parse.ingress, {"metadata": {"name": "Web"}}, ["metadata.name", "Web", "'W'"]),
+        (parse.ingress, {"metadata": {"name": "-a"}}, ["metadata.name", "-a"]),
+        (parse.ingress, {"metadata": {"name": 7}}, ["metadata.name", 7]),
+        (parse.ingress, {"metadata": []}, ["metadata"]),
         (
             parse.ingress,
             {"metadata": {"name": "web", "namespace": "a.b"}},
-            "metadata.namespace 'a.b' is not a legal name: it contains '.'",
+            ["metadata.namespace", "a.b", "'.'"],
         ),
-        (
-            parse.ingress,
-            {"metadata": {"name": "web", "namespace": ["a"]}},
-            "metadata.namespace '(a list)' is not a legal name",
-        ),
-        (parse.ingress, with_spec("x"), "spec is text, not a map"),
-        (parse.ingress, with_spec({"rules": {}}), "spec.rules is a map, not a list"),
-        (parse.ingress, with_spec({"rules": [True]}), "spec.rules[0] is a boolean, not a map"),
+        (parse.ingress, {"metadata": {"name": "web", "namespace": ["a"]}}, ["metadata.namespace"]),
+        (parse.ingress, with_spec("x"), ["spec"]),
+        (parse.ingress, with_spec({"rules": {}}), ["spec.rules"]),
+        (parse.ingress, with_spec({"rules": [True]}), ["spec.rules[0]"]),
         (
             parse.ingress,
             with_spec({"rules": [{"http": {"paths": 3}}]}),
-            "spec.rules[0].http.paths is a number, not a list",
+            ["spec.rules[0].http.paths"],
         ),
         (
             parse.ingress,
             with_path({"pathType": "prefix"}),
-            "spec.rules[0].http.paths[0].pathType 'prefix' is not one of Exact,"
-            " ImplementationSpecific, Prefix",
+            ["spec.rules[0].http.paths[0].pathType", "prefix", *PathType],
         ),
         (
             parse.ingress,
             with_path({"backend": {"service": {"name": "web", "port": 80}}}),
-            "spec.rules[0].http.paths[0].backend.service.port is a number, not a map",
+            ["spec.rules[0].http.paths[0].backend.service.port"],
         ),
-        (
-            parse.service,
-            with_spec({"ports": [{"port": None}]}),
-            "spec.ports[0].port '' is not a number",
-        ),
-        (parse.tunnel, with_spec(7), "spec is a number, not a map"),
-        (
-            parse.organization,
-            {**NAMED, "status": {"domains": ["x"]}},
-            "status.domains[0] is text, not a map",
-        ),
+        (parse.service, with_spec({"ports": [{"port": None}]}), ["spec.ports[0].port"]),
+        (parse.tunnel, with_spec(7), ["spec"]),
+        (parse.organization, {**NAMED, "status": {"domains": ["x"]}}, ["status.domains[0]"]),
         (
             parse.ingress_class,
             {"metadata": {"name": "x", "annotations": 1}},
-            "metadata.annotations is a number, not a map",
+            ["metadata.annotations"],
         ),
     ],
 )
 def test_the_error_for_a_wrong_type_names_the_field(
-    reader: Callable[[Raw], object], body: Raw, problem: str
+    reader: Callable[[Raw], object], body: Raw, facts: list[object]
 ) -> None:
     with pytest.raises(MalformedError) as caught:
         reader(body)
 
-    assert str(caught.value) == problem
+    assert says(caught.value, *facts)
 
 
 @pytest.mark.parametrize(

@@ -5,41 +5,37 @@ import pytest
 from pic.core.json_values import MalformedError
 from pic.model.ingress import ServiceBackend
 from pic.snapshot import parse
+from tests.support.wording import says
 
 NAMED = {"metadata": {"name": "web", "namespace": "prod"}}
 V1 = "networking.k8s.io/v1"
 PLACE = "spec.rules[0].http.paths[0].backend"
+NEW_FIELDS = ("service.name", "service.port.number")
 
 
 @pytest.mark.parametrize(
-    ("spec", "problem"),
+    ("spec", "facts"),
     [
         (
             {"rules": [{"http": {"paths": [{"backend": {"serviceName": "a"}}]}}]},
-            f"{PLACE} has serviceName, which {V1} does not have: write service.name and"
-            " service.port.number",
+            [PLACE, "serviceName", *NEW_FIELDS],
         ),
         (
             {"rules": [{"http": {"paths": [{"backend": {"servicePort": 80}}]}}]},
-            f"{PLACE} has servicePort, which {V1} does not have: write service.name and"
-            " service.port.number",
+            [PLACE, "servicePort", *NEW_FIELDS],
         ),
-        (
-            {"backend": {"serviceName": "a", "servicePort": 80}},
-            f"spec has backend, which {V1} does not have: write spec.defaultBackend",
-        ),
+        ({"backend": {"serviceName": "a", "servicePort": 80}}, ["backend", "spec.defaultBackend"]),
         (
             {"defaultBackend": {"serviceName": "a", "servicePort": 80}},
-            f"spec.defaultBackend has serviceName, which {V1} does not have: write service.name and"
-            " service.port.number",
+            ["spec.defaultBackend", "serviceName", *NEW_FIELDS],
         ),
     ],
 )
-def test_v1_with_fields_of_v1beta1_is_malformed(spec: object, problem: str) -> None:
+def test_v1_with_fields_of_v1beta1_is_malformed(spec: object, facts: list[str]) -> None:
     with pytest.raises(MalformedError) as caught:
         parse.ingress({"apiVersion": V1, **NAMED, "spec": spec})
 
-    assert str(caught.value) == problem
+    assert says(caught.value, V1, *facts)
 
 
 def test_v1_prefers_its_own_fields() -> None:

@@ -24,6 +24,7 @@ from pic.model.resource_id import ResourceId
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import pangolin, snapshot_file
 from pic.snapshot.assemble import RawSnapshot
+from tests.support.wording import says
 
 SETTINGS = Settings(targets=(TargetName.PANGOLIN_API,))
 OURS = PublicResource(
@@ -99,19 +100,19 @@ def changed(**changes: Any) -> str:
 
 
 @pytest.mark.parametrize(
-    ("changes", "problem"),
+    ("changes", "field"),
     [
-        ({"sites": [[1]]}, "sites has a row that is too short"),
-        ({"domains": {}}, "domains is a map, not a list"),
-        ({"resources": [{"id": "x"}]}, "an id is not a number"),
-        ({"silent": []}, "silent is a list, not a map"),
+        ({"sites": [[1]]}, "sites"),
+        ({"domains": {}}, "domains"),
+        ({"resources": [{"id": "x"}]}, "id"),
+        ({"silent": []}, "silent"),
     ],
 )
-def test_a_file_of_another_shape_is_refused(changes: dict[str, object], problem: str) -> None:
+def test_a_file_of_another_shape_is_refused(changes: dict[str, object], field: str) -> None:
     with pytest.raises(ManifestError) as caught:
         read(changed(**changes))
 
-    assert f"pangolin cannot be read: {problem}" in str(caught.value)
+    assert says(caught.value, "pangolin", field)
 
 
 def test_a_file_for_other_targets_is_refused(tmp_path: Path) -> None:
@@ -119,8 +120,8 @@ def test_a_file_for_other_targets_is_refused(tmp_path: Path) -> None:
     with_pihole = replace(SETTINGS, targets=(TargetName.PIHOLE,))
     with pytest.raises(ManifestError) as caught:
         read(snapshot_file.render(RAW, SETTINGS), with_pihole)
-    assert "also has the contents of Pangolin" in str(caught.value)
+    assert says(caught.value, "Pangolin")
 
     with pytest.raises(ManifestError) as caught:
         read(snapshot_file.render(RAW, with_pihole), SETTINGS)
-    assert "lacks the contents of Pangolin" in str(caught.value)
+    assert says(caught.value, "Pangolin")

@@ -15,9 +15,10 @@ from pic.settings.parse import ResourceSchema, Settings, TargetName
 from pic.snapshot import snapshot_file
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.pangolin import SCHEMA_TARGET, SCHEMA_TARGETS
+from tests.support.wording import says
 
 AUTO = Settings()
-NEXT_STEP = "run pic snapshot --out FILE to write a new one"
+NEXT_STEP = "pic snapshot --out FILE"
 
 
 def written_and_read(raw: RawSnapshot, settings: Settings) -> RawSnapshot:
@@ -135,61 +136,50 @@ def test_a_written_file_can_be_read(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("content", "message"),
+    ("content", "place"),
     [
-        (b"", f":1: the file is not JSON, or it was cut off; {NEXT_STEP}"),
-        (b'{"kind":\n"pic', f":2: the file is not JSON, or it was cut off; {NEXT_STEP}"),
-        (b"\xff\xfe\xff", f": the file is not JSON; {NEXT_STEP}"),
-        (b"[" * 200_000, f": the file is not JSON; {NEXT_STEP}"),
-        (b"3", f": the file is not a snapshot of pic; {NEXT_STEP}"),
-        (b'{"kind": "List"}', f": the file is not a snapshot of pic; {NEXT_STEP}"),
-        (
-            b'{"kind": "pic snapshot"}',
-            f": the file has version null, but pic reads 1; {NEXT_STEP}",
-        ),
+        (b"", "snap.json:1"),
+        (b'{"kind":\n"pic', "snap.json:2"),
+        (b"\xff\xfe\xff", "snap.json"),
+        (b"[" * 200_000, "snap.json"),
+        (b"3", "snap.json"),
+        (b'{"kind": "List"}', "snap.json"),
+        (b'{"kind": "pic snapshot"}', "snap.json"),
     ],
+    ids=["empty", "cut", "binary", "deep", "number", "other kind", "no version"],
 )
 def test_a_file_that_is_not_a_snapshot_is_refused(
-    tmp_path: Path, content: bytes, message: str
+    tmp_path: Path, content: bytes, place: str
 ) -> None:
-    assert problem(tmp_path, content) == f"snap.json{message}"
+    assert says(problem(tmp_path, content), place, NEXT_STEP)
 
 
-KINDS = (
-    "ConfigMap, Ingress, HTTPRoute, Gateway, ListenerSet, ReferenceGrant, SecurityPolicy,"
-    " IngressClass, Service, Namespace, PangolinTunnel, PangolinOrganization, PangolinResource"
-)
-FLAGS = "singleTarget, subdomainOptional, tunnelNamespace, protection"
+KINDS = ("objects", "ConfigMap", "Ingress", "HTTPRoute", "Service", "PangolinResource")
+FLAGS = ("schema", "singleTarget", "subdomainOptional", "tunnelNamespace", "protection")
 
 
 @pytest.mark.parametrize(
-    ("part", "message"),
+    ("part", "facts"),
     [
-        ({"version": 2}, "the file has version 2, but pic reads 1"),
-        ({"clusterId": 3}, "clusterId is not text"),
-        ({"listings": None}, "listings is not a list of texts"),
-        ({"listings": [3]}, "listings is not a list of texts"),
-        ({"schema": None}, f"schema is not a map with {FLAGS}"),
-        (
-            {"schema": {**HEAD["schema"], "protection": 1}},
-            f"schema is not a map with {FLAGS}, domainId",
-        ),
-        (
-            {"schema": {**HEAD["schema"], "domainId": None}},
-            f"schema is not a map with {FLAGS}, domainId",
-        ),
-        ({"objects": None}, f"objects is not a map of lists of {KINDS}"),
-        ({"objects": {"Secret": []}}, f"objects is not a map of lists of {KINDS}"),
-        ({"objects": {"Service": {}}}, f"objects is not a map of lists of {KINDS}"),
-        ({"objects": {"Service": [3]}}, f"objects is not a map of lists of {KINDS}"),
+        ({"version": 2}, [2, 1]),
+        ({"clusterId": 3}, ["clusterId"]),
+        ({"listings": None}, ["listings"]),
+        ({"listings": [3]}, ["listings"]),
+        ({"schema": None}, FLAGS),
+        ({"schema": {**HEAD["schema"], "protection": 1}}, [*FLAGS, "domainId"]),
+        ({"schema": {**HEAD["schema"], "domainId": None}}, [*FLAGS, "domainId"]),
+        ({"objects": None}, KINDS),
+        ({"objects": {"Secret": []}}, KINDS),
+        ({"objects": {"Service": {}}}, KINDS),
+        ({"objects": {"Service": [3]}}, KINDS),
     ],
 )
 def test_a_malformed_snapshot_is_refused(
-    tmp_path: Path, part: dict[str, object], message: str
+    tmp_path: Path, part: dict[str, object], facts: list[object]
 ) -> None:
     content = json.dumps({**HEAD, "objects": {}, **part}).encode()
 
-    assert problem(tmp_path, content) == f"snap.json: {message}; {NEXT_STEP}"
+    assert says(problem(tmp_path, content), "snap.json", *facts, NEXT_STEP)
 
 
 def test_a_snapshot_of_an_earlier_version_can_be_read() -> None:
@@ -204,11 +194,10 @@ def test_a_snapshot_for_other_settings_is_refused(tmp_path: Path) -> None:
 
     other = Settings(namespaces=("bb",), ingress_classes=("",))
 
-    assert problem(tmp_path, content, other) == (
-        "snap.json: the file was written for other settings: it lacks"
-        " ingressclasses.networking.k8s.io, lacks ingresses.networking.k8s.io in bb,"
-        " lacks services in bb,"
-        f" also has ingresses.networking.k8s.io, also has services; {NEXT_STEP}"
+    assert says(
+        problem(tmp_path, content, other),
+        *("snap.json", "ingressclasses.networking.k8s.io", "ingresses.networking.k8s.io in bb"),
+        *("services in bb", NEXT_STEP),
     )
 
 
@@ -256,14 +245,14 @@ def test_the_error_for_an_unreadable_file_names_the_command_that_writes_one() ->
     with pytest.raises(ManifestError) as caught:
         snapshot_file.read("/nowhere", AUTO, io.BytesIO())
 
-    assert str(caught.value) == f"/nowhere: cannot be read: No such file or directory; {NEXT_STEP}"
+    assert says(caught.value, "/nowhere", "No such file", NEXT_STEP)
 
 
 def test_a_file_that_cannot_be_written_is_an_error() -> None:
     with pytest.raises(SettingsError) as caught:
         snapshot_file.write("{}", Path("/nowhere/at/all"))
 
-    assert str(caught.value) == "/nowhere/at/all cannot be written: No such file or directory"
+    assert says(caught.value, "/nowhere/at/all", "No such file")
 
 
 def test_a_snapshot_file_has_the_time_of_its_reading_and_the_phases_of_namespaces() -> None:

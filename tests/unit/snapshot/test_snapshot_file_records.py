@@ -15,9 +15,11 @@ from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import assemble, snapshot_file
 from pic.snapshot.assemble import RawSnapshot
+from tests.support.wording import says
 
 PIHOLE = Settings(targets=(TargetName.PIHOLE,), pihole_target_ip="192.0.2.1")
-NEXT_STEP = "run pic snapshot --out FILE to write a new one"
+NEXT_STEP = "pic snapshot --out FILE"
+FIELDS = ("records", "host", "ip", "ours", "alone")
 INGRESS = {
     "metadata": {"name": "web", "namespace": "lab", "annotations": {"pihole.io/register": "true"}},
     "spec": {"rules": [{"host": "Web.lan"}]},
@@ -100,32 +102,26 @@ def problem(document: object, settings: Settings = PIHOLE) -> str:
 def test_a_file_without_records_is_refused_when_pihole_is_a_target() -> None:
     document = {key: value for key, value in written().items() if key != "records"}
 
-    assert problem(document) == (
-        "stdin: the file was written for other settings: it lacks the records of Pi-hole;"
-        f" {NEXT_STEP}"
-    )
+    assert says(problem(document), "stdin", "Pi-hole", NEXT_STEP)
 
 
 def test_a_file_with_records_is_refused_when_pihole_is_no_target() -> None:
-    assert "also has the records of Pi-hole" in problem(written(), Settings())
+    assert says(problem(written(), Settings()), "Pi-hole")
 
 
 @pytest.mark.parametrize(
-    ("parts", "message"),
+    ("parts", "facts"),
     [
-        ({"records": {}}, "records is not a list of maps with host, ip, ours, alone"),
-        ({"records": [3]}, "records is not a list of maps with host, ip, ours, alone"),
-        ({"records": [{"host": "a"}]}, "records is not a list of maps with host, ip, ours, alone"),
-        (
-            {"records": [{"host": "a", "ip": 1, "ours": True, "alone": True}]},
-            "records contains a value of the wrong type",
-        ),
-        ({"unanswered": 3}, "unanswered is not a map with url, problem"),
-        ({"unanswered": {"url": "u"}}, "unanswered is not a map with url, problem"),
+        ({"records": {}}, FIELDS),
+        ({"records": [3]}, FIELDS),
+        ({"records": [{"host": "a"}]}, FIELDS),
+        ({"records": [{"host": "a", "ip": 1, "ours": True, "alone": True}]}, ["records"]),
+        ({"unanswered": 3}, ["unanswered", "url", "problem"]),
+        ({"unanswered": {"url": "u"}}, ["unanswered", "url", "problem"]),
     ],
 )
-def test_malformed_records_are_refused(parts: dict[str, object], message: str) -> None:
-    assert problem(written(**parts)) == f"stdin: {message}; {NEXT_STEP}"
+def test_malformed_records_are_refused(parts: dict[str, object], facts: list[str]) -> None:
+    assert says(problem(written(**parts)), "stdin", *facts, NEXT_STEP)
 
 
 def test_a_file_contains_what_answers_for_requested_hosts() -> None:
@@ -142,15 +138,15 @@ def test_a_file_contains_which_other_pic_made_a_record() -> None:
 
 
 @pytest.mark.parametrize(
-    ("change", "expected"),
+    ("change", "field"),
     [
-        ({"shadows": ["nas"]}, "shadows is not a map of texts"),
-        ({"shadows": {"web.lan": 3}}, "shadows is not a map of texts"),
+        ({"shadows": ["nas"]}, "shadows"),
+        ({"shadows": {"web.lan": 3}}, "shadows"),
         (
             {"records": [{"host": "a", "ip": "b", "ours": True, "alone": True, "maker": "me"}]},
-            "records contains an unknown maker",
+            "maker",
         ),
     ],
 )
-def test_other_shadows_and_makers_are_refused(change: dict[str, Any], expected: str) -> None:
-    assert expected in problem({**written(), **change})
+def test_other_shadows_and_makers_are_refused(change: dict[str, Any], field: str) -> None:
+    assert says(problem({**written(), **change}), field)

@@ -7,8 +7,7 @@ from pathlib import Path
 import pytest
 
 from pic.snapshot.files.bounded_reading import MIB, read_file, read_stream
-
-IRREGULAR = "it is not a regular file; pass the content as standard input"
+from tests.support.wording import says
 
 
 class Endless(io.RawIOBase):
@@ -37,14 +36,16 @@ def test_a_larger_file_is_refused(tmp_path: Path) -> None:
     (tmp_path / "a").write_bytes(b"")
     os.truncate(tmp_path / "a", MIB + 1)
 
-    with pytest.raises(OSError, match="it is larger than 1 MiB"):
+    with pytest.raises(OSError, match="MiB") as raised:
         read_file(str(tmp_path / "a"), MIB)
+
+    assert says(raised.value, "1 MiB")
 
 
 def test_an_endless_stream_is_refused_after_the_largest_size() -> None:
     endless = Endless()
 
-    with pytest.raises(OSError, match="it is larger than 1 MiB"):
+    with pytest.raises(OSError, match="1 MiB"):
         read_stream(io.BufferedReader(endless), MIB)
 
     assert endless.taken < 2 * MIB
@@ -54,5 +55,6 @@ def test_devices_and_pipes_are_refused_without_waiting(tmp_path: Path) -> None:
     os.mkfifo(tmp_path / "pipe")
 
     for path in ("/dev/zero", str(tmp_path / "pipe"), str(tmp_path)):
-        with pytest.raises(OSError, match=IRREGULAR):
+        with pytest.raises(OSError) as raised:  # noqa: PT011 - the next line checks the text
             read_file(path, MIB)
+        assert says(raised.value)

@@ -16,6 +16,7 @@ from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files.branch import Branch, Proposal, check_stdin, offline_snapshot, propose
 from tests.support.manifests import ingress_manifest, write_manifests
+from tests.support.wording import says
 
 
 @pytest.mark.parametrize(
@@ -57,8 +58,10 @@ def test_a_dash_means_standard_input() -> None:
 
 
 def test_a_path_that_does_not_exist_is_an_error() -> None:
-    with pytest.raises(ManifestError, match=r"^/nowhere: cannot be read: No such file"):
+    with pytest.raises(ManifestError) as caught:
         offline_snapshot(["/nowhere"], Settings())
+
+    assert says(caught.value, "/nowhere", "No such file")
 
 
 def test_standard_input_can_be_named_only_once() -> None:
@@ -67,17 +70,14 @@ def test_standard_input_can_be_named_only_once() -> None:
     with pytest.raises(SettingsError) as caught:
         check_stdin(["a"], ["-"], ["-"])
 
-    assert str(caught.value) == "use - only once: standard input can be read only once"
+    assert says(caught.value, "-")
 
 
 def test_a_base_without_manifests_is_refused() -> None:
     with pytest.raises(SettingsError) as caught:
         propose(RawSnapshot(), Branch(base=["x"]), Settings())
 
-    assert str(caught.value) == (
-        "--base needs --manifests: name the same paths on the branch, even if the branch has"
-        " deleted them"
-    )
+    assert says(caught.value, "--base", "--manifests")
 
 
 def test_without_a_branch_a_proposal_has_nothing_to_compare_with() -> None:

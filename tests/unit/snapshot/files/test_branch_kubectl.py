@@ -20,6 +20,7 @@ from pic.snapshot.files import manifests
 from pic.snapshot.files.branch import Branch, offline_snapshot, propose
 from pic.snapshot.files.manifests import FileOptions
 from tests.support.manifests import ingress_manifest, write_manifests
+from tests.support.wording import says
 
 WEB = """
 apiVersion: networking.k8s.io/v1
@@ -55,10 +56,8 @@ def test_15_a_twin_in_another_version_is_the_same_object_and_refused(
     (tmp_path / "a.yaml").write_text(WEB)
     (tmp_path / "b.yaml").write_text(twin)
 
-    assert refusal(tmp_path) == (
-        f"{tmp_path}/b.yaml:2: Ingress prod/web occurs twice and differs, as {version} and as"
-        f" networking.k8s.io/v1; the first is at {tmp_path}/a.yaml:2: read only one of the two"
-    )
+    places = (f"{tmp_path}/b.yaml:2", f"{tmp_path}/a.yaml:2")
+    assert says(refusal(tmp_path), *places, "prod/web", version, "networking.k8s.io/v1")
 
 
 def test_15_a_kind_of_another_group_is_another_object(tmp_path: Path) -> None:
@@ -72,7 +71,7 @@ def test_15_an_object_of_the_cluster_scope_has_no_namespace(tmp_path: Path) -> N
     twin = pangolin.replace("prod", "other")
     (tmp_path / "a.yaml").write_text(f"{pangolin}---{twin}")
 
-    assert "IngressClass web occurs twice and differs; the first is at" in refusal(tmp_path)
+    assert says(refusal(tmp_path), "IngressClass web")
 
 
 def test_15_hidden_files_are_read_and_files_in_capitals_are_not(tmp_path: Path) -> None:
@@ -155,10 +154,7 @@ def test_15_with_a_base_the_namespace_of_an_object_is_not_guessed(tmp_path: Path
     for guessed in (Branch(branch, base), Branch(branch, removed=base)):
         with pytest.raises(ManifestError) as caught:
             propose(live, guessed, DEFAULT)
-        assert str(caught.value) == (
-            f"{base[0]}:1: Ingress gone has no namespace; write metadata.namespace, or pass"
-            " --namespace NAME"
-        )
+        assert says(caught.value, f"{base[0]}:1", "gone", "metadata.namespace", "--namespace")
     after = propose(live, named, DEFAULT).after
     assert [ingress.name for ingress in assemble.snapshot(after).ingresses] == ["web"]
 
@@ -196,10 +192,7 @@ def test_22_a_link_out_of_the_tree_is_refused(tmp_path: Path) -> None:
     tree.mkdir()
     (tree / "zero.yaml").symlink_to("/dev/zero")
 
-    assert refusal(tree) == (
-        f"{tree}/zero.yaml: is a link that leaves the folder {tree}; copy the file that it leads to"
-        " into the folder"
-    )
+    assert says(refusal(tree), f"{tree}/zero.yaml")
 
 
 @pytest.mark.parametrize("link", ["deploy", "deploy/web.yaml", "deploy/sub/web.yaml"])
@@ -214,18 +207,14 @@ def test_22_a_path_of_the_user_that_the_branch_replaces_by_a_link_is_refused(
     branch.mkdir()
     (branch / "deploy").symlink_to(tmp_path / "secret")
 
-    assert refusal(branch / link) == (
-        f"{branch}/deploy: is a link that leaves the folder {branch}; name the path that it leads"
-        " to"
-    )
+    assert says(refusal(branch / link), f"{branch}/deploy")
 
 
 def test_22_devices_and_pipes_are_refused(tmp_path: Path) -> None:
     os.mkfifo(tmp_path / "pipe.yaml")
-    regular = "cannot be read: it is not a regular file; pass the content as standard input"
 
-    assert refusal("/dev/zero") == f"/dev/zero: {regular}"
-    assert refusal(tmp_path) == f"{tmp_path}/pipe.yaml: {regular}"
+    assert says(refusal("/dev/zero"), "/dev/zero")
+    assert says(refusal(tmp_path), f"{tmp_path}/pipe.yaml")
 
 
 class Zeros(io.BytesIO):
@@ -241,7 +230,4 @@ def test_22_standard_input_without_end_is_refused() -> None:
     with pytest.raises(ManifestError) as caught:
         manifests.read(["-"], Zeros())
 
-    assert str(caught.value) == (
-        "stdin: cannot be read: it is larger than 32 MiB; pass only the objects that pic reads:"
-        " Ingresses, Services, and objects of Pangolin"
-    )
+    assert says(caught.value, "stdin", "32 MiB")

@@ -1,5 +1,6 @@
 """Tests which files are read, in which order, and what is refused."""
 
+import errno
 import io
 import os
 from pathlib import Path
@@ -9,8 +10,8 @@ import pytest
 from pic.core.errors import ManifestError
 from pic.snapshot.files.bounded_reading import MIB
 from pic.snapshot.files.manifest_files import FileFilter, Limits, contents
+from tests.support.wording import says
 
-SMALLER = "pass only the objects that pic reads: Ingresses, Services, and objects of Pangolin"
 SMALL = Limits(file=2 * MIB, total=3 * MIB)
 
 
@@ -85,10 +86,9 @@ def test_a_link_that_leads_nowhere_is_an_error(tmp_path: Path) -> None:
     (tmp_path / "gone.yaml").symlink_to("nowhere.yaml")
     (tmp_path / "round.yaml").symlink_to("round.yaml")
 
-    assert refusal(tmp_path / "gone.yaml") == (
-        f"{tmp_path}/gone.yaml: cannot be read: No such file or directory"
-    )
-    assert "round.yaml: cannot be read: " in refusal(tmp_path / "round.yaml")
+    assert says(refusal(tmp_path / "gone.yaml"), f"{tmp_path}/gone.yaml", "No such file")
+    loop = {os.strerror(errno.ELOOP): "<ELOOP>"}
+    assert says(refusal(tmp_path / "round.yaml"), "round.yaml", varying=loop)
 
 
 def test_files_that_are_too_large_together_are_refused(tmp_path: Path) -> None:
@@ -96,17 +96,16 @@ def test_files_that_are_too_large_together_are_refused(tmp_path: Path) -> None:
     three = large(tmp_path / "3.yaml", 1)
 
     assert len(read(one, two)) == 2
-    assert refusal(tmp_path) == f"{three}: the files up to this one exceed 3 MiB; {SMALLER}"
+    assert says(refusal(tmp_path), three, "3 MiB")
 
 
 def test_a_file_and_a_standard_input_that_are_too_large_are_refused(tmp_path: Path) -> None:
     file = large(tmp_path / "1.yaml", 2 * MIB + 1)
-    too_large = f"cannot be read: it is larger than 2 MiB; {SMALLER}"
 
-    assert refusal(file) == f"{file}: {too_large}"
+    assert says(refusal(file), file, "2 MiB")
     with pytest.raises(ManifestError) as caught:
         list(contents(["-"], io.BytesIO(bytes(2 * MIB + 1)), SMALL))
-    assert str(caught.value) == f"stdin: {too_large}"
+    assert says(caught.value, "stdin", "2 MiB")
 
 
 def test_patterns_leave_files_out_relative_to_their_folder(tmp_path: Path) -> None:
@@ -123,9 +122,7 @@ def test_patterns_leave_files_out_relative_to_their_folder(tmp_path: Path) -> No
 def test_patterns_that_leave_nothing_are_an_error(tmp_path: Path) -> None:
     files(tmp_path, "a.yaml")
 
-    assert refusal(tmp_path, files=FileFilter(["*"])) == (
-        f"{tmp_path}: --exclude leaves out all its files"
-    )
+    assert says(refusal(tmp_path, files=FileFilter(["*"])), tmp_path, "--exclude")
 
 
 def test_a_file_that_is_named_counts_whatever_the_patterns_are(tmp_path: Path) -> None:
@@ -152,9 +149,7 @@ def test_standard_input_without_any_content_is_an_error(text: str) -> None:
     for stdin in (io.StringIO(text), io.BytesIO(text.encode())):
         with pytest.raises(ManifestError) as caught:
             list(contents(["-"], stdin, SMALL))
-        assert str(caught.value) == (
-            "stdin: standard input is empty: the command before the pipe may have failed"
-        )
+        assert says(caught.value, "stdin")
 
 
 def test_an_empty_file_is_no_error(tmp_path: Path) -> None:
@@ -183,4 +178,4 @@ def test_an_empty_rendering_is_an_error(tmp_path: Path) -> None:
             contents([str(tmp_path)], io.BytesIO(), renderer=lambda path, _: (f"tool {path}", b""))
         )
 
-    assert str(caught.value) == f"tool {tmp_path}: the output is empty"
+    assert says(caught.value, f"tool {tmp_path}")

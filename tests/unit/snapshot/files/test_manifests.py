@@ -10,13 +10,11 @@ import pytest
 from pic.core.errors import ManifestError
 from pic.snapshot.files import manifests
 from pic.snapshot.files.manifests import Document, FileOptions, parse
+from tests.support.wording import says
 
 NOTHING = io.StringIO()
 WEB = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\n"
-HINT = (
-    "; if this is a Helm template, run this in the folder of its chart: helm template . | pic plan"
-    " --offline --manifests -"
-)
+HINT = "helm template . | pic plan --offline --manifests -"
 
 
 def read(
@@ -128,7 +126,7 @@ items:
   - *x
 """
 
-    assert problem(text) == "app.yaml:5: an alias repeats a list of objects"
+    assert says(problem(text), "app.yaml:5")
 
 
 def test_an_item_that_is_an_alias_has_the_line_of_its_list() -> None:
@@ -147,25 +145,23 @@ def test_a_byte_order_mark_windows_line_ends_and_tabs_in_strings_are_accepted() 
 
 
 def test_the_error_for_a_mistake_names_file_and_line() -> None:
-    assert problem(f"{WEB}data: [1\n") == "app.yaml:5: did not find expected ',' or ']'"
-    assert (
-        problem(f"{WEB}data: !Ref x\n")
-        == "app.yaml:4: unknown tag: if a value begins with !, put it in quotes"
-    )
-    assert problem(f"{WEB}data: ".encode() + b"\xff") == "app.yaml:4: the file is not UTF-8 text"
-    assert problem(f"{WEB}data: \ud800") == "app.yaml:4: the file is not UTF-8 text"
+    assert says(problem(f"{WEB}data: [1\n"), "app.yaml:5", "did not find expected ',' or ']'")
+    assert says(problem(f"{WEB}data: !Ref x\n"), "app.yaml:4", "!")
+    assert says(problem(f"{WEB}data: ".encode() + b"\xff"), "app.yaml:4", "UTF-8")
+    assert says(problem(f"{WEB}data: \ud800"), "app.yaml:4", "UTF-8")
 
 
 @pytest.mark.parametrize(
-    ("text", "message"),
+    ("text", "line"),
     [
-        (f"{WEB}host: {{{{ .Values.host }}}}\n", "app.yaml:4: a key is a map or a list"),
-        (f"{WEB}{{{{- if .Values.on }}}}\nx: 1\n", "app.yaml:4: could not find expected ':'"),
-        ("{{- if .Values.on }}\nx: 1\n", "app.yaml:1: did not find expected node content"),
+        (f"{WEB}host: {{{{ .Values.host }}}}\n", 4),
+        (f"{WEB}{{{{- if .Values.on }}}}\nx: 1\n", 4),
+        ("{{- if .Values.on }}\nx: 1\n", 1),
     ],
+    ids=["value", "key", "first line"],
 )
-def test_the_error_for_a_template_says_how_to_render_it(text: str, message: str) -> None:
-    assert problem(text) == message + HINT
+def test_the_error_for_a_template_says_how_to_render_it(text: str, line: int) -> None:
+    assert says(problem(text), f"app.yaml:{line}", HINT)
 
 
 def test_the_error_for_a_template_of_a_chart_names_the_chart(tmp_path: Path) -> None:
@@ -175,15 +171,15 @@ def test_the_error_for_a_template_of_a_chart_names_the_chart(tmp_path: Path) -> 
     (chart / "Chart.yaml").write_text("name: web\nversion: 1.0.0\n")
     template.write_text("{{- if .Values.on }}\nx: 1\n")
 
-    assert refusal([str(template)]) == (
-        f"{template}:1: did not find expected node content; this is a template of a Helm chart, so"
-        f" render the chart: helm template '{chart}' | pic plan --offline --manifests -"
-    )
+    command = f"helm template '{chart}' | pic plan --offline --manifests -"
+    assert says(refusal([str(template)]), f"{template}:1", command)
 
 
 def test_the_error_for_a_template_with_an_impossible_path_says_how_to_render_a_chart() -> None:
-    with pytest.raises(ManifestError, match="run this in the folder of its chart"):
+    with pytest.raises(ManifestError) as caught:
         list(parse("{{- if x }}\nx: 1\n", f"{'d' * 300}/web.yaml"))
+
+    assert HINT in str(caught.value)
 
 
 def test_files_joined_with_their_byte_order_marks_are_read() -> None:
@@ -222,11 +218,10 @@ def test_a_mark_inside_a_value_stays() -> None:
         (WEB.encode("utf-16-le"), "UTF-16"),
         (WEB.encode("utf-32"), "UTF-32"),
     ],
+    ids=["utf-16", "utf-16-be", "utf-16-le", "utf-32"],
 )
 def test_the_error_for_another_encoding_names_it(data: bytes, encoding: str) -> None:
-    assert problem(data) == (
-        f"app.yaml:1: the file is not UTF-8 text: it is {encoding}; save it as UTF-8"
-    )
+    assert says(problem(data), "app.yaml:1", "UTF-8", encoding)
 
 
 def test_any_bytes_give_objects_or_a_manifest_error() -> None:

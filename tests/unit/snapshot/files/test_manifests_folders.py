@@ -10,6 +10,7 @@ from pic.core.errors import ManifestError
 from pic.model.files import FilesRead
 from pic.snapshot.files import manifests
 from pic.snapshot.files.manifests import Document, FileOptions
+from tests.support.wording import says
 
 NOTHING = io.StringIO()
 WEB = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\n"
@@ -76,10 +77,10 @@ def test_a_file_that_is_named_twice_is_read_once(tmp_path: Path) -> None:
 def test_the_error_for_an_unreadable_path_names_it(tmp_path: Path) -> None:
     absent = str(tmp_path / "absent.yaml")
 
-    assert refusal([absent]) == f"{absent}: cannot be read: No such file or directory"
-    assert refusal([""]) == "'': the path is empty"
-    assert refusal(["-", "-"]) == "-: standard input can be read only once"
-    assert refusal([str(tmp_path)]) == (f"{tmp_path}: the folder has no .json, .yaml, .yml files")
+    assert says(refusal([absent]), absent, "No such file")
+    assert says(refusal([""]))
+    assert says(refusal(["-", "-"]), "-")
+    assert says(refusal([str(tmp_path)]), tmp_path, ".json", ".yaml", ".yml")
 
 
 def test_the_error_for_an_unreadable_subfolder_names_it(tmp_path: Path) -> None:
@@ -91,7 +92,7 @@ def test_the_error_for_an_unreadable_subfolder_names_it(tmp_path: Path) -> None:
         os.close(above)
     os.close(below)
 
-    assert refusal([str(tmp_path)]).endswith("d: cannot be read: File name too long")
+    assert says(refusal([str(tmp_path)]), "File name too long", varying={"(/d{250})+": "/<deep>"})
 
 
 class Broken(io.BytesIO):
@@ -100,7 +101,7 @@ class Broken(io.BytesIO):
 
 
 def test_the_error_for_broken_standard_input_names_it() -> None:
-    assert refusal(["-"], Broken()) == "stdin: cannot be read: 33554433 bytes"
+    assert says(refusal(["-"], Broken()), "stdin", "33554433 bytes")
 
 
 INGRESS = """
@@ -168,7 +169,7 @@ def test_of_objects_that_differ_the_first_counts_if_broken_files_are_skipped(
     ]
     (skipped,) = result.files.skipped
     assert skipped.where == f"{tmp_path}/b.yaml:1"
-    assert skipped.problem.startswith("Service default/web occurs twice and differs; the first is")
+    assert says(skipped.problem, "default/web", f"{tmp_path}/a.yaml:1")
 
 
 def test_a_folder_of_broken_files_alone_is_an_error(tmp_path: Path) -> None:
@@ -178,10 +179,7 @@ def test_a_folder_of_broken_files_alone_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(ManifestError) as caught:
         manifests.read([str(tmp_path)], NOTHING, FileOptions(skip_broken=True))
 
-    assert str(caught.value) == (
-        f"{tmp_path}/a.yaml:2: did not find expected node content"
-        " (--skip-broken skips every file: 2)"
-    )
+    assert says(caught.value, f"{tmp_path}/a.yaml:2", "--skip-broken", 2)
 
 
 def test_a_kustomization_of_flux_needs_no_rendering(tmp_path: Path) -> None:

@@ -6,6 +6,7 @@ import pytest
 
 from pic.core.errors import ManifestError
 from pic.snapshot.files import manifests
+from tests.support.wording import says
 
 WEB = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\n"
 
@@ -21,22 +22,21 @@ def refusal(text: str) -> str:
 
 
 @pytest.mark.parametrize(
-    "twin", [WEB, WEB.replace("{name: web}", "{name: web, namespace: default}")]
+    "twin",
+    [WEB, WEB.replace("{name: web}", "{name: web, namespace: default}")],
+    ids=["same", "with namespace"],
 )
 def test_equal_objects_are_one_and_differing_ones_are_refused_with_both_lines(twin: str) -> None:
     other = f"{twin}spec: {{type: ExternalName}}\n"
 
     assert places(f"{WEB}---\n{twin}") == ["stdin:1"]
-    assert refusal(f"{WEB}---\n{other}") == (
-        "stdin:5: Service default/web occurs twice and differs; the first is at stdin:1: read only"
-        " one of the two"
-    )
+    assert says(refusal(f"{WEB}---\n{other}"), "stdin:5", "default/web", "stdin:1")
 
 
 def test_values_that_python_takes_for_equal_differ() -> None:
     first, second = (f"{WEB}spec: {{x: {value}}}\n" for value in ("1", "true"))
 
-    assert "occurs twice" in refusal(f"{first}---\n{second}")
+    assert says(refusal(f"{first}---\n{second}"), "default/web")
 
 
 def test_objects_of_kinds_that_pic_does_not_read_may_occur_twice_and_differ() -> None:

@@ -8,6 +8,7 @@ from pic.model.plan import OutsideChange, OutsideExposure
 from pic.snapshot import pangolin
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files.outside import OVERWRITES, PRETENDS, exposures
+from tests.support.wording import says
 
 LABELS = {STACK_LABEL: "pic.prod"}
 ADDED, CHANGED, REMOVED = OutsideChange
@@ -83,16 +84,18 @@ def test_labels_of_pic_make_no_object_of_pic() -> None:
 
 def test_an_object_that_cannot_be_read_is_listed_with_the_reason() -> None:
     odd: Raw = {"metadata": {"name": "raw", "namespace": "prod"}, "spec": 3}
-    problem = "spec is a number, not a map"
     unnamed: Raw = {"metadata": 3}
 
-    assert rows(new=holding(odd)) == (OutsideExposure(ADDED, "prod", "raw", None, remark=problem),)
+    [added], [nameless] = rows(new=holding(odd)), rows(new=holding(unnamed))
+
+    problem = added.remark
+    assert added == OutsideExposure(ADDED, "prod", "raw", None, remark=problem)
     assert rows(new=holding(odd), live=holding(resource())) == (
         OutsideExposure(CHANGED, "prod", "raw", None, pangolin.live_resource(resource()), problem),
     )
-    assert rows(new=holding(unnamed)) == (
-        OutsideExposure(ADDED, "", "", None, remark="metadata is a number, not a map"),
-    )
+    assert nameless == OutsideExposure(ADDED, "", "", None, remark=nameless.remark)
+    assert says(problem, "spec")
+    assert says(nameless.remark, "metadata")
 
 
 def test_objects_are_sorted_by_host() -> None:

@@ -10,6 +10,7 @@ from pic.core.errors import ManifestError
 from pic.snapshot.files import rendering
 from pic.snapshot.files.bounded_reading import MIB
 from pic.snapshot.files.rendering import Rendering, Tool
+from tests.support.wording import says
 
 
 @pytest.fixture
@@ -72,19 +73,13 @@ def test_kustomize_runs_helm_only_if_the_user_says_so(programs: Path) -> None:
     script = '[ "$2" = --enable-helm ] || { echo must specify --enable-helm >&2; exit 1; }; echo a'
     program(programs, "kustomize", script)
 
-    assert refusal(Rendering(Tool.KUSTOMIZE)).endswith("pass --render kustomize-helm")
+    assert says(refusal(Rendering(Tool.KUSTOMIZE)), "--render kustomize-helm")
     assert Rendering(Tool.KUSTOMIZE_HELM)("/app", MIB)[1] == b"a\n"
 
 
 def test_a_missing_tool_is_named_with_what_to_do() -> None:
-    rest = "install it, or render the folder elsewhere and pass the result with --manifests -"
-
-    assert refusal(only()) == (
-        f"/app: --render kustomize needs kustomize or kubectl on PATH: {rest}"
-    )
-    assert refusal(Rendering(Tool.HELM, find=lambda _: None)) == (
-        f"/app: --render helm needs helm on PATH: {rest}"
-    )
+    assert says(refusal(only()), "/app", "--render kustomize", "kubectl", "PATH", "--manifests -")
+    assert says(refusal(Rendering(Tool.HELM, find=lambda _: None)), "/app", "--render helm", "PATH")
 
 
 def test_the_error_of_a_tool_that_fails_has_its_last_words(programs: Path) -> None:
@@ -96,15 +91,14 @@ def test_the_error_of_a_tool_that_fails_has_its_last_words(programs: Path) -> No
 
     problem = refusal(Rendering(Tool.KUSTOMIZE))
 
-    assert problem.startswith("kustomize build /app: it failed with exit code 3: xxx")
-    assert problem.endswith("xxxno file")
+    assert says(problem, "kustomize build /app", 3, "xxxno file", varying={"x{100,}": "<x>"})
     assert len(problem) < rendering.LONGEST_MESSAGE + 100
 
 
 def test_a_tool_that_fails_without_a_word_is_reported(programs: Path) -> None:
     program(programs, "kustomize", "exit 1")
 
-    assert refusal(Rendering(Tool.KUSTOMIZE)).endswith("exit code 1: it says nothing")
+    assert says(refusal(Rendering(Tool.KUSTOMIZE)), 1)
 
 
 def test_warnings_of_a_tool_that_succeeds_are_not_read_as_objects(programs: Path) -> None:
@@ -116,17 +110,13 @@ def test_warnings_of_a_tool_that_succeeds_are_not_read_as_objects(programs: Path
 def test_output_without_end_is_refused_and_the_tool_ended(programs: Path) -> None:
     program(programs, "kustomize", "exec cat /dev/zero")
 
-    assert refusal(Rendering(Tool.KUSTOMIZE)) == (
-        "kustomize build /app: its output is larger than 1 MiB"
-    )
+    assert says(refusal(Rendering(Tool.KUSTOMIZE)), "kustomize build /app", "1 MiB")
 
 
 def test_a_tool_that_does_not_end_is_ended_with_its_children(programs: Path) -> None:
     program(programs, "kustomize", f"sleep 60 & echo $! > {programs}/pid; wait")
 
-    assert refusal(Rendering(Tool.KUSTOMIZE, seconds=0.5)) == (
-        "kustomize build /app: it did not end within 0 s"
-    )
+    assert says(refusal(Rendering(Tool.KUSTOMIZE, seconds=0.5)), "kustomize build /app")
     child = int((programs / "pid").read_text())
     for _ in range(100):
         if not Path(f"/proc/{child}").exists() or " Z " in Path(f"/proc/{child}/stat").read_text():
@@ -142,4 +132,4 @@ def test_a_tool_that_cannot_be_started_is_an_error(programs: Path) -> None:
     render = Rendering(Tool.KUSTOMIZE, find=lambda name: name)
     (programs / "kustomize").write_bytes(b"\x7fELF")
 
-    assert "kustomize build /app: cannot be started: " in refusal(render)
+    assert says(refusal(render), "kustomize build /app", varying={r"Exec format error.*": "<OS>"})

@@ -6,6 +6,7 @@ import pytest
 
 from pic.core.json_values import RepeatedKeys, Unquoted
 from pic.snapshot.files.yaml_reader import DEEPEST, TextError, documents
+from tests.support.wording import says
 
 
 def values(text: str) -> list[object]:
@@ -77,40 +78,36 @@ def test_an_anchor_is_valid_only_in_its_document() -> None:
     first, second = documents("a: &x 1\n---\nb: *x\n")
 
     assert (first.value, first.problem) == ({"a": 1}, None)
-    assert (
-        str(second.problem) == "an alias has no anchor: if a value begins with *, put it in quotes"
-    )
+    assert says(second.problem, "*")
 
 
 @pytest.mark.parametrize(
-    ("text", "line", "message"),
+    ("text", "line"),
     [
-        ("a: 1\nb: !Ref x", 2, "unknown tag: if a value begins with !, put it in quotes"),
-        (
-            "a: !!python/object:os.system {}",
-            1,
-            "unknown tag: if a value begins with !, put it in quotes",
-        ),
-        ("a: 1\n{b: c}: 1\n", 2, "a key is a map or a list"),
-        ("? [a]\n: 1\n", 1, "a key is a map or a list"),
-        ("a: &a [*a]", 1, "an alias is inside its own anchor"),
-        ("a: *b", 1, "an alias has no anchor: if a value begins with *, put it in quotes"),
-        ("a: 1\n<<: 3\nb: !Ref x", 2, "<< needs a map, or a list of maps"),
+        ("a: 1\nb: !Ref x", 2),
+        ("a: !!python/object:os.system {}", 1),
+        ("a: 1\n{b: c}: 1\n", 2),
+        ("? [a]\n: 1\n", 1),
+        ("a: &a [*a]", 1),
+        ("a: *b", 1),
+        ("a: 1\n<<: 3\nb: !Ref x", 2),
     ],
+    ids=["tag", "python tag", "map as key", "list as key", "circle", "no anchor", "merge"],
 )
-def test_a_mistake_that_the_parser_can_read_past_is_recorded(
-    text: str, line: int, message: str
-) -> None:
-    assert document_problem(text) == (line, message)
+def test_a_mistake_that_the_parser_can_read_past_is_recorded(text: str, line: int) -> None:
+    found, message = document_problem(text)
+
+    assert found == line
+    assert says(message)
 
 
 @pytest.mark.parametrize(
-    ("text", "line", "message"),
+    ("text", "line", "fact"),
     [
         ("a: 1\nb: [", 3, "did not find expected node content"),
         ("a: 1\nb\n\n\nc: 2\n", 2, "could not find expected ':'"),
-        ("a: 1\nb: \x01\n", 2, "YAML does not allow the character U+0001"),
-        ("a: é\nb: \x00\n", 2, "YAML does not allow the character U+0000"),
+        ("a: 1\nb: \x01\n", 2, "U+0001"),
+        ("a: é\nb: \x00\n", 2, "U+0000"),
         ('{"a": "\\ud800"}', 1, "found invalid Unicode character escape code"),
         (
             '{"\\ud83d\\ude00": 1,\n"b": "\\udc00"}',
@@ -119,20 +116,33 @@ def test_a_mistake_that_the_parser_can_read_past_is_recorded(
         ),
         ('{"a": 1,\n"b" "c"}', 2, "did not find expected ',' or '}'"),
     ],
+    ids=["open", "no colon", "control", "null", "surrogate", "lone surrogate", "no comma"],
 )
-def test_the_error_for_a_mistake_has_its_line(text: str, line: int, message: str) -> None:
-    assert problem(text) == (line, message)
+def test_the_error_for_a_mistake_has_its_line(text: str, line: int, fact: str) -> None:
+    found, message = problem(text)
+
+    assert found == line
+    assert says(message, fact)
 
 
-@pytest.mark.parametrize("text", ["- " * 100_000, "{a: " * 100_000, '{"a":' * 9999, "[" * 900])
+@pytest.mark.parametrize(
+    "text",
+    ["- " * 100_000, "{a: " * 100_000, '{"a":' * 9999, "[" * 900],
+    ids=["block", "flow", "json", "list"],
+)
 def test_deep_nesting_is_an_error(text: str) -> None:
-    assert problem(text) == (1, f"the nesting is more than {DEEPEST} levels deep")
+    line, message = problem(text)
+
+    assert line == 1
+    assert says(message, DEEPEST)
 
 
 def test_nesting_that_the_parser_itself_refuses_is_an_error() -> None:
     line, message = problem("[" * 100_000)
 
-    assert (line, "nest" in message) == (1, True)
+    # Which limit comes first depends on the version of libyaml.
+    assert line == 1
+    assert "nest" in message or message == problem("[" * 900)[1]
 
 
 def test_an_alias_bomb_is_an_error() -> None:
@@ -142,7 +152,10 @@ def test_an_alias_bomb_is_an_error() -> None:
         for last, name in pairwise(names)
     )
 
-    assert problem(bomb) == (7, "the aliases stand for more than 1,000,000 values")
+    line, message = problem(bomb)
+
+    assert line == 7
+    assert says(message, 1_000_000)
 
 
 def test_json_is_read_as_json() -> None:
