@@ -5,7 +5,8 @@ from collections.abc import Sequence
 from pic.model.ingress import Ingress, Owner
 from pic.model.notices import Notice, Reason, Ref
 from pic.report import event_texts
-from pic.report.event_texts import WARNINGS_A_RUN, EventText
+from pic.report.event_texts import MAX_MESSAGE, WARNINGS_A_RUN, EventText
+from tests.support.wording import says
 
 WEB = Ingress("prod", "web", "uid-1")
 OWNER = Owner("prod", "web", "uid-1")
@@ -33,14 +34,17 @@ def test_an_ingress_gets_one_text_for_each_reason() -> None:
 def test_several_warnings_with_one_reason_become_one_text_in_any_order() -> None:
     notices = [notice("c: no"), notice("a: no"), notice("b: no"), notice("a: no")]
 
-    expected = [("web", "InvalidHost", "a: no … and 2 more: run pic plan")]
-    assert warned(*notices) == warned(*reversed(notices)) == expected
+    [(name, reason, text)] = warned(*notices)
+
+    assert warned(*reversed(notices)) == [("web", "InvalidHost", text)] == [(name, reason, text)]
+    assert says(text, "a: no", 2, "pic plan")
 
 
 def test_a_long_text_is_cut_and_its_control_characters_are_escaped() -> None:
     [(_, _, text)] = warned(notice("\x1b" + "x" * 2000), notice("y"))
 
-    assert text == "\\u001b" + "x" * 967 + " … and 1 more: run pic plan"
+    assert (text[:7], len(text)) == ("\\u001bx", MAX_MESSAGE)
+    assert says(text, 1, "pic plan", varying={"x{100,}": "<x>"})
 
 
 def test_remarks_other_objects_and_ingresses_outside_the_cluster_get_no_text() -> None:

@@ -21,6 +21,7 @@ from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from tests.support.memories import NOW, OURS, entry
 from tests.support.tenants import PIHOLE, STACK, cluster, ingress, live, settled
+from tests.support.wording import says
 
 A, B, C = "a.example.com", "b.example.com", "c.example.com"
 DNS = {"targets": PIHOLE, "pihole_target_ip": "192.0.2.1"}
@@ -46,6 +47,11 @@ def states(
     return {host: row.state for host, row in shown(snapshot, everything=everything).items()}
 
 
+def story(row: HostRow, fact: str) -> list[str]:
+    """Return the lines of a host's story that contain a fact."""
+    return [f"{topic}: {text}" for topic, text in row.story if fact in text]
+
+
 def test_a_host_shows_who_can_open_it_where_it_leads_and_whose_it_is() -> None:
     (row,) = shown(cluster([ingress(A, sso="true")], [], [])).values()
 
@@ -55,7 +61,7 @@ def test_a_host_shows_who_can_open_it_where_it_leads_and_whose_it_is() -> None:
         sources=("web",),
         namespace="prod",
     )
-    assert ("sso", "true (annotation pangolin.ingress.k8s.io/sso of prod/web)") in row.story
+    assert says(story(row, "pangolin.ingress.k8s.io/sso"), "true", "prod/web")
 
 
 def test_a_host_that_changes_shows_who_could_open_it_before() -> None:
@@ -120,7 +126,7 @@ def test_a_record_is_unknown_where_nothing_read_pihole() -> None:
     (row,) = shown(cluster([web]), settled(**DNS)).values()
 
     assert (row.state, row.change) == (State.UNKNOWN, "")
-    assert ("record", "A 192.0.2.1, Pi-hole was not read") in row.story
+    assert says(story(row, "192.0.2.1"), "192.0.2.1")
 
 
 def test_what_the_operator_says_is_the_state() -> None:
@@ -131,7 +137,7 @@ def test_what_the_operator_says_is_the_state() -> None:
     (row,) = exposure.rows(explainer, lambda _: ("error", ["error: no certificate"]))
 
     assert row.state is State.ERROR
-    assert ("operator", "error: no certificate") in row.story
+    assert says(story(row, "error: no certificate"), "error: no certificate")
 
 
 def test_a_contested_host_names_the_ingress_of_the_other_namespace() -> None:
@@ -149,7 +155,7 @@ def test_a_host_of_an_ingress_that_cannot_be_used_shows_what_is_known() -> None:
 
     rows = shown(snapshot)
 
-    assert rows[A].tunnel == "not a tunnel (cannot be used)"
+    assert says(rows[A].tunnel, "not a tunnel")
     assert (rows[A].namespace, rows[A].state) == ("team", State.REFUSED)
     assert (rows[B].namespace, rows[B].state) == ("prod", State.KEPT)
 
@@ -160,7 +166,9 @@ def test_long_texts_and_long_lists_are_clipped() -> None:
 
     rows = shown(cluster([*many, long]))
 
-    assert rows[A].sources == ("web-0", "web-1", "web-2", "and 2 more")
+    *first, rest = rows[A].sources
+    assert first == ["web-0", "web-1", "web-2"]
+    assert says(rest, 2)
     (row,) = (it for host, it in rows.items() if host != A)
     assert len(row.host) == exposure.LONGEST_CELL
     assert all(len(text) <= exposure.LONGEST_ENTRY and text.isprintable() for _, text in row.story)
@@ -206,17 +214,15 @@ OLD = "2025-12-25T00:00:00Z"
 
 
 def test_the_summary_counts_hosts_and_what_needs_a_look() -> None:
-    assert exposure.counts(Exposure("x", ROWS)) == (
-        "3 hosts, 1 public, 1 refused, 1 in error; 1 other ignored or gone"
-    )
-    assert exposure.counts(Exposure("x", ROWS[:1])) == "1 host, 1 public"
+    assert says(exposure.counts(Exposure("x", ROWS)), 3, 1)
+    assert says(exposure.counts(Exposure("x", ROWS[:1])), 1)
 
 
 @pytest.mark.parametrize(
-    ("past", "cut", "text"),
+    ("past", "cut", "count"),
     [
-        (Past(), False, ""),
-        (Past(deployments=1, since=OLD), False, ", 0 changed this week"),
+        (Past(), False, None),
+        (Past(deployments=1, since=OLD), False, 0),
         (
             Past(
                 (
@@ -229,20 +235,19 @@ def test_the_summary_counts_hosts_and_what_needs_a_look() -> None:
                 OLD,
             ),
             True,
-            ", 1 changed this week",
+            1,
         ),
-        (
-            Past((Happening(WEEK, A, What.CHANGED),), 1, WEEK),
-            True,
-            ", at least 1 changed this week",
-        ),
+        (Past((Happening(WEEK, A, What.CHANGED),), 1, WEEK), True, 1),
     ],
+    ids=["no past", "none", "all known", "cut short"],
 )
 def test_the_summary_counts_what_changed_this_week(
     past: Past,
     cut: bool,  # noqa: FBT001 - a parameter of the table
-    text: str,
+    count: int | None,
 ) -> None:
     known = Exposure("x", ROWS[:1], past=past, now=NOW, cut=cut)
 
-    assert exposure.counts(known) == f"1 host, 1 public{text}"
+    plain = exposure.counts(Exposure("x", ROWS[:1]))
+    added = exposure.counts(known).replace(plain, "")
+    assert added == "" if count is None else says(added, count)

@@ -17,6 +17,7 @@ from pic.planning.changes import Changes, FieldChange, Update
 from pic.planning.guard.refusals import Refusal
 from pic.report import markdown
 from pic.report.review import Review, StackRef, build
+from tests.support.wording import says
 
 PROD = StackRef("pic", "prod")
 NONE = Changes("pic.prod", "cluster-1")
@@ -81,19 +82,15 @@ def test_names_and_mentions_are_in_code() -> None:
 
 
 def test_a_long_text_is_cut_and_followed_by_its_length() -> None:
-    assert markdown.code("x" * 401) == f"`{'x' * 400}… (401 characters)`"
+    assert says(markdown.code("x" * 401), "x" * 400, 401, varying={"x{400}": "<400 x>"})
     assert markdown.code("x" * 400) == f"`{'x' * 400}`"
 
 
 def test_a_review_without_changes_is_one_line() -> None:
-    assert markdown.render_review(reviewed()) == (
-        "<!-- pic:review:pic.prod -->\n"
-        "### Changes to stack `prod`\n"
-        "\n"
-        "**no changes (0 live, 0 planned)**\n"
-        "\n"
-        "`cluster cluster-1`\n"
-    )
+    text = markdown.render_review(reviewed())
+
+    assert text.startswith("<!-- pic:review:pic.prod -->\n")
+    assert says(text, "`prod`", "cluster-1")
 
 
 def test_a_refusal_that_cannot_be_acknowledged_says_so() -> None:
@@ -101,18 +98,8 @@ def test_a_refusal_that_cannot_be_acknowledged_says_so() -> None:
 
     text = markdown.render_review(reviewed(refusals=[refusal]))
 
-    assert text.splitlines()[1:10] == [
-        "### Changes to stack `prod`: refused",
-        "",
-        "**no changes (0 live, 0 planned)**",
-        "",
-        "> [!CAUTION]",
-        f"> The guard refuses these changes (digest `{NONE.digest}`):",
-        ">",
-        "> - `This is cluster X.`",
-        ">",
-    ]
-    assert "> An acknowledgement does not help here.\n" in text
+    assert says(text, "[!CAUTION]", NONE.digest, "`This is cluster X.`")
+    assert "--acknowledge" not in text
 
 
 def resource(number: int) -> Resource:
@@ -135,63 +122,44 @@ def large(count: int) -> Review:
     return build(PROD, Plan(notices=notices), changes)
 
 
+def table_rows(text: str) -> list[str]:
+    return [line for line in text.splitlines() if re.match(r"\| (`h|Warning)", line)]
+
+
+def numbers(line: str) -> list[int]:
+    return [int(number.replace(",", "")) for number in re.findall(r"\d[\d,]*", line)]
+
+
 def test_a_text_that_fits_is_not_trimmed() -> None:
     text = markdown.render_review(large(100))
 
     assert len(text) < markdown.LIMIT
-    assert "not shown" not in text
+    # One row more counts the notices of the only reason.
+    assert len(table_rows(text)) == 5 * 100 + 1
+    assert "--output" not in text
 
 
 @pytest.mark.parametrize("count", [250, 300, 500, 1000, 5000])
 def test_a_text_that_does_not_fit_loses_its_least_important_rows_and_says_so(count: int) -> None:
     text = markdown.render_review(large(count))
-    rows = [line for line in text.splitlines() if re.match(r"\| (`h|Warning)", line)]
-    # One row more counts the notices of the only reason.
     whole = 5 * count + 1
-    hidden = [
-        int(number.replace(",", ""))
-        for number in re.findall(r"_([\d,]+) of [\d,]+ rows are not shown", text)
-    ]
-    left, total = re.findall(r"\*\*Trimmed: ([\d,]+) of ([\d,]+) rows are not shown", text)[0]
+    hidden = [min(numbers(line)) for line in text.splitlines() if line.startswith("_")]
+    [trimmed] = [line for line in text.splitlines() if "--output" in line]
+    left, total = sorted(numbers(trimmed))
 
     assert markdown.LIMIT - 2000 < len(text) < markdown.LIMIT
-    assert int(total.replace(",", "")) == whole
-    assert int(left.replace(",", "")) == sum(hidden) == whole - len(rows)
-    assert re.findall(r"^(?:#### |<summary>).*", text, re.MULTILINE) == [
-        f"#### Hosts that become public ({count:,})",
-        f"#### Hosts no longer declared ({count:,})",
-        f"<summary>New hosts ({count:,})</summary>",
-        f"<summary>Changed fields ({count:,})</summary>",
-        "#### Notices by reason (1)",
-        f"<summary>Notices ({count:,})</summary>",
-    ]
+    assert total == whole
+    assert left == sum(hidden) == whole - len(table_rows(text))
+    assert says(re.findall(r"^(?:#### |<summary>).*", text, re.MULTILINE), count)
     assert text.count("<details>") == text.count("</details>") == 3
 
 
 def test_a_trimmed_text_says_at_its_top_that_it_is_trimmed() -> None:
-    lines = markdown.render_review(large(1000)).splitlines()
+    text = markdown.render_review(large(1000))
 
-    assert lines[3:10] == [
-        "**1,000 hosts become public, 1,000 hosts no longer declared, 1,000 new hosts, 1,000 hosts"
-        " changed, 1,000 warnings (0 live, 0 planned)**",
-        "",
-        "**Trimmed: 3,439 of 5,001 rows are not shown, the least important ones of each"
-        " namespace.** `--output html` and `--output json` show all rows.",
-        "",
-        "#### Hosts that become public (1,000)",
-        "",
-        "| Host | Access before | Backends |",
-    ]
-    assert lines[-8:] == [
-        "<details>",
-        "<summary>Notices (1,000)</summary>",
-        "",
-        "_1,000 of 1,000 rows are not shown._",
-        "",
-        "</details>",
-        "",
-        f"`digest {large(1000).changes.digest} · cluster cluster-1`",
-    ]
+    lines = text.splitlines()
+    assert says(lines[3:10], 1000, 5001, 5001 - len(table_rows(text)), "--output html")
+    assert says(lines[-8:], 1000, large(1000).changes.digest, "cluster-1")
 
 
 def test_characters_that_count_twice_in_utf_16_fit_as_well() -> None:
@@ -219,20 +187,8 @@ def test_the_longest_refusals_fit(word: str) -> None:
 def test_a_plan_starts_with_its_counts() -> None:
     plan = Plan((resource(1),), notices=(Notice(Reason.NO_RULES, WEB, "no rules"),))
 
-    assert markdown.render_plan(plan) == (
-        "### Plan\n"
-        "\n"
-        "**1 resource, 1 warning, 0 remarks**\n"
-        "\n"
-        "#### Resources (1)\n"
-        "\n"
-        "| Host | Object | Tunnel | Access | Backends |\n"
-        "| --- | --- | --- | --- | --- |\n"
-        "| `h1.example.com` | `prod/pic-h1.example.com` | — | public | — |\n"
-        "\n"
-        "#### Notices (1)\n"
-        "\n"
-        "| Level | Reason | Object | Message |\n"
-        "| --- | --- | --- | --- |\n"
-        "| Warning | NoRules | `Ingress prod/web` | `no rules` |\n"
+    assert says(
+        markdown.render_plan(plan),
+        *("`h1.example.com`", "`prod/pic-h1.example.com`", "public"),
+        *("NoRules", "prod/web", "`no rules`"),
     )

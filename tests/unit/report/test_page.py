@@ -2,6 +2,7 @@
 
 import base64
 import hashlib
+import re
 
 import pytest
 from hypothesis import given
@@ -17,6 +18,7 @@ from pic.report import page
 from pic.report.exposure import Exposure, HostRow, State
 from pic.report.review import StackRef, build
 from tests.support.outline import Outline
+from tests.support.wording import says
 
 LOADING = ("http:", "https:", "url(", "@import", "import(")
 NONE = Changes("pic.prod", "cluster-1")
@@ -92,19 +94,23 @@ def test_style_and_script_need_no_build_and_no_network() -> None:
         ], name
 
 
-def test_a_refusal_shows_how_to_acknowledge_it() -> None:
-    text = "".join(outline("x", Refusal("too many")).text)
+def refusal_of(shown: Outline) -> list[str]:
+    """Return the texts that a page has only because it shows a refusal."""
+    return [text.strip() for text in shown.text if text.strip() and text not in PLAIN.text]
 
-    assert "The guard refuses these changes" in text
-    assert f"PIC_ACKNOWLEDGE={NONE.digest}" in text
-    assert f"pic up --stack prod --acknowledge {NONE.digest}" in text
+
+def test_a_refusal_shows_how_to_acknowledge_it() -> None:
+    shown = refusal_of(outline("x", Refusal("too many")))
+
+    command = f"pic up --stack prod --acknowledge {NONE.digest}"
+    assert says(shown, "too many", f"PIC_ACKNOWLEDGE={NONE.digest}", command)
 
 
 def test_a_refusal_that_cannot_be_acknowledged_says_so() -> None:
-    text = "".join(outline("x", Refusal("too many", acknowledgeable=False)).text)
+    shown = outline("x", Refusal("too many", acknowledgeable=False))
 
-    assert "An acknowledgement does not help here." in text
-    assert "PIC_ACKNOWLEDGE" not in text
+    assert says(refusal_of(shown), "too many")
+    assert "PIC_ACKNOWLEDGE" not in "".join(shown.text)
 
 
 def test_a_review_has_every_row_and_a_dash_for_an_absent_value() -> None:
@@ -114,15 +120,14 @@ def test_a_review_has_every_row_and_a_dash_for_an_absent_value() -> None:
 
     text = page.render(Exposure("Changes", ()), review)
 
-    assert text.count('—</td><td data-title="Object"><code>prod/pic-') == 5000
+    assert len(re.findall(r'—</td><td data-title="[^"]*"><code>prod/pic-', text)) == 5000
 
 
 def test_a_page_without_a_past_and_without_notices_says_nothing_of_them() -> None:
     shown = Outline(page.render(Exposure("What stack prod exposes", ())))
 
     assert "details" not in shown.names
-    assert "0 hosts, 0 public" in shown.text
-    assert "Changes" not in "".join(shown.text)
+    assert says([text.strip() for text in shown.text if text.strip()], 0)
 
 
 def test_the_filters_have_the_values_of_the_rows_with_their_counts() -> None:

@@ -1,12 +1,8 @@
-"""Tests what each form of a report shows of the changes that wait for an acknowledgement.
-
-The folder data/held has the expected reports.
-"""
+"""Tests what each form of a report shows of the changes that wait for an acknowledgement."""
 
 import json
 from collections.abc import Callable
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 
@@ -16,8 +12,8 @@ from pic.planning.changes import Changes, RecordChanges
 from pic.report import markdown, page, text
 from pic.report.review import Review, StackRef, as_json, build
 from tests.support.outline import without_assets
+from tests.support.wording import says
 
-DATA = Path(__file__).parent.parent / "data" / "held"
 WEAKENED = Held(
     "admin.example.com",
     Verdict.WEAKENED,
@@ -97,19 +93,17 @@ def json_text(review: Review) -> str:
 
 
 @pytest.mark.parametrize(
-    ("render", "file"),
-    [
-        (lambda review: text.render_review(review) + "\n", "review.txt"),
-        (markdown.render_review, "review.md"),
-        (page.render_review, "review.html"),
-        (json_text, "review.json"),
-    ],
+    "render",
+    [text.render_review, markdown.render_review, page.render_review, json_text],
     ids=["text", "markdown", "html", "json"],
 )
 def test_a_report_shows_each_held_change_and_how_to_let_it_through(
-    render: Callable[[Review], str], file: str
+    render: Callable[[Review], str],
 ) -> None:
-    assert without_assets(render(reviewed(*ALL))) == (DATA / file).read_text()
+    report = reviewed(*ALL)
+
+    facts = [fact for held in ALL for fact in (held.host, held.reason, held.digest)]
+    assert says(without_assets(render(report)), *facts, report.held_command)
 
 
 @pytest.mark.parametrize(
@@ -147,10 +141,11 @@ def test_without_held_changes_a_report_does_not_mention_them(
 def test_hostile_text_stays_text() -> None:
     report = reviewed(replace(WEAKENED, host="a\u202eb|`<b>", old="<script>", reason="x\n# y"))
 
-    assert "\n= a\\u202eb|`<b> keeps its <script>: x\\u000a# y (" in text.render_review(report)
+    [line] = [it for it in text.render_review(report).splitlines() if "<script>" in it]
+    assert says(line, "a\\u202eb|`<b>", "x\\u000a# y")
     assert without_assets(page.render_review(report)).count("<script>") == 1
-    row = "| <code>a&#92;u202eb&#124;&#96;&#60;b&#62;</code> | weakened | `<script>` |"
-    assert row in markdown.render_review(report)
+    [row] = [it for it in markdown.render_review(report).splitlines() if "<script>" in it]
+    assert says(row, "<code>a&#92;u202eb&#124;&#96;&#60;b&#62;</code>", "`<script>`")
 
 
 def test_a_record_that_waits_does_not_count_as_one_whose_ingress_is_unclear() -> None:

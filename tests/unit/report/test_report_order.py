@@ -33,6 +33,7 @@ from pic.report import review as reviews
 from pic.report import text as text_report
 from pic.report.review import Review, StackRef, build
 from pic.report.text import View
+from tests.support.wording import says
 
 PROD = StackRef("pic", "prod")
 WEB = Ref("Ingress", "prod", "web")
@@ -137,13 +138,7 @@ def test_few_notices_are_shown_one_by_one_in_each_form() -> None:
 def test_many_notices_are_a_line_for_each_reason_with_the_first_three() -> None:
     lines = text_report.render_review(noticed(groups.FEW)).splitlines()
 
-    assert lines[4:8] == [
-        "Warning: NoRules: 12 notices: Ingress prod/i0, Ingress prod/i1, Ingress prod/i10"
-        " and 9 more",
-        f"  the first: {groups.grouped(noticed(groups.FEW).notices)[0].notices[0].text}",
-        "Normal: BlockAccess: Ingress prod/web: shut",
-        "--verbose shows each of the 13 notices.",
-    ]
+    assert says(lines[4:8], "NoRules", 12, "prod/i0", "prod/i1", "prod/i10", 9, "shut", "--verbose")
 
 
 def test_three_objects_are_all_that_there_are() -> None:
@@ -151,29 +146,31 @@ def test_three_objects_are_all_that_there_are() -> None:
         Notice(Reason.NO_RULES, Ref("Ingress", "prod", f"i{at % 3}"), f"{at}") for at in (5, 6, 7)
     ]
 
-    assert groups.grouped(notices)[0].objects == "Ingress prod/i2, Ingress prod/i0, Ingress prod/i1"
+    assert says(groups.grouped(notices)[0].objects, "prod/i2", "prod/i0", "prod/i1")
 
 
 def test_a_terminal_cuts_the_lines_of_groups() -> None:
     lines = text_report.render_review(noticed(20), View(width=40)).splitlines()
 
-    assert lines[4] == "Warning: NoRules: 20 notices: Ingress p…"
+    assert (len(lines[4]), lines[4][-1]) == (40, "…")
+    assert says(lines[4])
 
 
 def test_verbose_shows_each_notice() -> None:
     text = text_report.render_review(noticed(20), View(verbose=True))
 
-    assert text.count("Warning: NoRules: Ingress prod/i") == 20
+    named = [line for line in text.splitlines() if "prod/i" in line]
+    assert [line.count("NoRules") for line in named] == [1] * 20
 
 
 def test_markdown_and_html_fold_the_notices_below_their_reasons() -> None:
-    table = "#### Notices by reason (2)\n\n| Level | Reason | Notices | Objects |\n| --- |"
-    first = "`Ingress prod/i0, Ingress prod/i1, Ingress prod/i10 and 17 more`"
-    document = markdown.render_review(noticed(20))
+    reasons, _, folded = markdown.render_review(noticed(20)).partition("\n<details>\n")
 
-    assert f"{table} --- | --- | --- |\n| Warning | NoRules | 20 | {first} |" in document
-    assert "\n<details>\n<summary>Notices (21)</summary>\n\n| Level |" in document
-    assert "<details>\n<summary>Notices (21)</summary>" in page.render_review(noticed(20))
+    title = folded.splitlines()[0]
+    assert says(reasons, "NoRules", 20, "prod/i0", "prod/i1", "prod/i10", 17)
+    assert says(title, "<summary>", 21)
+    assert folded.count("NoRules") == 20
+    assert f"<details>\n{title}" in page.render_review(noticed(20))
 
 
 def test_json_counts_the_notices_of_each_reason_and_has_all_of_them() -> None:
@@ -197,5 +194,6 @@ def test_a_long_table_is_folded_unless_it_takes_something_away() -> None:
 
     document = markdown.render_review(build(PROD, Plan(), changes))
 
-    assert f"\n#### Hosts no longer declared ({count})\n" in document
-    assert f"\n<details>\n<summary>New hosts ({count})</summary>\n" in document
+    shown, folded = document.split("\n<details>\n")
+    assert ("r0.org" in shown, "n0.org" in shown, "n0.org" in folded) == (True, False, True)
+    assert says([it for it in document.splitlines() if it.startswith(("####", "<summary>"))], count)

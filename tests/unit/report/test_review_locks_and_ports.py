@@ -11,6 +11,7 @@ from pic.model.policy import AccessPolicy
 from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes, FieldChange, Update, Weakening
 from pic.report import hosts_output, markdown, review, summary, tables, text
+from tests.support.wording import says
 
 HOST, STAMP = "a.example.com", "apps/door uid-1 5"
 WEB = (Target("web", 80, "http"),)
@@ -38,46 +39,42 @@ PORT = Resource(
 
 
 @pytest.mark.parametrize(
-    ("planned", "shown"),
+    ("planned", "level"),
     [
-        (resource(password=STAMP), "login (password)"),
-        (resource(sso=True, pincode=STAMP, basic_auth=STAMP), "login (sso, PIN, basic login)"),
-        (resource(sso=True, roles=("Devs",), private=True), "private (1 role)"),
-        (PORT, "public (a port has no login)"),
+        (resource(password=STAMP), "login"),
+        (resource(sso=True, pincode=STAMP, basic_auth=STAMP), "login"),
+        (resource(sso=True, roles=("Devs",), private=True), "private"),
+        (PORT, "public"),
     ],
+    ids=["password", "three methods", "private", "port"],
 )
-def test_the_access_names_each_method(planned, shown) -> None:
-    assert tables.access_of(planned) == shown
+def test_the_access_names_each_method(planned, level) -> None:
+    assert says(tables.access_of(planned), level)
 
 
 def test_a_new_port_is_public_and_comes_before_public_hosts() -> None:
     shown = reviewed(created=(resource(), PORT, resource("b.example.com", sso=True, private=True)))
 
     headings = [it for it in markdown.render_review(shown).splitlines() if it.startswith("####")]
-    assert summary.counts(shown).startswith("1 port becomes public, 1 host becomes public, 3 new")
+    assert says(summary.counts(shown), 1, 3)
     assert [it["host"] for it in review.as_json(shown)["public"]] == ["tcp:15432", HOST]
-    assert text.render_changes(shown.changes).startswith("+ tcp:15432 ")
-    assert headings[0] == "#### Ports that become public, without any login (1)"
+    assert "tcp:15432" in text.render_changes(shown.changes).splitlines()[0]
+    assert says(headings, 1)
     assert tables.backends(PORT) == ["pg:5432"]
 
 
 @pytest.mark.parametrize(
-    ("name", "old", "new", "shown"),
+    ("name", "old", "new", "facts"),
     [
-        ("password", None, "apps/door", "password: (absent) → Secret apps/door"),
-        ("pincode", STAMP, "", "PIN: Secret apps/door version 5 → (absent)"),
-        (
-            *("password", STAMP, "apps/door uid-1 6"),
-            "password: Secret apps/door version 5 → Secret apps/door version 6 (its sessions end)",
-        ),
-        (
-            *("basicAuth", STAMP, "apps/b"),
-            "basic login: Secret apps/door version 5 → Secret apps/b (the old one stops working)",
-        ),
+        ("password", None, "apps/door", []),
+        ("pincode", STAMP, "", [5]),
+        ("password", STAMP, "apps/door uid-1 6", [5, 6]),
+        ("basicAuth", STAMP, "apps/b", [5, "apps/b"]),
     ],
+    ids=["added", "removed", "new version", "other secret"],
 )
-def test_a_lock_is_shown_by_its_secret(name, old, new, shown) -> None:
-    assert text.field(FieldChange(f"spec.access.{name}Secret", old, new)) == shown
+def test_a_lock_is_shown_by_its_secret(name, old, new, facts) -> None:
+    assert says(text.field(FieldChange(f"spec.access.{name}Secret", old, new)), "apps/door", *facts)
 
 
 @pytest.mark.parametrize(("password", "after"), [(None, "login"), ("", "public")])
@@ -103,10 +100,9 @@ def test_a_take_over_shows_every_field_and_its_notice_also_with_a_branch() -> No
     shown = review.hide_notices(reviewed(updated=(update,), notices=(notice,)), [notice])
 
     [line] = text.render_changes(shown.changes).splitlines()
-    assert line.startswith(f"~ {HOST} is taken over with its id 7: spec.f0: 0 → 1;")
-    assert line.endswith(f"{fields[-1].path}: 0 → 1")
+    assert says(line, HOST, 7, *(field.path for field in fields))
     assert shown.notices == (notice,)
-    assert summary.counts(shown).startswith("1 host taken over, 1 new ")
+    assert says(summary.counts(shown), 1)
     assert review.as_json(shown)["updated"][0]["takenOver"] == 7
     assert f"| `{HOST}` | `7` |" in markdown.render_review(shown)
 

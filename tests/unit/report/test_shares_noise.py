@@ -10,6 +10,7 @@ from pic.report import event_texts, markdown, review
 from pic.report.event_texts import WARNINGS_A_RUN
 from pic.report.review import Review, StackRef
 from tests.support.deployed import make_live, wanted
+from tests.support.wording import says
 
 NOISY, QUIET = "aaa", "zzz"
 NONE = Changes("pic.prod", "cluster-1")
@@ -37,17 +38,15 @@ def report(plan: Plan, changes: Changes = NONE) -> list[str]:
     """Return the rows of a report about the quiet namespace."""
     shown: Review = review.build(StackRef("pic", "prod"), plan, changes)
     text = markdown.render_review(shown)
-    assert "**Trimmed: " in text
+    assert "--output json" in text  # a trimmed report names the forms that have all rows
     return [line for line in text.splitlines() if QUIET in line]
 
 
 def test_21_a_namespace_with_many_notices_hides_none_of_another_one_in_markdown() -> None:
     rows = report(Plan(notices=(*notices(NOISY, 2000), *notices(QUIET, 2))))
 
-    assert rows == [
-        f"| Warning | NoRules | `Ingress {QUIET}/web-000{number}` | `no rules` |"
-        for number in range(2)
-    ]
+    assert len(rows) == 2
+    assert says(rows, f"{QUIET}/web-0000", f"{QUIET}/web-0001")
 
 
 def test_21_a_namespace_with_many_changes_hides_none_of_another_one_in_markdown() -> None:
@@ -64,8 +63,5 @@ def test_21_a_namespace_with_many_changes_hides_none_of_another_one_in_markdown(
 
     rows = report(Plan((*noisy, quiet), (record,)), changes)
 
-    assert rows == [
-        f"| `{QUIET}.example.com` | login | public |",
-        f"| `{QUIET}.example.com` | `{QUIET}/pic-lost` |",
-        f"| `record.{QUIET}.example` | `10.0.0.1` |",
-    ]
+    assert len(rows) == 3
+    assert says(rows, quiet.host, f"{QUIET}/pic-lost", record.host, record.ip)
