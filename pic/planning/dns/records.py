@@ -16,7 +16,7 @@ from pic.model.plan import Family, LiveRecord, Maker, Record, Snapshot, record_i
 from pic.model.register import RegisterStatus
 from pic.planning.dns import rivals
 from pic.planning.dns.requests import DnsRequest, hides_hosts, report_misplaced, requests_of_all
-from pic.planning.ownership import twins
+from pic.planning.ownership import conflicts, twins
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.sources import deletions
 from pic.planning.trail import NoticeLog, Problem
@@ -276,7 +276,7 @@ def _may_declare(record: Record, ingress: Ingress, context: _Context) -> bool:
         return True
     shadowed = record.host in context.shadows
     problem = foreign_problem(record, others, context.settings, ours=ours, shadowed=shadowed)
-    if memory and (holder := rivals.holder(record_id(record), memory)):
+    if memory and (holder := conflicts.holder(memory.other_records(record_id(record)))):
         named = problem.message.replace("another stack of this cluster", f"stack {holder.stack}")
         problem = replace(problem, message=named)
     may = ours or problem.reason is Reason.RECORD_TAKEN_OVER

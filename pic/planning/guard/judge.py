@@ -128,7 +128,10 @@ class _Verdicts:
         )
 
     def _are_dropped(self) -> bool:
-        """Say whether a program has dropped what goes. No wrong class or namespace does that."""
+        """Say whether the component's `ingresses` no longer ask for any removed host.
+
+        The removal is then intended: a wrong class or namespace leaves the hosts in `ingresses`.
+        """
         snapshot = self._request.snapshot
         asked = {host for source in snapshot.ingresses for host in source.hosts}
         return snapshot.is_chosen and asked.isdisjoint(it.id.partition("/")[0] for it in self.gone)

@@ -18,10 +18,9 @@ from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, Tar
 from pic.model.policy import AccessPolicy, Part
 from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
-from pic.planning.dns import rivals
 from pic.planning.dns.records import perhaps_wanted
-from pic.planning.hosts import protections, weakening
-from pic.planning.ownership import departures
+from pic.planning.hosts import protections, rivals, weakening
+from pic.planning.ownership import conflicts, departures
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.registering import entry_of_live, tunnel_of
@@ -319,7 +318,8 @@ class Hosts:
 
     def yields(self, subject: Subject) -> bool:
         """Say whether a live host goes because another stack had it first."""
-        return self._inventory.yields(subject.id)
+        conflict = rivals.conflict_over(subject.id, self._inventory, self._memory)
+        return conflict is not None and conflict.is_lost
 
     def collected(self, staying: Collection[str]) -> Iterator[str]:
         """Yield the other remembered hosts, of which Kubernetes leaves no object."""
@@ -411,7 +411,8 @@ class Records:
 
     def yields(self, subject: Subject) -> bool:
         """Say whether a live record goes because another stack had it first."""
-        return rivals.yields(subject.id, self._foreign.get(subject.id, ()), self._memory)
+        conflict = conflicts.of_record(subject.id, self._foreign.get(subject.id, ()), self._memory)
+        return conflict is not None and conflict.is_lost
 
     @cached_property
     def _foreign(self) -> Mapping[str, list[LiveRecord]]:

@@ -1,18 +1,20 @@
-"""Decides whether a host that this stack claims belongs to another stack, and says so.
+"""Refuses the claims on a host that another stack has. `ownership.conflicts` has the rule.
 
-A host that the other stack has given up is the guard's matter: `Memory.entry` has its entry.
+The guard judges a host that the other stack has given up: `Memory.entry` returns that entry.
 """
 
 from collections.abc import Sequence
 
 from pic.model.notices import Reason
-from pic.model.register import HostEntry, moment
+from pic.model.register import HostEntry
 from pic.model.widening import BLOCK, LOGIN, widenings
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.protections import shown
+from pic.planning.ownership import conflicts
+from pic.planning.ownership.conflicts import Conflict
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
-from pic.planning.ownership.neighbours import Theirs, has_yielded
+from pic.planning.ownership.neighbours import Theirs
 from pic.planning.trail import NoticeLog, Problem
 
 
@@ -31,7 +33,7 @@ def remaining(
         return list(claims)
     if is_live:
         return _undisplaced(claims, own, inventory, memory, notices) if own else list(claims)
-    holder = next((it for it in others if not it.entry.gone), None)
+    holder = conflicts.holder(others)
     # Merging reports a resource that is in the way, and names it.
     if holder is None or inventory.of_other_stacks(host):
         return list(claims)
@@ -39,7 +41,7 @@ def remaining(
     allowed = (
         {holder.entry.namespace} if memory.neighbours and memory.neighbours.lists(holder) else set()
     )
-    if own and not own.gone and not holder.precedes(own, memory.ownership.stack):
+    if own and conflicts.was_first(own, holder, memory):
         allowed.add(own.namespace)
     message = (
         f"stack {holder.stack} exposes {host}, by its register: remove it there, or use another"
@@ -47,6 +49,21 @@ def remaining(
     )
     _refuse([it for it in claims if it.ingress.home not in allowed], message, notices)
     return [it for it in claims if it.ingress.home in allowed]
+
+
+def conflict_over(host: str, inventory: Inventory, memory: Memory) -> Conflict[HostEntry] | None:
+    """Return the conflict over a host that both this stack and another one expose."""
+    neighbours, own = memory.neighbours, memory.stored.hosts.get(host)
+    if neighbours is None or own is None or not inventory.ours_for(host):
+        return None
+    lives = inventory.of_other_stacks(host)
+
+    def is_live(it: Theirs[HostEntry]) -> bool:
+        # One object may be in both registers, if one stack has taken the other over.
+        is_unseen = not neighbours.lists(it) and it.entry.key != own.key
+        return is_unseen or any(live.published or live.key == it.entry.key for live in lives)
+
+    return conflicts.current(own, neighbours.hosts(host), memory, is_live)
 
 
 def _undisplaced(
@@ -57,39 +74,28 @@ def _undisplaced(
     notices: NoticeLog,
 ) -> list[Claim]:
     """Settle a host that two stacks have created at the same moment."""
-    host, rival = own.host, inventory.rival(own.host)
-    if rival and inventory.yields(host):
-        outcome = "that one was first and keeps it, so this stack removes its own"
-        _refuse(claims, _twice(own, rival, outcome, rival.entry, own), notices)
+    host = own.host
+    conflict = conflict_over(host, inventory, memory)
+    conflict = conflict or conflicts.recent(own, memory.others(host), memory)
+    if conflict is None:
+        return list(claims)
+    if conflict.is_lost:
+        _refuse(claims, _created_twice(conflict), notices)
         return []
-    outcome = "this one was first and keeps it, and that one removes its own in its next run"
-    if rival is None:
-        gone = (it for it in memory.others(host) if memory.is_recent(it.entry.gone))
-        rival = next((it for it in gone if _overlapped(it.entry, own)), None)
-        outcome = "this one keeps it, and that one has removed its own"
-    if rival:
-        problem = Problem(Reason.CREATED_TWICE, _twice(own, rival, outcome, own, rival.entry), host)
-        for claim in claims:
-            if claim.ingress.home == own.namespace:
-                notices.add(claim.ingress, problem)
+    problem = Problem(Reason.CREATED_TWICE, _created_twice(conflict), host)
+    for claim in claims:
+        if claim.ingress.home == own.namespace:
+            notices.add(claim.ingress, problem)
     return list(claims)
 
 
-def _overlapped(gone: HostEntry, own: HostEntry) -> bool:
-    """Say whether another stack exposed a host while this one did."""
-    if moment(own.since) > moment(gone.gone):
-        return False
-    is_within = moment(gone.since) < moment(own.since) < moment(gone.gone)
-    return has_yielded(gone) or (is_within and gone.namespace != own.namespace)
-
-
-def _twice(
-    own: HostEntry, rival: Theirs[HostEntry], outcome: str, stays: HostEntry, goes: HostEntry
-) -> str:
-    theirs = rival.entry
+def _created_twice(conflict: Conflict[HostEntry]) -> str:
+    own, theirs = conflict.own, conflict.rival.entry
+    stays, goes = (theirs, own) if conflict.is_lost else (own, theirs)
     message = (
         f"this stack has created {own.host} for {own.namespace} ({shown(own.policy)}), and"
-        f" stack {rival.stack} for {theirs.namespace} ({shown(theirs.policy)}): {outcome}"
+        f" stack {conflict.rival.stack} for {theirs.namespace} ({shown(theirs.policy)}):"
+        f" {conflict.resolution}"
     )
     if any(it.token in (LOGIN, BLOCK) for it in widenings(goes.policy, stays.policy)):
         message += (

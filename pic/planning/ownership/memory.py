@@ -30,7 +30,7 @@ from pic.model.register import (
 )
 from pic.model.widening import widenings
 from pic.model.writes import NO_WRITES, Writes, ended_by
-from pic.planning.ownership.neighbours import Neighbours, Theirs, has_yielded, neighbours_of
+from pic.planning.ownership.neighbours import Entry, Neighbours, Theirs, has_yielded, neighbours_of
 from pic.planning.trail import NoticeLog
 from pic.settings.kinds import register_namespace
 from pic.settings.parse import Settings, Tenants
@@ -244,7 +244,7 @@ class Memory:
         return own if own and self._counts(own) else None
 
     def last(self, host: str) -> HostEntry | None:
-        """Return the same, or else that of a protected host whose name is no longer reserved."""
+        """Return a host's entry, even an expired one if it remembers a protection."""
         if entry := self.entry(host):
             return entry
         theirs = self.neighbours.hosts(host) if self.neighbours else ()
@@ -262,14 +262,22 @@ class Memory:
         )
 
     def inherited(self, host: str) -> Theirs[HostEntry] | None:
-        """Return the entry of another stack, if it has a host or had it after this one."""
-        own = self.register.hosts.get(host)
-        if self.neighbours is None or (own and not own.gone):
+        """Return the entry of another stack that has a host now, or had it after this stack."""
+        if self.neighbours is None:
             return None
-        own = own if own and self._counts(own) else None
-        others = [it for it in self.others(host) if not has_yielded(it.entry)]
-        last = max(others, key=lambda it: _recency(it.entry), default=None)
-        return last if last and (own is None or _recency(last.entry) > _recency(own)) else None
+        return self._successor(self.register.hosts.get(host), self.others(host))
+
+    def _successor(
+        self, own: Entry | None, others: Iterable[Theirs[Entry]]
+    ) -> Theirs[Entry] | None:
+        """Return the entry of the stack that had a name last; None if that is this stack."""
+        if own and not own.gone:
+            return None
+        owners = (it for it in others if self._counts(it.entry) and not has_yielded(it.entry))
+        last = max(owners, key=lambda it: _recency(it.entry), default=None)
+        if last and own and self._counts(own) and _recency(own) >= _recency(last.entry):
+            return None
+        return last
 
     def others(self, host: str) -> list[Theirs[HostEntry]]:
         """Return what other stacks remember of a host, the one that had it first at the front."""
@@ -280,7 +288,7 @@ class Memory:
             it
             for it in self.neighbours.hosts(host)
             if (self._counts(it.entry) or has_yielded(it.entry))
-            and not (own and self._counts(own) and lists(it) and _continues(own, it.entry))
+            and not (own and self._counts(own) and lists(it) and _supersedes(own, it.entry))
         ]
 
     def continuing(self, kept: Iterable[str], yielded: Iterable[str]) -> "Memory":
@@ -327,16 +335,15 @@ class Memory:
             return None
         return entry
 
+    def other_records(self, record: str) -> list[Theirs[RecordEntry]]:
+        """Return the entries that other stacks have for a DNS record, the oldest first."""
+        return self.neighbours.records(record) if self.neighbours else []
+
     def inherited_record(self, record: str) -> Theirs[RecordEntry] | None:
-        """Return the entry of another stack that was the last to give a record up, and lately."""
-        own = self.record(record)
-        if self.neighbours is None or (own and not own.gone):
-            return None
-        others = [it for it in self.neighbours.records(record) if self._counts(it.entry)]
-        if not others or not all(it.entry.gone for it in others):
-            return None
-        last = max(others, key=lambda it: moment(it.entry.gone))
-        return last if own is None or moment(last.entry.gone) > moment(own.gone) else None
+        """Return the entry of another stack that had a record last, and has given it up."""
+        last = self._successor(self.register.records.get(record), self.other_records(record))
+        # While the other stack has the record, pic:piholeTakeOver decides, and not the guard.
+        return last if last and last.entry.gone else None
 
     def last_record(self, record: str) -> RecordEntry | None:
         """Return the entry of a DNS record in the stack that had it last."""
@@ -373,14 +380,16 @@ class Memory:
         return OwnerKind.OURS if is_made else OwnerKind.STRANGER
 
 
-def _recency(entry: HostEntry) -> tuple[bool, bool, datetime, bool, bool]:
-    """Order entries by who had the host last. Within one second, protection decides."""
-    gone = moment(entry.gone)
-    return not entry.gone, not has_yielded(entry), gone, entry.policy.has_login, entry.block_access
+def _recency(entry: HostEntry | RecordEntry) -> tuple[bool, bool, datetime, bool, bool]:
+    """Order entries by who had the name last. Within one second, a host's protection decides."""
+    order = not entry.gone, not has_yielded(entry), moment(entry.gone)
+    if isinstance(entry, RecordEntry):
+        return *order, False, False
+    return *order, entry.policy.has_login, entry.block_access
 
 
-def _continues(own: HostEntry, other: HostEntry) -> bool:
-    """Say whether ours is a later state of an entry, which a stack that was taken over keeps."""
+def _supersedes(own: HostEntry, other: HostEntry) -> bool:
+    """Say whether the other entry is a stale copy of ours, left behind by `pic:adoptFrom`."""
     is_later = own.serial > other.serial or (own.serial == other.serial and not other.gone)
     return bool(own.gone) and is_later and (own.key, own.since) == (other.key, other.since)
 

@@ -10,7 +10,7 @@ from typing import Generic, TypeVar
 
 from pic.core.frozen import frozen
 from pic.model.plan import Snapshot
-from pic.model.register import Bucket, HostEntry, RecordEntry, Register, bucket_of, moment
+from pic.model.register import Bucket, GoneBy, HostEntry, RecordEntry, Register, bucket_of, moment
 from pic.settings.parse import Settings
 
 Entry = TypeVar("Entry", HostEntry, RecordEntry)
@@ -101,6 +101,12 @@ def neighbours_of(
     return Neighbours(others, snapshot.cluster_id, settings) if others else None
 
 
-def has_yielded(entry: HostEntry) -> bool:
-    """Say whether a host went since another stack had it first: it moved from its own namespace."""
+def has_yielded(entry: HostEntry | RecordEntry) -> bool:
+    """Say whether a stack removed a host or a record because another stack had it first.
+
+    The register has no field for that. A host has then moved from its own namespace, and a record
+    is gone by its owner, which it is for no other reason.
+    """
+    if isinstance(entry, RecordEntry):
+        return entry.gone_by is GoneBy.OWNER
     return bool(entry.gone) and entry.moved_from == entry.namespace

@@ -294,3 +294,27 @@ def test_two_stacks_that_created_one_record_settle(order):
     assert "stack pic.wiki" in said(lost, Reason.HOST_CONFLICT)
     assert "stack pic.shop" in said(plans["wiki"], Reason.CREATED_TWICE)
     assert stacks.run("shop", NAMES["shop"]).records == ()
+
+
+def test_the_loser_of_a_race_does_not_declare_again_a_record_that_it_failed_to_delete():
+    stacks = Stacks(**DNS)
+    stacks.race(NAMES, "wiki", "shop", 5)
+    live = stacks.records["shop"]
+    stacks.run("shop", NAMES["shop"])
+    stacks.records["shop"] = live
+
+    again = stacks.run("shop", NAMES["shop"])
+
+    assert (again.records, again.held, again.no_record_survives) == ((), (), False)
+
+
+def test_a_record_stays_reserved_for_a_winner_that_removes_it_as_the_loser_does():
+    stacks = Stacks(**DNS)
+    stacks.race(NAMES, "wiki", "shop", 5)
+    stacks.run("shop", NAMES["shop"])
+    stacks.records["wiki"] = ()
+    stacks.apply("wiki", stacks.plan("wiki"))
+
+    waiting = stacks.run("shop", NAMES["shop"])
+
+    assert (waiting.records, [it.verdict for it in waiting.held]) == ((), [Verdict.MOVED])
