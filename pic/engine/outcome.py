@@ -132,7 +132,10 @@ class Outcome:
             return False
         changing = {op for op, count in self.summary.items() if count and op not in UNCHANGED}
         # A refresh sums up what it has found, in the words of other operations.
-        return changing <= self.steps.keys() or "refresh" in self.steps
+        if "refresh" in self.steps:
+            return True
+        # Only steps that have ended count as changes, so their beginnings alone prove nothing.
+        return all(map(self.succeeded, changing))
 
     @property
     def failures(self) -> tuple[Failure, ...]:

@@ -278,8 +278,12 @@ def test_a_preview_that_does_not_finish_is_an_error(answer: CliAnswer, message: 
             event_line("stepBegunEvent", operation="create", urn=urn(A)),
             summary=event_line("summaryEvent", resourceChanges={"create": 1, "same": 3}),
         ),
+        CliAnswer(
+            "\n".join(taken_events("create", urn(A))).replace("resOutputsEvent", "stepEndedEvent"),
+            summary=event_line("summaryEvent", resourceChanges={"create": 1, "same": 3}),
+        ),
     ],
-    ids=["text", "other events"],
+    ids=["text", "other events", "another end event"],
 )
 def test_a_success_whose_output_is_not_understood_may_have_changed_hosts(answer) -> None:
     kind, message = error_of(lambda: make_engine(FakeCli(answer)).up(empty_program))
