@@ -91,9 +91,13 @@ class Children:
 
     async def _register(self, situation: Situation, request: Request) -> dict[str, object]:
         outside, hooks = self._program.outside, self._program.hooks
-        written = stack_outputs.written(situation.changes)
-        may_skip = selection.may_skip(outside.command_line(), outside.environment)
-        is_in_doubt = may_skip and bool(written) and not request.is_preview
+        writes_hosts = bool(stack_outputs.written(situation.changes))
+        # A run that writes nothing keeps its outputs, also if it targets other resources.
+        may_skip = (
+            not request.is_preview
+            and (writes_hosts or bool(situation.changes.register))
+            and selection.may_skip(outside.command_line(), outside.environment)
+        )
         if not request.is_preview:
             situation = await asyncio.to_thread(declaring.begun, situation, self.warn)
         declared = repairing.counted(scope.declarations(situation), situation, request.past)
@@ -101,7 +105,7 @@ class Children:
         checks = declaring.Checks(
             report=self._report,
             notes_failures=True,
-            may_skip=is_in_doubt,
+            may_skip=may_skip,
             export=outputs.update,
             place=await self._place(request.cluster, declared),
             warn=self.warn,
@@ -112,11 +116,8 @@ class Children:
         batches = declaring.guarded(situation, declared, hooks, checks)
         await declaring.register(situation, batches, hooks, checks)
         await self._guard(request.past, declared, request.objects)
-        if is_in_doubt:
+        if may_skip and writes_hosts:
             outputs |= await asyncio.to_thread(_observed, situation, outside.environment)
-        if may_skip and situation.changes.register and not request.is_preview:
-            # The next run must not take the planned serials of the register for written ones.
-            outputs[stack_outputs.DIGEST] = ""
         for failure in withholding.failures(situation.withheld):
             self.warn(f"{failure.host}: {failure.message}")
         return outputs

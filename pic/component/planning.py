@@ -119,7 +119,7 @@ class Reader:
         else:
             situation = situations.gather(config, reading.Cluster(transport, closer))
             situation = settling.settle(situation, self.environment, Clock(self.info))
-        situation = prepare.complete(situation, past.state)
+        situation = prepare.complete(situation, past.state, imports=True)
         # Not earlier, since only the state may know why Pangolin does not answer.
         _refuse_unread(situation.unread_targets)
         return situation
@@ -149,20 +149,15 @@ class Reader:
         return cluster_id
 
     def _with_strays(self, situation: Situation, past: Past) -> Situation:
-        """Import what has to go and what the state lacks: the engine deletes only what it has."""
-        changes, state = situation.changes, past.state
-        strays = repair.strays(changes, state)
-        records = repair.stray_records(changes, state, situation.settings)
-        if not strays and not records:
+        """Import what an interrupted run left, so that the next `pulumi up` can delete it."""
+        strays = repair.Strays.of(situation.changes, past.state, situation.settings)
+        if not strays:
             return situation
-        hosts = sorted({*(it.host for it in strays), *(it.host for it in records)})
         self.warn(
-            f"an interrupted run left {', '.join(hosts)}, which the state does not have: this run"
-            " imports it, and the next pulumi up deletes it"
+            f"an interrupted run left {', '.join(strays.hosts)}, which the state does not have:"
+            " this run imports it, and the next pulumi up deletes it"
         )
-        situation = situations.with_details(situation, strays)
-        plan = repair.adopting(situation.plan, repair.strays(situation.changes, state), state)
-        return replace(situation, plan=replace(plan, records=(*plan.records, *records)))
+        return replace(situation, plan=strays.imported_by(situation.plan, past.state))
 
 
 def _place(cluster: Cluster) -> dict[str, object]:

@@ -65,6 +65,7 @@ class Checks:
         report: Gets the changes at the end, and warns about those that are held.
         notes_failures: Whether the program keeps the record of writes; then it calls `begun` first.
         may_skip: Whether the engine may answer a step that it skips like one that it has done.
+            The run then stores no digest, and confirms no host.
         is_refresh: Whether it skips all steps.
         export: Takes the outputs; a later value replaces an earlier one.
         place: Where in the stack the resources go.
@@ -239,6 +240,9 @@ async def register(
         await _preview(order, checks)
         checks.report(situation.changes)
         return
+    if checks.may_skip:
+        # The next run must not take the plan, or the serials of its register, for deployed.
+        checks.export({stack_outputs.DIGEST: ""})
     checks.check_cluster()
     changes = situation.changes
     leaving = [*(move.live for move in changes.moved), *changes.removed]

@@ -126,11 +126,10 @@ class Destruction:
         self, removal: Changes, state: StackState, kept: Register | None
     ) -> Outcome:
         """Import what the state does not have, so that the engine can delete it."""
-        strays = repair.strays(removal, state)
-        records = repair.stray_records(removal, state, self.situation.settings)
-        if not strays and not records:
+        strays = repair.Strays.of(removal, state, self.situation.settings)
+        if not strays:
             return Outcome()
-        self.tell(f"importing {counted(len(strays) + len(records))} that the state does not have")
+        self.tell(f"importing {counted(len(strays))} that the state does not have")
         # Nothing is made here, so no host waits.
         # The digest has fixed whose hosts go, so the state must not make more of them ours.
         situation = replace(prepare.complete(self.situation, state, remembers=False), withheld={})
@@ -139,13 +138,13 @@ class Destruction:
         # What is deleted already must not come back.
         left = {live.key for live in removal.removed}
         detailed = tuple(live for live in full_removal(situation).removed if live.key in left)
-        lacking = {live.key for live in strays}
+        lacking = {live.key for live in strays.resources}
         if blind := [it for it in detailed if it.key in lacking and it.shallow and it.unread]:
             raise PangolinError(f"host {blind[0].host} cannot be imported: {blind[0].unread}")
         plan = repair.as_live(replace(removal, removed=detailed), state)
         # What the state has stays declared, or this pass would already delete it.
         recorded = (Record(entry.host, entry.ip, ()) for entry in state.records.values())
-        plan = replace(plan, records=(*recorded, *records), register=kept)
+        plan = replace(plan, records=(*recorded, *strays.records), register=kept)
         # Nothing is written to Ingresses about what is about to go.
         settings = replace(situation.settings, pihole_annotate=False, ingress_status="")
         importing = replace(

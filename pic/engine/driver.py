@@ -19,7 +19,6 @@ from pic.engine import (
     prepare,
     private_kubeconfig,
     remembering,
-    repair,
     scope,
     selection,
     unread,
@@ -39,7 +38,7 @@ from pic.engine.passes import (
 from pic.model.plan import Plan
 from pic.planning.guard import refusals as guard
 from pic.run import failing, fingerprint
-from pic.run.situation import Situation, with_details
+from pic.run.situation import Situation
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT, short_name
 
@@ -75,11 +74,10 @@ def up(engine: Engine, situation: Situation, tell: Tell, *, full: bool = False) 
             state = StackState() if outputs is None else engine.state()
         state.obstacles.refuse(engine.stack)
         state = migrating.released(engine, situation, state, tell)
-        situation = with_details(situation, repair.strays(situation.changes, state))
         try:
-            # It has remembered above, to know whether there is anything to do.
+            # `_remembering` has merged the state already, for the check for changes.
             complete = prepare.complete(
-                situation, None if outputs is None else state, remembers=False
+                situation, None if outputs is None else state, remembers=False, imports=True
             )
             guard.check(complete.changes, complete.settings, UP_AGAIN)
             result = _recorded(Passes(engine, complete, tell, full), state, outputs or {})

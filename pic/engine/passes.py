@@ -99,15 +99,11 @@ class Passes:
 
     def _adopt(self, state: StackState) -> Outcome:
         """Import what interrupted runs left behind, so that the engine can delete it."""
-        changes, settings = self.situation.changes, self.situation.settings
-        strays = repair.strays(changes, state)
-        records = repair.stray_records(changes, state, settings)
-        if not strays and not records:
+        strays = repair.Strays.of(self.situation.changes, state, self.situation.settings)
+        if not strays:
             return Outcome()
-        count = counted(len(strays) + len(records))
-        self.tell(f"importing {count} that an interrupted run left")
-        plan = repair.adopting(self.situation.plan, strays, state)
-        return self._declare(replace(plan, records=(*plan.records, *records)), state)
+        self.tell(f"importing {counted(len(strays))} that an interrupted run left")
+        return self._declare(strays.imported_by(self.situation.plan, state), state)
 
     def _pihole_moved(self, outputs: Raw) -> bool:
         """Say whether the last deployment declared the records in another Pi-hole."""

@@ -7,7 +7,7 @@ declare, so that they agree on what is ours and on what has to stay.
 from pic.backend.state import StackState
 from pic.engine import remembering, repair, rewriting, unread, withholding
 from pic.planning.ownership import departures
-from pic.run.situation import Situation, with_own_records
+from pic.run.situation import Situation, with_details, with_own_records
 
 
 def needs_state(situation: Situation) -> bool:
@@ -37,6 +37,7 @@ def complete(
     *,
     remembers: bool = True,
     refreshes: bool = False,
+    imports: bool = False,
 ) -> Situation:
     """Plan again with what only the state says is ours, and keep what must not be touched.
 
@@ -47,6 +48,7 @@ def complete(
         state: None if the stack has no state.
         remembers: Whether the state stands in for a register that leaves a question open.
         refreshes: As for `withholding.withhold`.
+        imports: Whether the run imports `repair.Strays`, for which it has to read them in full.
 
     Raises:
         RefusedError: The stack was renamed.
@@ -54,6 +56,9 @@ def complete(
     if remembers and state and remembering.needs_state(situation, state.outputs):
         situation = remembering.with_state(situation, state, state.outputs)
     situation, state = with_own_records(situation, state), state or StackState()
+    if imports:
+        # This plans again, so it has to come before the steps that edit the plan.
+        situation = with_details(situation, repair.strays(situation.changes, state))
     situation = rewriting.with_locks(situation, state)
     situation = withholding.withhold(situation, state, refreshes=refreshes)
     return rewriting.with_repairs(situation, state)

@@ -129,11 +129,10 @@ def _completed(situation: Situation, new_engine: NewEngine) -> Situation:
     if state is None:
         return situation
     situation = prepare.complete(situation, state, refreshes=True)
-    records = repair.stray_records(situation.changes, state, situation.settings)
-    orphans = repair.orphans(repair.strays(situation.changes, state), records)
-    config = replace(situation.config, remarks=(*situation.config.remarks, *orphans))
+    strays = repair.Strays.of(situation.changes, state, situation.settings)
+    config = replace(situation.config, remarks=(*situation.config.remarks, *strays.notices()))
     stored = (situation.snapshot.registers or {}).get(config.ownership.stack, NO_REGISTER)
-    plan = registering.with_records_left(situation.plan, stored, records)
+    plan = registering.with_records_left(situation.plan, stored, strays.records)
     return replace(situation, config=config, plan=plan)
 
 
@@ -184,7 +183,7 @@ def _for_operation(
         return situation, {stack_outputs.DIGEST: "", **stored}
     if pulumi.runtime.is_dry_run():
         return situation, stack_outputs.shown(_engine(new_engine))
-    return begun(situation, checks.warn), {stack_outputs.DIGEST: ""} if checks.may_skip else {}
+    return begun(situation, checks.warn), {}
 
 
 def _record_cli(environment: Mapping[str, str]) -> None:

@@ -5,12 +5,13 @@ others changed or deleted, and it cannot delete what its state does not have. Th
 both by comparing the state with the snapshot.
 """
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from types import MappingProxyType
 from typing import Any
 
 from pic.backend.state import StackState, StateResource
+from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.engine.outcome import Outcome
 from pic.model import serialise
@@ -142,12 +143,48 @@ def _same(resource: Resource, last: StateResource, declared: Mapping[str, Raw]) 
     )
 
 
-def strays(changes: Changes, state: StackState) -> tuple[LiveResource, ...]:
-    """Return our live objects that must be deleted but are not in the state.
+@frozen
+class Strays:
+    """Our live objects and DNS records that must be deleted, but are not in the state.
 
     A run that was killed before it saved its state leaves them. The engine cannot delete them
     before it has imported them.
     """
+
+    resources: tuple[LiveResource, ...] = ()
+    records: tuple[Record, ...] = ()
+
+    @classmethod
+    def of(cls, changes: Changes, state: StackState, settings: Settings) -> "Strays":
+        """Return the strays among the removals of a run."""
+        # With `pic:piholeApi: dns-local` a record has no marker. Only the state says that it is
+        # ours, so no record is a stray.
+        records = _unknown_records(changes, state) if is_marked(settings) else ()
+        return cls(strays(changes, state), records)
+
+    def __len__(self) -> int:
+        return len(self.resources) + len(self.records)
+
+    @property
+    def hosts(self) -> list[str]:
+        """Their hosts, sorted."""
+        return sorted({*(it.host for it in self.resources), *(it.host for it in self.records)})
+
+    def imported_by(self, plan: Plan, state: StackState) -> Plan:
+        """Return a plan that also imports the strays, so that the next pass can delete them."""
+        plan = adopting(plan, self.resources, state)
+        return replace(plan, records=(*plan.records, *self.records))
+
+    def notices(self) -> Iterator[Notice]:
+        """Yield a notice for each stray, for a plain `pulumi up`, which does not import them."""
+        for live in self.resources:
+            yield _orphan(Ref(KIND, live.namespace, live.name), live.host)
+        for record in self.records:
+            yield _orphan(Ref("DNS record", "", record_id(record)), record.host)
+
+
+def strays(changes: Changes, state: StackState) -> tuple[LiveResource, ...]:
+    """Return the live objects among the removals that are not in the state."""
     known = state.identities
     return tuple(live for live in changes.removed if live.identity not in known)
 
@@ -157,17 +194,6 @@ def is_marked(settings: Settings) -> bool:
     return all(target.marks(settings) for target in targets.TARGETS)
 
 
-def stray_records(changes: Changes, state: StackState, settings: Settings) -> tuple[Record, ...]:
-    """Return our live records that must be deleted but are not in the state.
-
-    With `pic:piholeApi: dns-local` a record has no marker. Only the state says which records are
-    ours, so this returns none.
-    """
-    if not is_marked(settings):
-        return ()
-    return _unknown_records(changes, state)
-
-
 def _unknown_records(changes: Changes, state: StackState) -> tuple[Record, ...]:
     unknown = {
         record_id(live): Record(live.host, live.ip, ())
@@ -175,14 +201,6 @@ def _unknown_records(changes: Changes, state: StackState) -> tuple[Record, ...]:
         if record_id(live) not in state.records and not live.legacy
     }
     return tuple(record for _, record in sorted(unknown.items()))
-
-
-def orphans(strays: Iterable[LiveResource], records: Iterable[Record]) -> Iterator[Notice]:
-    """Yield a notice for each stray, for a plain `pulumi up`, which does not import them."""
-    for live in strays:
-        yield _orphan(Ref(KIND, live.namespace, live.name), live.host)
-    for record in records:
-        yield _orphan(Ref("DNS record", "", record_id(record)), record.host)
 
 
 def _orphan(about: Ref, host: str) -> Notice:

@@ -401,6 +401,14 @@ def test_hosts_has_no_host_that_a_targeted_run_has_skipped(deployed):
     assert (outcome.error, list(outcome.outputs["hosts"])) == ("", [A])
 
 
+def test_a_targeted_run_withdraws_the_digest_only_if_it_had_something_to_write(deployed):
+    def digest(program):
+        return deployed.pulumi("up --target theirs", program).outputs["pic"]["outputs"]["digest"]
+
+    assert digest(one_host)
+    assert digest(lambda: expose(ingresses=[ingress("web", A, B)])) == ""
+
+
 def test_a_preview_shows_a_host_whose_namespace_and_service_are_still_to_come(stack, api):
     api.set_objects(f"{CORE}/services")
     api.refuse(f"{CORE}/namespaces/prod", 404, "not found")
