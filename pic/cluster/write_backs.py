@@ -12,9 +12,8 @@ from pic.cluster.listing import NETWORKING, StatusError, Transport
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.model.ingress import Ingress
-from pic.model.names import INGRESS
+from pic.model.names import DNS_MANAGED_HOSTS, INGRESS
 from pic.model.plan import Plan, Record, record_id
-from pic.planning.dns.requests import MANAGED_HOSTS
 from pic.planning.sources import selection
 from pic.planning.sources.selection import is_ours
 from pic.settings.parse import Settings, TargetName
@@ -106,7 +105,7 @@ class HostsAnnotation:
 
     field_manager = HOSTS_MANAGER
     subresource = ""
-    what = MANAGED_HOSTS
+    what = DNS_MANAGED_HOSTS
 
     @property
     def value(self) -> str:
@@ -116,12 +115,12 @@ class HostsAnnotation:
     @property
     def applied(self) -> Mapping[str, object]:
         """What an apply sends. Without the annotation it removes the one that pic applied."""
-        return {"metadata": {"annotations": {MANAGED_HOSTS: self.value} if self.hosts else {}}}
+        return {"metadata": {"annotations": {DNS_MANAGED_HOSTS: self.value} if self.hosts else {}}}
 
     @property
     def is_current(self) -> bool:
         """Whether the Ingress has this annotation already."""
-        return self.value == (self.ingress.annotations.get(MANAGED_HOSTS) or "")
+        return self.value == (self.ingress.annotations.get(DNS_MANAGED_HOSTS) or "")
 
 
 def stale_annotations(

@@ -21,28 +21,21 @@ from pic.model.servers import Server
 from pic.settings.kinds import (
     BY_NAME,
     CONFIG_MAP,
-    GATEWAY,
-    GRANT,
-    HTTP_ROUTE,
     INGRESS,
     INGRESS_CLASS,
-    LISTENER_SET,
     NAMESPACE,
     NAMESPACE_KIND,
     ORGANIZATION,
-    POLICY,
     RESOURCE,
     SERVICE,
     TUNNEL,
 )
+from pic.settings.sources import parsers
 from pic.snapshot import (
-    gateway,
-    http_route,
     misplaced,
     pangolin,
     parse,
     register,
-    security_policy,
     unused,
 )
 from pic.snapshot.pangolin import SCHEMA_TARGETS
@@ -122,23 +115,27 @@ def as_live(files: RawSnapshot) -> RawSnapshot:
 
 def snapshot(raw: RawSnapshot) -> Snapshot:
     """Parse every object. A malformed object goes to `unreadable` and affects no other."""
-    return _Assembly(raw).snapshot()
+    return Assembly(raw).snapshot()
 
 
-class _Assembly:
+class Assembly:
+    """Parses raw objects kind by kind, and collects those that cannot be read."""
+
     def __init__(self, raw: RawSnapshot) -> None:
         self.raw = raw
         self.unreadable: list[Unreadable] = []
 
     def snapshot(self) -> Snapshot:
+        """Return all objects as values."""
         namespaces = self.read(NAMESPACE, parse.namespace)
         going = _deletions(namespaces or ())
-        routed = self.gateway_api()
-        sources = (*self.sources(INGRESS, parse.ingress), *routed.ingresses)
+        parts: list[Snapshot] = [it.parse(self) for it in parsers(self.raw.objects)]
+        added = (source for part in parts for source in part.ingresses)
+        sources = (*self.sources(INGRESS, parse.ingress), *added)
         services = self.read(SERVICE, parse.service)
-        ingresses = misplaced.marked((*sources, *self.port_sources()), self.raw.objects)
+        ingresses = misplaced.marked((*sources, *self._port_sources()), self.raw.objects)
         live = self.read(RESOURCE, pangolin.live_resource) or ()
-        registers = self.registers()
+        registers = self._registers()
         return Snapshot(
             cluster_id=self.raw.cluster_id,
             ingresses=tuple(_with_namespace(ingress, going) for ingress in ingresses),
@@ -147,8 +144,8 @@ class _Assembly:
             tunnels=self.read(TUNNEL, parse.tunnel),
             organizations=self.read(ORGANIZATION, parse.organization),
             namespaces=namespaces,
-            gateways=routed.gateways,
-            grants=routed.grants,
+            gateways=tuple(it for part in parts for it in part.gateways),
+            grants=tuple(it for part in parts for it in part.grants),
             live=tuple(_with_namespace(resource, going) for resource in live),
             # The arguments are evaluated in order, so every kind has been read by now.
             unreadable=tuple(self.unreadable),
@@ -158,27 +155,14 @@ class _Assembly:
             shadows=self.raw.shadows,
             published=self.raw.published,
             registers=registers,
-            unlisted=self.unlisted(registers or {}, live),
+            unlisted=self._unlisted(registers or {}, live),
             now=parse.timestamp(self.raw.now),
             files=self.raw.files,
             servers=self.raw.servers,
             unused=tuple(unused.among(self.raw.objects)),
         )
 
-    def gateway_api(self) -> Snapshot:
-        if self.raw.objects.keys().isdisjoint((HTTP_ROUTE, GATEWAY)):
-            return Snapshot()
-        gateways = self.read(GATEWAY, gateway.gateway) or ()
-        routes = self.sources(HTTP_ROUTE, http_route.route)
-        parents = (*gateways, *(self.read(LISTENER_SET, gateway.listener_set) or ()))
-        policies = security_policy.Policies(self.read(POLICY, security_policy.targets) or ())
-        return Snapshot(
-            ingresses=tuple(map(policies.marked, routes)),
-            gateways=tuple(it._replace(head=policies.marked(it.head)) for it in parents),
-            grants=self.read(GRANT, gateway.grant) or (),
-        )
-
-    def port_sources(self) -> Iterator[Ingress]:
+    def _port_sources(self) -> Iterator[Ingress]:
         listing = list(filter(parse.lists_ports, self.raw.objects.get(SERVICE, ())))
         broken = {(it.namespace, it.name) for it in self.unreadable if it.kind == SERVICE}
         sources = self.sources(SERVICE, parse.port_source, listing)
@@ -187,6 +171,8 @@ class _Assembly:
     def sources(
         self, kind: str, reader: Callable[[Raw], Ingress], bodies: Sequence[Raw] | None = None
     ) -> tuple[Ingress, ...]:
+        """Parse objects that ask for hosts, and note the file that each comes from."""
+
         def with_origin(body: Raw) -> Ingress:
             origin = self.raw.origins.get(id(body))
             source = misplaced.with_stray(reader(body), body)
@@ -194,11 +180,11 @@ class _Assembly:
 
         return self.read(kind, with_origin, bodies) or ()
 
-    def registers(self) -> dict[str, Register] | None:
+    def _registers(self) -> dict[str, Register] | None:
         config_maps = self.raw.objects.get(CONFIG_MAP)
         return None if config_maps is None else register.read(config_maps, self.raw.neighbours)
 
-    def unlisted(self, registers: Mapping[str, Register], live: Iterable[LiveResource]) -> int:
+    def _unlisted(self, registers: Mapping[str, Register], live: Iterable[LiveResource]) -> int:
         # A stack that knows an organisation changes Pangolin itself, and has no objects.
         stacks = {it for it in self.raw.neighbours if it in registers and not registers[it].known}
         if not stacks:
@@ -209,6 +195,7 @@ class _Assembly:
     def read(
         self, kind: str, reader: Callable[[Raw], T], bodies: Sequence[Raw] | None = None
     ) -> tuple[T, ...] | None:
+        """Parse the objects of a kind, or only `bodies`; None if that kind was not read."""
         if kind not in self.raw.objects:
             return None
         parsed: list[T] = []

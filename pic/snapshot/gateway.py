@@ -14,9 +14,9 @@ from pic.core.json_values import (
     text,
 )
 from pic.model.ingress import Allowed, From, Gateway, Grant, Listener, ParentRef, Requirement
-from pic.model.names import GATEWAY_API
 from pic.settings.kinds import GATEWAY, HTTP_ROUTE, LISTENER_SET, SERVICE
 from pic.snapshot import parse
+from pic.snapshot.loose import kind_of
 
 _BAD = {"Accepted": "False", "Programmed": "False", "Conflicted": "True"}
 # Whether an operator of a label selector takes values, and whether it negates.
@@ -77,12 +77,6 @@ def parent_ref(body: Raw, namespace: str) -> ParentRef:
         text(body.get("sectionName")),
         integer(port),
     )
-
-
-def kind_of(reference: Raw, default: str = "", group: str = GATEWAY_API) -> str:
-    """Return the kind that a reference names, with its API group if that is not the usual one."""
-    kind, named = text(reference.get("kind")) or default, reference.get("group")
-    return kind if named in (None, group) else f"{kind}.{text(named) or 'core'}"
 
 
 def condition(body: Raw) -> str:

@@ -25,7 +25,8 @@ from pic.model.ingress import (
 from pic.model.notices import Reason
 from pic.settings.kinds import SERVICE
 from pic.snapshot import parse
-from pic.snapshot.gateway import condition, kind_of, parent_ref
+from pic.snapshot.gateway import condition, parent_ref
+from pic.snapshot.loose import kind_of
 
 _PATH_TYPES = {
     "PathPrefix": PathType.PREFIX,

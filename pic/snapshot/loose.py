@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from pic.core.json_values import Raw, text
+from pic.model.names import GATEWAY_API
 
 
 def part(value: object, *path: str) -> Raw:
@@ -40,3 +41,9 @@ def maps_in(value: object) -> Iterator[Raw]:
 def group_of(body: Raw) -> str:
     """Return the API group of an object; that of the core group is empty."""
     return text(body.get("apiVersion")).rpartition("/")[0]
+
+
+def kind_of(reference: Raw, default: str = "", group: str = GATEWAY_API) -> str:
+    """Return the kind that a reference names, with its API group if that is not the usual one."""
+    kind, named = text(reference.get("kind")) or default, reference.get("group")
+    return kind if named in (None, group) else f"{kind}.{text(named) or 'core'}"

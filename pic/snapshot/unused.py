@@ -10,16 +10,14 @@ from pic.model import names
 from pic.model.ingress import ParentRef
 from pic.model.notices import Ref
 from pic.model.unused import Unused
-from pic.planning.dns import requests
 from pic.planning.sources import annotations
 from pic.settings.kinds import BY_NAME, INGRESS_CLASS, LISTENER_SET, NAMESPACE
 from pic.snapshot import misplaced
-from pic.snapshot.gateway import kind_of
-from pic.snapshot.loose import group_of, maps_at, part, word
+from pic.snapshot.loose import group_of, kind_of, maps_at, part, word
 
-_PREFIXES = (annotations.PREFIX, requests.PREFIX)
+_PREFIXES = (annotations.PREFIX, names.DNS_PREFIX)
 # With the value false, each says that the other annotations of its prefix ask for nothing.
-_SWITCHES = (f"{annotations.PREFIX}enabled", requests.REGISTER)
+_SWITCHES = (f"{annotations.PREFIX}enabled", names.DNS_REGISTER)
 _CLASS_KEYS = (annotations.LEGACY_CLASS, "projectcontour.io/ingress.class")
 # The kinds that a run lists for other reasons. It asks for no permission to see more.
 _LISTED = (names.SERVICE, NAMESPACE, INGRESS_CLASS, names.GATEWAY, LISTENER_SET)
@@ -48,7 +46,7 @@ def our_keys(body: Raw) -> tuple[str, ...]:
         **part(body, "spec", "template", "metadata", "annotations"),
         **part(body, "metadata", "annotations"),
     }
-    keys = [key for key in written if is_our_key(key) and key != requests.MANAGED_HOSTS]
+    keys = [key for key in written if is_our_key(key) and key != names.DNS_MANAGED_HOSTS]
     for prefix, switch in zip(_PREFIXES, _SWITCHES, strict=True):
         if text(written.get(switch)).strip().lower() in annotations.FALSE:
             keys = [key for key in keys if not key.startswith(prefix)]
@@ -86,7 +84,7 @@ def of(body: Raw, namespace: str = "", origin: str = "") -> Unused | None:
     class_name = class_of(body) if kind == names.INGRESS or not is_known else ""
     if is_known and kind == names.SERVICE and any(map(names.is_port_list, keys)):
         # It is a source of ports, and gets the notices of one.
-        keys = tuple(it for it in keys if it.startswith(requests.PREFIX))
+        keys = tuple(it for it in keys if it.startswith(names.DNS_PREFIX))
     if not (keys or class_name or is_route):
         return None
     is_namespaced = not is_known or BY_NAME[kind].namespaced

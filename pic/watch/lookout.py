@@ -10,7 +10,7 @@ from typing import cast
 
 from pic.core.json_values import MalformedError
 from pic.model.ingress import Ingress
-from pic.planning.dns.requests import MANAGED_HOSTS
+from pic.model.names import DNS_MANAGED_HOSTS
 from pic.planning.sources import selection
 from pic.planning.trail import NoticeLog
 from pic.settings.kinds import INGRESS, INGRESS_CLASS, SERVICE
@@ -81,7 +81,12 @@ def _parsed(packed: Sequence[bytes]) -> Iterator[Ingress]:
 def _requests(ingresses: Iterable[Ingress]) -> dict[object, object]:
     """Return what Ingresses ask for, without their status and what pic writes to them."""
     return {
-        it.key: (it.class_name, it.rules, it.default_backend, {**it.annotations, MANAGED_HOSTS: ""})
+        it.key: (
+            it.class_name,
+            it.rules,
+            it.default_backend,
+            {**it.annotations, DNS_MANAGED_HOSTS: ""},
+        )
         for it in ingresses
     }
 

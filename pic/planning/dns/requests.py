@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 from pic.core import lists
 from pic.core.frozen import frozen
+from pic.model import names
 from pic.model.ingress import Ingress, Owner
 from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise
 from pic.model.notices import Reason
@@ -28,7 +29,7 @@ from pic.settings.parse import Settings
 # would make other records than its author wants. So the Ingress gets none until the annotation is
 # right.
 
-PREFIX = "pihole.io/"
+PREFIX = names.DNS_PREFIX
 NAMES = ("register", "hosts", "target-ip", "managed-hosts")
 # What happens to the records of an Ingress whose annotations cannot be read.
 HELD = "live records stay unchanged, new ones are not made"
@@ -121,10 +122,10 @@ def _nearest(name: str) -> str:
     return next((known for known in NAMES if near and simplified(known) == near[0]), "")
 
 
-REGISTER = f"{PREFIX}register"
+REGISTER = names.DNS_REGISTER
 HOSTS = f"{PREFIX}hosts"
 TARGET_IP = f"{PREFIX}target-ip"
-MANAGED_HOSTS = f"{PREFIX}managed-hosts"
+MANAGED_HOSTS = names.DNS_MANAGED_HOSTS
 
 # The notice about the annotation that reads like one of ours says which.
 _HIDDEN = Problem(Reason.UNKNOWN_ANNOTATION, "an unknown annotation hides what it requests")

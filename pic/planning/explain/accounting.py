@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
 from pic.model.ingress import Ingress
-from pic.model.names import ASKING_KINDS
+from pic.model.names import ASKING_KINDS, DNS_REGISTER
 from pic.model.notices import (
     NO_STOP,
     Ending,
@@ -21,13 +21,12 @@ from pic.model.notices import (
     best,
 )
 from pic.model.plan import Plan, Record, Resource, Snapshot, Unreadable, record_id
-from pic.planning.dns.requests import REGISTER
 from pic.planning.trail import FullTrail, Key
 
 # pic leaves these to another Ingress: nothing is wrong with them.
 _IGNORED = frozenset({Reason.SOLVER_IGNORED, Reason.CANARY_IGNORED})
 _NOTHING = Stop(Reason.NO_HOSTS, "it asks for no host")
-_NO_RECORDS = Stop(Ignored.NO_RECORDS, f"it has no annotation {REGISTER} that is true")
+_NO_RECORDS = Stop(Ignored.NO_RECORDS, f"it has no annotation {DNS_REGISTER} that is true")
 
 
 def sources(snapshot: Snapshot, plan: Plan, trail: FullTrail) -> tuple[Source, ...]:

@@ -8,13 +8,13 @@ public ports of Services.
 
 from collections.abc import Iterable, Sequence
 from dataclasses import fields, replace
+from itertools import chain
 
 from pic.model import names
 from pic.model.plan import Resource
 from pic.planning.hosts import merge
 from pic.planning.hosts.claims import Claim, Claims, Contest
 from pic.planning.hosts.contests import settle
-from pic.planning.hosts.gateway import claiming
 from pic.planning.hosts.routes import Resolver
 from pic.planning.hosts.rules import HostRules
 from pic.planning.ownership import departures
@@ -24,6 +24,7 @@ from pic.planning.sources import deletions
 from pic.planning.sources.foreign import backends
 from pic.planning.sources.selection import select
 from pic.planning.trail import NoticeLog
+from pic.settings import sources
 
 
 def plan(request: PlanRequest, rules: HostRules, notices: NoticeLog) -> tuple[Resource, ...]:
@@ -90,9 +91,13 @@ def _contests(
     inventory: Inventory,
     notices: NoticeLog,
 ) -> Iterable[Contest]:
-    """Add the claims of routes to those of Ingresses, and decide who gets each host."""
-    if not request.settings.reads(names.HTTP_ROUTE):
-        return settle(claimed, inventory, request.memory, notices)
-    of_routes = claiming.RouteClaims(request, claims, inventory, notices).all()
-    contests = settle([*claimed, *of_routes], inventory, request.memory, notices)
-    return claiming.whole_hosts(contests, of_routes, request.snapshot, notices)
+    """Add the claims of the other sources to those of Ingresses, and decide who gets each host."""
+    added = {
+        planner: planner.claims_of(request, claims, inventory, notices)
+        for planner in sources.planners(request.settings)
+    }
+    every = [*chain(claimed, *added.values())]
+    contests: Iterable[Contest] = settle(every, inventory, request.memory, notices)
+    for planner, own in added.items():
+        contests = planner.whole_hosts(contests, own, request.snapshot, notices)
+    return contests

@@ -377,6 +377,13 @@ def _waiting(attached: Sequence[Attachment]) -> Problem | None:
 # protects would be public.
 
 
+def claims_of(
+    request: PlanRequest, claims: Claims, inventory: Inventory, notices: NoticeLog
+) -> list[Claim]:
+    """Return the claims of all routes."""
+    return RouteClaims(request, claims, inventory, notices).all()
+
+
 def whole_hosts(
     contests: Iterable[Contest], of_routes: Sequence[Claim], snapshot: Snapshot, notices: NoticeLog
 ) -> Iterator[Contest]:
