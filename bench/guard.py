@@ -80,7 +80,7 @@ def _undeployed(hosts: int, config: StackConfig) -> RawSnapshot:
         kinds.SERVICE: [_object(kinds.SERVICE, it, f"app-{it}", spec=ports) for it in range(hosts)],
         kinds.CONFIG_MAP: [],
     }
-    if config.settings.publishes:
+    if config.settings.capabilities.direct:
         sites, domains = (Site(1, "default", "default"),), (BaseDomain("d1", DOMAIN),)
         published = Published(URL, "bench", sites, domains)
         return RawSnapshot(objects, "bench", pangolin.SCHEMA_API, now=NOW, published=published)

@@ -165,7 +165,7 @@ def _plan(feature: Feature, column: Column) -> Plan:
     snapshot = assemble.snapshot(RawSnapshot(objects, schema=column.schema))
     snapshot = replace(snapshot, now=datetime(2026, 1, 1, tzinfo=UTC).isoformat())
     ownership = Ownership("")
-    if feature.taken and settings.publishes:
+    if feature.taken and settings.capabilities.direct:
         ownership = Ownership(STACK, stack_id=STACK_ID)
         published = Published(
             sites=_SITES, domains=(BaseDomain("1", "example.com"),), resources=(_BY_HAND,)

@@ -59,7 +59,7 @@ def plan(objects: Iterable[Object], target: str, entry: object) -> Plan:
     by_kind: dict[str, list[Object]] = {}
     for body in objects:
         by_kind.setdefault(body["kind"], []).append(body)
-    schema = pangolin.SCHEMA_API if settings.publishes else pangolin.SCHEMA_TARGETS
+    schema = pangolin.SCHEMA_API if settings.capabilities.direct else pangolin.SCHEMA_TARGETS
     snapshot = assemble.snapshot(RawSnapshot(by_kind, schema=schema))
     return build_plan(snapshot, settings, "pic.reference", Ownership(""))
 

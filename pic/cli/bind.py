@@ -118,7 +118,7 @@ def write_stack_file(  # noqa: PLR0913 - the last two are optional
         values["stackId"] = secrets.token_hex(8)
     values.update(chosen)
     settings = _with_chosen(settings, chosen)
-    crds = [] if settings.publishes else list(_missing_crds(transport))
+    crds = [] if settings.capabilities.direct else list(_missing_crds(transport))
     if crds:
         crds.append(f"or do without an operator: pic init --stack {file.stack} {target.FLAGS}")
     missing = [

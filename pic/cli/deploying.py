@@ -35,8 +35,8 @@ from pic.report.review import held_json
 from pic.run import failing, fingerprint, planning, provenance, published_status
 from pic.run import situation as situations
 from pic.run.situation import Situation
-from pic.settings.parse import TargetName, Unpublish
-from pic.targets import registry as targets
+from pic.settings.parse import Unpublish
+from pic.settings.targets import CAPABILITIES
 
 if TYPE_CHECKING:
     from pic.engine.engine import Engine
@@ -206,7 +206,7 @@ def _print_changes(situation: Situation, result: DeployResult) -> Sequence[str]:
     deleted -= {*result.changes.names, *(it.host for it in changes.collected)}
     deleted -= {it.host for it in result.failures} | {it.host for it in situation.plan.resources}
     settings = situation.settings
-    is_direct = targets.of_hosts(settings).direct
+    is_direct = settings.capabilities.direct
     for host in sorted(deleted):
         why = "Pangolin had no resource for it" if is_direct else "its object was deleted"
         print(f"- {host} is gone: {why} before this run")
@@ -318,7 +318,7 @@ def _causes(failures: tuple[Failure, ...]) -> list[str]:
 
 
 def _failure_message(failures: tuple[Failure, ...]) -> str:
-    only_records = all(failure.target == TargetName.PIHOLE for failure in failures)
+    only_records = all(CAPABILITIES[failure.target].records for failure in failures)
     noun = "DNS record" if only_records else "resource"
     noun = noun if len(failures) == 1 else f"{noun}s"
     return "\n".join([f"{len(failures)} {noun} failed; the others are done:", *_causes(failures)])

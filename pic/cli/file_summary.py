@@ -12,7 +12,7 @@ from pic.model.files import FilesRead
 from pic.model.names import HTTP_ROUTE
 from pic.model.plan import Plan, Snapshot
 from pic.planning.sources import selection
-from pic.settings.parse import Settings, TargetName
+from pic.settings.parse import Settings
 
 MOST_CLASSES = 10
 _ODD, _LONGEST = re.compile(r"[^A-Za-z0-9._/-]"), 253
@@ -54,12 +54,12 @@ def say_unselected(
 
 def _counts(snapshot: Snapshot, files: FilesRead, plan: Plan, settings: Settings) -> bool:
     """Say whether an Ingress of the files may count, whatever its class is."""
-    if not settings.exposes:
+    if not settings.capabilities.hosts:
         return True
     # In a cluster, the plan has the hosts of other Ingresses as well.
     if snapshot.cluster_id:
         unknown = "" in files.classes and "" in settings.ingress_classes
-        return unknown or TargetName.PIHOLE in settings.targets
+        return unknown or settings.capabilities.records
     return bool(plan.resources or plan.records)
 
 

@@ -10,12 +10,11 @@ from dataclasses import field
 
 from pic.core.frozen import frozen
 from pic.engine.outcome import Failure, Outcome, host_of
-from pic.model.ingress import Ingress, Owner
+from pic.model.ingress import Ingress, Owner, managed_hosts
 from pic.model.notices import Level, Notice, Reason
 from pic.model.plan import RECORD_TYPE, LiveResource, Plan, Record, Resource, is_host, record_id
 from pic.planning.changes import Changes
-from pic.planning.dns import requests as dns_requests
-from pic.settings.parse import TargetName
+from pic.settings.targets import CAPABILITIES
 
 # An annotation may contain 256 KiB. A log line shows this many characters of its value.
 MAX_VALUE = 80
@@ -119,7 +118,7 @@ class _OutcomeLog:
         self.annotated = {
             host: f"{ingress.namespace}/{ingress.name}"
             for ingress in context.ingresses
-            for host in sorted(dns_requests.managed_hosts([ingress]))
+            for host in sorted(managed_hosts([ingress]))
         }
         self.errors: dict[str, list[str]] = {}
 
@@ -137,7 +136,7 @@ class _OutcomeLog:
 
     def unread_line(self, failure: Failure) -> LogLine:
         """Return the line for a resource that the engine could not even read."""
-        if failure.target == TargetName.PIHOLE:
+        if CAPABILITIES[failure.target].records:
             return self.record_line("read", failure.host)
         return self.resource_line("read", failure.host)
 

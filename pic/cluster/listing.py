@@ -283,7 +283,7 @@ def read_objects_of_operator(
     Raises:
         ClusterError: They could not be read completely.
     """
-    if not settings.publishes:
+    if not settings.capabilities.direct:
         return {}
     try:
         return {RESOURCE: read_resources(transport, settings, register)}
@@ -364,12 +364,12 @@ def read_schema(transport: Transport, settings: Settings) -> Schema:
     Raises:
         ClusterError: The CRD is not installed, is being deleted, or could not be read.
     """
-    if settings.publishes:
+    if settings.capabilities.direct:
         return pangolin.SCHEMA_API
     # A schema in the settings also saves the permission to read the CRD.
     if schema := pangolin.fixed_schema(settings.resource_schema):
         return schema
-    if not settings.uses_operator:
+    if not settings.capabilities.objects:
         return pangolin.SCHEMA_TARGETS
     try:
         crd = mapping(transport.get(CRD), "CRD")

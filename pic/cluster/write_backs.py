@@ -16,7 +16,7 @@ from pic.model.names import DNS_MANAGED_HOSTS, INGRESS
 from pic.model.plan import Plan, Record, record_id
 from pic.planning.sources import selection
 from pic.planning.sources.selection import is_ours
-from pic.settings.parse import Settings, TargetName
+from pic.settings.parse import Settings
 
 WRITERS = 4
 # Not the field manager of the resources. An apply removes each field that its manager applied
@@ -134,7 +134,7 @@ def stale_annotations(
         settings: The settings of the run.
         failed: The records that Pi-hole did not take.
     """
-    if not settings.pihole_annotate or TargetName.PIHOLE not in settings.targets:
+    if not settings.pihole_annotate or not settings.capabilities.records:
         return ()
     hosts: dict[str, set[str]] = {}
     for record in plan.records:

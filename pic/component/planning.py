@@ -196,7 +196,7 @@ def _unused(objects: Sequence[Object], situation: Situation) -> Iterator[str]:
             yield f"{ref.title} is not exposed: add {ref.namespace} to pic:namespaces"
         elif source is None:
             yield f"{ref.title} is not in the cluster: pulumi up --refresh creates it again"
-        elif settings.exposes and not source.route:
+        elif settings.capabilities.hosts and not source.route:
             name = selection.class_of(source)
             if not selection.is_ours(name, settings):
                 has = f"class {name}" if name else "no class"

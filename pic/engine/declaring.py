@@ -27,7 +27,7 @@ from pic.engine import (
     stack_outputs,
     unread,
 )
-from pic.engine.hooks import Hooks, event_shares
+from pic.engine.hooks import EventShares, Hooks, event_shares
 from pic.engine.outcome import UNREGISTERED
 from pic.engine.registration import Batch, Order, Place
 from pic.model.names import BUCKET_TYPE
@@ -40,7 +40,7 @@ from pic.report import text as text_report
 from pic.run import failing
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
-from pic.settings.parse import Settings, TargetName, Unpublish
+from pic.settings.parse import Settings, Unpublish
 from pic.targets import registry as targets
 from pic.targets.base.hooks import Owners, RunContext
 from pic.targets.base.interface import Declarations
@@ -98,8 +98,7 @@ def bind(situation: Situation, hooks: Hooks) -> None:
         settings.events,
         unread.reasons(settings, situation.unread_targets),
         owners,
-        event_shares(situation.changes, owners[TargetName.PIHOLE], situation.unrecorded).quiet
-        | situation.going_namespaces,
+        _event_shares(situation, owners).quiet | situation.going_namespaces,
         unpublish=settings.unpublish is Unpublish.BLOCK,
         replaced={move.resource.key: move.live for move in situation.changes.moved},
     )
@@ -110,9 +109,14 @@ def _owners(situation: Situation) -> dict[str, Owners]:
     """Return the Ingresses by target and host, also of what is removed."""
     return {
         str(target.name): hooks.owners(situation.snapshot, situation.plan)
-        for target in targets.TARGETS
+        for target in targets.active(situation.settings)
         if (hooks := target.hooks()) and hooks.owners
     }
+
+
+def _event_shares(situation: Situation, owners: Mapping[str, Owners]) -> EventShares:
+    of_records = owners.get(targets.target_of(RECORD_TYPE), {})
+    return event_shares(situation.changes, of_records, situation.unrecorded)
 
 
 def release(
@@ -193,7 +197,7 @@ def guarded(
     settings, changes = situation.settings, situation.changes
     _log_notices([*situation.config.remarks, *situation.plan.notices], checks)
     _ask_guard(changes, settings, checks)
-    shares = event_shares(changes, _owners(situation)[TargetName.PIHOLE], situation.unrecorded)
+    shares = _event_shares(situation, _owners(situation))
     if settings.events and shares.message:
         checks.info(shares.message)
     batches = batched(declared, hooks, checks.place, events=settings.events)

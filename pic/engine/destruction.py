@@ -20,7 +20,7 @@ from pic.planning import changes as comparing
 from pic.planning.changes import Changes
 from pic.planning.ownership import departures, twins
 from pic.run.situation import Situation, with_details
-from pic.settings.parse import TargetName
+from pic.settings.targets import capabilities
 from pic.targets.base import register
 
 
@@ -115,10 +115,10 @@ class Destruction:
         if stored is None or state.buckets:
             return stored
         # Without a state, a destroy for some targets alone leaves the others, and what they need.
-        names = {*situation.settings.targets, *self.given_up}
+        destroyed = capabilities((*situation.settings.targets, *self.given_up))
         left = [
-            *(() if names - {TargetName.PIHOLE} else stored.hosts.values()),
-            *(() if TargetName.PIHOLE in names else stored.records.values()),
+            *(() if destroyed.hosts else stored.hosts.values()),
+            *(() if destroyed.records else stored.records.values()),
         ]
         return stored if all(entry.gone for entry in left) else None
 

@@ -21,7 +21,7 @@ from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 from pic.report.text import shown_value
 from pic.run.situation import Situation
-from pic.targets.registry import TARGETS
+from pic.targets.registry import active
 
 NOTHING_PUBLISHED = Published()
 IN_FORCE = "access in force"
@@ -104,7 +104,8 @@ def find(state: StackState, situation: Situation) -> Drift:
     objects = [it for it in snapshot.live if not (is_blind and it.spec.access.private)]
     records = None
     if snapshot.records is not None:
-        own = (it.own_records(state, snapshot.records, situation.settings) for it in TARGETS)
+        settings = situation.settings
+        own = (it.own_records(state, snapshot.records, settings) for it in active(settings))
         records = [record for each in own for record in each]
     return Drift(
         find_objects(

@@ -137,7 +137,7 @@ def unchanged(situation: Situation, outputs: Raw) -> bool:
         "told": sorted(_reported_warnings(outputs)),
     }
     wanted = fingerprint.deployment(situation)
-    if unread.lacks_hosts(situation):
+    if situation.lacks_hosts:
         # Without an answer of Pangolin, its hosts are in no plan, and stay as they are.
         return deployment["deployed"] == wanted["deployed"]
     is_repaired = outputs.get(fingerprint.DEEP_READ) == fingerprint.deep_read(situation.plan)

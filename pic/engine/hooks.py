@@ -12,7 +12,12 @@ from functools import partial
 from operator import itemgetter
 from typing import TypeVar
 
-from pulumi import ResourceHook, ResourceHookArgs, ResourceHookBinding, ResourceHookOptions
+from pulumi import (
+    ResourceHook,
+    ResourceHookArgs,
+    ResourceHookBinding,
+    ResourceHookOptions,
+)
 
 from pic.cluster import events
 from pic.cluster.events import EVENTS_A_RUN
@@ -23,7 +28,8 @@ from pic.planning.changes import Changes, RecordChanges
 from pic.report import shares
 from pic.report.event_texts import EventText
 from pic.targets import registry as targets
-from pic.targets.base.hooks import CheckHook, EventHook, Owners, RunContext, Step, TargetHooks
+from pic.targets.base.hooks import Owners, RunContext, Step, TargetHooks
+from pic.targets.registry import Entry
 
 DEADLINE_SECONDS = 30.0
 WORKERS = 8
@@ -31,6 +37,9 @@ WORKERS = 8
 NAMED = 5
 T = TypeVar("T")
 Callback = Callable[[ResourceHookArgs], Awaitable[None]]
+# The ends of the names of hooks. The registry has what each target's names begin with.
+AFTER_CREATE, AFTER_UPDATE, AFTER_DELETE = "after-create", "after-update", "after-delete"
+BEFORE_DELETE, BEFORE_ADOPT, BEFORE_REPLACE = "before-delete", "before-update", "before-create"
 
 
 @frozen
@@ -52,7 +61,7 @@ class Hooks:
 
     The state records the names of hooks, and the engine refuses to delete a resource whose hook the
     program does not register. So the names never change, and all hooks are registered before
-    anything can fail.
+    anything can fail. A target is loaded only when one of its hooks has work to do.
     """
 
     def __init__(self, deadline: float = DEADLINE_SECONDS) -> None:
@@ -62,37 +71,28 @@ class Hooks:
         # All threads of the event loop are busy with registrations, each of which waits for its
         # hook. So hooks need their own.
         self._workers = ThreadPoolExecutor(WORKERS, thread_name_prefix="pic-hook")
-        self._by_token: dict[str, TargetHooks] = {}
         self._registered: dict[str, ResourceHook] = {}
         self.callbacks: dict[str, Callback] = {}
-        for target in targets.TARGETS:
-            if hooks := target.hooks():
-                self._by_token[target.token] = hooks
-                self._register(str(target.name), hooks)
+        for target, entry in targets.ENTRIES.items():
+            if entry.hook_prefix:
+                self._register(str(target), entry)
 
-    def _register(self, target: str, hooks: TargetHooks) -> None:
-        def add(name: str, call: Callback, *, is_event: bool = False) -> None:
+    def _register(self, target: str, entry: Entry) -> None:
+        def add(moment: str, call: Callback, *, is_event: bool = False) -> None:
             # The SDK wants a function with a name.
             async def callback(args: ResourceHookArgs) -> None:
                 await call(args)
 
+            name = entry.hook_prefix + moment
             options = ResourceHookOptions(ignore_errors=True) if is_event else None
             self.callbacks[name] = callback
             self._registered[name] = ResourceHook(name, callback, options)
 
-        for reason, event in (
-            ("Created", hooks.after_create),
-            ("Updated", hooks.after_update),
-            ("Deleted", hooks.after_delete),
-        ):
-            add(event.name, partial(self._post, target, event, reason), is_event=True)
-        for what, check in (
-            ("deleted", hooks.before_delete),
-            ("taken over", hooks.before_adopt),
-            ("moved", hooks.before_replace),
-        ):
-            if check:
-                add(check.name, partial(self._check, target, hooks, check, what))
+        for moment in (AFTER_CREATE, AFTER_UPDATE, AFTER_DELETE):
+            add(moment, partial(self._post, target, moment), is_event=True)
+        of_writes = (BEFORE_ADOPT, BEFORE_REPLACE) if entry.checks_writes else ()
+        for moment in (BEFORE_DELETE, *of_writes):
+            add(moment, partial(self._check, target, moment))
 
     def binding(self, token: str, *, events: bool, deletions: bool = True) -> Bindings:
         """Return the hooks of the resources of a type; the register has none.
@@ -101,21 +101,23 @@ class Hooks:
         `deletions`, the engine can delete the resources without running the program.
         """
         usual, adopting, replacing = (ResourceHookBinding() for _ in range(3))
-        hooks = self._by_token.get(token)
-        if hooks is None:
+        entry = next((it for it in targets.ENTRIES.values() if it.token == token), None)
+        if entry is None or not entry.hook_prefix:
             return Bindings(usual, usual, usual)
+
+        def hook(moment: str) -> list[ResourceHook]:
+            return [self._registered[entry.hook_prefix + moment]]
+
         for binding in (usual, adopting, replacing):
             if deletions:
-                binding.before_delete = [self._registered[hooks.before_delete.name]]
+                binding.before_delete = hook(BEFORE_DELETE)
             if events:
-                binding.after_create = [self._registered[hooks.after_create.name]]
-                binding.after_update = [self._registered[hooks.after_update.name]]
+                binding.after_create, binding.after_update = hook(AFTER_CREATE), hook(AFTER_UPDATE)
             if events and deletions:
-                binding.after_delete = [self._registered[hooks.after_delete.name]]
-        if hooks.before_adopt:
-            adopting.before_update = [self._registered[hooks.before_adopt.name]]
-        if hooks.before_replace:
-            replacing.before_create = [self._registered[hooks.before_replace.name]]
+                binding.after_delete = hook(AFTER_DELETE)
+        if entry.checks_writes:
+            adopting.before_update = hook(BEFORE_ADOPT)
+            replacing.before_create = hook(BEFORE_REPLACE)
         return Bindings(usual, adopting, replacing)
 
     def bind(self, context: RunContext) -> None:
@@ -134,27 +136,33 @@ class Hooks:
         results = await asyncio.gather(*jobs, return_exceptions=True)
         return sum(isinstance(result, Exception) for result in results)
 
-    async def _check(
-        self, target: str, hooks: TargetHooks, hook: CheckHook, what: str, args: ResourceHookArgs
-    ) -> None:
-        context, is_deletion = self._context, hook is hooks.before_delete
+    async def _check(self, target: str, moment: str, args: ResourceHookArgs) -> None:
+        context, is_deletion = self._context, moment == BEFORE_DELETE
+        if context and is_deletion and (reason := context.unread_reasons.get(target)):
+            raise RuntimeError(f"not deleted: this run could not read {target}: {reason}")
+        hooks = _hooks_of(target)
+        check, what = {
+            BEFORE_DELETE: (hooks.before_delete, "deleted"),
+            BEFORE_ADOPT: (hooks.before_adopt, "taken over"),
+            BEFORE_REPLACE: (hooks.before_replace, "moved"),
+        }[moment]
         if context is None:
             raise RuntimeError(f"pic does not know its {hooks.system} yet, so nothing is {what}")
-        if is_deletion and (reason := context.unread_reasons.get(target)):
-            raise RuntimeError(f"not deleted: this run could not read {target}: {reason}")
-        if hook.check:
-            await hook.check(
-                _step(context, target, args, is_deletion=is_deletion), self._run_in_thread
-            )
+        if check:
+            await check(_step(context, target, args, is_deletion=is_deletion), self._run_in_thread)
 
-    async def _post(
-        self, target: str, hook: EventHook, reason: str, args: ResourceHookArgs
-    ) -> None:
+    async def _post(self, target: str, moment: str, args: ResourceHookArgs) -> None:
         context = self._context
         if context is None or not context.events:
             return
-        step = _step(context, target, args, is_deletion=reason == "Deleted")
-        for owner, message in hook.messages(step):
+        hooks = _hooks_of(target)
+        describe, reason = {
+            AFTER_CREATE: (hooks.after_create, "Created"),
+            AFTER_UPDATE: (hooks.after_update, "Updated"),
+            AFTER_DELETE: (hooks.after_delete, "Deleted"),
+        }[moment]
+        step = _step(context, target, args, is_deletion=moment == AFTER_DELETE)
+        for owner, message in describe(step):
             # The changes that the plan knows fit. The engine may find more.
             if owner.namespace not in context.quiet and self._posted < EVENTS_A_RUN:
                 self._posted += 1
@@ -165,6 +173,13 @@ class Hooks:
     async def _run_in_thread(self, job: Callable[[], T]) -> T:
         loop = asyncio.get_running_loop()
         return await asyncio.wait_for(loop.run_in_executor(self._workers, job), self._deadline)
+
+
+def _hooks_of(target: str) -> TargetHooks:
+    hooks = targets.load(target).hooks()
+    if hooks is None:
+        raise LookupError(f"the registry names hooks of {target}, but that target has none")
+    return hooks
 
 
 def _step(context: RunContext, target: str, args: ResourceHookArgs, *, is_deletion: bool) -> Step:

@@ -299,8 +299,7 @@ def target_of(urn: str) -> str:
 
 def owner_of(urn: str) -> Target:
     """Return that target itself."""
-    name = target_of(urn)
-    return next(it for it in targets.TARGETS if it.name == name)
+    return targets.load(target_of(urn))
 
 
 def without_colours(message: str) -> str:

@@ -22,7 +22,7 @@ def needs_state(situation: Situation) -> bool:
         is_unclear
         or bool(changes.going)
         or any(it.removals for it in changes.parts)
-        or unread.lacks_hosts(situation)
+        or situation.lacks_hosts
         or bool(unread.private_hosts(situation))
         or remembering.needs_state(situation, {})
         or rewriting.needs_state(situation)

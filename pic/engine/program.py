@@ -50,7 +50,7 @@ from pic.run import situation as situations
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP
-from pic.settings.parse import Settings, TargetName
+from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 from pic.snapshot.register import read as read_registers
 from pic.targets.base import kubernetes
@@ -162,7 +162,7 @@ def _refuse_shared(config: StackConfig, transport: Transport) -> None:
         RefusedError: The registers of both have a record.
     """
     settings = config.settings
-    if TargetName.PIHOLE not in settings.targets:
+    if not settings.capabilities.records:
         return
     registers = read_registers(listing.read_register(transport, settings).get(CONFIG_MAP, ()))
     theirs = twins.records_of_twins(registers, config.ownership, settings)

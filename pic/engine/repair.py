@@ -51,7 +51,7 @@ def declared_in_pangolin(situation: Situation) -> Mapping[str, Raw]:
     return {
         declaration.name: declaration.inputs
         for target in targets.active(settings)
-        if target.token == PUBLIC_TYPE
+        if targets.ENTRIES[target.name].token == PUBLIC_TYPE
         for declaration in target.declare(situation.plan, situation.snapshot, settings).resources
     }
 
@@ -191,7 +191,7 @@ def strays(changes: Changes, state: StackState) -> tuple[LiveResource, ...]:
 
 def is_marked(settings: Settings) -> bool:
     """Say whether all that pic makes bears a marker, so that it is known without the state."""
-    return all(target.marks(settings) for target in targets.TARGETS)
+    return all(target.marks(settings) for target in targets.active(settings))
 
 
 def _unknown_records(changes: Changes, state: StackState) -> tuple[Record, ...]:

@@ -5,13 +5,12 @@ from collections.abc import Awaitable, Callable, Collection, Mapping
 import pulumi
 
 from pic.core.errors import EngineError
-from pic.engine import remembering, scope, unread
+from pic.engine import remembering, scope
 from pic.engine.engine import Engine
 from pic.planning.changes import Changes
 from pic.report import event_texts, hosts_output
 from pic.run import fingerprint
 from pic.run.situation import Situation
-from pic.targets import registry as targets
 
 Export = Callable[[Mapping[str, object]], None]
 
@@ -58,13 +57,13 @@ def hosts(situation: Situation, failed: Collection[str] | None) -> Mapping[str, 
         situation: What the run declares.
         failed: The hosts whose change failed; None if it is open which changes are made.
     """
-    if unread.lacks_hosts(situation):
+    if situation.lacks_hosts:
         last = situation.last_hosts
         return {} if last is None else {hosts_output.NAME: last}
     changes, entries = situation.changes, hosts_output.of(situation.plan.resources)
     lives = [*(it.live for it in changes.updated), *(it.live for it in changes.moved)]
     before = hosts_output.of(it for it in lives if not it.is_bare)
-    is_as_before = failed is not None and not targets.of_hosts(situation.settings).direct
+    is_as_before = failed is not None and not situation.settings.capabilities.direct
     for host in written(changes) if failed is None else written(changes).intersection(failed):
         planned, live = entries.pop(host, None), before.get(host)
         if planned and live:

@@ -5,7 +5,6 @@ from collections.abc import Collection, Mapping
 from pic.backend.state import StackState
 from pic.core.errors import FailureClass, SettingsError, TargetError, with_class
 from pic.engine.outcome import target_of
-from pic.model.plan import RECORD_TYPE
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
@@ -31,15 +30,9 @@ def reasons(settings: Settings, errors: Mapping[str, TargetError]) -> dict[str, 
     """Return why this run does not know what a target holds, by target, as the hooks report it."""
     inactive = {
         name: with_class(SettingsError([NOT_IN_TARGETS.format(name)]))
-        for name in _inactive(settings)
+        for name in targets.inactive(settings)
     }
     return {**inactive, **{name: with_class(error) for name, error in errors.items()}}
-
-
-def lacks_hosts(situation: Situation) -> bool:
-    """Say whether the target of the hosts did not answer. They are then in no plan, and stay."""
-    unread = situation.unread_targets
-    return any(it.name in unread for it in targets.TARGETS if it.token != RECORD_TYPE)
 
 
 def private_hosts(situation: Situation) -> str:
@@ -68,7 +61,7 @@ def unlisted(settings: Settings, state: StackState) -> dict[str, TargetError]:
     """Return the targets of which the state has resources, and that `pic:targets` lacks."""
     message = "the state has resources there, and pic:targets does not have it"
     error = TargetError(message, kind=FailureClass.INVALID)
-    return {name: error for name in _inactive(settings) if urns(state, [name])}
+    return {name: error for name in targets.inactive(settings) if urns(state, [name])}
 
 
 def urns(state: StackState, names: Collection[str]) -> list[str]:
@@ -105,7 +98,7 @@ def check_given_up(
     Raises:
         SettingsError: There is such a target.
     """
-    if answering := sorted({*given_up} - {*errors, *_inactive(settings)}):
+    if answering := sorted({*given_up} - {*errors, *targets.inactive(settings)}):
         raise SettingsError(
             [
                 f"{name} answers, so pic can delete what it made there: leave out --give-up {name}"
@@ -117,7 +110,3 @@ def check_given_up(
 def flags(given_up: Collection[str]) -> str:
     """Return the flags that give targets up, each after a space."""
     return "".join(f" --give-up {name}" for name in sorted(set(given_up)))
-
-
-def _inactive(settings: Settings) -> list[str]:
-    return [str(it.name) for it in targets.TARGETS if it not in targets.active(settings)]

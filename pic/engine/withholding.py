@@ -17,13 +17,13 @@ from pic.engine.outcome import Failure, target_of
 from pic.model.ingress import Deletion
 from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import KIND, LiveRecord, LiveResource, record_id
+from pic.model.plan import KIND, RECORD_TYPE, LiveRecord, LiveResource, record_id
 from pic.planning.ownership.memory import OwnerKind
 from pic.planning.ownership.twins import UNPROVEN
 from pic.planning.sources.deletions import description
 from pic.report import hosts_output
 from pic.run.situation import Situation
-from pic.settings.parse import TargetName
+from pic.targets import registry as targets
 from pic.targets.base.interface import Declaration
 
 _OURS = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED})
@@ -46,7 +46,7 @@ def withhold(situation: Situation, state: StackState, *, refreshes: bool = False
         for name, live in sorted(shared_records(situation, state).items())
         if name not in planned
     ]
-    kept = {**situation.kept, str(TargetName.PIHOLE): shared}
+    kept = {**situation.kept, targets.target_of(RECORD_TYPE): shared}
     return replace(situation, kept=kept) if shared else situation
 
 
@@ -85,7 +85,7 @@ def _was_relabelled(live: LiveResource, entry: StateResource) -> bool:
 
 def _without_silent(situation: Situation, state: StackState) -> Situation:
     """Keep all that is in Pangolin itself as the state has it, if Pangolin does not answer."""
-    if not unread.lacks_hosts(situation):
+    if not situation.lacks_hosts:
         return situation
     last_hosts = state.outputs.get(hosts_output.NAME)
     return replace(situation, kept=_kept(state, _published(state)), last_hosts=last_hosts)

@@ -4,7 +4,7 @@
 hosts and paths are not normalised, and a backend may not exist.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import field
 from enum import StrEnum
 from typing import NamedTuple
@@ -519,3 +519,18 @@ class HttpRoute(NamedTuple):
     parents: tuple[ParentRef, ...]
     rules: tuple[RouteRule, ...]
     status: tuple[Acceptance, ...] | None
+
+
+def managed_hosts(ingresses: Iterable[Ingress]) -> frozenset[str]:
+    """Return the hosts that the annotations of Ingresses list as registered by pic.
+
+    The people of a namespace can write it, so it proves nothing (`pic.targets.pihole.live`).
+    """
+    managed = set()
+    for ingress in ingresses:
+        for name in (ingress.annotations.get(names.DNS_MANAGED_HOSTS) or "").split(","):
+            try:
+                managed.add(names.normalise(name.strip()))
+            except names.UnusableHostError:
+                continue
+    return frozenset(managed)

@@ -132,6 +132,7 @@ KUBECTL = "kubectl"
 RECORD_TYPE = "pihole:index:DnsRecord"
 # The same for a resource in Pangolin itself.
 PUBLIC_TYPE = "pangolin:index:PublicResource"
+OBJECT_TYPE = f"kubernetes:{API_VERSION}:{KIND}"
 # Its property with the name that the register knows it by, so that the state says whose it is.
 OBJECT = "object"
 # Its property that counts the updates in which the engine alone would see no change.

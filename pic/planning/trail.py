@@ -67,6 +67,7 @@ class Trail:
         handovers: The digest of each acknowledged move that both namespaces ask for, by host.
         moved_from: The namespace that lost a host by such a move and still asks for it, by host.
         closed_ports: Namespace and name of each port whose Service asks for protection or is off.
+        perhaps_wanted: The live DNS records that an Ingress may want whose hosts pic cannot read.
     """
 
     def __init__(self) -> None:
@@ -78,6 +79,7 @@ class Trail:
         self.handovers: dict[str, str] = {}
         self.moved_from: dict[str, str] = {}
         self.closed_ports: set[tuple[str, str]] = set()
+        self.perhaps_wanted: set[str] = set()
         self._stops: dict[str, tuple[Stop, Collection[Claim]]] = {}
 
     def refuse(self, ingress: Ingress, host: str, problem: "Problem") -> None:

@@ -17,7 +17,7 @@ from pic.planning.sources import annotations, selection
 from pic.planning.sources.access_values import HOST_NAME, REWRITES
 from pic.planning.sources.keys import SECRET_REFS
 from pic.report import cel
-from pic.settings.parse import Settings, TargetName
+from pic.settings.parse import Settings
 
 PREFIX = annotations.PREFIX
 VERSION = "admissionregistration.k8s.io/v1"
@@ -60,14 +60,14 @@ def policies(settings: Settings, stack: str, action: Action) -> list[Object]:
     """
     made: list[Object] = []
     for wanted, part, variables, rules in (
-        (settings.exposes, "hosts", _host_variables, _host_rules),
-        (TargetName.PIHOLE in settings.targets, "records", _record_variables, _record_rules),
+        (settings.capabilities.hosts, "hosts", _host_variables, _host_rules),
+        (settings.capabilities.records, "records", _record_variables, _record_rules),
     ):
         if wanted:
             name = names.name_of_stack(stack, part)
             made.append(_policy(name, variables(settings), rules(settings)))
             made.append(_binding(name, settings, action))
-    if settings.publishes and settings.port_policy:
+    if settings.capabilities.ports and settings.port_policy:
         name = names.name_of_stack(stack, "ports")
         made.append(_policy(name, _port_variables(settings), [_PORT_RULE], "services"))
         made.append(_binding(name, settings, action))

@@ -66,7 +66,7 @@ def digest(plan: Plan, settings: Settings, going: Iterable[LiveResource] = ()) -
         going: Objects that Kubernetes is deleting. The state keeps them until they are gone, so
             that moment needs a run.
     """
-    direct = targets.of_hosts(settings).direct
+    direct = settings.capabilities.direct
     declared: list[object] = [_declared(resource, direct=direct) for resource in plan.resources]
     declared += [[record.host, record.ip] for record in plan.records]
     declared += [["going", *live.key] for live in going]

@@ -47,7 +47,7 @@ def plan_for(config: StackConfig, snapshot: Snapshot, trail: Trail | None = None
 
 def changes_for(config: StackConfig, snapshot: Snapshot, plan: Plan) -> Changes:
     """Return the difference between what is live and ours, and a plan."""
-    has_owners = config.settings.owner_references and not targets.of_hosts(config.settings).direct
+    has_owners = config.settings.owner_references and not config.settings.capabilities.direct
     memory = memory_of(config, snapshot)
     changes = comparing.between(snapshot, plan, config.label, memory, owner_references=has_owners)
     namespace = register_namespace(config.settings)

@@ -27,7 +27,7 @@ def read_again(situation: Situation, *, in_force: bool = True) -> StatusReport:
         TargetError: The target does not answer.
     """
     target = targets.of_hosts(situation.settings)
-    if not target.direct:
+    if not situation.settings.capabilities.direct:
         return wait.read_report(situation.transport, situation.config.ownership, situation.settings)
     plain = replace(situation.closer, everything=False, also=frozenset(), in_force=in_force)
     now = gather(situation.config, Reading(_listed(situation, target), situation.transport, plain))

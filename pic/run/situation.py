@@ -24,6 +24,7 @@ from pic.run import planning, reading, servers
 from pic.run.reading import Closer, Cluster, Reading, Source
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
+from pic.settings.targets import CAPABILITIES
 from pic.targets import registry as targets
 from pic.targets.base.interface import Declaration
 
@@ -99,6 +100,11 @@ class Situation:
         unread = self.snapshot.unread
         names = (str(target.name) for target in targets.active(self.settings))
         return {name: unread[name].error for name in names if name in unread}
+
+    @property
+    def lacks_hosts(self) -> bool:
+        """Whether the target of the hosts did not answer. They are then in no plan, and stay."""
+        return any(CAPABILITIES[name].hosts for name in self.unread_targets)
 
     @property
     def partly_unread(self) -> dict[str, TargetError]:
@@ -180,7 +186,7 @@ def with_entrances(situation: Situation, ids: frozenset[ResourceId]) -> Situatio
 def with_own_records(situation: Situation, state: StackState | None) -> Situation:
     """Plan again if the state, or the lack of one, has to say which records are ours."""
     snapshot = situation.snapshot
-    for target in targets.TARGETS:
+    for target in targets.active(situation.settings):
         snapshot = target.observe_state(snapshot, state, situation.settings)
     return situation if snapshot is situation.snapshot else _planned_again(situation, snapshot)
 

@@ -51,14 +51,6 @@ class Unpublish(StrEnum):
     BLOCK = "block"
 
 
-class TargetName(StrEnum):
-    """The systems in which pic declares a plan."""
-
-    PANGOLIN = "pangolin"
-    PANGOLIN_API = "pangolin-api"
-    PIHOLE = "pihole"
-
-
 class LogLevel(StrEnum):
     """How much pic logs."""
 

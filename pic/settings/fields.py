@@ -25,7 +25,6 @@ from pic.settings.field import (
     ResourceSchema,
     Scheme,
     TakeOver,
-    TargetName,
     Tenants,
     Unpublish,
     Values,
@@ -33,6 +32,7 @@ from pic.settings.field import (
     setting,
 )
 from pic.settings.readers import InvalidValueError
+from pic.settings.targets import Capabilities, TargetName, active, capabilities
 
 
 class SourceName(StrEnum):
@@ -617,34 +617,24 @@ class Settings:
         return kind == names.SERVICE or kind.lower() in self.sources
 
     @property
-    def publishes(self) -> bool:
-        """Whether pic changes Pangolin itself, without an operator in between."""
-        return TargetName.PANGOLIN_API in self.targets
+    def capabilities(self) -> Capabilities:
+        """What the active targets can do."""
+        return capabilities(self.targets)
 
     @property
     def reads_secrets(self) -> bool:
         """Whether `pic:readSecrets` is on, and a target has a use for them."""
-        return self.read_secrets and self.publishes
-
-    @property
-    def uses_operator(self) -> bool:
-        """Whether pic writes objects for an operator."""
-        return TargetName.PANGOLIN in self.targets and not self.publishes
+        return self.read_secrets and self.capabilities.secrets
 
     @property
     def migrates(self) -> bool:
-        """Whether the hosts move from the objects of an operator to Pangolin itself."""
-        return TargetName.PANGOLIN in self.targets and self.publishes
+        """Whether `pic:targets` also lists a target whose hosts move to another one."""
+        return not set(active(self.targets)).issuperset(self.targets)
 
     @property
     def pihole_has_ipv6(self) -> bool:
         """Whether the API of Pi-hole that pic uses takes IPv6 addresses."""
         return self.pihole_api is not PiholeApi.DNS_LOCAL
-
-    @property
-    def exposes(self) -> bool:
-        """Whether pic exposes hosts, with an operator or without."""
-        return self.publishes or TargetName.PANGOLIN in self.targets
 
 
 FIELDS = fields_of(Settings)

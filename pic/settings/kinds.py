@@ -81,7 +81,7 @@ def _listener_namespaces(settings: Settings) -> Sequence[str]:
 
 
 def _has_gateways(settings: Settings) -> bool:
-    return settings.exposes and settings.reads(HTTP_ROUTE)
+    return settings.capabilities.hosts and settings.reads(HTTP_ROUTE)
 
 
 def _passes_gateways_by(settings: Settings) -> bool:
@@ -89,11 +89,11 @@ def _passes_gateways_by(settings: Settings) -> bool:
 
 
 def _exposes(settings: Settings) -> bool:
-    return settings.exposes
+    return settings.capabilities.hosts
 
 
 def _has_operator(settings: Settings) -> bool:
-    return settings.uses_operator
+    return settings.capabilities.objects
 
 
 def _has_default_class(settings: Settings) -> bool:

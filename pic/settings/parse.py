@@ -19,12 +19,12 @@ from pic.settings.field import (
     PiholeApi,
     ResourceSchema,
     TakeOver,
-    TargetName,
     Tenants,
     Unpublish,
 )
 from pic.settings.fields import FIELDS, Settings
 from pic.settings.readers import InvalidValueError, describe, format_value
+from pic.settings.targets import TargetName, capabilities
 
 __all__ = [
     "ForeignProtection",
@@ -120,7 +120,7 @@ class _Parsing:
                 self._from_stack(row, self._values[row.key], variable)
             elif variable is not None:
                 self._read(row, self._environment[variable], f" (from {variable})")
-        if TargetName.PANGOLIN_API not in self.parsed.get("targets", ()):
+        if not capabilities(self.parsed.get("targets", ())).named_sites:
             self._refuse_names_of_sites()
 
     def _refuse_names_of_sites(self) -> None:

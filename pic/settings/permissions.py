@@ -87,7 +87,7 @@ def _policy_permissions(settings: Settings) -> Iterator[Permission]:
 
 
 def _needs_crd(settings: Settings) -> bool:
-    exposes = settings.uses_operator
+    exposes = settings.capabilities.objects
     return exposes and settings.resource_schema is ResourceSchema.AUTO
 
 

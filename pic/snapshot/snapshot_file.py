@@ -22,7 +22,7 @@ from pic.model.servers import Server
 from pic.planning.dns import requests as dns_requests
 from pic.settings import permissions
 from pic.settings.kinds import BY_NAME, CONFIG_MAP, POLICY
-from pic.settings.parse import Settings, TargetName
+from pic.settings.parse import Settings
 from pic.snapshot import assemble, neighbours, pangolin, privacy, projection, published_file
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files.bounded_reading import MIB, read_file, read_stream
@@ -69,8 +69,8 @@ def render(raw: RawSnapshot, settings: Settings) -> str:
     }
     objects = privacy.needed(raw.objects)
     kinds = ",\n".join(_section(kind, objects[kind]) for kind in sorted(objects))
-    pihole = _pihole(raw, settings) if TargetName.PIHOLE in settings.targets else ""
-    pangolin_api = _pangolin_api(raw) if settings.publishes else ""
+    pihole = _pihole(raw, settings) if settings.capabilities.records else ""
+    pangolin_api = _pangolin_api(raw) if settings.capabilities.direct else ""
     return f'{json.dumps(head)[:-1]}, {pangolin_api}{pihole}"objects": {{\n{kinds}\n}}}}\n'
 
 
@@ -163,7 +163,7 @@ def read(path: str, settings: Settings, stdin: BinaryIO) -> RawSnapshot:
         _refuse(where, "clusterId is not text")
     # As in a run on the cluster, pic:resourceSchema wins over the CRD.
     fixed = pangolin.fixed_schema(settings.resource_schema)
-    fixed = pangolin.SCHEMA_API if settings.publishes else fixed
+    fixed = pangolin.SCHEMA_API if settings.capabilities.direct else fixed
     published, silent = _published(where, content)
     unread = {PANGOLIN_API: silent, PIHOLE: _unanswered(where, content.get("unanswered"))}
     # Earlier releases read no policies. Those of a branch count all the same.
@@ -242,11 +242,11 @@ def _check_settings(where: str, content: Raw, settings: Settings) -> None:
 
 
 def _target_differences(content: Raw, settings: Settings) -> Iterator[str]:
-    written, needed = "records" in content, TargetName.PIHOLE in settings.targets
+    written, needed = "records" in content, settings.capabilities.records
     if written != needed:
         yield f"{'also has' if written else 'lacks'} the records of Pi-hole"
-    if ("pangolin" in content) != settings.publishes:
-        yield f"{'lacks' if settings.publishes else 'also has'} the contents of Pangolin"
+    if ("pangolin" in content) != settings.capabilities.direct:
+        yield f"{'lacks' if settings.capabilities.direct else 'also has'} the contents of Pangolin"
 
 
 def _records(where: str, value: object) -> tuple[LiveRecord, ...] | None:

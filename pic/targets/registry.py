@@ -1,17 +1,20 @@
-"""Lists the targets. Only this module names all of them.
+"""Lists the targets, and loads the package of one when a setting or the state names it.
 
-To add one, write a package next to `operator` and `pihole` that implements
-`pic.targets.base.interface.Target`, add its instance to `TARGETS`, and its name to `TargetName` in
-the settings. The import contracts in pyproject.toml list the packages too.
+To add a target, write a package next to `operator` and `pihole` whose module `target` has a
+`TARGET` that implements `pic.targets.base.interface.Target`. Add a row to `ENTRIES` here, and one
+to `CAPABILITIES` in `pic.settings.targets`.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
+from importlib import import_module
 
-from pic.model.plan import Plan, Snapshot
+from pic.core.frozen import frozen
+from pic.model.plan import OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE, Plan, Snapshot
 from pic.planning import plan as planning
 from pic.planning.ownership.memory import Memory, Ownership, PlanRequest, recall
 from pic.planning.trail import Trail
-from pic.settings.parse import Settings, TargetName
+from pic.settings import targets as named
+from pic.settings.parse import Settings
 from pic.settings.permissions import (
     Permission,
     event_permissions,
@@ -20,22 +23,53 @@ from pic.settings.permissions import (
     secret_permissions,
     status_permissions,
 )
+from pic.settings.targets import CAPABILITIES, TargetName
 from pic.targets.base.interface import Look, Target
-from pic.targets.operator.target import Pangolin
-from pic.targets.pangolin_api.target import PangolinApi
-from pic.targets.pihole.target import Pihole
 
-TARGETS: tuple[Target, ...] = (Pangolin(), PangolinApi(), Pihole())
+
+@frozen
+class Entry:
+    """What a run knows of a target without loading it. States store the token and the hook names.
+
+    Attributes:
+        module: The module that has the `TARGET`.
+        token: The Pulumi type token of its resources, such as `package:module:Type`. The package
+            belongs to this target alone.
+        hook_prefix: What the names of its hooks begin with; empty if it has no hooks.
+        checks_writes: Whether it also has hooks before an adoption and before a replacement.
+    """
+
+    module: str
+    token: str
+    hook_prefix: str = ""
+    checks_writes: bool = False
+
+
+ENTRIES: Mapping[str, Entry] = {
+    TargetName.PANGOLIN: Entry(
+        "pic.targets.operator.target", OBJECT_TYPE, "pic:", checks_writes=True
+    ),
+    TargetName.PANGOLIN_API: Entry("pic.targets.pangolin_api.target", PUBLIC_TYPE, "pic:public-"),
+    TargetName.PIHOLE: Entry("pic.targets.pihole.target", RECORD_TYPE, "pic:pihole-"),
+}
+# It answers for the resources of no target, and for the hosts of a stack that exposes none.
+DEFAULT = TargetName.PANGOLIN
+
+
+def load(name: str) -> Target:
+    """Return a target, and import its package if this process has not done so yet."""
+    target: Target = import_module(ENTRIES[name].module).TARGET
+    return target
 
 
 def active(settings: Settings) -> tuple[Target, ...]:
-    """Return the targets that `pic:targets` lists.
+    """Return the targets for which a run with these settings declares something."""
+    return tuple(map(load, named.active(settings.targets)))
 
-    Where both list the hosts, they move to Pangolin itself, so nothing is declared for an operator.
-    """
-    listed = [target for target in TARGETS if target.name in settings.targets]
-    left = TargetName.PANGOLIN if settings.migrates else ""
-    return tuple(target for target in listed if target.name != left)
+
+def inactive(settings: Settings) -> list[str]:
+    """Return the names of all other targets."""
+    return [str(name) for name in ENTRIES if name not in named.active(settings.targets)]
 
 
 def build_plan(
@@ -51,13 +85,14 @@ def build_plan(
 
 
 def of_hosts(settings: Settings) -> Target:
-    """Return the target that has the public hosts: the operator's, unless one is `direct`."""
-    return next((target for target in active(settings) if target.direct), TARGETS[0])
+    """Return the target that has the public hosts."""
+    names = named.active(settings.targets)
+    return load(next((name for name in names if CAPABILITIES[name].hosts), DEFAULT))
 
 
 def observe(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     """Return a snapshot in which each target has said which of its things are ours."""
-    for target in TARGETS:
+    for target in active(settings):
         snapshot = target.observe(snapshot, memory, settings)
     return snapshot
 
@@ -94,7 +129,5 @@ def target_of(token: str) -> str:
     A provider resource belongs to the target whose resources it serves.
     """
     package = token.removeprefix("pulumi:providers:").partition(":")[0]
-    for target in TARGETS:
-        if target.token.partition(":")[0] == package:
-            return str(target.name)
-    return str(TARGETS[0].name)
+    owners = (name for name, entry in ENTRIES.items() if entry.token.startswith(f"{package}:"))
+    return str(next(owners, DEFAULT))

@@ -15,7 +15,7 @@ from http import HTTPStatus
 
 from pic.model.notices import Notice, Reason, Verdict
 from pic.model.plan import Plan
-from pic.settings.parse import TargetName
+from pic.settings.parse import Settings
 from pic.watch import http_server, metrics, probes
 from pic.watch.http_server import HttpPage, Pages
 from pic.watch.metrics import MetricValues
@@ -39,7 +39,7 @@ class Health:
     def __init__(
         self,
         max_ages: MaxAges = probes.DEFAULT_MAX_AGES,
-        targets: Iterable[str] = (TargetName.PANGOLIN,),
+        targets: Iterable[str] = Settings().targets,
         version: str = "",
         *,
         clock: Callable[[], float] = time.monotonic,

@@ -165,7 +165,7 @@ def host_counts(
     A host is refused if a warning names it and no target has it. A notice does not say which target
     it is about, so a refused host counts for each target.
     """
-    states = {str(target.name): target.hosts(plan) for target in all_targets.TARGETS}
+    states = {str(target.name): target.hosts(plan) for target in map(all_targets.load, targets)}
     warned = {notice.host for notice in notices if notice.level is Level.WARNING and notice.host}
     refused = warned.difference(*states.values())
     counts: dict[tuple[str, str], int] = {}

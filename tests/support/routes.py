@@ -74,7 +74,7 @@ class World:
         by_kind = {kind: [it for it in objects if it["kind"] == kind] for kind in kinds}
         settings = self.config.settings
         schema = pangolin.fixed_schema(settings.resource_schema) or pangolin.SCHEMA_TARGETS
-        schema = pangolin.SCHEMA_API if settings.publishes else schema
+        schema = pangolin.SCHEMA_API if settings.capabilities.direct else schema
         return RawSnapshot(
             {"HTTPRoute": [], **by_kind, **self.deployed}, api.CLUSTER, schema, now=NOW
         )

@@ -15,13 +15,17 @@ from pic.report.findings import USAGE, CheckStatus, Finding, failed, passed, run
 from pic.run import stack_config
 from pic.settings.kinds import PANGOLIN, register_namespace
 from pic.settings.parse import ResourceSchema, Settings
+from pic.settings.targets import CAPABILITIES
 from pic.targets.base.doctor_context import DoctorContext
-from pic.targets.registry import TARGETS, permissions_for_up
+from pic.targets.registry import load, permissions_for_up
 
 # Shorter than for a run: a user waits for the answer.
 WRONG = "this is cluster"
 TIMEOUTS = Timeouts(connect=5.0)
-OF_TARGETS = {target.cluster_check: target for target in TARGETS if target.cluster_check}
+OF_TARGETS = {
+    target.cluster_check: target
+    for target in (load(name) for name, can in CAPABILITIES.items() if can.objects)
+}
 CHECKS = ("cluster id", "CRDs", *OF_TARGETS, "permissions", *contents.CHECKS)
 
 
@@ -121,7 +125,7 @@ def _cluster_id(transport: Transport, stack: Stack, place: str) -> Iterator[Find
 
 def _crds(transport: Transport, settings: Settings) -> Iterator[Finding]:
     name = "CRDs"
-    if not settings.uses_operator:
+    if not settings.capabilities.objects:
         yield skipped(name, "pic:targets does not contain pangolin")
         return
     served = review_access.served_kinds(transport)

@@ -54,9 +54,9 @@ def _examine(transport: Transport, config: StackConfig) -> Iterator[Finding]:
     situation = gather(config, read, FullTrail)
     snapshot, plan = situation.snapshot, situation.plan
     yield _ingresses(plan)
-    if config.settings.exposes and config.settings.reads(HTTP_ROUTE):
+    if config.settings.capabilities.hosts and config.settings.reads(HTTP_ROUTE):
         yield from _gateways(snapshot, plan, config.settings.gateways)
-    if not config.settings.uses_operator:
+    if not config.settings.capabilities.objects:
         reason = "pic:targets does not contain pangolin"
         yield from (skipped(name, reason) for name in (TUNNELS, DOMAINS))
         return

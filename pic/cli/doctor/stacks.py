@@ -66,7 +66,11 @@ def examine(
 
 def _do_the_same(first: Settings, second: Settings) -> bool:
     """Say whether two stacks compete. One for hosts and one for DNS records do not."""
-    return second.exposes if first.exposes else not {*first.targets}.isdisjoint(second.targets)
+    return (
+        second.capabilities.hosts
+        if first.capabilities.hosts
+        else not {*first.targets}.isdisjoint(second.targets)
+    )
 
 
 def _overlaps(stacks: Stacks) -> Iterator[Finding]:

@@ -16,7 +16,7 @@ may write ConfigMaps. Which namespace? """
 
 def choose(settings: Settings, ask: Ask) -> str:
     """Return the namespace for a stack that names none, nor one of tunnels; empty if it is open."""
-    if settings.uses_operator:
+    if settings.capabilities.objects:
         # It follows the tunnels, once their namespace is known.
         return setting(ask, QUESTION, "registerNamespace")
     return setting(ask, f"{QUESTION}[{DEFAULT}] ", "registerNamespace") or DEFAULT

@@ -36,6 +36,6 @@ def offer(given: Mapping[str, object], ask: Ask, *, has_operator: bool) -> dict[
 
 def advice(settings: Settings) -> Iterator[str]:
     """Yield what the user must know about settings of a target that is not in force."""
-    if settings.pangolin_url and not settings.publishes:
+    if settings.pangolin_url and not settings.capabilities.direct:
         yield "pic sends nothing to pic:pangolinUrl until pic:targets has pangolin-api:"
         yield "  pic help migrating#from-the-operator-to-the-integration-api"

@@ -25,7 +25,7 @@ Tunnels = Mapping[str, Sequence[str]]
 
 def read(transport: Transport, settings: Settings) -> Tunnels | None:
     """Return the tunnels; None if they depend on the Ingress, or pic cannot list them."""
-    if settings.tunnel_namespaces or not settings.uses_operator:
+    if settings.tunnel_namespaces or not settings.capabilities.objects:
         return None
     try:
         listed = listing.list_objects(transport, listing.Listing(BY_NAME[TUNNEL]))

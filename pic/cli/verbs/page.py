@@ -75,7 +75,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     stack, config = common.load(options, environment, offline=options.offline)
     world = explaining.read(config, reporting.sources(options, environment))
     explainer = explaining.explainer(world.situation)
-    if config.settings.publishes and not options.quick:
+    if config.settings.capabilities.direct and not options.quick:
         world = explaining.with_ways_in(world, map(explainer.explain, explainer.hosts))
         explainer = explaining.explainer(world.situation)
     file_summary.say_unselected(options, explainer.snapshot, explainer.plan, config.settings)

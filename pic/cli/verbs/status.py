@@ -23,7 +23,6 @@ from pic.report.text import View
 from pic.run import probing, published_status
 from pic.run.reading import Closer, Cluster
 from pic.run.situation import gather
-from pic.targets import registry as targets
 
 
 def add(verbs: common.Verbs) -> None:
@@ -75,7 +74,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     guard.check_cluster(cluster_id, config.settings, access.pinned.place)
     plan = partial(gather, config, Cluster(transport, Closer(environment)), FullTrail)
     # Objects show their state without a plan, which is then made last, to be fresh after a wait.
-    situation = plan() if targets.of_hosts(config.settings).direct else None
+    situation = plan() if config.settings.capabilities.direct else None
     read = partial(wait.read_report, transport, config.ownership, config.settings)
     if situation:
         read = partial(published_status.read_again, situation)
@@ -96,7 +95,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     everything = _Shown(report, planned.held, planned.sources, asked, absent, planned.unread)
     shown = replace(
         everything.only(options.namespace, options.access),
-        is_direct=targets.of_hosts(config.settings).direct,
+        is_direct=config.settings.capabilities.direct,
     )
     _print(options, shown, f"pic up --stack {stack} --acknowledge {{}}")
     reporting.end_if_unread(planned.unread, is_shown=options.output != "json")

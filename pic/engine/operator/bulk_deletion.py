@@ -33,7 +33,7 @@ FINALIZERS = (
 def suits(situation: Situation, removal: Changes) -> bool:
     """Say whether the objects are too many for Events, and need no other hook."""
     settings = situation.settings
-    is_plain = settings.uses_operator and settings.unpublish is Unpublish.OFF
+    is_plain = settings.capabilities.objects and settings.unpublish is Unpublish.OFF
     return is_plain and len(removal.removed) > EVENTS_A_RUN
 
 

@@ -13,7 +13,8 @@ from pic.cluster.listing import Transport
 from pic.core.errors import RefusedError
 from pic.engine.engine import Engine
 from pic.run.situation import Situation
-from pic.settings.parse import Settings, TargetName
+from pic.settings.parse import Settings
+from pic.targets import registry as targets
 
 _FORBIDDEN = (
     "pic may not list Deployments, so it cannot see that the operator is scaled to 0: allow it"
@@ -47,7 +48,7 @@ def released(
     """
     if not situation.settings.migrates:
         return state
-    if error := situation.unread_targets.get(TargetName.PANGOLIN_API):
+    if error := situation.unread_targets.get(targets.of_hosts(situation.settings).name):
         raise error
     _check_operator(situation.transport)
     urns = [it.urn for it in state.resources.values() if not it.published]

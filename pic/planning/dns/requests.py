@@ -14,7 +14,7 @@ from typing import NamedTuple
 from pic.core import lists
 from pic.core.frozen import frozen
 from pic.model import names
-from pic.model.ingress import Ingress, Owner
+from pic.model.ingress import Ingress, Owner, managed_hosts
 from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise
 from pic.model.notices import Reason
 from pic.model.plan import LiveRecord
@@ -205,21 +205,6 @@ def annotated_requests(ingresses: Sequence[Ingress], settings: Settings) -> Anno
         if request.host in annotated or not settings.pihole_annotate:
             addresses.setdefault(request.host, []).append(request.addresses)
     return AnnotatedRequests(addresses)
-
-
-def managed_hosts(ingresses: Iterable[Ingress]) -> frozenset[str]:
-    """Return the hosts that the annotations of Ingresses list as registered by pic.
-
-    The people of a namespace can write it, so it proves nothing (`pic.targets.pihole.live`).
-    """
-    managed = set()
-    for ingress in ingresses:
-        for name in (ingress.annotations.get(MANAGED_HOSTS) or "").split(","):
-            try:
-                managed.add(normalise(name.strip()))
-            except UnusableHostError:
-                continue
-    return frozenset(managed)
 
 
 def requests_of_all(

@@ -48,7 +48,7 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
     resources |= _unmoved(trail.handovers, resources, inventory, notices)
     records = {record_id(record): record for record in plan.records}
     hosts = Hosts(request, inventory, dict(resources))
-    of_pihole = Records(request, dict(records))
+    of_pihole = Records(request, dict(records), trail.perhaps_wanted)
     kinds: list[Hosts | Records] = [hosts, of_pihole]
 
     of_hosts, of_records = (_Verdicts(request, inventory, it, trail) for it in kinds)

@@ -18,7 +18,6 @@ from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, Tar
 from pic.model.policy import AccessPolicy, Part
 from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
-from pic.planning.dns.records import perhaps_wanted
 from pic.planning.hosts import protections, rivals, weakening
 from pic.planning.ownership import conflicts, departures
 from pic.planning.ownership.inventory import Inventory
@@ -378,7 +377,10 @@ class Records:
     RETARGETED = "too many records would change in one run (pic:maxRetargeted)"
     REMOVED = "pic has removed as many records as it may (pic:maxRemovals)"
 
-    def __init__(self, request: PlanRequest, planned: Mapping[str, Record]) -> None:
+    def __init__(
+        self, request: PlanRequest, planned: Mapping[str, Record], perhaps_wanted: Collection[str]
+    ) -> None:
+        self._perhaps_wanted = perhaps_wanted
         self._snapshot, self._memory = request.snapshot, request.memory
         records = request.snapshot.records
         self._live = {record_id(it): it for it in departures.counted(records or (), planned)}
@@ -428,8 +430,7 @@ class Records:
         """The records that may not be ours, or that an Ingress may want which pic cannot read."""
         live = self._live.values()
         sure = set(map(record_id, departures.counted(live, ())))
-        wanted = set(map(record_id, perhaps_wanted(live, self._snapshot, self._memory)))
-        return (self.live_ids - sure) | wanted
+        return (self.live_ids - sure) | self.live_ids.intersection(self._perhaps_wanted)
 
     def _subject(self, name: str) -> DnsRecord:
         if name not in self._live and (theirs := self._memory.inherited_record(name)):

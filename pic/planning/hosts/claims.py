@@ -202,7 +202,7 @@ class Claims:
         return replace(selected, options=replace(selected.options, tunnel=first))
 
     def _of(self, selected: Selected) -> Iterator[Claim]:
-        if "," in selected.tunnel and not self._settings.publishes:
+        if "," in selected.tunnel and not self._settings.capabilities.named_sites:
             selected = self._with_one_tunnel(selected)
         by_host = self._paths_by_host(selected.ingress)
         problem = self._hosts_problem(selected, len(by_host))

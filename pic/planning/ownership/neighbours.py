@@ -54,8 +54,8 @@ class Neighbours:
         for stack, register in self.registers:
             if (entry := register.hosts.get(host)) and self._bucket(register, host):
                 known, own = register.known, (settings.pangolin_url, settings.pangolin_org)
-                if not (known and settings.publishes) or (known.url, known.org) == own:
-                    alike = bool(known or entry.form) == settings.publishes
+                if not (known and settings.capabilities.direct) or (known.url, known.org) == own:
+                    alike = bool(known or entry.form) == settings.capabilities.direct
                     found.append(Theirs(stack, entry, alike))
         return sorted(found, key=lambda it: it.rank)
 
@@ -83,7 +83,7 @@ class Neighbours:
     def lists(self, theirs: Theirs[HostEntry]) -> bool:
         """Say whether this stack reads the place where the resource of an entry would be."""
         listed = self.settings.namespaces
-        in_pangolin = theirs.alike and self.settings.publishes
+        in_pangolin = theirs.alike and self.settings.capabilities.direct
         return in_pangolin or not listed or theirs.entry.namespace in listed
 
     def _bucket(self, register: Register, host: str) -> Bucket | None:

@@ -50,7 +50,7 @@ def notices(
             message = f"{asked}, but {_way(it, settings)}"
             yield Notice(Reason.OBJECT_IGNORED, it.about, message, urgent=not is_elsewhere)
     # The component warns of an Ingress of another class, unless that has a notice already.
-    is_left = snapshot.is_chosen and settings.exposes
+    is_left = snapshot.is_chosen and settings.capabilities.hosts
     sources = [
         it for it in snapshot.ingresses if it.route or not (is_left and it.key in trail.ignored)
     ]
@@ -138,9 +138,9 @@ def _registers(source: Ingress) -> bool:
 def _without_target(sources: Sequence[Ingress], settings: Settings) -> Iterator[Notice]:
     """Yield one notice for all sources that ask for a target which the stack does not have."""
     wishes: dict[str, list[Ingress]] = {}
-    if PIHOLE not in settings.targets:
+    if not settings.capabilities.records:
         wishes[f"a DNS record, but pic:targets lacks {PIHOLE}"] = list(filter(_registers, sources))
-    if {*settings.targets} == {PIHOLE}:
+    if not settings.capabilities.hosts:
         ours = (it for it in sources if selection.is_ours(selection.class_of(it), settings))
         wishes["Pangolin, but pic:targets has only Pi-hole"] = [
             it for it in ours if not _registers(it)

@@ -123,7 +123,7 @@ def offline_snapshot(
         ManifestError: A file cannot be read.
     """
     schema = pangolin.fixed_schema(settings.resource_schema) or pangolin.SCHEMA_TARGETS
-    schema = pangolin.SCHEMA_API if settings.publishes else schema
+    schema = pangolin.SCHEMA_API if settings.capabilities.direct else schema
     options = replace(options or FileOptions(), sources=settings.sources)
     raw = read_files(paths, schema, options, stdin)
     files = replace(raw.files or FilesRead(), partial=not complete)

@@ -1,4 +1,4 @@
-"""Defines the hooks of a target as values: their names, their checks and their Event texts."""
+"""Defines the hooks of a target as values: their checks and their Event texts."""
 
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from dataclasses import field
@@ -65,49 +65,39 @@ class InThread(Protocol):
         """Return the result of the job."""
 
 
-@frozen
-class EventHook:
-    """A hook after a step, which posts an Event at each Ingress that `messages` names."""
-
-    name: str
-    messages: Callable[[Step], Messages]
-
-
-@frozen
-class CheckHook:
-    """A hook before a step, which fails if `check` raises."""
-
-    name: str
-    check: Callable[[Step, InThread], Awaitable[None]] | None = None
+# Returns the Events to post after a step, each with the Ingress that gets it.
+Describe = Callable[[Step], Messages]
+# Runs before a step, and makes it fail by raising an error.
+Check = Callable[[Step, InThread], Awaitable[None]]
 
 
 @frozen
 class TargetHooks:
-    """The hooks of the resources of a target. States store their names, so they never change.
+    """What the hooks of the resources of a target do.
 
     Attributes:
         system: What messages call the place of the resources.
-        before_delete: Also without a check, it fails if this run has not read the target.
+        before_delete: Also without a check, a deletion fails if this run has not read the target.
         before_adopt: Runs before the update of what the Go controller made.
-        owners: Returns the Ingresses by host, also of what is removed.
         before_replace: Runs before the create of a declaration with `creates_first`.
+        owners: Returns the Ingresses by host, also of what is removed.
     """
 
     system: str
-    after_create: EventHook
-    after_update: EventHook
-    before_delete: CheckHook
-    after_delete: EventHook
-    before_adopt: CheckHook | None = None
+    after_create: Describe
+    after_update: Describe
+    after_delete: Describe
+    before_delete: Check | None = None
+    before_adopt: Check | None = None
+    before_replace: Check | None = None
     owners: Callable[[Snapshot, Plan], Owners] | None = None
-    before_replace: CheckHook | None = None
 
 
-def saying(name: str, text: str) -> EventHook:
+def saying(text: str) -> Describe:
     """Return a hook that posts a text, with inputs in its braces, at the Ingresses of a host."""
 
     def messages(step: Step) -> Messages:
         owners = step.owners.get(str(step.inputs.get("host")), ())
         return [(owner, text.format_map(step.inputs)) for owner in owners]
 
-    return EventHook(name, messages)
+    return messages

@@ -1,6 +1,6 @@
 """Defines the interface of a target, a system that pic deploys a part of the plan to.
 
-A target is a package below `pic/targets`. Its instance is in the list `TARGETS` of `registry`. All
+A target is a package below `pic/targets`. `registry` loads it when a setting names it. All
 other code uses targets only through this interface and imports none. Four methods are abstract,
 and the others have a default that fits a target without contents of its own. A target declares its
 resources as values, because only `pic/engine` may import Pulumi.
@@ -22,17 +22,17 @@ from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.planning.trail import NoticeLog
-from pic.report.findings import Finding
 from pic.settings.parse import Settings, TargetName
 from pic.settings.permissions import Permission
 from pic.settings.stack_file import StackFile
 from pic.snapshot.assemble import RawSnapshot
-from pic.targets.base.hooks import TargetHooks
-from pic.targets.base.setup import Ask, Review
 
 if TYPE_CHECKING:
     from pic.cluster.status import StatusRow
+    from pic.report.findings import Finding
     from pic.targets.base.doctor_context import DoctorContext
+    from pic.targets.base.hooks import TargetHooks
+    from pic.targets.base.setup import Ask, Review
 
 
 # More registrations at the same time make an engine no faster that waits for the API server.
@@ -138,7 +138,7 @@ class Declarations:
     """Everything that a target declares in one run.
 
     Attributes:
-        token: The type token of all resources, equal to `Target.token`.
+        token: The type token of all resources, as in the registry.
         version: The version of the provider plugin. Empty if Pulumi.yaml names the plugin.
         provider: The provider of all resources.
         delete_timeout: How long a deletion may take, as Pulumi writes durations, such as `2m`.
@@ -159,18 +159,11 @@ class Target(ABC):
 
     Attributes:
         name: The name in `pic:targets` and in reports.
-        token: The Pulumi type token of the resources, such as `package:module:Type`. The package
-            belongs to this target alone.
-        direct: Whether it exposes hosts without objects in the cluster. They then have neither
-            labels nor owners, only the target can say what is in force, and a change that fails
-            may be made in part.
         cluster_check: The name of its check, if `examine` is about the cluster. The doctor runs
             that one after the check of the CRDs, also for a target that is not active.
     """
 
     name: ClassVar[TargetName]
-    token: ClassVar[str]
-    direct: ClassVar[bool] = False
     cluster_check: ClassVar[str] = ""
 
     # Reading
@@ -213,10 +206,7 @@ class Target(ABC):
         return snapshot
 
     def observe(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
-        """Return a snapshot that says which of the things that were read are ours.
-
-        Each target is asked, active or not: a snapshot file may hold its contents.
-        """
+        """Return a snapshot that says which of the things that were read are ours."""
         del memory, settings
         return snapshot
 
@@ -291,10 +281,10 @@ class Target(ABC):
         file: StackFile,
         settings: Settings,
         environment: Mapping[str, str],
-        ask: Ask,
+        ask: "Ask",
         *,
         has_site: bool,
-    ) -> Review | None:
+    ) -> "Review | None":
         """Return what `pic init` finds out about the target; None if it has nothing to ask."""
         del file, settings, environment, ask, has_site
         return None
@@ -322,8 +312,8 @@ class Target(ABC):
         """Say whether the engine changes a resource whose inputs were the old ones."""
         return old != new
 
-    def hooks(self) -> TargetHooks | None:
-        """Return the hooks of the resources. A program registers them, active or not."""
+    def hooks(self) -> "TargetHooks | None":
+        """Return what the hooks of the resources do. The registry has their names."""
         return None
 
     def at_once(self, plan: Plan, changes: Changes, usual: int) -> int:
@@ -359,7 +349,7 @@ class Target(ABC):
         del snapshot
         return {}
 
-    def examine(self, context: "DoctorContext", settings: Settings) -> Iterator[Finding]:
+    def examine(self, context: "DoctorContext", settings: Settings) -> Iterator["Finding"]:
         """Yield the findings of `pic doctor` about this target."""
         del context, settings
         yield from ()

@@ -3,13 +3,13 @@
 from importlib.metadata import version
 
 from pic.model import serialise
-from pic.model.plan import API_VERSION, FIELD_MANAGER, KIND, Plan, Resource
+from pic.model.plan import API_VERSION, FIELD_MANAGER, KIND, OBJECT_TYPE, Plan, Resource
 from pic.settings.parse import Settings
 from pic.targets.base import kubernetes
 from pic.targets.base.interface import Declaration, Declarations
 
 DELETE_TIMEOUT = "2m"
-TOKEN = f"kubernetes:{API_VERSION}:{KIND}"
+TOKEN = OBJECT_TYPE
 
 ANNOTATIONS = {
     "pulumi.com/deletionPropagationPolicy": "background",

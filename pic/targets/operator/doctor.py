@@ -27,7 +27,7 @@ def examine(transport: Transport, settings: Settings) -> Iterator[Finding]:
     Raises:
         ClusterError: The API server did not return the CRD or the Deployments.
     """
-    if not settings.uses_operator:
+    if not settings.capabilities.objects:
         yield skipped(NAME, "pic:targets does not contain pangolin")
         return
     schema = listing.read_schema(transport, settings)

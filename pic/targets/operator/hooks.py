@@ -13,8 +13,6 @@ from pic.model.plan import FIELD_MANAGER
 from pic.planning.ownership.memory import OwnerKind
 from pic.snapshot.pangolin import live_resource
 from pic.targets.base.hooks import (
-    CheckHook,
-    EventHook,
     InThread,
     Messages,
     RunContext,
@@ -173,12 +171,12 @@ async def _before_adopt(step: Step, in_thread: InThread) -> None:
 
 HOOKS = TargetHooks(
     "cluster",
-    EventHook("pic:after-create", _created),
-    EventHook("pic:after-update", _updated),
-    CheckHook("pic:before-delete", _before_delete),
-    EventHook("pic:after-delete", _deleted),
-    CheckHook("pic:before-update", _before_adopt),
-    before_replace=CheckHook("pic:before-create", _before_replace),
+    after_create=_created,
+    after_update=_updated,
+    after_delete=_deleted,
+    before_delete=_before_delete,
+    before_adopt=_before_adopt,
+    before_replace=_before_replace,
 )
 
 

@@ -14,18 +14,18 @@ from pic.planning.ownership.inventory import live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.registering import entry_of_live
 from pic.planning.trail import NoticeLog
-from pic.report.findings import Finding
 from pic.settings.kinds import BY_NAME, RESOURCE, watched_namespaces
 from pic.settings.parse import Settings, TargetName, Unpublish
 from pic.settings.permissions import Permission
 from pic.snapshot.pangolin import live_resource
-from pic.targets.base.hooks import TargetHooks
 from pic.targets.base.interface import Declarations, StatusRequest, Target
 from pic.targets.operator import declaration, rules
 
 if TYPE_CHECKING:
     from pic.cluster.status import StatusRow
+    from pic.report.findings import Finding
     from pic.targets.base.doctor_context import DoctorContext
+    from pic.targets.base.hooks import TargetHooks
 
 # Why pic needs each verb on PangolinResources, as docs/permissions.md lists it.
 VERBS = {
@@ -41,7 +41,6 @@ class Pangolin(Target):
     """Exposes hosts through PangolinResources in the cluster."""
 
     name = TargetName.PANGOLIN
-    token = declaration.TOKEN
     cluster_check = "operator"
 
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
@@ -71,7 +70,7 @@ class Pangolin(Target):
 
         return iter(status.build_report(request.objects, request.memory.ownership).rows)
 
-    def examine(self, context: "DoctorContext", settings: Settings) -> Iterator[Finding]:
+    def examine(self, context: "DoctorContext", settings: Settings) -> Iterator["Finding"]:
         """Find the operator, and name its limits."""
         from pic.cluster import listing  # noqa: PLC0415 - it loads urllib3
         from pic.targets.operator import doctor  # noqa: PLC0415
@@ -101,7 +100,7 @@ class Pangolin(Target):
         """Return the PangolinResources of a plan as declarations."""
         return declaration.declarations(plan, snapshot.cluster_id, settings)
 
-    def hooks(self) -> TargetHooks:
+    def hooks(self) -> "TargetHooks":
         """Return the checks of the owner, and the Events."""
         from pic.targets.operator import hooks  # noqa: PLC0415 - the watcher saves asyncio
 
@@ -116,3 +115,6 @@ class Pangolin(Target):
         """Return the object as the register would have it, with its Ingresses."""
         del published
         return replace(entry_of_live(live_resource(entry.inputs)), host=host)
+
+
+TARGET = Pangolin()

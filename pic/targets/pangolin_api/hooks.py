@@ -1,10 +1,10 @@
-"""Names the hooks of resources in Pangolin itself, and words their Events."""
+"""Words the Events of resources in Pangolin itself."""
 
 from collections.abc import Sequence
 
 from pic.model.ingress import Owner
 from pic.model.plan import Plan, Snapshot
-from pic.targets.base.hooks import CheckHook, Owners, TargetHooks, saying
+from pic.targets.base.hooks import Owners, TargetHooks, saying
 
 
 def _owners(snapshot: Snapshot, plan: Plan) -> Owners:
@@ -19,11 +19,9 @@ def _owners(snapshot: Snapshot, plan: Plan) -> Owners:
 
 HOOKS = TargetHooks(
     "Pangolin",
-    saying("pic:public-after-create", "{host} is published by Pangolin"),
-    saying("pic:public-after-update", "{host} is changed in Pangolin"),
-    CheckHook("pic:public-before-delete"),
+    saying("{host} is published by Pangolin"),
+    saying("{host} is changed in Pangolin"),
     saying(
-        "pic:public-after-delete",
         "{host} is no longer published: its resource in Pangolin is deleted",
     ),
     owners=_owners,

@@ -107,7 +107,7 @@ def unmoved(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[s
 
     The register says which hosts pic has published, by the form of their targets.
     """
-    if not settings.publishes or settings.migrates:
+    if not settings.capabilities.direct or settings.migrates:
         return {}
     moved = {entry.host for entry in memory.register.hosts.values() if entry.form}
     return {live.host: live for live in snapshot.operated if live.host not in moved}

@@ -27,7 +27,7 @@ def review(
     if unset := list(_unset(settings, init)):
         return Review(problems=unset)
     # In a migration, the setting also names the tunnel of the operator's hosts.
-    chooses = not has_site and not settings.uses_operator
+    chooses = not has_site and not settings.capabilities.objects
     if not environment.get(KEY):
         site = ask(SITE_QUESTION) if chooses else ""
         return Review(site, notes=list(_unchecked(init, lacks_site=chooses and not site)))

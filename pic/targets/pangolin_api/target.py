@@ -9,7 +9,7 @@ from pic.backend.state import StateResource
 from pic.core.errors import PangolinError
 from pic.core.json_values import Raw
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import PUBLIC_TYPE, Plan, Resource, Snapshot, Unanswered
+from pic.model.plan import Plan, Resource, Snapshot, Unanswered
 from pic.model.published import Known, PublicResource, Published
 from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes
@@ -32,9 +32,20 @@ from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.hooks import TargetHooks
 from pic.targets.base.interface import Declarations, Look, ReadTimeouts, StatusRequest, Target
 from pic.targets.base.setup import Ask, Review
-from pic.targets.pangolin_api import known, needs, rules, unclear
+from pic.targets.pangolin_api import (
+    declaration,
+    known,
+    needs,
+    reading,
+    rules,
+    state,
+    take_over,
+    unclear,
+)
 from pic.targets.pangolin_api import live as publishing
+from pic.targets.pangolin_api.client.connection import api_key
 from pic.targets.pangolin_api.hooks import HOOKS
+from pic.targets.pangolin_api.provider.resource import differences
 
 if TYPE_CHECKING:
     from pic.cluster.status import StatusRow
@@ -45,8 +56,6 @@ class PangolinApi(Target):
     """Publishes hosts in Pangolin itself."""
 
     name = TargetName.PANGOLIN_API
-    token = PUBLIC_TYPE
-    direct = True
 
     def read(
         self,
@@ -58,9 +67,6 @@ class PangolinApi(Target):
         """Add what the organisation has, or the reason why it could not be read."""
         if not settings.pangolin_url:
             return raw
-        # Only runs with this target need its client.
-        from pic.targets.pangolin_api import reading  # noqa: PLC0415
-
         remembered = _remembered(raw, settings)
         is_due = remembered is not None and known.is_due(remembered, raw.now, _age(settings))
         memory = None if is_due else remembered
@@ -79,8 +85,6 @@ class PangolinApi(Target):
         questions = published and unclear.questions(snapshot, published, plan, look)
         if not published or not questions:
             return snapshot
-        from pic.targets.pangolin_api import reading  # noqa: PLC0415 - as in read
-
         try:
             more = reading.answered(published, questions, settings, look)
         except PangolinError as error:
@@ -90,20 +94,14 @@ class PangolinApi(Target):
 
     def observe(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         """Add what Pangolin has to the live resources, with labels on those of this stack."""
-        if self.name not in settings.targets:
-            return snapshot
-        from pic.targets.pangolin_api.declaration import marker  # noqa: PLC0415 - as in read
-
-        snapshot = publishing.observed(snapshot, memory, settings, marker)
+        snapshot = publishing.observed(snapshot, memory, settings, declaration.marker)
         if not settings.take_over:
             return snapshot
-        from pic.targets.pangolin_api import take_over  # noqa: PLC0415 - as in read
-
         return take_over.offered(snapshot, memory, settings)
 
     def status(self, request: StatusRequest) -> Iterator["StatusRow"]:
         """Yield what Pangolin says of each of our hosts."""
-        from pic.targets.pangolin_api import status  # noqa: PLC0415 - as in read
+        from pic.targets.pangolin_api import status  # noqa: PLC0415 - only one verb needs it
 
         return status.rows(request)
 
@@ -111,8 +109,6 @@ class PangolinApi(Target):
         self, snapshot: Snapshot, settings: Settings, environment: Mapping[str, str]
     ) -> Sequence[PublicResource]:
         """Return the resources that Pangolin has now."""
-        from pic.targets.pangolin_api import reading  # noqa: PLC0415 - as in read
-
         return reading.listed(settings, environment, snapshot.published or Published())
 
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Plan:
@@ -139,8 +135,6 @@ class PangolinApi(Target):
     def finish(self, request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
         """Report what is taken over, and add sites and base domains to the register."""
         if request.settings.take_over:
-            from pic.targets.pangolin_api import take_over  # noqa: PLC0415 - as in read
-
             for notice in take_over.notices(request, plan, notices.sorted()):
                 notices.put(notice)
         if plan.register is None:
@@ -191,7 +185,7 @@ class PangolinApi(Target):
         has_site: bool,
     ) -> Review:
         """Choose a site, and list what would stop a run."""
-        from pic.targets.pangolin_api import setup  # noqa: PLC0415 - as in read
+        from pic.targets.pangolin_api import setup  # noqa: PLC0415 - only one verb needs it
 
         return setup.review(file, settings, environment, ask, has_site=has_site)
 
@@ -206,15 +200,11 @@ class PangolinApi(Target):
 
     def declare(self, plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
         """Return the resources of a plan as declarations."""
-        from pic.targets.pangolin_api import declaration  # noqa: PLC0415 - as in read
-
         return declaration.declarations(plan, snapshot, settings)
 
     def differs(self, old: Raw, new: Raw) -> bool:
         """Say what the provider would: two forms of the same value are equal."""
-        from pic.targets.pangolin_api.provider import resource  # noqa: PLC0415 - as in read
-
-        return any(resource.differences(old, new))
+        return any(differences(old, new))
 
     def hooks(self) -> TargetHooks:
         """Return the Events of hosts."""
@@ -227,8 +217,6 @@ class PangolinApi(Target):
 
     def decode(self, host: str, entry: StateResource, published: Published | None) -> Resource:
         """Return the host as it was declared."""
-        from pic.targets.pangolin_api import state  # noqa: PLC0415 - as in read
-
         return state.decode(host, entry, published)
 
     def variables(self, snapshot: Snapshot) -> Mapping[str, str]:
@@ -236,14 +224,14 @@ class PangolinApi(Target):
         published = snapshot.published
         if published is None or not published.details:
             return {}
-        from pic.targets.pangolin_api.provider import seen  # noqa: PLC0415 - as in read
+        from pic.targets.pangolin_api.provider import seen  # noqa: PLC0415 - only one verb needs it
 
         rows = {number: detail.seen for number, detail in published.details.items()}
         return seen.variables(published.url, rows, published.time)
 
     def examine(self, context: "DoctorContext", settings: Settings) -> Iterator[Finding]:
         """Check the plugin, the URL, the key and its actions, sites and base domains."""
-        from pic.targets.pangolin_api import doctor, doctor_features  # noqa: PLC0415 - as in read
+        from pic.targets.pangolin_api import doctor, doctor_features  # noqa: PLC0415 - as above
 
         yield from doctor.examine(context, settings, doctor_features.sources(context, settings))
 
@@ -251,8 +239,6 @@ class PangolinApi(Target):
 def _untaken(request: PlanRequest) -> Mapping[ResourceId, str]:
     if not request.settings.take_over:
         return {}
-    from pic.targets.pangolin_api import take_over  # noqa: PLC0415 - as in read
-
     return take_over.ways_out(request.snapshot, request.memory, request.settings)
 
 
@@ -267,10 +253,11 @@ def _age(settings: Settings) -> timedelta:
 
 
 def _key_problem(environment: Mapping[str, str]) -> str:
-    from pic.targets.pangolin_api.client.connection import api_key  # noqa: PLC0415 - as in read
-
     try:
         api_key(environment)
     except PangolinError as error:
         return str(error)
     return ""
+
+
+TARGET = PangolinApi()

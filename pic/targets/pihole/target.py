@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from pic.backend.state import StackState
 from pic.core.errors import PiholeError
-from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Snapshot, Unanswered
+from pic.model.plan import LiveRecord, Plan, Snapshot, Unanswered, record_id
 from pic.planning.changes import Changes
 from pic.planning.dns import records as dns_records
 from pic.planning.dns.records import report_lost
@@ -21,6 +21,7 @@ from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.hooks import TargetHooks
 from pic.targets.base.interface import Declarations, ReadTimeouts, Target
 from pic.targets.pihole import declaration
+from pic.targets.pihole.client import connect, http, lock
 from pic.targets.pihole.hooks import HOOKS
 from pic.targets.pihole.live import observed, observed_in_state, own_records
 
@@ -35,7 +36,6 @@ class Pihole(Target):
     """Registers DNS records through Pi-hole's API."""
 
     name = TargetName.PIHOLE
-    token = RECORD_TYPE
 
     def read(
         self,
@@ -47,9 +47,6 @@ class Pihole(Target):
         """Add the records of Pi-hole, or the reason why they could not be read."""
         if not settings.pihole_url:
             return raw
-        # Only runs with this target need its client.
-        from pic.targets.pihole.client import connect, http, lock  # noqa: PLC0415
-
         session = None
         if timeouts is not None:
             # Sending a request may take as long as its answer.
@@ -80,6 +77,8 @@ class Pihole(Target):
         for notice in twins.notices(live, records, url):
             notices.put(notice)
         departures.record_of_records(request, records, notices.trail)
+        wanted = dns_records.perhaps_wanted(live, request.snapshot, request.memory)
+        notices.trail.perhaps_wanted.update(map(record_id, wanted))
         return Plan(records=records)
 
     def hosts(self, plan: Plan) -> Mapping[str, bool]:
@@ -143,3 +142,6 @@ class Pihole(Target):
         from pic.targets.pihole import doctor  # noqa: PLC0415
 
         yield from doctor.examine(context, settings)
+
+
+TARGET = Pihole()

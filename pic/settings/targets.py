@@ -1,0 +1,75 @@
+"""Names the targets of `pic:targets`, and says what each one can do.
+
+Code outside a target's package asks for a capability, and never for a name. So a new target gets
+the right behaviour from its row here.
+"""
+
+from collections.abc import Collection, Mapping
+from dataclasses import fields
+from enum import StrEnum
+from functools import cache
+
+from pic.core.frozen import frozen
+
+
+class TargetName(StrEnum):
+    """The systems in which pic declares a plan."""
+
+    PANGOLIN = "pangolin"
+    PANGOLIN_API = "pangolin-api"
+    PIHOLE = "pihole"
+
+
+@frozen
+class Capabilities:
+    """What a target can do, or all targets of a stack together.
+
+    Attributes:
+        hosts: It exposes hosts to the internet.
+        objects: Each host is a PangolinResource in the cluster, which an operator deploys.
+        direct: pic writes each host to the server itself. The host then has neither labels nor
+            owners, only the server can say what is in force, and a failed change may be made in
+            part.
+        named_sites: A tunnel is a site on the server, and no object in the cluster. So it may have
+            any name, and a host may have several.
+        secrets: It can put a password from a Secret in front of a host.
+        ports: It exposes the TCP and UDP ports of Services.
+        self_test: `pic doctor --self-test` can try it out.
+        records: It keeps local DNS records.
+    """
+
+    hosts: bool = False
+    objects: bool = False
+    direct: bool = False
+    named_sites: bool = False
+    secrets: bool = False
+    ports: bool = False
+    self_test: bool = False
+    records: bool = False
+
+
+CAPABILITIES: Mapping[str, Capabilities] = {
+    TargetName.PANGOLIN: Capabilities(hosts=True, objects=True),
+    TargetName.PANGOLIN_API: Capabilities(
+        hosts=True, direct=True, named_sites=True, secrets=True, ports=True, self_test=True
+    ),
+    TargetName.PIHOLE: Capabilities(records=True),
+}
+
+
+def active(listed: Collection[str]) -> tuple[str, ...]:
+    """Return the listed targets for which a run declares something, in the order of the table.
+
+    If the list has both an operator and a direct target, the hosts move to the direct one.
+    """
+    names = [name for name in CAPABILITIES if name in listed]
+    is_direct = any(CAPABILITIES[name].direct for name in names)
+    return tuple(name for name in names if not (is_direct and CAPABILITIES[name].objects))
+
+
+@cache
+def capabilities(listed: tuple[str, ...]) -> Capabilities:
+    """Return what at least one of the active targets can do."""
+    rows = [CAPABILITIES[name] for name in active(listed)]
+    flags = (it.name for it in fields(Capabilities))
+    return Capabilities(**{flag: any(getattr(row, flag) for row in rows) for flag in flags})
