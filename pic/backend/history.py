@@ -4,16 +4,12 @@ Every run adds a history entry with a copy of the whole state, and a backup with
 engine never removes either.
 """
 
-import json
-import os
 import re
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping
-from pathlib import Path
+from collections.abc import Callable, Iterable
 
 from pic.backend import layout, stores
 from pic.core.errors import EngineError
-from pic.settings import project_file
 
 # Names as in pkg/backend/diy/state.go of pulumi/pulumi: addToHistory and backupStack. The number is
 # the time in nanoseconds.
@@ -65,31 +61,3 @@ def expired(names: Iterable[str], pattern: str, stack: str, keep: int) -> list[s
             entries[int(match[1])].append(name)
     old = sorted(entries, reverse=True)[keep:]
     return sorted(name for time in old for name in entries[time])
-
-
-def backend_url(root: Path, environment: Mapping[str, str] = os.environ) -> str:
-    """Return the URL of the backend that the CLI uses for a project; empty if none is configured.
-
-    The order is that of GetCurrentCloudURL of pulumi/pulumi: the environment, the project file, the
-    last login. A relative path counts from the project's folder, where pic runs the CLI.
-    """
-    url = (
-        environment.get("PULUMI_BACKEND_URL")
-        or project_file.backend(root)
-        or _of_login(_credentials(environment))
-    )
-    return stores.absolute(url, root)
-
-
-def _credentials(environment: Mapping[str, str]) -> Path:
-    folder = environment.get("PULUMI_CREDENTIALS_PATH") or environment.get("PULUMI_HOME")
-    if folder:
-        return Path(folder) / "credentials.json"
-    return Path(environment.get("HOME") or Path.home()) / ".pulumi" / "credentials.json"
-
-
-def _of_login(file: Path) -> str:
-    try:
-        return str(json.loads(file.read_text(encoding="utf-8"))["current"] or "")
-    except (OSError, ValueError, KeyError, TypeError):
-        return ""

@@ -13,13 +13,6 @@ from pic.run.situation import Situation
 _YES = frozenset({"y", "yes"})
 
 
-def add(verb: argparse.ArgumentParser) -> None:
-    """Add the flag that answers the question beforehand."""
-    verb.add_argument(
-        "--yes", action="store_true", help="do not ask; without a terminal pic never asks"
-    )
-
-
 def ask(situation: Situation, options: argparse.Namespace, environment: Mapping[str, str]) -> None:
     """Show what a deployment changes, and ask whether to do it.
 

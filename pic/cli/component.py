@@ -5,7 +5,7 @@ import json
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from pic.backend import components, history
+from pic.backend import components, location
 from pic.backend.components import Component, Record
 from pic.cli.foreign import Project
 from pic.cluster import listing
@@ -118,7 +118,7 @@ def _exported(project: Project, stack: str, environment: Mapping[str, str]) -> R
     from pic.backend.command import Command  # noqa: PLC0415 - these need Unix
     from pic.engine.engine import Engine  # noqa: PLC0415
 
-    url = history.backend_url(project.root, environment)
+    url = location.backend_url(project.root, environment)
     *qualifiers, short = stack.split("/")
     # In a folder or a bucket, the reader of checkpoints takes a short name for one of project pic.
     # A service has a default organization, which only the CLI knows.

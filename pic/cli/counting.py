@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Collection
 
 from pic.backend.obstacles import is_bookkeeping
-from pic.engine.outcome import Outcome, host_of
+from pic.engine.outcome import DeployResult, Outcome, host_of
 
 _UPDATE = "update"
 
@@ -23,3 +23,8 @@ def split(outcome: Outcome, listed: Collection[str]) -> tuple[dict[str, int], di
     unlisted = sum(not is_bookkeeping(urn) and host_of(urn) not in listed for urn in updated)
     moved = Counter({_UPDATE: unlisted})
     return dict(Counter(outcome.changed) - moved), dict(Counter(outcome.bookkeeping) + moved)
+
+
+def of_result(result: DeployResult) -> tuple[dict[str, int], dict[str, int]]:
+    """Return the counts of `split` for a whole run."""
+    return split(result.outcome or Outcome(), {*result.changes.names, *result.unexpected})

@@ -5,46 +5,38 @@ import contextlib
 import json
 import signal
 import threading
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pic.cli import common, counting, exits, run_log
-from pic.cli.progress import Progress
-from pic.cli.run_log import LogContext, LogLine
+from pic.cli import common, counting
 from pic.cluster import listing
-from pic.core import logs
 from pic.core.errors import (
     FailedError,
     InterruptedRunError,
     PicError,
     SettingsError,
-    TargetError,
 )
-from pic.engine.outcome import UNREGISTERED, DeployResult, Failure, Outcome, counts_as_text
-from pic.model.notices import Level, Reason
-from pic.model.plan import LiveResource, Plan, record_id
-from pic.model.serialise import present
-from pic.planning.changes import Changes
+from pic.engine.outcome import DeployResult, Failure
+from pic.model.serialise import held_json, present
 from pic.planning.guard import refusals as guard
-from pic.planning.trail import FullTrail
-from pic.report import accounts, groups
-from pic.report import text as text_report
-from pic.report.review import held_json
-from pic.run import failing, fingerprint, planning, provenance, published_status
+from pic.run import fingerprint
 from pic.run import situation as situations
 from pic.run.situation import Situation
-from pic.settings.parse import Unpublish
-from pic.settings.targets import CAPABILITIES
 
 if TYPE_CHECKING:
     from pic.engine.engine import Engine
 
-STILL_SERVED = text_report.STILL_SERVED
+NOTHING_TO_DO = "Nothing to do: everything is as it was deployed."
 
-_REPORT_IT = "set pic:fullHours to 0, and report this as a defect of pic"
-_MOST_NAMES = 5  # of what failed for one cause
+
+@dataclass
+class Record:
+    """What `--report` says of a run, also of one that ends with an error."""
+
+    situation: Situation | None = None
+    result: DeployResult | None = None
 
 
 def add_acknowledge(verb: argparse.ArgumentParser) -> None:
@@ -79,19 +71,13 @@ def read_and_plan(
         EngineError: There is no Pulumi CLI.
     """
     # It needs Unix, and on Windows the verb has to load in order to say so.
-    from pic.engine import driver  # noqa: PLC0415
+    from pic.engine.engine import engine_for  # noqa: PLC0415
 
     stack, run_config = common.deployable(options, environment)
-    progress = Progress(options)
     settings = run_config.settings
     steal_after = settings.lock_timeout if getattr(options, "steal_locks", False) else None
     access = listing.resolve(settings, environment)
-    engine = driver.engine_for(
-        stack, environment, progress.step, access.pinned, steal_after=steal_after
-    )
-    engine.message = provenance.message(
-        provenance.of_environment(environment, settings.acknowledge)
-    )
+    engine = engine_for(stack, environment, access.pinned, steal_after=steal_after)
     engine.prefetch_outputs()
     common.progress(options, "reading the cluster")
     transport = listing.connect_to(access)
@@ -99,7 +85,6 @@ def read_and_plan(
         run_config, transport, environment, everything=everything, deploys=deploys
     )
     guard.check_cluster(situation.snapshot.cluster_id, settings, access.pinned.place)
-    progress.expect(situation.changes)
     engine.hosts = situation.size
     return engine, situation
 
@@ -129,206 +114,6 @@ def stoppable() -> Iterator[None]:
     finally:
         if in_main_thread:
             signal.signal(signal.SIGTERM, before)
-
-
-def log_start(situation: Situation) -> None:
-    """Log the Ingresses that the run changes something for."""
-    context = LogContext(situation.plan, situation.changes, situation.snapshot.ingresses)
-    _log(run_log.start_lines(context))
-
-
-def conclude(options: argparse.Namespace, situation: Situation, result: DeployResult) -> None:
-    """Log and print what the run did.
-
-    Raises:
-        PicError: A later pass of the engine could not do its work.
-        FailedError: Some resources failed.
-        TargetError: No resource failed, but a target did not answer.
-    """
-    failing.post_events(situation, result.reasons)
-    if result.outcome is None:
-        _raise_unread(result)
-        _log_untaken(options, situation)
-        print("Nothing to do: everything is as it was deployed.")
-        _print_held(options, result)
-        _print_going(situation)
-        return
-    context = LogContext(situation.plan, result.changes, situation.snapshot.ingresses)
-    _log_outcome(options, result.outcome, context)
-    if result.outcome.is_unregistered:
-        raise FailedError("\n".join([f"{UNREGISTERED}:", *_causes(result.outcome.failures)]))
-    if result.unexpected:
-        names = _listed(result.unexpected)
-        logs.log(logs.ERROR, f"only a full pass found that {names} differed: {_REPORT_IT}")
-    left = _print_changes(situation, result)
-    changed, bookkeeping = _counts(result)
-    if options.verbose and (counts := counts_as_text(bookkeeping)):
-        print(f"Of the register, the providers and the stack itself: {counts}.")
-    # Before the result, so that a run with an error shows it too.
-    _print_held(options, result)
-    if result.error:
-        print(f"Done before the error: {counts_as_text(changed)}.")
-        raise result.error
-    if result.failures:
-        raise FailedError(_failure_message(result.failures))
-    if left:
-        raise FailedError(
-            f"Pangolin still has {_listed(left)}, although no Ingress asks for it. Run pic up"
-            " again, or delete it in the dashboard of Pangolin."
-        )
-    print(f"Done: {counts_as_text(changed) or 'nothing changed'}.")
-    _raise_unread(result)
-
-
-def _counts(result: DeployResult) -> tuple[dict[str, int], dict[str, int]]:
-    return counting.split(result.outcome or Outcome(), {*result.changes.names, *result.unexpected})
-
-
-def say_if_none_exposed(situation: Situation) -> None:
-    """Warn that Ingresses ask for hosts and get none, also in a run that has nothing to do."""
-    if situation.plan.resources or not situation.plan.notices:
-        return
-    # A deployment keeps no full trail, which costs time in a stack with hosts.
-    sources = planning.plan_for(situation.config, situation.snapshot, FullTrail()).sources
-    if line := accounts.none_exposed(sources):
-        logs.log(logs.WARN, f"{line}: pic status says why")
-
-
-def _print_changes(situation: Situation, result: DeployResult) -> Sequence[str]:
-    """Print the changes that the engine has made, and return the removed hosts that are left."""
-    failed = {failure.host for failure in result.failures}
-    taken = result.outcome.taken if result.outcome else frozenset[str]()
-    changes = _without(result.changes, failed | (result.changes.names - taken))
-    if changes or changes.collected:
-        print(text_report.render_changes(changes))
-    # Without a register, only the engine knows what Kubernetes has deleted.
-    deleted = set(result.outcome.hosts("delete") if result.outcome else ()) & taken
-    deleted -= {*result.changes.names, *(it.host for it in changes.collected)}
-    deleted -= {it.host for it in result.failures} | {it.host for it in situation.plan.resources}
-    settings = situation.settings
-    is_direct = settings.capabilities.direct
-    for host in sorted(deleted):
-        why = "Pangolin had no resource for it" if is_direct else "its object was deleted"
-        print(f"- {host} is gone: {why} before this run")
-    if is_direct:
-        return _unpublished(situation, _without(result.changes, failed).removed)
-    if deleted or changes.collected or (changes.removed and settings.unpublish is Unpublish.OFF):
-        print(STILL_SERVED)
-    return ()
-
-
-def _without(changes: Changes, failed: Collection[str]) -> Changes:
-    """Return the changes without those of some hosts and records."""
-    records = replace(
-        changes.records,
-        created=tuple(it for it in changes.records.created if record_id(it) not in failed),
-        updated=tuple(it for it in changes.records.updated if record_id(it.record) not in failed),
-        removed=tuple(it for it in changes.records.removed if record_id(it) not in failed),
-    )
-    return replace(
-        changes,
-        created=tuple(it for it in changes.created if it.host not in failed),
-        updated=tuple(it for it in changes.updated if it.resource.host not in failed),
-        removed=tuple(it for it in changes.removed if it.host not in failed),
-        moved=tuple(it for it in changes.moved if it.resource.host not in failed),
-        weakened=tuple(it for it in changes.weakened if it.host not in failed),
-        records=records,
-    )
-
-
-def _unpublished(situation: Situation, lives: Sequence[LiveResource]) -> Sequence[str]:
-    """Look whether Pangolin has given resources up, and return the hosts that are left."""
-    if not lives:
-        return ()
-    try:
-        left = published_status.still_published(situation, lives)
-    except TargetError as error:
-        print(f"pic could not look whether Pangolin still has them: {error}")
-        return ()
-    # Hosts whose removal has failed are not among them.
-    removed = "the removed host" if len(lives) == 1 else f"the {len(lives)} removed hosts"
-    print(
-        f"Pangolin still has {', '.join(left)}."
-        if left
-        else f"Pangolin has no resource for {removed} any more."
-    )
-    return left
-
-
-def _print_held(options: argparse.Namespace, result: DeployResult) -> None:
-    if result.changes.held:
-        text = text_report.render_held(result.changes.held, "pic up --acknowledge {}")
-        print(exits.with_stack(text, options))
-
-
-def _print_going(situation: Situation) -> None:
-    """Print what finalizers keep from being deleted, since there may be nothing else to tell."""
-    notices = situation.plan.notices
-    for notice in [it for it in notices if it.reason is Reason.HELD_BY_FINALIZER]:
-        print(text_report.notice_text(notice))
-
-
-def _raise_unread(result: DeployResult) -> None:
-    for error in result.unread_targets.values():
-        raise error
-
-
-def _log_outcome(options: argparse.Namespace, outcome: Outcome, context: LogContext) -> None:
-    """Log what the run did. Without `--log-format`, the printed changes already show most of it."""
-    if options.log_format:
-        _log(run_log.notice_lines(context))
-    else:
-        _log_warnings(options, context.plan)
-    # The program passes the notices to the engine as warnings, so they come back here.
-    notices = context.plan.notices
-    known = {text_report.notice_text(notice) for notice in notices}
-    known.add(text_report.more_notices(len(notices) - text_report.SHOWN_NOTICES))
-    for warning in outcome.warnings:
-        if warning not in known:
-            logs.log(logs.WARN, warning)
-    if options.log_format or logs.is_debug():
-        _log(run_log.outcome_lines(outcome, context))
-
-
-def _log_untaken(options: argparse.Namespace, situation: Situation) -> None:
-    """Say why a run takes no host, although its settings ask for that."""
-    if situation.settings.take_over or situation.settings.adopt_from:
-        _log_warnings(options, situation.plan)
-
-
-def _log_warnings(options: argparse.Namespace, plan: Plan) -> None:
-    """Log the warnings of the plan, without what is printed as held."""
-    notices = groups.besides(plan.held, plan.notices)
-    warnings = [it for it in notices if it.level is Level.WARNING]
-    for line in text_report.notice_lines(warnings, verbose=options.verbose):
-        logs.log(logs.WARN, line)
-
-
-def _log(lines: Iterable[LogLine]) -> None:
-    for line in lines:
-        logs.log(line.level, line.message, **line.fields)
-
-
-def _causes(failures: tuple[Failure, ...]) -> list[str]:
-    hosts: dict[str, list[str]] = {}
-    for failure in failures:
-        cause = f"({failure.kind.value}): {failure.plain_message}"
-        hosts.setdefault(cause, []).append(failure.host)
-    return [f"{_listed(names)} {cause}" for cause, names in hosts.items()]
-
-
-def _failure_message(failures: tuple[Failure, ...]) -> str:
-    only_records = all(CAPABILITIES[failure.target].records for failure in failures)
-    noun = "DNS record" if only_records else "resource"
-    noun = noun if len(failures) == 1 else f"{noun}s"
-    return "\n".join([f"{len(failures)} {noun} failed; the others are done:", *_causes(failures)])
-
-
-def _listed(names: Sequence[str]) -> str:
-    """Return the names of what failed for one cause, which may be hundreds."""
-    if len(names) <= _MOST_NAMES:
-        return ", ".join(names)
-    return f"{', '.join(names[:_MOST_NAMES])} and {len(names) - _MOST_NAMES} more"
 
 
 def check_report(path: str | None) -> None:
@@ -370,7 +155,7 @@ def write_report(
     body: dict[str, object] = {
         "version": 1,
         "exitCode": _exit_code(failures, error) or exit_code,
-        "changed": _counts(result)[0] if result else {},
+        "changed": counting.of_result(result)[0] if result else {},
         "failures": [
             {
                 "target": failure.target,
@@ -386,7 +171,7 @@ def write_report(
     }
     if result:
         body |= present({"fullAt": result.full_at or None, "unexpected": [*result.unexpected]})
-        body |= present({"bookkeeping": _counts(result)[1]})
+        body |= present({"bookkeeping": counting.of_result(result)[1]})
     if situation and not error:
         body["deployed"] = fingerprint.deployment(situation)
     Path(path).write_text(json.dumps(body, indent=2, ensure_ascii=False) + "\n")

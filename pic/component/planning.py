@@ -9,11 +9,11 @@ from typing import TypeAlias
 from pic.backend.components import Record
 from pic.cluster import access, listing
 from pic.cluster.listing import Transport
-from pic.cluster.wait import Clock
 from pic.component import past as pasts
 from pic.component import previewing
 from pic.component.given import Cluster, Object
 from pic.component.past import Past
+from pic.core.clock import Clock
 from pic.core.errors import RefusedError, SettingsError, TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, sequence

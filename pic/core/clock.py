@@ -1,7 +1,25 @@
-"""Reads the clock that goes on while the machine sleeps, which `time.monotonic` does not."""
+"""Provides clocks: one for waits that tests can replace, and one that counts suspend."""
 
 import sys
 import time
+from collections.abc import Callable
+
+from pic.core.frozen import frozen
+
+
+@frozen
+class Clock:
+    """The clock of a wait, and where its progress goes.
+
+    Attributes:
+        tell: Takes one line about each change.
+        now: Returns the seconds since some fixed moment.
+        sleep: Pauses for some seconds.
+    """
+
+    tell: Callable[[str], None]
+    now: Callable[[], float] = time.monotonic
+    sleep: Callable[[float], None] = time.sleep
 
 
 def boot_clock() -> float:

@@ -21,6 +21,7 @@ from pic.core.errors import (
 from pic.core.frozen import frozen
 from pic.engine import (
     finalizers,
+    last_run,
     registration,
     revocations,
     scope,
@@ -187,7 +188,7 @@ def declare(
     hosts = stack_outputs.hosts(situation, () if pulumi.runtime.is_dry_run() else None)
     checks.export({**stack_outputs.of(situation), **hosts, **shown})
     if only:
-        checks.export({scope.SINCE: only.since})
+        checks.export({last_run.SINCE: only.since})
 
 
 def guarded(

@@ -3,32 +3,26 @@
 If nothing has to be done, there is no pass, and Pulumi is not even imported.
 """
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Collection
 from dataclasses import replace
-from datetime import timedelta
-from pathlib import Path
 
-from pic.backend import history
-from pic.backend.command import Command
+from pic.backend import history, location
 from pic.backend.state import StackState
-from pic.cluster import write_backs
-from pic.cluster.pinned import Pinned
 from pic.core.errors import EngineError
-from pic.core.json_values import Raw, sequence, text
+from pic.core.json_values import Raw
 from pic.engine import (
+    last_run,
     prepare,
-    private_kubeconfig,
     remembering,
     scope,
-    selection,
     unread,
 )
 from pic.engine.destruction import Destruction, full_removal
 from pic.engine.engine import Engine
+from pic.engine.last_run import unchanged
 from pic.engine.operator import migrating
-from pic.engine.outcome import DeployResult, Outcome
+from pic.engine.outcome import DeployResult
 from pic.engine.passes import (
-    UP_AGAIN,
     Passes,
     Tell,
     import_ahead,
@@ -37,12 +31,13 @@ from pic.engine.passes import (
 )
 from pic.model.plan import Plan
 from pic.planning.guard import refusals as guard
-from pic.run import failing, fingerprint
+from pic.planning.guard.refusals import UP_AGAIN
+from pic.run import failing
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT, short_name
 
-__all__ = ["UP_AGAIN", "destroy", "engine_for", "full_removal", "preview", "unchanged", "up"]
+__all__ = ["UP_AGAIN", "destroy", "full_removal", "preview", "unchanged", "up"]
 
 DESTROY_AGAIN = "pic destroy --acknowledge {}"
 
@@ -58,12 +53,9 @@ def up(engine: Engine, situation: Situation, tell: Tell, *, full: bool = False) 
     with engine.exclusive():
         outputs = engine.outputs()
         state, situation = _remembering(engine, situation, outputs)
-        full = full or scope.is_due(situation, outputs or {})
+        full = full or last_run.is_due(situation, outputs or {})
         if outputs is not None and not full and unchanged(situation, outputs):
-            _write_back(situation, situation.plan, tell)
-            full_at = scope.full_at(outputs.get(scope.SINCE), situation.settings)
-            failing.end(situation, {}, (), failing.LOG, is_whole=True)
-            return DeployResult(situation.changes, None, situation.unread_targets, full_at=full_at)
+            return last_run.end_idle(situation, outputs, tell)
         if outputs and scope.is_large(situation):
             _ = engine.version
         import_ahead()
@@ -90,7 +82,7 @@ def up(engine: Engine, situation: Situation, tell: Tell, *, full: bool = False) 
 
 def _recorded(passes: Passes, state: StackState, outputs: Raw) -> DeployResult:
     """Run the passes between the two updates of the record of writes."""
-    situation = replace(passes.situation, reported_warnings=_reported_warnings(outputs))
+    situation = replace(passes.situation, reported_warnings=last_run.reported_warnings(outputs))
     situation = failing.begin(situation, failing.LOG, keeps_reasons=True)
     full = passes.full or not situation.settings.full_hours
     result = replace(passes, situation=situation, full=full).run(state, outputs)
@@ -118,30 +110,12 @@ def _remembering(
     Raises:
         RefusedError: The guard refuses what the state shows.
     """
-    if outputs is None or not remembering.needs_state(situation, outputs):
+    if outputs is None or not last_run.needs_state(situation, outputs):
         return None, situation
     state = engine.state()
     complete = remembering.with_state(situation, state, outputs)
     guard.check(complete.changes, complete.settings, UP_AGAIN)
     return state, complete
-
-
-def unchanged(situation: Situation, outputs: Raw) -> bool:
-    """Say whether everything is as the last deployment declared it, under the same conditions."""
-    if situation.changes.needs_run:
-        return False
-    deployment = {
-        "digest": outputs.get("digest"),
-        "deployed": outputs.get("deployed"),
-        # Only the stack outputs say which warnings were reported.
-        "told": sorted(_reported_warnings(outputs)),
-    }
-    wanted = fingerprint.deployment(situation)
-    if situation.lacks_hosts:
-        # Without an answer of Pangolin, its hosts are in no plan, and stay as they are.
-        return deployment["deployed"] == wanted["deployed"]
-    is_repaired = outputs.get(fingerprint.DEEP_READ) == fingerprint.deep_read(situation.plan)
-    return is_repaired and deployment == wanted
 
 
 def destroy(
@@ -180,50 +154,11 @@ def destroy(
         is_whole = not (result.failures or result.error)
         failing.end_destroy(replace(situation, changes=removal), result.reasons, is_whole=is_whole)
         if is_whole:
-            _write_back(situation, Plan(), tell)
+            last_run.write_back(situation, Plan(), tell)
         return replace(result, unread_targets={})
-
-
-def _write_back(situation: Situation, plan: Plan, tell: Tell) -> None:
-    """Repair what pic writes to Ingresses; in a deployment the program does that."""
-    ingresses = situation.snapshot.ingresses
-    if stale := write_backs.stale(ingresses, plan, situation.settings):
-        write_backs.write(situation.transport, stale, tell)
 
 
 def _prune(engine: Engine, settings: Settings, tell: Tell) -> None:
     """Keep the history short: each run adds a copy of the whole state to it."""
-    backend = history.backend_url(engine.root, engine.environment)
+    backend = location.backend_url(engine.root, engine.environment)
     history.prune(backend, PROJECT, short_name(engine.stack), settings.keep_history, tell)
-
-
-def _reported_warnings(outputs: Raw) -> tuple[str, ...]:
-    return tuple(map(text, sequence(outputs.get("told") or [], "told")))
-
-
-def engine_for(
-    stack: str,
-    environment: Mapping[str, str],
-    on_progress: Callable[[Outcome], None],
-    kubeconfig: Pinned,
-    *,
-    steal_after: timedelta | None = None,
-) -> Engine:
-    """Return the engine for a stack of the project in the working directory.
-
-    Args:
-        stack: The name of the stack.
-        environment: The environment of this process.
-        on_progress: Gets the outcome so far, during a run.
-        kubeconfig: Leads to the cluster that the run has read.
-        steal_after: Remove locks of unknown owners that are older than this; None removes none.
-
-    Raises:
-        SettingsError: The environment would make the engine skip steps.
-    """
-    selection.refuse(environment)
-    private_kubeconfig.remove_abandoned()
-    root, command = Path.cwd(), Command(environment)
-    return Engine(
-        root, stack, environment, on_progress, command, steal_after, kubeconfig=kubeconfig
-    )

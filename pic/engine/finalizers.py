@@ -9,7 +9,7 @@ from collections import deque
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 
-from pic.cluster import wait
+from pic.cluster.deletions import current
 from pic.cluster.listing import StatusError, Transport
 from pic.core.errors import ClusterError
 from pic.model.plan import LiveResource
@@ -52,7 +52,7 @@ def look(transport: Transport, queue: deque[LiveResource]) -> list[str]:
         now: LiveResource | None = before
         # The engine reports a cluster that does not answer.
         with suppress(StatusError, ClusterError):
-            now = wait.current(transport, before)
+            now = current(transport, before)
         if now is None:
             continue
         if not now.going:

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from pic.backend.state import StackState
 from pic.core.errors import PicError, RefusedError
 from pic.core.json_values import Raw, mapping
-from pic.engine import repair, scope, withholding
+from pic.engine import last_run, repair, scope, withholding
 from pic.engine.engine import Engine
 from pic.engine.outcome import DeployResult, Outcome
 from pic.model import plan as model
@@ -31,8 +31,6 @@ if TYPE_CHECKING:
     from pic.engine.inline import Program
 
 Tell = Callable[[str], None]
-
-UP_AGAIN = "pic up --acknowledge {}"
 
 
 @dataclass
@@ -54,7 +52,7 @@ class Passes:
     def run(self, state: StackState, outputs: Raw) -> DeployResult:
         """Run the passes; raises as `result_of` does."""
         result = result_of(self.situation.changes, self.situation, self._passes(state, outputs))
-        full_at = scope.full_at(self._since, self.situation.settings)
+        full_at = last_run.full_at(self._since, self.situation.settings)
         return replace(result, full_at=full_at, unexpected=self._unexpected)
 
     def _passes(self, state: StackState, outputs: Raw) -> Iterator[Outcome]:
@@ -176,7 +174,7 @@ def result_of(changes: Changes, situation: Situation, passes: Iterable[Outcome])
 def _up_again(settings: Settings) -> str:
     """Return the command that acknowledges a second digest, next to the one of the plan."""
     first = f"{settings.acknowledge}," if settings.acknowledge else ""
-    return UP_AGAIN.replace("{}", f"{first}{{}}")
+    return guard.UP_AGAIN.replace("{}", f"{first}{{}}")
 
 
 def preview(engine: Engine, situation: Situation) -> Outcome:
@@ -214,7 +212,7 @@ def _deployed(outputs: Raw) -> Raw:
 def import_ahead() -> None:
     """Start to import what a pass of the engine needs, while pic reads the backend."""
     # One thread imports both: two threads could deadlock in modules that import each other.
-    threading.Thread(target=_import, args=("pic.engine.inline", "pic.engine.automation")).start()
+    threading.Thread(target=_import, args=("pic.engine.inline", "pic.engine.operation")).start()
 
 
 def _import(*names: str) -> None:

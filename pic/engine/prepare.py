@@ -5,7 +5,7 @@ declare, so that they agree on what is ours and on what has to stay.
 """
 
 from pic.backend.state import StackState
-from pic.engine import remembering, repair, rewriting, unread, withholding
+from pic.engine import last_run, remembering, repair, rewriting, unread, withholding
 from pic.planning.ownership import departures
 from pic.run.situation import Situation, with_details, with_own_records
 
@@ -24,7 +24,7 @@ def needs_state(situation: Situation) -> bool:
         or any(it.removals for it in changes.parts)
         or situation.lacks_hosts
         or bool(unread.private_hosts(situation))
-        or remembering.needs_state(situation, {})
+        or last_run.needs_state(situation, {})
         or rewriting.needs_state(situation)
         # A program does not have the outputs, which show that the register lacks a bucket.
         or bool(changes.register)
@@ -53,7 +53,7 @@ def complete(
     Raises:
         RefusedError: The stack was renamed.
     """
-    if remembers and state and remembering.needs_state(situation, state.outputs):
+    if remembers and state and last_run.needs_state(situation, state.outputs):
         situation = remembering.with_state(situation, state, state.outputs)
     situation, state = with_own_records(situation, state), state or StackState()
     if imports:

@@ -14,12 +14,12 @@ from typing import TypeAlias
 import pulumi
 from pulumi.runtime.config import CONFIG
 
-from pic.backend import history, obstacles, processes, run_records, stores
+from pic.backend import location, obstacles, processes, run_records, stores
 from pic.backend.state import StackState
 from pic.cluster import access, listing
 from pic.cluster.listing import Transport
-from pic.cluster.wait import Clock
 from pic.core import private_folder
+from pic.core.clock import Clock
 from pic.core.errors import (
     EngineError,
     PicError,
@@ -189,7 +189,7 @@ def _for_operation(
 def _record_cli(environment: Mapping[str, str]) -> None:
     """Record the CLI that runs this program, so that a later run knows whether its lock is dead."""
     try:
-        key = stores.stack_key(history.backend_url(Path.cwd(), environment), pulumi.get_stack())
+        key = stores.stack_key(location.backend_url(Path.cwd(), environment), pulumi.get_stack())
         run_records.record_cli(private_folder.path(environment), key)
     except PicError as error:
         pulumi.log.info(f"if this run is killed, its lock stays: {error}")

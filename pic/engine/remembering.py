@@ -10,45 +10,19 @@ from dataclasses import replace
 from pic.backend import obstacles
 from pic.backend.state import StackState
 from pic.core.errors import RefusedError
-from pic.core.json_values import Raw, integer, mapping
+from pic.core.json_values import Raw
 from pic.engine import carrying
+from pic.engine.last_run import serials
 from pic.engine.outcome import owner_of
 from pic.model.plan import record_id
 from pic.model.published import Published
-from pic.model.register import HostEntry, RecordEntry, RegisterStatus, StateMemory
-from pic.planning.ownership.memory import OwnerKind
+from pic.model.register import HostEntry, RecordEntry, StateMemory
 from pic.run import situation as situations
 from pic.run.situation import Situation
 from pic.snapshot import register
 
-OUTPUT = "register"
 # This output is empty after a run in which the engine may have skipped or failed a step.
 DIGEST = "digest"
-_DOUBTFUL = frozenset({OwnerKind.STRANGER, OwnerKind.FOREIGN})
-
-
-def needs_state(situation: Situation, outputs: Raw) -> bool:
-    """Say whether the register leaves open what is ours, so that the state has to say it."""
-    snapshot = situation.snapshot
-    memory = situation.memory
-    stored = memory.stored
-    written = serials(outputs)
-    if stored.status is RegisterStatus.FORBIDDEN and written:
-        return True
-    if stored.status is RegisterStatus.ABSENT or stored.unreadable:
-        return True
-    if any(
-        digit not in stored.buckets or stored.buckets[digit].serial < serial
-        for digit, serial in written.items()
-    ):
-        return True
-    entries = stored.records
-    for record in snapshot.records or ():
-        entry = entries.get(record_id(record)) if record.ours else None
-        if (record.ours and record.doubt) or (entry and entry.gone):
-            return True
-    unknown = (live for live in snapshot.live if live.managed and live.key not in memory.hosts)
-    return any(memory.kind_of(live) in _DOUBTFUL for live in unknown)
 
 
 def with_state(situation: Situation, state: StackState, outputs: Raw) -> Situation:
@@ -78,12 +52,6 @@ def with_state(situation: Situation, state: StackState, outputs: Raw) -> Situati
     if read and read.members != published.members:
         return situations.with_memory(situation, replace(memory, hosts=tuple(_hosts(state, read))))
     return situation
-
-
-def serials(outputs: Raw) -> Mapping[str, int]:
-    """Return the serial of each bucket that the last deployment wrote, by its digit."""
-    written = mapping(outputs.get(OUTPUT) or {}, OUTPUT)
-    return {digit: integer(written[digit]) or 0 for digit in written}
 
 
 def _written(outputs: Raw, state: StackState, label: str) -> Mapping[str, int]:

@@ -8,23 +8,21 @@ import hashlib
 import json
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
-from datetime import timedelta
 from typing import NamedTuple
 
 from pic.backend.state import STACK_TYPE, StackState
-from pic.core.json_values import Raw, text
+from pic.core.json_values import text
+from pic.engine.last_run import SINCE
 from pic.engine.outcome import UNCHANGED, Outcome, host_of
 from pic.model.plan import RECORD_TYPE, REPAIRS, Plan, is_host, record_id
-from pic.model.register import moment, timestamp
 from pic.run import fingerprint
 from pic.run.situation import Situation
-from pic.settings.parse import Settings
 from pic.targets import registry as targets
 from pic.targets.base import register
 from pic.targets.base.interface import Declaration, Declarations
 
-# Outputs of a stack: when the first targeted pass since the last full one was, and `means`.
-SINCE, MEANS = "targetedSince", "means"
+# The output of a stack with the result of `means`.
+MEANS = "means"
 # Up to this size, a full pass is about as quick: it need not ask the CLI for its version.
 SMALL = 40
 # So many may always differ, or else this share.
@@ -84,18 +82,6 @@ def means(situation: Situation) -> str:
 def is_large(situation: Situation) -> bool:
     """Say whether a stack has enough resources for a targeted pass to save time."""
     return len(situation.plan.resources) + len(situation.plan.records) > SMALL
-
-
-def full_at(since: object, settings: Settings) -> str:
-    """Return when a full pass is due, in RFC 3339, by the output `SINCE`; empty for never."""
-    hours = timedelta(hours=min(settings.full_hours, 24 * 365))
-    return timestamp(moment(text(since)) + hours) if since else ""
-
-
-def is_due(situation: Situation, outputs: Raw) -> bool:
-    """Say whether targeted passes have gone unchecked for `pic:fullHours`."""
-    due = full_at(outputs.get(SINCE), situation.settings)
-    return bool(due) and moment(due) <= moment(situation.snapshot.now)
 
 
 def of(situation: Situation, state: StackState, refreshed: Collection[str]) -> Scope | None:

@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable, Collection, Mapping
 import pulumi
 
 from pic.core.errors import EngineError
-from pic.engine import remembering, scope
+from pic.engine import last_run, remembering, scope
 from pic.engine.engine import Engine
 from pic.planning.changes import Changes
 from pic.report import event_texts, hosts_output
@@ -24,9 +24,9 @@ BOOKKEEPING = frozenset(
         "told",
         hosts_output.NAME,
         fingerprint.DEEP_READ,
-        remembering.OUTPUT,
+        last_run.SERIALS,
         scope.MEANS,
-        scope.SINCE,
+        last_run.SINCE,
     }
 )
 
@@ -46,7 +46,7 @@ def of(situation: Situation) -> dict[str, object]:
         outputs[fingerprint.DEEP_READ] = read
     if plan.register:
         buckets = plan.register.buckets.items()
-        outputs[remembering.OUTPUT] = {digit: bucket.serial for digit, bucket in buckets}
+        outputs[last_run.SERIALS] = {digit: bucket.serial for digit, bucket in buckets}
     return outputs
 
 

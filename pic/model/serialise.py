@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 from pic.model import access, names
 from pic.model.ingress import Owner
-from pic.model.notices import Notice, Ref
+from pic.model.notices import Held, Notice, Ref
 from pic.model.plan import Plan, Resource, Spec, Target
 
 Json = dict[str, object]
@@ -180,3 +180,16 @@ def form(spec: Spec) -> str:
 def is_unconfirmed(text: str) -> bool:
     """Say whether a release wrote a form that left Pangolin's own login on at a new host."""
     return bool(text) and not text.startswith(_PREFIX)
+
+
+def held_json(held: Held) -> Json:
+    """Return a change that waits for an acknowledgement as JSON."""
+    return {
+        "host": held.host,
+        "verdict": held.verdict,
+        "namespace": held.namespace,
+        "stays": held.old,
+        "insteadOf": held.new or None,
+        "reason": held.reason,
+        "digest": held.digest,
+    }

@@ -8,7 +8,7 @@ from pic.model.notices import Ending, Source
 from pic.model.plan import Resource
 from pic.model.policy import UNKNOWN
 from pic.model.register import HostEntry
-from pic.model.serialise import Json, notice, spec
+from pic.model.serialise import Json, held_json, notice, spec
 from pic.planning.explain.explanation import (
     CREATED,
     Claimant,
@@ -20,7 +20,6 @@ from pic.planning.explain.explanation import (
 from pic.report import accounts, tables
 from pic.report.advice.reasons import advice_on
 from pic.report.entrance import Ways
-from pic.report.review import held_json
 from pic.report.text import notice_line
 
 VERSION = 1

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from pic.core.frozen import frozen
 from pic.model import serialise
 from pic.model.files import Unrendered
-from pic.model.notices import Held, Level, Notice, Reason, Ref, Source
+from pic.model.notices import Level, Notice, Reason, Ref, Source
 from pic.model.plan import (
     LiveRecord,
     LiveResource,
@@ -25,7 +25,7 @@ from pic.model.plan import (
     record_id,
 )
 from pic.model.policy import AccessLevel
-from pic.model.serialise import Json
+from pic.model.serialise import Json, held_json
 from pic.planning.changes import Changes, Move, RecordChanges, Update
 from pic.planning.guard.refusals import Refusal
 from pic.report import groups
@@ -306,19 +306,6 @@ def as_json(review: Review) -> Json:
         **({"records": _json_records(review)} if review.has_records else {}),
         "noticeReasons": groups.as_json(review.notices),
         "notices": [serialise.notice(notice) for notice in review.notices],
-    }
-
-
-def held_json(held: Held) -> Json:
-    """Return a change that waits for an acknowledgement as JSON."""
-    return {
-        "host": held.host,
-        "verdict": held.verdict,
-        "namespace": held.namespace,
-        "stays": held.old,
-        "insteadOf": held.new or None,
-        "reason": held.reason,
-        "digest": held.digest,
     }
 
 

@@ -24,8 +24,7 @@ from pic.model.writes import BEGUN, NO_WRITES, Writes, only_empty, unnoted_form
 from pic.planning.ownership import confirming
 from pic.planning.ownership.memory import USABLE, Memory
 from pic.report import event_texts
-from pic.run import published_status
-from pic.run.situation import Situation
+from pic.run.situation import Situation, listed_now
 from pic.settings.kinds import CONFIG_MAP, register_namespace
 from pic.settings.stack_file import PROJECT
 from pic.snapshot import failures
@@ -171,7 +170,7 @@ def _lock_ids(
                 row.id,
                 {it: row.lock_ids[it] for it in row.lock_ids if it in locks[row.host]},
             )
-            for row in (published_status.listed_now(situation) if locks else ())
+            for row in (listed_now(situation) if locks else ())
             if row.host in locks and row.id not in others
         }
     return {}

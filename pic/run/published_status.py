@@ -7,9 +7,8 @@ from pic.cluster import status, wait
 from pic.cluster.status import StatusReport
 from pic.core.json_values import Raw
 from pic.model.plan import LiveResource, Plan, Snapshot
-from pic.model.published import PublicResource
 from pic.run.reading import Reading
-from pic.run.situation import Situation, gather
+from pic.run.situation import Situation, gather, listed_now
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
 from pic.targets.base.interface import StatusRequest, Target
@@ -60,16 +59,6 @@ def still_published(situation: Situation, lives: Collection[LiveResource]) -> tu
     """
     ids = {row.id for row in listed_now(situation)}
     return tuple(sorted({live.host for live in lives if live.published in ids}))
-
-
-def listed_now(situation: Situation) -> Sequence[PublicResource]:
-    """Return the resources that a direct target has now, whoever made them.
-
-    Raises:
-        TargetError: It does not answer.
-    """
-    settings, environment = situation.settings, situation.closer.environment or {}
-    return targets.of_hosts(settings).exposed(situation.snapshot, settings, environment)
 
 
 def _listed(situation: Situation, target: Target) -> Snapshot:

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from urllib.parse import parse_qsl, urlsplit
 
-from pic.backend import history
+from pic.backend import location
 from pic.cluster.listing import ApiTransport, Transport
 from pic.model.servers import Server, key_of, name_in
 from pic.settings.other_sources import PROJECT_FILES
@@ -27,7 +27,7 @@ def _backend(environment: Mapping[str, str]) -> Iterator[str]:
     folders = Path.cwd(), *Path.cwd().parents
     projects = (it for it in folders if any((it / name).is_file() for name in PROJECT_FILES))
     try:
-        url = history.backend_url(next(projects, folders[0]), environment)
+        url = location.backend_url(next(projects, folders[0]), environment)
         parts = urlsplit(url or _PULUMI_CLOUD * bool(environment.get("PULUMI_ACCESS_TOKEN")))
     except (ValueError, RuntimeError, OSError):
         # A review needs no backend, nor a home folder. Whatever opens the backend reports this.

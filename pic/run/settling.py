@@ -6,8 +6,8 @@ so that the run that finds it can still make the new object.
 
 from collections.abc import Mapping
 
-from pic.cluster import wait
-from pic.cluster.wait import Clock
+from pic.cluster.deletions import wait_until_gone
+from pic.core.clock import Clock
 from pic.model.ingress import Deletion
 from pic.planning.sources import deletions
 from pic.run import situation as situations
@@ -40,5 +40,5 @@ def settle(situation: Situation, environment: Mapping[str, str], clock: Clock) -
         return situation
     for live in going[:MOST_NAMED]:
         clock.tell(deletions.waiting(live, live.going or Deletion()))
-    wait.wait_until_gone(situation.transport, going, SECONDS, clock)
+    wait_until_gone(situation.transport, going, SECONDS, clock)
     return situations.read_and_plan(situation.config, situation.transport, environment)

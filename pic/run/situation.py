@@ -12,6 +12,7 @@ from pic.cluster.listing import Transport
 from pic.core.errors import TargetError
 from pic.core.frozen import frozen
 from pic.model.plan import LiveResource, Plan, Snapshot
+from pic.model.published import PublicResource
 from pic.model.register import StateMemory
 from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes
@@ -189,6 +190,16 @@ def with_own_records(situation: Situation, state: StackState | None) -> Situatio
     for target in targets.active(situation.settings):
         snapshot = target.observe_state(snapshot, state, situation.settings)
     return situation if snapshot is situation.snapshot else _planned_again(situation, snapshot)
+
+
+def listed_now(situation: Situation) -> Sequence[PublicResource]:
+    """Return the resources that a direct target has now, whoever made them.
+
+    Raises:
+        TargetError: It does not answer.
+    """
+    settings, environment = situation.settings, situation.closer.environment or {}
+    return targets.of_hosts(settings).exposed(situation.snapshot, settings, environment)
 
 
 def _planned_again(situation: Situation, snapshot: Snapshot) -> Situation:

@@ -4,8 +4,8 @@ import os
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
+from typing import TYPE_CHECKING
 
-from pic.backend.components import Record
 from pic.core.errors import SettingsError
 from pic.core.frozen import frozen
 from pic.model.names import label_value
@@ -16,6 +16,9 @@ from pic.settings import other_sources
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import PROJECT, StackFile, short_name, stacks
 from pic.targets import registry as targets
+
+if TYPE_CHECKING:
+    from pic.backend.components import Record
 
 OFFLINE_STACK = "offline"
 
@@ -114,7 +117,7 @@ def of(stack: str | None, settings: Settings, remarks: tuple[Notice, ...] = ()) 
     return StackConfig(settings, label, _ownership(label if stack else "", settings), remarks)
 
 
-def of_component(record: Record, pairs: Sequence[str] = ()) -> StackConfig:
+def of_component(record: "Record", pairs: Sequence[str] = ()) -> StackConfig:
     """Return the settings of a `pic.Exposure`, to which no variable of the environment adds.
 
     Raises:

@@ -9,7 +9,8 @@ from pathlib import Path
 from pic.core import logs
 from pic.core.frozen import frozen
 from pic.core.logs import Log
-from pic.watch import run_report, standby
+from pic.run import standby
+from pic.watch import run_report
 from pic.watch.child_process import ChildProcess
 from pic.watch.run_report import RunReport
 

@@ -11,7 +11,8 @@ from pathlib import Path
 import pytest
 
 from pic.backend import checkpoint, stores
-from pic.backend.history import backend_url, prune
+from pic.backend.history import prune
+from pic.backend.location import backend_url
 from pic.settings.stack_file import PROJECT
 from tests.engine import servers
 from tests.engine.answers import succeeded

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 
 import pytest
 
-from pic.engine import scope
+from pic.engine import last_run, scope
 from tests.engine.stage import Object, Stage, open_stage
 from tests.support.waiting import until
 
@@ -116,7 +116,7 @@ def deploy(stage: Stage, *flags: str) -> tuple[bool, Object]:
     live = {word: declared(it) for word, it in by_word(stage).items()}
     text = json.dumps({"state": state, "live": live, "summary": answer.out.splitlines()[-1]})
     text = text.replace(stage.name, "stack").replace(stage.stack_id, "id")
-    return scope.SINCE in stack["outputs"], json.loads(IDS.sub("id", text))
+    return last_run.SINCE in stack["outputs"], json.loads(IDS.sub("id", text))
 
 
 @pytest.fixture

@@ -51,7 +51,7 @@ def run(words, environment, site):
         contextlib.redirect_stderr(err),
         _own_log(),
         patch.object(http, "send", functools.partial(_send, site)),
-        patch.object(driver, "engine_for", engine_for),
+        patch("pic.engine.engine.engine_for", engine_for),
         patch.object(driver, "import_ahead", lambda: None),
         patch.object(ThreadPoolExecutor, "submit", _at_once),
         patch.object(importlib.metadata, "distribution", _distribution),

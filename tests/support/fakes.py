@@ -14,7 +14,6 @@ from pic.backend.state import StackState
 from pic.cli import main
 from pic.core.errors import EngineError
 from pic.core.json_values import Raw
-from pic.engine import driver
 from pic.engine.engine import Engine
 from pic.engine.outcome import Outcome, host_of
 from pic.run import fingerprint
@@ -154,7 +153,7 @@ def use_engine(monkeypatch: pytest.MonkeyPatch, engine: Engine) -> None:
 
     This is the only place where they get one, and no flag or setting selects it.
     """
-    monkeypatch.setattr(driver, "engine_for", lambda *_, **__: engine)
+    monkeypatch.setattr("pic.engine.engine.engine_for", lambda *_, **__: engine)
 
 
 def run_pic(

@@ -111,7 +111,7 @@ class Publisher:
             client.create(wanted)
 
     def declarations(self, situation: Situation) -> Sequence[Declaration]:
-        target = next(it for it in targets.TARGETS if isinstance(it, PangolinApi))
+        target = targets.load(PangolinApi.name)
         return target.declare(situation.plan, situation.snapshot, situation.settings).resources
 
     def remember(self, register: Register | None) -> None:

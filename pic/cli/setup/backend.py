@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from pic.backend import history, stores
+from pic.backend import location, stores
 from pic.cli.setup.questions import is_yes, not_yes_or_no
 from pic.core.errors import SettingsError
 from pic.settings import project_file
@@ -64,7 +64,7 @@ def _url_problem(url: str) -> str:
 
 def _is_configured(root: Path, environment: Mapping[str, str]) -> bool:
     # With a token alone, the CLI takes Pulumi Cloud.
-    return bool(history.backend_url(root, environment) or environment.get("PULUMI_ACCESS_TOKEN"))
+    return bool(location.backend_url(root, environment) or environment.get("PULUMI_ACCESS_TOKEN"))
 
 
 def _offer(root: Path, ask: Ask) -> str:
@@ -111,7 +111,7 @@ def advice(root: Path, environment: Mapping[str, str], *, has_pipeline: bool) ->
     recorded = project_file.backend(root)
     if recorded and environment.get("PULUMI_BACKEND_URL", "") not in ("", recorded):
         yield f"PULUMI_BACKEND_URL is set, and wins over the backend in {project_file.NAME}"
-    if has_pipeline and history.backend_url(root, environment).startswith(stores.FILE):
+    if has_pipeline and location.backend_url(root, environment).startswith(stores.FILE):
         yield (
             "A state in a folder cannot serve a pipeline: a job would lose what it writes, and"
             f" share no lock. Give the jobs, and yourself, a PULUMI_BACKEND_URL of {TEAM}"

@@ -4,7 +4,7 @@ import argparse
 from collections.abc import Mapping
 from dataclasses import replace
 
-from pic.cli import common, deploying
+from pic.cli import common, conclusion, deploying
 from pic.core.errors import FailedError
 from pic.model.plan import Plan
 from pic.settings.parse import TargetName
@@ -41,18 +41,21 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Delete everything that the stack owns."""
-    from pic.engine import driver  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
+    # These need Unix, and Windows loads this verb too.
+    from pic.cli import deployment  # noqa: PLC0415
+    from pic.engine import driver  # noqa: PLC0415
 
     with deploying.stoppable():
         engine, situation = deploying.read_and_plan(options, environment)
+        deployment.prepare(engine, situation, options, environment)
         presence = Presence(situation.transport, situation.config)
         presence.refuse_destroy()
         removal = replace(situation, plan=Plan(), changes=driver.full_removal(situation))
-        deploying.log_start(removal)
+        conclusion.log_start(removal)
         tell = deploying.progress_reporter(options)
         result = driver.destroy(engine, situation, tell, given_up=options.give_up)
         try:
-            deploying.conclude(options, removal, result)
+            conclusion.conclude(options, removal, result)
         except FailedError as error:
             raise FailedError(f"{error}\nCorrect that, and run pic destroy again.") from error
         # A watcher that was killed has left its note.

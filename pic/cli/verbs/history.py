@@ -9,6 +9,7 @@ from datetime import date
 from difflib import get_close_matches
 from pathlib import Path
 
+from pic.backend import location
 from pic.cli import common, screen
 from pic.cluster import listing
 from pic.core import windows
@@ -124,10 +125,9 @@ def past_of(
     """
     windows.refuse("reading the history of a stack")
     # These need Unix, and Windows loads this verb too.
-    from pic.backend import history  # noqa: PLC0415
     from pic.engine import history as backend  # noqa: PLC0415
 
-    url = history.backend_url(Path.cwd(), environment)
+    url = location.backend_url(Path.cwd(), environment)
     reading = backend.read(url, PROJECT, stack.rpartition("/")[2], last)
     said = [*reading.remarks, *remarks]
     known = past.tell(reading.deployments, reading.happenings, register, said, reading.unmade)

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from functools import partial
 from pathlib import Path
 
-from pic.backend import history
+from pic.backend import location
 from pic.backend.command import Command
 from pic.cli import bind, common, foreign, pipeline_files, scaffold
 from pic.cli.setup import backend, questions, remedies, tools
@@ -197,7 +197,7 @@ def _refuse_foreign(file: StackFile, environment: Mapping[str, str]) -> None:
     """
     root = file.root
     project_file.refuse_foreign(root)
-    if (root / scaffold.PROJECT_FILE).exists() and history.backend_url(root, environment):
+    if (root / scaffold.PROJECT_FILE).exists() and location.backend_url(root, environment):
         # This verb needs neither CLI nor backend. The verbs that run the engine check again.
         with contextlib.suppress(EngineError):
             engine = Engine(root, file.stack, environment, command=Command(environment))

@@ -40,6 +40,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         )
     # These need Unix, and Windows loads this verb too.
     from pic.engine import driver  # noqa: PLC0415
+    from pic.engine.engine import engine_for  # noqa: PLC0415
     from pic.engine.operator import migrating  # noqa: PLC0415
 
     stack, config = common.deployable(options, environment)
@@ -52,8 +53,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     situation = replace(comparison.situation, config=config, transport=listing.connect_to(access))
     progress = Progress(options)
     progress.expect(situation.changes)
-    engine = driver.engine_for(stack, environment, progress.step, access.pinned)
-    engine.hosts = situation.size
+    engine = engine_for(stack, environment, access.pinned)
+    engine.on_progress, engine.hosts = progress.step, situation.size
     common.progress(options, "asking the engine for a preview")
     state = engine.find_state()
     if state is None:

@@ -8,17 +8,18 @@ from functools import partial
 from pic.cli import common, exits, reporting
 from pic.cluster import listing, status, wait
 from pic.cluster.status import StatusReport
+from pic.core.clock import Clock
 from pic.core.errors import FailedError
 from pic.core.frozen import frozen
 from pic.core.text import table
 from pic.model.notices import Ending, Held, Reason, Source
 from pic.model.plan import Gap, gaps_json, hosts_unread
 from pic.model.policy import AccessLevel
-from pic.model.serialise import Json
+from pic.model.serialise import Json, held_json
 from pic.planning.guard import refusals as guard
 from pic.planning.trail import FullTrail
 from pic.report import accounts, commands, text
-from pic.report.review import WITHOUT_LOGIN, held_json
+from pic.report.review import WITHOUT_LOGIN
 from pic.report.text import View
 from pic.run import probing, published_status
 from pic.run.reading import Closer, Cluster
@@ -83,7 +84,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     report = StatusReport() if situation and situation.snapshot.silent else read()
     if options.wait and not report.is_ready:
         keys = [row.key for row in report.rows]
-        clock = wait.Clock(lambda line: common.say(options, line))
+        clock = Clock(lambda line: common.say(options, line))
         report = wait.wait_for(read, keys, options.wait, clock)
     situation = situation or plan()
     planned, changes = situation.plan, situation.changes

@@ -3,25 +3,13 @@
 import argparse
 import sys
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
-from functools import partial
 
-from pic.cli import asking, common, deploying
-from pic.cluster import status, wait
-from pic.core.errors import HELD, FailedError, PicError, SettingsError
-from pic.engine.outcome import DeployResult
-from pic.planning.guard import refusals as guard
-from pic.run import probing, published_status, settling
+from pic.cli import common, deploying
+from pic.cli.deploying import Record
+from pic.core.errors import PicError, SettingsError
+from pic.model.notices import Level, Reason
+from pic.run import standby
 from pic.run.situation import Situation
-from pic.watch import standby
-
-
-@dataclass
-class _Record:
-    """What `--report` says of a run, also of one that ends with an error."""
-
-    situation: Situation | None = None
-    result: DeployResult | None = None
 
 
 def add(verbs: common.Verbs) -> None:
@@ -43,7 +31,9 @@ def add(verbs: common.Verbs) -> None:
         "  pic up --stack prod --report run.json            tell a scheduler when to retry",
     )
     deploying.add_acknowledge(verb)
-    asking.add(verb)
+    verb.add_argument(
+        "--yes", action="store_true", help="do not ask; without a terminal pic never asks"
+    )
     common.add_wait(
         verb, "after the run, wait at most this long until all hosts are ready (default: 0)"
     )
@@ -78,7 +68,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise SettingsError(
             ["--probe needs --wait SECONDS: a proxy knows a new host after seconds"]
         )
-    record, code = _Record(), 0
+    record, code = Record(), 0
     error: PicError | None = None
     try:
         with deploying.stoppable():
@@ -93,55 +83,41 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
 def _stand_by() -> bool:
     """Load what a deployment needs, and say whether the watcher wants this run."""
-    # They need Unix. The driver comes first, so that one thread alone imports at a time.
-    from pic.engine import driver, passes  # noqa: F401, PLC0415
+    from pic.cli import deployment  # noqa: PLC0415 - as in `up`
 
-    passes.import_ahead()
+    deployment.import_ahead()
     return sys.stdin.readline() == standby.GO
 
 
-def up(options: argparse.Namespace, environment: Mapping[str, str], record: _Record) -> int:
+def up(options: argparse.Namespace, environment: Mapping[str, str], record: Record) -> int:
     """Read, plan, guard, deploy and report; return the exit code."""
-    from pic.engine import driver  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
+    from pic.engine import last_run  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
 
-    tell = deploying.progress_reporter(options)
-
-    # Read and plan. If a host needs an object to be gone, wait a moment and do both again.
     engine, situation = deploying.read_and_plan(options, environment, everything=options.full)
     engine.obstacles().refuse(engine.stack)
-    situation = settling.settle(situation, environment, wait.Clock(partial(common.say, options)))
 
-    # Guard. The plan has left out what waits for an acknowledgement; this refuses a whole run.
-    asking.ask(situation, options, environment)
-    deploying.log_start(situation)
-    guard.check(situation.changes, situation.settings, driver.UP_AGAIN)
+    # Most scheduled runs end here: they have nothing to deploy and nothing to report.
+    is_routine = not (options.full or options.wait or _needs_attention(situation))
+    tell = deploying.progress_reporter(options)
+    if is_routine and (result := last_run.result_if_idle(engine, situation, tell)):
+        record.situation, record.result = situation, result
+        print(deploying.NOTHING_TO_DO)
+        return 0
 
-    # Deploy. The driver completes the plan from the state, and then asks the guard again.
-    result = driver.up(engine, situation, tell, full=options.full)
+    from pic.cli import deployment  # noqa: PLC0415 - it loads the driver and the reports
 
-    # Report. With a target partly unread the other hosts are done, but the run is no success.
-    result = replace(result, unread_targets={**situation.partly_unread, **result.unread_targets})
-    record.situation, record.result = situation, result
-    deploying.say_if_none_exposed(situation)
-    deploying.conclude(options, situation, result)
-    if options.wait:
-        _wait(situation, options)
-    return HELD if result.changes.held and not options.allow_held else 0
+    return deployment.deploy(engine, situation, options, environment, record)
 
 
-def _wait(situation: Situation, options: argparse.Namespace) -> None:
-    """Wait until the operator, or Pangolin itself, reports every planned host as ready.
-
-    Raises:
-        FailedError: Some hosts are not ready in time.
-    """
-    keys = [resource.key for resource in situation.plan.resources]
-    read = partial(published_status.read_again, situation, in_force=options.probe)
-    if options.probe:
-        read = partial(probing.probed, read, probing.asking())
-    clock = wait.Clock(lambda line: common.say(options, line))
-    report = wait.wait_for(read, keys, options.wait, clock)
-    if not report.is_ready:
-        raise FailedError(
-            f"not all hosts are ready after {options.wait:g} s:\n{status.as_text(report)}"
-        )
+def _needs_attention(situation: Situation) -> bool:
+    """Say whether a run may have something to report or to wait for, even if it deploys nothing."""
+    plan, changes = situation.plan, situation.changes
+    if changes.held or changes.waiting or situation.unread_targets or situation.partly_unread:
+        return True
+    # In a stack without hosts, any notice may be the reason for that.
+    return any(
+        notice.level is Level.WARNING
+        or notice.reason is Reason.HELD_BY_FINALIZER
+        or not plan.resources
+        for notice in plan.notices
+    )

@@ -16,6 +16,7 @@ from pic.planning.ownership.memory import Limits
 from pic.settings.parse import Settings
 
 MAX_LISTED = 10
+UP_AGAIN = "pic up --acknowledge {}"
 BY_PULUMI = "PIC_ACKNOWLEDGE={} pulumi up"
 
 

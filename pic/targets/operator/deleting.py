@@ -3,7 +3,7 @@
 import asyncio
 from functools import partial
 
-from pic.cluster import wait
+from pic.cluster.deletions import current, path_of
 from pic.cluster.listing import StatusError, Transport
 from pic.core.json_values import Raw
 from pic.model.ingress import Deletion
@@ -26,7 +26,7 @@ async def delete(transport: Transport, body: Raw, in_thread: InThread, seconds: 
     title = f"{KIND} {'/'.join(old.key)}"
     options = {"preconditions": {"uid": old.uid}, "propagationPolicy": "Background"}
     try:
-        await in_thread(partial(transport.request, "DELETE", wait.path_of(old), options))
+        await in_thread(partial(transport.request, "DELETE", path_of(old), options))
     except StatusError as error:
         if error.status != 404:
             raise RuntimeError(
@@ -34,7 +34,7 @@ async def delete(transport: Transport, body: Raw, in_thread: InThread, seconds: 
             ) from error
     loop = asyncio.get_running_loop()
     end = loop.time() + seconds
-    while left := await in_thread(partial(wait.current, transport, old)):
+    while left := await in_thread(partial(current, transport, old)):
         if loop.time() >= end:
             raise RuntimeError(
                 f"{Reason.HELD_BY_FINALIZER}: pic has begun to delete {title}"

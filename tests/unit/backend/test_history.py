@@ -5,7 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from pic.backend.history import backend_url, prune
+from pic.backend.history import prune
+from pic.backend.location import backend_url
 
 
 def files(root: Path) -> list[str]:

@@ -13,7 +13,7 @@ import pytest
 
 from pic.core import logs
 from pic.core.errors import SettingsError
-from pic.watch import standby
+from pic.run import standby
 from pic.watch.run_report import RunReport
 from pic.watch.runs import RunLimits, Runs
 from pic.watch.wakeup import Wakeup

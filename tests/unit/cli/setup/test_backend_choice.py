@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from pic.backend import history
+from pic.backend import location
 from pic.cli.setup import backend
 from pic.core.errors import SettingsError
 from pic.settings import project_file
@@ -58,8 +58,8 @@ def test_the_variable_wins_over_the_recorded_folder(tmp_path: Path, text) -> Non
     list(backend.record(tmp_path, backend.IN_FOLDER))
 
     project_file.refuse_foreign(tmp_path)
-    assert history.backend_url(tmp_path, {}) == f"file://{tmp_path}/state"
-    assert history.backend_url(tmp_path, {"PULUMI_BACKEND_URL": "s3://b"}) == "s3://b"
+    assert location.backend_url(tmp_path, {}) == f"file://{tmp_path}/state"
+    assert location.backend_url(tmp_path, {"PULUMI_BACKEND_URL": "s3://b"}) == "s3://b"
     (advice,) = backend.advice(tmp_path, {}, has_pipeline=True)
     assert "cannot serve a pipeline" in advice
 

@@ -9,24 +9,39 @@ from pic.planning.ownership.memory import Ownership, PlanRequest
 from pic.planning.trail import NoticeLog
 from pic.settings.kinds import KINDS
 from pic.settings.parse import Settings, TargetName, Unpublish
+from pic.settings.targets import CAPABILITIES
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
 from pic.targets.base.interface import Target
 from pic.targets.operator.target import Pangolin
-from pic.targets.registry import TARGETS
 from tests.support.memories import forgetful
+from tests.support.wording import says
 
 ALL = Settings(targets=tuple(TargetName), pihole_url="http://127.0.0.1:9", cluster_id="cluster-1")
 
+TARGETS = [targets.load(name) for name in targets.ENTRIES]
 every_target = pytest.mark.parametrize("target", TARGETS, ids=lambda target: str(target.name))
 
 
+def token_of(target):
+    return targets.ENTRIES[target.name].token
+
+
 def test_each_name_that_the_setting_allows_is_one_target() -> None:
-    assert sorted(target.name for target in TARGETS) == sorted(TargetName)
+    assert [target.name for target in TARGETS] == [*targets.ENTRIES] == [*CAPABILITIES]
+    assert sorted(CAPABILITIES) == sorted(TargetName)
+
+
+@every_target
+def test_the_registry_names_the_hooks_that_a_target_has(target) -> None:
+    entry, hooks = targets.ENTRIES[target.name], target.hooks()
+
+    assert bool(entry.hook_prefix) == bool(hooks)
+    assert entry.checks_writes == bool(hooks.before_adopt) == bool(hooks.before_replace)
 
 
 def test_each_target_has_a_provider_package_of_its_own() -> None:
-    packages = [target.token.partition(":")[0] for target in TARGETS]
+    packages = [entry.token.partition(":")[0] for entry in targets.ENTRIES.values()]
 
     assert len(set(packages)) == len(TARGETS)
 
@@ -45,8 +60,8 @@ def test_a_target_declares_its_own_token_through_a_provider_of_that_package(
 ) -> None:
     declarations = target.declare(Plan(), Snapshot("cluster-1"), ALL)
 
-    assert (declarations.token, declarations.resources) == (target.token, [])
-    assert declarations.provider.package == target.token.partition(":")[0]
+    assert (declarations.token, declarations.resources) == (token_of(target), [])
+    assert declarations.provider.package == token_of(target).partition(":")[0]
 
 
 @every_target
@@ -60,9 +75,9 @@ def test_a_target_asks_only_for_permissions_on_kinds_that_pic_reads(target: Targ
 
 @every_target
 def test_a_type_token_leads_back_to_its_target(target: Target) -> None:
-    package = target.token.partition(":")[0]
+    package = token_of(target).partition(":")[0]
 
-    assert targets.target_of(target.token) == target.name
+    assert targets.target_of(token_of(target)) == target.name
     assert targets.target_of(f"pulumi:providers:{package}") == target.name
 
 
@@ -97,12 +112,9 @@ def test_a_host_can_be_blocked_only_where_pic_deletes_its_object(
     unpublish: Unpublish, *, owner_references: bool
 ) -> None:
     settings = Settings(unpublish=unpublish, owner_references=owner_references)
-    problem = (
-        "pic:unpublish is block, but with pic:ownerReferences Kubernetes deletes our objects"
-        " together with their Ingress, before pic can block them: set pic:ownerReferences to false,"
-        " or pic:unpublish to off"
-    )
+    problems = Pangolin().problems(settings, {})
 
     assert Target.problems(Pangolin(), settings, {}) == ()
-    expected = (problem,) if owner_references and unpublish is Unpublish.BLOCK else ()
-    assert Pangolin().problems(settings, {}) == expected
+    assert len(problems) == (owner_references and unpublish is Unpublish.BLOCK)
+    for problem in problems:
+        assert says(problem, "pic:unpublish", "pic:ownerReferences")

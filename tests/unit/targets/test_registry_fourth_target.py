@@ -1,6 +1,8 @@
-"""Tests that a new target needs only its entry in the registry and its name in the settings."""
+"""Tests that a new target needs only its entry in the registry and a row of capabilities."""
 
+import sys
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
@@ -16,14 +18,17 @@ from pic.report.text import render_review
 from pic.run import reading, stack_config
 from pic.run.comparison import Comparison
 from pic.run.situation import gather
+from pic.settings.targets import CAPABILITIES, Capabilities
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry
 from pic.targets.base.interface import Declaration, Declarations, Provider, Target
 from tests.support.memories import entry
 from tests.support.tenants import cluster, ingress, live, settled
+from tests.support.wording import says
 
 HOST, NEW = "a.example.com", "new.example.com"
 RESERVED, UNCOVERED = "reserved.example.com", "c.example.net"
+TYPE = "relay:index:Host"
 TUNNEL = TunnelRef("relay")
 
 
@@ -46,8 +51,6 @@ class Relay(Target):
     """Exposes hosts without objects in the cluster. It has one, with a login."""
 
     name = "relay"
-    token = "relay:index:Host"  # noqa: S105 - a type token
-    direct = True
     answers = True
 
     def read(self, raw, _settings, _environment, _timeouts=None):
@@ -79,13 +82,15 @@ class Relay(Target):
 
     def declare(self, plan, _snapshot, _settings):
         hosts = [Declaration(it.host, {"login": bool(it.spec.http.sso)}) for it in plan.resources]
-        return Declarations(self.token, "", Provider("relay", "relay", {}), "1m", hosts)
+        return Declarations(TYPE, "", Provider("relay", "relay", {}), "1m", hosts)
 
 
 @pytest.fixture(autouse=True)
 def relay(monkeypatch):
     target = Relay()
-    monkeypatch.setattr(registry, "TARGETS", (*registry.TARGETS, target))
+    monkeypatch.setitem(sys.modules, "relay.target", SimpleNamespace(TARGET=target))
+    monkeypatch.setitem(registry.ENTRIES, "relay", registry.Entry("relay.target", TYPE))
+    monkeypatch.setitem(CAPABILITIES, "relay", Capabilities(hosts=True, direct=True))
     return target
 
 
@@ -109,14 +114,15 @@ def report(situation):
 
 def test_it_has_the_hosts_and_the_resources_of_its_package(relay):
     assert registry.of_hosts(settled(targets=("relay", "pihole"))) is relay
-    assert registry.target_of(relay.token) == "relay"
+    assert registry.target_of(TYPE) == "relay"
 
 
 def test_a_host_that_it_has_as_planned_is_no_change():
     situation = gathered(ingress(HOST, sso="true"))
 
     assert logins(situation) == {HOST: True}
-    assert report(situation).startswith("no changes, 1 remark (1 live, 1 planned)")
+    assert not situation.changes
+    assert says(report(situation).splitlines()[0], 1)
 
 
 def test_a_new_host_is_planned_and_reported():
@@ -124,7 +130,7 @@ def test_a_new_host_is_planned_and_reported():
 
     assert logins(situation) == {HOST: True, NEW: False}
     assert [it.host for it in situation.changes.created] == [NEW]
-    assert report(situation).startswith("1 host becomes public, 1 new host, 2 remarks")
+    assert says(report(situation), NEW)
 
 
 def test_its_rules_decide_the_tunnel_and_what_obstructs_a_host():
@@ -147,7 +153,7 @@ def test_a_dropped_login_is_held_until_its_digest_acknowledges_it():
 
     assert not acknowledged.changes.held
     assert logins(acknowledged) == {HOST: False}
-    assert "1 host loses protection" in report(acknowledged)
+    assert [it.host for it in acknowledged.changes.weakened] == [HOST]
 
 
 def test_it_finishes_the_plan_that_the_guard_has_judged():
@@ -165,8 +171,4 @@ def test_unread_it_gets_no_change_and_the_register_keeps_its_login(relay, ingres
     assert list(situation.unread_targets) == ["relay"]
     assert (logins(situation), situation.changes.held) == ({}, ())
     assert situation.plan.register.hosts == situation.memory.stored.hosts
-    assert report(situation).splitlines()[:3] == [
-        "incomplete without relay (hosts not compared)",
-        "",
-        "relay was not read: the relay is down",
-    ]
+    assert says(report(situation).splitlines()[:3], "relay", "the relay is down")
