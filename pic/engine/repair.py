@@ -19,7 +19,6 @@ from pic.model.access import LOCKS
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import (
     KIND,
-    PUBLIC_TYPE,
     LiveResource,
     Plan,
     Record,
@@ -48,12 +47,10 @@ REMOVING_STEPS = (
 def declared_in_pangolin(situation: Situation) -> Mapping[str, Raw]:
     """Return what a run declares in Pangolin itself, by Pulumi name."""
     settings = situation.settings
-    return {
-        declaration.name: declaration.inputs
-        for target in targets.active(settings)
-        if targets.ENTRIES[target.name].token == PUBLIC_TYPE
-        for declaration in target.declare(situation.plan, situation.snapshot, settings).resources
-    }
+    if not settings.capabilities.direct:
+        return {}
+    declared = targets.of_hosts(settings).declare(situation.plan, situation.snapshot, settings)
+    return {declaration.name: declaration.inputs for declaration in declared.resources}
 
 
 def stale(

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from pic.cli import main
-from pic.cli.deploying import STILL_SERVED, conclude
+from pic.cli.conclusion import STILL_SERVED, conclude
 from pic.cli.progress import Progress
 from pic.core import logs
 from pic.core.errors import EngineError

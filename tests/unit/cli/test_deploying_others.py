@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from pic.backend.state import StackState
-from pic.cli.deploying import STILL_SERVED
+from pic.cli.conclusion import STILL_SERVED
 from pic.cluster.listing import PANGOLIN
 from pic.engine.outcome import Outcome
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object

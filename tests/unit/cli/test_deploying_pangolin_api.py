@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from dev.pangolin_api import Fault
-from pic.cli import bind, deploying
+from pic.cli import bind, conclusion
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.core.errors import FailedError, PangolinError
 from pic.engine.outcome import DeployResult, Outcome
@@ -114,15 +114,15 @@ def test_a_run_looks_whether_removed_hosts_are_gone(capsys: Capture, publisher: 
     result = DeployResult(situation.changes, Outcome(), {})
 
     with pytest.raises(FailedError, match=f"Pangolin still has {OTHER}, although no Ingress"):
-        deploying.conclude(OPTIONS, situation, result)
+        conclusion.conclude(OPTIONS, situation, result)
     assert "Done" not in capsys.readouterr().out
 
     publisher.client.delete(publisher.id_of(OTHER))
-    deploying.conclude(OPTIONS, situation, result)
+    conclusion.conclude(OPTIONS, situation, result)
     assert "Pangolin has no resource for the removed host any more." in capsys.readouterr().out
 
     publisher.server.die("a test")
-    deploying.conclude(OPTIONS, situation, result)
+    conclusion.conclude(OPTIONS, situation, result)
     assert "pic could not look whether Pangolin still has them" in capsys.readouterr().out
 
 
@@ -131,7 +131,7 @@ def test_only_a_step_of_the_engine_is_told_as_a_change(capsys, publisher, operat
     situation = publisher.situation()
     outcome = Outcome({operation: [f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::{HOST}"]})
 
-    deploying.conclude(OPTIONS, situation, DeployResult(situation.changes, outcome))
+    conclusion.conclude(OPTIONS, situation, DeployResult(situation.changes, outcome))
 
     assert (HOST in capsys.readouterr().out) is is_told
 
@@ -142,7 +142,7 @@ def test_a_silent_pangolin_is_the_error_of_the_run(capsys: Capture, publisher: P
     situation = publisher.situation()
 
     with pytest.raises(PangolinError):
-        deploying.conclude(
+        conclusion.conclude(
             OPTIONS, situation, DeployResult(situation.changes, None, situation.unread_targets)
         )
     assert capsys.readouterr().out == ""
@@ -204,7 +204,7 @@ def test_a_run_with_nothing_to_do_says_why_it_takes_nothing(capsys, caplog, publ
     publisher.server.store.resource("home", **theirs)
     situation = publisher.situation(take_over=(HOST,))
 
-    deploying.conclude(OPTIONS, situation, DeployResult(situation.changes))
+    conclusion.conclude(OPTIONS, situation, DeployResult(situation.changes))
 
     assert "Nothing to do" in capsys.readouterr().out
     assert "pic:adoptFrom to old" in " ".join(caplog.text.split())

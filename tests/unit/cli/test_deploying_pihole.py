@@ -4,7 +4,7 @@ import argparse
 
 import pytest
 
-from pic.cli import deploying
+from pic.cli import conclusion
 from pic.core.errors import PiholeError
 from pic.engine.outcome import DeployResult, Outcome
 from tests.support.deploying import Capture
@@ -24,7 +24,7 @@ def test_a_run_without_an_answer_of_pi_hole_does_the_rest_and_then_fails(
     situation = unchanged_situation()
 
     with pytest.raises(PiholeError) as caught:
-        deploying.conclude(
+        conclusion.conclude(
             OPTIONS, situation, DeployResult(situation.changes, outcome, {"pihole": UNREACHABLE})
         )
 

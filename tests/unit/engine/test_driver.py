@@ -10,6 +10,7 @@ import pytest
 from pic.cluster.events import EVENTS_A_RUN
 from pic.cluster.pinned import Pinned
 from pic.engine import driver, repair
+from pic.engine.engine import engine_for
 from pic.engine.outcome import DeployResult, Failure, Outcome
 from pic.model.plan import LiveResource
 from pic.run import fingerprint
@@ -300,9 +301,9 @@ def fake_cli(tmp_path: Path) -> dict[str, str]:
 def test_an_engine_works_in_the_current_folder_with_the_pinned_context(tmp_path: Path) -> None:
     environment = {**fake_cli(tmp_path), "KUBECONFIG": "/theirs", "HOME": "/home"}
 
-    engine = driver.engine_for("prod", environment, print, PINNED)
+    engine = engine_for("prod", environment, PINNED)
 
-    assert (engine.root, engine.stack, engine.on_progress) == (Path.cwd(), "prod", print)
+    assert (engine.root, engine.stack) == (Path.cwd(), "prod")
     assert engine.command.command == str(tmp_path / "pulumi")
     assert (engine.environment, engine.kubeconfig) == (environment, PINNED)
     assert engine.steal_after is None
@@ -311,6 +312,6 @@ def test_an_engine_works_in_the_current_folder_with_the_pinned_context(tmp_path:
 def test_an_engine_steals_old_locks_of_other_hosts(tmp_path: Path) -> None:
     age = timedelta(minutes=7)
 
-    engine = driver.engine_for("prod", fake_cli(tmp_path), print, PINNED, steal_after=age)
+    engine = engine_for("prod", fake_cli(tmp_path), PINNED, steal_after=age)
 
     assert engine.steal_after == age

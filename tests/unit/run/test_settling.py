@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from pic.cluster import wait
+from pic.cluster.deletions import wait_until_gone
 from pic.cluster.listing import StatusError
 from pic.cluster.wait import Clock
 from pic.core.errors import ClusterError
@@ -112,7 +112,7 @@ def test_an_answer_that_is_an_error_ends_the_wait() -> None:
 
     cluster = Failing(1)
     with pytest.raises(ClusterError) as caught:
-        wait.wait_until_gone(cluster, [going(A)], 1, cluster.clock)
+        wait_until_gone(cluster, [going(A)], 1, cluster.clock)
 
     assert str(caught.value) == (
         "cannot list pangolinresources in namespace prod: away: /apis (HTTP 500); try again when"

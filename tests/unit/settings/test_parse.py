@@ -260,7 +260,8 @@ def test_an_operator_and_pangolin_itself_together_are_a_migration(
 ) -> None:
     parsed = settings({"targets": targets})
 
-    assert (parsed.publishes, parsed.uses_operator, parsed.migrates, parsed.exposes) == uses
+    can = parsed.capabilities
+    assert (can.direct, can.objects, parsed.migrates, can.hosts) == uses
 
 
 @pytest.mark.parametrize(

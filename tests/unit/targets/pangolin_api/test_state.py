@@ -14,6 +14,7 @@ from pic.engine import (
     drift,
     driver,
     inline,
+    last_run,
     prepare,
     remembering,
     repair,
@@ -91,7 +92,7 @@ def test_a_lost_register_is_completed_from_the_state(publisher: Publisher) -> No
     publisher.ingresses(ingress("late", HOST, namespace="team"), older)
     situation = publisher.situation()
 
-    assert remembering.needs_state(situation, {})
+    assert last_run.needs_state(situation, {})
     complete = remembering.with_state(situation, state, {})
 
     assert [it.namespace for it in situation.plan.resources] == ["team"]
