@@ -105,19 +105,20 @@ class Hooks:
         if entry is None or not entry.hook_prefix:
             return Bindings(usual, usual, usual)
 
-        def hook(moment: str) -> list[ResourceHook]:
-            return [self._registered[entry.hook_prefix + moment]]
+        def hook(moment: str) -> ResourceHook:
+            return self._registered[entry.hook_prefix + moment]
 
         for binding in (usual, adopting, replacing):
             if deletions:
-                binding.before_delete = hook(BEFORE_DELETE)
+                binding.before_delete = [hook(BEFORE_DELETE)]
             if events:
-                binding.after_create, binding.after_update = hook(AFTER_CREATE), hook(AFTER_UPDATE)
+                binding.after_create = [hook(AFTER_CREATE)]
+                binding.after_update = [hook(AFTER_UPDATE)]
             if events and deletions:
-                binding.after_delete = hook(AFTER_DELETE)
+                binding.after_delete = [hook(AFTER_DELETE)]
         if entry.checks_writes:
-            adopting.before_update = hook(BEFORE_ADOPT)
-            replacing.before_create = hook(BEFORE_REPLACE)
+            adopting.before_update = [hook(BEFORE_ADOPT)]
+            replacing.before_create = [hook(BEFORE_REPLACE)]
         return Bindings(usual, adopting, replacing)
 
     def bind(self, context: RunContext) -> None:
