@@ -10,13 +10,12 @@ from dev import capabilities, keywords
 from dev.gateway_api import conformance, reference
 from dev.toolchain import gateway_api
 from pic.model import operators
-from pic.model.notices import NORMAL, Level, Reason
+from pic.model.notices import Reason
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations
 from pic.planning.sources.foreign.balancers import LOAD_BALANCERS
 from pic.planning.sources.foreign.reading import CONTROLLERS
 from pic.planning.sources.foreign.words import Controller, Effect
-from pic.report.advice.reasons import ADVICE
 from pic.settings.parse import Settings, TargetName, settings_table
 from pic.settings.permissions import Permission, read_permissions, watch_permissions
 from pic.targets.registry import write_permissions
@@ -215,10 +214,10 @@ def _notices() -> str:
     rows = [
         (
             f'<a id="{reason.value.lower()}"></a>{reason.value}',
-            (Level.NORMAL if reason in NORMAL else Level.WARNING).value,
-            ADVICE[reason].cause,
-            ADVICE[reason].remedy,
-            ADVICE[reason].fate.value,
+            reason.level.value,
+            reason.advice.cause,
+            reason.advice.remedy,
+            reason.advice.fate.value,
         )
         for reason in sorted(Reason)
     ]

@@ -13,135 +13,10 @@ from enum import StrEnum
 
 from pic.core.frozen import frozen
 from pic.model.names import INGRESS, source_key
+from pic.model.reasons import Level as Level  # noqa: PLC0414 - exported with Notice
+from pic.model.reasons import Reason as Reason  # noqa: PLC0414 - exported with Notice
 
-
-class Level(StrEnum):
-    """The two types of a Kubernetes Event."""
-
-    NORMAL = "Normal"
-    WARNING = "Warning"
-
-
-class Reason(StrEnum):
-    """Every reason that a notice can have; also the reason of its Event."""
-
-    # Alerts and scripts use these names, so they never change. The form is that of Kubernetes.
-    ACCESS_NOT_MANAGED = "AccessNotManaged"
-    ACKNOWLEDGEMENT_UNUSED = "AcknowledgementUnused"
-    ANNOTATION_CONFLICT = "AnnotationConflict"
-    ANNOTATION_NOT_TEXT = "AnnotationNotText"
-    APEX_UNSUPPORTED = "ApexUnsupported"
-    API_HOST_PUBLISHED = "ApiHostPublished"
-    APP_PROTOCOL_IGNORED = "AppProtocolIgnored"
-    BACKEND_INVALID = "BackendInvalid"
-    BACKEND_NOT_FOUND = "BackendNotFound"
-    BEING_DELETED = "BeingDeleted"
-    BLOCK_ACCESS = "BlockAccess"
-    CANARY_IGNORED = "CanaryIgnored"
-    DOMAIN_NOT_VERIFIED = "DomainNotVerified"
-    DUPLICATE_KEY = "DuplicateKey"
-    DUPLICATE_PATH = "DuplicatePath"
-    EDITED_BY_HAND = "EditedByHand"
-    EMPTY_HOST = "EmptyHost"
-    EXTERNAL_NAME_REFUSED = "ExternalNameRefused"
-    FILES_EXCLUDED = "FilesExcluded"
-    FILE_SKIPPED = "FileSkipped"
-    FOREIGN_ANNOTATION = "ForeignAnnotation"
-    FOREIGN_PROTECTION = "ForeignProtection"
-    HELD = "Held"
-    HELD_BY_FINALIZER = "HeldByFinalizer"
-    HOST_CONFLICT = "HostConflict"
-    CREATED_TWICE = "CreatedTwice"
-    HOST_FAILED = "HostFailed"
-    HOST_NOT_ALLOWED = "HostNotAllowed"
-    INVALID_ANNOTATION = "InvalidAnnotation"
-    INVALID_HOST = "InvalidHost"
-    INVALID_OBJECT = "InvalidObject"
-    INVALID_PATH = "InvalidPath"
-    INVALID_TARGET_IP = "InvalidTargetIP"
-    IPV6_UNSUPPORTED = "IPv6Unsupported"
-    LABELS_REPAIRED = "LabelsRepaired"
-    LEFT_BEHIND = "LeftBehind"
-    LEFT_OUTSIDE = "LeftOutside"
-    MISSPELT_OBJECT = "MisspeltObject"
-    NAMESPACE_ASSUMED = "NamespaceAssumed"
-    NAMESPACE_NOT_FOUND = "NamespaceNotFound"
-    NOT_IN_FILES = "NotInFiles"
-    NOT_RENDERED = "NotRendered"
-    NO_HOSTS = "NoHosts"
-    NO_LONGER_OURS = "NoLongerOurs"
-    NO_PATHS = "NoPaths"
-    NO_RULES = "NoRules"
-    OBJECT_IGNORED = "ObjectIgnored"
-    ORGANIZATION_NOT_FOUND = "OrganizationNotFound"
-    PATHS_MAY_MIX = "PathsMayMix"
-    PATH_KEY_COLLISION = "PathKeyCollision"
-    PATH_PATTERN = "PathPattern"
-    PATH_TOO_LONG = "PathTooLong"
-    PIHOLE_UNREADABLE = "PiholeUnreadable"
-    POLICIES_UNREAD = "PoliciesUnread"
-    PORT_NOT_ALLOWED = "PortNotAllowed"
-    PROTECTION_UNSUPPORTED = "ProtectionUnsupported"
-    RECORD_CONFLICT = "RecordConflict"
-    RECORD_EXISTS = "RecordExists"
-    RECORD_LEFT = "RecordLeft"
-    RECORD_LINE_EDITED = "RecordLineEdited"
-    RECORD_SHADOWED = "RecordShadowed"
-    RECORD_TAKEN_OVER = "RecordTakenOver"
-    RECORDS_LOST = "RecordsLost"
-    REF_NOT_PERMITTED = "RefNotPermitted"
-    REGISTER_BEGUN = "RegisterBegun"
-    REGISTER_FULL = "RegisterFull"
-    REGISTER_MISSING = "RegisterMissing"
-    REGISTER_STALE = "RegisterStale"
-    RESOURCE_BACKEND = "ResourceBackend"
-    RESOURCE_TAKEN_OVER = "ResourceTakenOver"
-    ROUTE_NOT_ATTACHED = "RouteNotAttached"
-    ROUTE_UNSUPPORTED = "RouteUnsupported"
-    SCHEME_GUESS = "SchemeGuess"
-    SECRET_UNREAD = "SecretUnread"  # noqa: S105 - a word
-    SECRET_UNUSABLE = "SecretUnusable"  # noqa: S105 - a word
-    SETTING_DIFFERS = "SettingDiffers"
-    SINGLE_TARGET_ONLY = "SingleTargetOnly"
-    SOLVER_IGNORED = "SolverIgnored"
-    SOURCES_DIFFER = "SourcesDiffer"
-    STACK_ID_MISSING = "StackIdMissing"
-    TARGET_CANNOT = "TargetCannot"
-    TOO_MANY_HOSTS = "TooManyHosts"
-    TUNNEL_NOT_FOUND = "TunnelNotFound"
-    TUNNEL_NOT_READY = "TunnelNotReady"
-    UNKNOWN_ANNOTATION = "UnknownAnnotation"
-    UNSUPPORTED_PROTOCOL = "UnsupportedProtocol"
-    UNTRACKED_ORPHAN = "UntrackedOrphan"
-
-
-# Notices for these reasons need no action, unless one is urgent. All others are warnings.
-NORMAL = frozenset(
-    {
-        Reason.APP_PROTOCOL_IGNORED,
-        Reason.BEING_DELETED,
-        Reason.BLOCK_ACCESS,
-        Reason.CANARY_IGNORED,
-        Reason.FILES_EXCLUDED,
-        Reason.FOREIGN_ANNOTATION,
-        Reason.HELD_BY_FINALIZER,
-        Reason.LABELS_REPAIRED,
-        Reason.NAMESPACE_ASSUMED,
-        Reason.NOT_IN_FILES,
-        Reason.OBJECT_IGNORED,
-        Reason.PATH_PATTERN,
-        Reason.POLICIES_UNREAD,
-        Reason.RECORD_EXISTS,
-        Reason.RECORD_TAKEN_OVER,
-        Reason.REGISTER_BEGUN,
-        Reason.RESOURCE_TAKEN_OVER,
-        Reason.SCHEME_GUESS,
-        Reason.SECRET_UNREAD,
-        Reason.SOLVER_IGNORED,
-        Reason.TUNNEL_NOT_READY,
-    }
-)
-
+NORMAL = frozenset(reason for reason in Reason if reason.level is Level.NORMAL)
 
 # How many hosts of an Ingress a line of text names. JSON names all of them.
 MOST_HOSTS = 5
@@ -211,7 +86,7 @@ class Notice:
     @property
     def level(self) -> Level:
         """Normal or Warning, which the reason decides unless the notice is urgent."""
-        return Level.WARNING if self.urgent or self.reason not in NORMAL else Level.NORMAL
+        return Level.WARNING if self.urgent else self.reason.level
 
     @property
     def order(self) -> tuple[Ref, str, str, str]:

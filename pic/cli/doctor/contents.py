@@ -14,7 +14,6 @@ from pic.model.operators import Organization, Tunnel
 from pic.model.plan import Plan, Snapshot
 from pic.planning.trail import FullTrail
 from pic.report import groups
-from pic.report.advice.reasons import ADVICE
 from pic.report.findings import Finding, failed, passed, run_check, skipped
 from pic.run.reading import Reading, assembled
 from pic.run.situation import gather
@@ -119,4 +118,4 @@ def _problems(name: str, plan: Plan, reasons: Sequence[Reason]) -> Iterator[Find
         more = len(group.notices) - 1
         rest = f" (and {more} more like this)" if more else ""
         message = f"{first.about.kind} {first.about}: {first.text}{rest}"
-        yield failed(name, message, ADVICE[group.reason].remedy)
+        yield failed(name, message, group.reason.advice.remedy)

@@ -3,7 +3,7 @@
 import pytest
 
 from pic.model.notices import Ignored, Reason, Verdict
-from pic.report.advice.reasons import ADVICE, IGNORED_ADVICE, advice_on
+from pic.report.advice.reasons import IGNORED_ADVICE, advice_on
 
 
 @pytest.mark.parametrize("ignored", Ignored)
@@ -13,7 +13,7 @@ def test_each_reason_to_ignore_an_ingress_has_advice(ignored: Ignored) -> None:
 
 @pytest.mark.parametrize("reason", Reason)
 def test_a_reason_has_the_advice_of_its_notice(reason: Reason) -> None:
-    assert advice_on(str(reason)) is ADVICE[reason]
+    assert advice_on(str(reason)) is reason.advice
 
 
 @pytest.mark.parametrize("verdict", Verdict)
@@ -21,4 +21,4 @@ def test_a_verdict_has_the_advice_on_what_is_held(verdict: Verdict) -> None:
     outside = verdict is Verdict.OUTSIDE
 
     expected = Reason.LEFT_OUTSIDE if outside else Reason.HELD
-    assert advice_on(str(verdict)) is ADVICE[expected]
+    assert advice_on(str(verdict)) is expected.advice
