@@ -3,7 +3,7 @@
 import contextlib
 import json
 import socket
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from threading import Thread
 
@@ -12,6 +12,7 @@ import pytest
 from pic.core.errors import FailureClass, PiholeError
 from pic.model.plan import Family
 from pic.targets.pihole.client.protocol import RecordEdit
+from tests.support.wording import says
 
 CLUSTER = "2f0c1b9a-7a53-4a6e-9c0d-6d1a1f2e3b4c"
 TIMEOUT = 10.0  # seconds until a test that hangs fails
@@ -90,6 +91,18 @@ def refused(action: Callable[[], object]) -> Details:
     with pytest.raises(PiholeError) as error:
         action()
     return details(error.value)
+
+
+def is_error(
+    error: Details,
+    kind: FailureClass,
+    *facts: object,
+    retry_after: int | None = None,
+    varying: Mapping[str, str] | None = None,
+) -> bool:
+    """Assert the class of an error, its seconds before a retry, and what its message says."""
+    assert error[:2] == (kind, retry_after), error
+    return says(error[2], *facts, varying=varying)
 
 
 def no_sleep(_: float) -> None:

@@ -8,7 +8,6 @@ folder of one user. The kernel releases the lock when its holder dies.
 import contextlib
 import hashlib
 import os
-import re
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -28,14 +27,12 @@ class LockTimeouts:
     Attributes:
         limit: The longest wait.
         interval: The time between two attempts.
-        table: The kernel's list of locks, which only Linux has.
     """
 
     limit: float = 60.0
     interval: float = 0.05
     sleep: Callable[[float], None] = time.sleep
     clock: Callable[[], float] = time.monotonic
-    table: Path = Path("/proc/locks")
 
 
 @contextlib.contextmanager
@@ -73,18 +70,6 @@ def lock_path(url: str) -> Path:
     return private_folder.shared() / f"pic-pihole-{name}.lock"
 
 
-def holder(table: str, inode: int) -> int | None:
-    """Return the pid of the process that holds the lock of a file; None if the table has no lock.
-
-    Args:
-        table: The kernel's list of locks, in the format of /proc/locks.
-        inode: The inode of the file.
-    """
-    # A line is like `1: FLOCK  ADVISORY  WRITE 1234 08:01:4711 0 EOF`.
-    match = re.search(rf"^[0-9]+: FLOCK\s.*\sWRITE ([0-9]+) \S+:{inode} ", table, re.MULTILINE)
-    return int(match[1]) if match else None
-
-
 def _open(path: Path) -> int:
     # NOFOLLOW and NONBLOCK: the folder is world-writable, so a link or a FIFO may wait at the path.
     reading = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC
@@ -102,17 +87,9 @@ def _acquire(handle: int, url: str, timeouts: LockTimeouts) -> None:
     end = timeouts.clock() + timeouts.limit
     while not try_lock(handle):
         if timeouts.clock() >= end:
-            other = f"another pic on this machine{_pid_note(handle, timeouts.table)}"
             raise PiholeError(
-                f"{other} has worked with {url} for more than {timeouts.limit:g} s: wait until it"
-                " ends, then run pic again",
+                f"another pic on this machine has worked with {url} for more than"
+                f" {timeouts.limit:g} s: wait until it ends, then run pic again",
                 retry_after=int(timeouts.limit),
             )
         timeouts.sleep(timeouts.interval)
-
-
-def _pid_note(handle: int, table: Path) -> str:
-    pid = None
-    with contextlib.suppress(OSError):
-        pid = holder(table.read_text(), os.fstat(handle).st_ino)
-    return f" (pid {pid})" if pid else ""

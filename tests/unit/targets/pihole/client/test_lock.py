@@ -12,8 +12,8 @@ import pytest
 
 from pic.core import private_folder
 from pic.core.errors import FailureClass
-from pic.targets.pihole.client.lock import LockTimeouts, hold_lock, holder, lock_path
-from tests.support.pihole_fakes import refused
+from pic.targets.pihole.client.lock import LockTimeouts, hold_lock, lock_path
+from tests.support.pihole_fakes import is_error, refused
 from tests.support.waiting import end
 
 
@@ -60,7 +60,7 @@ def test_the_lock_is_an_empty_file_that_all_users_can_lock(url: str) -> None:
     assert (stat.S_IMODE(status.st_mode), status.st_size) == (0o644, 0)
 
 
-def test_pic_waits_for_the_lock_until_a_deadline_and_names_its_holder(url: str) -> None:
+def test_pic_waits_for_the_lock_until_a_deadline(url: str) -> None:
     pauses: list[float] = []
     timeouts = LockTimeouts(60.0, 20.0, pauses.append, lambda: sum(pauses))
 
@@ -68,12 +68,7 @@ def test_pic_waits_for_the_lock_until_a_deadline_and_names_its_holder(url: str) 
         error = refused(lambda: lock_once(url, timeouts))
 
     assert pauses == [20.0] * 3
-    assert error == (
-        FailureClass.TEMPORARY,
-        60,
-        f"another pic on this machine (pid {os.getpid()}) has worked with {url} for more than 60"
-        " s: wait until it ends, then run pic again",
-    )
+    assert is_error(error, FailureClass.TEMPORARY, url, 60, retry_after=60, varying={url: "<url>"})
 
 
 def test_the_lock_of_a_killed_process_is_free(url: str) -> None:
@@ -83,52 +78,18 @@ def test_the_lock_of_a_killed_process_is_free(url: str) -> None:
         try:
             assert other.stdout is not None
             other.stdout.readline()
-            message = refused(lambda: lock_once(url, LockTimeouts(0.0)))[2]
+            error = refused(lambda: lock_once(url, LockTimeouts(0.0)))
         finally:
             end(other.pid)
 
-    assert f"(pid {other.pid})" in message
+    assert error[:2] == (FailureClass.TEMPORARY, 0)
     lock_once(url)
 
 
 def test_a_link_at_the_path_of_the_lock_is_refused(url: str, tmp_path: Path) -> None:
     lock_path(url).symlink_to(tmp_path / "elsewhere")
 
-    assert refused(lambda: lock_once(url)) == (
-        FailureClass.TEMPORARY,
-        None,
-        f"pic cannot open its lock file {lock_path(url)}: Too many levels of symbolic links."
-        " Remove whatever is at that path",
-    )
+    error, path = refused(lambda: lock_once(url)), str(lock_path(url))
+
+    assert is_error(error, FailureClass.TEMPORARY, path, varying={r"\S+\.lock": "<lock>"})
     assert not (tmp_path / "elsewhere").exists()
-
-
-TABLE = """\
-1: POSIX  ADVISORY  WRITE 11 00:2b:77 0 EOF
-2: FLOCK  ADVISORY  WRITE 12 00:2b:77 0 EOF
-2: -> FLOCK  ADVISORY  WRITE 13 00:2b:77 0 EOF
-3: FLOCK  ADVISORY  WRITE 14 00:2b:777 0 EOF
-"""
-
-
-def test_the_kernel_list_of_locks_names_the_holder() -> None:
-    assert [holder(TABLE, inode) for inode in (77, 777, 7)] == [12, 14, None]
-
-
-def test_without_that_list_the_error_names_no_process(url: str, tmp_path: Path) -> None:
-    with hold_lock(url):
-        messages = [
-            refused(lambda: lock_once(url, LockTimeouts(0.0, table=table)))[2]  # noqa: B023
-            for table in (tmp_path / "locks", _written(tmp_path / "other", TABLE))
-        ]
-
-    message = (
-        f"another pic on this machine has worked with {url} for more than 0 s: wait until it ends,"
-        " then run pic again"
-    )
-    assert messages == [message, message]
-
-
-def _written(path: Path, text: str) -> Path:
-    path.write_text(text)
-    return path
