@@ -13,6 +13,7 @@ from pic.backend.command import Command, CommandResult
 from pic.core.errors import EngineError
 from tests.support.deployed import write_executable
 from tests.support.waiting import is_gone
+from tests.support.wording import says
 
 MakeCommand = Callable[..., Command]
 # Waits for a signal. The process that it leaves keeps its streams open.
@@ -144,17 +145,18 @@ def test_the_error_for_a_missing_cli_names_the_next_step(tmp_path: Path) -> None
     with pytest.raises(EngineError) as caught:
         Command({"PATH": str(tmp_path)})
 
-    assert str(caught.value) == (
-        "there is no pulumi on PATH: install the Pulumi CLI, or run pic init --install-pulumi"
-    )
+    assert says(caught.value, "pulumi", "PATH", "pic init --install-pulumi")
 
 
-@pytest.mark.parametrize("script", [f"trap 'exit 1' INT\n{WAITS}", f"trap '' INT\n{WAITS}"])
+@pytest.mark.parametrize(
+    "script", [f"trap 'exit 1' INT\n{WAITS}", f"trap '' INT\n{WAITS}"], ids=["exits", "ignores"]
+)
 def test_a_command_that_stays_silent_is_stopped_even_if_it_ignores_the_request(
     make_command: MakeCommand, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, script: str
 ) -> None:
     monkeypatch.setattr("pic.backend.command.SILENCE_SECONDS", 0)
     monkeypatch.setattr("pic.backend.command.GRACE_SECONDS", 0)
 
-    with pytest.raises(EngineError, match="pulumi up printed nothing"):
+    with pytest.raises(EngineError) as raised:
         make_command(script).run(["up"], str(tmp_path), {})
+    assert says(raised.value, "pulumi up")

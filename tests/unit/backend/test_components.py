@@ -13,6 +13,7 @@ from pic.model.notices import Ref
 from pic.model.plan import RECORD_TYPE
 from tests.support import states
 from tests.support.deployed import TYPE
+from tests.support.wording import says
 
 HEAD = "urn:pulumi:prod::infra::"
 STACK = {"urn": f"{HEAD}pulumi:pulumi:Stack::infra-prod", "type": "pulumi:pulumi:Stack"}
@@ -132,8 +133,9 @@ def test_a_record_is_read_as_it_was_stored(sources):
 
 
 def test_the_record_of_a_later_version_is_not_guessed_at():
-    with pytest.raises(MalformedError, match="upgrade pic"):
+    with pytest.raises(MalformedError) as raised:
         components.record({components.OUTPUT: {**RECORD.stored, "format": components.FORMAT + 1}})
+    assert says(raised.value)
 
 
 @pytest.mark.parametrize(

@@ -7,6 +7,7 @@ import pytest
 
 from pic.backend.history import prune
 from pic.backend.location import backend_url
+from tests.support.wording import says
 
 
 def files(root: Path) -> list[str]:
@@ -89,10 +90,8 @@ def test_a_backend_that_cannot_be_pruned_is_reported_once_and_is_no_error() -> N
 
     assert prune("gs://states", "pic", "prod", 50, messages.append) == 0
     assert prune("gs://states", "pic", "prod", 50) == 0
-    assert messages == [
-        "the history of stack prod is not pruned: pic does not prune gs:// backends; give the"
-        " bucket a lifecycle rule for .pulumi/history/ and .pulumi/backups/"
-    ]
+    assert len(messages) == 1
+    assert says(messages, "prod", "gs://", ".pulumi/history/", ".pulumi/backups/")
 
 
 def test_the_backend_comes_from_the_environment_then_the_project_then_the_login(

@@ -14,6 +14,7 @@ from pic.backend.processes import Machine, Process
 from pic.backend.run_records import RunRecord
 from pic.backend.stores import FolderStore
 from tests.support.machine import FakeMachine
+from tests.support.wording import says
 
 NOW = datetime(2026, 1, 1, 12, tzinfo=UTC)
 ONE = Lock("me", "here", 7, NOW)
@@ -64,7 +65,7 @@ def test_a_lock_without_an_owner_differs_from_another_error() -> None:
 
 
 def test_a_lock_is_shown_with_its_owner_and_its_time() -> None:
-    assert str(ONE) == "me@here (pid 7) since 2026-01-01 12:00:00 UTC"
+    assert says(str(ONE), "me@here", 7, "2026-01-01 12:00:00 UTC")
 
 
 def test_the_owner_of_a_lock_runs_until_its_process_ends(

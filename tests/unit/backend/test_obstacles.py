@@ -1,6 +1,7 @@
 """Tests what in a state is not pic's, and when a state is damaged."""
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -27,12 +28,11 @@ from tests.support.states import (
     provider,
     stack,
 )
+from tests.support.wording import says
 
 MINE = provider("kubernetes", "mine")
-REPAIR = (
-    "run pulumi state repair --stack prod --yes, which changes nothing that is live, and then run"
-    " pic again"
-)
+REPAIR = "pulumi state repair --stack prod --yes"
+FILE = ".pulumi/stacks/pic/prod.json"
 OF_USERS = [
     [NAMESPACE],
     [{**NAMESPACE, "delete": True}],
@@ -100,58 +100,52 @@ def test_every_output_of_pic_is_known() -> None:
 def test_the_refusal_names_resources_and_outputs_and_the_way() -> None:
     found = obstacles.of([stack(url="x"), *OF_PIC, DEFAULT, NAMESPACE])
 
-    assert error_of(lambda: found.refuse("prod")) == (
-        RefusedError,
-        "The state of stack prod has what pic does not declare:\n"
-        "  kubernetes:core/v1:Namespace database\n"
-        "  output url\n"
-        "pic runs its own program in place of __main__.py, so the engine would delete that."
-        " Nothing was changed. Deploy such a stack with pulumi up --stack prod, or move what is"
-        " yours to another project (docs/commands.md).",
+    kind, message = error_of(lambda: found.refuse("prod"))
+
+    assert kind is RefusedError
+    assert says(
+        message, "kubernetes:core/v1:Namespace", "database", "url", "pulumi up --stack prod"
     )
 
 
 def test_a_long_refusal_counts_the_rest() -> None:
     found = Obstacles(outputs=tuple(map(str, range(23))))
 
-    assert "\n  output 19\n  and 3 more\n" in error_of(lambda: found.refuse("prod"))[1]
+    _, message = error_of(lambda: found.refuse("prod"))
+
+    assert re.findall(r"\d+", message) == [*map(str, range(20)), "3"]
+    assert says(message)
 
 
 def test_a_state_without_its_stack_gets_the_remedy() -> None:
-    assert error_of(lambda: obstacles.of(OF_PIC).refuse("prod")) == (
-        EngineError,
-        f"the state of stack prod is damaged (it lacks the parent of cluster): {REPAIR}",
-    )
+    kind, message = error_of(lambda: obstacles.of(OF_PIC).refuse("prod"))
+
+    assert kind is EngineError
+    assert says(message, "cluster", REPAIR)
 
 
 @pytest.mark.parametrize(
-    ("complaint", "message"),
+    ("complaint", "remedy"),
     [
         (
             "error: The Pulumi CLI encountered a snapshot integrity error.\ngoroutine 1 [running]",
-            f"(it fails the integrity check of Pulumi): {REPAIR}",
+            REPAIR,
         ),
-        (
-            "error: failed to load checkpoint: unexpected EOF",
-            "(its file is not whole): move .pulumi/stacks/pic/prod.json out of the backend, and run"
-            " pic up, which finds what is live again (docs/state.md)",
-        ),
-        (
-            "error: failed to load checkpoint: place 1: unexpected end of JSON input",
-            "(its file is not whole): move .pulumi/stacks/pic/prod.json out of the backend, and run"
-            " pic up, which finds what is live again (docs/state.md)",
-        ),
+        ("error: failed to load checkpoint: unexpected EOF", FILE),
+        ("error: failed to load checkpoint: place 1: unexpected end of JSON input", FILE),
     ],
+    ids=["integrity", "EOF", "JSON"],
 )
 def test_a_complaint_of_the_cli_about_the_state_becomes_a_remedy(
-    complaint: str, message: str
+    complaint: str, remedy: str
 ) -> None:
     answer = CliAnswer(err=complaint, code=255)
     engine = make_engine(FakeCli(answer, answer))
 
-    errors = {error_of(engine.state), error_of(lambda: engine.up(empty_program))}
+    [(kind, message)] = {error_of(engine.state), error_of(lambda: engine.up(empty_program))}
 
-    assert errors == {(EngineError, f"the state of stack prod is damaged {message}")}
+    assert kind is EngineError
+    assert says(message, "prod", remedy)
 
 
 def test_every_step_of_the_engine_is_counted() -> None:

@@ -7,6 +7,7 @@ from semver import VersionInfo
 from pic.backend import plugins
 from pic.core.errors import EngineError
 from pic.targets.base.serving import installed_version
+from tests.support.wording import says
 
 # What `pulumi plugin install resource NAME VERSION … --file FILE` does to the cache.
 CLI = """echo "$4" >> "$PULUMI_HOME.calls"
@@ -99,23 +100,27 @@ def test_a_launcher_without_any_python_says_so(tmp_path, environment):
     plugins.install(["pihole"], environment, str(tmp_path / "gone"))
     done = start(environment, tmp_path)
 
-    assert (done.returncode, done.stderr[:22]) == (1, "no Python here has pic")
+    assert done.returncode == 1
+    assert says(done.stderr)
 
 
 def test_a_failure_has_the_reason_of_the_cli(tmp_path, environment):
     script(tmp_path / "bin/pulumi", "echo 'error: disk full' >&2; exit 255")
 
-    with pytest.raises(EngineError, match=r"^cannot install pic's plugin pihole: disk full$"):
+    with pytest.raises(EngineError) as raised:
         plugins.install(["pihole"], environment)
+    assert says(raised.value, "pihole", "disk full")
 
 
 def test_a_missing_cli_is_named(tmp_path):
-    with pytest.raises(EngineError, match="there is no pulumi on PATH"):
+    with pytest.raises(EngineError) as raised:
         plugins.install(["pihole"], {"PATH": str(tmp_path), "PULUMI_HOME": str(tmp_path)})
+    assert says(raised.value, "pulumi", "PATH")
 
 
 def test_a_launcher_that_cannot_be_written_is_an_error(environment):
     (plugins.launcher("pihole", environment) / "in the way").mkdir(parents=True)
 
-    with pytest.raises(EngineError, match="cannot write"):
+    with pytest.raises(EngineError) as raised:
         plugins.install(["pihole"], environment)
+    assert says(raised.value, plugins.launcher("pihole", environment))

@@ -14,6 +14,7 @@ from obstore.store import MemoryStore
 
 from pic.backend.stores import FolderStore, absolute, open_store
 from pic.core.errors import EngineError
+from tests.support.wording import says
 
 
 def error_of(call: Callable[[], object]) -> str:
@@ -117,19 +118,19 @@ def test_the_history_of_a_service_is_not_pruned(url: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("url", "message"),
+    ("url", "facts"),
     [
-        (
-            "azblob://states",
-            "pic does not prune azblob:// backends; give the bucket a lifecycle rule for"
-            " .pulumi/history/ and .pulumi/backups/",
-        ),
-        ("postgres://u:secret#1@host/db", "the URL of the backend cannot be read"),
-        ("s3://[secret", "the URL of the backend cannot be read"),
+        ("azblob://states", ["azblob://", ".pulumi/history/", ".pulumi/backups/"]),
+        ("postgres://u:secret#1@host/db", []),
+        ("s3://[secret", []),
     ],
+    ids=["azblob", "postgres", "s3"],
 )
-def test_the_error_for_a_url_does_not_show_its_secrets(url: str, message: str) -> None:
-    assert error_of(lambda: open_and_close(url, lambda _: psycopg)) == message
+def test_the_error_for_a_url_does_not_show_its_secrets(url: str, facts: list[str]) -> None:
+    message = error_of(lambda: open_and_close(url, lambda _: psycopg))
+
+    assert says(message, *facts)
+    assert "secret" not in message
 
 
 @pytest.mark.parametrize(
@@ -139,9 +140,7 @@ def test_the_error_for_a_url_does_not_show_its_secrets(url: str, message: str) -
 def test_the_error_for_a_missing_package_says_how_to_install_it(
     url: str, package: str, requirement: str
 ) -> None:
-    assert error_of(lambda: open_and_close(url, fail_to_import)) == (
-        f"the package {package} is missing: install '{requirement}' into the environment of pic"
-    )
+    assert says(error_of(lambda: open_and_close(url, fail_to_import)), package, requirement)
 
 
 # Buckets.

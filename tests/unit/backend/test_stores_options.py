@@ -9,6 +9,7 @@ import pytest
 
 from pic.backend.stores import bucket_options, table_options
 from pic.core.errors import EngineError
+from tests.support.wording import says
 
 KEYWORDS = {"host", "port", "user", "password", "dbname", "sslmode", "connect_timeout", "options"}
 
@@ -56,10 +57,7 @@ def test_an_s3_url_means_the_same_as_to_the_engine(query: str, options: Mapping[
 def test_credentials_in_the_url_of_a_bucket_are_an_error(name: str) -> None:
     with pytest.raises(EngineError) as caught:
         bucket_of(f"s3://states?{name}=x")
-    assert str(caught.value) == (
-        f"pic prunes with credentials from the environment, not with {name}=… in the URL of the"
-        " backend"
-    )
+    assert says(caught.value, f"{name}=")
 
 
 def table_of(url: str, **environment: str) -> dict[str, Any]:

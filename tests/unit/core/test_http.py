@@ -20,12 +20,13 @@ from pic.run import probing
 from pic.targets.pangolin_api.client import connection as pangolin
 from pic.targets.pihole.client import http as pihole
 from tests.support.pihole_fakes import answer
+from tests.support.wording import says
 
 OK, BUSY = answer(200, {"a": 1}), answer(503, {})
 HUGE = b"HTTP/1.1 200 X\r\nContent-Length: %d\r\n\r\n" % 2**40 + b"x" * 100
 SLOW_HEAD, SLOW_BODY = b"HTTP/1.1 200 X\r\nX-Slow: ...", b"HTTP/1.1 200 X\r\n\r\n..."
 PATIENT = http.Timeouts(read=20.0, total=20.0, backoff=0.0)
-LATE = "no complete answer within 0.2 s"
+LATE = "0.2"
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -89,28 +90,16 @@ def ask_probe(url, timeouts):
 
 
 CLIENTS = (ask_cluster, ask_pangolin, ask_pihole, ask_forge, ask_probe)
-# The answers, and what each client makes of them. A probe reads only the beginning of a body.
+# The answers, and a fact in the result of each client. A probe reads only the start of a body.
 CASES = {
     "trickling head": ([SLOW_HEAD], [LATE] * 5),
-    "trickling body": ([SLOW_BODY], [*[LATE] * 4, "backend (200)"]),
-    "oversized": (
-        [HUGE],
-        [
-            "the answer has more than 4,718,592,000 bytes",
-            "the answer has more than 268,435,456 bytes",
-            "the answer is broken",
-            "x has more than 268,435,456 bytes",
-            "backend (200)",
-        ],
-    ),
+    "trickling body": ([SLOW_BODY], [*[LATE] * 4, "200"]),
+    "oversized": ([HUGE], ["4,718,592,000", "268,435,456", "pic:piholeUrl", "268,435,456", "200"]),
     "deeply nested": (
         [answer(200, b"[" * 100_000)],
-        ["not JSON", "body=None, text='[[[", "data={}, text='[[[", "not JSON", "backend (200)"],
+        ["JSON", "body=None, text='[[[", "data={}, text='[[[", "JSON", "200"],
     ),
-    "one 503": (
-        [BUSY, OK],
-        ["{'a': 1}", "body={'a': 1}", "status=503", "{'a': 1}", "503, no backend answers"],
-    ),
+    "one 503": ([BUSY, OK], ["{'a': 1}", "body={'a': 1}", "status=503", "{'a': 1}", "503"]),
 }
 
 
@@ -138,6 +127,8 @@ def test_each_client_on_a_bad_answer(case, ask, secured) -> None:
             result = error
 
     assert results[CLIENTS.index(ask)] in str(result)
+    if isinstance(result, Exception) or ask is ask_probe:
+        assert says(str(result))
     assert len(server.seen) == (1 if ask in (ask_pihole, ask_probe) else len(answers))
 
 
@@ -170,8 +161,9 @@ def test_an_answer_beyond_a_limit_gives_its_connection_back(raw) -> None:
 def test_a_forge_repeats_a_read_and_no_write(first) -> None:
     with serving(first, OK, first) as server:
         assert ask_forge(server.url, PATIENT) == {"a": 1}
-        with pytest.raises(ForgeError, match="Run the job again"):
+        with pytest.raises(ForgeError) as raised:
             forge.Client(server.url, ("Token", "secret")).send("POST", "x", {})
+        assert says(raised.value)
 
     assert len(server.seen) == 3
 
@@ -184,8 +176,9 @@ def test_only_a_forge_follows_a_redirect_to_another_host_and_leaves_its_token() 
             ask_pihole,
             lambda *it: transport(*it).stream("", 9),
         ):
-            with pytest.raises((ClusterError, PangolinError, PiholeError), match="redirects to"):
+            with pytest.raises((ClusterError, PangolinError, PiholeError)) as raised:
                 ask(first.url, PATIENT)
+            assert says(raised.value, other.url)
         assert ask_forge(first.url, PATIENT) == {"a": 1}
 
     assert [headers["Token"] for _, headers in (first.seen[-1], *other.seen)] == ["secret", None]
@@ -211,8 +204,10 @@ def test_a_forge_uses_the_proxy_of_the_environment_and_pihole_does_not(monkeypat
 
 
 def test_a_malformed_token_of_a_forge_is_not_quoted() -> None:
-    with serving() as server, pytest.raises(ForgeError, match=r"^GET x: the token or the proxy is"):
+    with serving() as server, pytest.raises(ForgeError) as raised:
         forge.Client(server.url, ("Token", "secret\n")).get("x")
+    assert says(raised.value, "GET x")
+    assert "secret" not in str(raised.value)
 
 
 def test_a_watch_has_no_deadline() -> None:

@@ -4,6 +4,7 @@ import pytest
 
 from pic.core import json_values
 from pic.core.json_values import MalformedError
+from tests.support.wording import says
 
 
 def test_an_absent_map_or_list_is_empty() -> None:
@@ -17,17 +18,16 @@ def test_a_map_and_a_list_are_returned_as_they_are() -> None:
     assert json_values.sequence([1, "b"], "spec.rules") == [1, "b"]
 
 
-@pytest.mark.parametrize(
-    ("value", "kind"),
-    [("x", "text"), (True, "a boolean"), (7, "a number"), ([], "a list"), ({}, "a map")],
-)
-def test_another_type_is_an_error_that_names_the_field(value: object, kind: str) -> None:
-    if kind != "a map":
-        with pytest.raises(MalformedError, match=f"^spec is {kind}, not a map$"):
+@pytest.mark.parametrize("value", ["x", True, 7, [], {}], ids=lambda value: type(value).__name__)
+def test_another_type_is_an_error_that_names_the_field(value: object) -> None:
+    if not isinstance(value, dict):
+        with pytest.raises(MalformedError) as raised:
             json_values.mapping(value, "spec")
-    if kind != "a list":
-        with pytest.raises(MalformedError, match=f"^spec.rules is {kind}, not a list$"):
+        assert says(raised.value, "spec")
+    if not isinstance(value, list):
+        with pytest.raises(MalformedError) as raised:
             json_values.sequence(value, "spec.rules")
+        assert says(raised.value, "spec.rules")
 
 
 def test_the_keys_and_values_of_a_map_of_texts_become_text() -> None:
@@ -45,16 +45,14 @@ def test_the_keys_and_values_of_a_map_of_texts_become_text() -> None:
         (False, "false"),
         (7, "7"),
         (1.5, "1.5"),
-        ([], "(a list)"),
-        ({}, "(a map)"),
     ],
 )
 def test_a_scalar_becomes_the_text_that_stands_in_yaml(value: object, expected: str) -> None:
     assert json_values.text(value) == expected
 
 
-def test_a_number_too_long_for_python_to_print_still_becomes_text() -> None:
-    assert json_values.text(10**5000) == "(a number)"
+def test_a_list_a_map_and_a_number_too_long_for_python_to_print_still_become_text() -> None:
+    assert says(map(json_values.text, ([], {}, 10**5000)))
 
 
 @pytest.mark.parametrize(

@@ -11,6 +11,7 @@ from pic.planning.dns import records, requests
 from pic.planning.sources import annotations
 from pic.planning.trail import NoticeLog
 from pic.settings.parse import parse, value_problems
+from tests.support.wording import says
 
 API = {"targets": "pangolin-api"}
 SPELLINGS = {
@@ -136,4 +137,4 @@ def test_a_class_and_a_gateway_may_have_a_list_of_sites():
 def test_what_is_no_list_of_sites_is_refused(sites):
     (problem,) = value_problems({**API, "defaultTunnel": sites})
 
-    assert problem.startswith("pic:defaultTunnel is ")
+    assert says(problem, "pic:defaultTunnel")

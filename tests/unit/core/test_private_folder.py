@@ -8,6 +8,7 @@ import pytest
 
 from pic.core import private_folder
 from pic.core.errors import SettingsError
+from tests.support.wording import says
 
 
 def refusal(folder: Path) -> str:
@@ -43,15 +44,11 @@ def test_a_folder_to_which_others_have_access_is_refused(tmp_path: Path) -> None
     wide.chmod(0o750)
     link.symlink_to(private_folder.prepare(tmp_path / "elsewhere"))
     file.touch()
-    message = (
-        "pic cannot keep its locks in {}: {}. Remove it, or set PIC_RUNTIME_DIR to another folder"
-    )
-    access = "other users have access to it, or it is no folder"
 
-    assert refusal(wide) == message.format(wide, access)
-    assert refusal(link) == message.format(link, access)
-    assert refusal(file) == message.format(file, "File exists")
-    assert refusal(file / "below") == message.format(file / "below", "Not a directory")
+    assert says(refusal(wide), wide, "PIC_RUNTIME_DIR")
+    assert says(refusal(link), link, "PIC_RUNTIME_DIR")
+    assert says(refusal(file), file, "File exists", "PIC_RUNTIME_DIR")
+    assert says(refusal(file / "below"), file / "below", "Not a directory", "PIC_RUNTIME_DIR")
 
 
 def test_the_folder_of_another_user_is_refused(

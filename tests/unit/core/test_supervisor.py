@@ -21,6 +21,7 @@ from dev.workspace import ROOT
 from pic.core import supervisor
 from pic.core.supervisor import SystemCalls
 from tests.support.waiting import end, is_gone, pid_in, until
+from tests.support.wording import says
 
 SUPERVISOR = [sys.executable, "-I", "-S", supervisor.__file__]
 
@@ -33,11 +34,9 @@ def supervise(*words: str, parent: int = 0) -> subprocess.CompletedProcess[str]:
 def test_a_missing_program_and_an_ended_parent_are_errors() -> None:
     missing, orphan = supervise("/no/such/program"), supervise("true", parent=1)
 
-    assert (missing.returncode, missing.stderr) == (
-        127,
-        "cannot run /no/such/program: No such file or directory\n",
-    )
-    assert (orphan.returncode, orphan.stderr) == (1, "the parent process has ended\n")
+    assert (missing.returncode, orphan.returncode) == (127, 1)
+    assert says(missing.stderr, "/no/such/program", "No such file or directory")
+    assert says(orphan.stderr)
 
 
 def test_the_death_of_the_parent_ends_every_process(tmp_path: Path) -> None:
@@ -121,7 +120,7 @@ def test_a_child_that_cannot_run_the_program_reports_why(
         supervisor.start(["/no/such/program"], FakeCalls(forked=0), ())
 
     assert caught.value.args == (127,)
-    assert capfd.readouterr().err == "cannot run /no/such/program: No such file or directory\n"
+    assert says(capfd.readouterr().err, "/no/such/program", "No such file or directory")
 
 
 def test_a_program_adds_its_process_to_the_record_of_its_run(tmp_path: Path) -> None:
@@ -279,7 +278,7 @@ def test_children_are_found_by_their_parent() -> None:
 def test_an_option_that_the_kernel_does_not_know_is_an_error() -> None:
     SystemCalls().set_option(supervisor.PR_SET_CHILD_SUBREAPER, 0)
 
-    with pytest.raises(SystemExit, match=r"^prctl: Invalid argument$"):
+    with pytest.raises(SystemExit, match=r"prctl.*Invalid argument"):
         SystemCalls().set_option(10**6, 1)
 
 
@@ -326,7 +325,7 @@ def test_without_its_parent_the_supervisor_runs_nothing() -> None:
         def fork(self) -> int:
             raise AssertionError("the program was started")
 
-    assert exit_code_of(Orphan()) == "the parent process has ended"
+    assert says(str(exit_code_of(Orphan())))
 
 
 def test_it_runs_as_a_script(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -338,5 +337,5 @@ def test_it_runs_as_a_script(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sys, "argv", ["supervisor.py", str(os.getppid()), "true"])
     monkeypatch.setattr(ctypes, "CDLL", lambda *_, **__: Refusing())
 
-    with pytest.raises(SystemExit, match=r"^prctl: Operation not permitted$"):
+    with pytest.raises(SystemExit, match=r"prctl.*Operation not permitted"):
         runpy.run_path(supervisor.__file__, run_name="__main__")

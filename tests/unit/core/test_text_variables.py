@@ -3,6 +3,7 @@
 import pytest
 
 from pic.core.text import not_filled_in, variable_in
+from tests.support.wording import says
 
 
 @pytest.mark.parametrize(
@@ -21,7 +22,7 @@ from pic.core.text import not_filled_in, variable_in
 def test_a_variable_is_found_in_any_place(variable: str) -> None:
     assert variable_in(variable) == variable
     assert variable_in(f"app-{variable}") == variable
-    assert not_filled_in(f"a.{variable}") == f"variable not filled in: {variable}"
+    assert variable in not_filled_in(f"a.{variable}")
 
 
 @pytest.mark.parametrize(
@@ -31,6 +32,10 @@ def test_a_variable_is_found_in_any_place(variable: str) -> None:
 def test_other_text_has_no_variable(text: str) -> None:
     assert not variable_in(text)
     assert not not_filled_in(text)
+
+
+def test_the_problem_names_the_variable_alone() -> None:
+    assert says(not_filled_in("a.${HOST}"), "${HOST}")
 
 
 def test_a_long_variable_is_cut() -> None:

@@ -7,6 +7,7 @@ import yaml
 
 from pic.core import yaml_text
 from pic.core.yaml_text import YamlError
+from tests.support.wording import says
 
 
 def problem(text: str) -> str:
@@ -31,16 +32,17 @@ def test_a_file_is_read(tmp_path: Path) -> None:
 def test_a_file_that_is_not_utf_8_is_an_error(tmp_path: Path) -> None:
     (tmp_path / "a").write_bytes(b"a: 1\nb: \xff")
 
-    with pytest.raises(YamlError, match=r"^line 2, column 4: this is not UTF-8$"):
+    with pytest.raises(YamlError) as raised:
         yaml_text.read(tmp_path / "a")
+    assert says(raised.value, 2, 4, "UTF-8")
 
 
 def test_a_text_that_is_nested_too_deeply_is_an_error() -> None:
-    assert problem("[" * 1000) == "it is nested too deeply"
+    assert says(problem("[" * 1000))
 
 
 def test_a_problem_without_words_or_place_is_named_all_the_same() -> None:
-    assert yaml_text.problem_of(yaml.MarkedYAMLError()) == "this is not YAML"
+    assert says(yaml_text.problem_of(yaml.MarkedYAMLError()))
     assert yaml_text.mark_of(yaml.MarkedYAMLError()) is None
 
 

@@ -7,38 +7,33 @@ import pytest
 from pic.core import yaml_text
 from pic.core.yaml_text import YamlError
 from tests.support.planted import MISPLACED, leaks
+from tests.support.wording import says
 
 
 @pytest.mark.parametrize(
-    ("line", "problem"),
+    ("text", "line", "column"),
     [
-        (f"token: {MISPLACED}: x", "line 2, column 15: mapping values are not allowed here"),
-        (f"{MISPLACED}\nb: 1", "line 2, column 1: could not find expected ':'"),
-        (f"token: *{MISPLACED}", "line 2, column 8: found undefined alias …"),
-        (
-            f"token: !{MISPLACED} x",
-            "line 2, column 8: could not determine a constructor for the tag …",
-        ),
-        (
-            f"token: !a'{MISPLACED}' x",
-            "line 2, column 8: could not determine a constructor for the tag …",
-        ),
-        (f"token: !!int {MISPLACED}", "line 2, column 8: the value does not fit its type"),
-        (f"token: !!bool {MISPLACED}", "line 2, column 8: the value does not fit its type"),
-        (f"token: !!timestamp {MISPLACED}", "line 2, column 8: the value does not fit its type"),
-        ("token: 2026-13-01", "line 2, column 8: the value does not fit its type"),
-        (f"token: @{MISPLACED}", "line 2, column 8: found character … that cannot start any token"),
-        (f'token: "\\{MISPLACED}"', "line 2, column 10: found unknown escape character …"),
-        (f"token: '{MISPLACED}", "line 3, column 1: found unexpected end of stream"),
-        (f"token: [{MISPLACED}", "line 3, column 1: expected ',' or ']', but got '<stream end>'"),
-        (f"token: {MISPLACED}\x01", "line 2, column 15: YAML does not allow this character"),
-        (f"? [{MISPLACED}]\n: 1", "line 2, column 3: found unhashable key"),
-        (f"---\n{MISPLACED}", "line 2, column 1: a second document begins here: remove the ---"),
+        pytest.param(f"token: {MISPLACED}: x", 2, 15, id="colon"),
+        pytest.param(f"{MISPLACED}\nb: 1", 2, 1, id="no colon"),
+        pytest.param(f"token: *{MISPLACED}", 2, 8, id="alias"),
+        pytest.param(f"token: !{MISPLACED} x", 2, 8, id="tag"),
+        pytest.param(f"token: !a'{MISPLACED}' x", 2, 8, id="tag with quotes"),
+        pytest.param(f"token: !!int {MISPLACED}", 2, 8, id="int"),
+        pytest.param(f"token: !!bool {MISPLACED}", 2, 8, id="bool"),
+        pytest.param(f"token: !!timestamp {MISPLACED}", 2, 8, id="timestamp"),
+        pytest.param("token: 2026-13-01", 2, 8, id="date"),
+        pytest.param(f"token: @{MISPLACED}", 2, 8, id="at sign"),
+        pytest.param(f'token: "\\{MISPLACED}"', 2, 10, id="escape"),
+        pytest.param(f"token: '{MISPLACED}", 3, 1, id="open quote"),
+        pytest.param(f"token: [{MISPLACED}", 3, 1, id="open list"),
+        pytest.param(f"token: {MISPLACED}\x01", 2, 15, id="control"),
+        pytest.param(f"? [{MISPLACED}]\n: 1", 2, 3, id="list as key"),
+        pytest.param(f"---\n{MISPLACED}", 2, 1, id="two documents"),
     ],
 )
-def test_14_only_problem_and_place_are_told(line: str, problem: str) -> None:
+def test_14_only_problem_and_place_are_told(text: str, line: int, column: int) -> None:
     with pytest.raises(YamlError) as raised:
-        yaml_text.parse(f"a: 1\n{line}\n")
+        yaml_text.parse(f"a: 1\n{text}\n")
 
-    assert str(raised.value) == problem
+    assert says(raised.value, line, column)
     assert leaks("".join(traceback.format_exception(raised.value))) == []

@@ -15,31 +15,40 @@ from pic.settings.kinds import (
     tunnel_search,
 )
 from pic.settings.parse import Settings, TargetName
+from tests.support.wording import says
+
+ALL = ""
 
 
-def listings(settings: Settings) -> list[str]:
-    return [str(item) for item in listing.listings(settings)]
+def listings(settings: Settings) -> list[tuple[str, str]]:
+    return [(item.kind.plural, item.namespace) for item in listing.listings(settings)]
+
+
+def test_a_listing_is_shown_with_its_kind_and_namespace() -> None:
+    shown = map(str, listing.listings(Settings(namespaces=("shop",))))
+
+    assert says(shown, "ingresses", "shop", "pangolintunnels")
 
 
 def test_by_default_a_run_reads_every_kind_but_classes_in_all_namespaces() -> None:
     assert listings(Settings()) == [
-        "ingresses in all namespaces",
-        "services in all namespaces",
-        "pangolintunnels in all namespaces",
-        "pangolinorganizations in all namespaces",
-        "pangolinresources in all namespaces",
+        ("ingresses", ALL),
+        ("services", ALL),
+        ("pangolintunnels", ALL),
+        ("pangolinorganizations", ALL),
+        ("pangolinresources", ALL),
     ]
 
 
 def test_a_run_reads_our_objects_in_all_namespaces_whatever_the_setting() -> None:
     assert listings(Settings(namespaces=("a", "b"))) == [
-        "ingresses in namespace a",
-        "ingresses in namespace b",
-        "services in namespace a",
-        "services in namespace b",
-        "pangolintunnels in all namespaces",
-        "pangolinorganizations in all namespaces",
-        "pangolinresources in all namespaces",
+        ("ingresses", "a"),
+        ("ingresses", "b"),
+        ("services", "a"),
+        ("services", "b"),
+        ("pangolintunnels", ALL),
+        ("pangolinorganizations", ALL),
+        ("pangolinresources", ALL),
     ]
 
 
@@ -47,11 +56,11 @@ def test_a_run_reads_tunnels_only_in_the_namespaces_that_can_hold_them() -> None
     settings = Settings(tunnel_namespace="t", tunnel_namespaces=("t", "u"))
 
     assert listings(settings)[2:] == [
-        "pangolintunnels in namespace t",
-        "pangolintunnels in namespace u",
-        "pangolinorganizations in namespace t",
-        "pangolinorganizations in namespace u",
-        "pangolinresources in all namespaces",
+        ("pangolintunnels", "t"),
+        ("pangolintunnels", "u"),
+        ("pangolinorganizations", "t"),
+        ("pangolinorganizations", "u"),
+        ("pangolinresources", ALL),
     ]
 
 
@@ -96,14 +105,14 @@ def test_a_run_reads_classes_when_an_ingress_without_a_class_can_be_ours() -> No
     settings = Settings(ingress_classes=("pangolin", ""))
 
     assert listings(settings)[:3] == [
-        "ingresses in all namespaces",
-        "ingressclasses in all namespaces",
-        "services in all namespaces",
+        ("ingresses", ALL),
+        ("ingressclasses", ALL),
+        ("services", ALL),
     ]
 
 
 def test_a_run_for_pihole_reads_only_ingresses() -> None:
-    assert listings(Settings(targets=(TargetName.PIHOLE,))) == ["ingresses in all namespaces"]
+    assert listings(Settings(targets=(TargetName.PIHOLE,))) == [("ingresses", ALL)]
 
 
 @pytest.mark.parametrize(

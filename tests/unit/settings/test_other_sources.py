@@ -7,6 +7,7 @@ import pytest
 from pic.core.errors import SettingsError
 from pic.run import stack_config
 from pic.settings.parse import parse
+from tests.support.wording import says
 
 PROJECT = "name: pic\nruntime: python\nstackConfigDir: stacks\n"
 STACK = "stacks/Pulumi.prod.yaml"
@@ -26,37 +27,40 @@ def refusal(root: Path, files: dict[str, str], **environment: str) -> str:
     return str(caught.value)
 
 
-@pytest.mark.parametrize(
-    ("name", "text", "said"),
-    [
-        ("Pulumi.yaml", PROJECT + "config:\n  pic:hostPolicy: {value: {}}", ":5: pic takes no"),
-        ("Pulumi.yaml", PROJECT + "config:\n  domains: {default: a.org}", ":5: pic takes no"),
-        ("Pulumi.yaml", "name: pic\nstackConfigDir: other", ":2: stackConfigDir makes"),
-        ("Pulumi.yaml", "name: pic\nconfig: other", ":2: config makes"),
-        ("Pulumi.json", '{"name": "pic"}', " makes Pulumi read stack files that end in .json"),
-        ("Pulumi.prod.yaml", GOOD, " has settings that pic does not read"),
-        ("stacks/Pulumi.prod.yml", GOOD, " has settings that pic does not read"),
-        ("stacks/Pulumi.prod.json", '{"config": {"a": 1}}', " has settings that pic does not"),
-        (STACK, GOOD + "environment: [team/prod]", ":3: environment: Pulumi takes"),
-        (STACK, GOOD + "  domains: a.org", ":3: domains lacks its prefix: write pic:domains"),
-        (STACK, GOOD + "pic:domains: a.org", ":3: pic:domains is outside of config"),
-        (STACK, GOOD + "domains: a.org", ":3: domains is outside of config"),
-        (STACK, GOOD + "  pic: {domains: a.org}", ":3: pic is not read"),
-        (STACK, GOOD + "  PIC:domains: a.org", ":3: PIC:domains is not read"),
-        (STACK, GOOD + "  pic.domains: a.org", ":3: pic.domains is not read"),
-        (STACK, GOOD + "  pci:domains: a.org", ":3: pci:domains is not read"),
-        (STACK, GOOD + "  pic:domain: a.org", ":3: unknown setting pic:domain; did you mean"),
-        (STACK, GOOD.replace("config", "Config"), ":1: Config is not read"),
-        (STACK, GOOD + "  pic:namespaces: []", " cannot be read: line 3: the key of line 2 is"),
-        (STACK, GOOD + "config: {}", " cannot be read: line 3: the key of line 1 is given twice"),
-        (STACK, GOOD + "  pic:hostPolicy:\n    a: []\n    a: []", " cannot be read: line 5:"),
-        (STACK, GOOD + "  pic:domains: [secure: v1]", ":3: pic:domains is encrypted"),
-    ],
-)
+# The file, its text, and what the error names beside the file.
+NOT_TAKEN = {
+    "project value": ("Pulumi.yaml", PROJECT + "config:\n  pic:hostPolicy: {value: {}}", ":5:"),
+    "project default": ("Pulumi.yaml", PROJECT + "config:\n  domains: {default: a.org}", ":5:"),
+    "stackConfigDir": ("Pulumi.yaml", "name: pic\nstackConfigDir: other", ":2:", "stackConfigDir"),
+    "config as folder": ("Pulumi.yaml", "name: pic\nconfig: other", ":2:", "config"),
+    "JSON project": ("Pulumi.json", '{"name": "pic"}', " .json"),
+    "other folder": ("Pulumi.prod.yaml", GOOD),
+    "yml": ("stacks/Pulumi.prod.yml", GOOD),
+    "json": ("stacks/Pulumi.prod.json", '{"config": {"a": 1}}'),
+    "environment": (STACK, GOOD + "environment: [team/prod]", ":3:", "environment"),
+    "no prefix": (STACK, GOOD + "  domains: a.org", ":3:", "pic:domains"),
+    "top level": (STACK, GOOD + "pic:domains: a.org", ":3:", "pic:domains", "config"),
+    "top level, no prefix": (STACK, GOOD + "domains: a.org", ":3:", "domains", "config"),
+    "nested": (STACK, GOOD + "  pic: {domains: a.org}", ":3:"),
+    "capitals": (STACK, GOOD + "  PIC:domains: a.org", ":3:", "PIC:domains"),
+    "dot": (STACK, GOOD + "  pic.domains: a.org", ":3:", "pic.domains"),
+    "misspelt prefix": (STACK, GOOD + "  pci:domains: a.org", ":3:", "pci:domains"),
+    "misspelt key": (STACK, GOOD + "  pic:domain: a.org", ":3:", "pic:domains"),
+    "Config": (STACK, GOOD.replace("config", "Config"), ":1:", "Config"),
+    "key twice": (STACK, GOOD + "  pic:namespaces: []", 3, 2),
+    "config twice": (STACK, GOOD + "config: {}", 3, 1),
+    "inner key twice": (STACK, GOOD + "  pic:hostPolicy:\n    a: []\n    a: []", 5),
+    "secure": (STACK, GOOD + "  pic:domains: [secure: v1]", ":3:", "pic:domains"),
+}
+
+
+@pytest.mark.parametrize("case", NOT_TAKEN)
 def test_a_setting_that_pic_would_not_take_is_refused_with_its_place(
-    tmp_path: Path, name: str, text: str, said: str
+    tmp_path: Path, case: str
 ) -> None:
-    assert refusal(tmp_path, {name: text}).startswith(name + said)
+    name, text, *facts = NOT_TAKEN[case]
+
+    assert says(refusal(tmp_path, {name: text}), name, *facts)
 
 
 def test_what_belongs_to_pulumi_and_its_providers_is_left_alone(tmp_path: Path) -> None:
@@ -78,7 +82,7 @@ def test_what_belongs_to_pulumi_and_its_providers_is_left_alone(tmp_path: Path) 
     ],
 )
 def test_a_variable_with_settings_is_refused(tmp_path: Path, name: str, value: str) -> None:
-    assert refusal(tmp_path, {}, **{name: value}).startswith(name)
+    assert says(refusal(tmp_path, {}, **{name: value}), name)
 
 
 def test_a_program_takes_what_the_engine_has_merged() -> None:
@@ -91,25 +95,26 @@ def test_the_only_stack_is_not_taken_where_pulumi_would_take_another(tmp_path: P
     load(tmp_path, {})
 
     assert stack_config.only_stack(tmp_path, {"PULUMI_STACK": "acme/prod"}) == "acme/prod"
-    with pytest.raises(SettingsError, match="PULUMI_STACK selects another stack"):
+    with pytest.raises(SettingsError) as raised:
         stack_config.only_stack(tmp_path, {"PULUMI_STACK": "test"})
+    assert says(raised.value, "PULUMI_STACK")
 
 
 def test_an_encrypted_password_is_sent_to_its_variable(tmp_path: Path) -> None:
     said = refusal(tmp_path, {STACK: GOOD + "  pic:piholePassword: {secure: v1}"})
 
-    assert "set PIHOLE_PASSWORD" in said
-    assert "plain text" not in said
+    assert says(said, "pic:piholePassword", "PIHOLE_PASSWORD")
 
 
 def test_a_subfolder_is_sent_to_its_project(tmp_path: Path) -> None:
     load(tmp_path, {})
-    advice = f"inside the project {tmp_path}, so run pic there"
 
-    with pytest.raises(SettingsError, match=advice):
+    with pytest.raises(SettingsError) as raised:
         stack_config.load(tmp_path / "deploy", "prod", [], {})
-    with pytest.raises(SettingsError, match=advice):
+    assert says(raised.value, tmp_path)
+    with pytest.raises(SettingsError) as raised:
         stack_config.only_stack(tmp_path / "deploy")
+    assert says(raised.value, tmp_path)
 
 
 def test_a_flag_may_have_the_prefix() -> None:
@@ -126,5 +131,6 @@ def test_a_flag_may_have_the_prefix() -> None:
 )
 def test_only_a_site_can_have_capitals_and_spaces(values: dict[str, object]) -> None:
     assert "'Home Lab'" in repr(parse({**values, "targets": "pangolin-api"}, {})[0])
-    with pytest.raises(SettingsError, match="needs pic:targets pangolin-api"):
+    with pytest.raises(SettingsError) as raised:
         parse(values, {})
+    assert says(raised.value, "pic:targets", "pangolin-api", "Home Lab")

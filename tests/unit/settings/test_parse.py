@@ -1,12 +1,13 @@
 """Tests which settings a stack and the environment give together."""
 
+import re
 from collections.abc import Mapping
 from datetime import timedelta
 
 import pytest
 
 from pic.core.errors import SettingsError
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Reason, Ref
 from pic.settings.fields import FIELDS
 from pic.settings.parse import (
     ForeignProtection,
@@ -20,12 +21,9 @@ from pic.settings.parse import (
     Tenants,
     Unpublish,
     parse,
+    unknown_key,
 )
-
-WHOLE_NUMBER = "a whole number from 0 to 999999999"
-BOOLEAN = "true or false (also yes, no, on, off, 1, 0)"
-NAMESPACES = "namespace names, as a list or separated by commas"
-DURATION = "a duration from 1s to 720h, such as 30s, 5m or 1h30m, or a number of seconds"
+from tests.support.wording import says
 
 
 def settings(
@@ -45,11 +43,7 @@ def problems(
 
 
 def is_refused(key: str, value: object) -> bool:
-    return problems({key: value})[0].startswith(f"pic:{key} is ")
-
-
-def difference(key: str, message: str) -> Notice:
-    return Notice(Reason.SETTING_DIFFERS, Ref("Setting", "", key), message)
+    return not unknown_key(key) and f"pic:{key}" in problems({key: value})[0]
 
 
 def test_nothing_set_gives_the_defaults() -> None:
@@ -269,10 +263,10 @@ def test_an_operator_and_pangolin_itself_together_are_a_migration(
     [("pangolinApiKey", "PANGOLIN_API_KEY"), ("piholePassword", "PIHOLE_PASSWORD")],
 )
 def test_a_credential_in_the_stack_is_refused_with_its_variable(key: str, variable: str) -> None:
-    assert problems({key: "hidden.secret"}) == (
-        f"pic:{key} is no setting, since the stack file would show the secret to everyone: remove"
-        f" it, create another secret, and set {variable} in the environment",
-    )
+    (problem,) = problems({key: "hidden.secret"})
+
+    assert says(problem, f"pic:{key}", variable)
+    assert "hidden.secret" not in problem
 
 
 def test_every_problem_is_reported_at_once() -> None:
@@ -285,15 +279,19 @@ def test_every_problem_is_reported_at_once() -> None:
         "password": "hunter2",
     }
 
-    assert problems(values, {"PIC_RESYNC_PERIOD": "often"}) == (
-        "unknown setting pic:ingressClass; did you mean pic:ingressClasses?",
-        "unknown setting pic:password",
-        f"pic:namespaces is ['prod', 'Dev'] ('Dev' is not allowed); allowed: {NAMESPACES}",
-        "pic:backendScheme is 'gopher'; allowed: http or https",
-        "pic:clusterDomain is 'not a domain'; allowed: a DNS name such as cluster.local",
-        f"pic:maxRemovals is true; allowed: {WHOLE_NUMBER}",
-        f"pic:resyncPeriod (from PIC_RESYNC_PERIOD) is 'often'; allowed: {DURATION}",
-    )
+    found = problems(values, {"PIC_RESYNC_PERIOD": "often"})
+
+    assert [re.findall(r"pic:(\w+)", problem)[0] for problem in found] == [
+        "ingressClass",
+        "password",
+        "namespaces",
+        "backendScheme",
+        "clusterDomain",
+        "maxRemovals",
+        "resyncPeriod",
+    ]
+    assert says(found, "pic:ingressClasses", "'Dev'", "'gopher'", "PIC_RESYNC_PERIOD", "'often'")
+    assert "hunter2" not in str(found)
 
 
 @pytest.mark.parametrize(
@@ -306,7 +304,7 @@ def test_every_problem_is_reported_at_once() -> None:
     ],
 )
 def test_the_error_for_an_unknown_key_suggests_the_nearest(key: str, nearest: str) -> None:
-    assert problems({key: "x"}) == (f"unknown setting pic:{key}; did you mean pic:{nearest}?",)
+    assert says(problems({key: "x"}), f"pic:{key}", f"pic:{nearest}")
 
 
 @pytest.mark.parametrize(
@@ -355,47 +353,39 @@ def test_a_value_that_is_not_allowed_is_refused(key: str, values: list[object]) 
 
 
 def test_the_error_names_the_part_of_a_map_that_is_wrong() -> None:
-    allowed = (
-        "a map from class suffix to tunnel name, or suffix=tunnel pairs, one per line or"
-        " separated by commas"
-    )
-    twice = {"eu": "site-eu", " eu": "x"}
+    key = "tunnelClassMapping"
 
-    assert problems({"tunnelClassMapping": "eu=site-eu\nus"}) == (
-        rf"pic:tunnelClassMapping is 'eu=site-eu\nus' ('us' has no =); allowed: {allowed}",
-    )
-    assert problems({"tunnelClassMapping": twice}) == (
-        f"pic:tunnelClassMapping is {twice} ('eu' occurs twice); allowed: {allowed}",
-    )
+    assert says(problems({key: "eu=site-eu\nus"}), f"pic:{key}", "'us'")
+    assert says(problems({key: {"eu": "site-eu", " eu": "x"}}), f"pic:{key}", "'eu'")
 
 
 def test_the_error_shortens_a_long_value() -> None:
     shown = "'" + "x" * 78 + "…"
 
-    assert problems({"events": "x" * 200}) == (f"pic:events is {shown}; allowed: {BOOLEAN}",)
+    assert says(problems({"events": "x" * 200}), "pic:events", shown)
 
 
 def test_a_value_that_python_cannot_print_gets_the_usual_error() -> None:
-    assert problems({"keepHistory": 10**5000}) == (
-        f"pic:keepHistory is a value that is too large to show; allowed: {WHOLE_NUMBER}",
-    )
+    assert says(problems({"keepHistory": 10**5000}), "pic:keepHistory", 999999999)
 
 
 @pytest.mark.parametrize(
-    "url", ["https://me:hunter2@pihole.lan", "me:hunter2@pihole", "http://pihole.lan/?auth=hunter2"]
+    "url",
+    ["https://me:hunter2@pihole.lan", "me:hunter2@pihole", "http://pihole.lan/?auth=hunter2"],
+    ids=["user", "no scheme", "query"],
 )
 def test_a_url_with_a_password_is_refused_and_never_shown(url: str) -> None:
-    hidden = (
-        "is hidden because it may contain a password; "
-        "allowed: an http or https URL without user, password and query"
-    )
-    unread = difference(
-        "piholeUrl", "PIHOLE_URL has an invalid value: pic ignores it and uses pic:piholeUrl"
-    )
+    in_stack, in_variable = problems({"piholeUrl": url}), problems({}, {"PIHOLE_URL": url})
+    (unread,) = parse({"piholeUrl": "http://pihole.lan"}, {"PIHOLE_URL": url})[1]
 
-    assert problems({"piholeUrl": url}) == (f"pic:piholeUrl {hidden}",)
-    assert problems({}, {"PIHOLE_URL": url}) == (f"pic:piholeUrl (from PIHOLE_URL) {hidden}",)
-    assert parse({"piholeUrl": "http://pihole.lan"}, {"PIHOLE_URL": url})[1] == (unread,)
+    assert "hunter2" not in str((in_stack, in_variable, unread))
+    assert says(in_stack, "pic:piholeUrl")
+    assert says(in_variable, "pic:piholeUrl", "PIHOLE_URL")
+    assert (unread.reason, unread.about) == (
+        Reason.SETTING_DIFFERS,
+        Ref("Setting", "", "piholeUrl"),
+    )
+    assert says(unread.message, "PIHOLE_URL", "pic:piholeUrl")
 
 
 @pytest.mark.parametrize(

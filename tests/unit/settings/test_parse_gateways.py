@@ -5,6 +5,7 @@ import pytest
 from pic.cluster.listing import listings
 from pic.core.errors import SettingsError
 from pic.settings.parse import parse
+from tests.support.wording import says
 
 
 @pytest.mark.parametrize(
@@ -18,8 +19,9 @@ from pic.settings.parse import parse
     ],
 )
 def test_a_wrong_entry_is_refused_with_what_is_allowed(entry: object) -> None:
-    with pytest.raises(SettingsError, match="allowed: a list of namespace/name patterns"):
+    with pytest.raises(SettingsError) as raised:
         parse({"gateways": [entry]}, {})
+    assert says(raised.value, "pic:gateways")
 
 
 def test_pic_reads_only_where_the_settings_point() -> None:
@@ -27,11 +29,11 @@ def test_pic_reads_only_where_the_settings_point() -> None:
 
     settings, _ = parse({**values, "targets": "pangolin-api"}, {})
 
-    assert list(map(str, listings(settings))) == [
-        "services in namespace apps",
-        "httproutes in namespace apps",
-        "gateways in namespace edge",
-        "listenersets in namespace apps",
-        "listenersets in namespace edge",
-        "referencegrants in namespace apps",
+    assert [(it.kind.plural, it.namespace) for it in listings(settings)] == [
+        ("services", "apps"),
+        ("httproutes", "apps"),
+        ("gateways", "edge"),
+        ("listenersets", "apps"),
+        ("listenersets", "edge"),
+        ("referencegrants", "apps"),
     ]

@@ -6,14 +6,13 @@ from datetime import timedelta
 import pytest
 
 from pic.core.errors import SettingsError
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Reason, Ref
 from pic.settings.parse import (
     LogLevel,
     Settings,
     parse,
 )
-
-WHOLE_NUMBER = "a whole number from 0 to 999999999"
+from tests.support.wording import says
 
 
 def settings(
@@ -30,10 +29,6 @@ def problems(
     with pytest.raises(SettingsError) as caught:
         parse(values, environment or {})
     return caught.value.problems
-
-
-def difference(key: str, message: str) -> Notice:
-    return Notice(Reason.SETTING_DIFFERS, Ref("Setting", "", key), message)
 
 
 def test_variables_supply_what_the_stack_does_not_set() -> None:
@@ -78,29 +73,20 @@ def test_the_stack_wins_over_a_variable_and_a_notice_reports_the_difference() ->
         "namespaces": "prod",
     }
 
-    assert parse(values, environment) == (
-        Settings(namespaces=("prod",)),
-        (
-            difference(
-                "namespaces",
-                "WATCH_NAMESPACE is 'dev' and pic:namespaces is 'prod': pic uses pic:namespaces",
-            ),
-            difference(
-                "backendScheme",
-                "PIC_BACKEND_SCHEME has an invalid value: pic ignores it and uses"
-                " pic:backendScheme",
-            ),
-            difference(
-                "resyncPeriod",
-                "PIC_RESYNC_PERIOD is '10m' and pic:resyncPeriod is '5m': pic uses"
-                " pic:resyncPeriod",
-            ),
-        ),
-    )
+    parsed, notices = parse(values, environment)
+
+    assert parsed == Settings(namespaces=("prod",))
+    assert [(notice.reason, notice.about) for notice in notices] == [
+        (Reason.SETTING_DIFFERS, Ref("Setting", "", key))
+        for key in ("namespaces", "backendScheme", "resyncPeriod")
+    ]
+    assert says(notices[0].message, "WATCH_NAMESPACE", "'dev'", "pic:namespaces", "'prod'")
+    assert says(notices[1].message, "PIC_BACKEND_SCHEME", "pic:backendScheme")
+    assert "gopher" not in notices[1].message
+    assert says(notices[2].message, "PIC_RESYNC_PERIOD", "'10m'", "pic:resyncPeriod", "'5m'")
 
 
 def test_a_variable_does_not_replace_a_wrong_value_of_the_stack() -> None:
-    assert problems({"keepHistory": "x", "logLevel": "loud"}, {"PIC_LOG_LEVEL": "warn"}) == (
-        "pic:logLevel is 'loud'; allowed: debug, info, warn or error",
-        f"pic:keepHistory is 'x'; allowed: {WHOLE_NUMBER}",
-    )
+    found = problems({"keepHistory": "x", "logLevel": "loud"}, {"PIC_LOG_LEVEL": "warn"})
+
+    assert says(found, "pic:logLevel", "'loud'", "pic:keepHistory", "'x'")

@@ -6,10 +6,17 @@ from pic.cluster import listing
 from pic.settings.parse import ResourceSchema, Settings, TargetName
 from pic.settings.permissions import Permission, watch_permissions
 from pic.targets.registry import permissions_for_up
+from tests.support.wording import says
+
+
+def rule(permission: Permission) -> str:
+    """Return verb, resource, group and namespace in the notation of these tests."""
+    resource = ".".join(filter(None, (permission.resource, permission.group)))
+    return " in ".join(filter(None, (f"{permission.verb} {resource}", permission.namespace)))
 
 
 def shown(settings: Settings) -> list[str]:
-    return [str(permission) for permission in permissions_for_up(settings)]
+    return list(map(rule, permissions_for_up(settings)))
 
 
 def writes(*namespaces: str) -> list[str]:
@@ -69,16 +76,16 @@ def test_ingresses_without_a_class_need_the_permission_to_list_classes() -> None
 
 
 def test_pihole_alone_needs_only_the_ingresses() -> None:
-    assert list(permissions_for_up(Settings(targets=(TargetName.PIHOLE,)))) == [
-        Permission("networking.k8s.io", "ingresses", "list", "to find the hosts to expose"),
-        Permission(
-            *("", "namespaces", "list", "optional, to see which namespaces are being deleted"),
-            optional=True,
-        ),
-        Permission("", "namespaces", "get", "to identify the cluster", name="kube-system"),
-        Permission("networking.k8s.io", "ingresses", "patch", "to record which hosts Pi-hole has"),
-        Permission("", "events", "create", "to create Events on Ingresses"),
+    needed = list(permissions_for_up(Settings(targets=(TargetName.PIHOLE,))))
+
+    assert [(rule(it), it.name, it.optional) for it in needed] == [
+        ("list ingresses.networking.k8s.io", "", False),
+        ("list namespaces", "", True),
+        ("get namespaces", "kube-system", False),
+        ("patch ingresses.networking.k8s.io", "", False),
+        ("create events", "", False),
     ]
+    assert says(f"{it}: {it.why}" for it in needed)
 
 
 def test_without_annotations_pihole_needs_no_permission_to_change_ingresses() -> None:
@@ -105,7 +112,7 @@ def test_the_status_of_ingresses_needs_its_own_permission() -> None:
 def test_a_watcher_watches_what_a_run_lists_and_has_a_lease() -> None:
     settings = Settings(namespaces=("a", "b"), tunnel_namespace="t", ingress_classes=("",))
 
-    assert [str(permission) for permission in watch_permissions(settings, "pic")] == [
+    assert list(map(rule, watch_permissions(settings, "pic"))) == [
         "watch ingresses.networking.k8s.io in a",
         "watch ingresses.networking.k8s.io in b",
         "watch ingressclasses.networking.k8s.io",
@@ -131,3 +138,9 @@ def test_every_listing_has_its_permission() -> None:
     }
 
     assert {(one.kind.plural, one.namespace) for one in listing.listings(settings)} <= allowed
+
+
+def test_a_permission_is_shown_with_its_namespace() -> None:
+    permission = Permission("networking.k8s.io", "ingresses", "list", "", namespace="shop")
+
+    assert says(str(permission), "list", "ingresses.networking.k8s.io", "shop")

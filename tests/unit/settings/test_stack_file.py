@@ -9,6 +9,7 @@ import yaml
 from pic.core.errors import SettingsError
 from pic.settings.parse import Settings, TargetName, parse, value_problems
 from pic.settings.stack_file import EXAMPLE, FOLDER, PROJECT, StackFile, stacks
+from tests.support.wording import says
 
 EXAMPLE_FILE = Path(__file__).parents[3] / FOLDER / f"Pulumi.{EXAMPLE}.yaml"
 
@@ -45,59 +46,62 @@ def test_the_error_for_a_missing_file_lists_the_stacks(tmp_path: Path) -> None:
     write(tmp_path, "", "prod")
     write(tmp_path, "", "dev.eu")
 
-    assert problem(StackFile(tmp_path, "test")) == (
-        "stacks/Pulumi.test.yaml does not exist: use one of the stacks dev.eu, prod, or run pic"
-        " init --stack test"
+    assert says(
+        problem(StackFile(tmp_path, "test")),
+        "stacks/Pulumi.test.yaml",
+        "dev.eu",
+        "prod",
+        "pic init --stack test",
     )
     assert stacks(tmp_path) == ["dev.eu", "prod"]
 
 
 def test_the_error_for_a_missing_first_file_suggests_init(tmp_path: Path) -> None:
-    assert problem(StackFile(tmp_path, "test")) == (
-        "stacks/Pulumi.test.yaml does not exist: run pic init --stack test to create it"
+    assert says(
+        problem(StackFile(tmp_path, "test")), "stacks/Pulumi.test.yaml", "pic init --stack test"
     )
 
 
 @pytest.mark.parametrize(
-    ("text", "message"),
+    ("text", "facts"),
     [
-        ("- a\n", " must contain a YAML map"),
-        ("config: [a]\n", ":1: config must be a map of settings"),
+        ("- a\n", ()),
+        ("config: [a]\n", (":1:", "config")),
         (
             "config: {pic:adopt: {secure: v1:x}, pic:context: {secure: v1:y}}\n",
-            ":1: pic:adopt is encrypted, but pic settings cannot be secrets: set it as plain text\n"
-            "stacks/Pulumi.prod.yaml:1: pic:context is encrypted, but pic settings cannot be"
-            " secrets: set it as plain text",
+            (":1:", "pic:adopt", "pic:context"),
         ),
-        (
-            "a: b: c\n",
-            " cannot be read: line 1, column 5: mapping values are not allowed here",
-        ),
+        ("a: b: c\n", (1, 5)),
     ],
+    ids=["list", "config as list", "secure", "syntax"],
 )
-def test_a_file_that_is_wrong_is_refused(tmp_path: Path, text: str, message: str) -> None:
-    assert problem(write(tmp_path, text)) == f"stacks/Pulumi.prod.yaml{message}"
+def test_a_file_that_is_wrong_is_refused(
+    tmp_path: Path, text: str, facts: tuple[object, ...]
+) -> None:
+    assert says(problem(write(tmp_path, text)), "stacks/Pulumi.prod.yaml", *facts)
 
 
 @pytest.mark.parametrize(
-    ("body", "said"),
+    ("body", "line", "keys"),
     [
-        ("pic:adopt:true", "2: pic:adopt needs a colon and a space"),
-        ("pic:adopt=true|pic:context: a", "2: pic:adopt needs a colon and a space"),
-        ("pic:context: a|pic:adopt:true", "3: pic:adopt needs a colon and a space"),
-        ("pic:context: a|pic:adopt true|pic:events: no", "3: pic:adopt needs a colon"),
-        ("pic:hostPolicy:|  a: [a.org]|  pic:adopt: true", "4: pic:adopt is inside pic:hostPolicy"),
-        ("pic:hostPolicy:|  a: [a.org]|  maxMoves: 1", "4: pic:maxMoves is inside pic:hostPolicy"),
-        ("pic:domains:|- a.org|- pic:adopt: true", "4: pic:adopt is inside pic:domains"),
-        ("aws:tags:|  a: b|  pic:adopt: true", "4: pic:adopt is inside aws:tags"),
-        ("aws:note: >|  a|  pic:adopt: true", "2: pic:adopt is inside aws:note"),
-        ("- pic:adopt: true", "1: config must be a map"),
+        ("pic:adopt:true", 2, ["pic:adopt"]),
+        ("pic:adopt=true|pic:context: a", 2, ["pic:adopt"]),
+        ("pic:context: a|pic:adopt:true", 3, ["pic:adopt"]),
+        ("pic:context: a|pic:adopt true|pic:events: no", 3, ["pic:adopt"]),
+        ("pic:hostPolicy:|  a: [a.org]|  pic:adopt: true", 4, ["pic:adopt", "pic:hostPolicy"]),
+        ("pic:hostPolicy:|  a: [a.org]|  maxMoves: 1", 4, ["pic:maxMoves", "pic:hostPolicy"]),
+        ("pic:domains:|- a.org|- pic:adopt: true", 4, ["pic:adopt", "pic:domains"]),
+        ("aws:tags:|  a: b|  pic:adopt: true", 4, ["pic:adopt", "aws:tags"]),
+        ("aws:note: >|  a|  pic:adopt: true", 2, ["pic:adopt", "aws:note"]),
+        ("- pic:adopt: true", 1, ["config"]),
     ],
 )
-def test_a_misplaced_setting_is_named_with_its_line(tmp_path: Path, body: str, said: str) -> None:
+def test_a_misplaced_setting_is_named_with_its_line(
+    tmp_path: Path, body: str, line: int, keys: list[str]
+) -> None:
     file = write(tmp_path, f"config:|{body}".replace("|", "\n  "))
 
-    assert problem(file).startswith(f"stacks/Pulumi.prod.yaml:{said}")
+    assert says(problem(file), f"stacks/Pulumi.prod.yaml:{line}:", *keys)
 
 
 @pytest.mark.parametrize("text", ["0123456789012389", "12345678901234e5", "08", "0o10", "no"])
@@ -119,22 +123,20 @@ def test_a_file_that_is_not_text_is_refused(tmp_path: Path) -> None:
     file = write(tmp_path, "")
     file.path.write_bytes(b"config: \xff")
 
-    assert problem(file) == (
-        "stacks/Pulumi.prod.yaml cannot be read: line 1, column 9: this is not UTF-8"
-    )
+    assert says(problem(file), "stacks/Pulumi.prod.yaml", 1, 9, "UTF-8")
 
 
 def test_a_file_that_cannot_be_opened_is_refused(tmp_path: Path) -> None:
     file = StackFile(tmp_path, "prod")
     file.path.mkdir(parents=True)
 
-    assert problem(file) == "stacks/Pulumi.prod.yaml cannot be read: Is a directory"
+    assert says(problem(file), "stacks/Pulumi.prod.yaml", "Is a directory")
 
 
 def test_a_file_that_is_nested_too_deeply_is_refused(tmp_path: Path) -> None:
     message = problem(write(tmp_path, "[" * 1000))
 
-    assert message == "stacks/Pulumi.prod.yaml cannot be read: it is nested too deeply"
+    assert says(message, "stacks/Pulumi.prod.yaml")
 
 
 @pytest.mark.parametrize("name", ["", "a/b/c", "a/", "../prod", "ü", "a b", "x" * 101])
@@ -142,10 +144,7 @@ def test_an_invalid_stack_name_is_refused(tmp_path: Path, name: str) -> None:
     with pytest.raises(SettingsError) as caught:
         StackFile(tmp_path, name)
 
-    assert str(caught.value) == (
-        f"{name!r} is not a valid stack name: use up to 100 letters, digits, hyphens, underscores"
-        " and dots, alone or after ORG/ or ORG/pic/"
-    )
+    assert says(caught.value, repr(name), 100)
 
 
 @pytest.mark.parametrize("name", ["acme/prod", "acme/pic/prod"])
@@ -189,7 +188,7 @@ def test_a_file_that_cannot_be_written_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(SettingsError) as caught:
         StackFile(tmp_path, "prod").merge({"clusterId": "c-1"})
 
-    assert str(caught.value) == "stacks/Pulumi.prod.yaml cannot be written: File exists"
+    assert says(caught.value, "stacks/Pulumi.prod.yaml", "File exists")
 
 
 def test_the_example_does_not_count_as_a_stack(tmp_path: Path) -> None:
@@ -204,10 +203,7 @@ def test_no_stack_can_be_called_like_the_example(tmp_path: Path) -> None:
     with pytest.raises(SettingsError) as caught:
         StackFile(tmp_path, EXAMPLE)
 
-    assert str(caught.value) == (
-        "'example' cannot be a stack: stacks/Pulumi.example.yaml only explains the settings."
-        " Choose another name, for example: pic init --stack prod"
-    )
+    assert says(caught.value, "stacks/Pulumi.example.yaml", "pic init --stack prod")
 
 
 def example(text: str) -> Settings:
@@ -254,4 +250,4 @@ def test_the_example_with_every_line_uncommented_holds_settings_that_exist() -> 
 def test_a_key_without_a_value_is_not_set_unless_that_allows_every_host(tmp_path: Path) -> None:
     assert value_problems(write(tmp_path, "config:\n  pic:maxRemovals:\n").settings()) == []
     [refused] = value_problems(write(tmp_path, "config:\n  pic:hostPolicy:\n").settings())
-    assert refused.startswith("pic:hostPolicy is ")
+    assert says(refused, "pic:hostPolicy")

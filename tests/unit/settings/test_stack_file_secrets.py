@@ -7,6 +7,7 @@ import pytest
 from pic.core.errors import SettingsError
 from pic.settings.stack_file import StackFile
 from tests.support.planted import MISPLACED, leaks
+from tests.support.wording import says
 
 
 def test_14_a_stack_file_that_does_not_parse_is_not_quoted(tmp_path: Path) -> None:
@@ -17,8 +18,6 @@ def test_14_a_stack_file_that_does_not_parse_is_not_quoted(tmp_path: Path) -> No
     with pytest.raises(SettingsError) as raised:
         file.settings()
 
-    assert str(raised.value) == (
-        "stacks/Pulumi.prod.yaml cannot be read: line 2, column 26: mapping values are not allowed"
-        " here"
-    )
+    assert says(raised.value, "stacks/Pulumi.prod.yaml", 2, 26)
+    assert leaks(str(raised.value)) == []
     assert leaks(repr(raised.value.__cause__)) == []

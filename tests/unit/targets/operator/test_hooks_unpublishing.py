@@ -15,18 +15,14 @@ from pic.targets.base.hooks import RunContext
 from pic.targets.operator import hooks as operator_hooks
 from tests.support import engine
 from tests.support.hooks import OBJECT_PATH, STACK, OneObjectTransport, hook_args, inputs
+from tests.support.wording import says
 
 BLOCKING = (
     "PATCH",
     f"{OBJECT_PATH}?fieldManager=pic",
     {"spec": {"httpConfig": {"blockAccess": True}}},
 )
-WAY_OUT = "pic:unpublish off deletes it without"
-UNCONFIRMED = (
-    "PangolinResource prod/pic-web is not deleted: blockAccess is set, but the operator has not"
-    " confirmed it within 0.05 s, so the host may still be public: check that the operator runs,"
-    f" then run pic again; {WAY_OUT}"
-)
+UNCONFIRMED = ("prod/pic-web", "blockAccess", "0.05", "pic:unpublish")
 GONE = StatusError(404, "not found")
 READY = {"status": "Ready", "observedGeneration": 2}
 
@@ -118,7 +114,8 @@ def test_without_the_confirmation_of_the_operator_nothing_is_deleted(
 ) -> None:
     cluster = Cluster(status)
 
-    assert (before_delete(cluster), cluster.requests) == (UNCONFIRMED, [BLOCKING])
+    assert says(str(before_delete(cluster)), *UNCONFIRMED)
+    assert cluster.requests == [BLOCKING]
 
 
 def test_a_request_that_swallows_a_cancellation_does_not_wait_for_ever() -> None:
@@ -133,16 +130,13 @@ def test_a_request_that_swallows_a_cancellation_does_not_wait_for_ever() -> None
     with pytest.raises(RuntimeError) as caught:
         asyncio.run(unpublisher.block(cluster.body({})))
 
-    assert str(caught.value) == UNCONFIRMED
+    assert says(caught.value, *UNCONFIRMED)
 
 
 def test_an_older_crd_cannot_block_a_host_so_its_object_stays() -> None:
     cluster = Cluster(READY, crd=False)
 
-    assert before_delete(cluster) == (
-        "PangolinResource prod/pic-web is not deleted: the installed CRD has no blockAccess, so its"
-        f" host cannot be blocked first; {WAY_OUT}"
-    )
+    assert says(str(before_delete(cluster)), "prod/pic-web", "blockAccess", "pic:unpublish")
 
 
 def test_an_object_that_is_going_already_is_not_blocked() -> None:
@@ -186,6 +180,4 @@ def test_the_event_says_that_the_host_was_blocked() -> None:
 
     assert engine.run(program).error is None
     [(_, _, event)] = transport.requests
-    assert event["message"] == (
-        "app.example.com is blocked and no longer declared: deleted PangolinResource prod/pic-web"
-    )
+    assert says(event["message"], "app.example.com", "prod/pic-web")

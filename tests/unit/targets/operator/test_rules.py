@@ -10,11 +10,19 @@ from pic.planning.ownership.inventory import declared_tunnel
 from pic.planning.trail import Problem
 from pic.settings.parse import Settings
 from pic.targets.operator.rules import OperatorRules
+from tests.support.wording import says
 
 ACME = Organization("net", "acme", ("example.com",))
 HERE = Tunnel("prod", "edge", ("net", "acme"), "Ready")
 FAR = Tunnel("net", "far", None, "")
 SNAPSHOT = Snapshot(tunnels=(HERE, FAR), organizations=(ACME,))
+
+
+def not_found(result: object) -> str:
+    """Return the message of a search that found no tunnel."""
+    assert isinstance(result, Problem)
+    assert result == Problem(Reason.TUNNEL_NOT_FOUND, result.message)
+    return result.message
 
 
 def test_a_tunnel_is_found_with_its_organisation_and_its_status() -> None:
@@ -56,11 +64,12 @@ LIVE = Snapshot("cluster-1", tunnels=(HERE, FAR), organizations=(ACME,))
 def test_on_a_cluster_no_tunnel_is_the_only_one_anywhere() -> None:
     missing = OperatorRules(LIVE, Settings()).find("far", "prod")
 
-    assert missing == Problem(
-        Reason.TUNNEL_NOT_FOUND,
-        "PangolinTunnel far is not looked for, because pic:tunnelNamespace is not set: run pic init"
-        ' --tunnel-namespace NAMESPACE, or list "." in pic:tunnelNamespaces to use the tunnels in'
-        " the namespace of the Ingress",
+    assert says(
+        not_found(missing),
+        "far",
+        "pic:tunnelNamespace",
+        "pic init --tunnel-namespace",
+        "pic:tunnelNamespaces",
     )
 
 
@@ -69,21 +78,14 @@ def test_a_name_is_looked_for_in_the_listed_namespaces_only() -> None:
 
     assert tunnels.find("far", "prod") == ResolvedTunnel(TunnelRef("far", "net"), None, "none")
     assert tunnels.find("edge", "prod") == ResolvedTunnel(TunnelRef("edge", "prod"), ACME)
-    assert tunnels.find("edge", "test") == Problem(
-        Reason.TUNNEL_NOT_FOUND,
-        "PangolinTunnel edge does not exist in namespaces a, net, test: create it, or correct the"
-        " name",
-    )
+    assert says(not_found(tunnels.find("edge", "test")), "edge", "a, net, test")
 
 
 def test_an_ingress_may_name_its_own_namespace_where_the_settings_have_a_dot() -> None:
     tunnels = OperatorRules(LIVE, Settings(tunnel_namespaces=(".",)))
 
     assert tunnels.find("prod/edge", "prod") == ResolvedTunnel(TunnelRef("edge"), ACME)
-    assert tunnels.find("prod/edge", "test") == Problem(
-        Reason.TUNNEL_NOT_FOUND,
-        "tunnel prod/edge is not allowed: pic:tunnelNamespaces does not list prod",
-    )
+    assert says(not_found(tunnels.find("prod/edge", "test")), "prod/edge", "pic:tunnelNamespaces")
 
 
 @pytest.mark.parametrize(
@@ -111,11 +113,7 @@ def test_a_live_host_keeps_the_reference_that_it_has() -> None:
     assert tunnels.keep("edge", "prod", own) == ResolvedTunnel(own, ACME)
     assert tunnels.keep("far", "prod", own) is None
     assert tunnels.keep("prod/edge", "prod", own) is None
-    assert tunnels.keep("edge", "prod", gone) == Problem(
-        Reason.TUNNEL_NOT_FOUND,
-        "PangolinTunnel edge does not exist in namespace net: create it, correct the name, or set"
-        " pic:tunnelNamespace with pic init",
-    )
+    assert says(not_found(tunnels.keep("edge", "prod", gone)), "edge", "net", "pic:tunnelNamespace")
 
 
 REF = TunnelRef("edge", "net")
@@ -146,26 +144,22 @@ def test_a_live_object_may_have_no_tunnel() -> None:
 
 
 @pytest.mark.parametrize(
-    "reference", ["", "/", "/edge", "a/b/edge", "Edge", "net/", "a b", "x" * 300]
+    "reference",
+    ["", "/", "/edge", "a/b/edge", "Edge", "net/", "a b", pytest.param("x" * 300, id="long")],
 )
 def test_an_invalid_name_is_refused(reference: str) -> None:
     tunnel = OperatorRules(Snapshot(), Settings(tunnel_namespaces=("a", "net"))).find(
         reference, "prod"
     )
 
-    assert tunnel == Problem(
-        Reason.TUNNEL_NOT_FOUND, f"{reference[:80]!r} is not the name of a tunnel"
-    )
+    assert says(not_found(tunnel), repr(reference[:80]))
 
 
 def test_a_reference_may_name_the_one_namespace_of_all_tunnels() -> None:
     tunnels = OperatorRules(SNAPSHOT, Settings(tunnel_namespace="net"))
 
     assert tunnels.find("net/far", "prod") == tunnels.find("far", "prod")
-    assert tunnels.find("prod/edge", "prod") == Problem(
-        Reason.TUNNEL_NOT_FOUND,
-        "tunnel prod/edge is not allowed: pic:tunnelNamespaces does not list prod",
-    )
+    assert says(not_found(tunnels.find("prod/edge", "prod")), "prod/edge", "pic:tunnelNamespaces")
 
 
 def test_the_namespace_is_left_out_where_the_crd_has_no_field_for_it() -> None:

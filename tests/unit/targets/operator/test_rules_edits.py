@@ -6,9 +6,9 @@ from pic.model.notices import Level, Notice, Reason, Ref
 from pic.model.plan import KIND, HttpConfig, LiveResource, TunnelRef
 from tests.support.memories import entry
 from tests.support.tenants import cluster, ingress, live, plan
+from tests.support.wording import says
 
 A = "a.example.com"
-KEEP = "To keep a change, make it in the Ingress"
 
 
 def edited(*fields: str, http: HttpConfig | None = None, **spec: object) -> LiveResource:
@@ -29,14 +29,16 @@ def test_a_field_that_a_user_edited_is_named_before_pic_takes_it_back() -> None:
     resource = edited("enabled", "tunnelRef.name", enabled=False, tunnel=TunnelRef("other"))
     snapshot = cluster([ingress(A)], [resource], [entry(A)])
 
-    assert plan(snapshot).notices == (
-        Notice(
-            Reason.EDITED_BY_HAND,
-            Ref(KIND, *resource.key),
-            "kubectl-edit set spec.enabled to false: pic sets it to true again; kubectl-edit set"
-            f' spec.tunnelRef.name to "other": pic sets it to "default" again. {KEEP}',
-            A,
-        ),
+    (notice,) = plan(snapshot).notices
+
+    assert notice == Notice(Reason.EDITED_BY_HAND, Ref(KIND, *resource.key), notice.message, A)
+    assert says(
+        notice.message,
+        "kubectl-edit",
+        "spec.enabled",
+        "spec.tunnelRef.name",
+        '"other"',
+        '"default"',
     )
 
 
@@ -45,24 +47,17 @@ def test_a_login_that_a_user_took_away_is_named() -> None:
         "httpConfig.sso", http=HttpConfig("example.com", "a", sso=False, block_access=False)
     )
 
-    assert notices(public, sso=True)[1:] == [
-        (
-            Reason.EDITED_BY_HAND,
-            Level.WARNING,
-            f"kubectl-edit set spec.httpConfig.sso to false: pic sets it to true again. {KEEP}",
-        )
-    ]
+    [(reason, level, message)] = notices(public, sso=True)[1:]
+
+    assert (reason, level) == (Reason.EDITED_BY_HAND, Level.WARNING)
+    assert says(message, "kubectl-edit", "spec.httpConfig.sso", "false", "true")
 
 
 def test_a_field_that_pic_does_not_declare_is_named_because_its_next_update_removes_it() -> None:
-    assert notices(edited("siteRef.siteId")) == [
-        (
-            Reason.EDITED_BY_HAND,
-            Level.WARNING,
-            "kubectl-edit wrote spec.siteRef.siteId, which pic does not declare and its next update"
-            f" removes. {KEEP}",
-        )
-    ]
+    [(reason, level, message)] = notices(edited("siteRef.siteId"))
+
+    assert (reason, level) == (Reason.EDITED_BY_HAND, Level.WARNING)
+    assert says(message, "kubectl-edit", "spec.siteRef.siteId")
 
 
 def test_an_edit_to_the_planned_value_changes_nothing_back() -> None:

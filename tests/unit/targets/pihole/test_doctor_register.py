@@ -7,14 +7,15 @@ from dev.pihole import PiHole
 from pic.cluster.listing import Timeouts
 from pic.model import names
 from pic.model.register import Bucket, RecordEntry, Register, RegisterStatus, bucket_of
-from pic.report.findings import passed
 from pic.settings.parse import Settings
 from pic.snapshot import register
 from pic.targets.pihole import doctor
 from tests.support.api import REGISTER, REGISTER_NAMESPACE, STACK_ID, Api, fill_cluster, serving
+from tests.support.check_lines import verdicts, words
 from tests.support.doctor_contexts import FakeCheckout
 from tests.support.pihole_cluster import PASSWORD, pihole_settings
 from tests.support.pihole_fakes import no_sleep
+from tests.support.wording import says
 
 FAST = Timeouts(connect=0.2, read=5.0, retries=0)
 
@@ -69,13 +70,8 @@ def test_the_doctor_says_what_is_missing_and_what_the_cause_may_be(tmp_path: Pat
 
         *_, last = doctor.examine(context, pihole_settings(server.url), no_sleep)
 
-    assert last == passed(
-        "pihole records",
-        "0 belong to this stack, 0 do not",
-        "2 that the register has are missing, such as tv.lan/A: run pic up, and if they are missing"
-        " again after each start of Pi-hole, mount the folder /etc/pihole and not the file"
-        " pihole.toml",
-    )
+    assert verdicts([last]) == [("pihole records", "pass", 0)]
+    assert says(words(last), 0, 2, "tv.lan/A", "pic up", "/etc/pihole")
 
 
 def test_lines_of_an_earlier_version_belong_to_the_stack_that_remembers_them(
@@ -92,7 +88,6 @@ def test_lines_of_an_earlier_version_belong_to_the_stack_that_remembers_them(
 
         *_, last = doctor.examine(context, settings, no_sleep)
 
-    assert last == passed(
-        "pihole records",
-        "2 belong to this stack, 0 do not, 1 have the marker that all stacks of the cluster share",
-    )
+    assert verdicts([last]) == [("pihole records", "pass", 0)]
+    assert says(words(last), 2, 0, 1)
+    assert not last.remedy

@@ -14,7 +14,8 @@ from pic.targets.pihole.client.answers import (
     refusal,
 )
 from pic.targets.pihole.client.http import Response
-from tests.support.pihole_fakes import Details, details
+from tests.support.pihole_fakes import Details, details, is_error
+from tests.support.wording import says
 
 
 def error(status: int, key: str, message: str, hint: str | None = None) -> Response:
@@ -37,38 +38,10 @@ APP = "The current app session is not allowed to … (webserver.api.app_sudo is 
             (FailureClass.AUTH, None, READ_ONLY),
         ),
         (
-            error(403, "forbidden", "Something else"),
-            (
-                FailureClass.AUTH,
-                None,
-                "writing is forbidden: Pi-hole answered 403 (Something else)",
-            ),
-        ),
-        (
             error(
                 400, "bad_request", "Config items set via environment variables cannot be changed"
             ),
             (FailureClass.INVALID, None, ENVIRONMENT),
-        ),
-        (
-            Response(400, text="Malformed message"),
-            (
-                FailureClass.INVALID,
-                None,
-                "writing failed: Pi-hole answered 400 (Malformed message)",
-            ),
-        ),
-        (
-            Response(404, {"took": 0.1}),
-            (FailureClass.TEMPORARY, None, "writing failed: Pi-hole answered 404"),
-        ),
-        (
-            error(500, "internal_error", "Cannot write", "disk full"),
-            (
-                FailureClass.TEMPORARY,
-                None,
-                "writing failed: Pi-hole answered 500 (Cannot write) (disk full)",
-            ),
         ),
         (
             error(429, "rate_limiting", "Rate-limiting login attempts"),
@@ -88,14 +61,29 @@ def test_each_unsuccessful_answer_has_an_error_with_its_class(
 
 
 @pytest.mark.parametrize(
+    ("answer", "kind", "facts"),
+    [
+        (error(403, "forbidden", "Something else"), FailureClass.AUTH, ["Something else"]),
+        (Response(400, text="Malformed message"), FailureClass.INVALID, ["Malformed message"]),
+        (Response(404, {"took": 0.1}), FailureClass.TEMPORARY, []),
+        (
+            error(500, "internal_error", "Cannot write", "disk full"),
+            FailureClass.TEMPORARY,
+            ["Cannot write", "disk full"],
+        ),
+    ],
+    ids=["403", "400", "404", "500"],
+)
+def test_any_other_answer_is_quoted_with_its_status(
+    answer: Response, kind: FailureClass, facts: list[str]
+) -> None:
+    assert is_error(details(refusal(answer, "writing")), kind, "writing", answer.status, *facts)
+
+
+@pytest.mark.parametrize(
     ("hint", "at", "problem"),
     [
         ('dns.hosts[6]: invalid hostname ("a..b")', 6, 'invalid hostname ("a..b")'),
-        (
-            'dns.hosts[0]: invalid hostname ("#")',
-            0,
-            'invalid hostname ("#"); Pi-hole before v6.0.3 accepts no comments: update it',
-        ),
         ("dns.hosts", None, "dns.hosts"),
         (None, None, ""),
     ],
@@ -106,3 +94,10 @@ def test_a_hint_may_name_the_line_that_is_wrong(
     answer = error(400, "bad_request", "Invalid value", hint)
 
     assert (position(answer), complaint(answer)) == (at, problem)
+
+
+def test_a_refused_comment_points_to_an_old_version() -> None:
+    answer = error(400, "bad_request", "Invalid value", 'dns.hosts[0]: invalid hostname ("#")')
+
+    assert position(answer) == 0
+    assert says(complaint(answer), 'invalid hostname ("#")', "v6.0.3")

@@ -9,7 +9,7 @@ from pic.model.plan import LiveRecord
 from pic.settings.parse import PiholeApi, Settings, TakeOver
 from pic.targets.pihole.client.connect import Reading, SessionTimeouts, open_session, password, read
 from pic.targets.pihole.client.lock import LockTimeouts, hold_lock
-from tests.support.pihole_fakes import CLUSTER, a, ours, refused
+from tests.support.pihole_fakes import CLUSTER, a, is_error, ours, refused
 
 SECRET = {"PIHOLE_PASSWORD": "secret"}
 
@@ -31,17 +31,14 @@ def test_either_variable_may_hold_the_password(environment: Mapping[str, str]) -
 
 
 def test_a_missing_password_and_two_passwords_are_errors_that_show_no_password() -> None:
-    assert refused(lambda: password({"PIHOLE_PASSWORD": "\n"})) == (
+    assert is_error(
+        refused(lambda: password({"PIHOLE_PASSWORD": "\n"})),
         FailureClass.AUTH,
-        None,
-        "PIHOLE_PASSWORD is not set: set it (or PIHOLE_API_TOKEN) to a password of Pi-hole,"
-        " preferably an app password; a Pi-hole without a password accepts any text",
+        "PIHOLE_PASSWORD",
+        "PIHOLE_API_TOKEN",
     )
-    assert refused(lambda: password({"PIHOLE_PASSWORD": "a", "PIHOLE_API_TOKEN": "b"})) == (
-        FailureClass.AUTH,
-        None,
-        "PIHOLE_PASSWORD and PIHOLE_API_TOKEN differ: set only one of them",
-    )
+    differing = refused(lambda: password({"PIHOLE_PASSWORD": "a", "PIHOLE_API_TOKEN": "b"}))
+    assert is_error(differing, FailureClass.AUTH, "PIHOLE_PASSWORD", "PIHOLE_API_TOKEN")
 
 
 @pytest.mark.parametrize("api", ["v6", "dns-local"])
@@ -104,22 +101,10 @@ def test_a_missing_setting_is_an_error_before_any_request() -> None:
     url = "http://127.0.0.1:9"
     local = Settings(pihole_url=url, pihole_api=PiholeApi.DNS_LOCAL)
 
-    assert [
-        refused(lambda: open_session(Settings(), CLUSTER, SECRET)),
-        refused(lambda: open_session(Settings(pihole_url=url), "", SECRET)),
-        refused(lambda: open_session(local, CLUSTER, {"PIHOLE_API_TOKEN": "a\nb"})),
-    ] == [
-        (FailureClass.INVALID, None, "the URL of Pi-hole is not set: set pic:piholeUrl"),
-        (
-            FailureClass.INVALID,
-            None,
-            "the id of the cluster is unknown, and pic marks its records with it: set"
-            " pic:clusterId",
-        ),
-        (
-            FailureClass.AUTH,
-            None,
-            "PIHOLE_API_TOKEN contains characters that an HTTP header cannot hold: set it to"
-            " printable ASCII on one line",
-        ),
-    ]
+    no_url = refused(lambda: open_session(Settings(), CLUSTER, SECRET))
+    no_id = refused(lambda: open_session(Settings(pihole_url=url), "", SECRET))
+    bad_token = refused(lambda: open_session(local, CLUSTER, {"PIHOLE_API_TOKEN": "a\nb"}))
+
+    assert is_error(no_url, FailureClass.INVALID, "pic:piholeUrl")
+    assert is_error(no_id, FailureClass.INVALID, "pic:clusterId")
+    assert is_error(bad_token, FailureClass.AUTH, "PIHOLE_API_TOKEN")

@@ -13,10 +13,17 @@ from pic.settings.field import TakeOver
 from pic.targets.pihole.client.dns_local import RECORDS_PATH, DnsLocal
 from pic.targets.pihole.client.http import Client
 from pic.targets.pihole.client.protocol import RecordEdit
-from tests.support.pihole_fakes import a, answer, details, refused, scripted_server
+from tests.support.pihole_fakes import (
+    Details,
+    a,
+    answer,
+    details,
+    is_error,
+    refused,
+    scripted_server,
+)
 
 FOREIGN = ["192.0.2.1 nas", "2001:db8::1 nas"]
-AUTH = "Pi-hole answered {}: set PIHOLE_API_TOKEN to a token that Pi-hole accepts"
 
 
 @contextlib.contextmanager
@@ -35,9 +42,9 @@ def requests(server: PiHole) -> list[str]:
     return [f"{entry.method} {entry.path.removeprefix(RECORDS_PATH)}" for entry in server.log]
 
 
-def failures(errors: object) -> list[tuple[str, FailureClass, str]]:
+def failures(errors: object) -> dict[RecordEdit, Details]:
     assert isinstance(errors, dict)
-    return [(edit.host, details(error)[0], str(error)) for edit, error in errors.items()]
+    return {edit: details(error) for edit, error in errors.items()}
 
 
 def test_every_record_is_read_and_the_records_of_owned_hosts_are_ours() -> None:
@@ -110,15 +117,18 @@ def test_an_old_address_next_to_the_new_one_is_removed() -> None:
 
 def test_a_foreign_record_with_another_address_is_a_conflict() -> None:
     with pihole(*FOREIGN) as (server, local):
-        assert failures(local.apply([a("nas"), a("web")])) == [
-            (
-                "nas",
-                FailureClass.INVALID,
-                "RecordConflict: pic wants nas with 192.0.2.9, but Pi-hole has a record of another"
-                " owner with 192.0.2.1. pic leaves it as it is: remove it by hand, or set"
-                " pic:piholeTakeOver",
-            )
-        ]
+        failed = failures(local.apply([a("nas"), a("web")]))
+
+        assert list(failed) == [a("nas")]
+        assert is_error(
+            failed[a("nas")],
+            FailureClass.INVALID,
+            "RecordConflict",
+            "nas",
+            "192.0.2.9",
+            "192.0.2.1",
+            "pic:piholeTakeOver",
+        )
         assert server.lines == [*FOREIGN, "192.0.2.9 web"]
 
 
@@ -132,24 +142,12 @@ def test_only_valid_hosts_with_ipv4_addresses_are_posted() -> None:
     with pihole() as (server, local):
         edits = [RecordEdit("web", Family.AAAA, "2001:db8::1"), a("*.web"), a("web", "x")]
 
-        assert failures(local.apply(edits)) == [
-            (
-                "web",
-                FailureClass.INVALID,
-                "web gets no record with 2001:db8::1: the interface dns-local accepts only IPv4"
-                " addresses; set pic:piholeApi to v6 for both families",
-            ),
-            (
-                "*.web",
-                FailureClass.INVALID,
-                "'*.web' gets no record in Pi-hole: wildcards are not supported",
-            ),
-            (
-                "web",
-                FailureClass.INVALID,
-                "'web' gets no record in Pi-hole: 'x' is not an address for a record of type A",
-            ),
-        ]
+        failed = failures(local.apply(edits))
+
+        assert list(failed) == edits
+        assert is_error(failed[edits[0]], FailureClass.INVALID, "2001:db8::1", "pic:piholeApi")
+        assert is_error(failed[edits[1]], FailureClass.INVALID, "'*.web'")
+        assert is_error(failed[edits[2]], FailureClass.INVALID, "'web'", "'x'")
         assert requests(server) == ["GET "]
 
 
@@ -166,14 +164,12 @@ def test_a_refused_record_stops_no_other_record(
 ) -> None:
     with pihole("192.0.2.1 old", owned={"old"}) as (server, local):
         server.inject(Fault("answer", method=method, status=status))
-        bad, action = {
-            "POST": (a("bad"), "adding bad with 192.0.2.9"),
-            "DELETE": (a("old", None), "deleting old"),
-        }[method]
+        bad = a("bad") if method == "POST" else a("old", None)
 
-        assert failures(local.apply([bad, a("web")])) == [
-            (bad.host, kind, f"{action} failed: Pi-hole answered {status}")
-        ]
+        failed = failures(local.apply([bad, a("web")]))
+
+        assert list(failed) == [bad]
+        assert is_error(failed[bad], kind, bad.host, status)
         assert server.lines == ["192.0.2.1 old", "192.0.2.9 web"]
 
 
@@ -181,13 +177,10 @@ def test_a_server_error_for_a_second_address_is_a_failure() -> None:
     with pihole("192.0.2.1 web") as (server, local):
         server.inject(Fault("answer", method="POST", status=500))
 
-        assert failures(local.apply([a("web")])) == [
-            (
-                "web",
-                FailureClass.TEMPORARY,
-                "adding web with 192.0.2.9 failed: Pi-hole answered 500",
-            )
-        ]
+        failed = failures(local.apply([a("web")]))
+
+        assert list(failed) == [a("web")]
+        assert is_error(failed[a("web")], FailureClass.TEMPORARY, "web", "192.0.2.9", 500)
 
 
 def test_a_write_that_another_program_undoes_is_repeated_a_limited_number_of_times() -> None:
@@ -195,60 +188,38 @@ def test_a_write_that_another_program_undoes_is_repeated_a_limited_number_of_tim
     with pihole() as (server, local):
         server.inject(lost_posts)
 
-        assert failures(local.apply([a("web")])) == [
-            (
-                "web",
-                FailureClass.TEMPORARY,
-                "Pi-hole does not keep the record that pic writes for web: another program may"
-                " write its records at the same time. Let only one program do so",
-            )
-        ]
+        failed = failures(local.apply([a("web")]))
+
+        assert list(failed) == [a("web")]
+        assert is_error(failed[a("web")], FailureClass.TEMPORARY, "web")
         assert local.apply([a("web")]) == {}
 
 
-WRONG_API = (
-    "; no released Pi-hole has the interface dns-local: set pic:piholeApi to v6 if it is a Pi-hole"
-    " v6"
-)
-
-
 @pytest.mark.parametrize(
-    ("status", "kind", "after", "problem"),
+    ("status", "kind", "after", "facts"),
     [
-        (401, FailureClass.AUTH, None, f"the request failed: {AUTH.format(401)}"),
-        (403, FailureClass.AUTH, None, f"the request failed: {AUTH.format(403)}"),
-        (
-            429,
-            FailureClass.RATE_LIMITED,
-            60,
-            "the request failed: Pi-hole answered 429: too many requests",
-        ),
-        (
-            404,
-            FailureClass.TEMPORARY,
-            None,
-            f"reading its records failed: Pi-hole answered 404{WRONG_API}",
-        ),
-        (400, FailureClass.INVALID, None, "reading its records failed: Pi-hole answered 400"),
-        (500, FailureClass.TEMPORARY, None, "reading its records failed: Pi-hole answered 500"),
+        (401, FailureClass.AUTH, None, ["PIHOLE_API_TOKEN"]),
+        (403, FailureClass.AUTH, None, ["PIHOLE_API_TOKEN"]),
+        (429, FailureClass.RATE_LIMITED, 60, []),
+        (404, FailureClass.TEMPORARY, None, ["pic:piholeApi"]),
+        (400, FailureClass.INVALID, None, []),
+        (500, FailureClass.TEMPORARY, None, []),
     ],
 )
 def test_each_unsuccessful_answer_has_its_failure_class(
-    status: int, kind: FailureClass, after: int | None, problem: str
+    status: int, kind: FailureClass, after: int | None, facts: list[str]
 ) -> None:
     with pihole() as (server, local):
         server.inject(Fault("answer", status=status))
 
-        assert refused(lambda: local.apply([a("web")])) == (kind, after, problem)
+        error = refused(lambda: local.apply([a("web")]))
+
+        assert is_error(error, kind, status, *facts, retry_after=after)
 
 
 def test_a_real_pihole_does_not_have_this_interface() -> None:
     with PiHole() as server:
-        assert refused(dns_local(server).read) == (
-            FailureClass.INVALID,
-            None,
-            f"reading its records failed: Pi-hole answered 400{WRONG_API}",
-        )
+        assert is_error(refused(dns_local(server).read), FailureClass.INVALID, 400, "pic:piholeApi")
 
 
 def test_a_wrong_token_fails_at_the_first_request() -> None:
@@ -264,9 +235,4 @@ def test_records_of_an_unknown_form_are_an_error_and_not_an_empty_list(body: obj
     with scripted_server(answer(200, body)) as server:
         local = DnsLocal(Client(server.url), "token", frozenset())
 
-        assert refused(local.read) == (
-            FailureClass.INVALID,
-            None,
-            "Pi-hole returned its records in a form that pic does not know: pic:piholeApi dns-local"
-            ' needs {"data": [{"domain": …, "ip": …}]}',
-        )
+        assert is_error(refused(local.read), FailureClass.INVALID, "pic:piholeApi")

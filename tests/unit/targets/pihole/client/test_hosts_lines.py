@@ -13,6 +13,7 @@ from pic.targets.pihole.client.hosts_lines import (
     rules_for,
 )
 from pic.targets.pihole.client.protocol import RecordEdit
+from tests.support.wording import says
 
 RULES = rules_for("c1", "")
 MARKER = RULES.marker
@@ -126,16 +127,15 @@ def test_a_foreign_record_with_the_same_address_needs_no_change() -> None:
 
 def test_a_foreign_record_with_another_address_is_a_conflict() -> None:
     lines = ("192.0.2.2 web", "192.0.2.1 WEB")
-    conflict = (
-        "RecordConflict: pic wants web with 192.0.2.9, but Pi-hole has a record of another owner"
-        " with 192.0.2.1, 192.0.2.2. pic leaves it as it is: remove it by hand, or set"
-        " pic:piholeTakeOver"
-    )
 
     merged = merge(lines, [a("web"), a("new")], RULES)
 
     assert merged.lines == (*lines, ours("192.0.2.9", "new"))
-    assert refusals(merged) == [("web", conflict)]
+    [(host, message)] = refusals(merged)
+    assert host == "web"
+    assert says(
+        message, "RecordConflict", "192.0.2.9", "192.0.2.1, 192.0.2.2", "pic:piholeTakeOver"
+    )
 
 
 def test_a_foreign_line_with_one_name_is_taken_over_if_allowed() -> None:
@@ -153,10 +153,7 @@ def test_a_line_with_other_names_is_never_taken_over() -> None:
     merged = merge(lines, [a("web")], TAKE_OVER)
 
     assert merged.lines == lines
-    assert refusals(merged)[0][1].endswith(
-        "with 192.0.2.1, 192.0.2.2. pic leaves it as it is: pic:piholeTakeOver does not cover it,"
-        " or its line has other names too: change it by hand"
-    )
+    assert says(refusals(merged)[0][1], "192.0.2.1, 192.0.2.2", "pic:piholeTakeOver")
 
 
 def test_pic_changes_our_line_even_next_to_a_foreign_line() -> None:
@@ -167,36 +164,22 @@ def test_pic_changes_our_line_even_next_to_a_foreign_line() -> None:
 
 
 @pytest.mark.parametrize(
-    ("edit", "problem"),
+    ("edit", "facts"),
     [
-        (
-            a("web", "x"),
-            "'web' gets no record in Pi-hole: 'x' is not an address for a record of type A",
-        ),
-        (
-            a("web", "::1"),
-            "'web' gets no record in Pi-hole: '::1' is not an address for a record of type A",
-        ),
-        (
-            aaaa("web", "fe80::1%eth0"),
-            "'web' gets no record in Pi-hole: 'fe80::1%eth0' is not an address for a record of type"
-            " AAAA",
-        ),
-        (
-            a("*.web"),
-            "'*.web' gets no record in Pi-hole: wildcards are not supported",
-        ),
-        (
-            a("web\n192.0.2.66 bank"),
-            "'web\\n192.0.2.66 bank' gets no record in Pi-hole: it contains '\\u000a' (U+000A),"
-            " which host names do not allow",
-        ),
+        (a("web", "x"), ["'x'"]),
+        (a("web", "::1"), ["'::1'"]),
+        (aaaa("web", "fe80::1%eth0"), ["'fe80::1%eth0'", "AAAA"]),
+        (a("*.web"), []),
+        (a("web\n192.0.2.66 bank"), ["U+000A"]),
     ],
+    ids=["no address", "family", "zone", "wildcard", "line break"],
 )
-def test_an_invalid_host_or_address_is_never_written(edit: RecordEdit, problem: str) -> None:
+def test_an_invalid_host_or_address_is_never_written(edit: RecordEdit, facts: list[str]) -> None:
     merged = merge(["192.0.2.1 nas"], [edit], RULES)
 
-    assert (merged.lines, refusals(merged)) == (("192.0.2.1 nas",), [(edit.host, problem)])
+    [(host, message)] = refusals(merged)
+    assert (merged.lines, host) == (("192.0.2.1 nas",), edit.host)
+    assert says(message, repr(edit.host), *facts)
 
 
 def test_a_foreign_line_that_was_sent_and_is_missing_is_lost() -> None:

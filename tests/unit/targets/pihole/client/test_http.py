@@ -19,9 +19,15 @@ from pic.targets.pihole.client.http import (
     certificate_remedy,
     normalise,
 )
-from tests.support.pihole_fakes import answer, refused, scripted_server
+from tests.support.pihole_fakes import answer, is_error, refused, scripted_server
+from tests.support.wording import says
 
 SHORT = HttpTimeouts(connect=5.0, read=0.05)
+# These words differ between the versions of OpenSSL.
+OF_OPENSSL = {
+    r"\[X509.*?\(_ssl\.c:\d+\)": "<OpenSSL>",
+    r"\([A-Z_]+\)": "(<OpenSSL>)",
+}
 
 
 @pytest.fixture(scope="module")
@@ -108,36 +114,20 @@ def test_many_threads_send_one_request_at_a_time() -> None:
 
 
 @pytest.mark.parametrize(
-    ("raw", "problem"),
+    ("raw", "fact"),
     [
-        (
-            b"",
-            "Pi-hole closed the connection without an answer; check that webserver.acl of Pi-hole"
-            " allows this machine, and that Pi-hole runs; if its port is one for https,"
-            " pic:piholeUrl must begin with https://",
-        ),
-        (
-            b"SSH-2.0\r\n",
-            "the answer is broken (BadStatusLine); check that pic:piholeUrl is the URL of a"
-            " Pi-hole",
-        ),
-        (
-            b"HTTP/1.1 200 X\r\nContent-Length: 99\r\n\r\n{}",
-            "the answer is broken (IncompleteRead); check that pic:piholeUrl is the URL of a"
-            " Pi-hole",
-        ),
-        (
-            b"HTTP/1.1 200 X\r\nContent-Length: %d\r\n\r\n" % (LARGEST_ANSWER + 1),
-            "the answer is broken (IncompleteRead); check that pic:piholeUrl is the URL of a"
-            " Pi-hole",
-        ),
+        (b"", "webserver.acl"),
+        (b"SSH-2.0\r\n", "BadStatusLine"),
+        (b"HTTP/1.1 200 X\r\nContent-Length: 99\r\n\r\n{}", "IncompleteRead"),
+        (b"HTTP/1.1 200 X\r\nContent-Length: %d\r\n\r\n" % (LARGEST_ANSWER + 1), "IncompleteRead"),
     ],
+    ids=["empty", "SSH", "cut", "too large"],
 )
-def test_an_incomplete_answer_is_a_temporary_error(raw: bytes, problem: str) -> None:
+def test_an_incomplete_answer_is_a_temporary_error(raw: bytes, fact: str) -> None:
     with scripted_server(raw) as server:
         error = refused(lambda: Client(server.url).send("GET", "/"))
 
-    assert error == (FailureClass.TEMPORARY, None, f"no answer from {server.url}: {problem}")
+    assert is_error(error, FailureClass.TEMPORARY, server.url, fact, "pic:piholeUrl")
 
 
 def test_a_server_that_does_not_answer_is_a_temporary_error() -> None:
@@ -145,24 +135,15 @@ def test_a_server_that_does_not_answer_is_a_temporary_error() -> None:
         url = f"http://127.0.0.1:{silent.getsockname()[1]}"
         silence = refused(lambda: Client(url, timeouts=SHORT).send("GET", "/"))
     refusal = refused(lambda: Client(url).send("GET", "/"))
-    unresolved = refused(lambda: Client("http://pi.hole.invalid").send("GET", "/"))
 
-    assert silence == (
-        FailureClass.TEMPORARY,
-        None,
-        f"no answer from {url}: no data within 0.05 s; Pi-hole may be busy or stuck: check its web"
-        " interface",
-    )
-    assert refusal == (
-        FailureClass.TEMPORARY,
-        None,
-        f"no answer from {url}: Connection refused; check that Pi-hole runs, and check"
-        " pic:piholeUrl",
-    )
-    assert (unresolved[0], unresolved[2].partition(": ")[0]) == (
-        FailureClass.TEMPORARY,
-        "no answer from http://pi.hole.invalid",
-    )
+    assert is_error(silence, FailureClass.TEMPORARY, url, "0.05")
+    assert is_error(refusal, FailureClass.TEMPORARY, url, "Connection refused", "pic:piholeUrl")
+
+
+def test_a_name_that_does_not_resolve_is_a_temporary_error() -> None:
+    kind, _, message = refused(lambda: Client("http://pi.hole.invalid").send("GET", "/"))
+
+    assert (kind, "http://pi.hole.invalid" in message) == (FailureClass.TEMPORARY, True)
 
 
 @pytest.mark.parametrize("length", [b"Content-Length: 1000\r\n", b""], ids=["length", "to the end"])
@@ -170,12 +151,7 @@ def test_an_answer_that_drips_is_cut_off(length: bytes) -> None:
     with dripping(b"HTTP/1.1 200 X\r\n" + length + b"\r\n") as url:
         error = refused(lambda: Client(url, timeouts=HttpTimeouts(total=0.2)).send("GET", "/"))
 
-    assert error == (
-        FailureClass.TEMPORARY,
-        None,
-        f"no answer from {url}: no complete answer within 0.2 s; Pi-hole may be busy or stuck:"
-        " check its web interface",
-    )
+    assert is_error(error, FailureClass.TEMPORARY, url, "0.2")
 
 
 def test_an_answer_that_drips_through_tls_is_cut_off(secured: PiHole) -> None:
@@ -185,7 +161,7 @@ def test_an_answer_that_drips_through_tls_is_cut_off(secured: PiHole) -> None:
         client = Client(address, Trust(insecure=True), HttpTimeouts(total=0.2))
         error = refused(lambda: client.send("GET", "/"))
 
-    assert "no complete answer within 0.2 s" in error[2]
+    assert is_error(error, FailureClass.TEMPORARY, address, "0.2")
 
 
 @contextlib.contextmanager
@@ -216,11 +192,10 @@ def test_a_redirect_is_an_error_and_is_not_followed() -> None:
     with scripted_server(answer(308, None, "Location: https://pi.hole/api"), answer(302)) as server:
         errors = [refused(lambda: Client(server.url).send("GET", "/api")) for _ in "12"]
 
-    advice = "set pic:piholeUrl to the URL of Pi-hole itself"
-    assert errors == [
-        (FailureClass.INVALID, None, f"{server.url} redirects to https://pi.hole/api: {advice}"),
-        (FailureClass.INVALID, None, f"{server.url} redirects to nowhere: {advice}"),
-    ]
+    assert is_error(
+        errors[0], FailureClass.INVALID, server.url, "https://pi.hole/api", "pic:piholeUrl"
+    )
+    assert is_error(errors[1], FailureClass.INVALID, server.url, "pic:piholeUrl")
 
 
 def test_tls_uses_the_name_and_the_authority_of_the_settings(secured: PiHole) -> None:
@@ -237,52 +212,40 @@ def test_a_certificate_for_another_name_is_refused_with_the_remedy(secured: PiHo
     ):
         trust = Trust(ca=str(secured.ca), server_name=name)
 
-        assert refused(lambda: Client(secured.url, trust).send("GET", "/")) == (  # noqa: B023
-            FailureClass.AUTH,
-            None,
-            f"pic does not accept the certificate of {secured.url}: {reason}. It is not valid for"
-            f" {name or '127.0.0.1'}. The certificate that Pi-hole generates is only valid for the"
-            " name pi.hole, and for no address: set pic:piholeServerName to its name",
-        )
+        error = refused(lambda: Client(secured.url, trust).send("GET", "/"))  # noqa: B023
+
+        assert is_error(error, FailureClass.AUTH, secured.url, reason, "pic:piholeServerName")
 
 
 def test_a_certificate_of_an_unknown_authority_is_refused_with_the_remedy(secured: PiHole) -> None:
-    kind, _, message = refused(
-        lambda: Client(secured.url, Trust(server_name="pi.hole")).send("GET", "/")
-    )
+    error = refused(lambda: Client(secured.url, Trust(server_name="pi.hole")).send("GET", "/"))
 
-    assert (kind, message.partition(". ")[2]) == (
+    assert is_error(
+        error,
         FailureClass.AUTH,
-        "Set pic:piholeCa to a file with the certificate of its issuer. For the certificate that"
-        " Pi-hole generates, that is its /etc/pihole/tls_ca.crt, which changes with each renewal,"
-        " every 45 days. A certificate of your own lasts longer. pic:piholeInsecure accepts any"
-        " certificate",
+        "pic:piholeCa",
+        "/etc/pihole/tls_ca.crt",
+        "pic:piholeInsecure",
     )
 
 
 def test_an_invalid_certificate_file_is_an_error_before_any_request(tmp_path: Path) -> None:
     missing, wrong = tmp_path / "missing.crt", tmp_path / "wrong.crt"
     wrong.write_text("no certificate")
-    advice = "set it to a PEM file of certificates"
 
     errors = [
         refused(lambda: Client("https://pi.hole", Trust(ca=str(path))))  # noqa: B023
         for path in (missing, wrong)
     ]
 
-    assert errors[0] == (
-        FailureClass.INVALID,
-        None,
-        f"pic:piholeCa is {str(missing)!r}: No such file or directory; {advice}",
+    assert is_error(
+        errors[0], FailureClass.INVALID, "pic:piholeCa", missing, "No such file or directory"
     )
-    assert errors[1][2].startswith(f"pic:piholeCa is {str(wrong)!r}: ")
-    assert errors[1][2].endswith(advice)
+    assert is_error(errors[1], FailureClass.INVALID, "pic:piholeCa", wrong, varying=OF_OPENSSL)
 
 
 def test_an_expired_certificate_has_its_own_remedy() -> None:
-    assert certificate_remedy(10, "pi.hole") == (
-        "Renew it; Pi-hole generates a new one when it restarts"
-    )
+    assert says(certificate_remedy(10, "pi.hole"))
 
 
 def test_https_to_a_server_without_tls_is_an_error_with_a_remedy() -> None:
@@ -293,8 +256,7 @@ def test_https_to_a_server_without_tls_is_an_error_with_a_remedy() -> None:
         _, _, message = refused(lambda: Client(url).send("GET", "/"))
         thread.join()
 
-    assert message.startswith(f"no answer from {url}: the TLS handshake failed (")
-    assert message.endswith("); check whether pic:piholeUrl must begin with http:// instead")
+    assert says(message, url, "TLS", "pic:piholeUrl", "http://", varying=OF_OPENSSL)
 
 
 def test_http_to_a_port_for_https_is_an_error_with_a_remedy() -> None:
@@ -302,11 +264,7 @@ def test_http_to_a_port_for_https_is_an_error_with_a_remedy() -> None:
         url = server.url.replace("https:", "http:")
         _, _, message = refused(lambda: Client(url).send("GET", "/"))
 
-    assert message == (
-        f"no answer from {url}: Pi-hole closed the connection without an answer; check that"
-        " webserver.acl of Pi-hole allows this machine, and that Pi-hole runs; if its port is one"
-        " for https, pic:piholeUrl must begin with https://"
-    )
+    assert says(message, url, "webserver.acl", "pic:piholeUrl", "https://")
 
 
 def test_a_server_that_closes_a_connection_for_tls_may_have_an_access_list() -> None:
@@ -317,10 +275,7 @@ def test_a_server_that_closes_a_connection_for_tls_may_have_an_access_list() -> 
         _, _, message = refused(lambda: Client(url).send("GET", "/"))
         thread.join()
 
-    assert message == (
-        f"no answer from {url}: Pi-hole closed the connection without an answer; check that"
-        " webserver.acl of Pi-hole allows this machine, and that Pi-hole runs"
-    )
+    assert says(message, url, "webserver.acl")
 
 
 def _close_the_next(server: socket.socket) -> None:

@@ -12,6 +12,7 @@ from pic.targets.pihole.client.lines import (
     problem,
     shared_lines,
 )
+from tests.support.wording import says
 
 MARKER = "k8s:c1"
 
@@ -103,25 +104,36 @@ def test_a_compact_list_keeps_every_foreign_line_and_every_name_of_ours() -> Non
 
 
 @pytest.mark.parametrize(
-    ("text", "expected"),
+    "text",
     [
-        ("192.0.2.1 nas www.lan # mine", ""),
-        ("\t2001:db8::1  foo_bar.lan", ""),
-        (f"192.0.2.1 {'x' * 100}", ""),
-        ("192.0.2.1 nas.", ""),
-        ("", "'' is no IP address"),
-        ("# only", "'#' is no IP address"),
-        ("01.02.03.04 nas", "'01.02.03.04' is no IP address"),
-        ("fe80::1%eth0 nas", "'fe80::1%eth0' is no IP address"),
-        ("192.0.2.1", "it has no host name"),
-        ("192.0.2.1 #nas", "it has no host name"),
-        ("192.0.2.1 nas *.lan", "'*.lan' is no host name"),
-        ("192.0.2.1 a..b", "'a..b' is no host name"),
-        (f"192.0.2.1 {'x' * 64}.lan", f"'{'x' * 64}.lan' is no host name"),
-        (f"192.0.2.1 {'x' * 256}", f"'{'x' * 256}' is no host name"),
+        "192.0.2.1 nas www.lan # mine",
+        "\t2001:db8::1  foo_bar.lan",
+        pytest.param(f"192.0.2.1 {'x' * 100}", id="long name"),
+        "192.0.2.1 nas.",
     ],
 )
-def test_a_line_that_pihole_refuses_has_a_problem(text: str, expected: str) -> None:
-    assert problem(text) == expected
+def test_a_line_that_pihole_accepts_has_no_problem(text: str) -> None:
+    assert problem(text) == ""
+    assert not hosts.complaint([text])
+
+
+@pytest.mark.parametrize(
+    ("text", "wrong"),
+    [
+        ("", [""]),
+        ("# only", ["#"]),
+        ("01.02.03.04 nas", ["01.02.03.04"]),
+        ("fe80::1%eth0 nas", ["fe80::1%eth0"]),
+        ("192.0.2.1", []),
+        ("192.0.2.1 #nas", []),
+        ("192.0.2.1 nas *.lan", ["*.lan"]),
+        ("192.0.2.1 a..b", ["a..b"]),
+        pytest.param(f"192.0.2.1 {'x' * 64}.lan", [f"{'x' * 64}.lan"], id="long label"),
+        pytest.param(f"192.0.2.1 {'x' * 256}", ["x" * 256], id="long name"),
+    ],
+)
+def test_a_line_that_pihole_refuses_has_a_problem(text: str, wrong: list[str]) -> None:
+    assert problem(text)
+    assert says(problem(text), *map(repr, wrong))
     # The server of the tests refuses what the real one was measured to refuse.
-    assert bool(hosts.complaint([text])) is bool(expected)
+    assert hosts.complaint([text])

@@ -1,6 +1,6 @@
 """Tests which requests carry changes of lines to Pi-hole."""
 
-from pic.core.errors import FailureClass, PiholeError
+from pic.core.errors import FailureClass
 from pic.model.plan import Family
 from pic.targets.pihole.client.hosts_lines import Change, merge, rules_for
 from pic.targets.pihole.client.lines import compact, shared_line
@@ -14,6 +14,7 @@ from pic.targets.pihole.client.requests import (
     list_size,
     next_write,
 )
+from tests.support.pihole_fakes import details, is_error
 
 RULES = rules_for("c1", "")
 MARKER = RULES.marker
@@ -116,16 +117,9 @@ def test_a_change_that_no_request_can_express_is_refused() -> None:
 
     assert isinstance(edits, EditLines)
     assert (edits.puts, list(edits.refusals)) == ((Put(line("a"), (other,)),), [edit("web")])
-    assert _details(edits.refusals[edit("web")]) == (
-        FailureClass.INVALID,
-        "web: the API of Pi-hole cannot delete the line '192.0.2.1 web # see http://wiki' because"
-        " it contains a slash, and the list is too long for one request: delete the line in"
-        " pihole.toml, since the web interface cannot either",
+    assert is_error(
+        details(edits.refusals[edit("web")]), FailureClass.INVALID, SLASHED, "pihole.toml"
     )
-
-
-def _details(error: PiholeError) -> tuple[FailureClass, str]:
-    return error.kind, str(error)
 
 
 def test_a_list_that_grows_one_by_one_leaves_room_for_the_other_settings() -> None:

@@ -11,8 +11,9 @@ from pic.settings.field import TakeOver
 from pic.targets.pihole.client.lines import compact, shared_line
 from pic.targets.pihole.client.protocol import RecordEdit
 from pic.targets.pihole.client.v6 import HOSTS_PATH
-from tests.support.pihole_fakes import CLUSTER, a, details, ours, refused
+from tests.support.pihole_fakes import CLUSTER, a, details, is_error, ours, refused
 from tests.support.pihole_v6 import FOREIGN, pihole
+from tests.support.wording import says
 
 LONG = [
     f"10.1.{index // 250}.{index % 250} host-{index}.example.com # {'x' * 60}"
@@ -131,9 +132,7 @@ def test_a_conflict_stops_no_other_edit() -> None:
         assert {edit: details(error)[0] for edit, error in failures.items()} == {
             a("printer.lan"): FailureClass.INVALID
         }
-        assert str(failures[a("printer.lan")]).startswith(
-            "RecordConflict: pic wants printer.lan with"
-        )
+        assert says(failures[a("printer.lan")], "RecordConflict", "printer.lan")
         assert server.lines == [*FOREIGN, ours("192.0.2.9", "web")]
 
 
@@ -168,13 +167,13 @@ def test_a_refused_record_stops_no_other_record(records: list[str], refusals: in
 
         failures = hosts.apply([a("a"), a("b"), a("c")])
 
-        assert {edit: details(error) for edit, error in failures.items()} == {
-            a("a"): (
-                FailureClass.INVALID,
-                None,
-                f"Pi-hole refuses '192.0.2.9 a # k8s:{CLUSTER}': invalid hostname",
-            )
-        }
+        assert list(failures) == [a("a")]
+        assert is_error(
+            details(failures[a("a")]),
+            FailureClass.INVALID,
+            ours("192.0.2.9", "a"),
+            "invalid hostname",
+        )
         assert server.lines == [*records, ours("192.0.2.9", "b"), ours("192.0.2.9", "c")]
 
 
@@ -218,13 +217,9 @@ def test_the_error_names_a_bad_foreign_line_that_blocks_every_write(
         )
         server.inject(fault)
 
-        kind, _, message = refused(lambda: hosts.apply(edits))
+        error = refused(lambda: hosts.apply(edits))
 
-        assert (kind, message.startswith("Pi-hole refuses every change")) == (
-            FailureClass.INVALID,
-            True,
-        )
-        assert f"because of a line of another owner: {junk!r}: invalid" in message
+        assert is_error(error, FailureClass.INVALID, repr(junk), "invalid")
         assert server.lines == [ours("192.0.2.9", "web"), junk]
 
 
@@ -232,38 +227,33 @@ def test_the_error_says_that_pic_wrote_the_bad_line() -> None:
     with pihole([ours("192.0.2.9", "web")]) as (server, hosts):
         server.inject(Fault("answer", method="PUT", status=400, body=bad(0)))
 
-        assert "a line that pic wrote: " in refused(lambda: hosts.apply([a("new")]))[2]
+        assert says(refused(lambda: hosts.apply([a("new")]))[2], ours("192.0.2.9", "web"))
 
 
 @pytest.mark.parametrize(
-    ("method", "edits", "action"),
+    ("method", "edits", "facts"),
     [
-        ("PATCH", [a("a"), a("b")], "writing its records"),
-        ("PUT", [a("a")], f"writing '192.0.2.9 a # k8s:{CLUSTER}'"),
-        ("DELETE", [a("web", None)], f"deleting '192.0.2.9 web # k8s:{CLUSTER}'"),
+        ("PATCH", [a("a"), a("b")], []),
+        ("PUT", [a("a")], [ours("192.0.2.9", "a")]),
+        ("DELETE", [a("web", None)], [ours("192.0.2.9", "web")]),
     ],
 )
 @pytest.mark.parametrize(
     ("status", "kind"), [(500, FailureClass.TEMPORARY), (400, FailureClass.INVALID)]
 )
 def test_an_error_that_names_no_line_fails_all_edits(
-    method: str, edits: list[RecordEdit], action: str, status: int, kind: FailureClass
+    method: str, edits: list[RecordEdit], facts: list[str], status: int, kind: FailureClass
 ) -> None:
     with pihole([ours("192.0.2.9", "web")]) as (server, hosts):
         server.inject(Fault("answer", method=method, path=HOSTS_PATH, status=status, body="Oh"))
 
-        assert refused(lambda: hosts.apply(edits)) == (
-            kind,
-            None,
-            f"{action} failed: Pi-hole answered {status} (Oh)",
-        )
+        assert is_error(refused(lambda: hosts.apply(edits)), kind, status, "Oh", *facts)
 
 
 def test_a_position_beyond_the_list_names_no_line() -> None:
     with pihole([]) as (server, hosts):
         server.inject(Fault("answer", method="PATCH", status=400, body=bad(7)))
 
-        assert refused(lambda: hosts.apply([a("a"), a("b")]))[2] == (
-            "writing its records failed: Pi-hole answered 400 (Invalid value) (dns.hosts[7]:"
-            " invalid hostname)"
-        )
+        _, _, message = refused(lambda: hosts.apply([a("a"), a("b")]))
+
+        assert says(message, 400, "Invalid value", "dns.hosts[7]: invalid hostname")

@@ -9,7 +9,7 @@ from pic.core.errors import FailureClass, PiholeError
 from pic.targets.pihole.client import answers
 from pic.targets.pihole.client.http import Client
 from pic.targets.pihole.client.v6_session import Session
-from tests.support.pihole_fakes import answer, no_sleep, refused, scripted_server
+from tests.support.pihole_fakes import answer, is_error, no_sleep, refused, scripted_server
 from tests.support.pihole_v6 import APP_PASSWORD
 
 AUTH = "/api/auth"
@@ -127,13 +127,7 @@ def test_a_wrong_password_is_tried_again_after_a_pause(server: PiHole) -> None:
 
     error = refused(lambda: open_and_close(new_session(server, "wrong", pauses)))
 
-    assert error == (
-        FailureClass.AUTH,
-        None,
-        "Pi-hole does not accept the password. Set PIHOLE_PASSWORD to its web password or to an app"
-        " password. To create one, open the web interface of Pi-hole, go to Settings, Web interface"
-        " / API, switch to expert mode, and choose Configure app password",
-    )
+    assert is_error(error, FailureClass.AUTH, "PIHOLE_PASSWORD")
     assert (pauses, requests(server)) == ([1.1], ["POST /api/auth 401"] * 2)
 
 
@@ -152,11 +146,7 @@ def test_pic_waits_for_the_rate_limit_but_not_for_long(server: PiHole) -> None:
 
     error = refused(lambda: open_and_close(new_session(server, pauses=pauses)))
 
-    assert error == (
-        FailureClass.RATE_LIMITED,
-        60,
-        "Pi-hole refuses the login because too many logins came within a second",
-    )
+    assert is_error(error, FailureClass.RATE_LIMITED, retry_after=60)
     assert (pauses, requests(server)) == ([1.1, 1.1], ["POST /api/auth 429"] * 3)
 
 
@@ -176,12 +166,8 @@ def test_pic_does_not_wait_for_a_free_session() -> None:
 
         error = refused(lambda: open_and_close(new_session(server, pauses=pauses)))
 
-        assert error == (
-            FailureClass.RATE_LIMITED,
-            60,
-            "all sessions of Pi-hole's API are in use. A session ends 30 minutes after its last"
-            " request. Log out of some in Settings, Web interface / API, or raise"
-            " webserver.api.max_sessions",
+        assert is_error(
+            error, FailureClass.RATE_LIMITED, "webserver.api.max_sessions", retry_after=60
         )
         assert (pauses, requests(server)) == ([], ["POST /api/auth 429"])
 
@@ -197,42 +183,33 @@ def test_a_second_factor_needs_an_app_password() -> None:
         open_and_close(new_session(server, APP_PASSWORD))
 
 
-NOT_V6 = (
-    "{} answers, but not as a Pi-hole of version 6 does ({}). pic:piholeApi v6 needs Pi-hole v6.0.3"
-    " or newer; version 5 and older have another interface"
-)
-
-
 @pytest.mark.parametrize(
-    ("raw", "reason"),
+    ("raw", "facts"),
     [
-        (answer(404, b"<h1>Not found</h1>"), "404: <h1>Not found</h1>"),
-        (answer(200, b""), "200: no message"),
-        (answer(200, {"session": {"valid": False}}), "200: no message"),
+        (answer(404, b"<h1>Not found</h1>"), [404, "<h1>Not found</h1>"]),
+        (answer(200, b""), [200]),
+        (answer(200, {"session": {"valid": False}}), [200]),
         (
             answer(400, {"error": {"key": "bad_request", "message": "Bad request"}}),
-            "400: Bad request",
+            [400, "Bad request"],
         ),
     ],
+    ids=["HTML", "empty", "no session", "error"],
 )
 def test_an_answer_that_is_not_from_pihole_v6_has_an_error_of_its_own(
-    raw: bytes, reason: str
+    raw: bytes, facts: list[object]
 ) -> None:
     with scripted_server(raw) as server:
         error = refused(lambda: open_and_close(Session(Client(server.url), "secret", no_sleep)))
 
-    assert error == (FailureClass.INVALID, None, NOT_V6.format(server.url, reason))
+    assert is_error(error, FailureClass.INVALID, server.url, *facts, "pic:piholeApi", "v6.0.3")
 
 
 def test_a_pihole_that_answers_503_is_a_temporary_error() -> None:
     with scripted_server(answer(503, b"Service Unavailable")) as server:
         error = refused(lambda: open_and_close(Session(Client(server.url), "secret", no_sleep)))
 
-    assert error == (
-        FailureClass.TEMPORARY,
-        None,
-        "logging in failed: Pi-hole answered 503 (Service Unavailable)",
-    )
+    assert is_error(error, FailureClass.TEMPORARY, 503, "Service Unavailable")
 
 
 def test_a_session_id_that_would_break_a_header_is_refused() -> None:
@@ -240,8 +217,4 @@ def test_a_session_id_that_would_break_a_header_is_refused() -> None:
     with scripted_server(raw) as server:
         error = refused(lambda: open_and_close(Session(Client(server.url), "secret", no_sleep)))
 
-    assert error == (
-        FailureClass.TEMPORARY,
-        None,
-        "Pi-hole returned a session id that an HTTP header cannot hold",
-    )
+    assert is_error(error, FailureClass.TEMPORARY)

@@ -4,16 +4,18 @@ from dev.pihole import PiHole
 from pic.targets.pihole.client.v6 import shadows_of
 from tests.support.pihole_fakes import a
 from tests.support.pihole_v6 import logged_in
+from tests.support.wording import says
 
 
 def test_a_cname_answers_for_each_of_its_aliases() -> None:
     records = ["App.lan,nas.lan", "a.lan, b.lan. ,target.lan,300"]
 
-    assert shadows_of(records, ()) == {
-        "app.lan": "nas.lan, a CNAME of dns.cnameRecords",
-        "a.lan": "target.lan, a CNAME of dns.cnameRecords",
-        "b.lan": "target.lan, a CNAME of dns.cnameRecords",
-    }
+    shadows = shadows_of(records, ())
+
+    assert list(shadows) == ["app.lan", "a.lan", "b.lan"]
+    assert says(shadows["app.lan"], "nas.lan", "dns.cnameRecords")
+    assert says(shadows["a.lan"], "target.lan", "dns.cnameRecords")
+    assert shadows["b.lan"] == shadows["a.lan"]
 
 
 def test_only_lines_that_answer_for_a_host_with_a_record_count() -> None:
@@ -25,19 +27,20 @@ def test_only_lines_that_answer_for_a_host_with_a_record_count() -> None:
         "",
     ]
 
-    assert shadows_of((), lines) == {
-        "app.lan": "nas.lan, a CNAME of misc.dnsmasq_lines",
-        "web.lan": "10.0.0.4, fe80::4 too, a host-record of misc.dnsmasq_lines",
-        "www.lan": "10.0.0.4, fe80::4 too, a host-record of misc.dnsmasq_lines",
-    }
+    shadows = shadows_of((), lines)
+
+    assert list(shadows) == ["app.lan", "web.lan", "www.lan"]
+    assert says(shadows["app.lan"], "nas.lan", "misc.dnsmasq_lines")
+    assert says(shadows["web.lan"], "10.0.0.4", "fe80::4", "misc.dnsmasq_lines")
+    assert shadows["www.lan"] == shadows["web.lan"]
 
 
 def test_pihole_shows_both_settings_and_a_record_stays_next_to_them() -> None:
     with PiHole(cname_records=["web,nas"], dnsmasq_lines=["cname=tv,nas"]) as server:
         with logged_in(server) as hosts:
-            assert hosts.shadows() == {
-                "web": "nas, a CNAME of dns.cnameRecords",
-                "tv": "nas, a CNAME of misc.dnsmasq_lines",
-            }
+            shadows = hosts.shadows()
+            assert shadows.keys() == {"web", "tv"}
+            assert says(shadows["web"], "nas", "dns.cnameRecords")
+            assert says(shadows["tv"], "nas", "misc.dnsmasq_lines")
             assert hosts.apply([a("web")]) == {}
         assert len(server.lines) == 1

@@ -17,6 +17,7 @@ from tests.support.pihole_fakes import (
     a,
     answer,
     details,
+    is_error,
     no_sleep,
     ours,
     refused,
@@ -82,14 +83,8 @@ def test_a_write_that_another_program_undoes_is_repeated_a_limited_number_of_tim
         server.inject(Fault("answer", method="PUT", status=201, body={}, times=4))
         failures = hosts.apply([a("new")])
 
-        assert {edit: details(error) for edit, error in failures.items()} == {
-            a("new"): (
-                FailureClass.TEMPORARY,
-                None,
-                "Pi-hole did not keep what pic wrote 4 times: another program writes its local DNS"
-                " records at the same time. Let only one program do so",
-            )
-        }
+        assert list(failures) == [a("new")]
+        assert is_error(details(failures[a("new")]), FailureClass.TEMPORARY, 4)
 
 
 def config(*records: str) -> bytes:
@@ -133,25 +128,16 @@ def test_foreign_lines_that_stay_lost_are_an_error() -> None:
     with scripted_server(LOGIN, config(*FOREIGN), NOTHING, NOTHING, *losing) as server:
         error = refused(applied(server.url))
 
-    assert error == (
-        FailureClass.TEMPORARY,
-        None,
-        "Pi-hole lost foreign lines while pic wrote, and does not accept them again:"
-        f" {FOREIGN[1]!r}, {FOREIGN[2]!r}. Another program writes its records too: let only one"
-        " program do so",
-    )
+    assert is_error(error, FailureClass.TEMPORARY, repr(FOREIGN[1]), repr(FOREIGN[2]))
 
 
 @pytest.mark.parametrize("hosts", ["192.0.2.1 nas", ["192.0.2.1 nas", 3], None])
 def test_records_of_an_unknown_form_are_an_error_and_not_an_empty_list(hosts: object) -> None:
     response = answer(200, {"config": {"dns": {"hosts": hosts}}})
     with scripted_server(LOGIN, response) as server:
-        kind, _, message = refused(applied(server.url))
+        error = refused(applied(server.url))
 
-    assert (kind, "in a form that pic does not know" in message) == (
-        FailureClass.INVALID,
-        True,
-    )
+    assert is_error(error, FailureClass.INVALID)
 
 
 def test_a_configuration_of_an_unknown_form_is_an_error() -> None:

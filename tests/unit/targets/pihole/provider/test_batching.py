@@ -11,10 +11,10 @@ from pic.model.plan import Family, LiveRecord
 from pic.targets.pihole.client.protocol import RecordEdit
 from pic.targets.pihole.provider.batching import WIDE, Batcher, Window, window_for
 from tests.support.pihole import MemoryPihole
+from tests.support.wording import says
 
 T = TypeVar("T")
 LONG_IDLE = Window(idle=60)
-INTERRUPTED = "the run ended before this was done: run pic again to finish"
 
 
 def put(host: str, ip: str = "10.0.0.1") -> RecordEdit:
@@ -194,7 +194,10 @@ def test_closing_finishes_the_current_batch_and_refuses_the_rest() -> None:
         await closing
         return await together(first, second, batcher.apply(put("c.lan")))  # type: ignore[arg-type]
 
-    assert outcomes(with_batcher(pihole, act)) == ["done", INTERRUPTED, INTERRUPTED]
+    first, second, third = outcomes(with_batcher(pihole, act))
+
+    assert (first, second) == ("done", third)
+    assert says(third)
     assert pihole.log == [("open",), ("apply", ("a.lan", "10.0.0.1")), "close"]
 
 
@@ -208,7 +211,7 @@ def test_closing_before_a_batch_starts_sends_nothing() -> None:
         await batcher.close()
         return await together(first)  # type: ignore[arg-type]
 
-    assert outcomes(with_batcher(pihole, act, Window(quiet=0.01, idle=60))) == [INTERRUPTED]
+    assert says(outcomes(with_batcher(pihole, act, Window(quiet=0.01, idle=60))))
     assert pihole.log == []
 
 

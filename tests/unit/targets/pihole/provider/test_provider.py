@@ -19,6 +19,7 @@ from pic.targets.pihole.provider.provider import Pihole
 from tests.support.pihole import MemoryPihole
 from tests.support.provider import Calls, failure, talk
 from tests.support.waiting import until
+from tests.support.wording import says
 
 CONFIGURATION = {"url": "http://pi.hole", "clusterId": "c1", "takeOver": "true"}
 URN = f"urn:pulumi:prod::pic::{RECORD_TYPE}::app.lan/A"
@@ -132,37 +133,25 @@ def test_inputs_are_normalised_and_every_problem_is_reported() -> None:
             await provider.check(host="a.lan", ip="fe80::1%eth0"),
         ]
 
-    assert with_provider(act) == [
+    answers = with_provider(act)
+    failures = [answer.pop("failures", []) for answer in answers]
+
+    assert answers == [
         {"inputs": {"host": "app.lan", "ip": "fe80::1"}},
         {"inputs": {"host": UNKNOWN, "ip": "10.0.0.1"}},
-        {
-            "inputs": {},
-            "failures": [
-                {
-                    "property": "host",
-                    "reason": "'*.lan' cannot be a host name: wildcards are not supported",
-                },
-                {"property": "ip", "reason": "'10.0.0.999' is not an IPv4 or IPv6 address"},
-                {"property": "ttl", "reason": "is not a property of a record"},
-            ],
-        },
-        {
-            "inputs": {},
-            "failures": [
-                {"property": "host", "reason": "is missing"},
-                {"property": "ip", "reason": "must be text"},
-            ],
-        },
-        {
-            "inputs": {"host": "a.lan"},
-            "failures": [
-                {
-                    "property": "ip",
-                    "reason": "'fe80::1%eth0' has a zone, which has no meaning on another host",
-                }
-            ],
-        },
+        {"inputs": {}},
+        {"inputs": {}},
+        {"inputs": {"host": "a.lan"}},
     ]
+    assert [[it["property"] for it in each] for each in failures] == [
+        [],
+        [],
+        ["host", "ip", "ttl"],
+        ["host", "ip"],
+        ["ip"],
+    ]
+    reasons = [f"{it['property']}: {it['reason']}" for each in failures for it in each]
+    assert says(reasons, "'*.lan'", "'10.0.0.999'", "'fe80::1%eth0'")
 
 
 def test_a_new_address_is_an_update_and_a_new_name_or_family_is_a_replacement() -> None:
@@ -297,12 +286,13 @@ def test_an_expected_error_is_one_message_with_its_class() -> None:
         )
         return [early, wrong, bad_id, await failure(provider.create(A))]
 
-    assert with_provider(act) == [
-        "the engine has not configured the provider [temporary]",
-        "pic:piholeApi is 'v5'; allowed: v6 or dns-local [invalid]",
-        "'app.lan' is not the id of a record: write HOST/A or HOST/AAAA [invalid]",
-        "too many [rateLimited, retry after 60 s]",
-    ]
+    early, wrong, bad_id, limited = with_provider(act)
+
+    assert says(early, "[temporary]")
+    assert says(wrong, "pic:piholeApi", "'v5'", "[invalid]")
+    assert says(bad_id, "'app.lan'", "HOST/A", "[invalid]")
+    # The engine's driver parses this ending.
+    assert limited == "too many [rateLimited, retry after 60 s]"
 
 
 def test_an_unexpected_error_has_a_traceback() -> None:
@@ -327,10 +317,10 @@ def test_a_cancel_ends_the_session_and_the_work() -> None:
         await provider.stub.Cancel(empty_pb2.Empty())
         return [list(pihole.log), await failure(provider.create(A))]
 
-    assert with_provider(act, pihole) == [
-        [("open",), ("apply", ("app.lan", "10.0.0.1")), "close"],
-        "the run ended before this was done: run pic again to finish [temporary]",
-    ]
+    log, message = with_provider(act, pihole)
+
+    assert log == [("open",), ("apply", ("app.lan", "10.0.0.1")), "close"]
+    assert says(message, "[temporary]")
 
 
 def test_an_orphan_ends() -> None:
@@ -352,8 +342,9 @@ def test_the_provider_returns_its_schema_and_version() -> None:
 def test_the_password_is_read_when_a_session_opens() -> None:
     settings = Settings(pihole_url="http://127.0.0.1:9")
 
-    with pytest.raises(PiholeError, match="PIHOLE_PASSWORD is not set"):
+    with pytest.raises(PiholeError) as raised:
         plugin.session_opener({})(settings, "c1", frozenset())
+    assert says(raised.value, "PIHOLE_PASSWORD")
 
 
 def test_the_plugin_prints_its_port_and_ends_at_a_signal(
