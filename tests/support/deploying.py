@@ -12,7 +12,8 @@ from tests.support.fakes import HOST
 
 OLD = "old.example.com"
 NAME = "pic-prod-web-7144d925"
-CREATED = f"+ {HOST} (prod/{NAME}) is created, access: public\n"
+# The facts of a run that creates HOST.
+CREATED = (HOST, f"prod/{NAME}", "public", 1)
 CREATING = Outcome({"create": [urn(HOST)]})
 
 Capture: TypeAlias = pytest.CaptureFixture[str]

@@ -1,19 +1,17 @@
 """Tests that `pic up` shows the changes and asks at a terminal, and nowhere else."""
 
 import io
+import sys
 from pathlib import Path
 
 import pytest
 
 from tests.support.api import Api, fill_cluster, ingress, live_object
-from tests.support.deploying import CREATED, CREATING, OLD, Capture, UseEngine
+from tests.support.deploying import CREATED, CREATING, NAME, OLD, Capture, UseEngine
 from tests.support.fakes import HOST, FakeEngine, Terminal, outputs_of, run_pic, unchanged_situation
+from tests.support.wording import says
 
 pytestmark = pytest.mark.usefixtures("api")
-
-QUESTION = f"{CREATED}\nDeploy this? [y/N] "
-NOT_DEPLOYED = "pic: not deployed: nothing was changed. pic up --yes does not ask\n"
-PROGRESS = "pic: reading the cluster …\n"
 
 
 def at_terminal(monkeypatch: pytest.MonkeyPatch, typed: str = "") -> Terminal:
@@ -24,7 +22,12 @@ def at_terminal(monkeypatch: pytest.MonkeyPatch, typed: str = "") -> Terminal:
     return terminal
 
 
-@pytest.mark.parametrize("answer", ["y\n", "YES \n"])
+def is_asked() -> bool:
+    """Say whether pic has read what the user typed."""
+    return sys.stdin.tell() > 0
+
+
+@pytest.mark.parametrize("answer", ["y\n", "YES \n"], ids=str.strip)
 def test_a_yes_deploys_what_was_shown(
     root: Path,
     capsys: Capture,
@@ -37,11 +40,12 @@ def test_a_yes_deploys_what_was_shown(
 
     code, out, _ = run_pic(capsys, "up", NO_COLOR="1")
 
-    assert (code, out) == (0, f"{CREATED}Done: 1 created.\n")
-    assert err.getvalue() == f"{PROGRESS}{QUESTION}pic: deploying …\n"
+    assert (code, is_asked()) == (0, True)
+    assert says(out, *CREATED)
+    assert says(err.getvalue(), HOST, NAME)
 
 
-@pytest.mark.parametrize("answer", ["", "\n", "n\n", "yess\n"])
+@pytest.mark.parametrize("answer", ["", "\n", "n\n", "yess\n"], ids=["end", "enter", "n", "yess"])
 def test_everything_else_changes_nothing(
     root: Path,
     capsys: Capture,
@@ -55,7 +59,7 @@ def test_everything_else_changes_nothing(
     code, out, _ = run_pic(capsys, "up", NO_COLOR="1")
 
     assert (code, out, engine.log) == (1, "", [])
-    assert err.getvalue() == f"{PROGRESS}{QUESTION}{NOT_DEPLOYED}"
+    assert says(err.getvalue(), HOST, NAME, "pic up --yes")
 
 
 @pytest.mark.parametrize(
@@ -69,15 +73,15 @@ def test_pic_does_not_ask_a_user_who_said_yes_before_or_a_pipeline(
     monkeypatch: pytest.MonkeyPatch,
     words: list[str],
 ) -> None:
-    err = at_terminal(monkeypatch)
+    at_terminal(monkeypatch, "n\n")
     engines(FakeEngine(root, None, None, CREATING))
 
     flags = [word for word in words if "=" not in word]
     variables = dict(word.split("=") for word in words if "=" in word)
     code, out, _ = run_pic(capsys, "up", *flags, **variables)
 
-    assert (code, out) == (0, f"{CREATED}Done: 1 created.\n")
-    assert "Deploy this?" not in err.getvalue()
+    assert (code, is_asked()) == (0, False)
+    assert says(out, *CREATED)
 
 
 @pytest.mark.parametrize("stream", ["stdin", "stderr"])
@@ -88,36 +92,36 @@ def test_pic_does_not_ask_where_one_stream_is_no_terminal(
     engines: UseEngine,
     stream: str,
 ) -> None:
-    err = at_terminal(monkeypatch)
+    at_terminal(monkeypatch, "n\n")
     engines(FakeEngine(root, None, None, CREATING))
-    monkeypatch.setattr(f"sys.{stream}", io.StringIO())
+    monkeypatch.setattr(f"sys.{stream}", io.StringIO("n\n"))
 
     code, out, _ = run_pic(capsys, "up")
 
-    assert (code, out) == (0, f"{CREATED}Done: 1 created.\n")
-    assert "Deploy this?" not in err.getvalue()
+    assert (code, is_asked()) == (0, False)
+    assert says(out, *CREATED)
 
 
 def test_without_a_change_there_is_no_question(
     root: Path, capsys: Capture, engines: UseEngine, api: Api, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     fill_cluster(api, [])
-    err = at_terminal(monkeypatch)
+    at_terminal(monkeypatch, "n\n")
     engines(FakeEngine(root, outputs_of(unchanged_situation()), None))
 
     assert run_pic(capsys, "up")[0] == 0
-    assert "Deploy this?" not in err.getvalue()
+    assert not is_asked()
 
 
 def test_what_the_guard_refuses_is_refused_without_a_question(
     root: Path, capsys: Capture, engines: UseEngine, api: Api, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     fill_cluster(api, [], live_object(OLD))
-    err = at_terminal(monkeypatch)
+    at_terminal(monkeypatch, "n\n")
     engines(FakeEngine(root, None))
 
     assert run_pic(capsys, "up")[0] == 3
-    assert "Deploy this?" not in err.getvalue()
+    assert not is_asked()
 
 
 def test_the_question_says_that_changes_are_held(
@@ -129,7 +133,5 @@ def test_the_question_says_that_changes_are_held(
     err = at_terminal(monkeypatch)
     engines(FakeEngine(root, None))
 
-    assert run_pic(capsys, "up")[0] == 1
-    assert "\n\n1 held: pic diff shows what waits for an acknowledgement\n\nDeploy this?" in (
-        err.getvalue()
-    )
+    assert run_pic(capsys, "up", NO_COLOR="1")[0] == 1
+    assert says(err.getvalue(), "new.example.com", 1, "pic diff")

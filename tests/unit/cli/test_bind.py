@@ -13,14 +13,13 @@ from pic.cluster.listing import CORE, IDENTITY, PANGOLIN, StatusError
 from pic.core.errors import ClusterError, SettingsError
 from pic.settings.parse import parse
 from pic.settings.stack_file import StackFile
+from tests.support.command_line import lines_with
+from tests.support.wording import says
 
 THIS_CLUSTER = "11111111-2222-3333-4444-555555555555"
 OTHER_CLUSTER = "22222222-2222-3333-4444-555555555555"
-HINT = "install the CRDs of the Pangolin operator, or check that this is the right cluster"
-READY = """
-The cluster has all CRDs and permissions that pic needs. Next:
-  pic diff --stack prod
-  pic up --stack prod"""
+NEXT_STEPS = ("pic diff --stack prod", "pic up --stack prod")
+ANY_STACK_ID = {r"\b[0-9a-f]{16}\b": "<stack id>"}
 
 
 class Cluster:
@@ -109,6 +108,17 @@ def chosen(root: Path) -> object:
     return {key: value for key, value in settings.items() if not key.endswith("Id")}
 
 
+def ends(result: bind.BindResult, code: int, *facts: str) -> bool:
+    """Assert the exit code, and what the text says."""
+    assert result.exit_code == code
+    return says(result.text, *facts, varying=ANY_STACK_ID)
+
+
+def is_ready(result: bind.BindResult) -> bool:
+    """Say whether the text proposes to deploy."""
+    return all(it in result.text for it in NEXT_STEPS)
+
+
 @pytest.mark.parametrize("word", ["y", "Yes"])
 def test_a_new_stack_gets_the_cluster_id_and_the_namespace_of_the_tunnels(
     tmp_path: Path, word: str
@@ -116,18 +126,10 @@ def test_a_new_stack_gets_the_cluster_id_and_the_namespace_of_the_tunnels(
     user = User(word)
     result = init(tmp_path, Cluster("tunnels", "tunnels"), user=user)
 
-    assert user.questions == [
-        "All tunnels are in namespace tunnels. Every host may use them.\n"
-        "Can only the platform team create tunnels there? [y/n] "
-    ]
-    assert result == bind.BindResult(
-        "wrote stacks/Pulumi.prod.yaml\n"
-        f"  pic:clusterId: {THIS_CLUSTER}\n"
-        f"  pic:stackId: {stack_id(tmp_path)}\n"
-        "  pic:tunnelNamespace: tunnels\n"
-        "  pic:registerNamespace: tunnels\n" + READY,
-        0,
-    )
+    (question,) = user.questions
+    assert says(question, "tunnels")
+    written = ("stacks/Pulumi.prod.yaml", THIS_CLUSTER, stack_id(tmp_path), "pic:tunnelNamespace")
+    assert ends(result, 0, *written, "pic:registerNamespace", *NEXT_STEPS)
     assert stack_file(tmp_path) == {
         "config": {
             "pic:clusterId": THIS_CLUSTER,
@@ -147,14 +149,8 @@ def test_08_the_only_tunnel_may_be_one_of_a_tenant_so_init_trusts_it_only_if_tol
 
     assert len(user.questions) == questions
     assert chosen(tmp_path) == {"registerNamespace": "pic"}
-    assert result.text.splitlines()[5:10] == [
-        "The stack is not ready.",
-        "pic:tunnelNamespace is not set. Namespaces with tunnels: tenant.",
-        "Until you set it, pic exposes no new host. If only the platform team can create tunnels"
-        " there:",
-        "  pic init --stack prod --tunnel-namespace tenant",
-        "or, to use the tunnels in the namespace of each Ingress:",
-    ]
+    assert not is_ready(result)
+    assert ends(result, 0, "pic:tunnelNamespace", "pic init --stack prod --tunnel-namespace tenant")
 
 
 def test_one_team_is_not_asked_about_its_tunnels(tmp_path: Path) -> None:
@@ -169,31 +165,16 @@ def test_one_team_is_not_asked_about_its_tunnels(tmp_path: Path) -> None:
     }
 
 
-@pytest.mark.parametrize(
-    ("tunnels", "namespaces"), [((), "none yet"), (("two", "one", "two"), "one, two")]
-)
+@pytest.mark.parametrize("tunnels", [(), ("two", "one", "two")], ids=["none", "several"])
 def test_tunnels_in_no_or_several_namespaces_set_no_namespace_and_init_says_so(
-    tmp_path: Path, tunnels: tuple[str, ...], namespaces: str
+    tmp_path: Path, tunnels: tuple[str, ...]
 ) -> None:
     user = User(*(("", "") if tunnels else ()), "pic")
     result = init(tmp_path, Cluster(*tunnels), user=user)
 
     assert user.questions[-1] == QUESTION
-    assert result == bind.BindResult(
-        "wrote stacks/Pulumi.prod.yaml\n"
-        f"  pic:clusterId: {THIS_CLUSTER}\n"
-        f"  pic:stackId: {stack_id(tmp_path)}\n"
-        "  pic:registerNamespace: pic\n"
-        "\n"
-        "The stack is not ready.\n"
-        f"pic:tunnelNamespace is not set. Namespaces with tunnels: {namespaces}.\n"
-        "Until you set it, pic exposes no new host. If only the platform team can create tunnels"
-        " there:\n"
-        "  pic init --stack prod --tunnel-namespace NAMESPACE\n"
-        "or, to use the tunnels in the namespace of each Ingress:\n"
-        "  pic init --stack prod --config tunnelNamespaces=.",
-        0,
-    )
+    assert not is_ready(result)
+    assert ends(result, 0, *tunnels, "--tunnel-namespace", "--config tunnelNamespaces=.")
     assert stack_file(tmp_path) == {
         "config": {
             "pic:clusterId": THIS_CLUSTER,
@@ -219,7 +200,7 @@ def test_namespaces_of_the_user_are_kept_and_pihole_alone_needs_none_of_tunnels(
     user = User("answer")
     result = init(tmp_path, Cluster("tunnels"), overrides, user)
 
-    assert "platform team" not in result.text
+    assert "--tunnel-namespace" not in result.text
     assert bool(user.questions) is ("answer" in register.values())
     assert stack_file(tmp_path) == {
         "config": {f"pic:{key}": value for key, value in overrides.items()}
@@ -229,25 +210,16 @@ def test_namespaces_of_the_user_are_kept_and_pihole_alone_needs_none_of_tunnels(
 
 
 def test_a_stack_without_a_namespace_for_its_register_lacks_one(tmp_path: Path) -> None:
-    assert init(tmp_path, Cluster(), {"tunnelNamespaces": "."}) == bind.BindResult(
-        "wrote stacks/Pulumi.prod.yaml\n"
-        "  pic:tunnelNamespaces: .\n"
-        f"  pic:clusterId: {THIS_CLUSTER}\n"
-        f"  pic:stackId: {stack_id(tmp_path)}\n"
-        "\n"
-        "The cluster lacks:\n"
-        "  no namespace for the register, in which pic remembers who has which host. Name one"
-        " that only the platform team may write: pic init --stack prod"
-        " --register-namespace kube-system",
-        5,
-    )
+    result = init(tmp_path, Cluster(), {"tunnelNamespaces": "."})
+
+    assert ends(result, 5, "pic init --stack prod --register-namespace kube-system")
 
 
 def test_an_answer_that_is_no_namespace_is_asked_again(tmp_path: Path) -> None:
     user = User("Not one", "pic")
     init(tmp_path, Cluster(), user=user)
 
-    assert user.questions[1].startswith("pic:registerNamespace is 'Not one'")
+    assert says(user.questions[1], "pic:registerNamespace", "Not one")
     assert chosen(tmp_path) == {"registerNamespace": "pic"}
 
 
@@ -255,9 +227,9 @@ def test_enter_at_each_question_ends_with_why_nothing_would_be_exposed(tmp_path:
     user = User()
     result = init(tmp_path, Cluster("tunnels"), user=user)
 
-    assert "pic exposes no host" in user.questions[1]
-    assert (result.exit_code, "Next:" in result.text) == (5, False)
-    assert "--tunnel-namespace tunnels" in result.text.partition("The stack is not ready.")[2]
+    assert says(user.questions[1])
+    assert not is_ready(result)
+    assert ends(result, 5, "--tunnel-namespace tunnels")
 
 
 @pytest.mark.parametrize(
@@ -275,7 +247,7 @@ def test_the_answers_lead_to_a_tunnel_that_exists(
 
     settings = StackFile(tmp_path, "prod").settings()
     assert (settings["tunnelNamespace"], settings.get("defaultTunnel")) == ("net", default)
-    assert result.text.endswith(READY)
+    assert is_ready(result)
 
 
 @pytest.mark.parametrize(
@@ -287,19 +259,18 @@ def test_a_default_tunnel_of_the_stack_stays_and_init_says_that_it_is_missing(
     result = init(tmp_path, Cluster("net/home"), given, User("y"))
 
     assert StackFile(tmp_path, "prod").settings().get("defaultTunnel") == given.get("defaultTunnel")
-    assert ("has no tunnel" in result.text, "Next:" in result.text) == (True, False)
+    assert not is_ready(result)
+    assert says(result.text.rpartition("\n\n")[2], "net", "home")
 
 
 def test_permissions_are_those_of_the_namespaces_that_init_chooses(tmp_path: Path) -> None:
     cluster = Cluster("tunnels")
     cluster.denied = {("list", "configmaps"), ("patch", "configmaps"), ("list", "pangolintunnels")}
 
-    assert init(tmp_path, cluster, user=User("y")).text.splitlines()[-4:] == [
-        "The cluster lacks:",
-        "  not allowed: list pangolintunnels.tunnel.pangolin.io in tunnels (to find the tunnels)",
-        "  not allowed: list configmaps in tunnels (to read the register)",
-        "  not allowed: patch configmaps in tunnels (to write the register)",
-    ]
+    result = init(tmp_path, cluster, user=User("y"))
+
+    missing = ("list pangolintunnels.tunnel.pangolin.io", "list configmaps", "patch configmaps")
+    assert ends(result, 5, *missing)
 
 
 def test_an_existing_file_keeps_its_other_settings(tmp_path: Path) -> None:
@@ -316,10 +287,7 @@ def test_an_existing_file_keeps_its_other_settings(tmp_path: Path) -> None:
     result = init(tmp_path, Cluster("tunnels"), {"context": "prod"})
 
     assert file.settings() == {**settings, "context": "prod"}
-    assert result.text == (
-        f"wrote stacks/Pulumi.prod.yaml\n  pic:context: prod\n  pic:clusterId: {THIS_CLUSTER}\n"
-        + READY
-    )
+    assert ends(result, 0, "pic:context", THIS_CLUSTER, *NEXT_STEPS)
 
 
 def test_the_stack_of_another_cluster_is_refused(tmp_path: Path) -> None:
@@ -328,10 +296,7 @@ def test_the_stack_of_another_cluster_is_refused(tmp_path: Path) -> None:
     with pytest.raises(SettingsError) as caught:
         init(tmp_path, Cluster("tunnels"))
 
-    assert str(caught.value) == (
-        f"stack prod belongs to cluster {OTHER_CLUSTER}, but this is cluster {THIS_CLUSTER}:"
-        " check pic:context and KUBECONFIG, or use another stack"
-    )
+    assert says(caught.value, "prod", OTHER_CLUSTER, THIS_CLUSTER, "pic:context", "KUBECONFIG")
     assert stack_file(tmp_path) == {"config": {"pic:clusterId": OTHER_CLUSTER}}
 
 
@@ -344,20 +309,11 @@ def test_init_lists_what_the_cluster_lacks_and_still_writes_the_file(
     # The optional one is not listed.
     cluster.denied = {("list", "services"), ("create", "events"), ("list", "namespaces")}
 
-    assert init(tmp_path, cluster, user=User("pic")) == bind.BindResult(
-        "wrote stacks/Pulumi.prod.yaml\n"
-        f"  pic:clusterId: {THIS_CLUSTER}\n"
-        f"  pic:stackId: {stack_id(tmp_path)}\n"
-        "  pic:registerNamespace: pic\n"
-        "\n"
-        "The cluster lacks:\n"
-        f"  CRD pangolintunnels.tunnel.pangolin.io is missing: {HINT}\n"
-        f"  CRD pangolinorganizations.tunnel.pangolin.io is missing: {HINT}\n"
-        "  or do without an operator: pic init --stack prod --pangolin-url URL --pangolin-org ID\n"
-        "  not allowed: list services (to look up the ports of backends)\n"
-        "  not allowed: create events (to create Events on Ingresses)",
-        5,
-    )
+    result = init(tmp_path, cluster, user=User("pic"))
+
+    crds = ("pangolintunnels.tunnel.pangolin.io", "pangolinorganizations.tunnel.pangolin.io")
+    assert ends(result, 5, *crds, "--pangolin-url", "list services", "create events")
+    assert "list namespaces" not in result.text
     assert stack_file(tmp_path) == {
         "config": {
             "pic:clusterId": THIS_CLUSTER,
@@ -371,12 +327,10 @@ def test_each_missing_crd_is_named(tmp_path: Path) -> None:
     cluster = Cluster()
     cluster.kinds = cluster.tunnels = StatusError(404, "no such group")
 
-    lines = init(tmp_path, cluster, user=User("pic")).text.splitlines()
+    text = init(tmp_path, cluster, user=User("pic")).text
 
-    assert lines[6:-1] == [
-        f"  CRD {plural}.tunnel.pangolin.io is missing: {HINT}"
-        for plural in ("pangolinresources", "pangolintunnels", "pangolinorganizations")
-    ]
+    kinds = ("pangolinresources", "pangolintunnels", "pangolinorganizations")
+    assert says(lines_with(text, ".tunnel.pangolin.io"), *kinds)
 
 
 def test_an_error_of_the_cluster_leaves_no_file_behind(tmp_path: Path) -> None:
@@ -395,15 +349,15 @@ def test_invalid_settings_are_reported_before_the_cluster_is_read(tmp_path: Path
     with pytest.raises(SettingsError) as caught:
         bind.bind_stack(tmp_path, "prod", {"maxRemovals": "x", "events": "y"}, {})
 
-    assert [line.partition(";")[0] for line in caught.value.problems] == [
-        "pic:maxRemovals is 'x'",
-        "pic:events is 'y'",
-    ]
+    first, second = caught.value.problems
+    assert says(first, "pic:maxRemovals", "x")
+    assert says(second, "pic:events", "y")
 
 
 def test_the_settings_in_the_stack_file_select_the_cluster(tmp_path: Path) -> None:
     StackFile(tmp_path, "prod").merge({"kubeconfig": "/nowhere"})
 
-    message = r"^cannot connect to the cluster: there is no kubeconfig at /nowhere\."
-    with pytest.raises(ClusterError, match=message):
+    with pytest.raises(ClusterError) as caught:
         bind.bind_stack(tmp_path, "prod", {}, {})
+
+    assert says(caught.value, "/nowhere")

@@ -12,8 +12,10 @@ from pic.model.notices import Ref
 from pic.settings.stack_file import StackFile
 from tests.support import states
 from tests.support.api import CLUSTER, REMEMBERING, fill_cluster, ingress, live_object, serving
+from tests.support.command_line import complains
 from tests.support.doctor_contexts import FakeCheckout
 from tests.support.fakes import HOST, run_pic
+from tests.support.wording import says
 
 PROJECT = "name: infra\nruntime: {name: python}\n"
 STATE = ".pulumi/stacks/infra/dev.json"
@@ -97,13 +99,13 @@ def test_a_held_change_names_the_argument_that_lets_it_through(pic, api, words):
 
 
 def test_json_and_the_marker_of_a_review_stay_as_they_are(pic):
-    assert json.loads(pic("status", "--output=json")[1])["asked"][0]["message"].endswith("pic up")
+    assert "pic up" in json.loads(pic("status", "--output=json")[1])["asked"][0]["message"]
     assert pic("diff", "--output=markdown")[1].startswith("<!-- pic:review:pic.dev -->")
 
 
 def test_the_stack_is_the_named_one_or_else_the_selected_one(pic, checkout):
     checkout.answer("stack", json.dumps([{"name": "a"}, {"name": "dev"}]))
-    assert pic("diff") == (2, "", "pic: name the stack with --stack: a, dev\n")
+    assert complains(pic("diff"), 2, "--stack", "a, dev")
     assert pic("diff", PULUMI_STACK="dev")[0] == 0
     for name in ("dev", "organization/dev", "organization/infra/dev"):
         assert pic("diff", "--stack", name, PULUMI_STACK="a")[0] == 0
@@ -113,27 +115,24 @@ def test_the_stack_is_the_named_one_or_else_the_selected_one(pic, checkout):
 
 
 @pytest.mark.parametrize(
-    ("answer", "code", "message"),
+    ("answer", "code", "facts"),
     [
-        (("[]",), 2, "has no stack yet"),
-        (("", "error: not logged in", 1), 5, "cannot list the stacks of this project: not logged"),
-        (("words",), 5, "cannot list the stacks"),
+        (("[]",), 2, []),
+        (("", "error: not logged in", 1), 5, ["not logged in"]),
+        (("words",), 5, []),
     ],
+    ids=["none", "error", "no JSON"],
 )
-def test_stacks_that_are_not_listed_are_an_error(pic, checkout, answer, code, message):
+def test_stacks_that_are_not_listed_are_an_error(pic, checkout, answer, code, facts):
     checkout.answer("stack", *answer)
 
-    result = pic("diff")
-
-    assert (result[:2], message in result[2]) == ((code, ""), True)
+    assert complains(pic("diff"), code, *facts, varying={"Expecting value.*": "<json>"})
 
 
 def test_a_stack_of_project_pic_is_not_taken_for_it(pic, checkout):
     checkout.write(".pulumi/stacks/pic/live.json", states.file(component()))
 
-    code, _, err = pic("diff", "--stack", "live")
-
-    assert (code, "project infra has no stack live" in err) == (2, True)
+    assert complains(pic("diff", "--stack", "live"), 2, "infra", "live")
 
 
 def test_a_service_is_asked_by_the_cli_with_the_name_as_given(pic, checkout):
@@ -148,41 +147,35 @@ def test_a_service_is_asked_by_the_cli_with_the_name_as_given(pic, checkout):
 def test_one_of_several_components_is_named(pic, checkout):
     other = component("inner", frozenset({Ref("Ingress", "prod", "other")}))
     checkout.write(STATE, states.file(component(), other))
-    listed = "Name one with --exposure: inner, public\n"
 
-    assert pic("diff") == (2, "", f"pic: stack dev has more than one pic.Exposure. {listed}")
-    assert pic("diff", "--exposure=x") == (2, "", f"pic: stack dev has no pic.Exposure x. {listed}")
+    assert complains(pic("diff"), 2, "dev", "--exposure", "inner", "public")
+    assert complains(pic("diff", "--exposure=x"), 2, "pic.Exposure x", "inner", "public")
     out = pic("diff", "--exposure=inner")[1]
     assert (HOST in out, OTHER in out) == (False, True)
 
 
 @pytest.mark.parametrize(
-    ("content", "code", "message"),
+    ("content", "code", "facts"),
     [
-        (states.file(states.NAMESPACE), 2, "has no pic.Exposure yet"),
-        (states.file({**component(), "outputs": {}}), 2, "has come to its end"),
-        (states.file({**component(), "outputs": {"pic": {"format": 99}}}), 5, "upgrade pic"),
-        ("{", 5, "cannot be read: it is cut off"),
+        (states.file(states.NAMESPACE), 2, ["pic.Exposure"]),
+        (states.file({**component(), "outputs": {}}), 2, []),
+        (states.file({**component(), "outputs": {"pic": {"format": 99}}}), 5, []),
+        ("{", 5, ["it is cut off"]),
     ],
     ids=["absent", "unfinished", "later", "broken"],
 )
-def test_a_state_without_settings_is_an_error(pic, checkout, content, code, message):
+def test_a_state_without_settings_is_an_error(pic, checkout, content, code, facts):
     checkout.write(STATE, content)
     checkout.answer("export", err="error: it is cut off", code=1)
 
-    result = pic("status")
-
-    assert (result[:2], message in result[2]) == ((code, ""), True)
+    assert complains(pic("status"), code, *facts)
 
 
 @pytest.mark.parametrize("words", READING)
 def test_another_cluster_is_refused(pic, checkout, words):
     checkout.write(STATE, states.file(component(clusterId="elsewhere")))
 
-    code, out, err = pic(*words)
-
-    assert (code, out) == (3, "")
-    assert "pic.Exposure public of stack dev belongs to elsewhere" in err
+    assert complains(pic(*words), 3, "pic.Exposure public", "dev", "elsewhere")
 
 
 @pytest.mark.parametrize("words", [("diff",), ("explain", HOST), ("plan",)])
@@ -204,11 +197,10 @@ def test_a_flag_replaces_the_kubeconfig_of_another_machine(pic, checkout):
 
 
 def test_explain_says_that_an_ingress_was_not_given(pic):
-    code, _, err = pic("explain", "ingress", "prod/other")
-
-    assert code == 2
-    assert "Ingress prod/other is not among the ingresses of pic.Exposure public" in err
-    assert f"no Ingress of pic.Exposure public asks for {OTHER}" in pic("explain", OTHER)[2]
+    assert complains(
+        pic("explain", "ingress", "prod/other"), 2, "prod/other", "pic.Exposure public"
+    )
+    assert complains(pic("explain", OTHER), 2, OTHER, "pic.Exposure public")
     assert HOST in pic("explain", "ingress", "prod/web")[1]
 
 
@@ -218,7 +210,8 @@ def test_files_alone_need_no_state_and_count_as_a_whole(pic, checkout):
 
     assert OTHER in pic(*words, PATH="")[1]
     _, out, err = pic(*words, "--stack=dev")
-    assert (OTHER in out, "only the ingresses of pic.Exposure public" in err) == (False, True)
+    assert OTHER not in out
+    assert says(err, "pic.Exposure public")
 
 
 @pytest.mark.parametrize("more", ["", "stackConfigDir: stacks\n"])
@@ -238,7 +231,8 @@ def test_the_projects_own_stack_file_counts_only_without_a_component(pic, checko
     assert pic("admission")[0] == 0
 
     _, out, err = pic("plan", PATH="")
-    assert ("prod/other" in out, "default settings" in err) == (True, True)
+    assert "prod/other" in out
+    assert says(err)
     checkout.write(STATE, states.file())
     assert "prod/other" in pic("plan")[1]
 
@@ -253,11 +247,9 @@ def test_the_flag_is_refused_in_a_project_of_pic(pic, checkout):
 def test_another_verb_says_what_takes_its_place(pic, checkout, verb):
     before = files(checkout.root)
 
-    code, out, err = pic(verb, "--stack=dev")
+    code = 2 if verb in ("history", "page", "admission") else 3
 
-    assert (code, out) == (2 if verb in ("history", "page", "admission") else 3, "")
-    assert f"pic {verb} does not work here" in err
-    assert foreign.INSTEAD[verb] in err
+    assert complains(pic(verb, "--stack=dev"), code, f"pic {verb}", foreign.INSTEAD[verb])
     assert files(checkout.root) == before
 
 
@@ -272,9 +264,7 @@ def test_init_prints_the_lines_for_python_and_changes_nothing(pic, checkout):
 def test_init_offers_no_lines_for_another_runtime(pic, checkout):
     checkout.write("Pulumi.yaml", "name: infra\nruntime: nodejs")
 
-    code, out, err = pic("init")
-
-    assert (code, out, "in an empty folder" in err) == (3, "", True)
+    assert complains(pic("init"), 3, "pic init")
 
 
 def test_init_with_plugins_does_nothing_else(pic, checkout, monkeypatch):

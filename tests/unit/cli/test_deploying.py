@@ -1,7 +1,6 @@
 """Tests the verbs that start an engine: what they print where, their reports and exit codes."""
 
 import argparse
-import io
 import json
 import signal
 from concurrent.futures import ThreadPoolExecutor
@@ -18,6 +17,7 @@ from pic.core.errors import EngineError
 from pic.engine.outcome import DeployResult, Outcome
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
+from tests.support.command_line import OS_ERRORS, complains, digest_in, lines_with, prints
 from tests.support.deployed import urn
 from tests.support.deploying import CREATED, CREATING, NAME, OLD, Capture, UseEngine
 from tests.support.events import failure_event, message_event
@@ -25,10 +25,12 @@ from tests.support.fakes import (
     ENVIRONMENT,
     HOST,
     FakeEngine,
+    Terminal,
     outputs_of,
     run_pic,
     unchanged_situation,
 )
+from tests.support.wording import says
 
 pytestmark = pytest.mark.usefixtures("api")
 
@@ -44,9 +46,11 @@ def test_up_prints_the_changes_and_what_was_done(
     creating = Outcome({"create": [urn(HOST)]}, warnings=["take care"])
     engines(FakeEngine(root, None, None, creating))
 
-    answer = run_pic(capsys, "up", "--report", "report.json")
+    code, out, err = run_pic(capsys, "up", "--report", "report.json")
 
-    assert answer == (0, f"{CREATED}Done: 1 created.\n", "pic: take care\n")
+    assert code == 0
+    assert says(out, *CREATED)
+    assert says(err, "take care")
     assert (root / "report.json").read_text().endswith("}\n")
     report = read_report(root / "report.json")
     assert sorted(report.pop("deployed")) == ["deployed", "digest", "told"]
@@ -68,7 +72,7 @@ def test_up_without_changes_has_nothing_to_do(
 
     answer = run_pic(capsys, "up", "--report", "report.json")
 
-    assert answer == (0, "Nothing to do: everything is as it was deployed.\n", "")
+    assert prints(answer, 0)
     assert read_report(root / "report.json") == {
         "version": 1,
         "exitCode": 0,
@@ -86,7 +90,7 @@ def test_up_that_changes_nothing_says_so(
     fill_cluster(api, [])
     engines(FakeEngine(root, {}, None, Outcome()))
 
-    assert run_pic(capsys, "up") == (0, "Done: nothing changed.\n", "")
+    assert prints(run_pic(capsys, "up"), 0)
 
 
 def test_failures_of_one_cause_are_one_line(
@@ -104,12 +108,8 @@ def test_failures_of_one_cause_are_one_line(
 
     code, _, err = run_pic(capsys, "up")
 
-    assert (code, err) == (
-        6,
-        "pic: 7 resources failed; the others are done:\n"
-        "h0.org, h1.org, h2.org, h4.org, h5.org and 1 more (rateLimited): HTTP 429\n"
-        "h3.org (temporary): no\n",
-    )
+    assert (code, len(lines_with(err, "HTTP 429"))) == (6, 1)
+    assert says(err, 7, *hosts[:6], 1, "rateLimited", "temporary")
 
 
 def test_failed_resources_are_reported_with_their_class(
@@ -123,13 +123,10 @@ def test_failed_resources_are_reported_with_their_class(
 
     answer = run_pic(capsys, "up", "--report", "report.json")
 
-    words = (
-        "2 resources failed; the others are done:\n"
-        "app.example.com (rateLimited): HTTP 429\n"
-        'b.org (invalid): "b" is invalid: é'
-    )
-    assert answer == (6, "", f"pic: {words}\n")
-    assert read_report(root / "report.json") == {
+    report = read_report(root / "report.json")
+    assert complains(answer, 6, 2, HOST, "rateLimited", "HTTP 429", "b.org", '"b" is invalid: é')
+    assert says(report.pop("error"), 2, HOST, "b.org")
+    assert report == {
         "version": 1,
         "exitCode": 6,
         "changed": {"create": 1},
@@ -149,7 +146,6 @@ def test_failed_resources_are_reported_with_their_class(
                 "message": '"b" is invalid: é',
             },
         ],
-        "error": words,
         "held": [],
     }
 
@@ -160,28 +156,20 @@ def test_a_refusal_is_reported_and_its_digest_allows_the_changes(
     fill_cluster(api, [], live_object(OLD))
     engines(FakeEngine(root, None, None, Outcome(), Outcome({"delete": [urn(OLD)]})))
 
-    code, out, err = run_pic(capsys, "up", "--report", "report.json")
+    answer = run_pic(capsys, "up", "--report", "report.json")
 
-    digest = err.split()[-1]
-    message = (
-        f"The only live host would be removed: {OLD}.\nNothing was changed. If this is intended,"
-        f" acknowledge exactly these changes: pic up --acknowledge {digest}"
-    )
-    assert (code, out, err) == (3, "", f"pic: {message}\n")
-    assert read_report(root / "report.json") == {
+    digest, report = digest_in(answer[2]), read_report(root / "report.json")
+    assert complains(answer, 3, OLD, f"pic up --acknowledge {digest}")
+    assert says(report.pop("error"), OLD, digest)
+    assert report == {
         "version": 1,
         "exitCode": 3,
         "changed": {},
         "failures": [],
-        "error": message,
         "held": [],
     }
-    assert run_pic(capsys, "up", "--acknowledge", digest) == (
-        0,
-        f"- {OLD} (prod/pic-{OLD}) is no longer declared: Ingress prod/web is gone\n"
-        f"{STILL_SERVED}\nDone: 1 deleted.\n",
-        "",
-    )
+    allowed = run_pic(capsys, "up", "--acknowledge", digest)
+    assert prints(allowed, 0, f"prod/pic-{OLD}", "prod/web", STILL_SERVED, 1)
 
 
 def test_a_report_that_cannot_be_written_is_exit_code_2(
@@ -191,11 +179,8 @@ def test_a_report_that_cannot_be_written_is_exit_code_2(
 
     code, _, err = run_pic(capsys, "up", "--report", "no/report.json")
 
-    assert (code, err) == (
-        2,
-        "pic: --report no/report.json cannot be written: [Errno 2] No such file or directory:"
-        " 'no/report.json'\n",
-    )
+    assert code == 2
+    assert says(err, "--report", "no/report.json", varying=OS_ERRORS)
 
 
 def deployed_object(phase: str) -> dict[str, Any]:
@@ -211,11 +196,9 @@ def test_up_waits_for_the_operator_if_asked(
 
     code, out, err = run_pic(capsys, "up", "--wait", "60")
 
-    assert (code, out.splitlines()[-1], err) == (
-        0,
-        "Done: 1 created.",
-        "pic: 1 of 1 ready, 0 pending, 0 in error\n",
-    )
+    assert code == 0
+    assert says(out.splitlines()[-1], 1)
+    assert says(err, 1, 0)
 
 
 def test_hosts_that_are_not_ready_in_time_are_exit_code_6(
@@ -226,19 +209,16 @@ def test_hosts_that_are_not_ready_in_time_are_exit_code_6(
 
     code, out, err = run_pic(capsys, "up", "--wait", "0.01", "--quiet", "--report", "report.json")
 
-    lines = err.splitlines()
-    assert (code, out.splitlines()[-1], lines[0], lines[-1]) == (
-        6,
-        "Done: 1 created.",
-        "pic: not all hosts are ready after 0.01 s:",
-        "0 of 1 ready, 1 pending, 0 in error",
-    )
-    assert read_report(root / "report.json") == {
+    report = read_report(root / "report.json")
+    assert code == 6
+    assert says(out.splitlines()[-1], 1)
+    assert says(err, "0.01", HOST, 0, 1)
+    assert err == f"pic: {report.pop('error')}\n"
+    assert report == {
         "version": 1,
         "exitCode": 6,
         "changed": {"create": 1},
         "failures": [],
-        "error": err.removeprefix("pic: ").removesuffix("\n"),
         "held": [],
     }
 
@@ -265,16 +245,17 @@ def test_a_signal_between_two_passes_ends_a_run_with_a_message_and_a_report(
 
     engines(Signalled(root, None))
     before = signal.getsignal(signal.SIGTERM)
-    message = "interrupted between two steps: pic has saved what it did. Run again to finish"
 
-    assert run_pic(capsys, "up", "--report", "report.json") == (1, "", f"pic: {message}\n")
+    answer = run_pic(capsys, "up", "--report", "report.json")
+
+    report = read_report(root / "report.json")
+    assert complains(answer, 1, report.pop("error"))
     assert signal.getsignal(signal.SIGTERM) is before
-    assert read_report(root / "report.json") == {
+    assert report == {
         "version": 1,
         "exitCode": 1,
         "changed": {},
         "failures": [],
-        "error": message,
         "held": [],
     }
 
@@ -295,7 +276,7 @@ def test_an_unreachable_backend_is_exit_code_5(
 
     engines(Unreachable(root, None))
 
-    assert run_pic(capsys, "up") == (5, "", "pic: the backend does not answer\n")
+    assert complains(run_pic(capsys, "up"), 5, "the backend does not answer")
 
 
 @pytest.mark.parametrize("verb", ["up", "drift", "destroy"])
@@ -303,26 +284,11 @@ def test_a_deployment_needs_a_cluster_id_and_a_project_file(
     root: Path, capsys: Capture, verb: str
 ) -> None:
     StackFile(root, "prod").merge({"clusterId": ""})
-    assert run_pic(capsys, verb, "--stack", "prod") == (
-        2,
-        "",
-        "pic: pic:clusterId is not set, so a wrong kubeconfig could take everything down: run pic"
-        " init --stack prod\n",
-    )
+    unbound = run_pic(capsys, verb, "--stack", "prod")
+    assert complains(unbound, 2, "pic:clusterId", "pic init --stack prod")
 
     (root / "Pulumi.yaml").unlink()
-    assert run_pic(capsys, verb) == (
-        2,
-        "",
-        "pic: Pulumi.yaml is not in this folder: run pic in the folder of the project\n",
-    )
-
-
-class Terminal(io.StringIO):
-    """Standard error of a user at a terminal."""
-
-    def isatty(self) -> bool:
-        return True
+    assert complains(run_pic(capsys, verb), 2, "Pulumi.yaml")
 
 
 def test_progress_is_printed_on_a_terminal(
@@ -332,8 +298,8 @@ def test_progress_is_printed_on_a_terminal(
     monkeypatch.setattr("sys.stderr", terminal := Terminal())
 
     assert main.main(["up"], ENVIRONMENT) == 0
-    assert terminal.getvalue() == "pic: reading the cluster …\npic: deploying …\n"
-    assert capsys.readouterr().out == f"{CREATED}Done: 1 created.\n"
+    assert says(terminal.getvalue())
+    assert says(capsys.readouterr().out, *CREATED)
 
 
 def test_the_changes_that_are_done_are_printed_at_most_once_a_second(
@@ -346,7 +312,8 @@ def test_the_changes_that_are_done_are_printed_at_most_once_a_second(
     for done in (7, 8, 9):
         progress.step(Outcome(done=frozenset(map(str, range(done)))))
 
-    assert terminal.getvalue() == "pic: 7 of 9 changes done …\n"
+    (line,) = terminal.getvalue().splitlines()
+    assert says(line, 7, 9)
 
 
 def test_what_only_a_full_pass_has_found_is_reported(capsys: Capture) -> None:
@@ -356,7 +323,4 @@ def test_what_only_a_full_pass_has_found_is_reported(capsys: Capture) -> None:
 
     conclude(argparse.Namespace(verbose=False, log_format=None), situation, result)
 
-    assert capsys.readouterr().err == (
-        f"pic: only a full pass found that {HOST} differed: set pic:fullHours to 0, and report"
-        " this as a defect of pic\n"
-    )
+    assert says(capsys.readouterr().err, HOST, "pic:fullHours", 0)

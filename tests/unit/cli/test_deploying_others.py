@@ -10,25 +10,27 @@ from pic.cli.conclusion import STILL_SERVED
 from pic.cluster.listing import PANGOLIN
 from pic.engine.outcome import Outcome
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
+from tests.support.command_line import complains, digest_in, lines_with, prints
 from tests.support.deployed import state_resource, urn, wanted
-from tests.support.deploying import CREATED, CREATING, OLD, Capture, UseEngine
+from tests.support.deploying import CREATING, NAME, OLD, Capture, UseEngine
 from tests.support.fakes import HOST, FakeEngine, run_pic
+from tests.support.wording import says
 
 pytestmark = pytest.mark.usefixtures("api")
 
 
-@pytest.mark.parametrize(
-    ("flags", "message"), [([], "pic: the engine agrees: 1 created\n"), (["--quiet"], "")]
-)
+@pytest.mark.parametrize("flags", [[], ["--quiet"]], ids=["plain", "quiet"])
 def test_a_preview_prints_the_report_and_that_the_engine_agrees(
-    root: Path, capsys: Capture, engines: UseEngine, flags: list[str], message: str
+    root: Path, capsys: Capture, engines: UseEngine, flags: list[str]
 ) -> None:
     engine = FakeEngine(root, {}, None, CREATING)
     engines(engine)
 
     code, out, err = run_pic(capsys, "preview", *flags)
 
-    assert (code, CREATED in out, err) == (0, True, message)
+    assert code == 0
+    assert says(lines_with(out, NAME), HOST, "public")
+    assert err == "" if flags else says(err, 1)
     assert engine.log == ["state", ("preview", {HOST: ""})]
 
 
@@ -57,10 +59,8 @@ def test_a_preview_warns_of_objects_that_the_engine_would_replace(
 
     code, _, err = run_pic(capsys, "preview")
 
-    assert (code, err) == (
-        0,
-        f"pic: the engine would replace these, so they are away for a moment: {HOST}\n",
-    )
+    assert code == 0
+    assert says(err, HOST)
 
 
 def test_a_preview_without_changes_has_nothing_to_do(
@@ -70,16 +70,14 @@ def test_a_preview_without_changes_has_nothing_to_do(
 
     code, _, err = run_pic(capsys, "preview")
 
-    assert (code, err) == (0, "pic: the engine agrees: nothing to do\n")
+    assert code == 0
+    assert says(err)
 
 
 def test_a_preview_of_a_snapshot_file_is_refused(capsys: Capture) -> None:
-    assert run_pic(capsys, "preview", "--snapshot", "prod.json") == (
-        2,
-        "",
-        "pic: --snapshot does not work with pic preview, because the engine reads the cluster"
-        " itself: use pic diff\n",
-    )
+    answer = run_pic(capsys, "preview", "--snapshot", "prod.json")
+
+    assert complains(answer, 2, "--snapshot", "pic preview", "pic diff")
 
 
 def test_drift_is_printed_as_text_and_as_json(
@@ -92,13 +90,7 @@ def test_drift_is_printed_as_text_and_as_json(
     text = run_pic(capsys, "drift", "--expect-no-changes")
     code, out, _ = run_pic(capsys, "drift", "--output", "json")
 
-    assert text == (
-        7,
-        f"- {HOST} (prod/pic-app) is missing\n"
-        f"? {OLD} (prod/pic-{OLD}) belongs to this stack, but the last deployment did not"
-        " declare it\n",
-        "",
-    )
+    assert prints(text, 7, HOST, "prod/pic-app", f"prod/pic-{OLD}")
     assert (code, json.loads(out)) == (
         0,
         {
@@ -126,11 +118,7 @@ def test_drift_is_printed_as_text_and_as_json(
 def test_without_drift_the_exit_code_is_0(root: Path, capsys: Capture, engines: UseEngine) -> None:
     engines(FakeEngine(root, {}))
 
-    assert run_pic(capsys, "drift", "--expect-no-changes") == (
-        0,
-        "Nothing differs from the last deployment.\n",
-        "",
-    )
+    assert prints(run_pic(capsys, "drift", "--expect-no-changes"), 0)
 
 
 def test_drift_of_another_cluster_is_refused(
@@ -138,13 +126,7 @@ def test_drift_of_another_cluster_is_refused(
 ) -> None:
     engines(FakeEngine(root, {}))
 
-    code, out, err = run_pic(capsys, "drift", "--config", "clusterId=other")
-
-    assert (code, out, err.partition(" (")[0]) == (
-        3,
-        "",
-        f"pic: This is cluster {CLUSTER}, and the stack belongs to other",
-    )
+    assert complains(run_pic(capsys, "drift", "--config", "clusterId=other"), 3, CLUSTER, "other")
 
 
 def test_a_destroy_is_refused_first_and_then_prints_what_it_deleted(
@@ -154,16 +136,8 @@ def test_a_destroy_is_refused_first_and_then_prints_what_it_deleted(
     deleted = Outcome({"delete": [urn(OLD)]})
     engines(FakeEngine(root, {}, None, Outcome({"same": [urn(OLD)]}), deleted, Outcome()))
 
-    code, out, err = run_pic(capsys, "destroy")
-    assert (code, out, err.rpartition(" ")[0]) == (
-        3,
-        "",
-        f"pic: The only live host would be removed: {OLD}.\nNothing was changed. If this is"
-        " intended, acknowledge exactly these changes: pic destroy --acknowledge",
-    )
+    refused = run_pic(capsys, "destroy")
+    assert complains(refused, 3, OLD, "pic destroy --acknowledge")
 
-    assert run_pic(capsys, "destroy", "--acknowledge", err.split()[-1]) == (
-        0,
-        f"- {OLD} (prod/pic-{OLD}) is no longer declared\n{STILL_SERVED}\nDone: 1 deleted.\n",
-        "",
-    )
+    allowed = run_pic(capsys, "destroy", "--acknowledge", digest_in(refused[2]))
+    assert prints(allowed, 0, f"prod/pic-{OLD}", STILL_SERVED, 1)

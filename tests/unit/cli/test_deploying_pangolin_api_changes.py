@@ -9,8 +9,10 @@ from pic.model.plan import PUBLIC_TYPE
 from pic.settings.parse import TargetName
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, REMEMBERING, ingress
+from tests.support.command_line import lines_with
 from tests.support.fakes import FakeEngine, run_pic, use_engine
 from tests.support.publishing import HOST, publishing
+from tests.support.wording import says
 
 OTHER = "other.example.com"
 
@@ -54,7 +56,8 @@ def test_an_update_of_the_state_alone_is_no_change(publisher, up):
 
     out, report = up({"update": [urn(HOST), urn(OTHER)]})
 
-    assert (OTHER in out, out.splitlines()[-1]) == (False, "Done: 1 updated.")
+    assert OTHER not in out
+    assert says(out.splitlines()[-1], 1)
     assert (report["changed"], report["bookkeeping"]) == ({"update": 1}, {"update": 1})
 
 
@@ -65,7 +68,7 @@ def test_a_host_without_a_resource_goes_without_a_word_of_kubernetes(publisher, 
     diff = run_pic(capsys, "diff", **publisher.environment)[1]
     out, _ = up({"delete": [urn(OTHER)]})
 
-    assert f"- {OTHER} is gone: Pangolin had no resource for it before this run" in out
+    assert says(lines_with(out, OTHER), OTHER)
     assert [it for it in ("Kubernetes", "operator", "object") if it in diff + out] == []
 
 

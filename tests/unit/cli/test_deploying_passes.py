@@ -9,13 +9,14 @@ from pic.cli.conclusion import STILL_SERVED
 from pic.engine.outcome import Outcome
 from pic.watch.metrics import run_outcome
 from tests.support.api import Api, fill_cluster, ingress, live_object
+from tests.support.command_line import prints
 from tests.support.deployed import urn
 from tests.support.deploying import CREATED, OLD, Capture, UseEngine
 from tests.support.fakes import HOST, FailingEngine, FakeEngine, run_pic
+from tests.support.wording import says
 
 ADOPTED = Outcome({"import": [urn(OLD)], "create": [urn(HOST)]})
-GONE = "Ingress prod/web has no rule for it any more"
-CHANGES = f"{CREATED}- {OLD} (prod/pic-{OLD}) is no longer declared: {GONE}\n{STILL_SERVED}\n"
+CHANGES = (*CREATED, f"prod/pic-{OLD}", "prod/web", STILL_SERVED)
 
 
 @pytest.fixture(autouse=True)
@@ -38,7 +39,7 @@ def test_25_a_run_reports_what_all_of_its_passes_did(
 
     answer = run_pic(capsys, "up", "--report", "report.json")
 
-    assert answer == (0, f"{CHANGES}Done: 1 adopted, 1 created, 1 deleted.\n", "")
+    assert prints(answer, 0, *CHANGES)
     assert report_of(root) == ({"create": 1, "delete": 1, "import": 1}, None, "changed")
 
 
@@ -49,7 +50,7 @@ def test_25_a_run_whose_last_pass_does_nothing_counts_as_changed(
 
     answer = run_pic(capsys, "up", "--report", "report.json")
 
-    assert answer == (0, f"{CHANGES}Done: 1 adopted, 1 created.\n", "")
+    assert prints(answer, 0, *CHANGES)
     assert report_of(root) == ({"create": 1, "import": 1}, None, "changed")
 
 
@@ -73,8 +74,9 @@ def test_25_a_run_whose_last_pass_cannot_start_reports_what_was_done_before(
 ) -> None:
     engines(FailingEngine(root, None, None, ADOPTED))
 
-    answer = run_pic(capsys, "up", "--report", "report.json")
+    code, out, err = run_pic(capsys, "up", "--report", "report.json")
 
-    done = "Done before the error: 1 adopted, 1 created.\n"
-    assert answer == (5, f"{CHANGES}{done}", "pic: the backend is gone\n")
+    assert code == 5
+    assert says(out, *CHANGES)
+    assert says(err, "the backend is gone")
     assert report_of(root) == ({"create": 1, "import": 1}, "the backend is gone", "unreachable")

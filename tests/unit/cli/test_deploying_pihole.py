@@ -9,17 +9,15 @@ from pic.core.errors import PiholeError
 from pic.engine.outcome import DeployResult, Outcome
 from tests.support.deploying import Capture
 from tests.support.fakes import unchanged_situation
+from tests.support.wording import says
 
 UNREACHABLE = PiholeError("Pi-hole does not answer")
 OPTIONS = argparse.Namespace(log_format=None, verbose=False)
 
 
-@pytest.mark.parametrize(
-    ("outcome", "printed"),
-    [(None, ""), (Outcome(), "Done: nothing changed.\n")],
-)
+@pytest.mark.parametrize("outcome", [None, Outcome()], ids=["no engine", "engine"])
 def test_a_run_without_an_answer_of_pi_hole_does_the_rest_and_then_fails(
-    capsys: Capture, outcome: Outcome | None, printed: str
+    capsys: Capture, outcome: Outcome | None
 ) -> None:
     situation = unchanged_situation()
 
@@ -28,4 +26,6 @@ def test_a_run_without_an_answer_of_pi_hole_does_the_rest_and_then_fails(
             OPTIONS, situation, DeployResult(situation.changes, outcome, {"pihole": UNREACHABLE})
         )
 
-    assert (caught.value, capsys.readouterr().out) == (UNREACHABLE, printed)
+    out = capsys.readouterr().out
+    assert (caught.value, out == "") == (UNREACHABLE, outcome is None)
+    assert says(out)

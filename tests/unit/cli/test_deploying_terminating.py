@@ -24,9 +24,11 @@ from tests.support.api import (
     ingress,
     live_object,
 )
+from tests.support.command_line import prints
 from tests.support.deployed import make_situation, urn
 from tests.support.deploying import CREATED, CREATING, NAME, Capture, UseEngine
 from tests.support.fakes import HOST, FakeEngine, outputs_of, run_pic
+from tests.support.wording import says
 
 pytestmark = pytest.mark.usefixtures("api")
 
@@ -65,7 +67,8 @@ def test_23_up_waits_for_the_object_and_makes_a_new_one(
 
     code, out, err = run_pic(capsys, "up")
 
-    assert (code, out) == (0, f"{CREATED}Done: 1 created.\n")
+    assert code == 0
+    assert says(out, *CREATED)
     assert [HOST in it and "finalizer" in it for it in err.splitlines()] == [True]
     assert ("up", {HOST: ""}) in engine.log
 
@@ -81,13 +84,7 @@ def test_20_up_tells_what_is_still_being_deleted_when_it_has_nothing_to_do(
     engine = FakeEngine(root, {**outputs_of(situation, cluster=CLUSTER), "digest": digest})
     engines(engine)
 
-    assert run_pic(capsys, "up") == (
-        0,
-        "Nothing to do: everything is as it was deployed.\n"
-        f"HeldByFinalizer: PangolinResource prod/{NAME}: {HOST}: Kubernetes is deleting it"
-        f" (finalizer {FINALIZER}): pic forgets it once it is gone\n",
-        "",
-    )
+    assert prints(run_pic(capsys, "up"), 0, "HeldByFinalizer", f"prod/{NAME}", HOST, FINALIZER)
     assert engine.log == ["exclusive", "outputs", "done"]
 
 

@@ -1,6 +1,7 @@
 """Tests the flags about manifest files, and what pic says about the files on standard error."""
 
 import json
+import re
 import shlex
 from pathlib import Path
 
@@ -10,12 +11,15 @@ from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from pic.snapshot import snapshot_file
 from pic.snapshot.assemble import RawSnapshot
+from tests.support.command_line import complains, lines_with
 from tests.support.fakes import run_pic
 from tests.support.manifests import ingress_manifest
+from tests.support.wording import says
 
 Capture = pytest.CaptureFixture[str]
 OFFLINE = ("plan", "--offline", "--manifests", "deploy")
 BROKEN = "kind: Ingress\napiVersion: networking.k8s.io/v1\nmetadata: [\n"
+YAML_ERROR = {"did not find expected node content": "<libyaml>"}
 
 
 @pytest.fixture(autouse=True)
@@ -58,15 +62,12 @@ def test_files_that_are_left_out_are_counted_and_listed(capsys: Capture) -> None
 
     code, out, err = run_pic(capsys, *OFFLINE, "--skip-broken", "--exclude", "charts/*")
 
-    assert (code, err) == (
-        0,
-        "pic: read 1 file; --skip-broken left out 1, --exclude left out 2\n",
-    )
+    assert code == 0
+    assert says(err, "--skip-broken", 1, "--exclude", 2)
     assert "web.example.com" in out
-    assert (
-        "Warning: FileSkipped: Flag --skip-broken: deploy/bad.yaml:4: did not find expected node"
-        " content"
-    ) in out.splitlines()
+    assert says(
+        lines_with(out, "FileSkipped"), "--skip-broken", "deploy/bad.yaml:4", varying=YAML_ERROR
+    )
 
 
 def test_only_the_flag_that_left_files_out_is_named(capsys: Capture) -> None:
@@ -76,8 +77,9 @@ def test_only_the_flag_that_left_files_out_is_named(capsys: Capture) -> None:
     _, _, skipped = run_pic(capsys, *OFFLINE, "--skip-broken")
     _, _, err = run_pic(capsys, *OFFLINE, "--exclude", "x.yaml")
 
-    assert skipped == "pic: read 1 file; --skip-broken left out 1\n"
-    assert err == "pic: read 1 file; --exclude left out 1\n"
+    assert ("--exclude" in skipped, "--skip-broken" in err) == (False, False)
+    assert says(skipped, "--skip-broken", 1)
+    assert says(err, "--exclude", 1)
 
 
 def test_a_review_without_a_base_lists_what_was_left_out(capsys: Capture) -> None:
@@ -87,24 +89,19 @@ def test_a_review_without_a_base_lists_what_was_left_out(capsys: Capture) -> Non
 
     code, out, err = diff(capsys, "--skip-broken", "--exclude", "x.yaml")
 
-    assert (code, err) == (
-        0,
-        "pic: read 1 file; --skip-broken left out 1, --exclude left out 1\n",
+    assert code == 0
+    assert says(err, "--skip-broken", "--exclude", 1)
+    assert says(
+        lines_with(out, "FileSkipped"), "--skip-broken", "deploy/bad.yaml:4", varying=YAML_ERROR
     )
-    assert "FileSkipped: Flag --skip-broken: deploy/bad.yaml:4: " in out
-    assert "FilesExcluded: Flag --exclude: 1 file is left out: " in out
+    assert says(lines_with(out, "FilesExcluded"), "--exclude", 1)
 
 
 @pytest.mark.parametrize("flag", ["--base", "--removed"])
 def test_a_review_of_deletions_skips_nothing(capsys: Capture, flag: str) -> None:
     write("deploy/web.yaml", ingress("web"))
 
-    assert diff(capsys, flag, "deploy", "--skip-broken") == (
-        2,
-        "",
-        "pic: --skip-broken cannot be used with --base or --removed: an object in a skipped file"
-        " would count as deleted, or its deletion would be missed\n",
-    )
+    assert complains(diff(capsys, flag, "deploy", "--skip-broken"), 2, "--skip-broken", flag)
 
 
 def test_what_a_review_could_not_show_is_there_although_the_base_is_the_same(
@@ -116,14 +113,14 @@ def test_what_a_review_could_not_show_is_there_although_the_base_is_the_same(
 
     _, out, _ = diff(capsys, "--base", "deploy", "--exclude", "x.yaml")
 
-    assert "Warning: NotRendered: Kustomization deploy: " in out
-    assert "Normal: FilesExcluded: Flag --exclude: " in out
+    assert says(lines_with(out, "NotRendered"), "Warning", "Kustomization", "deploy")
+    assert says(lines_with(out, "FilesExcluded"), "Normal", "--exclude")
 
 
 def test_an_assumed_namespace_is_in_the_review_of_a_branch_without_a_base(capsys: Capture) -> None:
     write("deploy/web.yaml", ingress("web", namespace=None))
 
-    assert "Normal: NamespaceAssumed: Namespace default: 1 object" in diff(capsys)[1]
+    assert says(lines_with(diff(capsys)[1], "NamespaceAssumed"), "Normal", "default", 1)
     assert "NamespaceAssumed" not in diff(capsys, "--namespace", "default")[1]
 
 
@@ -134,22 +131,17 @@ def test_ingresses_of_other_classes_are_counted_with_the_way_to_try_them(capsys:
     code, _, err = run_pic(capsys, *OFFLINE)
 
     flag = """--config ingressClasses='["", "??CLASS?", "nginx"]'"""
-    assert (code, err) == (
-        0,
-        "pic: read 2 files, 4 objects, 4 Ingresses; of our classes none (nginx 2, ${CLASS} 1,"
-        f" without a class 1)\npic: to try them, add {flag}\n",
-    )
+    assert code == 0
+    assert says(err, 4, "nginx", 2, "${CLASS}", 1, flag)
     _, out, err = run_pic(capsys, *OFFLINE, *shlex.split(flag))
-    assert [line.split()[0] for line in out.splitlines()[1:5]] == [
-        f"{host}.example.com" for host in "abcd"
-    ]
+    assert re.findall(r"\b(\w)\.example\.com", out)[:4] == list("abcd")
     assert err == ""
 
 
 def test_many_classes_are_not_all_listed(capsys: Capture) -> None:
     write("deploy/a.yaml", *(ingress(f"i{number}", f"c{number:02}") for number in range(12)))
 
-    assert "c09 1, 2 more classes)" in run_pic(capsys, *OFFLINE)[2]
+    assert says(run_pic(capsys, *OFFLINE)[2], "c09", 2)
 
 
 def test_ingresses_outside_the_namespaces_are_not_blamed_on_their_class(capsys: Capture) -> None:
@@ -157,9 +149,7 @@ def test_ingresses_outside_the_namespaces_are_not_blamed_on_their_class(capsys: 
 
     _, _, err = run_pic(capsys, *OFFLINE, "--config", "namespaces=other")
 
-    assert (
-        err == "pic: read 1 file, 1 object, 1 Ingress; none is in a namespace of pic:namespaces\n"
-    )
+    assert says(err, 1, "pic:namespaces")
 
 
 @pytest.mark.parametrize(
@@ -192,16 +182,12 @@ def test_what_the_files_lack_does_not_exist_with_complete(capsys: Capture) -> No
 
     partial, complete = run_pic(capsys, *OFFLINE), run_pic(capsys, *OFFLINE, "--complete")
 
-    assert "NotInFiles: Service prod/web: 1 Service that an Ingress needs" in partial[1]
-    assert "Service web does not exist in namespace prod" in complete[1]
+    assert says(lines_with(partial[1], "NotInFiles"), "prod/web", 1)
+    assert says(lines_with(complete[1], "BackendNotFound"), "web", "prod")
 
 
 def test_complete_is_for_a_plan_of_files(capsys: Capture) -> None:
-    assert run_pic(capsys, "plan", "--complete") == (
-        2,
-        "",
-        "pic: --complete needs --offline: a cluster is always read as a whole\n",
-    )
+    assert complains(run_pic(capsys, "plan", "--complete"), 2, "--complete", "--offline")
 
 
 def test_nameless_objects_are_listed_with_their_lines(capsys: Capture) -> None:
@@ -209,10 +195,9 @@ def test_nameless_objects_are_listed_with_their_lines(capsys: Capture) -> None:
 
     _, out, _ = run_pic(capsys, *OFFLINE)
 
-    assert [line for line in out.splitlines() if "InvalidObject" in line] == [
-        "Warning: InvalidObject: Ingress prod/: metadata.name is missing (deploy/a.yaml:3)",
-        "Warning: InvalidObject: Ingress prod/: metadata.name is missing (deploy/a.yaml:5)",
-    ]
+    assert says(
+        lines_with(out, "InvalidObject"), "metadata.name", "deploy/a.yaml:3", "deploy/a.yaml:5"
+    )
     assert "a.example.com" in out
 
 
@@ -238,19 +223,15 @@ def test_a_variable_in_a_path_is_named(capsys: Capture) -> None:
     manifest = json.loads(json.dumps(ingress("a")).replace('"path": "/"', '"path": "/${APP}"'))
     write("deploy/a.yaml", manifest)
 
-    assert (
-        "path /${APP} (spec.rules[0].http.paths[0]) matches only this very text: variable not"
-        " filled in: ${APP}\n"
-    ) in run_pic(capsys, *OFFLINE)[1]
+    out = run_pic(capsys, *OFFLINE)[1]
+
+    assert says(lines_with(out, "spec.rules[0].http.paths[0]"), "/${APP}")
 
 
 def test_a_review_of_ingresses_of_other_classes_says_so(capsys: Capture) -> None:
     write("deploy/a.yaml", ingress("a", "nginx"))
 
-    assert diff(capsys)[2] == (
-        "pic: read 1 file, 1 object, 1 Ingress; of our classes none (nginx 1)\n"
-        "pic: to try them, add --config ingressClasses='[\"nginx\"]'\n"
-    )
+    assert says(diff(capsys)[2], "nginx", 1, """--config ingressClasses='["nginx"]'""")
     assert diff(capsys, "--quiet")[2] == ""
 
 

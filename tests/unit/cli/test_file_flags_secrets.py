@@ -7,8 +7,10 @@ from pathlib import Path
 import pytest
 
 from pic.model.secrets import LABEL
+from tests.support.command_line import complains
 from tests.support.fakes import run_pic
 from tests.support.reviews import Capture, Object, ingress, plan, thing, told, write
+from tests.support.wording import says
 
 LOCKED = ingress("apps/web", annotations={"pangolin.ingress.k8s.io/password-secret-ref": "door"})
 READING = ("--config", "readSecrets=true")
@@ -28,10 +30,11 @@ def secret(name: str) -> Object:
     ("given", "words", "said"),
     [
         (secret("apps/door-7h2k9c5m4t"), (), "disableNameSuffixHash"),
-        (secret("apps/prod-door"), (), "but prod-door"),
+        (secret("apps/prod-door"), (), "prod-door"),
         (thing("v1", "Secret", "apps/door"), (), LABEL),
-        (secret("prod/door"), ("--complete",), "not apps/door"),
+        (secret("prod/door"), ("--complete",), "apps/door"),
     ],
+    ids=["suffix", "prefix", "no label", "other namespace"],
 )
 def test_a_secret_that_a_deployment_will_miss_is_a_warning(
     capsys: Capture, given: Object, words: tuple[str, ...], said: str
@@ -39,7 +42,8 @@ def test_a_secret_that_a_deployment_will_miss_is_a_warning(
     report = plan(capsys, [LOCKED, given], *READING, *words)
 
     ((level, about, message),) = told(report, "SecretUnusable")
-    assert (level, about, said in message) == ("Warning", "Ingress web", True)
+    assert (level, about) == ("Warning", "Ingress web")
+    assert says(message, said)
     assert [it["host"] for it in report["resources"]] == ["web.example.com"]
 
 
@@ -72,8 +76,8 @@ def test_variables_come_from_standard_input(
 
 
 @pytest.mark.usefixtures("with_variable")
-@pytest.mark.parametrize(("sent", "code", "said"), [(b"NAME=a", 0, "a.example"), (b"", 2, "empty")])
-def test_variables_come_from_a_pipe(capsys: Capture, sent: bytes, code: int, said: str) -> None:
+@pytest.mark.parametrize("sent", [b"NAME=a", b""], ids=["filled", "empty"])
+def test_variables_come_from_a_pipe(capsys: Capture, sent: bytes) -> None:
     reading, writing = os.pipe()
     os.write(writing, sent)
     os.close(writing)
@@ -81,13 +85,14 @@ def test_variables_come_from_a_pipe(capsys: Capture, sent: bytes, code: int, sai
     result = run_pic(capsys, *PLAN, "--substitute-from", f"/dev/fd/{reading}")
     os.close(reading)
 
-    assert (result[0], said in result[1] + result[2]) == (code, True)
+    if sent:
+        assert (result[0], "a.example" in result[1]) == (0, True)
+    else:
+        assert complains(result, 2, varying={r"/dev/fd/\d+": "<pipe>"})
 
 
 def test_standard_input_serves_one_flag(capsys: Capture) -> None:
-    code, _, err = run_pic(capsys, *PLAN, "-", "--substitute-from", "/dev/stdin")
-
-    assert (code, "only once" in err) == (2, True)
+    assert complains(run_pic(capsys, *PLAN, "-", "--substitute-from", "/dev/stdin"), 2)
 
 
 def test_a_variable_that_becomes_a_number_needs_the_quotes_of_flux(capsys: Capture) -> None:

@@ -9,13 +9,15 @@ from pic.backend import state
 from pic.backend.obstacles import Obstacles
 from tests.support import states
 from tests.support.api import Api
+from tests.support.command_line import complains
 from tests.support.deploying import Capture
 from tests.support.doctor_contexts import FakeCheckout
 from tests.support.fakes import FakeEngine, project, run_pic, use_engine
+from tests.support.wording import says
 
 VERBS = ("init", "preview", "up", "watch", "destroy")
 ENTRIES = (states.stack(), states.DEFAULT, states.NAMESPACE)
-NAMED = "has what pic does not declare:\n  kubernetes:core/v1:Namespace database\n"
+NAMED = ("kubernetes:core/v1:Namespace", "database")
 
 
 @pytest.fixture(autouse=True)
@@ -30,25 +32,21 @@ def files(root: Path) -> dict[Path, bytes]:
 
 @pytest.mark.parametrize("verb", VERBS)
 @pytest.mark.parametrize(
-    ("name", "content", "reason"),
+    ("name", "content", "fact"),
     [
-        ("Pulumi.json", '{"name": "pic", "runtime": {"name": "go"}}', "the runtime 'go'"),
-        ("Pulumi.yaml", "", "no project name"),
+        ("Pulumi.json", '{"name": "pic", "runtime": {"name": "go"}}', "go"),
+        ("Pulumi.yaml", "", "name"),
     ],
+    ids=["runtime", "nameless"],
 )
 def test_a_project_of_another_is_refused_and_stays_as_it_is(  # noqa: PLR0913, PLR0917
-    tmp_path: Path, capsys: Capture, verb: str, name: str, content: str, reason: str
+    tmp_path: Path, capsys: Capture, verb: str, name: str, content: str, fact: str
 ) -> None:
     (tmp_path / name).write_text(content)
     before = files(tmp_path)
 
-    assert run_pic(capsys, verb, "--stack", "live") == (
-        3,
-        "",
-        f"pic: This Pulumi project is not pic's: {name} has {reason}. pic runs its own program in"
-        " place of the project's, so the engine would delete the project's resources. Nothing was"
-        " changed. Deploy this project with pulumi up, and run pic init in an empty folder, which"
-        " makes a project for pic.\n",
+    assert complains(
+        run_pic(capsys, verb, "--stack", "live"), 3, name, fact, "pulumi up", "pic init"
     )
     assert files(tmp_path) == before
 
@@ -62,12 +60,8 @@ def test_a_project_with_another_name_is_refused_and_stays_as_it_is(
     (tmp_path / name).write_text("name: infra")
     before = files(tmp_path)
 
-    assert run_pic(capsys, verb, "--stack", "live") == (
-        3,
-        "",
-        f"pic: This Pulumi project is not pic's but infra, so pic {verb} does not work here."
-        " Nothing was changed. Instead, run pic init in an empty folder, which makes a project for"
-        " pic.\n",
+    assert complains(
+        run_pic(capsys, verb, "--stack", "live"), 3, "infra", f"pic {verb}", "pic init"
     )
     assert files(tmp_path) == before
 
@@ -77,7 +71,7 @@ def test_a_project_file_that_cannot_be_read_is_not_taken_for_pics(
 ) -> None:
     (tmp_path / "Pulumi.yml").mkdir()
 
-    assert run_pic(capsys, "up") == (2, "", "pic: Pulumi.yml cannot be read: Is a directory\n")
+    assert complains(run_pic(capsys, "up"), 2, "Pulumi.yml")
 
 
 @pytest.mark.parametrize("verb", ["preview", "up", "destroy"])
@@ -87,9 +81,8 @@ def test_a_state_with_a_namespace_starts_no_engine(
     engine = FakeEngine(tmp_path, {}, state.read(states.export(*ENTRIES)))
     use_engine(monkeypatch, engine)
 
-    code, out, err = run_pic(capsys, verb)
-
-    assert (code, out, NAMED in err, {*engine.log} - {"state"}) == (3, "", True, set())
+    assert complains(run_pic(capsys, verb), 3, *NAMED)
+    assert {*engine.log} <= {"state"}
 
 
 class HastyEngine(FakeEngine):
@@ -108,7 +101,8 @@ def test_the_whole_state_is_checked_again_under_the_lock(
 
     code, _, err = run_pic(capsys, verb)
 
-    assert (code, NAMED in err, engine.log) == (3, True, ["exclusive", "outputs", "state"])
+    assert (code, engine.log) == (3, ["exclusive", "outputs", "state"])
+    assert says(err, *NAMED)
 
 
 def test_init_writes_nothing_for_a_stack_with_a_namespace(tmp_path: Path, capsys: Capture) -> None:
@@ -120,4 +114,5 @@ def test_init_writes_nothing_for_a_stack_with_a_namespace(tmp_path: Path, capsys
 
     code, _, err = run_pic(capsys, "init", "--stack", "prod", "--tenants", "one", **variables)
 
-    assert (code, NAMED in err, files(tmp_path)) == (3, True, before)
+    assert (code, files(tmp_path)) == (3, before)
+    assert says(err, *NAMED)

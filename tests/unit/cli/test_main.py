@@ -18,7 +18,9 @@ from pic.cli.verbs import SUMMARIES
 from pic.core.errors import EXIT_CODES
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, REMEMBERING, Api, fill_cluster, ingress, serving
+from tests.support.command_line import complains, lines_with, prints
 from tests.support.fakes import ENVIRONMENT, Terminal, run_pic
+from tests.support.wording import says
 
 WEB = """
 apiVersion: networking.k8s.io/v1
@@ -95,7 +97,7 @@ def test_the_help_names_every_verb_and_every_exit_code(capsys: Capture) -> None:
     assert text.endswith(main.EPILOG + "\n")
     verbs = text.partition("\noptions:\n")[0]
     assert sorted(re.findall(r"^  (\w+) ", verbs, re.MULTILINE)) == sorted(VERBS)
-    codes = text.partition("\nexit codes:\n")[2]
+    codes = text[text.index(main.EPILOG) :]
     assert re.findall(r"^  (\d+) +(.+)$", codes, re.MULTILINE) == [
         (str(code), meaning) for code, meaning in EXIT_CODES.items()
     ]
@@ -106,13 +108,14 @@ def test_the_help_shows_the_daily_verbs_first_and_all_in_groups(capsys: Capture)
 
     groups = re.findall(r"^(.+):\n((?:  .+\n)+)", text, re.MULTILINE)
 
-    assert [(title, re.findall(r"^  (\w+)", lines, re.MULTILINE)) for title, lines in groups] == [
-        ("daily work", ["diff", "up", "status", "explain", "plan", "preview"]),
-        ("setting up", ["init", "doctor", "admission", "completion", "help"]),
-        ("inspecting a stack", ["history", "drift", "page"]),
-        ("automation", ["watch", "snapshot", "comment"]),
-        ("removing a stack", ["destroy"]),
+    assert [re.findall(r"^  (\w+)", lines, re.MULTILINE) for _, lines in groups] == [
+        ["diff", "up", "status", "explain", "plan", "preview"],
+        ["init", "doctor", "admission", "completion", "help"],
+        ["history", "drift", "page"],
+        ["watch", "snapshot", "comment"],
+        ["destroy"],
     ]
+    assert says(title for title, _ in groups)
     assert max(map(len, text.splitlines())) <= 80
 
 
@@ -121,8 +124,8 @@ def test_the_help_of_a_verb_fits_a_terminal_and_has_examples(capsys: Capture, ve
     code, text = help_text(capsys, verb)
 
     assert code == 0
-    description, _, examples = text.partition("\nexamples:\n")
-    assert examples.startswith(f"  pic {verb} ")
+    description, example, _ = text.partition(f":\n  pic {verb} ")
+    assert example
     assert max(map(len, description.splitlines())) <= 80
 
 
@@ -137,27 +140,20 @@ def test_wrong_usage_is_exit_code_2(capsys: Capture, words: list[str]) -> None:
 
 
 def test_a_plan_of_files_as_text(capsys: Capture) -> None:
-    code, out, err = run_pic(capsys, *PLAN_FILES)
+    backend = "http://web.prod.svc.cluster.local:80"
 
-    assert (code, err) == (0, "")
-    assert out == (
-        "HOST             OBJECT                      TUNNEL    ACCESS    BACKENDS\n"
-        "app.example.com  prod/pic-prod-web-7144d925  default   public    / →"
-        " http://web.prod.svc.cluster.local:80\n"
-        "\n"
-        "Warning: EmptyHost: Ingress prod/web: a rule without a host is skipped: set its host"
-        " (its hosts: app.example.com)\n"
-        "\n"
-        "1 Ingress: 1 exposed; 2 hosts: 1 refused, 1 exposed\n"
-        "1 resource, 1 warning, 0 remarks\n"
+    assert prints(
+        run_pic(capsys, *PLAN_FILES), 0, "app.example.com", "public", backend, "EmptyHost"
     )
 
 
 def test_a_plan_of_files_as_json(capsys: Capture) -> None:
     code, out, _ = run_pic(capsys, *PLAN_FILES, "--output", "json")
 
+    report = json.loads(out)
     assert code == 0
-    assert json.loads(out) == {
+    assert says(report["notices"][0].pop("message"))
+    assert report == {
         "version": 1,
         "resources": [
             {
@@ -195,7 +191,6 @@ def test_a_plan_of_files_as_json(capsys: Capture) -> None:
                 "object": {"kind": "Ingress", "namespace": "prod", "name": "web"},
                 "host": None,
                 "hosts": ["app.example.com"],
-                "message": "a rule without a host is skipped: set its host",
             }
         ],
         "sources": {
@@ -219,80 +214,50 @@ def test_a_variable_that_differs_from_a_setting_is_a_notice(root: Path, capsys: 
 
     _, out, _ = run_pic(capsys, *PLAN_FILES, "--stack", "prod", PIC_BACKEND_SCHEME="https")
 
-    assert out.splitlines()[3:5] == [
-        "Warning: EmptyHost: Ingress prod/web: a rule without a host is skipped: set its host"
-        " (its hosts: app.example.com)",
-        "Warning: SettingDiffers: Setting backendScheme: PIC_BACKEND_SCHEME is 'https' and"
-        " pic:backendScheme is 'http': pic uses pic:backendScheme",
-    ]
+    assert lines_with(out, "EmptyHost")
+    assert says(
+        lines_with(out, "SettingDiffers"), "PIC_BACKEND_SCHEME", "https", "pic:backendScheme"
+    )
 
 
 @pytest.mark.parametrize(
-    ("words", "message"),
+    ("line", "facts"),
     [
-        (
-            ["plan", "--offline"],
-            "--offline needs --manifests, since it reads nothing else",
-        ),
-        (["plan"], "there is no stack file yet: pic init --stack NAME writes one"),
-        (
-            ["plan", "--stack", "prod"],
-            "stacks/Pulumi.prod.yaml does not exist: run pic init --stack prod to create it",
-        ),
-        (
-            ["plan", "--stack", "a/b/c"],
-            "'a/b/c' is not a valid stack name: use up to 100 letters, digits, hyphens,"
-            " underscores and dots, alone or after ORG/ or ORG/pic/",
-        ),
-        (
-            ["plan", "--offline", "--manifests", "web.yaml", "--config", "x", "--config", "=y"],
-            "--config 'x' is not KEY=VALUE\n--config '=y' is not KEY=VALUE",
-        ),
-        (
-            ["plan", "--offline", "--manifests", "nowhere"],
-            "nowhere: cannot be read: No such file or directory",
-        ),
-        (
-            ["init", "--stack", "example"],
-            "'example' cannot be a stack: stacks/Pulumi.example.yaml only explains the settings."
-            " Choose another name, for example: pic init --stack prod",
-        ),
+        ("plan --offline", ["--offline", "--manifests"]),
+        ("plan", ["pic init --stack"]),
+        ("plan --stack prod", ["stacks/Pulumi.prod.yaml", "pic init --stack prod"]),
+        ("plan --stack a/b/c", ["a/b/c", 100]),
+        ("plan --offline --manifests web.yaml --config x --config =y", ["--config", "x", "=y"]),
+        ("plan --offline --manifests nowhere", ["nowhere"]),
+        ("init --stack example", ["stacks/Pulumi.example.yaml", "pic init --stack prod"]),
     ],
+    ids=["offline", "no stack", "absent stack", "stack name", "pairs", "absent file", "example"],
 )
 def test_invalid_usage_is_one_message_and_exit_code_2(
-    capsys: Capture, words: list[str], message: str
+    capsys: Capture, line: str, facts: list[object]
 ) -> None:
-    assert failure(capsys, *words) == (2, f"pic: {message}\n")
+    assert complains(run_pic(capsys, *line.split()), 2, *facts)
 
 
 def test_all_invalid_settings_are_reported_at_once_without_a_traceback(capsys: Capture) -> None:
     flags = ["--config", "maxRemovals=x", "--config", "events=y", "--config", "tunel=z"]
 
-    code, text = failure(capsys, *PLAN_FILES, *flags)
-
-    assert code == 2
-    assert [line.partition(";")[0] for line in text.splitlines()] == [
-        "pic: unknown setting pic:tunel",
-        "pic:maxRemovals is 'x'",
-        "pic:events is 'y'",
-    ]
+    assert complains(
+        run_pic(capsys, *PLAN_FILES, *flags), 2, "pic:tunel", "pic:maxRemovals", "pic:events"
+    )
 
 
 def test_with_several_stacks_the_user_has_to_name_one(root: Path, capsys: Capture) -> None:
     for stack in ("prod", "dev"):
         StackFile(root, stack).merge({"adopt": True})
 
-    assert failure(capsys, "plan") == (2, "pic: name the stack with --stack: dev, prod\n")
+    assert complains(run_pic(capsys, "plan"), 2, "--stack", "dev", "prod")
 
 
 def test_an_unreachable_cluster_is_exit_code_5(root: Path, capsys: Capture) -> None:
     StackFile(root, "prod").merge({"adopt": True})
 
-    assert failure(capsys, "plan") == (
-        5,
-        "pic: cannot connect to the cluster: there is no kubeconfig at config. Set KUBECONFIG, or"
-        " pic:context to one of its contexts\n",
-    )
+    assert complains(run_pic(capsys, "plan"), 5, "KUBECONFIG", "pic:context")
 
 
 @pytest.fixture
@@ -303,21 +268,19 @@ def api(root: Path) -> Iterator[Api]:
         yield server
 
 
-@pytest.mark.parametrize(
-    ("flags", "progress"), [([], "pic: reading the cluster …\n"), (["--quiet"], "")]
-)
+@pytest.mark.parametrize("flags", [[], ["--quiet"]], ids=["plain", "quiet"])
 @pytest.mark.usefixtures("api")
 def test_a_plan_of_the_cluster_prints_progress_on_a_terminal(
-    root: Path, capsys: Capture, monkeypatch: pytest.MonkeyPatch, flags: list[str], progress: str
+    root: Path, capsys: Capture, monkeypatch: pytest.MonkeyPatch, flags: list[str]
 ) -> None:
     StackFile(root, "prod").merge({"clusterId": CLUSTER, **REMEMBERING})
     monkeypatch.setattr("sys.stderr", terminal := Terminal())
 
     code, out, _ = run_pic(capsys, "plan", *flags)
 
-    assert code == 0
-    assert terminal.getvalue() == progress
-    assert out.splitlines()[-1] == "1 resource, 0 warnings, 0 remarks"
+    assert (code, terminal.getvalue() == "") == (0, bool(flags))
+    assert says(terminal.getvalue())
+    assert says(out.splitlines()[-1], 1, 0)
 
 
 def test_ctrl_c_is_exit_code_130(capsys: Capture, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -327,7 +290,7 @@ def test_ctrl_c_is_exit_code_130(capsys: Capture, monkeypatch: pytest.MonkeyPatc
 
     monkeypatch.setattr("sys.stdin", io.TextIOWrapper(Interrupted()))
 
-    assert failure(capsys, "plan", "--offline", "--manifests", "-") == (130, "pic: interrupted\n")
+    assert complains(run_pic(capsys, "plan", "--offline", "--manifests", "-"), 130)
 
 
 def test_a_closed_pipe_is_no_error(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -347,7 +310,7 @@ def test_arrows_are_escaped_where_the_encoding_lacks_them(
     monkeypatch.setattr("sys.stdout", io.TextIOWrapper(output, encoding=encoding))
 
     assert main.main(PLAN_FILES, ENVIRONMENT) == 0
-    assert b"public    / " + arrow + b" http://web." in output.getvalue()
+    assert b"/ " + arrow + b" http://web." in output.getvalue()
 
 
 def test_standard_output_may_be_any_stream(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -384,23 +347,18 @@ def test_the_module_runs_the_command_line(monkeypatch: pytest.MonkeyPatch, capsy
 
     assert not gc.isenabled()
     assert caught.value.code == 2
-    assert capsys.readouterr().err.startswith("pic: there is no stack file yet")
+    assert "pic init --stack" in capsys.readouterr().err
 
 
-@pytest.mark.parametrize(
-    ("form", "expected"),
-    [("text", "0 Ingresses of ingress-nginx, 1 others\n"), ("json", None), ("markdown", None)],
-)
-def test_a_move_from_another_controller(capsys: Capture, form: str, expected: str | None) -> None:
+@pytest.mark.parametrize("form", ["text", "json", "markdown"])
+def test_a_move_from_another_controller(capsys: Capture, form: str) -> None:
     code, out, err = run_pic(capsys, *PLAN_FILES, "--from", "nginx", "--output", form)
 
     assert (code, err) == (0, "")
-    assert out == expected or form != "text"
-    assert form != "json" or json.loads(out)["others"] == 1
-    assert form != "markdown" or out.startswith("### Moving from ingress-nginx\n")
+    assert json.loads(out)["others"] == 1 if form == "json" else says(out, "ingress-nginx", 0, 1)
 
 
 def test_a_move_needs_a_known_controller(capsys: Capture) -> None:
     code, text = failure(capsys, *PLAN_FILES, "--from", "envoy")
 
-    assert (code, "choose from" in text) == (2, True)
+    assert (code, "envoy" in text, "nginx" in text) == (2, True, True)

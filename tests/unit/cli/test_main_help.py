@@ -8,6 +8,7 @@ from pic.cli import main
 from pic.core.version import installed_version
 from tests.support.deploying import Capture
 from tests.support.fakes import run_pic
+from tests.support.wording import says
 
 
 def test_the_version_is_printed(capsys: Capture) -> None:
@@ -18,20 +19,21 @@ def test_the_version_is_printed(capsys: Capture) -> None:
 
 
 @pytest.mark.parametrize(
-    ("line", "message"),
+    ("line", "facts"),
     [
-        ("stauts", "there is no verb stauts: did you mean status?"),
-        ("fly", "there is no verb fly: pic --help lists them"),
-        ("up --stakc=prod", "unrecognized arguments: --stakc=prod: did you mean --stack?"),
-        ("help setings", "there is no page setings: did you mean settings?"),
-        ("help up", "there is no page up: run pic up --help"),
-        ("help ../README", "there is no page ../README: pic help lists the pages"),
+        ("stauts", ["stauts", "status"]),
+        ("fly", ["fly", "pic --help"]),
+        ("up --stakc=prod", ["--stakc=prod", "--stack"]),
+        ("help setings", ["setings", "settings"]),
+        ("help up", ["pic up --help"]),
+        ("help ../README", ["../README", "pic help"]),
     ],
 )
-def test_a_typo_names_the_nearest_word(capsys: Capture, line: str, message: str) -> None:
+def test_a_typo_names_the_nearest_word(capsys: Capture, line: str, facts: list[str]) -> None:
     code, out, err = run_pic(capsys, *line.split())
 
-    assert (code, out, err[-len(message) - 1 :]) == (2, "", f"{message}\n")
+    assert (code, out) == (2, "")
+    assert says(err.splitlines()[-1], *facts)
 
 
 def test_each_listed_page_is_shown_with_its_title(capsys: Capture) -> None:

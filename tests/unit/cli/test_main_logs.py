@@ -11,10 +11,12 @@ from pic.cli import main
 from pic.engine.outcome import Outcome
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
+from tests.support.command_line import digest_in
 from tests.support.deployed import urn
 from tests.support.deploying import CREATED, CREATING, NAME, OLD, Capture, UseEngine
 from tests.support.events import failure_event, message_event
 from tests.support.fakes import ENVIRONMENT, HOST, FakeEngine, run_pic
+from tests.support.wording import says
 
 pytestmark = pytest.mark.usefixtures("api")
 
@@ -34,7 +36,12 @@ def line(level: str, msg: str, **fields: object) -> dict[str, object]:
 CREATED_LINE = line(
     "INFO", "resource created", ingress="prod/web", host=HOST, object=f"prod/{NAME}"
 )
-READING, DEPLOYING = line("INFO", "reading the cluster"), line("INFO", "deploying")
+
+
+def progress(lines: list[dict[str, Any]], count: int) -> bool:
+    """Assert that the lines are so many lines of progress."""
+    assert [(it["level"], *it) for it in lines] == [("INFO", "level", "msg")] * count
+    return says(it["msg"] for it in lines)
 
 
 def test_up_logs_each_action_and_keeps_its_output(
@@ -45,8 +52,11 @@ def test_up_logs_each_action_and_keeps_its_output(
 
     code, out, err = run_pic(capsys, "up", "--log-format", "json")
 
-    assert (code, out) == (0, f"{CREATED}Done: 1 created.\n")
-    assert log_lines(err) == [READING, DEPLOYING, line("WARN", "take care"), CREATED_LINE]
+    lines = log_lines(err)
+    assert code == 0
+    assert says(out, *CREATED)
+    assert progress(lines[:2], 2)
+    assert lines[2:] == [line("WARN", "take care"), CREATED_LINE]
 
 
 def test_a_debug_log_begins_with_the_ingresses_that_the_run_changes_something_for(
@@ -67,11 +77,13 @@ def test_level_debug_prints_each_action_for_a_person_too(
 ) -> None:
     engines(FakeEngine(root, None, None, CREATING))
 
-    assert run_pic(capsys, "up", "--config", "logLevel=debug") == (
-        0,
-        f"{CREATED}Done: 1 created.\n",
+    code, out, err = run_pic(capsys, "up", "--config", "logLevel=debug")
+
+    assert code == 0
+    assert says(out, *CREATED)
+    assert err == (
         "pic: reconcile started ingress=prod/web\n"
-        f"pic: resource created ingress=prod/web host={HOST} object=prod/{NAME}\n",
+        f"pic: resource created ingress=prod/web host={HOST} object=prod/{NAME}\n"
     )
 
 
@@ -106,7 +118,8 @@ def test_failures_are_logged_and_the_last_line_has_the_exit_code(
 
     code, _, err = run_pic(capsys, "up", "--log-format", "json", "--quiet")
 
-    words = f"1 resource failed; the others are done:\n{HOST} (rateLimited): HTTP 429"
+    words = log_lines(err)[-1]["msg"]
+    assert says(words, 1, HOST, "rateLimited", "HTTP 429")
     assert code == 6
     assert log_lines(err) == [
         line(
@@ -127,14 +140,19 @@ def test_a_notice_is_logged_once_with_its_fields(
     root: Path, capsys: Capture, engines: UseEngine, api: Api
 ) -> None:
     fill_cluster(api, [ingress("web", "*")])
-    words = "* is not exposed: wildcards are not supported"
+    (notice,) = json.loads(run_pic(capsys, "plan", "--output", "json")[1])["notices"]
+    words = notice["message"]
     warning_of_the_program = f"InvalidHost: Ingress prod/web: {words}"
     engines(FakeEngine(root, {}, None, Outcome(warnings=[warning_of_the_program])))
 
-    assert log_lines(run_pic(capsys, "up", "--log-format", "json", "--quiet")[2]) == [
-        line("WARN", "No host is exposed, although 1 is asked for: pic status says why"),
-        line("WARN", "notice", reason="InvalidHost", ingress="prod/web", host="*", text=words),
-    ]
+    summary, logged = log_lines(run_pic(capsys, "up", "--log-format", "json", "--quiet")[2])
+
+    assert says(summary.pop("msg"), 1, "pic status")
+    assert summary == {"level": "WARN"}
+    assert says(words, "*")
+    assert logged == line(
+        "WARN", "notice", reason="InvalidHost", ingress="prod/web", host="*", text=words
+    )
 
 
 def test_a_refusal_has_its_digest_as_a_field(
@@ -146,8 +164,9 @@ def test_a_refusal_has_its_digest_as_a_field(
     code, out, err = run_pic(capsys, "destroy", "--log-format", "json")
 
     *before, last = log_lines(err)
-    digest = last["msg"].split()[-1]
-    assert (code, out, before) == (3, "", [READING])
+    digest = digest_in(last["msg"])
+    assert (code, out) == (3, "")
+    assert progress(before, 1)
     assert last == line("ERROR", last["msg"], exit_code=3, digest=digest)
     assert len(digest) == 12
 
@@ -157,10 +176,10 @@ def test_a_diff_that_would_be_refused_ends_with_the_reason(capsys: Capture, api:
 
     code, out, err = run_pic(capsys, "diff", "--quiet", "--log-format", "json", "--output", "json")
 
-    message = f"the guard refuses these changes: The only live host would be removed: {OLD}."
-    digest = json.loads(out)["digest"]
+    (last,) = log_lines(err)
     assert code == 3
-    assert log_lines(err) == [line("ERROR", message, exit_code=3, digest=digest)]
+    assert says(last.pop("msg"), OLD)
+    assert last == {"level": "ERROR", "exit_code": 3, "digest": json.loads(out)["digest"]}
 
 
 def test_a_refusal_that_cannot_be_acknowledged_has_no_digest(capsys: Capture) -> None:
@@ -176,8 +195,9 @@ def test_unexpected_changes_are_a_line_of_the_log(capsys: Capture) -> None:
 
     code, _, err = run_pic(capsys, "diff", *flags)
 
-    message = "there are changes: 1 host becomes public, 1 new host (0 live, 1 planned)"
-    assert (code, log_lines(err)) == (7, [line("ERROR", message, exit_code=7)])
+    (last,) = log_lines(err)
+    assert says(last.pop("msg"), 1, 0)
+    assert (code, last) == (7, {"level": "ERROR", "exit_code": 7})
 
 
 def test_wrong_usage_is_a_line_of_the_log(capsys: Capture) -> None:
@@ -188,7 +208,9 @@ def test_wrong_usage_is_a_line_of_the_log(capsys: Capture) -> None:
         code, out, err = run_pic(capsys, *words)
 
         assert (code, out) == (2, "")
-        assert log_lines(err) == [line("ERROR", "pic: unrecognized arguments: --fly", exit_code=2)]
+        (last,) = log_lines(err)
+        assert says(last.pop("msg"), "--fly")
+        assert last == {"level": "ERROR", "exit_code": 2}
 
 
 def test_an_unexpected_error_is_a_line_of_the_log(
@@ -204,7 +226,8 @@ def test_an_unexpected_error_is_a_line_of_the_log(
 
     (last,) = log_lines(err)
     trace = last.pop("error").splitlines()
-    assert (code, out, last) == (1, "", line("ERROR", "unexpected error", exit_code=1))
+    assert says(last.pop("msg"))
+    assert (code, out, last) == (1, "", {"level": "ERROR", "exit_code": 1})
     assert (trace[0], trace[-1]) == ("Traceback (most recent call last):", "ZeroDivisionError")
 
 
@@ -216,7 +239,7 @@ def test_progress_is_in_a_log_but_not_in_a_redirected_output(
 
     err = run_pic(capsys, "plan", *(["--log-format", form] if form else []))[2]
 
-    assert (log_lines(err) if form else err) == ([READING] if form else "")
+    assert progress(log_lines(err), 1) if form else err == ""
 
 
 def test_a_closed_terminal_stops_nothing(monkeypatch: pytest.MonkeyPatch) -> None:

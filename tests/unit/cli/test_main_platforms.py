@@ -11,9 +11,10 @@ from dev.workspace import ROOT
 from pic.cli.verbs import SUMMARIES
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, REMEMBERING, fill_cluster, ingress, serving
+from tests.support.command_line import complains
 from tests.support.systems import System
+from tests.support.wording import says
 
-WSL = "needs WSL on Windows: install pic in the Windows Subsystem for Linux\n"
 HOST = "app.example.com"
 OFFLINE = f"--offline --manifests {ROOT / 'dev' / 'try'}"
 REFUSED = ("init", "doctor", "preview", "up", "history", "drift", "watch", "destroy")
@@ -78,7 +79,8 @@ def test_on_windows_a_verb_that_cannot_run_names_wsl_and_writes_nothing(
 ) -> None:
     results = run_each(windows, (f"{verb} --stack prod" for verb in REFUSED), tmp_path)
 
-    assert results == [[2, "", f"pic: pic {verb} {WSL}"] for verb in REFUSED]
+    for verb, (code, out, err) in zip(REFUSED, results, strict=True):
+        assert complains((code, out, err), 2, f"pic {verb}", "WSL")
     assert list(tmp_path.iterdir()) == []
 
 
@@ -93,7 +95,8 @@ def test_on_windows_a_verb_without_the_engine_runs(windows: System, project: Pat
 def test_on_windows_the_page_of_a_live_stack_names_wsl(windows: System, project: Path) -> None:
     done = windows.run("-m", "pic", "page", cwd=project)
 
-    assert (done.returncode, done.stderr) == (2, f"pic: reading the history of a stack {WSL}")
+    assert done.returncode == 2
+    assert says(done.stderr, "WSL")
 
 
 def test_on_windows_a_stack_with_a_pihole_names_wsl(
@@ -105,7 +108,8 @@ def test_on_windows_a_stack_with_a_pihole_names_wsl(
 
     done = windows.run("-m", "pic", "diff", cwd=project)
 
-    assert (done.returncode, done.stderr) == (2, f"pic: working with Pi-hole {WSL}")
+    assert done.returncode == 2
+    assert says(done.stderr, "Pi-hole", "WSL")
 
 
 def test_on_windows_the_program_fails_with_the_error_that_pulumi_shows_alone(
@@ -113,7 +117,7 @@ def test_on_windows_the_program_fails_with_the_error_that_pulumi_shows_alone(
 ) -> None:
     done = windows.run(ROOT / "__main__.py")
 
-    assert done.stderr.endswith(f"RunError: the Pulumi program of pic {WSL}")
+    assert says(done.stderr.splitlines()[-1].partition("RunError: ")[2], "WSL")
 
 
 @pytest.mark.parametrize("system", ["macos", "windows"])

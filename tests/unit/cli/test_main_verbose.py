@@ -7,14 +7,16 @@ import pytest
 
 from pic.report.advice import pages
 from tests.support.api import Api, fill_cluster, ingress, live_object
+from tests.support.command_line import complains, lines_with
 from tests.support.deploying import OLD, Capture, UseEngine
 from tests.support.fakes import FakeEngine, run_pic
+from tests.support.wording import says
 
 DOCS = pages.address("")
 
 
-def explained(code: int) -> str:
-    return f"pic: exit code {code}: {pages.address(f'commands#exit-code-{code}')}\n"
+def page_of(code: int) -> str:
+    return pages.address(f"commands#exit-code-{code}")
 
 
 @pytest.mark.usefixtures("api")
@@ -27,7 +29,9 @@ def test_a_refusal_leads_to_the_page_on_refusals(
     code, _, err = run_pic(capsys, "up", "--verbose")
 
     assert code == 3
-    assert err.endswith(f"pic: exit code 3: {pages.address('safety#refusals')}\n{explained(3)}")
+    refusals, exit_code = err.splitlines()[-2:]
+    assert refusals.endswith(pages.address("safety#refusals"))
+    assert says(exit_code, 3, page_of(3))
 
 
 def test_wrong_usage_and_wrong_settings_lead_to_their_page(
@@ -36,7 +40,7 @@ def test_wrong_usage_and_wrong_settings_lead_to_their_page(
     monkeypatch.chdir(tmp_path)
 
     for words in (["plan", "--nonsense"], ["plan", "--stack", "none"]):
-        assert run_pic(capsys, *words, "--verbose")[2].endswith(explained(2))
+        assert run_pic(capsys, *words, "--verbose")[2].endswith(f"{page_of(2)}\n")
         assert DOCS not in run_pic(capsys, *words)[2]
 
 
@@ -47,11 +51,9 @@ def test_ctrl_c_leads_to_its_page(capsys: Capture, monkeypatch: pytest.MonkeyPat
 
     monkeypatch.setattr("sys.stdin", io.TextIOWrapper(Interrupted()))
 
-    assert run_pic(capsys, "plan", "--offline", "--manifests", "-", "--verbose") == (
-        130,
-        "",
-        f"pic: interrupted\n{explained(130)}",
-    )
+    result = run_pic(capsys, "plan", "--offline", "--manifests", "-", "--verbose")
+
+    assert complains(result, 130, page_of(130))
 
 
 @pytest.mark.usefixtures("root")
@@ -60,7 +62,8 @@ def test_each_reason_leads_to_its_row_once(api: Api, capsys: Capture) -> None:
 
     _, out, _ = run_pic(capsys, "plan", "--verbose")
 
-    assert out.count(f"UnknownAnnotation: {pages.address('notices#unknownannotation')}\n") == 1
+    (line,) = lines_with(out, pages.address("notices#unknownannotation"))
+    assert "UnknownAnnotation" in line
 
 
 @pytest.mark.usefixtures("root")
@@ -74,10 +77,12 @@ def test_an_explanation_leads_to_what_stopped_the_host_and_to_its_notices(
     ignored = run_pic(capsys, "explain", "a.example.com", "--verbose")[1]
     refused = run_pic(capsys, "explain", "b.example.com", "--verbose")[1]
 
-    assert ignored.endswith(
-        f"\nMisspeltClass: {pages.address('troubleshooting#nothing-is-exposed-at-all')}\n"
-    )
-    assert refused.endswith(f"\nTunnelNotFound: {pages.address('notices#tunnelnotfound')}\n")
+    for text, reason, page in (
+        (ignored, "MisspeltClass", "troubleshooting#nothing-is-exposed-at-all"),
+        (refused, "TunnelNotFound", "notices#tunnelnotfound"),
+    ):
+        assert reason in text.splitlines()[-1]
+        assert text.endswith(f"{pages.address(page)}\n")
     assert DOCS not in run_pic(capsys, "explain", "b.example.com")[1]
     assert DOCS not in run_pic(capsys, "explain", "b.example.com", "--output", "json")[1]
 

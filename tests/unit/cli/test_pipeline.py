@@ -12,13 +12,16 @@ from pic.cli import pipeline
 from pic.forge import gitea
 from pic.settings.stack_file import StackFile
 from tests.support.api import Api, fill_cluster, ingress, live_object
+from tests.support.command_line import OS_ERRORS, lines_with
 from tests.support.deploying import UseEngine
 from tests.support.fakes import ENVIRONMENT, FakeEngine
 from tests.support.forge import KINDS, WRITER, FakeForge, Refusal, commit, serving
+from tests.support.wording import says
 
 Capture = pytest.CaptureFixture[str]
 pytestmark = pytest.mark.usefixtures("api")
 on_both = pytest.mark.parametrize("forge", KINDS, indirect=True)
+ANY_DIGEST = {r"\b[0-9a-f]{16}\b": "<digest>"}
 
 
 @pytest.fixture
@@ -123,7 +126,7 @@ def test_a_held_change_goes_through_after_label_and_merge(
     forge.merge()
 
     assert (job(forge, "up"), job(forge, "up", acknowledge="reviewed")) == (8, 0)
-    assert "is acknowledged by user writer in #7\n" in capsys.readouterr().out
+    assert says(lines_with(capsys.readouterr().out, "#7"), "writer", varying=ANY_DIGEST)
 
 
 @pytest.mark.usefixtures("weakened")
@@ -133,7 +136,7 @@ def test_a_forge_that_is_down_holds_the_change_until_its_digest_is_given(
     forge.url = "http://127.0.0.1:1"
 
     assert job(forge, "up", acknowledge="reviewed") == 8
-    assert "no review counts" in capsys.readouterr().err
+    assert says(capsys.readouterr().err, varying=OS_ERRORS)
     (held,) = json.loads(Path("report.json").read_text())["held"]
     assert job(forge, "up", acknowledge=held["digest"]) == 0
 
@@ -145,7 +148,7 @@ def test_up_does_not_ask_the_forge_if_nothing_is_held(
     forge.url = "http://127.0.0.1:1"
 
     assert job(forge, "up", acknowledge="reviewed") == 0
-    assert "no review counts" not in capsys.readouterr().err
+    assert capsys.readouterr().err == ""
 
 
 @pytest.mark.usefixtures("weakened")
@@ -156,7 +159,7 @@ def test_a_branch_that_deletes_everything_is_refused_with_a_report(
     commit(root, "deploy")
 
     assert (job(forge, "snapshot"), job(forge, "diff")) == (0, 3)
-    assert b"The guard refuses" in forge.files["comment.md"]
+    assert says(forge.files["comment.md"].decode(), "app.example.com", "--acknowledge")
 
 
 @pytest.mark.usefixtures("weakened")
@@ -198,14 +201,15 @@ def test_a_project_without_manifests_gets_a_report(forge: FakeForge) -> None:
 @pytest.mark.usefixtures("weakened")
 def test_a_base_that_was_not_fetched_is_an_error(forge: FakeForge, capsys: Capture) -> None:
     assert job(forge, "diff", base="HEAD~5") == 2
-    assert "the fetch depth" in capsys.readouterr().err
+    assert says(capsys.readouterr().err, "base", varying={"(?<=pic: ).*HEAD~5": "<git>"})
 
 
 @pytest.mark.usefixtures("weakened")
 def test_manifests_that_no_branch_has_are_named_in_the_report(forge: FakeForge) -> None:
     for _ in ("without a snapshot", "with one"):
         assert [job(forge, it, manifests="depoy") for it in ("diff", "preview")] == [0, 0]
-        assert forge.files["comment.md"].count(b"Neither branch has `depoy`") == 1
+        (note,) = lines_with(forge.files["comment.md"].decode(), "depoy")
+        assert says(note, "manifests")
         job(forge, "snapshot")
 
 
@@ -231,7 +235,7 @@ def test_values_come_from_no_file_outside_of_the_repository(
     Path("values.env").symlink_to(root.parent / "values.env")
 
     assert job(forge, "diff", substitute_from="values.env") == 2
-    assert "is outside of the repository" in capsys.readouterr().err
+    assert says(capsys.readouterr().err, "values.env", "substitute-from")
 
 
 def test_only_the_engine_gets_the_organization(
@@ -257,17 +261,20 @@ def test_drift_is_in_the_log_and_on_the_page_of_the_job(
 
 
 @pytest.mark.parametrize(
-    ("variables", "message"),
+    ("variables", "facts"),
     [
-        ({"PIC_INPUT_STACK": ""}, "PIC_INPUT_STACK is not set"),
-        ({"PIC_INPUT_VERB": "destroy"}, "must be one of diff, preview"),
-        ({"GITHUB_EVENT_NAME": "pull_request_target"}, "gives secrets to forks"),
-        ({}, "needs a job of GitHub Actions or GitLab CI"),
+        ({"PIC_INPUT_STACK": ""}, ["PIC_INPUT_STACK"]),
+        ({"PIC_INPUT_VERB": "destroy"}, ["diff", "preview"]),
+        ({"GITHUB_EVENT_NAME": "pull_request_target"}, ["pull_request_target"]),
+        ({}, ["GitHub Actions", "GitLab CI"]),
     ],
+    ids=["stack", "verb", "event", "forge"],
 )
-def test_a_wrong_job_is_refused(variables: dict[str, str], message: str, capsys: Capture) -> None:
+def test_a_wrong_job_is_refused(
+    variables: dict[str, str], facts: list[str], capsys: Capture
+) -> None:
     assert pipeline.run({"PIC_INPUT_STACK": "prod", "PIC_INPUT_VERB": "comment", **variables}) == 2
-    assert message in capsys.readouterr().err
+    assert says(capsys.readouterr().err, *facts)
 
 
 on_gitea = pytest.mark.parametrize("forge", ["gitea"], indirect=True)
@@ -286,7 +293,7 @@ def test_on_gitea_a_review_posts_itself_and_compares_with_the_target_branch(
     out = capsys.readouterr().out
     assert "`new.example.com`" in forge.comments[0]["body"]
     assert gitea.NO_SNAPSHOT in forge.comments[0]["body"]
-    assert "The target branch has no stack prod yet" in out
+    assert says(out.rpartition(gitea.LIMITS)[2], "prod")
     assert out.count(gitea.LIMITS) == 2
 
 
@@ -299,7 +306,7 @@ def test_on_gitea_a_shallow_checkout_fails_the_review_with_the_remedy(
 
     assert job(forge, "diff") == 2
     assert "fetch-depth: 0" in capsys.readouterr().err
-    assert "failed" in forge.comments[0]["body"]
+    assert says(forge.comments[0]["body"], "prod", "/actions", varying={"[0-9a-f]{40}": "<commit>"})
 
 
 @on_gitea
@@ -322,5 +329,5 @@ def test_on_gitea_a_label_lets_no_held_change_through(forge: FakeForge, capsys: 
     job(forge, "up", acknowledge="reviewed")
 
     said = capsys.readouterr()
-    assert f"no review counts in this run: {gitea.NO_ACKNOWLEDGEMENT}" in said.err
-    assert "is acknowledged by" not in said.out
+    assert says(lines_with(said.err, gitea.NO_ACKNOWLEDGEMENT), gitea.NO_ACKNOWLEDGEMENT)
+    assert "#7" not in said.out

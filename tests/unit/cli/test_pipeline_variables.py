@@ -6,6 +6,7 @@ import pytest
 
 from pic.cli.pipeline import job_variables
 from pic.core.errors import SettingsError
+from tests.support.wording import says
 
 
 def test_a_secret_that_is_not_stored_sets_nothing_and_hides_nothing() -> None:
@@ -25,11 +26,12 @@ def test_a_secret_that_is_not_stored_sets_nothing_and_hides_nothing() -> None:
 
 def test_a_secret_of_several_lines_is_refused_and_not_shown() -> None:
     with (
-        pytest.raises(SettingsError, match="line 2 of the input secrets") as error,
+        pytest.raises(SettingsError) as error,
         job_variables({"PIC_INPUT_SECRETS": "KEY=first\nsecond-half"}),
     ):
         pass
 
+    assert says(error.value, 2, "secrets")
     assert "half" not in str(error.value)
 
 

@@ -6,11 +6,12 @@ import pytest
 
 from pic.cli import common
 from pic.cli.progress import Progress
-from pic.engine.outcome import Outcome
+from pic.engine.outcome import WAITING, Outcome
 from pic.model.names import BUCKET_TYPE
 from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE
 from tests.support.deployed import URN, A, B, urn
 from tests.support.events import message_event
+from tests.support.wording import says
 
 
 @pytest.fixture
@@ -41,12 +42,8 @@ def test_steps_that_stand_still_are_named_once_within_ten_seconds(said):
     [(second, lines)] = said(*[Outcome(running=running)] * 30).items()
 
     assert second < 10
-    assert sorted(it.removeprefix("waiting for ") for it in lines) == [
-        f"Pangolin to delete {B}",
-        f"Pi-hole to read {A}/A",
-        f"the cluster to replace {A}",
-        "the cluster to update the register",
-    ]
+    assert len(lines) == 4
+    assert says(lines, "Pangolin", B, "Pi-hole", f"{A}/A")
 
 
 def test_a_run_that_gets_on_names_no_wait(said):
@@ -57,7 +54,8 @@ def test_a_run_that_gets_on_names_no_wait(said):
 
 def test_the_cause_that_the_program_names_is_shown_at_once(said):
     outcome = Outcome()
-    for message in ("waiting for a finalizer", "something else"):
+    cause = f"{WAITING}a finalizer"
+    for message in (cause, "something else"):
         outcome.add_line(message_event("info", message))
 
-    assert said(Outcome(), outcome, outcome) == {1: ["waiting for a finalizer"]}
+    assert said(Outcome(), outcome, outcome) == {1: [cause]}

@@ -1,7 +1,6 @@
 """Tests `pic diff`, and `pic plan` with a snapshot, on the files of a pull request.
 
-The folder data/pull-request has what is live, the target branch, the branch, and the expected
-reports.
+The folder data/pull-request has what is live, the target branch, and the branch.
 """
 
 import io
@@ -26,8 +25,10 @@ from tests.support.api import (
     live_object,
     serving,
 )
+from tests.support.command_line import complains, lines_with, prints
 from tests.support.fakes import ENVIRONMENT, run_pic
 from tests.support.outline import without_assets
+from tests.support.wording import says
 
 DATA = Path(__file__).parent.parent / "data" / "pull-request"
 # Reports name the files, so the paths must not depend on where the checkout is.
@@ -37,7 +38,9 @@ EMPTY = ("--manifests", "deploy", "--base", MAIN)
 SETTINGS = Settings(tunnel_namespace="pangolin")
 DIGEST = "e8250a02e53e"
 HELD = "46cac5ca9444037e"
-OFFLINE_SNAPSHOT = "pic: --offline and --snapshot exclude each other: use one of them\n"
+LIVE = [f"{it}.example.com" for it in ("admin", "blog", "intern", "old", "shop")]
+CHANGED = [*LIVE, *(f"{it}.example.com" for it in ("new", "raw", "staff"))]
+FORMS = ("text", "markdown", "html", "json")
 
 Capture = pytest.CaptureFixture[str]
 
@@ -65,83 +68,57 @@ def plan(capsys: Capture, *words: str) -> tuple[int, str, str]:
 
 
 def test_a_plan_as_markdown(capsys: Capture) -> None:
-    assert plan(capsys, "--snapshot", "prod.json", "--output", "markdown") == (
-        0,
-        (DATA / "plan.md").read_text(),
-        "",
-    )
+    result = plan(capsys, "--snapshot", "prod.json", "--output", "markdown")
+
+    assert prints(result, 0, *LIVE)
 
 
 def test_a_plan_is_either_offline_or_from_a_snapshot(capsys: Capture) -> None:
     words = ("--offline", "--manifests", BRANCH, "--snapshot", "prod.json")
 
-    assert plan(capsys, *words) == (2, "", OFFLINE_SNAPSHOT)
+    assert complains(plan(capsys, *words), 2, "--offline", "--snapshot")
 
 
 def test_a_plan_reads_standard_input_once(capsys: Capture) -> None:
-    assert plan(capsys, "--manifests", "-", "--snapshot", "-") == (
-        2,
-        "",
-        "pic: use - only once: standard input can be read only once\n",
-    )
+    assert complains(plan(capsys, "--manifests", "-", "--snapshot", "-"), 2)
 
 
 def diff(capsys: Capture, *words: str, **variables: str) -> tuple[int, str, str]:
     return run_pic(capsys, "diff", "--snapshot", "prod.json", *words, **variables)
 
 
-@pytest.mark.parametrize(
-    ("form", "file"),
-    [
-        ("text", "review.txt"),
-        ("markdown", "review.md"),
-        ("html", "review.html"),
-        ("json", "review.json"),
-    ],
-)
-def test_the_whole_report_of_a_pull_request(capsys: Capture, form: str, file: str) -> None:
+def markdown_of(capsys: Capture, *words: str) -> str:
+    return diff(capsys, *words, "--output", "markdown")[1]
+
+
+@pytest.mark.parametrize("form", FORMS)
+def test_the_whole_report_of_a_pull_request(capsys: Capture, form: str) -> None:
     code, out, err = diff(capsys, *WHOLE, "--output", form)
 
-    assert (code, without_assets(out), err) == (0, (DATA / file).read_text(), "")
+    assert prints((code, without_assets(out), err), 0, *CHANGED, HELD, "TunnelNotFound", 8080)
 
 
-@pytest.mark.parametrize(
-    ("form", "file"),
-    [
-        ("text", "acknowledged.txt"),
-        ("markdown", "acknowledged.md"),
-        ("html", "acknowledged.html"),
-        ("json", "acknowledged.json"),
-    ],
-)
-def test_acknowledged_changes_are_shown_with_the_others(
-    capsys: Capture, form: str, file: str
-) -> None:
+@pytest.mark.parametrize("form", FORMS)
+def test_acknowledged_changes_are_shown_with_the_others(capsys: Capture, form: str) -> None:
     words = ("--config", f"acknowledge={HELD}", "--output", form)
 
     code, out, err = diff(capsys, *WHOLE, *words)
 
-    assert (code, without_assets(out), err) == (0, (DATA / file).read_text(), "")
+    assert prints((code, without_assets(out), err), 0, *CHANGED, "branch/shop.yaml:29")
 
 
 def test_the_digest_of_one_change_lets_only_that_one_through(capsys: Capture) -> None:
-    held = json.loads((DATA / "review.json").read_text())["held"]
+    held = json.loads(diff(capsys, *WHOLE, "--output", "json")[1])["held"]
     words = ("--config", f"acknowledge={held[0]['digest']}", "--output", "json")
 
     code, text, _ = diff(capsys, *WHOLE, *words)
 
     report = json.loads(text)
+    assert says(report["weakened"][0].pop("why"), "shop/admin", "sso", "branch/shop.yaml:29")
     assert (code, report["held"], report["weakened"]) == (
         0,
         held[1:],
-        [
-            {
-                "host": "admin.example.com",
-                "loses": ["login"],
-                "after": "public",
-                "why": "Ingress shop/admin sets sso to false (branch/shop.yaml:29)",
-            }
-        ],
+        [{"host": "admin.example.com", "loses": ["login"], "after": "public"}],
     )
 
 
@@ -151,27 +128,18 @@ def test_a_digest_that_fits_nothing_is_reported(capsys: Capture) -> None:
     code, text, _ = diff(capsys, *words)
 
     assert code == 0
-    assert (
-        "Warning: AcknowledgementUnused: Setting acknowledge: 0123456789abcdef fits nothing that"
-        " waits: it was used, or something has changed"
-    ) in text.splitlines()
+    assert says(lines_with(text, "AcknowledgementUnused"), "Warning", "0123456789abcdef")
 
 
 def test_text_is_the_default_format(capsys: Capture) -> None:
-    assert diff(capsys, *WHOLE) == (0, (DATA / "review.txt").read_text(), "")
+    assert diff(capsys, *WHOLE) == diff(capsys, *WHOLE, "--output", "text")
 
 
 def test_without_changes_the_report_says_so(capsys: Capture) -> None:
     code, text, _ = diff(capsys, "--expect-no-changes")
 
-    assert (code, text.splitlines()[:3]) == (
-        0,
-        [
-            "no changes, 1 warning, 1 remark (5 live, 5 planned)",
-            "",
-            "No changes.",
-        ],
-    )
+    assert code == 0
+    assert says(text.splitlines()[:3], 1, 5)
 
 
 def test_removed_files_give_the_same_report_as_a_base(root: Path, capsys: Capture) -> None:
@@ -186,7 +154,7 @@ def test_removed_files_give_the_same_report_as_a_base(root: Path, capsys: Captur
         capsys, "--manifests", BRANCH, "--removed", "removed.yaml", "--output", "markdown"
     )
 
-    assert result == (0, (DATA / "review.md").read_text(), "")
+    assert result == (0, markdown_of(capsys, *WHOLE), "")
 
 
 def test_without_a_base_deleted_files_are_not_in_the_report(capsys: Capture) -> None:
@@ -196,25 +164,21 @@ def test_without_a_base_deleted_files_are_not_in_the_report(capsys: Capture) -> 
     assert "old.example.com" not in text
 
 
-REASONS = (
-    "All 5 live hosts would be removed: admin.example.com, blog.example.com,"
-    " intern.example.com, old.example.com, shop.example.com."
-)
-
-
 def test_a_refusal_is_exit_code_3_after_the_whole_report(capsys: Capture) -> None:
     other = ("--config", "acknowledge=abcdefabcdef")
 
-    result = diff(capsys, *EMPTY, *other, "--output", "markdown", "--expect-no-changes")
+    code, out, err = diff(capsys, *EMPTY, *other, "--output", "markdown", "--expect-no-changes")
 
-    report = (DATA / "refused.md").read_text()
-    assert result == (3, report, f"pic: the guard refuses these changes: {REASONS}\n")
+    assert code == 3
+    assert says(out, *LIVE, DIGEST)
+    assert says(err, 5, *LIVE)
 
 
 def test_an_acknowledged_refusal_is_exit_code_0(capsys: Capture) -> None:
     code, text, _ = diff(capsys, *EMPTY, "--config", f"acknowledge={DIGEST}")
 
-    assert (code, text.splitlines()[0]) == (0, "5 hosts no longer declared (5 live, 0 planned)")
+    assert code == 0
+    assert says(text.splitlines()[0], 5, 0)
 
 
 def test_another_cluster_is_refused_and_still_reported(capsys: Capture) -> None:
@@ -222,9 +186,7 @@ def test_another_cluster_is_refused_and_still_reported(capsys: Capture) -> None:
 
     assert code == 3
     assert json.loads(text)["refusal"]["command"] is None
-    assert errors.startswith(
-        "pic: the guard refuses these changes: This is cluster cluster-1, and the"
-    )
+    assert says(errors, "cluster-1", "cluster-2")
 
 
 def test_a_branch_that_deletes_every_file_is_refused(capsys: Capture) -> None:
@@ -232,14 +194,14 @@ def test_a_branch_that_deletes_every_file_is_refused(capsys: Capture) -> None:
     code, text, _ = diff(capsys, *EMPTY)
 
     assert code == 3
-    assert text.splitlines()[0] == "5 hosts no longer declared (5 live, 0 planned)"
+    assert says(text.splitlines()[0], 5, 0)
 
 
 def test_unexpected_changes_are_exit_code_7(capsys: Capture) -> None:
-    result = diff(capsys, *WHOLE, "--expect-no-changes")
+    code, out, err = diff(capsys, *WHOLE, "--expect-no-changes")
 
-    counts = (DATA / "review.txt").read_text().splitlines()[0]
-    assert result == (7, (DATA / "review.txt").read_text(), f"pic: there are changes: {counts}\n")
+    assert (code, out) == (7, diff(capsys, *WHOLE)[1])
+    assert says(err, out.splitlines()[0])
 
 
 def test_a_report_goes_to_a_file_and_the_summary_of_a_job_gets_the_markdown(
@@ -250,8 +212,8 @@ def test_a_report_goes_to_a_file_and_the_summary_of_a_job_gets_the_markdown(
     words = ("--output", "json", "--out", "review.json")
 
     assert diff(capsys, *WHOLE, *words, GITHUB_STEP_SUMMARY="summary.md") == (0, "", "")
-    assert (root / "review.json").read_text() == (DATA / "review.json").read_text()
-    assert summary.read_text() == "# Earlier step\n" + (DATA / "review.md").read_text()
+    assert (root / "review.json").read_text() == diff(capsys, *WHOLE, "--output", "json")[1]
+    assert summary.read_text() == "# Earlier step\n" + markdown_of(capsys, *WHOLE)
 
 
 def test_the_summary_of_a_job_is_written_although_the_guard_refuses(
@@ -261,31 +223,23 @@ def test_the_summary_of_a_job_is_written_although_the_guard_refuses(
 
     code, _, _ = diff(capsys, *words, GITHUB_STEP_SUMMARY="summary.md")
 
-    assert (code, (root / "summary.md").read_text()) == (3, (DATA / "refused.md").read_text())
+    assert (code, (root / "summary.md").read_text()) == (3, markdown_of(capsys, *words))
 
 
 @pytest.mark.parametrize(
-    ("words", "message"),
+    ("words", "facts"),
     [
-        (["--out", "no/where"], "no/where cannot be written: No such file or directory"),
-        (
-            ["--base", MAIN],
-            "--base needs --manifests: name the same paths on the branch, even if the branch has"
-            " deleted them",
-        ),
-        (
-            ["--manifests", "-", "--removed", "-"],
-            "use - only once: standard input can be read only once",
-        ),
-        (["--manifests", "nowhere"], "nowhere: cannot be read: No such file or directory"),
+        (["--out", "no/where"], ["no/where"]),
+        (["--base", MAIN], ["--base", "--manifests"]),
+        (["--manifests", "-", "--removed", "-"], []),
+        (["--manifests", "nowhere"], ["nowhere"]),
     ],
+    ids=["out", "base", "standard input", "absent file"],
 )
 def test_invalid_flags_and_files_are_exit_code_2(
-    capsys: Capture, words: list[str], message: str
+    capsys: Capture, words: list[str], facts: list[str]
 ) -> None:
-    code, _, err = diff(capsys, *words)
-
-    assert (code, err) == (2, f"pic: {message}\n")
+    assert complains(diff(capsys, *words), 2, *facts)
 
 
 def test_a_branch_may_come_from_standard_input(
@@ -296,7 +250,7 @@ def test_a_branch_may_come_from_standard_input(
 
     result = diff(capsys, "--manifests", "-", "--base", MAIN, "--output", "markdown")
 
-    assert result == (0, (DATA / "review.md").read_text(), "")
+    assert result == (0, markdown_of(capsys, *WHOLE), "")
 
 
 def test_an_unreachable_cluster_is_exit_code_5(capsys: Capture) -> None:
@@ -312,10 +266,4 @@ def test_without_a_snapshot_the_cluster_is_read(root: Path, capsys: Capture) -> 
         code, out, _ = run_pic(capsys, "diff")
 
     assert code == 0
-    assert out.splitlines()[:4] == [
-        "1 host becomes public, 1 host no longer declared, 1 new host (1 live, 1 planned)",
-        "",
-        "+ app.example.com (prod/pic-prod-web-7144d925) is created, access: public",
-        "- gone.example.com (prod/pic-gone.example.com) is no longer declared: Ingress prod/web has"
-        " no rule for it any more",
-    ]
+    assert says(out, "app.example.com", "public", "gone.example.com", "prod/web")

@@ -9,8 +9,10 @@ from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from pic.snapshot import snapshot_file
 from pic.snapshot.assemble import RawSnapshot
+from tests.support.command_line import complains
 from tests.support.fakes import run_pic
 from tests.support.manifests import ingress_manifest, write_manifests
+from tests.support.wording import says
 
 Capture = pytest.CaptureFixture[str]
 
@@ -43,8 +45,8 @@ def test_15_an_exposure_outside_pic_is_a_change(root: Path, capsys: Capture) -> 
 
     code, out, err = diff(capsys, "--manifests", path, "--expect-no-changes")
 
-    counts = "1 exposure outside pic (0 live, 0 planned)"
-    assert (code, out.splitlines()[0], err) == (7, counts, f"pic: there are changes: {counts}\n")
+    assert code == 7
+    assert says(err, out.splitlines()[0], 1, 0)
 
 
 def test_15_an_object_without_a_namespace_needs_the_flag_with_removed_files(
@@ -53,11 +55,8 @@ def test_15_an_object_without_a_namespace_needs_the_flag_with_removed_files(
     path = write_manifests(root, {**ingress_manifest("web"), "metadata": {"name": "web"}})
     words = ("--removed", path)
 
-    assert diff(capsys, *words) == (
-        2,
-        "",
-        f"pic: {path}:1: Ingress web has no namespace; write metadata.namespace, or pass"
-        " --namespace NAME\n",
+    assert complains(
+        diff(capsys, *words), 2, f"{path}:1", "web", "metadata.namespace", "--namespace"
     )
     assert diff(capsys, *words, "--namespace", "prod")[0] == 0
     assert diff(capsys, *words, "--namespace", "Prod")[0] == 2
@@ -84,16 +83,11 @@ def test_15_an_offline_plan_says_which_objects_of_the_files_count_as_live(
     saved = run_pic(capsys, *words, write_manifests(root, resource(labels=labels, uid="u")))
     written = run_pic(capsys, *words, write_manifests(root, resource(labels=labels)))
 
-    assert saved[2] == (
-        "pic: PangolinResources in the files that count as live, by stack label and uid: 1\n"
-    )
+    assert says(saved[2], "PangolinResources", 1)
     assert written[2] == ""
 
 
 def test_22_a_snapshot_has_to_be_a_regular_file(capsys: Capture) -> None:
-    assert run_pic(capsys, "diff", "--snapshot", "/dev/zero") == (
-        2,
-        "",
-        "pic: /dev/zero: cannot be read: it is not a regular file; pass the content as standard"
-        " input; run pic snapshot --out FILE to write a new one\n",
-    )
+    result = run_pic(capsys, "diff", "--snapshot", "/dev/zero")
+
+    assert complains(result, 2, "/dev/zero", "pic snapshot --out")

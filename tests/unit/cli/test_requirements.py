@@ -11,6 +11,7 @@ import pytest
 
 from pic.cli import requirements, shipped, wheel
 from pic.core.origin import DISTRIBUTION, Origin
+from tests.support.wording import says
 
 COMMIT, URL = "c" * 40, "https://git.example/pic"
 LOCK = (shipped.ROOT / "requirements.txt").read_text()
@@ -18,31 +19,26 @@ INFO = "pangolin_ingress_controller-1.2.3.dist-info"
 
 
 @pytest.mark.parametrize(
-    ("origin", "place", "caveat"),
+    ("origin", "place"),
     [
-        (Origin("git", URL, COMMIT), f"git+{URL}@{COMMIT}", ""),
-        (
-            Origin("git", "file:///pic", COMMIT),
-            f"git+file://localhost/pic@{COMMIT}",
-            "Only this machine",
-        ),
-        (Origin("checkout", URL, COMMIT), f"git+{URL}@{COMMIT}", "A clone gets only"),
-        (
-            Origin("checkout", "", COMMIT, Path("/p")),
-            f"git+file://localhost/p@{COMMIT}",
-            "Only this machine",
-        ),
-        (Origin("checkout", path=Path("/p")), "file:///p", "Only this machine"),
+        (Origin("git", URL, COMMIT), f"git+{URL}@{COMMIT}"),
+        (Origin("git", "file:///pic", COMMIT), f"git+file://localhost/pic@{COMMIT}"),
+        (Origin("checkout", URL, COMMIT), f"git+{URL}@{COMMIT}"),
+        (Origin("checkout", "", COMMIT, Path("/p")), f"git+file://localhost/p@{COMMIT}"),
+        (Origin("checkout", path=Path("/p")), "file:///p"),
     ],
+    ids=["git", "local git", "checkout", "local checkout", "folder"],
 )
 def test_a_repository_comes_with_the_pins_and_no_hash(
-    tmp_path: Path, origin: Origin, place: str, caveat: str
+    tmp_path: Path, origin: Origin, place: str
 ) -> None:
     source = requirements.source_of(origin)
 
     _, first, *pins = requirements.text(tmp_path, source).splitlines()
 
-    assert (first, source.caveat[:17]) == (f"{DISTRIBUTION} @ {place}", caveat)
+    assert first == f"{DISTRIBUTION} @ {place}"
+    assert (source.caveat == "") is (origin == Origin("git", URL, COMMIT))
+    assert says(source.caveat)
     assert pins == re.findall(r"^\S+==\S+", LOCK, re.MULTILINE)
 
 
@@ -61,7 +57,7 @@ def test_a_pic_that_no_installer_knows_is_not_asked_of_an_index(
     source = requirements.source_of(Origin("unknown"))
 
     assert DISTRIBUTION not in requirements.text(tmp_path, source)
-    assert "add its git URL" in source.caveat
+    assert says(source.caveat)
 
 
 def test_the_wheel_has_the_installed_files_and_nothing_of_the_installer(tmp_path: Path) -> None:

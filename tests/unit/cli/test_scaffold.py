@@ -11,10 +11,17 @@ import yaml
 from pic.cli import environment_folder, scaffold, wheel
 from pic.core.errors import SettingsError
 from pic.core.origin import DISTRIBUTION, Origin
+from tests.support.command_line import OS_ERRORS, lines_with
+from tests.support.wording import says
+
+
+def lines_on(name: str, root: Path) -> list[str]:
+    """Write a project, and return the first line about a file."""
+    return lines_with("\n".join(scaffold.write(root)), name)[:1]
 
 
 def test_a_new_project_can_start_its_plugins_and_its_python(tmp_path: Path) -> None:
-    assert "wrote Pulumi.yaml" in list(scaffold.write(tmp_path))
+    assert says(lines_on("Pulumi.yaml", tmp_path), "Pulumi.yaml")
 
     project = yaml.safe_load((tmp_path / "Pulumi.yaml").read_text())
     programs = [
@@ -30,9 +37,9 @@ def test_no_file_is_overwritten_and_no_link_is_followed(tmp_path: Path) -> None:
     (tmp_path / ".gitignore").write_text("mine")
     (tmp_path / "__main__.py").symlink_to("elsewhere")
 
-    lines = [line for line in scaffold.write(tmp_path) if "kept" in line]
+    lines = [it for it in scaffold.write(tmp_path) if ".gitignore" in it or "__main__.py" in it]
 
-    assert lines == [f"kept {name}, which exists already" for name in (".gitignore", "__main__.py")]
+    assert says(lines, ".gitignore", "__main__.py")
     assert (tmp_path / ".gitignore").read_text() == "mine"
     assert not (tmp_path / "elsewhere").exists()
 
@@ -42,7 +49,7 @@ def test_an_environment_without_pip_is_not_used(
 ) -> None:
     monkeypatch.setattr(environment_folder, "find_spec", lambda _: None)
 
-    assert "wrote requirements.txt" in list(scaffold.write(tmp_path))
+    assert says(lines_on("requirements.txt", tmp_path), "requirements.txt")
     assert not os.path.lexists(tmp_path / ".venv")
 
 
@@ -59,15 +66,16 @@ def test_a_wheel_goes_into_the_project(tmp_path: Path, monkeypatch: pytest.Monke
 
 
 @pytest.mark.parametrize(
-    ("text", "problem"),
+    "text",
     [
-        ("pulumi==3.272.0", "lacks pic"),
-        (f"# {DISTRIBUTION}", "lacks pic"),
-        (f"{DISTRIBUTION} @ git+https://git.example/pic@{'0' * 40}", "names another"),
+        "pulumi==3.272.0",
+        f"# {DISTRIBUTION}",
+        f"{DISTRIBUTION} @ git+https://git.example/pic@{'0' * 40}",
     ],
+    ids=["absent", "comment", "another"],
 )
 def test_earlier_requirements_are_reported_and_written_anew_only_when_deleted(
-    tmp_path: Path, text: str, problem: str
+    tmp_path: Path, text: str
 ) -> None:
     list(scaffold.write(tmp_path))
     file = tmp_path / "requirements.txt"
@@ -75,19 +83,21 @@ def test_earlier_requirements_are_reported_and_written_anew_only_when_deleted(
 
     (line,) = scaffold.write(tmp_path)
 
-    assert (problem in line, file.read_text()) == (True, text)
+    assert file.read_text() == text
+    assert says(line, "requirements.txt")
     file.unlink()
-    assert "wrote requirements.txt" in list(scaffold.write(tmp_path))
+    assert says(lines_on("requirements.txt", tmp_path), "requirements.txt")
     assert list(scaffold.write(tmp_path)) == []
 
 
 def test_a_second_run_completes_a_project_that_could_not_be_written(tmp_path: Path) -> None:
     (tmp_path / "plugins").touch()
-    with pytest.raises(SettingsError, match=r"plugins: File exists\. Correct that"):
+    with pytest.raises(SettingsError) as raised:
         list(scaffold.write(tmp_path))
     (tmp_path / "plugins").unlink()
 
-    assert "wrote plugins/start.sh" in list(scaffold.write(tmp_path))
+    assert says(raised.value, "plugins", "pic init", varying=OS_ERRORS)
+    assert says(lines_on("plugins/start.sh", tmp_path), "plugins/start.sh")
 
 
 def runs_pic(root: Path) -> bool:
@@ -113,7 +123,8 @@ def test_the_link_of_an_earlier_release_becomes_a_folder(tmp_path: Path) -> None
 
     (line,) = scaffold.write(tmp_path)
 
-    assert (line.split()[0], link.is_symlink(), runs_pic(tmp_path)) == ("replaced", False, True)
+    assert (link.is_symlink(), runs_pic(tmp_path)) == (False, True)
+    assert says(line, ".venv")
     assert list(scaffold.write(tmp_path)) == []
 
 
@@ -127,7 +138,8 @@ def test_a_link_to_another_environment_or_one_in_use_is_only_named(
 
     (line,) = scaffold.write(tmp_path)
 
-    assert ("pulumi install refuses" in line, link.is_symlink()) == (True, True)
+    assert link.is_symlink()
+    assert says(line, "pulumi install")
 
 
 def test_half_an_environment_does_not_stay(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -9,8 +9,10 @@ import pytest
 
 from pic.engine.outcome import Outcome
 from tests.support.api import Api, fill_cluster, ingress, live_object
+from tests.support.command_line import lines_with
 from tests.support.deploying import Capture, UseEngine
 from tests.support.fakes import HOST, FakeEngine, Terminal, run_pic
+from tests.support.wording import says
 
 COLUMNS, LINES = 80, 24
 HOSTS, STANDING = 500, 200
@@ -72,18 +74,17 @@ def test_one_change_among_500_hosts_with_200_standing_notices_fits_a_screen(
 
     report = screen.getvalue()
     assert rows(report) <= LINES
-    assert report.splitlines()[2:8] == [
-        "~ h007.example.com: spec.targets[0].path: (absent) → ^/shop(/|$);"
-        " spec.targets[0].pathMatchType: (absent) → regex;"
-        " spec.targets[0].priority: (absent) → 112",
-        "",
-        "Warning: TooManyHosts: Setting operatorLimit: there are 500 PangolinResources, …",
-        "Warning: UnknownAnnotation: 200 notices: Ingress prod/web-000, Ingress prod/web…",
-        "  the first: pangolin.ingress.k8s.io/ssso is not a known annotation; did you mean"
-        " pangolin.ingress.k8s.io/sso? Until then it counts, and a login is required (its hosts:"
-        " h000.example.com)",
-        "--verbose shows each of the 201 notices.",
-    ]
+    assert says(
+        report,
+        "h007.example.com",
+        "/shop",
+        "TooManyHosts",
+        500,
+        "UnknownAnnotation",
+        200,
+        201,
+        "--verbose",
+    )
 
 
 @pytest.mark.usefixtures("root")
@@ -110,8 +111,8 @@ def test_verbose_shows_each_notice(api: Api, capsys: Capture) -> None:
     _, short, _ = run_pic(capsys, "diff")
     _, whole, _ = run_pic(capsys, "diff", "--verbose")
 
-    assert short.count("Warning: UnknownAnnotation: ") == 1
-    assert whole.count("Warning: UnknownAnnotation: Ingress prod/web-") == 20
+    assert len(lines_with(short, "UnknownAnnotation")) == 1
+    assert sum("prod/web-" in it for it in lines_with(whole, "UnknownAnnotation")) == 20
 
 
 def test_up_groups_notices_as_well(
@@ -123,14 +124,8 @@ def test_up_groups_notices_as_well(
     _, _, short = run_pic(capsys, "up")
     _, _, whole = run_pic(capsys, "up", "--verbose")
 
-    assert short == (
-        "pic: Warning: UnknownAnnotation: 20 notices: Ingress prod/web-000, Ingress prod/web-001,"
-        " Ingress prod/web-002 and 17 more\npic: "
-        "  the first: pangolin.ingress.k8s.io/ssso is not a known annotation; did you mean"
-        " pangolin.ingress.k8s.io/sso? Until then it counts, and a login is required (its hosts:"
-        " h000.example.com)\npic: --verbose shows each of the 20 notices.\n"
-    )
-    assert whole.count("pic: Warning: UnknownAnnotation: Ingress prod/web-") == 20
+    assert says(short, "UnknownAnnotation", 20, "prod/web-002", 17, "ssso", "--verbose")
+    assert sum("prod/web-" in it for it in lines_with(whole, "UnknownAnnotation")) == 20
 
 
 def test_up_says_once_what_is_held_and_what_the_engine_repeats(
@@ -140,13 +135,14 @@ def test_up_says_once_what_is_held_and_what_the_engine_repeats(
     live["spec"]["httpConfig"]["sso"] = True
     fill_cluster(api, [ingress("web", HOST), ingress("odd", "b.example.com", x="y")], live)
     _, plan, _ = run_pic(capsys, "plan")
-    begin = "Warning: "
-    warnings = [line[len(begin) :] for line in plan.splitlines() if line.startswith(begin)]
+    # The program tells the engine each warning as a report shows it, but without the level.
+    reasons = ("UnknownAnnotation", "Held")
+    warnings = [line[line.index(it) :] for it in reasons for line in lines_with(plan, f"{it}: ")]
     engines(FakeEngine(root, None, None, Outcome(warnings=warnings)))
 
     code, out, err = run_pic(capsys, "up")
 
-    assert (code, [line.split(":")[0] for line in warnings]) == (8, ["UnknownAnnotation", "Held"])
-    assert out.count(f"{HOST} keeps its login") == 1
-    assert err.startswith("pic: Warning: UnknownAnnotation: Ingress prod/odd: ")
+    assert (code, len(warnings)) == (8, 2)
+    assert says(out, HOST, "--acknowledge")
+    assert says(err, "UnknownAnnotation", "prod/odd")
     assert len(err.splitlines()) == 1

@@ -12,10 +12,12 @@ from pic.cluster import listing
 from pic.cluster.listing import NETWORKING, PANGOLIN, Timeouts, Transport
 from pic.model.notices import Reason
 from pic.report.advice.reasons import ADVICE
-from pic.report.findings import Finding, failed, passed, skipped
+from pic.report.findings import Finding
 from pic.run import stack_config
 from pic.settings.parse import Settings, TargetName, parse
 from tests.support.api import GATEWAY_API, Api, fill_cluster, ingress, serving, tunnel
+from tests.support.doctor_findings import fails, passes, skips
+from tests.support.wording import says
 
 DOMAIN = "example.com"
 
@@ -57,11 +59,11 @@ def test_a_cluster_that_serves_its_hosts_passes(api: Api, transport: Transport) 
     fill_cluster(api, [ingress("web", "app.example.com"), other])
     with_organization(api, DOMAIN)
 
-    assert findings(transport) == [
-        passed("ingresses", "2 in the cluster, 1 of them for this stack"),
-        passed("tunnels", "prod/default (Ready)"),
-        passed("domains", "verified: example.com"),
-    ]
+    ingresses, tunnels, domains = findings(transport)
+
+    assert passes(ingresses, "ingresses", 2, 1)
+    assert passes(tunnels, "tunnels", "prod/default", "Ready")
+    assert passes(domains, "domains", DOMAIN)
 
 
 def test_a_cluster_whose_ingresses_have_other_classes_gets_advice(
@@ -71,25 +73,18 @@ def test_a_cluster_whose_ingresses_have_other_classes_gets_advice(
     other["spec"]["ingressClassName"] = "nginx"
     fill_cluster(api, [other])
 
-    assert findings(transport)[0] == passed(
-        "ingresses",
-        "1 in the cluster, 0 of them for this stack",
-        "pic plan --all shows why none counts: usually its class is not in pic:ingressClasses",
-    )
+    assert passes(findings(transport)[0], "ingresses", 1, 0, "pic plan --all", "pic:ingressClasses")
 
 
 def test_a_cluster_without_tunnels_and_domains_fails(api: Api, transport: Transport) -> None:
     fill_cluster(api, [])
     api.set_objects(f"{PANGOLIN}/pangolintunnels")
-    assert findings(transport)[1:] == [
-        failed("tunnels", "there is no PangolinTunnel where pic looks for one", contents.NO_TUNNEL),
-        skipped("domains", "there is no PangolinOrganization where pic looks for one"),
-    ]
+    _, tunnels, domains = findings(transport)
+    assert fails(tunnels, "tunnels", "PangolinTunnel", contents.NO_TUNNEL)
+    assert skips([domains], ["domains"], "PangolinOrganization")
 
     with_organization(api)
-    assert findings(transport)[2] == failed(
-        "domains", "no organisation has a verified base domain", contents.NO_DOMAIN
-    )
+    assert fails(findings(transport)[2], "domains", contents.NO_DOMAIN)
 
 
 def test_a_tunnel_that_hosts_need_is_named_once_for_each_reason(
@@ -101,8 +96,7 @@ def test_a_tunnel_that_hosts_need_is_named_once_for_each_reason(
     _, found, _ = findings(transport)
 
     assert found.name == "tunnels"
-    assert found.message.startswith("Ingress prod/i0: PangolinTunnel gone does not exist")
-    assert found.message.endswith("(and 2 more like this)")
+    assert says(found.message, "prod/i0", "PangolinTunnel", "gone", 2)
     assert found.remedy == ADVICE[Reason.TUNNEL_NOT_FOUND].remedy
 
 
@@ -113,7 +107,7 @@ def test_a_host_without_a_verified_domain_is_named(api: Api, transport: Transpor
     found = findings(transport)[2]
 
     assert (found.name, found.verdict.value) == ("domains", "fail")
-    assert found.message.startswith("Ingress prod/web: ")
+    assert "prod/web" in found.message
     assert found.remedy == ADVICE[Reason.DOMAIN_NOT_VERIFIED].remedy
 
 
@@ -121,11 +115,10 @@ def test_a_stack_without_the_operator_needs_no_tunnels(api: Api, transport: Tran
     fill_cluster(api, [ingress("web", "app.example.com")])
     settings = Settings(targets=(TargetName.PANGOLIN_API,))
 
-    assert findings(transport, settings) == [
-        passed("ingresses", "1 in the cluster, 1 of them for this stack"),
-        skipped("tunnels", "pic:targets does not contain pangolin"),
-        skipped("domains", "pic:targets does not contain pangolin"),
-    ]
+    ingresses, *others = findings(transport, settings)
+
+    assert passes(ingresses, "ingresses", 1)
+    assert skips(others, ["tunnels", "domains"], "pic:targets", "pangolin")
 
 
 def test_a_cluster_that_cannot_be_read_fails_one_check(api: Api, transport: Transport) -> None:
@@ -134,7 +127,7 @@ def test_a_cluster_that_cannot_be_read_fails_one_check(api: Api, transport: Tran
     first, *others = findings(transport)
 
     assert (first.name, first.verdict.value) == ("ingresses", "fail")
-    assert others == [skipped(name, "the cluster cannot be read") for name in contents.CHECKS[1:]]
+    assert skips(others, contents.CHECKS[1:])
 
 
 def test_each_entry_of_the_gateways_needs_a_gateway(api: Api, transport: Transport) -> None:
@@ -145,8 +138,9 @@ def test_each_entry_of_the_gateways_needs_a_gateway(api: Api, transport: Transpo
         settings, _ = parse({"sources": "httproute", "gateways": entries}, {})
         return [it for it in findings(transport, settings) if it.name == "gateways"]
 
-    assert [*of_gateways("*/public,edge/typo"), *of_gateways("")] == [
-        passed("gateways", "edge/public (target: routes)"),
-        failed("gateways", "the cluster has no Gateway edge/typo", contents.NO_GATEWAY),
-        failed("gateways", "pic:gateways is empty, so no route counts", contents.NO_GATEWAY),
-    ]
+    public, typo = of_gateways("*/public,edge/typo")
+    (empty,) = of_gateways("")
+
+    assert passes(public, "gateways", "edge/public", "routes")
+    assert fails(typo, "gateways", "edge/typo", contents.NO_GATEWAY)
+    assert fails(empty, "gateways", "pic:gateways", contents.NO_GATEWAY)

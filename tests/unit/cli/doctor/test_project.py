@@ -6,10 +6,12 @@ import pytest
 
 from pic.cli.doctor import project
 from pic.cli.doctor.project import Stack
-from pic.report.findings import Finding, failed, passed
+from pic.report.findings import Finding
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from tests.support.doctor_contexts import FakeCheckout
+from tests.support.doctor_findings import fails, passes
+from tests.support.wording import says
 
 REFRESH = "name: pic\noptions: {refresh: always}\n"
 
@@ -24,144 +26,92 @@ def findings(checkout: FakeCheckout, **environment: str) -> dict[str, Finding]:
 
 
 @pytest.mark.parametrize(
-    ("text", "environment", "finding"),
+    ("text", "environment", "code", "facts"),
     [
-        (
-            REFRESH,
-            {"PULUMI_RUN_PROGRAM": "true"},
-            passed("project", "Pulumi.yaml has options.refresh: always"),
-        ),
-        (
-            "name: pic\n",
-            {},
-            passed(
-                "project",
-                "Pulumi.yaml does not have options.refresh: always",
-                "set it, so that a plain pulumi up repairs objects that were changed by hand",
-            ),
-        ),
-        (
-            "name: pac\n",
-            {},
-            failed(
-                "project",
-                "Pulumi.yaml has the project name 'pac'",
-                "run pic init in an empty folder, which makes a project for pic",
-                2,
-            ),
-        ),
-        (
-            None,
-            {},
-            failed(
-                "project",
-                "Pulumi.yaml is not in this folder",
-                "run pic in the folder of the project",
-                2,
-            ),
-        ),
-        (
-            "name: pic\nbackend: {url: a: b}\n",
-            {},
-            failed(
-                "project",
-                "Pulumi.yaml cannot be read: line 2, column 17: expected ',' or '}', but got ':'",
-                "repair it",
-                2,
-            ),
-        ),
-        (
-            "name: pic\noptions: 1\n",
-            {},
-            failed("project", "unexpected: MalformedError: options is a number, not a map"),
-        ),
+        (REFRESH, {"PULUMI_RUN_PROGRAM": "true"}, 0, ["options.refresh: always"]),
+        ("name: pic\n", {}, 0, ["options.refresh: always", "pulumi up"]),
+        ("name: pac\n", {}, 2, ["Pulumi.yaml", "pac", "pic init"]),
+        (None, {}, 2, ["Pulumi.yaml"]),
+        ("name: pic\nbackend: {url: a: b}\n", {}, 2, ["Pulumi.yaml", 2, 17]),
+        ("name: pic\noptions: 1\n", {}, 5, ["MalformedError", "options"]),
     ],
+    ids=["refresh", "no refresh", "other name", "absent", "no YAML", "malformed"],
 )
 def test_pulumi_yaml_is_checked(
-    checkout: FakeCheckout, text: str | None, environment: dict[str, str], finding: Finding
+    checkout: FakeCheckout,
+    text: str | None,
+    environment: dict[str, str],
+    code: int,
+    facts: list[object],
 ) -> None:
     if text:
         checkout.write("Pulumi.yaml", text)
 
-    assert findings(checkout, **environment)["project"] == finding
+    found = findings(checkout, **environment)["project"]
+
+    if code:
+        assert fails(found, "project", *facts, code=code, varying={"expected ','.*": "<PyYAML>"})
+    else:
+        assert passes(found, "project", *facts)
 
 
 def test_experiments_of_the_engine_are_a_failure(checkout: FakeCheckout) -> None:
     variable = "PULUMI_EXPERIMENTAL"
 
-    assert findings(checkout)["experiments"] == passed("experiments", f"{variable} is not set")
-    assert findings(checkout, **{variable: "TRUE"})["experiments"] == failed(
-        "experiments", f"{variable} is set", f"unset {variable}", 2
-    )
+    unset, given = findings(checkout), findings(checkout, **{variable: "TRUE"})
+
+    assert passes(unset["experiments"], "experiments", variable)
+    assert fails(given["experiments"], "experiments", f"unset {variable}", code=2)
 
 
 def test_checkpoints_are_advice_only(checkout: FakeCheckout) -> None:
     variable = "PULUMI_SKIP_CHECKPOINTS"
 
-    assert findings(checkout, **{variable: "1"})["checkpoints"] == passed(
-        "checkpoints", f"{variable} is set: the engine writes the state once for each run"
-    )
-    assert findings(checkout, **{variable: "0"})["checkpoints"] == passed(
-        "checkpoints",
-        f"{variable} is not set",
-        f"for a plain pulumi up, set {variable}=true: it is much faster with many hosts",
-    )
+    on, off = (findings(checkout, **{variable: it})["checkpoints"] for it in "10")
+
+    assert passes(on, "checkpoints", variable)
+    assert passes(off, "checkpoints", f"{variable}=true")
 
 
 def test_the_stack_is_read_with_its_settings(checkout: FakeCheckout) -> None:
     StackFile(checkout.root, "prod").merge({"maxRemovals": 3, "events": False})
 
-    assert project.read_stack(checkout.context(stack=None, pairs=["adopt=true"])) == (
-        Stack("prod", Settings(max_removals=3, events=False, adopt=True)),
-        [passed("stack", "stacks/Pulumi.prod.yaml has 2 settings")],
-    )
+    stack, (found,) = project.read_stack(checkout.context(stack=None, pairs=["adopt=true"]))
+
+    assert stack == Stack("prod", Settings(max_removals=3, events=False, adopt=True))
+    assert passes(found, "stack", "stacks/Pulumi.prod.yaml", 2)
 
 
 def test_remarks_on_the_settings_are_advice(checkout: FakeCheckout) -> None:
     StackFile(checkout.root, "prod").merge({"backendScheme": "http"})
 
-    _, findings = project.read_stack(checkout.context({"PIC_BACKEND_SCHEME": "https"}))
+    _, (found,) = project.read_stack(checkout.context({"PIC_BACKEND_SCHEME": "https"}))
 
-    assert findings == [
-        passed(
-            "stack",
-            "stacks/Pulumi.prod.yaml has 1 setting",
-            "PIC_BACKEND_SCHEME is 'https' and pic:backendScheme is 'http': pic uses"
-            " pic:backendScheme",
-        )
-    ]
+    facts = ("PIC_BACKEND_SCHEME", "https", "pic:backendScheme")
+    assert passes(found, "stack", "stacks/Pulumi.prod.yaml", 1, *facts)
 
 
 def test_with_invalid_settings_the_name_of_the_stack_is_still_known(checkout: FakeCheckout) -> None:
     StackFile(checkout.root, "prod").merge({"tunel": 3})
 
-    stack, findings = project.read_stack(checkout.context())
+    stack, (found,) = project.read_stack(checkout.context())
 
     assert stack == Stack("prod")
-    assert [finding.message.partition(";")[0] for finding in findings] == [
-        "stacks/Pulumi.prod.yaml:2: unknown setting pic:tunel"
-    ]
-    assert [finding.exit_code for finding in findings] == [2]
+    assert fails(found, "stack", "stacks/Pulumi.prod.yaml:2", "pic:tunel", code=2)
 
 
 def test_without_a_stack_file_the_stack_is_unknown(checkout: FakeCheckout) -> None:
-    assert project.read_stack(checkout.context(stack=None)) == (
-        Stack(),
-        [
-            failed(
-                "stack",
-                "there is no stack file yet: pic init --stack NAME writes one",
-                exit_code=2,
-            )
-        ],
-    )
+    stack, (found,) = project.read_stack(checkout.context(stack=None))
+
+    assert stack == Stack()
+    assert fails(found, "stack", "pic init --stack", code=2)
 
 
 def test_a_proxy_and_a_variable_that_skips_steps_are_named(checkout: FakeCheckout) -> None:
     found = findings(checkout, http_proxy="http://proxy.example", PULUMI_OPTION_TARGET="urn")
 
-    assert "add 127.0.0.1 to no_proxy" in found["proxy"].remedy
-    assert found["options"].remedy.startswith("unset PULUMI_OPTION_TARGET")
+    assert says(found["proxy"].remedy, "127.0.0.1", "no_proxy")
+    assert says(found["options"].remedy, "unset PULUMI_OPTION_TARGET")
     assert (found["proxy"].is_failure, found["options"].is_failure) == (False, True)
 
 

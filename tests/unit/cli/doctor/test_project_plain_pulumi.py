@@ -9,6 +9,7 @@ from pic.cli.doctor import project
 from pic.core.origin import DISTRIBUTION
 from pic.targets.base.doctor_context import DoctorContext
 from tests.support.pulumi_machine import script
+from tests.support.wording import says
 
 PROJECT = {"runtime": {"name": "python", "options": {"virtualenv": ".venv"}}}
 WITH_PIC = f"{DISTRIBUTION} @ git+https://example.com/pic@0a0a0a0\n"
@@ -19,11 +20,12 @@ WITH_PIC = f"{DISTRIBUTION} @ git+https://example.com/pic@0a0a0a0\n"
     [
         (WITH_PIC, None, []),
         (WITH_PIC, "echo", []),
-        (WITH_PIC, "echo pip", [("fail", ".venv lacks pip")]),
-        (WITH_PIC, "exit 1", [("fail", ".venv has no Python that starts")]),
-        (f"# {WITH_PIC}", None, [("fail", "there is no .venv, and requirements.txt lacks pic")]),
-        ("pulumi\n", "echo", [("pass", "requirements.txt lacks pic")]),
+        (WITH_PIC, "echo pip", [("fail", ".venv", "pip")]),
+        (WITH_PIC, "exit 1", [("fail", ".venv", "Python")]),
+        (f"# {WITH_PIC}", None, [("fail", ".venv", "requirements.txt")]),
+        ("pulumi\n", "echo", [("pass", "requirements.txt")]),
     ],
+    ids=["clone", "complete", "no pip", "no Python", "neither", "only environment"],
 )
 def test_the_environment_and_the_requirements_must_bring_pic(
     tmp_path: Path, requirements, python, expected
@@ -35,4 +37,6 @@ def test_the_environment_and_the_requirements_must_bring_pic(
 
     found = project.examine_plain_pulumi(context, PROJECT)
 
-    assert [(it.verdict, it.message.partition(": ")[2]) for it in found] == expected
+    for finding, (verdict, *facts) in zip(found, expected, strict=True):
+        assert finding.verdict == verdict
+        assert says(finding.message, *facts)

@@ -8,7 +8,7 @@ import pytest
 from pic.cli.doctor import stacks
 from pic.cluster import listing
 from pic.cluster.listing import NETWORKING, Timeouts
-from pic.report.findings import Finding, passed, skipped
+from pic.report.findings import Finding
 from pic.run import stack_config
 from pic.settings.stack_file import StackFile
 from tests.support.api import (
@@ -21,15 +21,20 @@ from tests.support.api import (
     serving,
 )
 from tests.support.doctor_contexts import FakeCheckout
+from tests.support.doctor_findings import passes, skips
 
 Doctor = Callable[..., list[Finding]]
 PROD, TEAM = {"namespaces": ["prod"]}, {"namespaces": ["team"]}
-WHOLE = passed("stacks", "each namespace that asks for hosts has a stack: office, shop")
 
 
-def gap(names: str) -> Finding:
-    message = f"no stack covers these namespaces, which ask for hosts: {names}"
-    return passed("stacks", message, stacks.COVER)
+def is_whole(found: list[Finding]) -> bool:
+    (finding,) = found
+    return not finding.remedy and passes(finding, "stacks", "office", "shop")
+
+
+def has_gap(found: list[Finding], *namespaces: str) -> bool:
+    (finding,) = found
+    return passes(finding, "stacks", *namespaces, stacks.COVER)
 
 
 @pytest.fixture
@@ -64,61 +69,56 @@ def test_an_only_stack_for_all_namespaces_needs_no_word(doctor: Doctor) -> None:
 
 
 def test_namespaces_that_ask_and_have_no_stack_are_named(doctor: Doctor) -> None:
-    assert doctor(shop={"namespaces": ["blog"]}) == [gap("prod, team")]
-    assert doctor(shop=PROD) == [gap("team")]
-    assert doctor(office=TEAM) == [WHOLE]
+    assert has_gap(doctor(shop={"namespaces": ["blog"]}), "prod", "team")
+    assert has_gap(doctor(shop=PROD), "team")
+    assert is_whole(doctor(office=TEAM))
 
 
 @pytest.mark.parametrize(
     "other", [{"clusterId": "elsewhere"}, {"targets": ["pihole"]}, {"ingressClasses": ["inner"]}]
 )
 def test_a_stack_of_another_cluster_target_or_class_covers_nothing(doctor: Doctor, other) -> None:
-    assert doctor(shop=PROD, office=TEAM | other) == [gap("team")]
+    assert has_gap(doctor(shop=PROD, office=TEAM | other), "team")
 
 
 def test_the_register_shows_a_stack_that_has_no_file_here(api: Api, doctor: Doctor) -> None:
     asking = [ingress("web", "a.example.com", namespace="team")]
     fill_cluster(api, asking, live_object("a.example.com", "team"))
 
-    assert doctor(shop=PROD) == [
-        passed("stacks", "the register has hosts of team under another stack, pic.prod")
-    ]
+    (found,) = doctor(shop=PROD)
+
+    assert passes(found, "stacks", "team", "pic.prod")
 
 
 @pytest.mark.parametrize(
-    ("shop", "office", "what"),
+    ("shop", "office", "facts"),
     [
-        (PROD, {}, "class pangolin in prod"),
-        ({}, {}, "class pangolin in all namespaces"),
-        ({}, {**TEAM, "ingressClasses": ["pangolin-eu"]}, "class pangolin-eu in team"),
+        (PROD, {}, ["pangolin", "prod"]),
+        ({}, {}, ["pangolin"]),
+        ({}, {**TEAM, "ingressClasses": ["pangolin-eu"]}, ["pangolin-eu", "team"]),
     ],
+    ids=["one namespace", "all namespaces", "one class"],
 )
-def test_an_overlap_is_named(doctor: Doctor, shop, office, what: str) -> None:
-    assert doctor(shop=shop, office=office) == [
-        passed("stacks", f"office and shop both take {what}", stacks.SEPARATE),
-        WHOLE,
-    ]
+def test_an_overlap_is_named(doctor: Doctor, shop, office, facts: list[str]) -> None:
+    overlap, *others = doctor(shop=shop, office=office)
+
+    assert passes(overlap, "stacks", "office", "shop", *facts, stacks.SEPARATE)
+    assert is_whole(others)
 
 
 def test_other_classes_in_one_namespace_are_no_overlap(doctor: Doctor) -> None:
-    assert doctor(shop={}, office={"ingressClasses": ["nginx"]}) == [WHOLE]
+    assert is_whole(doctor(shop={}, office={"ingressClasses": ["nginx"]}))
 
 
 def test_separate_registers_are_named(doctor: Doctor) -> None:
     first, _ = doctor(shop=PROD, office={**TEAM, "registerNamespace": None})
 
-    places = f"none for office; {REGISTER_NAMESPACE} for shop"
-    assert first == passed(
-        "stacks", f"they share no namespace of the register: {places}", stacks.SHARE
-    )
+    assert passes(first, "stacks", "office", REGISTER_NAMESPACE, "shop", stacks.SHARE)
 
 
 def test_what_cannot_be_read_is_not_taken_for_empty(api: Api, doctor: Doctor) -> None:
     api.refuse(f"{NETWORKING}/ingresses", 403, "no")
-    reason = "cannot list ingresses in all namespaces"
-    assert doctor(shop=PROD) == [skipped("stacks", f"{stacks.CANNOT_TELL}: {reason}")]
+    assert skips(doctor(shop=PROD), ["stacks"], stacks.CANNOT_TELL, "ingresses")
 
-    reason = "the settings of office are invalid; run pic doctor --stack office"
-    assert doctor(office={"colour": "red"}) == [
-        skipped("stacks", f"{stacks.CANNOT_TELL}: {reason}")
-    ]
+    invalid = doctor(office={"colour": "red"})
+    assert skips(invalid, ["stacks"], stacks.CANNOT_TELL, "pic doctor --stack office")

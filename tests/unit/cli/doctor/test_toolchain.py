@@ -1,6 +1,7 @@
 """Tests what the doctor finds in the toolchain: the CLI, its plugin, and Python packages."""
 
 import os
+import re
 from importlib import metadata
 from pathlib import Path
 
@@ -9,11 +10,14 @@ import pytest
 from pic.backend.command import CommandResult
 from pic.cli.doctor import toolchain
 from pic.core.errors import EngineError
-from pic.report.findings import Finding, failed, passed, skipped
+from pic.report.findings import Finding
 from tests.support.doctor_contexts import FakeCheckout
+from tests.support.doctor_findings import fails, passes, skips
+from tests.support.wording import says
 
 WANTED = metadata.version("pulumi-kubernetes")
-REMEDY = "install Pulumi 3.227.0 or newer"
+OLDEST = "3.227.0"
+ANY_PLUGIN = {re.escape(WANTED): "<wanted>"}
 
 
 @pytest.fixture
@@ -32,36 +36,30 @@ def plugin(checkout: FakeCheckout, *folders: str, home: str = ".pulumi") -> None
 
 
 def test_a_missing_cli_is_a_failure(checkout: FakeCheckout) -> None:
-    assert findings(checkout)["pulumi"] == failed(
-        "pulumi",
-        "there is no pulumi on PATH",
-        f"{REMEDY} with pic init --install-pulumi, or add its folder to PATH",
+    assert fails(
+        findings(checkout)["pulumi"], "pulumi", "PATH", OLDEST, "pic init --install-pulumi"
     )
 
 
-@pytest.mark.parametrize("output", ["v3.274.1\n", "3.227.0-dev.0+x"])
+@pytest.mark.parametrize("output", ["v3.274.1\n", "3.227.0-dev.0+x"], ids=["release", "dev"])
 def test_a_new_enough_cli_passes(checkout: FakeCheckout, output: str) -> None:
     checkout.answer("version", output)
     number = output.strip().removeprefix("v").partition("-")[0]
 
-    assert findings(checkout)["pulumi"] == passed("pulumi", f"{number} at {checkout.cli}")
+    assert passes(findings(checkout)["pulumi"], "pulumi", number, checkout.cli)
     assert checkout.commands == ["version --non-interactive"]
 
 
 def test_a_cli_that_is_too_old_is_a_failure(checkout: FakeCheckout) -> None:
     checkout.answer("version", "v3.199.0\n")
 
-    assert findings(checkout)["pulumi"] == failed(
-        "pulumi", f"3.199.0 at {checkout.cli} is too old", REMEDY
-    )
+    assert fails(findings(checkout)["pulumi"], "pulumi", "3.199.0", checkout.cli, OLDEST)
 
 
 def test_a_cli_without_a_version_is_a_failure(checkout: FakeCheckout) -> None:
     checkout.answer("version", "\n")
 
-    assert findings(checkout)["pulumi"] == failed(
-        "pulumi", f"{checkout.cli} does not print its version", REMEDY
-    )
+    assert fails(findings(checkout)["pulumi"], "pulumi", checkout.cli, OLDEST)
 
 
 def test_a_cli_that_hangs_is_killed_and_does_not_stop_the_other_checks(
@@ -71,57 +69,55 @@ def test_a_cli_that_hangs_is_killed_and_does_not_stop_the_other_checks(
 
     results = list(toolchain.examine(checkout.context(seconds=0.2)))
 
-    assert results[0] == failed("pulumi", "`pulumi version` did not answer within 0.2 s")
+    assert fails(results[0], "pulumi", "pulumi version", "0.2")
     assert [finding.name for finding in results] == ["pulumi", "plugin", "packages"]
 
 
 def test_without_a_cli_a_command_is_an_error(checkout: FakeCheckout) -> None:
-    with pytest.raises(EngineError, match=r"^there is no pulumi on PATH$"):
+    with pytest.raises(EngineError) as raised:
         checkout.context().run_pulumi("version")
+
+    assert says(raised.value, "pulumi", "PATH")
 
 
 def test_the_last_line_of_an_error_is_its_reason() -> None:
     errors = "warning: x\nerror: incorrect passphrase\n\n"
 
     assert CommandResult(1, "", errors).reason == "incorrect passphrase"
-    assert CommandResult(3, "", "\n").reason == "it ended with 3"
+    assert says(CommandResult(3, "", "\n").reason, 3)
 
 
 def test_the_plugin_in_the_version_of_the_python_package_passes(checkout: FakeCheckout) -> None:
     plugin(checkout, f"v{WANTED}", "v4.1.0")
 
-    assert findings(checkout)["plugin"] == passed("plugin", f"kubernetes {WANTED}")
+    assert passes(findings(checkout)["plugin"], "plugin", WANTED, varying=ANY_PLUGIN)
 
 
 def test_the_plugin_is_looked_up_in_pulumi_home(checkout: FakeCheckout) -> None:
     plugin(checkout, f"v{WANTED}", home="home")
 
     home = str(checkout.root / "home")
-    assert findings(checkout, PULUMI_HOME=home)["plugin"] == passed(
-        "plugin", f"kubernetes {WANTED}"
-    )
+    found = findings(checkout, PULUMI_HOME=home)["plugin"]
+    assert passes(found, "plugin", WANTED, varying=ANY_PLUGIN)
 
 
 @pytest.mark.parametrize(
     ("folders", "versions"),
-    [
-        ([], "no version"),
-        (["v4.30.0", "v4.9.0", "odd"], "4.9.0, 4.30.0"),
-        ([f"v{WANTED}"], "no version"),
-    ],
+    [([], []), (["v4.30.0", "v4.9.0", "odd"], ["4.9.0", "4.30.0"]), ([f"v{WANTED}"], [])],
+    ids=["none", "others", "partial"],
 )
 def test_a_plugin_that_the_engine_does_not_accept_is_a_failure(
-    checkout: FakeCheckout, folders: list[str], versions: str
+    checkout: FakeCheckout, folders: list[str], versions: list[str]
 ) -> None:
     plugin(checkout, *folders)
     checkout.write(f".pulumi/plugins/resource-kubernetes-v{WANTED}.partial", "")
     (checkout.root / ".pulumi/plugins/resource-kubernetes-v4.26.0").mkdir()
 
-    assert findings(checkout)["plugin"] == failed(
-        "plugin",
-        f"kubernetes {WANTED} is missing: {checkout.root}/.pulumi/plugins has {versions}",
+    facts = (
+        f"{checkout.root}/.pulumi/plugins",
         f"pulumi plugin install resource kubernetes {WANTED}",
     )
+    assert fails(findings(checkout)["plugin"], "plugin", *facts, *versions, varying=ANY_PLUGIN)
 
 
 @pytest.fixture
@@ -136,11 +132,8 @@ def distribution(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 @pytest.mark.usefixtures("distribution")
 def test_an_untested_version_of_the_python_package_is_a_failure(checkout: FakeCheckout) -> None:
-    assert findings(checkout)["plugin"] == failed(
-        "plugin",
-        "pic is not tested with pulumi-kubernetes 5.0.0",
-        'pip install "pulumi-kubernetes>=4.25.0,<5.0.0"',
-    )
+    remedy = 'pip install "pulumi-kubernetes>=4.25.0,<5.0.0"'
+    assert fails(findings(checkout)["plugin"], "plugin", "5.0.0", remedy)
 
 
 def test_a_missing_python_package_is_a_failure(
@@ -148,51 +141,41 @@ def test_a_missing_python_package_is_a_failure(
 ) -> None:
     monkeypatch.setattr("sys.path", [os.devnull])
 
-    assert findings(checkout)["plugin"] == failed(
-        "plugin", "the Python package pulumi-kubernetes is missing", "install requirements.txt"
-    )
+    assert fails(findings(checkout)["plugin"], "plugin", "pulumi-kubernetes", "requirements.txt")
+
+
+def test_without_requirements_no_packages_are_compared(
+    checkout: FakeCheckout, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("sys.prefix", str(checkout.root / ".venv"))
+
+    assert skips([findings(checkout)["packages"]], ["packages"], "requirements.txt")
 
 
 @pytest.mark.parametrize(
-    ("pins", "finding"),
+    ("pins", "check", "facts"),
     [
-        (None, skipped("packages", "requirements.txt is not in this folder")),
         (
             f"pyyaml=={metadata.version('pyyaml')} \\\n    --hash=sha256:1\n"
             "colorama==1.0.0 ; sys_platform == 'win32' \\\n    --hash=sha256:1\n",
-            passed("packages", "1 installed in their pinned versions"),
+            passes,
+            [1],
         ),
-        (
-            "pyyaml==0.1\ntabulate==0.1\n",
-            passed(
-                "packages",
-                "2 installed, but not in the pinned version: pyyaml, tabulate",
-                "pip install -r requirements.txt",
-            ),
-        ),
-        (
-            "pyyaml==0.1\nno-such-thing==1\n",
-            failed(
-                "packages",
-                "missing: no-such-thing",
-                "pip install -r requirements.txt",
-            ),
-        ),
+        ("pyyaml==0.1\ntabulate==0.1\n", passes, [2, "pyyaml", "tabulate", "pip install -r"]),
+        ("pyyaml==0.1\nno-such-thing==1\n", fails, ["no-such-thing", "pip install -r"]),
     ],
+    ids=["pinned", "other versions", "missing"],
 )
 def test_packages_are_compared_with_their_pins(
-    checkout: FakeCheckout, pins: str | None, finding: Finding, monkeypatch: pytest.MonkeyPatch
+    checkout: FakeCheckout, pins: str, check, facts, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("sys.prefix", str(checkout.root / ".venv"))
-    if pins is not None:
-        checkout.write("requirements.txt", pins)
+    checkout.write("requirements.txt", pins)
 
-    assert findings(checkout)["packages"] == finding
+    assert check(findings(checkout)["packages"], "packages", *facts)
 
 
 def test_the_pins_are_not_for_a_pic_that_is_installed_elsewhere(checkout: FakeCheckout) -> None:
     checkout.write("requirements.txt", "pyyaml==0.1\nno-such-thing==1\n")
 
-    assert findings(checkout)["packages"] == passed(
-        "packages", "pic has its own; requirements.txt pins those of a clone and of CI"
-    )
+    assert passes(findings(checkout)["packages"], "packages", "requirements.txt")

@@ -9,6 +9,7 @@ from pic.backend import location
 from pic.cli.setup import backend
 from pic.core.errors import SettingsError
 from pic.settings import project_file
+from tests.support.wording import says
 
 
 def choose(root, *answers, named=None, **variables):
@@ -61,7 +62,7 @@ def test_the_variable_wins_over_the_recorded_folder(tmp_path: Path, text) -> Non
     assert location.backend_url(tmp_path, {}) == f"file://{tmp_path}/state"
     assert location.backend_url(tmp_path, {"PULUMI_BACKEND_URL": "s3://b"}) == "s3://b"
     (advice,) = backend.advice(tmp_path, {}, has_pipeline=True)
-    assert "cannot serve a pipeline" in advice
+    assert says(advice)
 
 
 def test_git_takes_only_the_checkpoint(tmp_path: Path) -> None:

@@ -11,6 +11,7 @@ from pic.backend.command import Command
 from pic.cli.setup import tools
 from pic.core.errors import EngineError
 from tests.support.pulumi_machine import script
+from tests.support.wording import says
 
 INSTALLER = f"""#!/bin/sh
 while [ "$1" != --install-root ]; do shift; done
@@ -21,6 +22,7 @@ plugin="$PULUMI_HOME/plugins/$3-$4-v$5"
 /bin/mkdir -p "$plugin" && : > "$plugin/pulumi-$3-$4"
 END
 """
+VARYING = {r"\d+\.\d+\.\d+": "<its version>", "<urlopen error no route>": "no route"}
 
 
 @pytest.fixture
@@ -58,16 +60,22 @@ def test_what_a_yes_installs_is_found_without_path(environment, answers) -> None
     assert list(tools.provide(environment, pytest.fail, agreed=False)) == []
 
 
-@pytest.mark.parametrize("answer", [URLError("no route"), "#!/bin/sh\necho no route; exit 1"])
+@pytest.mark.parametrize(
+    "answer", [URLError("no route"), "#!/bin/sh\necho no route; exit 1"], ids=["download", "script"]
+)
 def test_a_failed_installer_has_a_reason_and_a_remedy(environment, answers, answer) -> None:
     answers.append(answer)
 
-    with pytest.raises(EngineError, match=r"no route.*put a Pulumi CLI on PATH"):
+    with pytest.raises(EngineError) as raised:
         list(tools.provide(environment, pytest.fail, agreed=True))
+
+    assert says(raised.value, "no route", "PATH", varying=VARYING)
 
 
 def test_a_failed_plugin_has_a_reason_and_a_remedy(environment) -> None:
     script(Path(environment["PATH"]) / "pulumi", "echo 'error: no route' >&2; exit 1")
 
-    with pytest.raises(EngineError, match=r"plugin: no route\..* --file ARCHIVE"):
+    with pytest.raises(EngineError) as raised:
         list(tools.provide(environment, pytest.fail, agreed=True))
+
+    assert says(raised.value, "no route", "--file", varying=VARYING)

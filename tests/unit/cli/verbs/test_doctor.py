@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import signal
 import socket
 import subprocess
@@ -12,6 +13,7 @@ import pytest
 from pic.settings.stack_file import StackFile
 from tests.support.doctor_contexts import FakeCheckout
 from tests.support.fakes import run_pic
+from tests.support.wording import says
 
 Capture = pytest.CaptureFixture[str]
 CHECKS = [
@@ -44,8 +46,8 @@ def test_every_check_has_its_line_although_the_first_ones_fail(
 
     assert (code, err) == (5, "")
     lines = out.splitlines()
-    assert [line[9:20].strip() for line in lines[:-2]] == CHECKS
-    assert lines[-2:] == ["", "9 passed, 2 failed, 8 skipped"]
+    assert [name for name, line in zip(CHECKS, lines[:-2], strict=True) if name not in line] == []
+    assert says(lines[-2:], 9, 2, 8)
 
 
 def test_wrong_settings_are_exit_code_2(checkout: FakeCheckout, capsys: Capture) -> None:
@@ -68,4 +70,10 @@ def test_locks_are_compared_with_the_name_of_this_host(
         _, out, _ = doctor(capsys, checkout, "--output", "json", "--stack", "prod")
 
         os.killpg(cli.pid, signal.SIGKILL)
-    assert json.loads(out)["checks"][-2]["message"].endswith("that process is running")
+    locks = json.loads(out)["checks"][-2]
+    assert (locks["name"], locks["verdict"]) == ("locks", "pass")
+    varying = {
+        re.escape(f"@{socket.gethostname()}"): "@<host>",
+        rf"(?<![\d:-]){cli.pid}(?![\d:-])": "<pid>",
+    }
+    assert says(locks["message"], "ann", cli.pid, varying=varying)

@@ -11,8 +11,10 @@ import pytest
 from dev.pihole.server import PiHole
 from pic.backend.state import StackState, StateRecord
 from pic.settings.stack_file import StackFile
+from tests.support.command_line import OS_ERRORS, prints
 from tests.support.deploying import Capture, UseEngine
 from tests.support.fakes import FakeEngine, run_pic
+from tests.support.wording import says
 
 PASSWORD = "sesame-opens"  # noqa: S105 - only the Pi-hole of these tests has it
 STATE = StackState(records={"web.lan/A": StateRecord("urn", "web.lan", "192.0.2.1")})
@@ -40,7 +42,7 @@ def test_a_lost_dns_record_is_drift(capsys: Capture, root: Path, pihole: PiHole)
         text = drift(capsys, root, pihole.url, "--expect-no-changes")
         code, out, _ = drift(capsys, root, pihole.url, "--output", "json")
 
-    assert text == (7, "- DNS record web.lan 192.0.2.1 is missing\n", "")
+    assert prints(text, 7, "web.lan", "192.0.2.1")
     assert code == 0
     assert json.loads(out)["records"] == [
         {"host": "web.lan", "kind": "missing", "declared": "192.0.2.1", "live": []}
@@ -56,9 +58,7 @@ def test_without_an_answer_of_pi_hole_drift_fails_and_says_why(
     code, out, err = drift(capsys, root, url, "--expect-no-changes")
     _, document, _ = drift(capsys, root, url, "--output", "json")
 
-    assert (code, out) == (5, "? pihole was not compared: it did not answer\n")
+    assert code == 5
+    assert says(out, "pihole")
     assert json.loads(document) == {"version": 1, "drift": [], "notCompared": ["pihole"]}
-    assert err == (
-        f"pic: no answer from {url}: Connection refused; check that Pi-hole runs, and check"
-        " pic:piholeUrl\n"
-    )
+    assert says(err, url, "pic:piholeUrl", varying=OS_ERRORS)

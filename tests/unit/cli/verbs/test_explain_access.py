@@ -1,17 +1,19 @@
 """Tests what `pic explain` and `pic page` read and say of hosts and ports in Pangolin itself."""
 
 import json
+import re
 
 import pytest
 
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, CORE, REMEMBERING, ingress, service
+from tests.support.command_line import lines_with
 from tests.support.fakes import run_pic
 from tests.support.outline import Outline
 from tests.support.publishing import HOST, SITE, publishing
+from tests.support.wording import says
 
 OTHER, POLICY = "other.example.com", {"prod": ("tcp:15432",)}
-SENTENCE = "Only administrators and whoever has the share link (not set by pic) can get in."
 
 
 @pytest.fixture
@@ -43,9 +45,16 @@ def pic(publisher, capsys, tmp_path):
     return run
 
 
+def who_gets_in(pic, host):
+    return json.loads(pic("explain", host, "--output", "json"))["hosts"][0]["whoGetsIn"]["sentence"]
+
+
 def test_a_share_link_counts_only_for_its_host(pic) -> None:
-    assert pic("explain", HOST).splitlines()[1] == f"  who gets in  {SENTENCE}"
-    assert "  who gets in  Only administrators can get in." in pic("explain", OTHER)
+    shared, other = (who_gets_in(pic, it) for it in (HOST, OTHER))
+
+    assert shared != other
+    assert says(pic("explain", HOST).splitlines()[1], shared)
+    assert says(pic("explain", OTHER).splitlines()[1], other)
 
 
 def test_a_key_without_the_new_action_costs_only_that_part(publisher, pic) -> None:
@@ -55,7 +64,7 @@ def test_a_key_without_the_new_action_costs_only_that_part(publisher, pic) -> No
 
     who = host["whoGetsIn"]
     assert (who["shareLinks"], list(who["unread"])) == (None, ["share links"])
-    assert who["sentence"].startswith("As far as pic has read, only administrators can get in; not")
+    assert says(who["sentence"])
 
 
 def test_only_a_quick_page_does_not_ask_about_each_host(publisher, pic) -> None:
@@ -63,22 +72,26 @@ def test_only_a_quick_page_does_not_ask_about_each_host(publisher, pic) -> None:
     asked = [it for it in map(str, publisher.server.log) if "access-tokens" in it]
 
     assert asked == []
-    assert any(it.startswith("By Pangolin's list and what pic has set, only") for it in quick)
-    assert SENTENCE in Outline(pic("page")).text
+    whole = Outline(pic("page")).text
+    assert who_gets_in(pic, HOST) in whole
+    assert says(sorted({it for it in quick if it not in whole and not re.search(r"\d:\d\d", it)}))
 
 
 @pytest.mark.parametrize(
     "words", ["tcp:15432", "TCP:15432", "Service/prod/web", "service prod/web"]
 )
 def test_a_port_is_explained_without_what_only_hosts_have(pic, words) -> None:
-    lines = pic("explain", *words.split()).partition("tcp:15432 is exposed: public\n")[2]
+    out = pic("explain", *words.split())
 
-    assert lines.splitlines()[:4] == [
-        "  who gets in  Anyone gets in: TCP port 15432 has no login.",
-        "  source       Service prod/web, rule tcp:15432",
-        f"  tunnel       {SITE} (pic:defaultTunnel)",
-        "  port         tcp:15432 → web.prod.svc.cluster.local:80",
-    ]
+    lines = out[out.rindex("\ntcp:15432") + 1 :] if "\ntcp:15432" in out else out
+    facts = (
+        "public",
+        "Service prod/web",
+        SITE,
+        "pic:defaultTunnel",
+        "web.prod.svc.cluster.local:80",
+    )
+    assert says(lines.splitlines()[:5], *facts)
 
 
 def test_a_login_by_default_names_its_setting(publisher, pic) -> None:
@@ -86,16 +99,18 @@ def test_a_login_by_default_names_its_setting(publisher, pic) -> None:
 
     out = pic("explain", "new.example.com", "--config", "defaultLogin=true")
 
-    assert "  sso          true (pic:defaultLogin)" in out
+    assert says(lines_with(out, "pic:defaultLogin"), "sso", "true")
 
 
 @pytest.mark.parametrize(
-    ("value", "shown"), [("door", "Secret prod/door"), ("My pass word!", "cannot be used")]
+    ("value", "facts"),
+    [("door", ["Secret prod/door"]), ("My pass word!", [])],
+    ids=["name", "password"],
 )
-def test_a_lock_is_shown_by_its_secret_and_never_as_written(publisher, pic, value, shown) -> None:
+def test_a_lock_is_shown_by_its_secret_and_never_as_written(publisher, pic, value, facts) -> None:
     publisher.ingresses(ingress("new", "new.example.com", password_secret_ref=value))
 
     out = pic("explain", "new.example.com")
 
-    assert f"  password-secret-ref {shown} (annotation " in out
+    assert says(lines_with(out, "password-secret-ref"), "password-secret-ref", *facts)
     assert "pass word" not in out

@@ -9,8 +9,10 @@ import pytest
 from pic.settings.stack_file import StackFile
 from tests.support import histories
 from tests.support.api import CLUSTER, REMEMBERING, Api, fill_cluster, live_object, serving
+from tests.support.command_line import prints
 from tests.support.deployed import A, B, wanted
 from tests.support.fakes import ENVIRONMENT, HOST, run_pic
+from tests.support.wording import says
 
 Capture = pytest.CaptureFixture[str]
 
@@ -33,16 +35,9 @@ def history(capsys: Capture, root: Path, *words: str) -> tuple[int, str, str]:
 
 @pytest.mark.usefixtures("api")
 def test_the_history_and_the_register_are_shown_together(tmp_path: Path, capsys: Capture) -> None:
-    code, out, err = history(capsys, tmp_path)
+    facts = ("2026-01-01T00:02:00Z", B, "2026-01-01T00:01:00Z", A, HOST)
 
-    assert (code, err) == (0, "")
-    lines = [line.split()[:3] for line in out.splitlines()[1:4]]
-    assert lines == [
-        ["2026-01-01T00:02:00Z", B, "exposed"],
-        ["2026-01-01T00:01:00Z", A, "exposed"],
-        ["earlier", HOST, "exposed"],
-    ]
-    assert out.endswith("what is older is known by the register only.\n")
+    assert prints(history(capsys, tmp_path), 0, *facts)
 
 
 @pytest.mark.usefixtures("api")
@@ -74,20 +69,21 @@ def test_a_cluster_that_does_not_answer_is_a_remark(
 
 
 @pytest.mark.parametrize(
-    ("words", "message"),
+    ("words", "facts"),
     [
-        (["a.exampel.com"], f"nothing is known about a.exampel.com; the nearest are {A}"),
-        (["x\x1b\u202e" + "y" * 1000], "nothing is known about x\\u001b\\u202eyyy"),
-        (["--last", "0"], "'0' is not a number from 1 to 1000"),
-        (["--last", "many"], "argument --last: invalid"),
-        (["--since", "yesterday"], "'yesterday' is not a day, such as 2026-01-31"),
+        (["a.exampel.com"], ["a.exampel.com", A]),
+        (["x\x1b\u202e" + "y" * 1000], ["x\\u001b\\u202eyyy"]),
+        (["--last", "0"], ["--last", 0, 1, 1000]),
+        (["--last", "many"], ["--last", "many"]),
+        (["--since", "yesterday"], ["--since", "yesterday"]),
     ],
+    ids=["misspelt", "control characters", "zero", "no number", "no day"],
 )
 @pytest.mark.usefixtures("api")
 def test_a_bad_question_is_answered(
-    tmp_path: Path, capsys: Capture, words: list[str], message: str
+    tmp_path: Path, capsys: Capture, words: list[str], facts: list[object]
 ) -> None:
     code, out, err = history(capsys, tmp_path, *words)
 
     assert (code, out) == (2, "")
-    assert message in err
+    assert says(err.splitlines()[-1], *facts, varying={"invalid .* value": "<argparse>"})

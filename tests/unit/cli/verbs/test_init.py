@@ -12,8 +12,10 @@ from pic.cluster.listing import PANGOLIN
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, Answer, Api, fill_cluster, ingress, serving
+from tests.support.command_line import complains, lines_with
 from tests.support.fakes import ENVIRONMENT, Terminal, run_pic
 from tests.support.pulumi_machine import equipped
+from tests.support.wording import says
 
 Capture = pytest.CaptureFixture[str]
 
@@ -51,19 +53,15 @@ def test_init_writes_the_stack_file_and_prints_the_next_steps(
     code, out, _ = run_pic(capsys, *words, **equipped(root / "home"))
 
     assert code == 0
-    assert out == (
-        "wrote stacks/Pulumi.prod.yaml\n"
-        "  pic:context: here\n"
-        "  pic:tunnelNamespace: net\n"
-        "  pic:registerNamespace: pic\n"
-        "  pic:tenants: one\n"
-        f"  pic:clusterId: {CLUSTER}\n"
-        f"  pic:stackId: {StackFile(root, 'prod').settings()['stackId']}\n"
-        "\n"
-        "The cluster has all CRDs and permissions that pic needs. Next:\n"
-        "  pic diff --stack prod\n"
-        "  pic up --stack prod\n"
+    written = (
+        "pic:context",
+        "pic:tunnelNamespace",
+        "pic:registerNamespace",
+        "pic:tenants",
+        CLUSTER,
     )
+    stack_id = str(StackFile(root, "prod").settings()["stackId"])
+    assert says(out, *written, stack_id, "pic up --stack prod", varying={stack_id: "<stack id>"})
 
 
 def test_init_makes_no_project_inside_another(
@@ -75,7 +73,8 @@ def test_init_makes_no_project_inside_another(
 
     code, _, err = run_pic(capsys, "init", "--stack", "prod")
 
-    assert (code, f"inside the project {root}, so run pic there" in err) == (2, True)
+    assert code == 2
+    assert says(err, root)
     assert list(Path.cwd().iterdir()) == []
 
 
@@ -86,7 +85,11 @@ class Keyboard(io.StringIO):
         return True
 
 
-PROGRESS = "pic: checking the cluster …\n"
+def asks_nothing(result: tuple[int, str], code: int) -> bool:
+    """Assert the exit code, and that the terminal shows one line of progress."""
+    (progress,) = result[1].splitlines()
+    assert result[0] == code
+    return says(progress)
 
 
 def init_at_terminal(
@@ -105,23 +108,14 @@ def test_init_asks_a_user_at_a_terminal(
 ) -> None:
     is_ready(api)
 
-    answer = init_at_terminal(monkeypatch, Keyboard("one\n\n pic \n"))
+    code, text = init_at_terminal(monkeypatch, Keyboard("one\n\n pic \n"))
 
-    assert answer == (
-        0,
-        "Who uses this cluster?\n"
-        "  many  several teams: pic protects the hosts of each namespace from the people of the"
-        " others\n"
-        "  one   one team, such as in a home lab: hosts move between namespaces without an"
-        " acknowledgement\n"
-        f"[many] {PROGRESS}{OPERATOR_QUESTION}"
-        "pic remembers who has which host, in a namespace where only the platform team\n"
-        "may write ConfigMaps. Which namespace? ",
-    )
+    assert code == 0
+    assert says(text, "many", "one", OPERATOR_QUESTION, "ConfigMaps")
     settings = StackFile(root, "prod").settings()
     assert (settings["tenants"], settings["registerNamespace"]) == ("one", "pic")
     # What the file says is not asked again.
-    assert init_at_terminal(monkeypatch, Keyboard()) == (0, PROGRESS)
+    assert asks_nothing(init_at_terminal(monkeypatch, Keyboard()), 0)
 
 
 @pytest.mark.parametrize(
@@ -136,10 +130,10 @@ def test_init_does_not_ask_what_a_flag_says(
 ) -> None:
     is_ready(api)
 
-    assert init_at_terminal(monkeypatch, Keyboard("\n"), *words) == (
-        0,
-        PROGRESS + OPERATOR_QUESTION,
-    )
+    code, text = init_at_terminal(monkeypatch, Keyboard("\n"), *words)
+
+    assert text.endswith(OPERATOR_QUESTION)
+    assert asks_nothing((code, text.removesuffix(OPERATOR_QUESTION)), 0)
     assert StackFile(root, "prod").settings()["tenants"] == "many"
 
 
@@ -164,7 +158,8 @@ def test_a_bad_answer_is_asked_again_and_loses_no_other(
 
     code, text = init_at_terminal(monkeypatch, Keyboard("\n".join(answers)))
 
-    assert (code, "pic:tenants is 'me'; allowed: many or one\n[many] " in text) == (0, True)
+    assert code == 0
+    assert says(lines_with(text, "pic:tenants"), "me", "many", "one")
     settings = StackFile(root, "prod").settings()
     keys = ("tenants", "pangolinUrl", "pangolinOrg", "defaultTunnel", "registerNamespace")
     assert [settings[key] for key in keys] == ["one", url, "home", "Lab", "pic"]
@@ -176,7 +171,7 @@ def test_init_asks_only_at_a_terminal(
 ) -> None:
     is_ready(api)
 
-    assert init_at_terminal(monkeypatch, stdin) == (5, PROGRESS)
+    assert asks_nothing(init_at_terminal(monkeypatch, stdin), 5)
 
 
 @pytest.mark.parametrize("flags", [["--quiet"], ["--log-format", "text"]])
@@ -196,11 +191,7 @@ def test_init_writes_nothing_if_it_cannot_review_the_permissions(
     api.refuse(REVIEWS_PATH, 403, "no")
     api.set_answers(PANGOLIN, Answer({"resources": []}))
 
-    assert run_pic(capsys, "init", "--stack", "prod") == (
-        5,
-        "",
-        "pic: cannot review the permissions: no (HTTP 403)\n",
-    )
+    assert complains(run_pic(capsys, "init", "--stack", "prod"), 5, 403)
     assert not (root / "stacks").exists()
 
 
@@ -211,8 +202,8 @@ def test_a_bare_init_makes_the_stack_prod_with_a_state_in_the_folder(
 
     code, out, _ = run_pic(capsys, "init", "--tunnel-namespace", "net", HOME=str(root), PATH="")
 
-    assert (code, out.endswith("Next:\n  pic diff\n  pic up\n")) == (0, True)
-    assert "recorded the backend file://state in Pulumi.yaml" in out
+    assert (code, out.endswith("\n  pic diff\n  pic up\n")) == (0, True)
+    assert says(lines_with(out, "file://state"), "Pulumi.yaml")
     assert StackFile(root, "prod").settings()["clusterId"] == CLUSTER
 
 

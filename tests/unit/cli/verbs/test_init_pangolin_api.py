@@ -11,7 +11,9 @@ from pic.cli import bind
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.settings.stack_file import StackFile
 from tests.support.api import Answer, Api, serving
+from tests.support.command_line import lines_with
 from tests.support.fakes import ENVIRONMENT, run_pic
+from tests.support.wording import says
 
 Init = Callable[..., tuple[int, str]]
 
@@ -50,7 +52,7 @@ def test_url_organisation_and_key_suffice(init: Init, pangolin: Pangolin, tmp_pa
     settings = StackFile(tmp_path, "prod").settings()
     assert (code, settings["defaultTunnel"]) == (0, "home")
     assert settings["registerNamespace"] == "kube-system"
-    assert "in ConfigMaps in kube-system" in out
+    assert says(lines_with(out, "ConfigMap"), "kube-system")
     assert pangolin.store.resources == {}
 
 
@@ -58,22 +60,23 @@ def test_url_organisation_and_key_suffice(init: Init, pangolin: Pangolin, tmp_pa
 def test_a_wrong_key_or_organisation_is_no_success(init: Init, wrong: dict[str, str]) -> None:
     code, out = init(**wrong)
 
-    assert (code, "pic cannot use Pangolin yet" in out, "Next:" in out) == (5, True, False)
+    assert (code, "pic up --stack" in out) == (5, False)
+    assert says(out.rpartition("\n\n")[2])
     assert init()[0] == 0
 
 
-@pytest.mark.parametrize(
-    ("flags", "problem"), [((), "no site is chosen"), (("--site", "Hom"), "there is no site Hom")]
-)
+@pytest.mark.parametrize("flags", [(), ("--site", "Hom")], ids=["none", "misspelt"])
 def test_the_sites_are_listed_unless_one_is_named(
-    init: Init, pangolin: Pangolin, flags: tuple[str, ...], problem: str
+    init: Init, pangolin: Pangolin, flags: tuple[str, ...]
 ) -> None:
     pangolin.store.site(ORG, "Lab")
 
     code, out = init(*flags)
 
-    assert (code, f"  {problem}. The sites are home" in out) == (5, True)
-    assert out.endswith("lab (Lab): pic init --stack prod --site NAME\n")
+    assert code == 5
+    assert says(
+        out.splitlines()[-1], *flags[1:], "home", "lab", "Lab", "pic init --stack prod --site"
+    )
     assert init("--site", "Lab")[0] == 0
 
 
@@ -84,7 +87,11 @@ def test_the_question_lists_the_sites(pangolin: Pangolin, tmp_path: Path) -> Non
     environment = {**ENVIRONMENT, "PANGOLIN_API_KEY": pangolin.key}
 
     result = bind.bind_stack(
-        tmp_path, "prod", given, environment, lambda it: "lab" if "lab (Lab)" in it else ""
+        tmp_path,
+        "prod",
+        given,
+        environment,
+        lambda it: "lab" if "lab" in it and "Lab" in it else "",
     )
 
     assert (result.exit_code, StackFile(tmp_path, "prod").settings()["defaultTunnel"]) == (0, "lab")
@@ -93,7 +100,8 @@ def test_the_question_lists_the_sites(pangolin: Pangolin, tmp_path: Path) -> Non
 def test_without_a_key_init_says_what_it_has_not_checked(init: Init) -> None:
     code, out = init(key="")
 
-    assert (code, "Pangolin is not checked" in out, "No site is chosen" in out) == (0, True, True)
+    assert code == 0
+    assert says(next(it for it in out.split("\n\n") if "PANGOLIN_API_KEY" in it), "pic init")
 
 
 def test_a_missing_namespace_is_named_and_each_remedy_has_the_stack(
@@ -104,6 +112,7 @@ def test_a_missing_namespace_is_named_and_each_remedy_has_the_stack(
 
     code, out = init("--register-namespace", "pic")
 
-    assert (code, "does not exist: kubectl create namespace pic" in out) == (5, True)
+    assert code == 5
+    assert says(lines_with(out, "kubectl"), "kubectl create namespace pic")
     assert "pic init --stack prod --install-pulumi" in out
     assert out.count("pic init") == out.count("pic init --stack prod")

@@ -20,9 +20,11 @@ from tests.support.api import (
     live_object,
     serving,
 )
+from tests.support.command_line import OS_ERRORS, TIME_AND_BUILD
 from tests.support.deployed import wanted
 from tests.support.fakes import ENVIRONMENT, HOST, Terminal, run_pic
 from tests.support.outline import Outline
+from tests.support.wording import says
 
 Capture = pytest.CaptureFixture[str]
 OFFLINE = ("--offline", "--manifests", "web.yaml")
@@ -58,24 +60,28 @@ def page(capsys: Capture, root: Path, *words: str) -> tuple[Outline, list[str]]:
     return shown, [text for text in shown.text if text.strip()]
 
 
+def story_with(shown: Outline, *facts: str) -> list[str]:
+    """Return the rows that have these facts, in the explanations of all hosts."""
+    rows = (": ".join(row) for story in shown.stories for row in story)
+    return [row for row in rows if all(it in row for it in facts)]
+
+
 def test_the_files_of_a_branch_show_what_they_would_expose(capsys: Capture, tmp_path: Path) -> None:
     shown, text = page(capsys, tmp_path, *OFFLINE)
 
-    assert "What these files would expose" in text
-    assert "2 hosts, 0 public, 1 refused" in text
+    assert says(text, 2, 0, 1, varying=TIME_AND_BUILD)
     assert {HOST, "*.example.com", "planned", "login"} <= set(text)
     assert NEAR not in text
     assert f"pic {installed_version()}" in text
-    assert "What changed lately" not in text
-    assert ["source", f"Ingress prod/web (web.yaml:1), rule {HOST}"] in shown.stories[1]
+    assert says(story_with(shown, "web.yaml:1", HOST), "prod/web")
 
 
 def test_ignored_hosts_are_shown_if_asked_for(capsys: Capture, tmp_path: Path) -> None:
     shown, text = page(capsys, tmp_path, *OFFLINE, "--all")
 
     assert {NEAR, "ignored"} <= set(text)
-    (story,) = (it for it in shown.stories if ["fix", "Correct spec.ingressClassName."] in it)
-    assert story[0] == ["stopped by", "MisspeltClass: class pangolim: did you mean pangolin?"]
+    (story,) = (it for it in shown.stories if "MisspeltClass" in it[0][1])
+    assert says(map(": ".join, story[:2]), "pangolim", "spec.ingressClassName")
 
 
 @pytest.mark.usefixtures("api")
@@ -84,12 +90,9 @@ def test_a_cluster_shows_what_the_operator_says_and_what_changed(
 ) -> None:
     shown, text = page(capsys, tmp_path)
 
-    assert "What stack prod exposes" in text
-    assert {HOST, "error", "What changed lately", "exposed (public)"} <= set(text)
-    assert any(it.startswith("alice") for it in text)
-    assert any(it.startswith("1 host, 1 public, 1 in error") for it in text)
-    assert ["operator", "error: the operator gives no reason"] in shown.stories[0]
-    assert any(it.startswith(f"stack prod · cluster {CLUSTER} · read at ") for it in text)
+    assert {HOST, "error"} <= set(text)
+    assert says(text, "prod", "alice", CLUSTER, varying=TIME_AND_BUILD)
+    assert says(story_with(shown, "error"), "error")
 
 
 @pytest.mark.usefixtures("api")
@@ -98,8 +101,8 @@ def test_a_snapshot_shows_what_the_register_remembers(capsys: Capture, tmp_path:
 
     _, text = page(capsys, tmp_path, "--snapshot", "prod.json")
 
-    assert {HOST, "What changed lately", "by the register"} <= set(text)
-    assert "alice, commit 0123456789ab" not in text
+    assert says(text, HOST, varying=TIME_AND_BUILD)
+    assert not any("alice" in it for it in text)
 
 
 def test_the_page_can_go_to_a_file(capsys: Capture, tmp_path: Path) -> None:
@@ -115,14 +118,14 @@ def test_a_terminal_does_not_get_the_page(capsys: Capture, monkeypatch: pytest.M
     code = main.main(["page", *OFFLINE], ENVIRONMENT)
 
     assert code == 2
-    assert "write it to a file with --out page.html" in capsys.readouterr().err
+    assert says(capsys.readouterr().err, "--out page.html")
 
 
 def test_a_file_that_cannot_be_written_is_an_error(capsys: Capture) -> None:
     code, _, err = run_pic(capsys, "page", *OFFLINE, "--out", "none/page.html")
 
     assert code == 2
-    assert "none/page.html cannot be written: No such file or directory" in err
+    assert says(err, "none/page.html", varying=OS_ERRORS)
 
 
 def test_hostile_manifests_stay_text_on_the_whole_way(capsys: Capture, tmp_path: Path) -> None:

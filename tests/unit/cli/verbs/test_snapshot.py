@@ -11,7 +11,9 @@ import pytest
 from pic.cluster.listing import NETWORKING
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, serving
+from tests.support.command_line import complains
 from tests.support.fakes import ENVIRONMENT, run_pic
+from tests.support.wording import says
 
 Capture = pytest.CaptureFixture[str]
 
@@ -82,12 +84,9 @@ def test_if_pic_cannot_read_the_whole_cluster_it_writes_nothing(
     (root / "snap.json").write_text("the last one")
     api.refuse(f"{NETWORKING}/ingresses", 403, "no")
 
-    assert run_pic(capsys, "snapshot", "--out", "snap.json") == (
-        5,
-        "",
-        "pic: cannot list ingresses in all namespaces: no (HTTP 403); grant the verb list to the"
-        " account that runs pic, or narrow pic:namespaces\n",
-    )
+    result = run_pic(capsys, "snapshot", "--out", "snap.json")
+
+    assert complains(result, 5, "ingresses", 403, "list", "pic:namespaces")
     assert (root / "snap.json").read_text() == "the last one"
 
 
@@ -99,21 +98,12 @@ def test_a_snapshot_for_other_settings_is_refused(capsys: Capture) -> None:
     code, _, err = run_pic(capsys, "plan", "--snapshot", "snap.json", *other)
 
     assert code == 2
-    assert err == (
-        "pic: snap.json: the file was written for other settings: it lacks"
-        " configmaps in net, lacks pangolinorganizations.tunnel.pangolin.io in net, lacks"
-        " pangolintunnels.tunnel.pangolin.io in net, also has"
-        " pangolinorganizations.tunnel.pangolin.io, also has pangolintunnels.tunnel.pangolin.io;"
-        " run pic snapshot --out FILE to write a new one\n"
-    )
+    kinds = ("configmaps", "pangolinorganizations", "pangolintunnels")
+    assert says(err, "snap.json", *kinds, "net", "pic snapshot --out")
 
 
 def test_with_several_stacks_the_user_has_to_name_one(root: Path, capsys: Capture) -> None:
     StackFile(root, "dev").merge({"clusterId": CLUSTER, "tunnelNamespaces": "."})
 
     for words in (["snapshot"], ["plan", "--snapshot", "snap.json"]):
-        assert run_pic(capsys, *words) == (
-            2,
-            "",
-            "pic: name the stack with --stack: dev, prod\n",
-        )
+        assert complains(run_pic(capsys, *words), 2, "--stack", "dev", "prod")

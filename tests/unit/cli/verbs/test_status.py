@@ -20,7 +20,9 @@ from tests.support.api import (
     live_object,
     serving,
 )
+from tests.support.command_line import complains, prints
 from tests.support.fakes import ENVIRONMENT, HOST, run_pic
+from tests.support.wording import says
 
 Capture = pytest.CaptureFixture[str]
 RESOURCES = f"{PANGOLIN}/pangolinresources"
@@ -48,22 +50,16 @@ def set_phases(api: Api, *phases: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("phase", "state", "end"),
-    [
-        ("Ready", "ready  ", (0, "1 of 1 ready, 0 pending, 0 in error")),
-        ("Waiting", "pending", (6, "0 of 1 ready, 1 pending, 0 in error")),
-    ],
+    ("phase", "state", "code"), [("Ready", "ready", 0), ("Waiting", "pending", 6)]
 )
 def test_the_table_shows_the_phase_and_the_exit_code_says_if_all_are_ready(
-    api: Api, capsys: Capture, phase: str, state: str, end: tuple[int, str]
+    api: Api, capsys: Capture, phase: str, state: str, code: int
 ) -> None:
     set_phases(api, phase)
 
-    code, out, err = run_pic(capsys, "status")
-
-    assert (code, err) == (end[0], "")
-    row = f"{state}  app.example.com  public    prod/pic-app.example.com  {phase:<7}  -          -"
-    assert out.splitlines()[1:] == [row, "", end[1]]
+    assert prints(
+        run_pic(capsys, "status"), code, state, "public", "prod/pic-app.example.com", phase
+    )
 
 
 def test_the_json_goes_to_standard_output(api: Api, capsys: Capture) -> None:
@@ -78,15 +74,7 @@ def test_the_json_goes_to_standard_output(api: Api, capsys: Capture) -> None:
 def test_a_stack_without_objects_is_ready_at_once(api: Api, capsys: Capture) -> None:
     api.set_objects(RESOURCES)
 
-    assert run_pic(capsys, "status", "--wait", "60") == (
-        0,
-        "No object of this stack is live.\n",
-        "",
-    )
-
-
-WHY = "no Ingress asks for its login any more: Ingress prod/web has no annotation sso"
-HELD = f"{HOST} keeps its login: {WHY}"
+    assert prints(run_pic(capsys, "status", "--wait", "60"), 0)
 
 
 @pytest.fixture
@@ -100,19 +88,9 @@ def weakening(api: Api, tmp_path: Path) -> None:
 
 @pytest.mark.usefixtures("weakening")
 def test_what_is_held_is_shown_with_the_command_that_lets_it_through(capsys: Capture) -> None:
-    code, out, err = run_pic(capsys, "status")
+    command = "pic up --stack prod --acknowledge"
 
-    lines = out.splitlines()
-    at = next(at for at, line in enumerate(lines) if line.startswith("1 change held"))
-    counts, title, line, command = lines[3], *lines[at : at + 3]
-    digest = command.split()[-1]
-    assert (code, err, counts) == (0, "", "1 of 1 ready, 0 pending, 0 in error")
-    assert lines[-1] == "1 Ingress: 1 held; 1 host: 1 held"
-    assert (title, line, command) == (
-        "1 change held. Everything else is not affected:",
-        f"= {HELD} (weakened {digest})",
-        f"If you want it: pic up --stack prod --acknowledge {digest}",
-    )
+    assert prints(run_pic(capsys, "status"), 0, 1, HOST, "prod/web", "sso", "weakened", command)
 
 
 def test_a_host_without_its_service_is_kept_in_text_and_held_in_json(
@@ -125,9 +103,8 @@ def test_a_host_without_its_service_is_kept_in_text_and_held_in_json(
     out = run_pic(capsys, "status")[1]
     document = json.loads(run_pic(capsys, "status", "--output", "json")[1])
 
-    assert re.search(f"^kept +{HOST} ", out, re.MULTILINE)
-    assert out.endswith("1 Ingress: 1 kept; 1 host: 1 kept\n")
-    assert run_pic(capsys, "explain", HOST)[1].startswith(f"{HOST} is kept: public\n")
+    assert says(out, HOST)
+    assert says(run_pic(capsys, "explain", HOST)[1].splitlines()[0], HOST, "public")
     assert [it["state"] for it in document["asked"]] == ["held"]
     assert (document["sources"]["counts"]["held"], document["held"]) == (1, [])
 
@@ -139,48 +116,43 @@ def test_the_json_has_what_is_held(capsys: Capture) -> None:
     (held,) = json.loads(out)["held"]
     assert code == 0
     assert re.fullmatch("[0-9a-f]{16}", held.pop("digest"))
+    assert says(held.pop("reason"), "prod/web", "sso")
     assert held == {
         "host": HOST,
         "verdict": "weakened",
         "namespace": "prod",
         "stays": "login",
         "insteadOf": "public",
-        "reason": WHY,
     }
 
 
 @pytest.mark.usefixtures("weakening")
 @pytest.mark.parametrize(
-    ("flags", "counts", "held"),
+    ("flags", "live", "held"),
     [
-        (["--namespace", "prod"], "1 of 1 ready, 0 pending, 0 in error", 1),
-        (["--namespace", "prod", "--access", "login"], "1 of 1 ready, 0 pending, 0 in error", 0),
-        (["--access", "public"], "No live object of this stack is so.", 0),
-        (["--namespace", "team"], "No live object of this stack is so.", 0),
+        (["--namespace", "prod"], 1, 1),
+        (["--namespace", "prod", "--access", "login"], 1, 0),
+        (["--access", "public"], 0, 0),
+        (["--namespace", "team"], 0, 0),
     ],
 )
-def test_a_user_can_ask_for_a_part(
-    capsys: Capture, flags: list[str], counts: str, held: int
-) -> None:
+def test_a_user_can_ask_for_a_part(capsys: Capture, flags: list[str], live: int, held: int) -> None:
     code, text, _ = run_pic(capsys, "status", *flags)
     _, document, _ = run_pic(capsys, "status", *flags, "--output", "json")
 
-    assert code == 0
-    assert counts in text.splitlines()
-    assert text.count("1 change held.") == held == len(json.loads(document)["held"])
+    assert (code, json.loads(document)["counts"]["ready"]) == (0, live)
+    assert text.count("--acknowledge") == held == len(json.loads(document)["held"])
+    assert says(text)
 
 
-@pytest.mark.parametrize(
-    ("flags", "progress"), [([], "pic: 1 of 1 ready, 0 pending, 0 in error\n"), (["--quiet"], "")]
-)
-def test_a_wait_prints_what_changes(
-    api: Api, capsys: Capture, flags: list[str], progress: str
-) -> None:
+@pytest.mark.parametrize("flags", [[], ["--quiet"]], ids=["plain", "quiet"])
+def test_a_wait_prints_what_changes(api: Api, capsys: Capture, flags: list[str]) -> None:
     set_phases(api, "Waiting", "Ready")
 
     code, _, err = run_pic(capsys, "status", "--wait", "0.01", *flags)
 
-    assert (code, err) == (0, progress)
+    assert code == 0
+    assert err == "" if flags else says(err, 1, 0)
 
 
 def test_objects_that_are_not_ready_in_time_are_exit_code_6(api: Api, capsys: Capture) -> None:
@@ -189,19 +161,16 @@ def test_objects_that_are_not_ready_in_time_are_exit_code_6(api: Api, capsys: Ca
     code, out, _ = run_pic(capsys, "status", "--wait", "0.01", "--quiet")
 
     assert code == 6
-    assert out.splitlines()[-1] == "0 of 1 ready, 0 pending, 1 in error"
+    assert says(out.splitlines()[-1], 0, 1)
 
 
 def test_the_stack_of_another_cluster_is_refused(api: Api, tmp_path: Path, capsys: Capture) -> None:
     StackFile(tmp_path, "prod").merge({"clusterId": "elsewhere"})
     set_phases(api, "Ready")
 
-    code, out, err = run_pic(capsys, "status")
-
-    assert (code, out) == (3, "")
-    assert err.startswith(f"pic: This is cluster {CLUSTER}, and the stack belongs to elsewhere")
-    server = f"http://127.0.0.1:{api.port}"
-    assert err.endswith(f"\nThe context here leads to {server}. Nothing was changed.\n")
+    assert complains(
+        run_pic(capsys, "status"), 3, CLUSTER, "elsewhere", f"http://127.0.0.1:{api.port}"
+    )
 
 
 @pytest.mark.parametrize("value", ["-1", "inf", "nan", "soon"])

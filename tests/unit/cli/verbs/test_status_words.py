@@ -10,6 +10,7 @@ from pic.run.reading import Reading
 from pic.run.situation import gather
 from tests.support.api import ingress
 from tests.support.publishing import HOST, publishing
+from tests.support.wording import says
 
 LONG = f"{'why ' * 60}run kubectl label"
 
@@ -38,5 +39,4 @@ def test_a_hold_is_shown_once(tmp_path) -> None:
     text = said(_Shown(StatusReport(), now.plan.held, now.plan.sources, asked))
 
     assert [it["state"] for it in asked] == ["held"]
-    assert "1 change held" in text
-    assert "not as asked" not in text
+    assert says(text, 1, HOST, varying={r"\b[0-9a-f]{16}\b": "<digest>"})

@@ -8,16 +8,17 @@ import pytest
 
 from pic.engine.outcome import Outcome
 from tests.support.api import Api, fill_cluster, ingress, live_object
+from tests.support.command_line import digest_in, prints
 from tests.support.deployed import urn
 from tests.support.deploying import NAME, Capture, UseEngine
 from tests.support.events import failure_event, message_event
 from tests.support.fakes import HOST, FakeEngine, run_pic
+from tests.support.wording import says
 
 pytestmark = pytest.mark.usefixtures("api")
 
 OTHER = "other.example.com"
-REASON = "no Ingress asks for its login any more: Ingress prod/web has no annotation sso"
-CREATED = f"+ {OTHER} (prod/pic-prod-other-dd5685f9) is created, access: public\n"
+HELD = (1, HOST, "prod/web", "sso", "pic up --acknowledge")
 
 
 @pytest.fixture(autouse=True)
@@ -38,20 +39,6 @@ def deployed() -> dict[str, Any]:
     return live
 
 
-def digest_in(out: str) -> str:
-    """Return the digest of the only held change that is printed."""
-    (line,) = (line for line in out.splitlines() if line.startswith("If you want it: "))
-    return line.split()[-1]
-
-
-def held_text(digest: str) -> str:
-    return (
-        "1 change held. Everything else is not affected:\n"
-        f"= {HOST} keeps its login: {REASON} (weakened {digest})\n"
-        f"If you want it: pic up --acknowledge {digest}\n"
-    )
-
-
 def read_report(path: Path) -> dict[str, Any]:
     report: dict[str, Any] = json.loads(path.read_text())
     return report
@@ -66,9 +53,10 @@ def test_everything_else_is_deployed_and_exit_code_8_says_that_something_waits(
     answer = run_pic(capsys, "up", "--report", "report.json", *flags)
 
     digest = digest_in(answer[1])
-    assert answer == (code, f"{CREATED}{held_text(digest)}Done: 1 created.\n", "")
+    assert prints(answer, code, OTHER, "prod/pic-prod-other-dd5685f9", *HELD)
     report = read_report(root / "report.json")
     del report["deployed"]
+    assert says(report["held"][0].pop("reason"), "prod/web", "sso")
     assert report == {
         "version": 1,
         "exitCode": code,
@@ -82,7 +70,6 @@ def test_everything_else_is_deployed_and_exit_code_8_says_that_something_waits(
                 "namespace": "prod",
                 "stays": "login",
                 "insteadOf": "public",
-                "reason": REASON,
                 "digest": digest,
             }
         ],
@@ -94,15 +81,11 @@ def test_a_digest_lets_the_change_through(root: Path, capsys: Capture, engines: 
     engines(FakeEngine(root, None, None, creating, Outcome({"update": [urn(HOST)]})))
     digest = digest_in(run_pic(capsys, "up")[1])
 
-    assert run_pic(capsys, "up", "--acknowledge", f"0123456789abcdef,{digest}") == (
-        0,
-        f"! {HOST} becomes public (was: login)\n"
-        f"! {HOST} no longer requires login (sso): Ingress prod/web has no annotation sso\n"
-        f"~ {HOST}: spec.httpConfig.sso: true → false\n"
-        "Done: 1 updated.\n",
-        "pic: Warning: AcknowledgementUnused: Setting acknowledge: 0123456789abcdef fits nothing"
-        " that waits: it was used, or something has changed\n",
-    )
+    code, out, err = run_pic(capsys, "up", "--acknowledge", f"0123456789abcdef,{digest}")
+
+    assert code == 0
+    assert says(out, HOST, "public", "prod/web", "sso", 1)
+    assert says(err, "AcknowledgementUnused", "0123456789abcdef")
 
 
 def test_a_run_that_fails_shows_what_is_held_too(
@@ -115,8 +98,9 @@ def test_a_run_that_fails_shows_what_is_held_too(
 
     code, out, err = run_pic(capsys, "up", "--report", "report.json")
 
-    assert (code, out) == (6, held_text(digest_in(out)))
-    assert "pic: 1 resource failed; the others are done:" in err.splitlines()
+    assert code == 6
+    assert says(out, *HELD)
+    assert says(err, 1, OTHER, "HTTP 429")
     report = read_report(root / "report.json")
     assert (report["exitCode"], [held["host"] for held in report["held"]]) == (6, [HOST])
 
@@ -129,10 +113,7 @@ def test_a_run_with_nothing_else_to_do_shows_what_is_held(
     run_pic(capsys, "up", "--report", "report.json")
     engines(FakeEngine(root, read_report(root / "report.json")["deployed"]))
 
-    code, out, err = run_pic(capsys, "up")
-
-    nothing = "Nothing to do: everything is as it was deployed.\n"
-    assert (code, out, err) == (8, f"{nothing}{held_text(digest_in(out))}", "")
+    assert prints(run_pic(capsys, "up"), 8, *HELD)
 
 
 def test_the_command_for_what_is_held_keeps_the_stack(
@@ -142,4 +123,4 @@ def test_the_command_for_what_is_held_keeps_the_stack(
 
     _, out, _ = run_pic(capsys, "up", "--stack", "prod")
 
-    assert "If you want it: pic up --stack prod --acknowledge " in out
+    assert "pic up --stack prod --acknowledge " in out

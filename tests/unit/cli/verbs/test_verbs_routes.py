@@ -1,5 +1,6 @@
 """Tests what the verbs say about routes."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -15,15 +16,17 @@ from dev.gateway_api.objects import (
 from pic.cli.main import main
 from pic.settings.stack_file import StackFile
 from pic.snapshot import snapshot_file
+from tests.support.command_line import lines_with
 from tests.support.routes import (
     World,
     annotated,
     conditions,
     ingress,
 )
+from tests.support.wording import says
 
 Capture = pytest.CaptureFixture[str]
-MOVE = "Ingress apps/web → HTTPRoute apps/web"
+MOVE = ("Ingress apps/web", "HTTPRoute apps/web")
 HEALTHY = {**gateway(), "status": conditions()}
 ON_FILE = ("--stack", "prod", "--snapshot", "prod.json")
 
@@ -52,40 +55,29 @@ def test_a_review_shows_that_the_source_moves_and_removes_nothing(capsys: Captur
         assert main(["diff", *ON_FILE, *branch, "--output", form], {}) == 0
         return capsys.readouterr().out
 
-    assert review("text").splitlines()[:-1] == [
-        "1 host changed (1 live, 1 planned)",
-        "",
-        f"~ {HOST}: source moves: {MOVE}",
-        "",
-        "1 HTTPRoute: 1 exposed; 1 host: 1 exposed",
-    ]
-    assert all(MOVE in review(form) for form in ("markdown", "json", "html"))
+    assert says(review("text"), HOST, *MOVE)
+    for form in ("markdown", "json", "html"):
+        assert re.search(r"\W+".join(MOVE), review(form)), form
 
 
 def test_a_review_warns_where_kubernetes_would_delete_the_object(capsys: Capture) -> None:
     save(World().deploy(ingress()), gateway(), route())
 
     assert main(["diff", *ON_FILE], {}) == 0
-    assert f"{MOVE} (run pic up before the old one goes," in capsys.readouterr().out
+    assert says(lines_with(capsys.readouterr().out, MOVE[0]), *MOVE, "pic up")
 
 
 def test_explain_names_the_gateway_and_what_comes_from_it(capsys: Capture) -> None:
     save(World(), annotated(gateway(), sso="true"), route())
 
     assert main(["explain", *ON_FILE, "HTTPRoute", "apps/web"], {}) == 0
-    assert {
-        "HTTPRoute apps/web is planned",
-        f"  source       HTTPRoute apps/web, rule {HOST}",
-        "  gateway      edge/public (spec.parentRefs)",
-        "  sso          true (annotation pangolin.ingress.k8s.io/sso of Gateway edge/public)",
-    } <= set(capsys.readouterr().out.splitlines())
+    facts = ("HTTPRoute apps/web", HOST, "spec.parentRefs", "Gateway edge/public")
+    assert says(capsys.readouterr().out, *facts, "pangolin.ingress.k8s.io/sso")
 
 
 def test_routes_in_files_count_only_if_they_are_a_source(capsys: Capture) -> None:
     twins = file("routes.yaml", route(), route(rule("/a")))
 
     assert main(["plan", "--offline", "--manifests", twins], {}) == 0
-    assert capsys.readouterr().err == (
-        "pic: the files have 2 HTTPRoutes: to try, add --config sources=ingress,httproute"
-        " --config 'gateways=*/*'\n"
-    )
+    flags = ("--config sources=ingress,httproute", "--config 'gateways=*/*'")
+    assert says(capsys.readouterr().err, 2, *flags)

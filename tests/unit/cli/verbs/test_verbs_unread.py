@@ -1,7 +1,6 @@
 """Tests that each verb, in each format, names a target that it could not read, and ends with 5."""
 
 import json
-import re
 import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
@@ -11,8 +10,11 @@ import urllib3
 from pic.settings.stack_file import StackFile
 from pic.targets.pihole.client.v6_session import Session
 from tests.support.api import CLUSTER, REMEMBERING, ingress
+from tests.support.command_line import OS_ERRORS, TIME_AND_BUILD
 from tests.support.fakes import run_pic
+from tests.support.outline import Outline
 from tests.support.publishing import HOST, publishing
+from tests.support.wording import says
 
 REVIEWS = ("text", "json", "markdown", "html")
 COMMANDS = [
@@ -62,6 +64,10 @@ def url(request):
             server.shutdown()
 
 
+def words_of(page):
+    return " | ".join(" ".join(it.split()) for it in Outline(page).text if it.strip())
+
+
 @pytest.mark.parametrize("target", ["pangolin-api", "pihole"])
 def test_an_unread_target_is_never_an_empty_one(target, url, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
@@ -78,21 +84,30 @@ def test_an_unread_target_is_never_an_empty_one(target, url, tmp_path, monkeypat
     )
     with publishing(tmp_path) as publisher:
         publisher.ingresses(ingress("web", HOST))
+        errors, reports = set(), {}
         for command in COMMANDS:
             code, out, err = run_pic(
                 capsys, *command.split(), **publisher.environment, PIHOLE_PASSWORD=tmp_path.name
             )
 
             assert (command, code) == (command, 5), err
-            assert f"{target} was not read: " in err
-            assert "no changes" not in out.lower()
-            shown = f'"target": "{target}"' if "output json" in command else "incomplete|not read"
-            assert not re.search(r"\b0 (hosts|public)", out), command
+            assert target in err
+            errors.add(err)
+            if "output json" in command:
+                assert f'"target": "{target}"' in out, command
+            elif "--out " not in command:
+                report = words_of(out) if command.endswith(("html", "page")) else out
+                assert target in report, command
+                reports.setdefault(report, command)
             if "output json" in command and command.startswith(("diff", "preview")):
                 assert json.loads(out)["counts"]["live"] is None, command
             elif command == "status --output json":
                 assert set(json.loads(out)["counts"].values()) == {None}
-            assert "--out " in command or any(it in out for it in shown.split("|")), command
+
+    assert says(sorted(errors), varying=OS_ERRORS)
+    # No report may say that nothing changes, or that nothing is exposed.
+    shown = (f"$ pic {command}\n{report}" for report, command in reports.items())
+    assert says(shown, varying={**OS_ERRORS, **TIME_AND_BUILD})
 
 
 def test_only_a_report_at_the_terminal_replaces_the_reason(url, tmp_path, monkeypatch, capsys):
@@ -103,14 +118,16 @@ def test_only_a_report_at_the_terminal_replaces_the_reason(url, tmp_path, monkey
     (tmp_path / "Pulumi.yaml").write_text("name: pic\n")
     values = {"targets": "pangolin-api", "pangolinUrl": url, "pangolinOrg": "home"}
     StackFile(tmp_path, "prod").merge({"clusterId": CLUSTER, **REMEMBERING, **values})
-    reason = "pangolin-api was not read: "
     with publishing(tmp_path) as publisher:
         publisher.ingresses(ingress("web", HOST))
+
+        err = run_pic(capsys, "plan", "--output", "json", **publisher.environment)[2]
+        reason = err.splitlines()[-1].removeprefix("pic: ")
 
         for verb in (["diff"], ["plan"], ["status"], ["explain", HOST]):
             code, out, err = run_pic(capsys, *verb, **publisher.environment)
             assert (code, out.count(reason), reason in err) == (5, 1, False), verb
-            assert "the report is incomplete: see pangolin-api above" in err
+            assert says(err, "pangolin-api")
 
             code, _, err = run_pic(capsys, *verb, "--output", "json", **publisher.environment)
             assert (code, err.count(reason)) == (5, 1), verb

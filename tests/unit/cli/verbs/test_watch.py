@@ -21,12 +21,15 @@ from pic.cluster.listing import CORE, NETWORKING, PANGOLIN
 from pic.core.errors import SettingsError
 from pic.settings.stack_file import StackFile
 from tests.support.api import REGISTER_NAMESPACE, Answer, Api, ingress, service, tunnel
+from tests.support.command_line import lines_with
 from tests.support.fakes import ENVIRONMENT, HOST, project, run_pic
 from tests.support.waiting import until
+from tests.support.wording import says
 
 LEASE = "/apis/coordination.k8s.io/v1/namespaces/ops/leases/pic-prod"
 NOTE = f"{CORE}/namespaces/{REGISTER_NAMESPACE}/configmaps/pic-prod-watcher"
 WITHOUT_PULUMI = {**ENVIRONMENT, "PATH": "/nowhere"}
+ANY_PORT = {r"\b\d{4,5}\b": "<port>"}
 
 
 @pytest.fixture
@@ -87,24 +90,32 @@ class Terminal:
                 os.kill(os.getpid(), signal.SIGTERM)
 
 
+def logged(text: str) -> list[str]:
+    """Return the whole lines of a text log, without their times."""
+    return [line.partition(" ")[2] for line in text.split("\n")[:-1]]
+
+
+def has_failed(text: str) -> bool:
+    """Say whether the watcher has logged that it repeats a run within 30 seconds."""
+    return any(it.startswith("WARN") and "30" in it for it in logged(text))
+
+
+def is_watching(text: str) -> bool:
+    """Say whether the watcher has named its stack."""
+    return "prod" in text
+
+
 @pytest.mark.usefixtures("api")
 def test_the_watcher_follows_runs_and_stops_on_a_signal(tmp_path: Path) -> None:
-    with Terminal(tmp_path, lambda text: "trying again" in text) as terminal:
+    with Terminal(tmp_path, has_failed) as terminal:
         words = ["watch", "--listen", "127.0.0.1:0", "--log-format", "text", "--quiet"]
         code = main.main(words, WITHOUT_PULUMI)
 
-    lines = [line.partition(" ")[2] for line in terminal.text.splitlines()]
+    lines = logged(terminal.text)
     assert code == 0
-    assert lines[0].startswith("INFO serving /healthz, /readyz and /metrics on port ")
-    assert lines[1:3] == [
-        "INFO watching for stack prod",
-        "INFO a deployment is due: starting a run",
-    ]
-    assert any("there is no pulumi on PATH" in line for line in lines)
-    assert lines[-2:] == [
-        "WARN the run failed: trying again in 30 s at the latest",
-        "INFO stopped",
-    ]
+    assert says(lines[:3], "/healthz", "/readyz", "/metrics", "prod", varying=ANY_PORT)
+    assert any("pulumi" in line and "PATH" in line for line in lines)
+    assert says(lines[-2:], "WARN", 30)
 
 
 @pytest.mark.usefixtures("api")
@@ -113,53 +124,54 @@ def test_changed_settings_restart_the_watcher_and_invalid_ones_are_logged(
 ) -> None:
     monkeypatch.setattr("pic.watch.loop.SETTINGS_SECONDS", 0.05)
     file = StackFile(tmp_path, "prod")
-    steps: Iterator[tuple[str, Callable[[], object]]] = iter(
-        [
-            ("trying again", lambda: file.merge({"maxRemovals": "many"})),
-            ("keeping the current settings", lambda: file.merge({"maxRemovals": 7})),
-            ("the settings have changed: restarting with the new settings", lambda: None),
-        ]
-    )
-    word, act = next(steps)
+    steps: list[tuple[Callable[[str], bool], object]] = [
+        (has_failed, "many"),
+        (lambda text: "pic:maxRemovals" in text, 7),
+    ]
 
-    def all_happened(text: str) -> bool:
-        nonlocal word, act
-        if word not in text:
-            return False
-        act()
-        word, act = next(steps, ("", lambda: None))
-        return not word
+    def has_restarted(text: str) -> bool:
+        if steps and steps[0][0](text):
+            file.merge({"maxRemovals": steps.pop(0)[1]})
+        lines = logged(text)
+        return not steps and lines[0] in lines[1:]
 
-    with Terminal(tmp_path, all_happened):
-        assert main.main(["watch", "--listen", ""], WITHOUT_PULUMI) == 0
+    with Terminal(tmp_path, has_restarted) as terminal:
+        assert main.main(["watch", "--listen", "", "--log-format", "text"], WITHOUT_PULUMI) == 0
+
+    lines = logged(terminal.text)
+    assert says(lines_with("\n".join(lines), "pic:maxRemovals")[:1], "ERROR", "many")
+    assert says(lines[lines.index(lines[0], 1) - 1])
 
 
-def test_a_watcher_without_the_lease_starts_no_run(api: Api, tmp_path: Path) -> None:
+def test_a_watcher_without_the_lease_starts_no_run(
+    api: Api, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     api.refuse(LEASE, 403, "you may not")
+    runs: list[float] = []
+    monkeypatch.setattr(watch.Health, "run_started", lambda _, now: runs.append(now))
 
     words = ["watch", "--leader-elect", "--lease-namespace", "ops", "--listen", ""]
-    with Terminal(tmp_path, lambda text: "this watcher is not ready" in text) as terminal:
+    with Terminal(tmp_path, lambda text: "leases" in text) as terminal:
         assert main.main(words, WITHOUT_PULUMI) == 0
 
-    assert "grant get, create and update on leases" in terminal.text
-    assert "starting a run" not in terminal.text
+    assert says(lines_with(terminal.text, "leases")[-1:], "get", "create", "update")
+    assert runs == []
 
 
 @pytest.mark.usefixtures("api")
 def test_a_page_with_its_own_address_is_not_beside_the_metrics(tmp_path: Path) -> None:
     words = ["watch", "--page", "--listen=127.0.0.1:0", "--page-listen=127.0.0.1:0"]
-    with Terminal(tmp_path, lambda text: "watching for stack" in text) as terminal:
+    with Terminal(tmp_path, is_watching) as terminal:
         assert main.main(words, WITHOUT_PULUMI) == 0
 
-    assert "serving the page on port" in terminal.text
-    assert "serving /healthz, /readyz and /metrics on port" in terminal.text
+    assert says(terminal.text.splitlines()[:2], "/healthz", "/readyz", "/metrics", varying=ANY_PORT)
 
 
 @pytest.mark.usefixtures("api")
 def test_the_watcher_turns_the_garbage_collector_on(tmp_path: Path) -> None:
     gc.disable()
     try:
-        with Terminal(tmp_path, lambda text: "watching for stack" in text):
+        with Terminal(tmp_path, is_watching):
             assert main.main(["watch", "--listen", ""], WITHOUT_PULUMI) == 0
         assert gc.isenabled()
     finally:
@@ -175,9 +187,7 @@ def test_a_lease_needs_a_namespace(tmp_path: Path) -> None:
         watch._namespace(options, file)  # noqa: SLF001
     file.write_text("ops\n")
 
-    assert str(caught.value) == (
-        "the Lease has no namespace: outside a pod, name one with --lease-namespace"
-    )
+    assert says(caught.value, "--lease-namespace")
     assert watch._namespace(options, file) == "ops"  # noqa: SLF001
 
 
@@ -206,7 +216,7 @@ def test_an_invalid_address_is_an_error(value: str, capsys: pytest.CaptureFixtur
     code, _, err = run_pic(capsys, "watch", "--listen", value)
 
     assert code == 2
-    assert err.endswith(f"argument --listen: {value!r} is not HOST:PORT\n")
+    assert says(err.splitlines()[-1], "--listen", value, "HOST:PORT")
 
 
 def test_a_run_gets_the_arguments_of_the_watcher() -> None:
@@ -234,16 +244,17 @@ def test_the_watcher_serves_the_page_if_asked(tmp_path: Path) -> None:
     pages: list[str] = []
 
     def is_served(text: str) -> bool:
-        if match := re.search(r"serving /, /healthz, /readyz and /metrics on port (\d+)", text):
-            with suppress(HTTPError), urlopen(f"http://127.0.0.1:{match[1]}/", timeout=60) as page:
+        if ports := re.findall(r"\d{4,5}", "".join(lines_with(text, "/metrics"))):
+            with suppress(HTTPError), urlopen(f"http://127.0.0.1:{ports[0]}/", timeout=60) as page:
                 pages.append(page.read().decode())
         return bool(pages)
 
-    with Terminal(tmp_path, is_served):
+    with Terminal(tmp_path, is_served) as terminal:
         words = ["watch", "--listen", "127.0.0.1:0", "--page", "--quiet"]
         code = main.main(words, {**WITHOUT_PULUMI, "PULUMI_BACKEND_URL": f"file://{tmp_path}"})
 
     assert code == 0
+    assert says(lines_with(terminal.text, "/metrics"), "/healthz", varying=ANY_PORT)
     assert f'<th scope="row">{HOST}</th>' in pages[0]
 
 

@@ -17,6 +17,7 @@ from tests.support.reviews import (
     thing,
     told,
 )
+from tests.support.wording import says
 
 ENABLED, PORTS = "pangolin.ingress.k8s.io/enabled", "pangolin.ingress.k8s.io/tcp-ports"
 REGISTER = {"pihole.io/register": "true"}
@@ -36,15 +37,15 @@ def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize(
     ("asking", "way"),
     [
-        (thing(TRAEFIK, "IngressRoute", "apps/a", annotations=LOGIN), "write an Ingress"),
+        (thing(TRAEFIK, "IngressRoute", "apps/a", annotations=LOGIN), "Ingress"),
         (thing(TRAEFIK, "IngressRouteTCP", "apps/a", annotations=LOGIN), "tcp-ports"),
-        (thing("a.io/v1", "Proxy", "apps/a", {"ingressClassName": "pangolin"}), "class pangolin"),
+        (thing("a.io/v1", "Proxy", "apps/a", {"ingressClassName": "pangolin"}), "pangolin"),
         (thing(GATEWAY_API, "TLSRoute", "apps/a", ATTACHED), "Gateway edge/public"),
-        (thing(GATEWAY_API, "GRPCRoute", "apps/a", ATTACHED), "an HTTPRoute"),
+        (thing(GATEWAY_API, "GRPCRoute", "apps/a", ATTACHED), "HTTPRoute"),
         (thing("v1", "Service", "apps/a", SQL, annotations=REGISTER), "pihole.io/hosts"),
         (thing("v1", "Service", "apps/a", SQL, annotations={PORTS: "5432", **REGISTER}), "DNS"),
-        (thing("v1", "Service", "apps/a", SQL, annotations={ENABLED: "true"}), "write an Ingress"),
-        (thing("v1", "Namespace", "a", annotations=LOGIN), "write an Ingress"),
+        (thing("v1", "Service", "apps/a", SQL, annotations={ENABLED: "true"}), "Ingress"),
+        (thing("v1", "Namespace", "a", annotations=LOGIN), "Ingress"),
         (
             thing(
                 "apps/v1",
@@ -62,7 +63,8 @@ def test_an_object_of_another_kind_gets_one_warning_and_one_row(
     report = plan(capsys, [asking], *ROUTES)
 
     ((level, about, message),) = told(report, "ObjectIgnored")
-    assert (level, about, way in message) == ("Warning", f"{asking['kind']} a", True)
+    assert (level, about) == ("Warning", f"{asking['kind']} a")
+    assert says(message, way)
     assert [it["kind"] for it in report["sources"]["rows"]] == [asking["kind"]]
 
 
@@ -70,11 +72,15 @@ def test_an_object_of_another_kind_gets_one_warning_and_one_row(
     ("asking", "words", "way"),
     [
         (ingress("apps/a", "nginx", annotations=LOGIN), (), "pic:ingressClasses"),
-        (ingress("apps/a", annotations=REGISTER), (), "pic:targets lacks pihole"),
-        (ingress("apps/a"), ("--config", "targets=pihole"), "only Pi-hole"),
-        (ingress("apps/a"), ("--config", "sources=httproute", *ROUTES[2:]), "add ingress"),
-        (thing(GATEWAY_API, "HTTPRoute", "apps/a", {}, annotations=LOGIN), (), "add httproute"),
-        (thing(GATEWAY_API, "HTTPRoute", "apps/a", ELSEWHERE, annotations=LOGIN), ROUTES, "attach"),
+        (ingress("apps/a", annotations=REGISTER), (), "pic:targets"),
+        (ingress("apps/a"), ("--config", "targets=pihole"), "Pi-hole"),
+        (ingress("apps/a"), ("--config", "sources=httproute", *ROUTES[2:]), "ingress"),
+        (thing(GATEWAY_API, "HTTPRoute", "apps/a", {}, annotations=LOGIN), (), "httproute"),
+        (
+            thing(GATEWAY_API, "HTTPRoute", "apps/a", ELSEWHERE, annotations=LOGIN),
+            ROUTES,
+            "Gateway",
+        ),
         (thing(GATEWAY_API, "Gateway", "apps/a", {}, annotations=LOGIN), ROUTES, "pic:gateways"),
     ],
 )
@@ -83,7 +89,8 @@ def test_what_another_stack_may_use_gets_a_remark(
 ) -> None:
     ((level, about, message),) = told(plan(capsys, [asking], *words), "ObjectIgnored")
 
-    assert (level, about, way in message) == ("Normal", f"{asking['kind']} a", True)
+    assert (level, about) == ("Normal", f"{asking['kind']} a")
+    assert says(message, way)
 
 
 @pytest.mark.parametrize(
@@ -127,8 +134,7 @@ def test_a_repository_of_ingress_routes_is_told_what_to_write(capsys: Capture) -
 
     _, out, _ = run_pic(capsys, "plan", "--offline", "--manifests", "branch", "--all")
 
-    assert "2 of other kinds (IngressRoute): 2 ignored" in out
-    assert "write an Ingress" in " ".join(out.split())
+    assert says(out, 2, "IngressRoute", "apps/a", "apps/b")
 
 
 @pytest.mark.parametrize(
@@ -163,21 +169,20 @@ SERVICE = thing("v1", "Service", "apps/a", SQL, annotations={PORTS: "5432"})
 
 
 @pytest.mark.parametrize(
-    ("slip", "said"),
+    ("slip", "fact"),
     [
-        ({"kind": "service"}, "write kind: Service"),
-        ({"kind": "Serivce"}, "write kind: Service"),
-        ({"kind": "Services"}, "write kind: Service"),
-        ({"kind": None}, "write kind: Service"),
-        ({"kind": "gateway"}, "write kind: Gateway"),
-        ({"apiVersion": "apps/v1"}, "write apiVersion: v1"),
-        ({"apiVersion": None}, "write apiVersion: v1"),
-        ({"metadata": {"name": "a", "annotation": {PORTS: "5432"}}}, "write annotations"),
+        ({"kind": "service"}, "kind: Service"),
+        ({"kind": "Serivce"}, "kind: Service"),
+        ({"kind": "Services"}, "kind: Service"),
+        ({"kind": None}, "kind: Service"),
+        ({"kind": "gateway"}, "kind: Gateway"),
+        ({"apiVersion": "apps/v1"}, "apiVersion: v1"),
+        ({"apiVersion": None}, "apiVersion: v1"),
+        ({"metadata": {"name": "a", "annotation": {PORTS: "5432"}}}, "annotations"),
     ],
 )
-def test_a_misspelt_kind_gets_one_notice(capsys: Capture, slip: Object, said: str) -> None:
-    report = plan(capsys, [{**SERVICE, **slip}], "--namespace", "apps")
+def test_a_misspelt_kind_gets_one_notice(capsys: Capture, slip: Object, fact: str) -> None:
+    (notice,) = plan(capsys, [{**SERVICE, **slip}], "--namespace", "apps")["notices"]
 
-    assert [(it["reason"], said in it["message"]) for it in report["notices"]] == [
-        ("MisspeltObject", True)
-    ]
+    assert notice["reason"] == "MisspeltObject"
+    assert says(notice["message"], fact)

@@ -11,7 +11,9 @@ from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files.branch import Branch, propose
 from pic.snapshot.files.manifests import FileOptions
 from pic.snapshot.files.substitution import Substitution
+from tests.support.command_line import complains, lines_with
 from tests.support.fakes import run_pic
+from tests.support.wording import says
 
 Capture = pytest.CaptureFixture[str]
 STACK = """config:
@@ -54,21 +56,23 @@ def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     Path("prod.json").write_text(snapshot_file.render(LIVE, Settings(namespaces=("shop",))))
 
 
+PARSER = {"(found character|mapping values|could not find)[^;]*": "<YAML parser>"}
+# How a text is saved, and the facts of the error, if there is one.
 FORMS = {
-    "CRLF": (lambda text: text.replace("\n", "\r\n").encode(), ""),
-    "CR": (lambda text: text.replace("\n", "\r").encode(), ""),
-    "byte order mark": (lambda text: text.encode("utf-8-sig"), ""),
-    "no last line end": (lambda text: text.rstrip().encode(), ""),
-    "spaces at line ends": (lambda text: text.replace("\n", "  \n").encode(), ""),
-    "separator first": (lambda text: f"---\n{text}".encode(), ""),
-    "UTF-16": (lambda text: text.encode("utf-16"), "UTF-16"),
-    "UTF-16 without a mark": (lambda text: text.encode("utf-16-le"), "UTF-16"),
-    "Windows-1252": (lambda text: f"# Küche\n{text}".encode("cp1252"), "not UTF-8"),
-    "tabs": (lambda text: text.replace("  ", "\t").encode(), "has a tab"),
-    "no-break spaces": (lambda text: text.replace("  ", "\xa0\xa0").encode(), "no-break space"),
-    "one of them": (lambda text: text.replace("  p", "  \xa0p", 1).encode(), "no-break space"),
-    "after a colon": (lambda text: text.replace(": ", ":\xa0", 1).encode(), "no-break space"),
-    "Markdown": (lambda text: f"```yaml\n{text}```\n".encode(), "Markdown fence"),
+    "CRLF": (lambda text: text.replace("\n", "\r\n").encode(), None),
+    "CR": (lambda text: text.replace("\n", "\r").encode(), None),
+    "byte order mark": (lambda text: text.encode("utf-8-sig"), None),
+    "no last line end": (lambda text: text.rstrip().encode(), None),
+    "spaces at line ends": (lambda text: text.replace("\n", "  \n").encode(), None),
+    "separator first": (lambda text: f"---\n{text}".encode(), None),
+    "UTF-16": (lambda text: text.encode("utf-16"), ["UTF-16"]),
+    "UTF-16 without a mark": (lambda text: text.encode("utf-16-le"), ["UTF-16"]),
+    "Windows-1252": (lambda text: f"# Küche\n{text}".encode("cp1252"), ["UTF-8"]),
+    "tabs": (lambda text: text.replace("  ", "\t").encode(), []),
+    "no-break spaces": (lambda text: text.replace("  ", "\xa0\xa0").encode(), []),
+    "one of them": (lambda text: text.replace("  p", "  \xa0p", 1).encode(), []),
+    "after a colon": (lambda text: text.replace(": ", ":\xa0", 1).encode(), []),
+    "Markdown": (lambda text: f"```yaml\n{text}```\n".encode(), ["Markdown"]),
 }
 
 
@@ -80,43 +84,42 @@ def test_a_saved_file_gives_the_same_plan_or_the_cause(
     elsewhere = WEB.replace("shop", "other").replace("web.", "other.")
     Path("other.yaml").write_text(elsewhere)
     expected = run_pic(capsys, *PLAN, "other.yaml")
-    save, cause = FORMS[form]
+    save, facts = FORMS[form]
     Path(name).write_bytes(save(Path(name).read_text()))
 
     code, out, err = run_pic(capsys, *PLAN, "other.yaml")
 
     assert "web.example.com" in expected[1]
-    if cause:
-        assert (code, cause in err, name in err) == (2, True, True), err
-    else:
+    if facts is None:
         assert (code, out, err) == expected
+    else:
+        assert complains((code, out, err), 2, name, *facts, varying=PARSER)
 
 
-@pytest.mark.parametrize(
-    ("right", "wrong", "said"),
-    [
-        ("kind: Ingress", "kind: ingress", "write kind: Ingress"),
-        ("kind: Ingress", "Kind: Ingress", "write kind: Ingress"),
-        ("kind: Ingress", "kind: Ingres", "write kind: Ingress"),
-        ("kind: Ingress", "kind: \uff29\uff4e\uff47ress", "write kind: Ingress"),
-        ("kind: Ingress\n", "", "write kind: Ingress"),
-        ("apiVersion: networking.k8s.io/v1\n", "", "write apiVersion: networking.k8s.io/v1"),
-        ("networking.k8s.io/v1", "v1", "write apiVersion"),
-        ("networking.k8s.io/v1", "network.k8s.io/v1", "write apiVersion"),
-        ("annotations:", "annotation:", "metadata.annotation: write annotations"),
-        ("  annotations:", "annotations:", "it belongs in metadata.annotations"),
-        ("    pangolin.", "  pangolin.", "indent it below annotations"),
-    ],
-)
+SLIPS = {
+    "small kind": ("kind: Ingress", "kind: ingress", "kind: Ingress"),
+    "capital key": ("kind: Ingress", "Kind: Ingress", "kind: Ingress"),
+    "short kind": ("kind: Ingress", "kind: Ingres", "kind: Ingress"),
+    "wide letters": ("kind: Ingress", "kind: \uff29\uff4e\uff47ress", "kind: Ingress"),
+    "no kind": ("kind: Ingress\n", "", "kind: Ingress"),
+    "no version": ("apiVersion: networking.k8s.io/v1\n", "", "apiVersion: networking.k8s.io/v1"),
+    "no group": ("networking.k8s.io/v1", "v1", "apiVersion"),
+    "other group": ("networking.k8s.io/v1", "network.k8s.io/v1", "apiVersion"),
+    "singular": ("annotations:", "annotation:", "annotations"),
+    "outside metadata": ("  annotations:", "annotations:", "metadata.annotations"),
+    "not indented": ("    pangolin.", "  pangolin.", "annotations"),
+}
+
+
+@pytest.mark.parametrize(("right", "wrong", "fact"), SLIPS.values(), ids=SLIPS)
 def test_what_is_nearly_an_ingress_is_named(
-    capsys: Capture, right: str, wrong: str, said: str
+    capsys: Capture, right: str, wrong: str, fact: str
 ) -> None:
     Path("web.yaml").write_text(WEB.replace(right, wrong))
 
     _, out, _ = run_pic(capsys, *PLAN)
 
-    assert "MisspeltObject: Ingress shop/web: web.yaml:1: " in out
-    assert said in out
+    assert says(lines_with(out, "MisspeltObject"), "Ingress shop/web", "web.yaml:1", fact)
 
 
 @pytest.mark.parametrize(
@@ -193,14 +196,14 @@ def test_a_variable_without_a_value_leaves_the_live_object(capsys: Capture) -> N
     after = propose(LIVE, Branch(["web.yaml"], ["base.yaml"]), Settings()).after
 
     assert after.objects["Ingress"] == LIVE.objects["Ingress"]
-    assert "variable not filled in: ${DOMAIN}" in run_pic(capsys, *DIFF)[1]
+    assert says(lines_with(run_pic(capsys, *DIFF)[1], "${DOMAIN}"), "${DOMAIN}")
 
 
 def test_a_deletion_that_a_variable_hides_is_named(capsys: Capture) -> None:
     Path("base.yaml").write_text(WEB.replace("namespace: shop", "namespace: ${TEAM}"))
     Path("web.yaml").write_text("")
 
-    assert "variable not filled in: ${TEAM}" in run_pic(capsys, *DIFF)[1]
+    assert says(lines_with(run_pic(capsys, *DIFF)[1], "${TEAM}"), "${TEAM}")
 
 
 def test_a_change_that_a_variable_hides_gets_no_review(capsys: Capture) -> None:
@@ -211,7 +214,8 @@ def test_a_change_that_a_variable_hides_gets_no_review(capsys: Capture) -> None:
     code, _, err = run_pic(capsys, *DIFF)
     after = propose(LIVE, Branch(["web.yaml"], ["base.yaml"], options=options), Settings()).after
 
-    assert (code, "web.yaml:1: variable not filled in: ${DOMAIN}" in err) == (2, True)
+    assert code == 2
+    assert says(err, "web.yaml:1", "${DOMAIN}")
     assert after.objects["Ingress"][0]["spec"] == LIVE.objects["Ingress"][0]["spec"]
 
 

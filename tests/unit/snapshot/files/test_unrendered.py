@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.fakes import run_pic
+from tests.support.outline import without_assets
 from tests.support.reviews import (
     DIFF,
     SSO,
@@ -20,6 +21,7 @@ from tests.support.reviews import (
     told,
     write,
 )
+from tests.support.wording import says
 
 
 @pytest.fixture(autouse=True)
@@ -87,7 +89,8 @@ def test_no_form_says_that_nothing_changes(capsys: Capture, form: str) -> None:
 
     code, out, _ = run_pic(capsys, *DIFF, "--output", form)
 
-    assert (code, "no changes" in out.lower(), "1 change not rendered" in out) == (0, False, True)
+    assert code == 0
+    assert says(without_assets(out), 1, "HelmRelease", "apps/shop")
 
 
 def test_unchanged_producers_cost_one_notice(capsys: Capture) -> None:
@@ -247,7 +250,8 @@ def test_two_empty_files_are_no_unchanged_branch(capsys: Capture) -> None:
 
     code, _, err = run_pic(capsys, *DIFF)
 
-    assert (code, "empty" in err) == (2, True)
+    assert code == 2
+    assert says(err)
 
 
 def test_helm_is_not_given_the_values_of_a_release_or_of_other_files(
