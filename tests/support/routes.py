@@ -4,7 +4,7 @@ import io
 from typing import Any
 
 from dev.gateway_api.objects import HOST, Object, parent
-from pic.model.plan import Plan, Snapshot
+from pic.model.plan import Plan, Resource, Snapshot
 from pic.planning.changes import Changes
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.trail import FullTrail
@@ -87,9 +87,13 @@ class World:
         file = io.BytesIO(snapshot_file.render(raw, config.settings).encode())
         again = assemble.snapshot(snapshot_file.read("-", config.settings, file))
         assert planning.plan_for(config, again) == self.plan
-        return {
-            it.host: tables.access_of(it, tables.waiting(self.plan)) for it in self.plan.resources
-        }
+        return {it.host: self._access(it) for it in self.plan.resources}
+
+    def _access(self, resource: Resource) -> str:
+        """Return the level of access, and whether the host waits for a digest or is only kept."""
+        waits = any(held.host == resource.host for held in self.plan.held)
+        mark = " (held)" if waits else " (kept)"
+        return resource.policy.label + (mark if resource.held else "")
 
     def deploy(self, *objects: Object) -> "World":
         """Plan, and make that live."""

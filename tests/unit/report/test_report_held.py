@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pytest
 
+from pic.forge import inert, offer
 from pic.model.notices import Held, Verdict, digest_of_all
 from pic.model.plan import LiveRecord, Plan, Record
 from pic.planning.changes import Changes, RecordChanges
@@ -115,6 +116,12 @@ def test_the_command_for_one_change_has_its_own_digest(render: Callable[[Review]
     command = f"pic up --stack prod --acknowledge {WEAKENED.digest}"
 
     assert render(reviewed(WEAKENED)).count(command) == 1
+
+
+def test_a_comment_shows_the_markdown_as_it_is() -> None:
+    report = markdown.render_review(reviewed(*ALL)).removeprefix(offer.marker("prod"))
+
+    assert "\n".join(inert.pieces(report)) == report.removesuffix("\n")
 
 
 def test_the_command_for_several_changes_has_one_digest_for_all() -> None:

@@ -8,6 +8,7 @@ from dev.gateway_api.objects import (
     gateway,
     route,
 )
+from pic.model.access import Access, rule
 from tests.support.routes import (
     World,
     annotated,
@@ -25,17 +26,25 @@ def test_a_route_overrides_a_default_that_protects_nothing() -> None:
 
 
 @pytest.mark.parametrize(
-    ("defaults", "own", "access"),
+    ("defaults", "own", "access", "parts"),
     [
-        ({"sso": "true"}, {"sso": "false"}, "login"),
-        ({"block_access": "true"}, {"block_access": "false"}, "blocked"),
-        ({"sso_roles": "Ops"}, {"sso_roles": "Ops, Devs"}, "login (1 role)"),
-        ({"sso": "true"}, {"rules": "- allow cidr 0.0.0.0/0"}, "login (1 rule)"),
-        ({"sso": "true"}, {"whitelist_emails": "a@example.org"}, "login"),
+        ({"sso": "true"}, {"sso": "false"}, "login", Access()),
+        ({"block_access": "true"}, {"block_access": "false"}, "blocked", Access()),
+        ({"sso_roles": "Ops"}, {"sso_roles": "Ops, Devs"}, "login", Access(roles=("Ops",))),
+        (
+            {"sso": "true"},
+            {"rules": "- allow cidr 0.0.0.0/0"},
+            "login",
+            Access(rules=(rule("pass cidr 0.0.0.0/0"),)),
+        ),
+        ({"sso": "true"}, {"whitelist_emails": "a@example.org"}, "login", Access(emails=())),
     ],
 )
-def test_the_protecting_value_wins(defaults: Object, own: Object, access: str) -> None:
+def test_the_protecting_value_wins(
+    defaults: Object, own: Object, access: str, parts: Access
+) -> None:
     world = World(targets="pangolin-api")
 
     assert world.see(annotated(gateway(), **defaults), annotated(route(), **own)) == {HOST: access}
+    assert world.plan.resources[0].spec.access == parts
     assert ("HTTPRoute apps/web", "AnnotationConflict") in world.reasons
