@@ -13,7 +13,7 @@ from pic.core.errors import RefusedError, SettingsError, TargetError
 from pic.core.text import visible
 from pic.model.plan import Gap, require_read
 from pic.model.serialise import Json
-from pic.report import accounts, markdown, page, summary
+from pic.report import accounts, markdown, summary
 from pic.report import review as reviews
 from pic.report import text as text_report
 from pic.report.review import Review
@@ -32,8 +32,14 @@ FORMATS: Mapping[str, Callable[[Review, View], str]] = {
     "text": lambda review, view: f"{text_report.render_review(review, view)}\n",
     "json": lambda review, _: json.dumps(_json(review), indent=2, ensure_ascii=False) + "\n",
     "markdown": lambda review, _: markdown.render_review(review),
-    "html": lambda review, _: page.render_review(review),
+    "html": lambda review, _: _html(review),
 }
+
+
+def _html(review: Review) -> str:
+    from pic.report import page  # noqa: PLC0415 - it loads a template library
+
+    return page.render_review(review)
 
 
 def _json(review: Review) -> Json:

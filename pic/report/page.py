@@ -11,16 +11,16 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 from importlib import resources
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
+
+from jinja2 import Environment, StrictUndefined, Template
+from markupsafe import Markup
 
 from pic.core.text import visible
 from pic.report import accounts, exposure, history, summary, tables
 from pic.report.exposure import Exposure, HostRow
 from pic.report.review import Review
 from pic.report.sections import Section
-
-if TYPE_CHECKING:
-    from jinja2 import Template
 
 ASSETS = "assets"
 MOST_HAPPENINGS = 50
@@ -104,11 +104,7 @@ def asset(name: str) -> str:
 
 
 @cache
-def _template() -> "Template":
-    # Only the page needs the library, whose import takes time and memory.
-    from jinja2 import Environment, StrictUndefined  # noqa: PLC0415
-    from markupsafe import Markup  # noqa: PLC0415
-
+def _template() -> Template:
     def shown(value: object) -> object:
         return visible(value) if isinstance(value, str) and not isinstance(value, Markup) else value
 
@@ -125,8 +121,6 @@ def _template() -> "Template":
 
 def _trusted(text: str) -> str:
     """Return a text of pic itself as markup."""
-    from markupsafe import Markup  # noqa: PLC0415 - as above
-
     return Markup(text)  # noqa: S704 - the file is part of the package
 
 

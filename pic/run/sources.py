@@ -9,7 +9,6 @@ from pic.core.frozen import frozen
 from pic.run import reading, servers
 from pic.run.reading import Closer, Reading
 from pic.settings.parse import Settings
-from pic.snapshot import snapshot_file
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files.branch import Branch, Proposal, offline_snapshot, propose
 
@@ -47,6 +46,8 @@ class Sources:
     def proposed(self, settings: Settings) -> tuple[Reading, Proposal, RawSnapshot]:
         """Lay the branch over what is live; return the result, the proposal, and what is live."""
         if self.snapshot:
+            from pic.snapshot import snapshot_file  # noqa: PLC0415 - it knows every target and kind
+
             transport, closer = reading.NO_CLUSTER, reading.BLIND
             live = snapshot_file.read(self.snapshot, settings, sys.stdin.buffer)
             # The job that wrote the file needs no backend, and so may not have known it.

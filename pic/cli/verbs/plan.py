@@ -13,25 +13,20 @@ from pic.core.errors import SettingsError
 from pic.model import serialise
 from pic.model.plan import Plan, gaps_json, require_read
 from pic.planning import gaps
-from pic.planning.explain import moving
 from pic.planning.sources.foreign.reading import CONTROLLERS
 from pic.planning.trail import FullTrail
-from pic.report import accounts, markdown, move_report
+from pic.report import accounts, markdown
 from pic.report import text as text_report
 from pic.report.text import View
 from pic.run import stack_config
+from pic.run.reading import Reading
 from pic.run.situation import gather
+from pic.settings.parse import Settings
 
 FORMATS: Mapping[str, Callable[[Plan, View], str]] = {
     "text": lambda plan, view: f"{text_report.render_plan(plan, view)}\n",
     "json": lambda plan, view: json.dumps(_json(plan, view), indent=2, ensure_ascii=False) + "\n",
     "markdown": lambda plan, view: markdown.render_plan(plan, everything=view.sources),
-}
-
-MOVES: Mapping[str, Callable[[moving.Moves], str]] = {
-    "text": lambda moves: f"{move_report.render_text(moves)}\n",
-    "json": lambda moves: json.dumps(moving.as_json(moves), indent=2, ensure_ascii=False) + "\n",
-    "markdown": move_report.render_markdown,
 }
 
 
@@ -73,25 +68,11 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Print the plan."""
     reporting.check_sources(options)
     _, config = common.load(options, environment, offline=options.offline)
-    origin = moving.controller_named(options.origin) if options.origin else None
-    settings = moving.settings_for(origin, config.settings) if origin else config.settings
-    if options.snapshot and settings is not config.settings:
-        raise SettingsError(
-            [
-                f"--from {options.origin} needs kinds that the snapshot lacks: write it and read it"
-                f" with --config sources={','.join(settings.sources)}"
-            ]
-        )
-    read = reporting.sources(options, environment).read(settings)
-    snapshot = read.snapshot
-    common.check_snapshot(options, snapshot.cluster_id)
-    if options.offline:
-        _say_live(len(snapshot.live), options)
-    file_summary.say(options, snapshot.files)
-    if origin:
-        sys.stdout.write(MOVES[options.output](moving.moves(snapshot, origin, settings)))
-        require_read(gaps.of(snapshot))
+    if options.origin:
+        _print_moves(options, environment, config.settings)
         return 0
+    read = _read(options, environment, config.settings)
+    snapshot = read.snapshot
     plan = gather(config, read, FullTrail).plan
     file_summary.say_unselected(options, snapshot, plan, config.settings)
     plan = stack_config.with_remarks(plan, config.remarks)
@@ -115,3 +96,42 @@ def _say_live(count: int, options: argparse.Namespace) -> None:
     if count:
         what = "PangolinResources in the files that count as live, by stack label and uid"
         common.say(options, f"{what}: {count}")
+
+
+def _read(
+    options: argparse.Namespace, environment: Mapping[str, str], settings: Settings
+) -> Reading:
+    read = reporting.sources(options, environment).read(settings)
+    common.check_snapshot(options, read.snapshot.cluster_id)
+    if options.offline:
+        _say_live(len(read.snapshot.live), options)
+    file_summary.say(options, read.snapshot.files)
+    return read
+
+
+def _print_moves(
+    options: argparse.Namespace, environment: Mapping[str, str], of_stack: Settings
+) -> None:
+    """Print what changes for the sources of the controller that `--from` names."""
+    # These load every kind of source, whatever the stack reads.
+    from pic.planning.explain import moving  # noqa: PLC0415
+    from pic.report import move_report  # noqa: PLC0415
+
+    origin = moving.controller_named(options.origin)
+    settings = moving.settings_for(origin, of_stack)
+    if options.snapshot and settings is not of_stack:
+        raise SettingsError(
+            [
+                f"--from {options.origin} needs kinds that the snapshot lacks: write it and read it"
+                f" with --config sources={','.join(settings.sources)}"
+            ]
+        )
+    snapshot = _read(options, environment, settings).snapshot
+    moves = moving.moves(snapshot, origin, settings)
+    if options.output == "json":
+        print(json.dumps(moving.as_json(moves), indent=2, ensure_ascii=False))
+    elif options.output == "markdown":
+        sys.stdout.write(move_report.render_markdown(moves))
+    else:
+        print(move_report.render_text(moves))
+    require_read(gaps.of(snapshot))

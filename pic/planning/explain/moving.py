@@ -13,6 +13,7 @@ from pic.model import names
 from pic.model.ingress import Ingress, PathType
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
+from pic.planning.hosts import ports
 from pic.planning.hosts.gateway import claiming
 from pic.planning.hosts.gateway.attachment import Parents
 from pic.planning.sources import annotations, paths, selection
@@ -147,8 +148,6 @@ class _Mover:
     def asked(self, source: Ingress) -> _Asked:
         """Return what a source asks for; for a route, at the Gateway that protects it least."""
         if source.kind == names.SERVICE:
-            from pic.planning.hosts import ports  # noqa: PLC0415 - few runs need it
-
             return _Asked(source, ports.options_of(source, self._settings))
         alone = _Asked(source, selection.options_of(source, self._settings))
         return min(
