@@ -85,6 +85,12 @@ class ServiceBackend:
     namespace: str = ""
 
 
+def services_at(addresses: Iterable[str]) -> list[ServiceBackend]:
+    """Return the Services among some addresses, by their DNS names `<service>.<namespace>.svc`."""
+    labels = (address.split(".") for address in addresses)
+    return [ServiceBackend(it[0], None, it[1]) for it in labels if it[2:3] == ["svc"]]
+
+
 @frozen
 class ResourceBackend:
     """A backend that is not a Service, which pic cannot expose; `description` is `kind/name`."""
@@ -441,6 +447,15 @@ class Grant(NamedTuple):
     namespace: str
     origins: frozenset[str]
     services: frozenset[str | None]
+
+
+def is_granted(backend: ServiceBackend, namespace: str, grants: Iterable[Grant]) -> bool:
+    """Say whether the routes of a namespace may use a Service."""
+    return backend.namespace == namespace or any(
+        not grant.services.isdisjoint((None, backend.service))
+        for grant in grants
+        if grant.namespace == backend.namespace and namespace in grant.origins
+    )
 
 
 class PolicyTarget(NamedTuple):

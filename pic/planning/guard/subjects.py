@@ -5,14 +5,14 @@ forms of each kind differ, and in which words. Digests are made of these words, 
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from functools import cached_property
 from operator import attrgetter
 
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import LOCKS
-from pic.model.ingress import Ingress
+from pic.model.ingress import Grant, Ingress, is_granted, services_at
 from pic.model.notices import Ref, Verdict
 from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, Target, record_id
 from pic.model.policy import AccessPolicy, Part
@@ -41,6 +41,7 @@ class Host:
         objects: `live`, and what else protects the host: one that is going, or is taken over.
         is_confirmed: Whether its last write is known to be complete.
         ending: The locks that an unconfirmed write was to end, and that the entry no longer has.
+        grants: The ReferenceGrants of the cluster.
     """
 
     id: str
@@ -51,6 +52,7 @@ class Host:
     objects: tuple[LiveResource, ...] = ()
     is_confirmed: bool = True
     ending: frozenset[str] = frozenset()
+    grants: tuple[Grant, ...] = ()
 
     @property
     def port(self) -> Port | None:
@@ -130,12 +132,16 @@ class Host:
     def _finishes_a_move(self) -> bool:
         """Say whether a failed move has left the host at a backend of its former namespace.
 
-        To hold its address would put the login of the new namespace before that backend.
+        To hold its address would put the login of the new namespace before that backend. Only a
+        resource in Pangolin itself moves in place, and Pangolin knows no namespaces. So the sign is
+        a live backend that the namespace may not use.
         """
-        if self.is_confirmed or self.live is None or self.planned is None:
+        live, planned, namespace = self.live, self.planned, self.entry.namespace
+        if self.is_confirmed or live is None or planned is None or not live.published:
             return False
-        old, new = (_backend_namespaces(it.spec.targets) for it in (self.live, self.planned))
-        return bool(old) and self.entry.namespace in new - old
+        old, new = (services_at(to.ip for to in it.spec.targets) for it in (live, planned))
+        comes_home = namespace in {it.namespace for it in new} - {it.namespace for it in old}
+        return comes_home and not all(is_granted(it, namespace, self.grants) for it in old)
 
     def with_tunnels(self, addresses: Difference) -> Difference:
         """Add the names of both tunnels to the addresses, if they differ."""
@@ -349,7 +355,8 @@ class Hosts:
         ended = self._memory.ended(host)
         unnamed = (it for it in LOCKS if it not in entry.access.locks)
         ending = frozenset(it for it in unnamed if getattr(ended, it) is not None)
-        return Host(host, entry, live, planned, stack, objects, is_confirmed, ending)
+        grants = self._snapshot.grants
+        return Host(host, entry, live, planned, stack, objects, is_confirmed, ending, grants)
 
     def _others(self, host: str, planned: Resource | None) -> list[LiveResource]:
         inventory = self._inventory
@@ -447,11 +454,6 @@ def is_outside(namespace: str | None, settings: Settings) -> bool:
 
 def _within(namespace: str, stack: str) -> str:
     return f"{namespace} of stack {stack}" if stack else namespace
-
-
-def _backend_namespaces(targets: Iterable[Target]) -> set[str]:
-    labels = (it.ip.split(".") for it in targets)
-    return {it[1] for it in labels if it[2:3] == ["svc"]}
 
 
 def _named(namespace: str, policy: AccessPolicy) -> str:

@@ -13,7 +13,6 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Resource, Spec, Target, TunnelRef
 from pic.model.register import HostEntry
 from pic.planning.ownership.memory import USABLE, Memory, OwnerKind
-from pic.planning.ownership.neighbours import Theirs, has_yielded
 
 _KEY = attrgetter("namespace", "name")
 _OURS = (OwnerKind.OURS, OwnerKind.STRIPPED)
@@ -162,30 +161,6 @@ class Inventory:
         """Return the objects for a host that bear the label of another stack."""
         lives = self._foreign.get(host, ())
         return [it for it in lives if self.owner_kinds[it.key] is OwnerKind.OTHER_STACK]
-
-    def rival(self, host: str) -> Theirs[HostEntry] | None:
-        """Return the first other stack that exposes a host which this one exposes too."""
-        neighbours, own = self._memory.neighbours, self._memory.stored.hosts.get(host)
-        # Only what both can read may decide, so our entry must be stored.
-        if neighbours is None or own is None or not self.ours_for(host):
-            return None
-        # An entry goes before its object does, whose deletion may have failed.
-        if own.gone and not has_yielded(own):
-            return None
-        for it in neighbours.hosts(host):
-            # A damaged entry has no time, and displaces nothing.
-            if it.alike and it.entry.since and not it.entry.gone:
-                # One object may be in both registers, if one stack has taken the other over.
-                is_unseen = not neighbours.lists(it) and it.entry.key != own.key
-                lives = self.of_other_stacks(host)
-                if is_unseen or any(live.published or live.key == it.entry.key for live in lives):
-                    return it
-        return None
-
-    def yields(self, host: str) -> bool:
-        """Say whether our object for a host has to go, since another stack had the host first."""
-        rival, memory = self.rival(host), self._memory
-        return bool(rival and rival.precedes(memory.stored.hosts[host], memory.ownership.stack))
 
     def predecessors_for(self, host: str) -> list[LiveResource]:
         """Return the objects of the predecessor for a host."""

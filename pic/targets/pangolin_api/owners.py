@@ -7,7 +7,7 @@ the niceId from the host. No I/O.
 from collections.abc import Iterable, Mapping, Sequence
 
 from pic.model import names
-from pic.model.ingress import Ingress
+from pic.model.ingress import Ingress, services_at
 from pic.model.published import PublicResource
 from pic.model.register import HostEntry
 from pic.targets.pangolin_api.client import naming
@@ -31,7 +31,7 @@ def claimants(ingresses: Iterable[Ingress]) -> Claimants:
 
 def guessed(row: PublicResource, asking: Sequence[Ingress]) -> HostEntry:
     """Return the entry of a resource that pic has forgotten; without a namespace if in doubt."""
-    backends = {it.ip.split(".")[1] for it in row.targets if it.ip.split(".")[2:3] == ["svc"]}
+    backends = {it.namespace for it in services_at(it.ip for it in row.targets)}
     # A route may lead to another namespace, such as that of its Gateway.
     is_telling = len(backends) == 1 and not any(it.route for it in asking)
     candidates = backends if is_telling else {it.namespace for it in asking}

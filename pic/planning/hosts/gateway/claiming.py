@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
-from pic.model.ingress import HttpRoute, Ingress, Owner, Rule
+from pic.model.ingress import HttpRoute, Ingress, Owner, Rule, is_granted
 from pic.model.notices import Ignored, Notice, Reason, Stop
 from pic.model.plan import LiveResource, Snapshot
 from pic.planning.hosts import access_merge
@@ -414,7 +414,7 @@ def _counts(claim: Claim, home: str, snapshot: Snapshot) -> bool:
     source = claim.ingress
     backends = direct.backends(source.route) if source.route else ()
     return source.home == home or any(
-        it.namespace == home and direct.is_granted(it, source.namespace, snapshot.grants)
+        it.namespace == home and is_granted(it, source.namespace, snapshot.grants)
         for _, it in backends
     )
 

@@ -1,10 +1,10 @@
 """Checks whether Pangolin can follow the rules of a route itself, for `target: routes`."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pic.model.access import NO_ACCESS
-from pic.model.ingress import Grant, HttpRoute, PathType, ServiceBackend
+from pic.model.ingress import HttpRoute, PathType, ServiceBackend, is_granted
 from pic.model.notices import Reason
 from pic.model.operators import Schema
 from pic.model.plan import Snapshot
@@ -72,15 +72,6 @@ def backends(route: HttpRoute) -> Iterator[tuple[str, ServiceBackend]]:
         for backend in (rule.paths[0].backend, *rule.paths[0].others):
             if isinstance(backend, ServiceBackend):
                 yield rule.where, backend
-
-
-def is_granted(backend: ServiceBackend, namespace: str, grants: Iterable[Grant]) -> bool:
-    """Say whether the routes of a namespace may use a Service."""
-    return backend.namespace == namespace or any(
-        not grant.services.isdisjoint((None, backend.service))
-        for grant in grants
-        if grant.namespace == backend.namespace and namespace in grant.origins
-    )
 
 
 def _beyond_operator(route: HttpRoute, schema: Schema) -> list[str]:
