@@ -1,7 +1,7 @@
 """Runs the program inside this process when pic itself drives the engine."""
 
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Callable
+from dataclasses import dataclass
 
 import pulumi
 
@@ -24,13 +24,11 @@ class Program:
     Attributes:
         body: Declares resources that bind these hooks.
         parallel: How many steps the engine takes at the same time.
-        variables: What the providers get in their environment.
         error: The expected error that the body raised, if any.
     """
 
     body: Callable[[Hooks], None]
     parallel: int = PARALLEL
-    variables: Mapping[str, str] = field(default_factory=dict, repr=False)
     error: PicError | None = None
 
     def __call__(self) -> None:
@@ -66,7 +64,7 @@ def declaring(situation: Situation, only: Scope | None = None) -> Program:
         bind(situation, hooks)
         declare(situation, hooks, only=only)
 
-    return Program(body, _parallel(situation), _variables(situation))
+    return Program(body, _parallel(situation))
 
 
 def releasing(situation: Situation, kept: Declarations | None = None) -> Program:
@@ -79,13 +77,6 @@ def releasing(situation: Situation, kept: Declarations | None = None) -> Program
             keep(kept, hooks)
 
     return Program(body, _parallel(situation))
-
-
-def _variables(situation: Situation) -> Mapping[str, str]:
-    variables: dict[str, str] = {}
-    for target in targets.active(situation.settings):
-        variables.update(target.variables(situation.snapshot))
-    return variables
 
 
 def _parallel(situation: Situation) -> int:

@@ -8,7 +8,6 @@ from collections.abc import Iterable, Mapping
 from dataclasses import field
 
 from pic.core.frozen import frozen
-from pic.core.json_values import Raw
 from pic.model.access import NO_ACCESS, Access, Health
 from pic.model.policy import AccessPolicy
 from pic.model.ports import HostOrPort
@@ -189,7 +188,6 @@ class Detail:
         domain_id: The id of its base domain.
         sso: None if Pangolin does not say it.
         access: The parts of access as code that were read.
-        seen: What the provider needs of it, as `pic.targets.pangolin_api.provider.seen` writes it.
         policy: The id of the shared policy that decides who passes; 0 for none.
         hides_users: Whether more users may pass than `access` has.
         role_ids: The roles of `access` by their ids, like `user_ids`: a name may not say which.
@@ -201,7 +199,6 @@ class Detail:
     domain_id: str
     targets: tuple[DetailedTarget, ...] = ()
     access: Access = NO_ACCESS
-    seen: Raw = field(default_factory=dict, compare=False, repr=False)
     policy: int = 0
     hides_users: bool = False
     role_ids: frozenset[int] = frozenset()
@@ -221,7 +218,6 @@ class Published:
         word: What this Pangolin calls a resource in paths.
         remembered: Whether sites and base domains are those that pic remembers.
         due: Whether it is time to read all of ours on their own.
-        time: When the first of `details` was read, in whole seconds since the epoch.
         unread: Why pic does not know who passes at a resource that it has asked about, by its id.
         policies: Who gets into the resources that were read on their own, by their id.
         entrances: The ids of those of which roles, users and share links were read too.
@@ -242,7 +238,6 @@ class Published:
     word: str = ""
     remembered: bool = field(default=False, compare=False)
     due: bool = False
-    time: int = field(default=0, compare=False)
     unread: Mapping[ResourceId, str] = field(default_factory=dict)
     policies: Mapping[ResourceId, AccessPolicy] = field(default_factory=dict)
     entrances: frozenset[ResourceId] = frozenset()

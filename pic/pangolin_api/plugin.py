@@ -1,7 +1,6 @@
 """Serves the provider of public hosts: `python -m pic.pangolin_api.plugin ENGINE_ADDRESS`."""
 
 import os
-import time
 from collections.abc import Mapping
 
 from pic.targets.base import serving
@@ -9,7 +8,6 @@ from pic.targets.pangolin_api.client.client import Client, Server, connect
 from pic.targets.pangolin_api.client.model import Credentials
 from pic.targets.pangolin_api.provider.operations import ReadSecret
 from pic.targets.pangolin_api.provider.provider import Connect, OpenSecrets, Pangolin
-from pic.targets.pangolin_api.provider.seen import Seen
 
 
 def connector(environment: Mapping[str, str]) -> Connect:
@@ -45,8 +43,7 @@ def main(environment: Mapping[str, str]) -> None:
     The engine passes its own address as an argument, for log lines that this provider does not
     send.
     """
-    seen = Seen(environment, time.time)
-    serving.run(Pangolin(connector(environment), seen, secrets=opener(environment)))
+    serving.run(Pangolin(connector(environment), secrets=opener(environment)))
 
 
 if __name__ == "__main__":

@@ -11,7 +11,6 @@ from pic.targets.pangolin_api.client.connection import KEY
 from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.provider import inputs
 from pic.targets.pangolin_api.provider.provider import Pangolin as Provider
-from pic.targets.pangolin_api.provider.seen import Seen
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_client import QUICK, wanted
 from tests.support.provider import Calls, talk
@@ -25,9 +24,7 @@ def properties(want: Wanted | None = None) -> dict[str, object]:
     return {**inputs.encode(want or wanted()), "object": "apps/web"}
 
 
-def with_provider(
-    server: Pangolin, act: Act, key: str | None = None, given: Seen | None = None
-) -> Any:
+def with_provider(server: Pangolin, act: Act, key: str | None = None) -> Any:
     """Serve a configured provider while `act` runs."""
 
     def connect(where: Server) -> Client:
@@ -40,4 +37,4 @@ def with_provider(
         await calls.configure({"url": server.url, "org": "home"})
         return await act(calls)
 
-    return talk(Provider(connect, given), URN, configured)
+    return talk(Provider(connect), URN, configured)

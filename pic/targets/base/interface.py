@@ -344,11 +344,6 @@ class Target(ABC):
         del state, records, settings
         return ()
 
-    def variables(self, snapshot: Snapshot) -> Mapping[str, str]:
-        """Return environment variables for the provider of this target."""
-        del snapshot
-        return {}
-
     def examine(self, context: "DoctorContext", settings: Settings) -> Iterator["Finding"]:
         """Yield the findings of `pic doctor` about this target."""
         del context, settings

@@ -1,7 +1,6 @@
 """Reads what an organisation of Pangolin has: its lists, and single resources where needed."""
 
 import contextlib
-import time
 from collections.abc import Collection, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
@@ -34,7 +33,6 @@ from pic.targets.pangolin_api.client.errors import GoneError, NoRouteError, Reje
 from pic.targets.pangolin_api.client.openapi import Dialect
 from pic.targets.pangolin_api.client.reading import Reader, dialect
 from pic.targets.pangolin_api.needs import NOTHING, Needs
-from pic.targets.pangolin_api.provider import seen
 from pic.targets.pangolin_api.unclear import Questions
 
 _Lists = tuple[tuple[Site, ...], tuple[BaseDomain, ...]]
@@ -314,7 +312,6 @@ def detailed(
         PangolinError: Pangolin does not answer.
     """
     reader = _reader(published, settings, look)
-    started = time.time()
     rows = {row.id: row for row in published.resources}
     one = partial(_live, reader, published.members)
     with ThreadPoolExecutor(IN_FLIGHT) as pool:
@@ -341,7 +338,6 @@ def detailed(
             **published.policies,
             **{it: found[it] for it in found.keys() - published.entrances},
         },
-        time=published.time or int(started),
         unread={**published.unread, **unread},
     )
 
@@ -368,7 +364,6 @@ def _detail(live: model.Live, asked: Access) -> Detail:
         text(fields.get("domainId")),
         tuple(_detailed_target(target.fields) for target in live.targets),
         asked,
-        seen=seen.encode(live),
         policy=live.policy or 0,
         hides_users=live.hides_users,
         role_ids=live.roles,

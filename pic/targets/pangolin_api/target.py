@@ -219,16 +219,6 @@ class PangolinApi(Target):
         """Return the host as it was declared."""
         return state.decode(host, entry, published)
 
-    def variables(self, snapshot: Snapshot) -> Mapping[str, str]:
-        """Return what the run has just read, so that the provider need not read it again."""
-        published = snapshot.published
-        if published is None or not published.details:
-            return {}
-        from pic.targets.pangolin_api.provider import seen  # noqa: PLC0415 - only one verb needs it
-
-        rows = {number: detail.seen for number, detail in published.details.items()}
-        return seen.variables(published.url, rows, published.time)
-
     def examine(self, context: "DoctorContext", settings: Settings) -> Iterator[Finding]:
         """Check the plugin, the URL, the key and its actions, sites and base domains."""
         from pic.targets.pangolin_api import doctor, doctor_features  # noqa: PLC0415 - as above

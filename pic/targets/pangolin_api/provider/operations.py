@@ -35,7 +35,6 @@ from pic.targets.pangolin_api.client.model import (
 )
 from pic.targets.pangolin_api.client.removing import Removals
 from pic.targets.pangolin_api.provider import access_inputs, inputs, locks, resource
-from pic.targets.pangolin_api.provider.seen import Seen
 
 # Returns the value of a lock and a stamp.
 ReadSecret = Callable[[str, str], Credentials]
@@ -47,8 +46,7 @@ class Link:
     A connection that failed is not tried again: each of many calls would wait as long.
     """
 
-    def __init__(self, connect: Callable[[], Client], seen: Seen) -> None:
-        self.seen = seen
+    def __init__(self, connect: Callable[[], Client]) -> None:
         self.read_secret: ReadSecret = _no_secrets
         self._connect = connect
         self._lock = Lock()
@@ -192,7 +190,7 @@ def update(link: Link, number: ResourceId, state: Raw, properties: Raw) -> Raw:
             unread = PangolinError(why, kind=FailureClass.INVALID)
             behind = _protect(client, number, state, wanted, unread)
         else:
-            behind = _from_live(link, number, state, wanted, send)
+            behind = _from_live(client, number, state, wanted, send)
     except UnfinishedError as error:
         now = _lock_ids(client, number, wanted.host) if before else {}
         written = {lock: it for lock, it in now.items() if before.get(lock, it) != it}
@@ -221,15 +219,9 @@ def _without_opening(wanted: Wanted, declared: Wanted, live: Live) -> Wanted:
 
 
 def _from_live(
-    link: Link, number: ResourceId, state: Raw, wanted: Wanted, send: Callable[[Live], lag.Lag]
+    client: Client, number: ResourceId, state: Raw, wanted: Wanted, send: Callable[[Live], lag.Lag]
 ) -> lag.Lag:
     """Send a change of the resource as it is now."""
-    client = link.client
-    live = link.seen.take(client.reader.connection.url, number, wanted)
-    if live is not None:
-        # Where it has changed since, what follows finds out.
-        with contextlib.suppress(GoneError):
-            return send(live)
     try:
         live = read(client, number, wanted)
     except RejectedError as error:

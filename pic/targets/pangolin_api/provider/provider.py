@@ -22,7 +22,6 @@ from pic.targets.pangolin_api.client.client import Client, Server
 from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError
 from pic.targets.pangolin_api.provider import inputs, operations, resource
 from pic.targets.pangolin_api.provider.operations import Link, ReadSecret
-from pic.targets.pangolin_api.provider.seen import Seen
 
 # Connects to the organisation that the engine configured.
 Connect = Callable[[Server], Client]
@@ -40,12 +39,10 @@ class Pangolin(sdk.Provider):
     def __init__(
         self,
         connect: Connect,
-        seen: Seen | None = None,
         calls: int = _CALLS,
         secrets: OpenSecrets | None = None,
     ) -> None:
         self._connect, self._secrets = connect, secrets
-        self._seen = seen or Seen({}, lambda: 0.0)
         self._link: Link | None = None
         self._threads = ThreadPoolExecutor(calls, thread_name_prefix="pangolin")
         self._is_cancelled = False
@@ -64,7 +61,7 @@ class Pangolin(sdk.Provider):
                 "the provider needs url and org: set pic:pangolinUrl and pic:pangolinOrg",
                 kind=FailureClass.INVALID,
             )
-        self._link = Link(lambda: self._connect(server), self._seen)
+        self._link = Link(lambda: self._connect(server))
         if self._secrets and args.get(READS_SECRETS):
             cluster = text(args.get("kubeconfig")), text(args.get("context"))
             self._link.read_secret = self._secrets(*cluster)

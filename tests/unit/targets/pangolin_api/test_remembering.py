@@ -1,6 +1,5 @@
 """Tests which requests a run needs: the list alone, where the register remembers the rest."""
 
-import json
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -8,7 +7,6 @@ from pathlib import Path
 import pytest
 
 from pic.model.notices import Reason
-from pic.model.plan import Snapshot
 from pic.model.register import moment, timestamp
 from pic.run.situation import Situation
 from pic.targets.pangolin_api.target import PangolinApi
@@ -27,17 +25,6 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
 
 def messages(situation: Situation, reason: Reason) -> list[str]:
     return [notice.message for notice in situation.plan.notices if notice.reason is reason]
-
-
-def test_the_provider_gets_what_the_run_has_read(publisher: Publisher) -> None:
-    publisher.deploy()
-    shallow = publisher.situation().snapshot
-    publisher.ingresses(ingress("web", HOST, sso="true"))
-    deep = publisher.situation().snapshot
-
-    assert (TARGET.variables(Snapshot()), TARGET.variables(shallow)) == ({}, {})
-    [content] = TARGET.variables(deep).values()
-    assert list(json.loads(content)["resources"]) == [str(publisher.id_of())]
 
 
 def test_what_the_list_does_not_prove_is_read_again(publisher: Publisher) -> None:

@@ -17,7 +17,6 @@ from pic.run.situation import with_details
 from pic.targets.pangolin_api import declaration
 from pic.targets.pangolin_api.client import private
 from pic.targets.pangolin_api.provider import operations, resource
-from pic.targets.pangolin_api.provider.seen import Seen
 from tests.support import secrets
 from tests.support.api import ingress
 from tests.support.publishing import HOST, publishing, settings_for
@@ -39,7 +38,7 @@ def deploy(publisher, *ingresses, kubeconfig=""):
     publisher.ingresses(*ingresses)
     secrets.put(publisher.api, secrets.secret(**DOOR))
     situation, entries = publisher.situation(), []
-    link = operations.Link(lambda: publisher.client, Seen({}, float))
+    link = operations.Link(lambda: publisher.client)
     link.read_secret = plugin.opener({} if kubeconfig else publisher.environment)(kubeconfig, "")
     for it in publisher.declarations(situation):
         number, outputs = operations.create(link, it.inputs)
@@ -191,7 +190,7 @@ def test_a_repair_moves_a_resource_back_to_its_host_without_a_refresh(publisher)
     (declared,) = scope.declarations(prepare.complete(situation, state))[-1].resources
 
     assert [*resource.differences(last.inputs, declared.inputs)] == [("repairs", False)]
-    link = operations.Link(lambda: publisher.client, Seen({}, float))
+    link = operations.Link(lambda: publisher.client)
     outputs = operations.update(link, last.published, last.inputs, declared.inputs)
     assert [*map(publisher.server.reach, (HOST, "store.example.com"))] == ["open", "nothing"]
     assert [*resource.differences(outputs, last.inputs)] == []

@@ -10,7 +10,6 @@ from pic.core.errors import FailureClass
 from pic.model import access
 from pic.targets.pangolin_api.client.client import Client
 from pic.targets.pangolin_api.client.model import Health, Rule, Target, Wanted
-from pic.targets.pangolin_api.provider import seen
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_client import OTHER, client_of, fails, wanted
 
@@ -228,7 +227,6 @@ def test_headers_go_under_their_new_name_too() -> None:
         live = client.reader.live(1)
         assert live is not None
         assert access.header_lines(live.fields["headers"]) == ("X-Stage: blue",)
-        assert "blue" not in repr(seen.encode(live))
 
         change(client, wanted(headers=()))
 

@@ -14,7 +14,6 @@ from pic.targets.pangolin_api.client.errors import GoneError
 from pic.targets.pangolin_api.client.model import Credentials, Health
 from pic.targets.pangolin_api.provider import inputs, operations, resource
 from pic.targets.pangolin_api.provider.operations import Link
-from pic.targets.pangolin_api.provider.seen import Seen
 from tests.support.pangolin_api import HOST, Caller
 from tests.support.pangolin_client import OTHER, TARGET, client_of, fails, wanted
 from tests.support.pangolin_provider import properties
@@ -32,7 +31,7 @@ def server():
 
 def link(server, *, readable=True):
     """Return the link of a new run."""
-    made = Link(lambda: client_of(server), Seen({}, float))
+    made = Link(lambda: client_of(server))
     if readable:
         made.read_secret = lambda _, stamp: Credentials(f"word-{stamp[-1]}")
     return made
