@@ -16,7 +16,7 @@ HEAVY_FOLDERS := tests/engine tests/cluster tests/browser
 # The modules whose server can be a real Pangolin. The tests of safety make thousands of changes, in the simulated one.
 REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
   tests/unit/targets/pangolin_api tests/engine/test_pangolin_provider.py tests/engine/test_visitors*.py \
-  tests/engine/test_component.py --ignore-glob '*/test_safety*'
+  tests/engine/test_component.py --ignore-glob '*/test_*_safety.py'
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
