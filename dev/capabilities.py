@@ -12,6 +12,7 @@ from pic.core.json_values import Raw
 from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
 from pic.model.notices import Level, Reason
 from pic.model.operators import BOVF, OPERATORS, Schema
+from pic.model.pass_through import OPTIONS
 from pic.model.plan import Plan
 from pic.model.ports import TCP, UDP
 from pic.model.published import BaseDomain, PublicResource, PublicTarget, Published, Site
@@ -38,9 +39,7 @@ EXAMPLES: Mapping[str, str] = {
     "pincode-secret-ref": "door",
     "basic-auth-secret-ref": "door",
     "visibility": "private",
-    "host-header": "inner.example.com",
-    "tls-server-name": "inner.example.com",
-    "sticky-session": "true",
+    **{option.annotation: option.type.example for option in OPTIONS},
     "health-check-path": "/up",
     "health-check-interval": "30",
     "health-check-port": "8080",

@@ -6,12 +6,13 @@ pic has set there before.
 
 import re
 from collections.abc import Iterable, Mapping
-from dataclasses import replace
+from dataclasses import fields, replace
 from ipaddress import ip_network
 from typing import Any, Protocol
 
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
+from pic.model.pass_through import NO_VALUES, OPTIONS, Option, OptionValues
 
 ALLOW, DENY, PASS = "allow", "deny", "pass"
 # How far a visitor gets whom a rule concerns, the least first.
@@ -138,9 +139,7 @@ class Access:
         users: The same for users, by email or name.
         emails: The whitelist: who passes with a code sent by email, sorted.
         rules: In the order in which they count.
-        host_header: The host that backends see.
-        tls_server_name: The name by which backends show a certificate.
-        sticky: Whether a visitor stays at one backend.
+        pass_through: The options of `pic.model.pass_through`. Each of them is a part of its own.
         checked: Whether pic has switched health checks on.
         headers: What the proxy sets in each request, as sorted lines `Name: value`. Without a
             value, it removes the header.
@@ -153,9 +152,7 @@ class Access:
     users: tuple[str, ...] | None = None
     emails: tuple[str, ...] | None = None
     rules: tuple[AccessRule, ...] | None = None
-    host_header: str | None = None
-    tls_server_name: str | None = None
-    sticky: bool | None = None
+    pass_through: OptionValues = NO_VALUES
     checked: bool | None = None
     headers: tuple[str, ...] | None = None
     response_headers: tuple[str, ...] | None = None
@@ -178,38 +175,36 @@ class Access:
 
     @property
     def kept(self) -> "Access":
-        """What is in force: the same without what is empty."""
+        """The parts that are in force: a copy without the empty ones."""
         if self is NO_ACCESS:
             return self
-        return _with(self, {name: None for name, value in _parts(self) if not value})
+        return _with(self, {part: None for part, value in _parts(self).items() if not value})
 
     def ending(self, before: "Access") -> "Access":
-        """Return the same, and an empty value for what only `before` has."""
+        """Return a copy with an empty value for each part that only `before` sets."""
         if before is NO_ACCESS:
             return self
-        ended = {
-            name: type(value)()
-            for name, value in _parts(before)
-            if value and getattr(self, name) is None
-        }
-        return _with(self, ended)
+        own, earlier = _parts(self), _parts(before).items()
+        return _with(self, {part: type(it)() for part, it in earlier if it and part not in own})
 
     def over(self, before: "Access") -> "Access":
-        """Return the same, and for each part that it does not name that of `before`."""
-        return _with(before, dict(_parts(self)))
+        """Return a copy whose unset parts are filled from `before`."""
+        return _with(before, _parts(self))
+
+    def without_parts_of(self, other: "Access") -> "Access":
+        """Return a copy in which each part that `other` sets is unset."""
+        return _with(self, dict.fromkeys(_parts(other)))
 
 
 NO_ACCESS = Access()
+_FIELDS = tuple(it.name for it in fields(Access))
 _PROTECTING = ("roles", "users", "emails", "rules", *LOCKS, "private")
-# The names that the parts have in JSON, which the register and reports contain.
+# The keys of the fields in JSON, which the register and reports contain.
 NAMES = {
     "roles": "roles",
     "users": "users",
     "emails": "emails",
     "rules": "rules",
-    "host_header": "hostHeader",
-    "tls_server_name": "tlsServerName",
-    "sticky": "stickySession",
     "checked": "healthChecks",
     "headers": "headers",
     "response_headers": "responseHeaders",
@@ -220,20 +215,33 @@ NAMES = {
 }
 
 
-def _with(access: Access, parts: Mapping[str, Any]) -> Access:
-    return replace(access, **parts) if parts else access
+def _with(access: Access, parts: Mapping[str | Option, Any]) -> Access:
+    """Return a copy with some parts replaced: fields by their names, and options."""
+    changes = {part: value for part, value in parts.items() if isinstance(part, str)}
+    if options := {part: value for part, value in parts.items() if isinstance(part, Option)}:
+        changes["pass_through"] = access.pass_through.updated(options)
+    return replace(access, **changes) if changes else access
 
 
-def _parts(access: Access) -> Iterable[tuple[str, Any]]:
-    """Return the parts that are not None. Most hosts have none, and share one value."""
-    if access is NO_ACCESS:
-        return ()
-    return [(name, value) for name in NAMES if (value := getattr(access, name)) is not None]
+def _parts(access: Access) -> dict[str | Option, Any]:
+    """Return the parts that are set, in the order of the fields."""
+    parts: dict[str | Option, Any] = {}
+    # Most hosts set nothing, and share one value.
+    for name in () if access is NO_ACCESS else _FIELDS:
+        value = getattr(access, name)
+        if name == "pass_through":
+            parts.update(value)
+        elif value is not None:
+            parts[name] = value
+    return parts
 
 
 def as_json(access: Access) -> dict[str, object]:
-    """Return what an access says, as JSON; a part that is None is absent."""
-    return {} if access is NO_ACCESS else {NAMES[name]: _json(it) for name, it in _parts(access)}
+    """Return an access as JSON, without the parts that are unset."""
+    return {
+        NAMES[part] if isinstance(part, str) else part.key: _json(value)
+        for part, value in _parts(access).items()
+    }
 
 
 def _json(value: object) -> object:
@@ -254,9 +262,7 @@ def from_json(value: Mapping[str, object]) -> Access:
         _texts(value, "users"),
         _texts(value, "emails"),
         None if rules is None else tuple(map(rule, rules)),
-        host_header=_text(value, "hostHeader"),
-        tls_server_name=_text(value, "tlsServerName"),
-        sticky=_flag(value, "stickySession"),
+        OptionValues({it: it.type.from_json(value[it.key]) for it in OPTIONS if it.key in value}),
         checked=_flag(value, "healthChecks"),
         headers=_texts(value, "headers"),
         response_headers=_texts(value, "responseHeaders"),

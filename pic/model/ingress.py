@@ -13,6 +13,7 @@ from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import Access, Rewrite
 from pic.model.notices import Reason, Ref
+from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.ports import HostOrPort
 
 # Kubernetes first deletes every object that names an object with this finalizer as its owner.
@@ -517,7 +518,7 @@ class RouteRule(NamedTuple):
     def for_host(self) -> Access:
         """What its filters ask for that Pangolin does only for a whole host."""
         return Access(
-            host_header=self.host_header,
+            pass_through=OptionValues({HOST_HEADER: self.host_header}),
             headers=self.headers,
             response_headers=self.response_headers,
         )

@@ -11,10 +11,11 @@ from enum import StrEnum
 from typing import NamedTuple
 
 from pic.model import names
+from pic.model.pass_through import BOOLEAN, HOST_PATTERN, OPTIONS
 from pic.model.ports import TCP, UDP
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations, selection
-from pic.planning.sources.access_values import HOST_NAME, REWRITES
+from pic.planning.sources.access_values import REWRITES
 from pic.planning.sources.keys import SECRET_REFS
 from pic.report import cel
 from pic.settings.parse import Settings
@@ -338,7 +339,7 @@ def _matching(pattern: str) -> str:
 
 _SOME_NAME = "{}.matches('[^,[:space:]]')"
 _OWN_SECRET = (
-    f"({_matching(f'(?:[-a-z0-9.]+/)?{HOST_NAME}'.replace('A-Z', ''))}"
+    f"({_matching(f'(?:[-a-z0-9.]+/)?{HOST_PATTERN}'.replace('A-Z', ''))}"
     " && (!{}.contains('/') || {}.startsWith(request.namespace + '/')))"
 )
 _IS_SWITCH = f"{{}}.lowerAscii() in {cel.texts(sorted(_TRUE | _FALSE))}"
@@ -365,9 +366,14 @@ _GRAMMAR = (
         for name in SECRET_REFS.values()
     ),
     ("visibility", "{}.lowerAscii() in ['public', 'private']", "public or private"),
-    ("host-header", _matching(HOST_NAME), "a host name"),
-    ("tls-server-name", _matching(HOST_NAME), "a host name"),
-    ("sticky-session", _IS_SWITCH, "true or false"),
+    *(
+        (
+            it.annotation,
+            _IS_SWITCH if it.type is BOOLEAN else _matching(it.type.pattern),
+            it.type.allowed,
+        )
+        for it in OPTIONS
+    ),
     ("health-check-path", _matching("/[!-_a-~]*"), "a path that begins with /"),
     ("health-check-interval", _matching("[0-9]{1,5}s?"), "a number of seconds"),
     ("health-check-port", _matching("[0-9]{1,5}"), "a port"),

@@ -8,7 +8,7 @@ from pic.core.frozen import frozen
 from pic.model.access import DENY, AccessRule
 from pic.model.notices import Reason
 from pic.model.operators import Schema
-from pic.planning.hosts.access_merge import OLDEST
+from pic.model.pass_through import Option
 from pic.planning.hosts.claims import Claim, Contest
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.sources.annotations import IngressOptions
@@ -59,7 +59,9 @@ class Can:
         return Contest(contest.host, claims, contest.live)
 
     def _said(self, claim: Claim, *, is_private: bool) -> Claim:
-        cannot = [it for it in (*OLDEST, *_PATHS) if _asks(claim.options, it)]
+        cannot: list[Option | str] = [it for it in _PATHS if getattr(claim.options, it) is not None]
+        if options := claim.options.access.pass_through:
+            cannot = [*options, *cannot]
         who = "an operator of Pangolin"
         if self.schema.access and is_private:
             # What a filter or a Gateway needs cannot be left out: `private.beyond` refuses it.
@@ -93,17 +95,13 @@ def _spares_private(rules: Sequence[AccessRule]) -> AccessRule | None:
     return next((rule for rule in denied if rule.value == "ALL"), None)
 
 
-def _asks(options: IngressOptions, part: str) -> bool:
-    return getattr(options if part in _PATHS else options.access, part) is not None
-
-
-def _written(claim: Claim, part: str) -> list[str]:
-    names = _PATHS.get(part) or (OLDEST[part],)
+def _written(claim: Claim, part: Option | str) -> list[str]:
+    names = (part.annotation,) if isinstance(part, Option) else _PATHS[part]
     written = claim.ingress.annotations
     return [name for name in names if f"{PREFIX}{name}" in written]
 
 
-def _without(options: IngressOptions, parts: Sequence[str]) -> IngressOptions:
-    of_access: dict[str, Any] = {part: None for part in parts if part in OLDEST}
-    of_paths: dict[str, Any] = {part: None for part in parts if part in _PATHS}
-    return replace(options, access=replace(options.access, **of_access), **of_paths)
+def _without(options: IngressOptions, parts: Sequence[Option | str]) -> IngressOptions:
+    left = options.access.pass_through.updated({it: None for it in parts if isinstance(it, Option)})
+    of_paths: dict[str, Any] = {part: None for part in parts if isinstance(part, str)}
+    return replace(options, access=replace(options.access, pass_through=left), **of_paths)

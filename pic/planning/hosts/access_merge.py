@@ -11,6 +11,7 @@ from operator import attrgetter
 from typing import Any, TypeVar
 
 from pic.model.access import DENY, LOCKS, NO_ACCESS, Access, AccessRule, Health
+from pic.model.pass_through import OPTIONS, Option, OptionValues, Value
 from pic.model.plan import Target
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.rules import ResolvedTunnel
@@ -29,11 +30,6 @@ _STRICTER = {
     "rules": ("rules", "every deny of them counts, and else only what all of them name"),
     **{lock: (name, _COMMON) for lock, name in SECRET_REFS.items()},
 }
-OLDEST = {
-    "host_header": "host-header",
-    "tls_server_name": "tls-server-name",
-    "sticky": "sticky-session",
-}
 
 
 def merged(claims: Sequence[Claim]) -> Access:
@@ -50,9 +46,7 @@ def merged(claims: Sequence[Claim]) -> Access:
         _shared(_opinions(claims, "users")),
         _shared(_opinions(claims, "emails")),
         rules and _behind_login(rules, claims),
-        _first(it.host_header for it in access),
-        _first(it.tls_server_name for it in access),
-        _first(it.sticky for it in access),
+        OptionValues({option: next(iter(_values(claims, option)), None) for option in OPTIONS}),
         headers=_first(it.headers for it in access),
         response_headers=_first(it.response_headers for it in access),
         password=_same(_opinions(claims, "password")),
@@ -94,7 +88,7 @@ def _opinions(claims: Sequence[Claim], part: str) -> list[Any]:
         return named
     # Through a Gateway, namespaces share a host. None of them adds to the login of another.
     logins = {it.ingress.namespace for it in claims if it.options.sso or names_lock(it.options)}
-    is_foreign = part in _STRICTER and not logins <= {it.ingress.namespace for it in naming}
+    is_foreign = not logins <= {it.ingress.namespace for it in naming}
     excluded = is_foreign or any(_excludes(it.options, part) for it in claims)
     return [*named, ()] if excluded else named
 
@@ -109,7 +103,7 @@ def _excludes(options: IngressOptions, part: str) -> bool:
         is_locked = names_lock(options) and not options.sso
         # No role is left of `sso-roles: Admin`, which lets only administrators pass.
         return access.roles is not None or bool(access.users or access.emails or is_locked)
-    return part in _STRICTER and (options.sso or has_other(options))
+    return options.sso or has_other(options)
 
 
 def _behind_login(rules: tuple[AccessRule, ...], claims: Sequence[Claim]) -> tuple[AccessRule, ...]:
@@ -154,9 +148,15 @@ def conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
     for part, (name, rule) in _STRICTER.items():
         if _disagree(claims, part):
             yield name, rule
-    for part, name in OLDEST.items():
-        if _disagree(claims, part):
-            yield name, f"{first} decides"
+    for option in OPTIONS:
+        if len(set(_values(claims, option))) > 1:
+            yield option.annotation, f"{first} decides"
+
+
+def _values(claims: Sequence[Claim], option: Option) -> list[Value]:
+    """Return the values of the claims that set an option, the oldest first."""
+    named = (claim.options.access.pass_through for claim in claims)
+    return [values[option] for values in named if values and option in values]
 
 
 def _tunnel(claim: Claim) -> object:

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from pic.model.access import LOCKS, Access
 from pic.model.notices import Reason
+from pic.model.pass_through import HOST_HEADER
 from pic.model.plan import Target
 from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim
@@ -31,7 +32,7 @@ def beyond(access: Access, targets: Sequence[Target]) -> Problem | None:
         return _problem("has one backend and no paths", "give it only the Prefix /")
     if target.method == "h2c":
         return _problem("cannot speak h2c", "set backend-scheme to http or https")
-    headers = access.host_header, access.headers, access.response_headers
+    headers = access.pass_through.get(HOST_HEADER), access.headers, access.response_headers
     if target.rewrite or any(headers):
         what = "cannot rewrite, set headers or lead through a Gateway"
         return _problem(what, "use a route without filters, with target: routes")

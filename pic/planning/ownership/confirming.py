@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
-from pic.model.access import LOCKS, NAMES, NO_ACCESS, Access, Health
+from pic.model.access import LOCKS, NO_ACCESS, Access, Health
 from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.planning.ownership.memory import Memory
 
@@ -18,12 +18,8 @@ def left(resource: Resource, live: LiveResource, memory: Memory) -> Access:
         return ended
     locks = live.policy.locks
     is_gone = {"private": live.published.public, **{it: it not in locks for it in LOCKS}}
-    parts: dict[str, Any] = {
-        name: None
-        for name in NAMES
-        if is_gone.get(name) or getattr(resource.spec.access, name) is not None
-    }
-    return replace(ended, **parts)
+    gone: dict[str, Any] = {name: None for name in is_gone if is_gone[name]}
+    return replace(ended, **gone).without_parts_of(resource.spec.access)
 
 
 def ending(resources: Sequence[Resource], snapshot: Snapshot, memory: Memory) -> Iterator[Resource]:

@@ -12,6 +12,7 @@ import yaml
 
 from pic.core import lists
 from pic.model.access import ALLOW, DENY, PASS, AccessRule
+from pic.model.pass_through import HOST_PATTERN, Value, ValueType
 
 _ISO_3166 = """
     AD AE AF AG AI AL AM AO AQ AR AS AT AU AW AX AZ BA BB BD BE BF BG BH BI BJ BL BM BN BO BQ BR
@@ -47,10 +48,7 @@ _ACTIONS = (ALLOW, DENY, PASS)
 _EMAIL = re.compile(
     r"\*@[\w.-]+\.[a-z]{2,}|([\w'+-]+\.)*[\w'+-]*[\w+-]@([a-z0-9][a-z0-9-]*\.)+[a-z]{2,}", re.ASCII
 )
-_LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?"
-HOST_NAME = rf"(?:{_LABEL}\.)*{_LABEL}"
-_NAME = re.compile(HOST_NAME)
-_SECRET = re.compile(HOST_NAME.replace("A-Z", ""))
+_SECRET = re.compile(HOST_PATTERN.replace("A-Z", ""))
 _GLOB = re.compile(r"(?!.*//)/([-\w.~/*&=+!$'(),;:@]|%[0-9A-Fa-f]{2})*", re.ASCII)
 _ASN = re.compile(r"(?:AS)?(\d{1,10})")
 # ASCII without the space and the backtick, which would end the rule of the proxy.
@@ -254,11 +252,12 @@ def status(text: str) -> int:
     return int(text)
 
 
-def host_name(text: str) -> str:
-    """Return a name for a host header or a certificate."""
-    if len(text) > 253 or not _NAME.fullmatch(text):
-        raise UnusableError("a host name")
-    return text.lower()
+def typed(text: str, value_type: ValueType) -> Value:
+    """Return the text or the number of a pass-through option."""
+    value = value_type.parse(text)
+    if value is None:
+        raise UnusableError(value_type.allowed)
+    return value
 
 
 def path(text: str) -> str:

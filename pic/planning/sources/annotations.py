@@ -18,6 +18,7 @@ from pic.model import names
 from pic.model.access import NO_ACCESS, Access, Health, Rewrite
 from pic.model.ingress import Ingress
 from pic.model.notices import Reason
+from pic.model.pass_through import BOOLEAN, OPTIONS, Option, OptionValues, Value
 from pic.model.policy import AccessLevel, declared
 from pic.planning.sources import access_values
 from pic.planning.sources.foreign import peers
@@ -336,9 +337,7 @@ class _Reader:
             self.parsed("sso-users", access_values.names),
             self.parsed("whitelist-emails", access_values.emails),
             self.parsed("rules", access_values.rules),
-            self.parsed("host-header", access_values.host_name),
-            self.parsed("tls-server-name", access_values.host_name),
-            self.flag("sticky-session") if "sticky-session" in self.values else None,
+            OptionValues({option: self.option(option) for option in OPTIONS}),
             password=secret("password"),
             pincode=secret("pincode"),
             basic_auth=secret("basic_auth"),
@@ -346,6 +345,14 @@ class _Reader:
         )
         # Later steps know this one value at a glance.
         return NO_ACCESS if access == NO_ACCESS else access
+
+    def option(self, option: Option) -> Value | None:
+        name = option.annotation
+        if name not in self.values:
+            return None
+        if option.type is BOOLEAN:
+            return self.flag(name)
+        return self.parsed(name, partial(access_values.typed, value_type=option.type))
 
     def health(self) -> Health | None:
         path = self.parsed("health-check-path", access_values.path)

@@ -1,6 +1,7 @@
 """Lists the annotations of pic. docs/annotations.md is generated from the table `KEYS`."""
 
 from pic.core.frozen import frozen
+from pic.model.pass_through import BOOLEAN, OPTIONS
 from pic.model.ports import TCP, UDP
 from pic.planning.sources import access_values
 from pic.planning.sources.foreign import peers
@@ -62,9 +63,15 @@ _ACCESS_KEYS = (
         "private publishes only to Pangolin's clients, for administrators, sso-roles and sso-users",
         HOLDS,
     ),
-    Key("host-header", "a host name", "sets the host that backends see", HOLDS),
-    Key("tls-server-name", "a host name", "sets the name in the backends' certificate", HOLDS),
-    Key("sticky-session", "true, false", "true keeps a visitor at one backend", HOLDS),
+    *(
+        Key(
+            it.annotation,
+            "true, false" if it.type is BOOLEAN else it.type.allowed,
+            it.meaning,
+            HOLDS,
+        )
+        for it in OPTIONS
+    ),
     Key("health-check-path", "a path", "checks the backends there", HOLDS),
     Key("health-check-interval", "seconds", "sets the time between two checks", HOLDS),
     Key("health-check-port", "a port", "checks another port", HOLDS),

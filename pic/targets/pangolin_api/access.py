@@ -5,8 +5,9 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, TypedDict, TypeVar
 
-from pic.core.json_values import Raw, text
+from pic.core.json_values import Raw
 from pic.model.access import LOCKS, Access, AccessRule, Health, header_lines
+from pic.model.pass_through import OptionValues
 from pic.model.plan import Target
 from pic.model.published import Detail, Members
 from pic.targets.pangolin_api import members as naming
@@ -33,9 +34,7 @@ def of(live: model.Live, asked: Access, known: Members | None) -> Access:
         None if asked.users is None else _sorted(naming.user_name(known, it) for it in live.users),
         None if asked.emails is None else _emails(live),
         None if asked.rules is None else rules(live),
-        None if asked.host_header is None else text(fields.get("setHostHeader")),
-        None if asked.tls_server_name is None else text(fields.get("tlsServerName")),
-        None if asked.sticky is None else fields.get("stickySession") is True,
+        asked.pass_through.found_in(fields),
         headers=None if asked.headers is None else header_lines(fields.get("headers")),
         response_headers=None if asked.response_headers is None else answered,
         private=live.id.private or None,
@@ -74,9 +73,7 @@ def of_wanted(wanted: model.Wanted, known: Members | None) -> Access:
         None if users is None else _sorted(naming.user_name(known, it) for it in users),
         None if emails is None else _sorted(emails),
         None if rows is None else tuple(rows),
-        wanted.host_header,
-        wanted.tls_server_name,
-        wanted.sticky,
+        wanted.pass_through,
         any(target.health and target.health.enabled for target in wanted.targets) or None,
         wanted.headers,
         wanted.response_headers,
@@ -109,9 +106,7 @@ class Fields(TypedDict):
     users: frozenset[str] | None
     emails: frozenset[str] | None
     rules: tuple[model.Rule, ...] | None
-    host_header: str | None
-    tls_server_name: str | None
-    sticky: bool | None
+    pass_through: OptionValues
     headers: tuple[str, ...] | None
     response_headers: tuple[str, ...] | None
     locks: Mapping[str, str]
@@ -134,9 +129,7 @@ def wanted(access: Access, known: Members | None, live: Detail | None = None) ->
         "users": _ids(access.users, partial(naming.user_id, who), users, "users" in who.unread),
         "emails": None if emails is None else frozenset(emails),
         "rules": None if access.rules is None else tuple(numbered(access.rules)),
-        "host_header": access.host_header,
-        "tls_server_name": access.tls_server_name,
-        "sticky": access.sticky,
+        "pass_through": access.pass_through,
         "headers": access.headers,
         "response_headers": access.response_headers,
         "locks": {lock: it for lock in LOCKS if (it := getattr(access, lock)) is not None},

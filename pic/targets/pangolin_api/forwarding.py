@@ -8,20 +8,13 @@ from dataclasses import replace
 
 from pic.core.json_values import Raw, integer, text
 from pic.model.access import header_lines
+from pic.model.pass_through import BOOLEAN, OPTIONS
 from pic.model.plan import Resource, Target
 from pic.model.published import Published
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api import sites
 
 PROXY_PROTOCOL = "proxyProtocol"
-# The part of `Access` that replaces each of these fields.
-_PARTS = {
-    "setHostHeader": "host_header",
-    "tlsServerName": "tls_server_name",
-    "stickySession": "sticky",
-    "headers": "headers",
-    "responseHeaders": "response_headers",
-}
 _UNREAD = "the settings that pic has not read"
 
 
@@ -29,7 +22,7 @@ def of(fields: Raw, *, is_port: bool) -> dict[str, str]:
     """Return the words for each setting that is not as on a new resource, by its field."""
     balancing = text(fields.get("loadBalancingStrategy"))
     words = {
-        "stickySession": _is_on(fields, "stickySession") and "sticky sessions",
+        **{it.field: _is_on(fields, it.field) and it.title for it in OPTIONS if it.type is BOOLEAN},
         "loadBalancingStrategy": balancing not in ("", "wrr") and f"load balancing by {balancing}",
         **(_of_port(fields) if is_port else _of_host(fields)),
     }
@@ -52,8 +45,11 @@ def _of_port(fields: Raw) -> Mapping[str, str | bool]:
 
 def _of_host(fields: Raw) -> Mapping[str, str | bool]:
     values = {
-        "setHostHeader": ("the Host header", text(fields.get("setHostHeader"))),
-        "tlsServerName": ("the TLS server name", text(fields.get("tlsServerName"))),
+        **{
+            it.field: (it.title, text(fields.get(it.field)))
+            for it in OPTIONS
+            if it.type is not BOOLEAN
+        },
         "headers": ("request headers", _header_names(fields.get("headers"))),
         "responseHeaders": ("response headers", _header_names(fields.get("responseHeaders"))),
         "postAuthPath": ("the path after a login", text(fields.get("postAuthPath"))),
@@ -62,7 +58,8 @@ def _of_host(fields: Raw) -> Mapping[str, str | bool]:
         "ssl": fields.get("ssl") is False and "HTTPS switched off",
         **{name: value and f"{word} ({value})" for name, (word, value) in values.items()},
         "skipToIdpId": bool(fields.get("skipToIdpId")) and "the redirect to an identity provider",
-        "maintenance": _is_on(fields, "maintenanceModeEnabled") and "the maintenance page",
+        "maintenanceModeEnabled": _is_on(fields, "maintenanceModeEnabled")
+        and "the maintenance page",
         "matchBaseDomain": _is_on(fields, "matchBaseDomain") and "the match of its base domain",
     }
 
@@ -79,7 +76,8 @@ def fates(
     if detail is None:
         return [_UNREAD], []
     asked = resource.spec.access
-    named = {name for name, part in _PARTS.items() if getattr(asked, part) is not None}
+    headers = {"headers": asked.headers, "responseHeaders": asked.response_headers}
+    named = {*asked.pass_through.by_field(), *(it for it in headers if headers[it] is not None)}
     fated = [
         (f"{word} in favour of its source", False) if name in named else (word, True)
         for name, word in detail.forwarding.items()

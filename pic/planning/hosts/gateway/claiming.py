@@ -14,6 +14,7 @@ from pic.model import names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.ingress import HttpRoute, Ingress, Owner, Rule, is_granted
 from pic.model.notices import Ignored, Notice, Reason, Stop
+from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.plan import LiveResource, Snapshot
 from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim, Claims, Contest
@@ -444,7 +445,8 @@ def _differing_headers(contest: Contest) -> Problem | None:
 def _headers(claim: Claim) -> Iterator[tuple[object, str]]:
     source = claim.ingress
     if source.route is None:
-        yield Access(host_header=claim.options.access.host_header), source.about.title
+        host = claim.options.access.pass_through.get(HOST_HEADER)
+        yield Access(pass_through=OptionValues({HOST_HEADER: host})), source.about.title
         return
     for rule in source.route.rules:
         yield rule.for_host, f"{rule.where}.filters of {source.about.title}"

@@ -9,6 +9,7 @@ from dataclasses import replace
 from pic.model.access import Health
 from pic.model.ingress import Gateway, IngressPath, PathType, Rule, Service, ServiceBackend
 from pic.model.notices import Reason
+from pic.model.pass_through import HOST_HEADER, TLS_SERVER_NAME
 from pic.model.plan import Snapshot
 from pic.planning.hosts.gateway.attachment import Door
 from pic.planning.sources.annotations import PREFIX, IngressOptions
@@ -19,7 +20,7 @@ from pic.planning.trail import Problem
 RESERVED = frozenset(
     f"{PREFIX}{name}"
     for name in (
-        *("host-header", "tls-server-name", "domain-name", "subdomain"),
+        *(HOST_HEADER.annotation, TLS_SERVER_NAME.annotation, "domain-name", "subdomain"),
         *("backend-scheme", "rewrite-path", "rewrite-type"),
     )
 )
@@ -41,8 +42,8 @@ class Through:
         options = replace(selected.options, scheme=scheme)
         if self._can_name:
             name = host if scheme == "https" else None
-            access = replace(options.access, host_header=host, tls_server_name=name)
-            options = replace(options, access=access)
+            values = options.access.pass_through.updated({HOST_HEADER: host, TLS_SERVER_NAME: name})
+            options = replace(options, access=replace(options.access, pass_through=values))
             options = _without_http_check(options, host, door, backend)
         if why := _other_listener(door, doors):
             astray = Problem(Reason.TARGET_CANNOT, why, host)

@@ -8,6 +8,7 @@ from pic.core.errors import PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer
 from pic.model.access import ALLOW, DENY, PASS, Access, AccessRule
+from pic.model.pass_through import NO_VALUES, OptionValues
 from pic.model.policy import AccessPolicy, declared
 from pic.model.ports import HostOrPort
 from pic.model.resource_id import ResourceId
@@ -109,7 +110,7 @@ class Wanted(HostOrPort):
         nice_id: The marker, from `naming.nice_id`.
         domain_id: The id of the base domain.
         subdomain: None for the base domain itself.
-        host_header: An empty text removes it, like `tls_server_name`.
+        pass_through: The options to set. An empty value unsets the field in Pangolin.
         rules: None leaves them; none at all switches rules off.
         roles: The ids of roles, without the one of administrators.
         emails: The whitelist; an empty one switches it off.
@@ -131,9 +132,7 @@ class Wanted(HostOrPort):
     block: bool = False
     enabled: bool = True
     ssl: bool | None = None
-    sticky: bool | None = None
-    host_header: str | None = None
-    tls_server_name: str | None = None
+    pass_through: OptionValues = NO_VALUES
     rules: tuple[Rule, ...] | None = None
     roles: frozenset[int] | None = None
     users: frozenset[str] | None = None

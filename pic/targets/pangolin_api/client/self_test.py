@@ -16,6 +16,7 @@ from typing import Any
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.model import access
+from pic.model.pass_through import OPTIONS, Option, OptionValues
 from pic.model.ports import TCP, UDP, Port
 from pic.model.published import BaseDomain, PublicResource
 from pic.model.resource_id import NO_ID, ResourceId
@@ -59,7 +60,6 @@ _OPTIONAL = frozenset(
     {ROLES, USERS, WHITELIST, RULES, RESPONSE_HEADERS, PRIVATE, PRIVATE_ROLES, PRIVATE_USERS}
 ).union(access.LOCKS.values(), PORTS.values())
 _NAME = "pic-self-test"
-_INNER = "inner.example.com"
 _RULES = (
     Rule(1, "ACCEPT", "IP", "192.0.2.1"),
     Rule(2, "PASS", "CIDR", "192.0.2.0/24"),
@@ -316,9 +316,13 @@ class _Host(_Subject):
             yield self._feature(word, {"locks": {lock: "first"}}, renewed, {"locks": {lock: ""}})
         yield self._feature("headers", {"headers": ("X-Pic: test",)}, {"headers": ()})
         yield _tried(RESPONSE_HEADERS, self._response_headers)
-        yield self._feature("host header", {"host_header": _INNER}, {"host_header": ""})
-        yield self._feature("TLS name", {"tls_server_name": _INNER}, {"tls_server_name": ""})
-        yield self._feature("sticky session", {"sticky": True}, {"sticky": False})
+        yield from (self._option(option) for option in OPTIONS if option.self_test)
+
+    def _option(self, option: Option) -> Result:
+        kind = option.type
+        values = kind.python(kind.example), kind.python()
+        states = ({"pass_through": OptionValues({option: value})} for value in values)
+        return self._feature(option.self_test, *states)
 
     def _begin(self) -> None:
         self._create()
@@ -451,9 +455,10 @@ def _of_requests(live: Live, wanted: Wanted) -> Iterator[str]:
             wanted.response_headers,
             access.header_lines(live.fields.get(parse.RESPONSE_HEADERS)),
         ),
-        "setHostHeader": (wanted.host_header, live.fields.get("setHostHeader")),
-        "tlsServerName": (wanted.tls_server_name, live.fields.get("tlsServerName")),
-        "stickySession": (wanted.sticky, live.fields.get("stickySession")),
+        **{
+            it.field: (value, live.fields.get(it.field))
+            for it, value in wanted.pass_through.items()
+        },
     }
     for name, (asked, found) in pairs.items():
         if asked is not None and (asked or None) != (found or None):

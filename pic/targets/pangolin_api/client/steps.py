@@ -232,13 +232,11 @@ def _joined(steps: list[Step], fields: Raw) -> list[Step]:
 
 
 def _neutral(live: Live, wanted: Wanted, dialect: Dialect) -> dict[str, object]:
-    flags = {"ssl": wanted.ssl, "stickySession": wanted.sticky}
-    hosts = {"setHostHeader": wanted.host_header, "tlsServerName": wanted.tls_server_name}
     fields: dict[str, object] = {
         "niceId": wanted.nice_id,
         "name": wanted.host,
-        **{name: flag for name, flag in flags.items() if flag is not None},
-        **{name: host or None for name, host in hosts.items() if host is not None},
+        **({} if wanted.ssl is None else {"ssl": wanted.ssl}),
+        **{it.field: it.type.to_pangolin(value) for it, value in wanted.pass_through.items()},
     }
     headers = {parse.HEADERS: wanted.headers, parse.RESPONSE_HEADERS: wanted.response_headers}
     fields |= {name: header_rows(it) or None for name, it in headers.items() if it is not None}

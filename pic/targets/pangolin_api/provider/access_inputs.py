@@ -10,20 +10,21 @@ from typing import Any, TypedDict
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
 from pic.model import access
+from pic.model.pass_through import OPTIONS, OptionValues
 from pic.targets.pangolin_api.client import targets
 from pic.targets.pangolin_api.client.model import WHITELIST, Health, Live, Rule, Wanted
 
 RULES, ROLES, USERS, EMAILS = "rules", "roleIds", "userIds", "emails"
-HOST_HEADER, TLS_NAME, STICKY = "setHostHeader", "tlsServerName", "stickySession"
 HEADERS, RESPONSE_HEADERS = "headers", "responseHeaders"
 LISTS = (RULES, ROLES, USERS, EMAILS, HEADERS, RESPONSE_HEADERS)
-NAMES = (*LISTS, HOST_HEADER, TLS_NAME, STICKY)
+NAMES = (*LISTS, *(option.field for option in OPTIONS))
 HEALTH = "healthCheck"
 RULE_TYPE, HEALTH_TYPE = "pangolin:index:Rule", "pangolin:index:HealthCheck"
 ACTIONS = ("ACCEPT", "DROP", "PASS")
 # No annotation names the last three, but a held host may have to keep such a rule.
 MATCHES = ("CIDR", "IP", "PATH", "COUNTRY", "ASN", "COUNTRY_IS_NOT", "REGION", "METHOD")
 _TEXT, _FLAG, _NUMBER = {"type": "string"}, {"type": "boolean"}, {"type": "integer"}
+_SCHEMAS = {str: _TEXT, bool: _FLAG, int: _NUMBER}
 _RULE = ("action", "match", "value")
 TYPES: Mapping[str, object] = {
     RULE_TYPE: {
@@ -51,9 +52,10 @@ FIELDS: Mapping[str, Mapping[str, object]] = {
     EMAILS: {"type": "array", "items": _TEXT, "description": "Who passes with a code by email."},
     HEADERS: {"type": "array", "items": _TEXT, "description": "Request headers, as Name: value."},
     RESPONSE_HEADERS: {"type": "array", "items": _TEXT, "description": "The same for responses."},
-    HOST_HEADER: {**_TEXT, "description": "The host that backends see."},
-    TLS_NAME: {**_TEXT, "description": "The name in the certificate of the backends."},
-    STICKY: {**_FLAG, "description": "Whether a visitor stays at one backend."},
+    **{
+        it.field: {**_SCHEMAS[it.type.python], "description": f"The annotation {it.annotation}."}
+        for it in OPTIONS
+    },
 }
 
 
@@ -66,9 +68,7 @@ class Parts(TypedDict):
     emails: frozenset[str] | None
     headers: tuple[str, ...] | None
     response_headers: tuple[str, ...] | None
-    host_header: str | None
-    tls_server_name: str | None
-    sticky: bool | None
+    pass_through: OptionValues
 
 
 def encode(wanted: Wanted) -> dict[str, Any]:
@@ -81,9 +81,7 @@ def encode(wanted: Wanted) -> dict[str, Any]:
         EMAILS: None if wanted.emails is None else sorted(wanted.emails),
         HEADERS: None if wanted.headers is None else sorted(wanted.headers),
         RESPONSE_HEADERS: None if answered is None else sorted(answered),
-        HOST_HEADER: wanted.host_header,
-        TLS_NAME: wanted.tls_server_name,
-        STICKY: wanted.sticky,
+        **wanted.pass_through.by_field(),
     }
 
 
@@ -100,6 +98,7 @@ def decode(properties: Raw) -> Parts:
     rules, roles = _list(properties, RULES), _list(properties, ROLES)
     users, emails = _list(properties, USERS), _list(properties, EMAILS)
     lines, answered = _list(properties, HEADERS), _list(properties, RESPONSE_HEADERS)
+    given = (option for option in OPTIONS if properties.get(option.field) is not None)
     return {
         "rules": None if rules is None else tuple(_decoded(*it) for it in enumerate(rules, 1)),
         "roles": None if roles is None else frozenset(map(_number, roles)),
@@ -107,9 +106,7 @@ def decode(properties: Raw) -> Parts:
         "emails": None if emails is None else frozenset(map(text, emails)),
         "headers": None if lines is None else tuple(map(text, lines)),
         "response_headers": None if answered is None else tuple(map(text, answered)),
-        "host_header": _text(properties, HOST_HEADER),
-        "tls_server_name": _text(properties, TLS_NAME),
-        "sticky": None if properties.get(STICKY) is None else properties[STICKY] is True,
+        "pass_through": OptionValues({it: it.type.from_json(properties[it.field]) for it in given}),
     }
 
 
@@ -129,10 +126,6 @@ def _number(value: object) -> int:
     if number is None:
         raise MalformedError("the id of a role is no number")
     return number
-
-
-def _text(properties: Raw, name: str) -> str | None:
-    return None if properties.get(name) is None else text(properties[name])
 
 
 def problems(name: str, value: object) -> Iterator[str]:
@@ -157,9 +150,7 @@ def normal(properties: Raw) -> dict[str, object]:
         EMAILS: sorted(parts["emails"] or ()),
         HEADERS: sorted(parts["headers"] or ()),
         RESPONSE_HEADERS: sorted(parts["response_headers"] or ()),
-        HOST_HEADER: parts["host_header"],
-        TLS_NAME: parts["tls_server_name"],
-        STICKY: parts["sticky"],
+        **parts["pass_through"].by_field(),
     }
     return {name: value for name, value in values.items() if value}
 
@@ -172,9 +163,8 @@ def ending(before: Raw, properties: Raw) -> dict[str, object]:
         properties: What is asked for now.
     """
     set_before = normal(before)
-    empty = {HOST_HEADER: "", TLS_NAME: "", STICKY: False}
     gone = [name for name in set_before if properties.get(name) is None]
-    ended = {name: empty.get(name, []) for name in gone}
+    ended: dict[str, object] = {name: type(set_before[name])() for name in gone}
     if any(check and check.status for check in map(_check, _targets(before))):
         ended["targets"] = [*map(_with_any_status, _targets(properties))]
     return {**properties, **ended}
@@ -206,12 +196,9 @@ def of_live(live: Live, asked: Raw) -> dict[str, object]:
         EMAILS: sorted(emails),
         HEADERS: list(access.header_lines(fields.get(HEADERS))),
         RESPONSE_HEADERS: list(access.header_lines(fields.get(RESPONSE_HEADERS))),
-        HOST_HEADER: text(fields.get(HOST_HEADER)),
-        TLS_NAME: text(fields.get(TLS_NAME)),
-        STICKY: fields.get(STICKY) is True,
+        **parts["pass_through"].found_in(fields).by_field(),
     }
-    wanted = dict(zip(NAMES, parts.values(), strict=True))
-    return {name: value for name, value in found.items() if wanted[name] is not None}
+    return {name: value for name, value in found.items() if asked.get(name) is not None}
 
 
 def encode_health(health: Health | None) -> Raw | None:

@@ -31,6 +31,7 @@ _FLAGS = ("sso", "blockAccess", "enabled")
 _REQUIRED = (HOST, "niceId", TARGETS)
 _NICE_ID = re.compile(r"[A-Za-z0-9-]{1,255}")
 _TEXT, _FLAG, _NUMBER = {"type": "string"}, {"type": "boolean"}, {"type": "integer"}
+_TYPE_WORDS = {"string": "text", "boolean": "true or false", "integer": "a whole number"}
 _TARGET = {
     "siteId": _NUMBER,
     "ip": _TEXT,
@@ -128,7 +129,7 @@ def problems(properties: Raw) -> Iterator[tuple[str, str]]:
         elif name == locks.STAMPS:
             yield from ((name, problem) for problem in locks.problems(value))
         elif schema["type"] != "array" and not _has_type(value, schema):
-            yield name, "must be text" if schema["type"] == "string" else "must be true or false"
+            yield name, f"must be {_TYPE_WORDS[str(schema['type'])]}"
         else:
             yield from ((name, problem) for problem in _value_problems(name, value, properties))
 

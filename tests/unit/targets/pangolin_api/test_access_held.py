@@ -9,6 +9,7 @@ import pytest
 from pic.model.notices import Reason
 from pic.run.situation import Situation
 from tests.support.api import ingress
+from tests.support.pass_through import passing
 from tests.support.publishing import HOST, Publisher, publishing
 
 FULL = {"sso_roles": "Member", "rules": "- deny country AQ", "host_header": "in.example.com"}
@@ -78,5 +79,7 @@ def test_what_the_dashboard_has_set_is_not_taken_over_while_a_host_is_held(
     held = deployed(publisher, **FULL, tunnel_name="nowhere")
 
     assert held.plan.register is not None
-    assert held.plan.register.hosts[HOST].access.tls_server_name is None
+    assert held.plan.register.hosts[HOST].access.pass_through == passing(
+        host_header="in.example.com"
+    )
     assert on_the_server(publisher)["row"]["tlsServerName"] == "by.hand.example"

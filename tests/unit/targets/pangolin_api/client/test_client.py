@@ -23,6 +23,7 @@ from tests.support.pangolin_client import (
     wanted,
 )
 from tests.support.pangolin_server import REAL, on_each_profile
+from tests.support.pass_through import passing
 
 BOTH = (TARGET, replace(TARGET, port=81, path="/api", match="prefix"))
 
@@ -72,9 +73,7 @@ def test_nothing_is_sent_if_nothing_differs(version: Version) -> None:
             replace(BOTH[1], rewrite="/", rewrite_type="stripPrefix", priority=7, health=Health()),
         ),
         ssl=True,
-        sticky=True,
-        host_header="h.example.com",
-        tls_server_name="",
+        pass_through=passing(sticky_session=True, host_header="h.example.com", tls_server_name=""),
         rules=(Rule(1, "DROP", "IP", "192.0.2.1"),),
         roles=frozenset([2]),
         users=frozenset(["user-1"]),

@@ -15,6 +15,7 @@ from pic.targets.pangolin_api.client.targets import NOWHERE
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_client import OTHER, STACK, STACK_ID, TARGET, fails, pangolin
 from tests.support.pangolin_server import on_each_profile
+from tests.support.pass_through import passing
 
 PORT, UDP = "tcp:15432", "udp:15353"
 
@@ -74,7 +75,8 @@ def test_a_udp_port_leads_nowhere_before_it_is_disabled():
 
 def test_nothing_of_http_is_sent_and_a_block_disables():
     target = replace(TARGET, health=Health(), path="/a", match="prefix")
-    want = port(sticky=True, ssl=True, block=True, headers=("A: b",), targets=(target,))
+    sticky = passing(sticky_session=True)
+    want = port(pass_through=sticky, ssl=True, block=True, headers=("A: b",), targets=(target,))
     with pangolin() as (server, client):
         client.create(want)
 

@@ -12,6 +12,7 @@ from pic.targets.pangolin_api.client.client import Client
 from pic.targets.pangolin_api.client.model import Health, Rule, Target, Wanted
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_client import OTHER, client_of, fails, wanted
+from tests.support.pass_through import passing
 
 INVALID = FailureClass.INVALID
 DROP = (Rule(1, "DROP", "PATH", "/*"),)
@@ -206,7 +207,9 @@ def test_an_update_under_a_shared_policy_erases_nothing() -> None:
         store.attach(1, store.policy(applyRules=True))
         store.rule(store.own[1], "DROP", "PATH", "/*")
 
-        change(client, wanted(sso=False, sticky=True, targets=(OTHER,)))
+        change(
+            client, wanted(sso=False, pass_through=passing(sticky_session=True), targets=(OTHER,))
+        )
 
         assert (server.reach(HOST), backends(server)) == ("denied", ["10.0.0.2"])
 

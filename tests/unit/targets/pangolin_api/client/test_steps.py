@@ -14,6 +14,7 @@ from pic.targets.pangolin_api.client.model import Live, LiveTarget, Rule, Target
 from pic.targets.pangolin_api.client.steps import Step, plan, problems
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_client import OTHER, TARGET, fails, wanted
+from tests.support.pass_through import passing
 
 DIALECT = openapi.read(document(NEWEST), "")
 OLD = LiveTarget(
@@ -62,12 +63,16 @@ def test_nothing_differs() -> None:
         ({"enabled": False}, {}, [*SWAP, "POST enabled=True"]),
         (
             {"sso": False},
-            {"sso": True, "sticky": True},
+            {"sso": True, "pass_through": passing(sticky_session=True)},
             ["POST stickySession=True, sso=True", *SWAP],
         ),
         ({}, {"sso": False, "ssl": True}, [*SWAP, "POST ssl=True, sso=False"]),
-        ({}, {"host_header": "x"}, ["POST setHostHeader=x", *SWAP]),
-        ({"tlsServerName": "x"}, {"tls_server_name": ""}, ["POST tlsServerName=None", *SWAP]),
+        ({}, {"pass_through": passing(host_header="x")}, ["POST setHostHeader=x", *SWAP]),
+        (
+            {"tlsServerName": "x"},
+            {"pass_through": passing(tls_server_name="")},
+            ["POST tlsServerName=None", *SWAP],
+        ),
     ],
 )
 def test_what_tightens_comes_first_and_what_loosens_last(
@@ -188,9 +193,9 @@ def test_a_host_moves_with_its_domain() -> None:
 
 def test_a_field_that_this_pangolin_does_not_have_is_never_sent() -> None:
     old = replace(DIALECT, update=DIALECT.update - {"stickySession"})
-    assert plan(live(), wanted(sticky=False), old).all == ()
+    assert plan(live(), wanted(pass_through=passing(sticky_session=False)), old).all == ()
     with fails(FailureClass.INVALID, "does not have stickySession of a resource"):
-        plan(live(), wanted(sticky=True), old)
+        plan(live(), wanted(pass_through=passing(sticky_session=True)), old)
     old = replace(DIALECT, target=DIALECT.target - {"priority"})
     with fails(FailureClass.INVALID, "does not have priority of a target"):
         plan(live(), wanted(targets=(OTHER,)), old)

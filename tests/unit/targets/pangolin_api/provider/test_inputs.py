@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 from pic.core.json_values import Raw
 from pic.targets.pangolin_api.client.model import Health, Rule, Target, Wanted
 from pic.targets.pangolin_api.provider import inputs, resource
+from tests.support.pass_through import passing
 
 paths = st.sampled_from([(None, None), ("/shop", "prefix"), ("^/a$", "regex")])
 checks = st.builds(
@@ -51,9 +52,12 @@ resources = st.builds(
     roles=st.none() | st.frozensets(st.integers(2, 9), max_size=2),
     users=st.none() | st.frozensets(st.sampled_from("ab"), max_size=2),
     emails=st.none() | st.frozensets(st.sampled_from(["a@example.com", "*@b.org"]), max_size=2),
-    host_header=st.none() | names,
-    tls_server_name=st.none() | names,
-    sticky=st.none() | st.booleans(),
+    pass_through=st.builds(
+        passing,
+        host_header=st.none() | names,
+        tls_server_name=st.none() | names,
+        sticky_session=st.none() | st.booleans(),
+    ),
 )
 
 

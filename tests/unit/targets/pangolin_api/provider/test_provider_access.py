@@ -17,6 +17,7 @@ from pic.targets.pangolin_api.provider.provider import Pangolin as Provider
 from tests.support.pangolin_api import HOST, Caller
 from tests.support.pangolin_client import TARGET, client_of, wanted
 from tests.support.pangolin_server import serve
+from tests.support.pass_through import passing
 from tests.support.provider import Calls, partial_failure, talk
 
 URN = f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::{HOST}"
@@ -28,9 +29,9 @@ FULL = wanted(
     roles=frozenset([2]),
     users=frozenset(["user-1"]),
     emails=frozenset(["a@example.com"]),
-    host_header="inner.example.com",
-    tls_server_name="inner.example.com",
-    sticky=True,
+    pass_through=passing(
+        host_header="inner.example.com", tls_server_name="inner.example.com", sticky_session=True
+    ),
 )
 
 

@@ -1,0 +1,173 @@
+"""Declares the annotations that pic only passes on to a field of Pangolin's resource. No I/O.
+
+One row of `OPTIONS` is all that such an annotation needs. The parser, the merge of Ingresses, the
+admission policy, the register, the provider, the client and the generated docs read this table.
+
+A field belongs here only if both of these are true:
+
+- It protects nothing. The guard does not look at these options, and a target that lacks one
+  publishes the host without it. A field that decides who gets in is a part of `Access`.
+- A new resource has it unset: null, or false for a boolean. pic unsets the field again when the
+  annotation is removed.
+"""
+
+import re
+from collections.abc import Iterator, Mapping
+
+from pic.core.frozen import frozen
+from pic.core.json_values import integer, text
+
+Value = str | bool | int
+
+_LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?"
+HOST_PATTERN = rf"(?:{_LABEL}\.)*{_LABEL}"
+
+
+@frozen
+class ValueType:
+    """The values that an option can have.
+
+    Attributes:
+        python: The type of a value. Its empty value ("", False or 0) unsets the field.
+        allowed: Completes "must be …" in a message.
+        example: A valid annotation, for the table of capabilities, the self-test and the tests.
+        pattern: What the whole annotation must match, in the syntax that Python and RE2 share. A
+            boolean needs none.
+        longest: The most characters that the annotation may have; 0 for no limit of its own.
+        lower: Whether pic converts the text to lower case.
+    """
+
+    python: type[Value]
+    allowed: str
+    example: str
+    pattern: str = ""
+    longest: int = 0
+    lower: bool = False
+
+    def parse(self, annotation: str) -> Value | None:
+        """Return the text or the number in an annotation; None if the annotation is invalid."""
+        if 0 < self.longest < len(annotation) or not re.fullmatch(self.pattern, annotation):
+            return None
+        return self.python(annotation.lower() if self.lower else annotation)
+
+    def from_json(self, value: object) -> Value:
+        """Return a JSON value as this type. Null becomes the empty value."""
+        if self.python is bool:
+            return value is True
+        return (integer(value) or 0) if self.python is int else text(value)
+
+    def to_pangolin(self, value: Value) -> Value | None:
+        """Return a value for a request. Pangolin unsets a text or a number by null."""
+        return value if self.python is bool else value or None
+
+
+BOOLEAN = ValueType(bool, "true or false", "true")
+HOST_NAME = ValueType(str, "a host name", "inner.example.com", HOST_PATTERN, 253, lower=True)
+
+
+@frozen
+class Option:
+    """An annotation that pic passes on to Pangolin.
+
+    Attributes:
+        annotation: Its name, without the prefix.
+        field: The field of Pangolin's resource, and the input of the provider.
+        meaning: What the annotation does, for docs/annotations.md.
+        title: What the report of a take-over calls the field.
+        self_test: The name under which `pic doctor --self-test` tries the option. Leave it empty
+            for a field that some supported version of Pangolin lacks.
+        stored_as: Its key in the register and in JSON reports, if that differs from `field`.
+    """
+
+    annotation: str
+    field: str
+    type: ValueType
+    meaning: str
+    title: str
+    self_test: str = ""
+    stored_as: str = ""
+
+    def __hash__(self) -> int:
+        return hash(self.annotation)
+
+    @property
+    def key(self) -> str:
+        """Its key in the register and in JSON reports."""
+        return self.stored_as or self.field
+
+
+# The Gateway API sets these two as well, so they have names.
+HOST_HEADER = Option(
+    "host-header",
+    "setHostHeader",
+    HOST_NAME,
+    meaning="sets the host that backends see",
+    title="the Host header",
+    self_test="host header",
+    stored_as="hostHeader",
+)
+TLS_SERVER_NAME = Option(
+    "tls-server-name",
+    "tlsServerName",
+    HOST_NAME,
+    meaning="sets the name in the backends' certificate",
+    title="the TLS server name",
+    self_test="TLS name",
+)
+OPTIONS = (
+    HOST_HEADER,
+    TLS_SERVER_NAME,
+    Option(
+        "sticky-session",
+        "stickySession",
+        BOOLEAN,
+        meaning="true keeps a visitor at one backend",
+        title="sticky sessions",
+        self_test="sticky session",
+    ),
+)
+
+
+class OptionValues(Mapping[Option, Value]):
+    """The options that a host sets, in the order of `OPTIONS`. Immutable and hashable.
+
+    pic leaves the field of an absent option as it is in Pangolin. A value of None counts as absent.
+    """
+
+    __slots__ = ("_values",)
+
+    def __init__(self, values: Mapping[Option, Value | None]) -> None:
+        self._values = {it: value for it in OPTIONS if (value := values.get(it)) is not None}
+
+    def __getitem__(self, option: Option) -> Value:
+        return self._values[option]
+
+    def __iter__(self) -> Iterator[Option]:
+        return iter(self._values)
+
+    def __len__(self) -> int:
+        return len(self._values)
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, OptionValues) and self._values == other._values
+
+    def __hash__(self) -> int:
+        return hash(tuple(self._values.items()))
+
+    def __repr__(self) -> str:
+        return repr({option.annotation: value for option, value in self._values.items()})
+
+    def updated(self, values: Mapping[Option, Value | None]) -> "OptionValues":
+        """Return a copy with some options set, or removed by None."""
+        return OptionValues({**self._values, **values})
+
+    def by_field(self) -> dict[str, Value]:
+        """Return the values by the names of Pangolin's fields."""
+        return {option.field: value for option, value in self._values.items()}
+
+    def found_in(self, fields: Mapping[str, object]) -> "OptionValues":
+        """Return the values that a resource of Pangolin has for these options."""
+        return OptionValues({it: it.type.from_json(fields.get(it.field)) for it in self._values})
+
+
+NO_VALUES = OptionValues({})
