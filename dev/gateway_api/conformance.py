@@ -15,8 +15,9 @@ import yaml
 from dev.gateway_api import expectations, reference
 from dev.gateway_api.expectations import Expectation
 from dev.gateway_api.objects import Object
+from pic.model.backends import Backend
 from pic.model.notices import Level, Notice, Reason
-from pic.model.plan import Plan, Target
+from pic.model.plan import Plan
 from pic.planning.hosts.gateway.attachment import covers
 
 ANY_HOST = "any.conformance.example"
@@ -100,20 +101,20 @@ def judge(plan: Plan, request: Expectation) -> tuple[Verdict, str]:
     return Verdict.WRONG, f"{request.host}{request.path}"
 
 
-def answering(targets: Sequence[Target], path: str) -> list[Target]:
+def answering(targets: Sequence[Backend], path: str) -> list[Backend]:
     """Return the targets among which Pangolin's proxy shares the requests for a path."""
     matching = [it for it in targets if _matches(it, path)]
     best = max((it.priority or 100 for it in matching), default=0)
     return [it for it in matching if (it.priority or 100) == best]
 
 
-def _matches(target: Target, path: str) -> bool:
+def _matches(target: Backend, path: str) -> bool:
     if target.match == "regex":
         return bool(re2.search(target.path, path))
     return path == target.path if target.match == "exact" else path.startswith(target.path or "/")
 
 
-def _is_right(pool: Sequence[Target], request: Expectation) -> bool:
+def _is_right(pool: Sequence[Backend], request: Expectation) -> bool:
     if not pool:
         return request.status == 404
     return request.status == 200 and all(
@@ -123,7 +124,7 @@ def _is_right(pool: Sequence[Target], request: Expectation) -> bool:
     )
 
 
-def seen_path(target: Target, path: str) -> str:
+def seen_path(target: Backend, path: str) -> str:
     """Return the path that the backend of a target with an expression sees."""
     if target.rewrite is None:
         return path

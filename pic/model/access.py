@@ -79,26 +79,6 @@ def rule(line: str) -> AccessRule:
 
 
 @frozen
-class Health:
-    """A health check.
-
-    Attributes:
-        interval: Seconds; None keeps that of the live check, and else takes 30.
-        port: None checks the port of the target.
-        enabled: False ends a check.
-        mode: `http`, or `tcp`, which only connects and has no use for path and status.
-        status: The only healthy status; None for any from 200 to 299.
-    """
-
-    path: str = "/"
-    interval: int | None = None
-    port: int | None = None
-    enabled: bool = True
-    mode: str = "http"
-    status: int | None = None
-
-
-@frozen
 class Rewrite:
     """How the path of a request changes on its way.
 
@@ -283,15 +263,6 @@ def _text(value: Raw, name: str) -> str | None:
 
 def _flag(value: Raw, name: str) -> bool | None:
     return value[name] is True if name in value else None
-
-
-def health_json(health: Health | None) -> dict[str, object] | None:
-    """Return a health check as JSON; None for none."""
-    if health is None or not health.enabled:
-        return None
-    what = {"mode": health.mode} if health.mode != "http" else {"path": health.path}
-    values = {**what, "interval": health.interval, "port": health.port, "status": health.status}
-    return {name: value for name, value in values.items() if value is not None}
 
 
 # Plans, reviews, the register and the state all show these lines.

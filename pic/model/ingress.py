@@ -99,7 +99,7 @@ class ResourceBackend:
     description: str
 
 
-Backend = ServiceBackend | ResourceBackend
+IngressBackend = ServiceBackend | ResourceBackend
 
 
 class PathType(StrEnum):
@@ -127,9 +127,9 @@ class IngressPath:
 
     path: str
     kind: PathType
-    backend: Backend | None
+    backend: IngressBackend | None
     where: str = field(default="", compare=False)
-    others: tuple[Backend, ...] = ()
+    others: tuple[IngressBackend, ...] = ()
     rewrite: Rewrite | None = None
 
 
@@ -214,7 +214,7 @@ class Ingress:
     labels: Mapping[str, str] = field(default_factory=dict)
     annotations: Mapping[str, str | None] = field(default_factory=dict)
     rules: tuple[Rule, ...] | PortRules = ()
-    default_backend: Backend | None = None
+    default_backend: IngressBackend | None = None
     addresses: tuple[str, ...] = ()
     going: Deletion | None = None
     slips: Slips = Slips()

@@ -5,7 +5,7 @@ Three groups of values follow each other, as in a run:
 - what the cluster and Pi-hole contain: `LiveResource`, `LiveRecord`, the Ingresses of
   `pic.model.ingress` and the kinds of `pic.model.operators`, together in a `Snapshot`;
 - what should exist: `Resource` and `Record`, together in a `Plan`;
-- what both are made of: `Spec`, `Target`, `Family`.
+- what both are made of: `Spec`, `Family`, and `Backend` of `pic.model.backends`.
 
 Every value is frozen and equal to another one with equal fields, so plans can be compared. Parsing
 has checked the types, and each docstring says what stands for an absent field.
@@ -18,7 +18,8 @@ from typing import Protocol
 
 from pic.core.errors import TargetError
 from pic.core.frozen import frozen
-from pic.model.access import NO_ACCESS, Access, Health
+from pic.model.access import NO_ACCESS, Access
+from pic.model.backends import Backend
 from pic.model.files import FilesRead
 from pic.model.ingress import (
     Deletion,
@@ -205,30 +206,7 @@ class HttpConfig:
     domain_id: str | None = None
 
 
-@frozen
-class Target:
-    """One entry of `spec.targets`: where Pangolin sends the requests for a path.
-
-    Attributes:
-        ip: An address or a DNS name inside the cluster, in spite of the name of the field.
-        method: `http` or `https`.
-        path: None, like `match` and `priority`, for a target of the whole host.
-        match: `pathMatchType`: `exact`, `prefix` or `regex`.
-        priority: From 1 to 1000; the highest wins.
-        rewrite: What replaces the path, or a part of it; None, like its type, for nothing.
-        rewrite_type: `rewritePathType`: `exact`, `prefix`, `regex` or `stripPrefix`.
-        health: None leaves the health check as it is.
-    """
-
-    ip: str
-    port: int
-    method: str | None = None
-    path: str | None = None
-    match: str | None = None
-    priority: int | None = None
-    rewrite: str | None = None
-    rewrite_type: str | None = None
-    health: Health | None = None
+Target = Backend
 
 
 @frozen
@@ -248,7 +226,7 @@ class Spec:
     protocol: str | None = None
     tunnel: TunnelRef | None = None
     http: HttpConfig = HttpConfig()
-    targets: tuple[Target, ...] = ()
+    targets: tuple[Backend, ...] = ()
     single: bool = False
     access: Access = NO_ACCESS
 

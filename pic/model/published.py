@@ -8,7 +8,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import field
 
 from pic.core.frozen import frozen
-from pic.model.access import NO_ACCESS, Access, Health
+from pic.model.access import NO_ACCESS, Access
+from pic.model.backends import Backend
 from pic.model.policy import AccessPolicy
 from pic.model.ports import HostOrPort
 from pic.model.resource_id import ResourceId
@@ -164,23 +165,6 @@ class PublicResource(HostOrPort):
 
 
 @frozen
-class DetailedTarget:
-    """A target that was read on its own; everything from `path` on is as in a plan."""
-
-    ip: str
-    port: int
-    site: int
-    method: str = "http"
-    enabled: bool = True
-    path: str | None = None
-    match: str | None = None
-    priority: int | None = None
-    rewrite: str | None = None
-    rewrite_type: str | None = None
-    health: Health | None = None
-
-
-@frozen
 class Detail:
     """What only a reading of the one resource shows.
 
@@ -197,7 +181,7 @@ class Detail:
     enabled: bool
     sso: bool | None
     domain_id: str
-    targets: tuple[DetailedTarget, ...] = ()
+    targets: tuple[Backend, ...] = ()
     access: Access = NO_ACCESS
     policy: int = 0
     hides_users: bool = False

@@ -5,9 +5,10 @@ import json
 from collections.abc import Mapping, Sequence
 
 from pic.model import access, names
+from pic.model.backends import Backend, route_json
 from pic.model.ingress import Owner
 from pic.model.notices import Held, Notice, Ref
-from pic.model.plan import Plan, Resource, Spec, Target
+from pic.model.plan import Plan, Resource, Spec
 
 Json = dict[str, object]
 
@@ -46,20 +47,13 @@ def spec(value: Spec) -> Json:
     )
 
 
-def target(value: Target) -> Json:
-    """Return one target."""
-    result: Json = {"ip": value.ip, "port": value.port}
-    for key, part in (
-        ("method", value.method),
-        ("path", value.path),
-        ("pathMatchType", value.match),
-        ("priority", value.priority),
-        ("rewritePath", value.rewrite),
-        ("rewritePathType", value.rewrite_type),
-        ("healthCheck", value.health and access.health_json(value.health)),
-    ):
-        if part is not None:
-            result[key] = part
+def target(value: Backend) -> Json:
+    """Return a backend as an entry of `spec.targets`. A check that is switched off is absent."""
+    result, check = route_json(value), value.health
+    if check and check.enabled:
+        what = {"path": check.path} if check.mode == "http" else {"mode": check.mode}
+        numbers = {"interval": check.interval, "port": check.port, "status": check.status}
+        result["healthCheck"] = present({**what, **numbers})
     return result
 
 
@@ -152,7 +146,7 @@ def notice(value: Notice) -> Json:
 Order = tuple[int, str, str, str, int]
 
 
-def order(target: Target) -> Order:
+def order(target: Backend) -> Order:
     """Sort by descending priority, then by path; the target of the whole host comes last."""
     return -(target.priority or 0), target.path or "", target.match or "", target.ip, target.port
 

@@ -15,6 +15,7 @@ from typing import Any, NamedTuple, TypeGuard
 from pic.core.frozen import frozen
 from pic.model import serialise
 from pic.model.access import NAMES, NO_ACCESS, as_json
+from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.notices import Held, acknowledging
 from pic.model.plan import (
@@ -28,7 +29,6 @@ from pic.model.plan import (
     Resource,
     Snapshot,
     Spec,
-    Target,
     record_id,
 )
 from pic.model.register import HostEntry
@@ -112,7 +112,7 @@ def _record_order(record: Record | LiveRecord) -> tuple[str, Family, str]:
 
 
 _BUT_TARGETS = attrgetter(*(it.name for it in fields(Spec) if it.name != "targets"))
-_OF_TARGET = attrgetter(*(it.name for it in fields(Target)))
+_OF_TARGET = attrgetter(*(it.name for it in fields(Backend)))
 _ADDRESS = attrgetter("ip", "port")
 _BASE_DOMAIN: dict[str, Any] = dict.fromkeys(("domain_name", "domain_id", "subdomain"))
 _LISTED = attrgetter(
@@ -142,7 +142,7 @@ def agree(planned: Spec, live: Spec) -> bool:
     )
 
 
-def _target_agrees(planned: Target, live: Target) -> bool:
+def _target_agrees(planned: Backend, live: Backend) -> bool:
     # The CRD fills in defaults, such as the priority of a target of the whole host.
     for new, old in zip(_OF_TARGET(planned), _OF_TARGET(live), strict=True):
         if new is not None and new != old:
@@ -177,14 +177,14 @@ def _comparable(spec: Spec, *, shallow: bool) -> Spec:
     targets, access = spec.targets, spec.access
     if shallow:
         # The list of Pangolin shows the addresses alone. The register knows the rest.
-        targets = tuple(Target(ip, port) for ip, port in sorted(map(_ADDRESS, targets)))
+        targets = tuple(Backend(ip, port) for ip, port in sorted(map(_ADDRESS, targets)))
     else:
         access = replace(access, checked=None)  # the targets say it
     http = replace(spec.http, **_BASE_DOMAIN)
     return replace(spec, protocol=None, http=http, targets=targets, access=access)
 
 
-def _absent(targets: tuple[Target, ...]) -> Json:
+def _absent(targets: tuple[Backend, ...]) -> Json:
     """Return what targets lack that have no rewrite, and no health check that pic would end."""
     rewrites = any(target.rewrite for target in targets)
     ended = any(target.health and not target.health.enabled for target in targets)

@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from pic.model.access import LOCKS, NAMES
+from pic.model.backends import Backend
 from pic.model.notices import Notice
 from pic.model.plan import (
     LiveRecord,
@@ -17,7 +18,6 @@ from pic.model.plan import (
     Plan,
     Record,
     Resource,
-    Target,
     record_id,
 )
 from pic.model.register import HostEntry
@@ -81,7 +81,7 @@ def backends(resource: Resource | LiveResource) -> list[str]:
     ]
 
 
-def scheme(target: Target) -> str:
+def scheme(target: Backend) -> str:
     """Return the scheme of a backend with its separator; empty if a live object does not say it."""
     return f"{target.method}://" if target.method else ""
 

@@ -12,6 +12,7 @@ from typing import assert_never
 from pic.core.errors import ClusterError
 from pic.core.json_values import Raw, integer, mapping, sequence, string_map, text
 from pic.model import names
+from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.names import SOURCE_KINDS
 from pic.model.operators import Schema
@@ -22,7 +23,6 @@ from pic.model.plan import (
     HttpConfig,
     LiveResource,
     Spec,
-    Target,
     TunnelRef,
 )
 from pic.settings.parse import ResourceSchema
@@ -110,9 +110,9 @@ def _spec(body: Raw) -> Spec:
     )
 
 
-def _target(value: object) -> Target:
+def _target(value: object) -> Backend:
     body = mapping(value, "spec.targets[]")
-    return Target(
+    return Backend(
         text(body.get("ip")),
         integer(body.get("port")) or 0,
         _optional(body.get("method")),

@@ -22,9 +22,9 @@ from pic.core.json_values import (
 from pic.core.text import not_filled_in
 from pic.model import names
 from pic.model.ingress import (
-    Backend,
     Deletion,
     Ingress,
+    IngressBackend,
     IngressClass,
     IngressPath,
     Namespace,
@@ -204,7 +204,7 @@ def _path(value: object, where: str, *, strict: bool) -> IngressPath:
     return IngressPath(text(body.get("path")), _PATH_TYPES[kind], backend, where)
 
 
-def _backend(value: object, where: str, *, strict: bool) -> Backend | None:
+def _backend(value: object, where: str, *, strict: bool) -> IngressBackend | None:
     body = mapping(value, where)
     if "resource" in body and (resource := mapping(body["resource"], f"{where}.resource")):
         return ResourceBackend(f"{text(resource.get('kind'))}/{text(resource.get('name'))}")

@@ -4,9 +4,10 @@ from pathlib import Path
 
 from pic.backend.state import StackState, StateResource
 from pic.cluster.listing import Transport
+from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.names import labels
-from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Snapshot, Spec, Target
+from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Snapshot, Spec
 from pic.planning import changes as comparing
 from pic.planning.ownership.memory import Ownership, recall
 from pic.run.situation import Situation
@@ -34,7 +35,7 @@ def wanted(host: str, namespace: str = "prod", *, sso: bool = False) -> Resource
         enabled=True,
         name=host,
         http=HttpConfig(domain, subdomain, sso=sso, block_access=False),
-        targets=(Target("web", 80),),
+        targets=(Backend("web", 80),),
     )
     resource_labels = labels(STACK, namespace, "web", "uid-1")
     return Resource(host, namespace, f"pic-{subdomain}", (OWNER,), resource_labels, spec)

@@ -9,10 +9,11 @@ import pytest
 
 from dev.pangolin_api import Pangolin, Version
 from pic.core.errors import FailureClass, PangolinError
+from pic.model.backends import Backend
 from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.client.client import Client, Server, connect
 from pic.targets.pangolin_api.client.connection import KEY, Timeouts
-from pic.targets.pangolin_api.client.model import Target, Wanted
+from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.client.openapi import Dialect
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_server import serve
@@ -21,8 +22,8 @@ STACK, STACK_ID = "prod", "0123456789abcdef"
 QUICK = Timeouts(backoff=0.001, retries=2, health=2.0)
 # For a server that never answers.
 IMPATIENT = replace(QUICK, read=0.2)
-TARGET = Target(1, "10.0.0.1", 80)
-OTHER = Target(1, "10.0.0.2", 80)
+TARGET = Backend("10.0.0.1", 80, "http", site=1)
+OTHER = Backend("10.0.0.2", 80, "http", site=1)
 
 
 def wanted(host: str = HOST, **fields: Any) -> Wanted:

@@ -2,19 +2,11 @@
 
 from collections.abc import Iterable
 
+from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, Owner, PathType, Rule, ServiceBackend
 from pic.model.names import labels, object_name
 from pic.model.notices import Held, Verdict, digest_of
-from pic.model.plan import (
-    HttpConfig,
-    LiveRecord,
-    LiveResource,
-    Plan,
-    Snapshot,
-    Spec,
-    Target,
-    TunnelRef,
-)
+from pic.model.plan import HttpConfig, LiveRecord, LiveResource, Plan, Snapshot, Spec, TunnelRef
 from pic.model.register import HostEntry, RecordEntry, Register
 from pic.planning.ownership.memory import Ownership
 from pic.planning.sources.annotations import PREFIX
@@ -73,7 +65,7 @@ def live(  # noqa: PLR0913 - one argument for each thing that tests vary
             protocol="http",
             tunnel=tunnel,
             http=HttpConfig(domain, subdomain, sso=sso, block_access=block),
-            targets=(Target(f"web.{namespace}.svc.cluster.local", 80, "http"),),
+            targets=(Backend(f"web.{namespace}.svc.cluster.local", 80, "http"),),
         ),
     )
 

@@ -10,9 +10,9 @@ from dataclasses import replace
 from operator import attrgetter
 from typing import Any, TypeVar
 
-from pic.model.access import DENY, LOCKS, NO_ACCESS, Access, AccessRule, Health
+from pic.model.access import DENY, LOCKS, NO_ACCESS, Access, AccessRule
+from pic.model.backends import CHECK_OFF, Backend
 from pic.model.pass_through import OPTIONS, Option, OptionValues, Value
-from pic.model.plan import Target
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources.annotations import IngressOptions
@@ -178,8 +178,8 @@ def without_unshared(access: Access) -> Access:
 
 
 def with_checks(
-    access: Access, targets: Sequence[Target], before: Access
-) -> tuple[Access, tuple[Target, ...]]:
+    access: Access, targets: Sequence[Backend], before: Access
+) -> tuple[Access, tuple[Backend, ...]]:
     """Return access and targets that end the health checks that no Ingress asks for any more.
 
     Args:
@@ -190,6 +190,5 @@ def with_checks(
     if any(map(_HEALTH, targets)):
         access = replace(access, checked=True)
     if before.checked:
-        ended = Health(enabled=False)
-        targets = [it if it.health else replace(it, health=ended) for it in targets]
+        targets = [it if it.health else replace(it, health=CHECK_OFF) for it in targets]
     return access.ending(before), tuple(targets)

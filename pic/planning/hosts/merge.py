@@ -14,10 +14,11 @@ from typing import Any
 
 from pic.core.frozen import frozen
 from pic.model import serialise
-from pic.model.access import NO_ACCESS, Access, Health
+from pic.model.access import NO_ACCESS, Access
+from pic.model.backends import Backend, HealthCheck
 from pic.model.notices import Reason
 from pic.model.operators import Schema
-from pic.model.plan import HttpConfig, LiveResource, Resource, Spec, Target, TunnelRef
+from pic.model.plan import HttpConfig, LiveResource, Resource, Spec, TunnelRef
 from pic.model.policy import AccessLevel, declared
 from pic.model.widening import restrict, widenings
 from pic.planning.hosts import abilities, access_merge, logins, private, routes, weakening
@@ -43,7 +44,7 @@ HOLDING = frozenset({Reason.BACKEND_NOT_FOUND, Reason.BACKEND_INVALID, Reason.UN
 
 # Takes a site that cannot reach the backend out within 30 s. It runs in the site, so it does not
 # notice that the site itself has died.
-_OF_SEVERAL_SITES = Health(interval=10, mode="tcp")
+_OF_SEVERAL_SITES = HealthCheck(interval=10, mode="tcp")
 
 # A live object of these kinds that has the wanted name is taken over.
 _TAKEN_OVER = frozenset({OwnerKind.OURS, OwnerKind.STRIPPED, OwnerKind.EARLIER})
@@ -431,7 +432,7 @@ class Merger:
         sso, block = self._protection(contest, access)
         return HttpConfig(head.domain, head.subdomain, sso, block, known.get(head.domain))
 
-    def _targets(self, head: Claim, routing: Routes) -> tuple[Target, ...]:
+    def _targets(self, head: Claim, routing: Routes) -> tuple[Backend, ...]:
         if self.schema.single_target:
             return (self._single(routing),)
         targets = routes.targets(routing, by_path=self.schema.routes_by_path)
@@ -446,7 +447,7 @@ class Merger:
             self.notices.add(head.ingress, Problem(Reason.PATHS_MAY_MIX, message, head.host))
         return targets
 
-    def _single(self, routing: Routes) -> Target:
+    def _single(self, routing: Routes) -> Backend:
         """Return the target of the root or of the shortest path, and report the other paths."""
         best, *others = sorted(routing.routes, key=_single_order)
         for route in others:

@@ -10,9 +10,10 @@ from dataclasses import replace
 
 from pic.model import names
 from pic.model.access import NO_ACCESS
+from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
 from pic.model.notices import MOST_HOSTS, Reason, Ref
-from pic.model.plan import HttpConfig, Resource, Snapshot, Target
+from pic.model.plan import HttpConfig, Resource, Snapshot
 from pic.model.ports import HostOrPort
 from pic.planning.hosts import port_lists
 from pic.planning.hosts.claims import Claim, Contest
@@ -177,7 +178,7 @@ class PortMerger(Merger):
             routing.broken.append((service, problem))
             self.notices.add(service, problem)
         else:
-            routing.routes.append(Route(Target(target.ip, target.port), paths.ROOT, service, host))
+            routing.routes.append(Route(Backend(target.ip, target.port), paths.ROOT, service, host))
         return routing
 
 
@@ -230,7 +231,7 @@ def _bare(resource: Resource) -> Resource:
         resource.spec,
         protocol=_protocol(resource),
         http=_OPEN,
-        targets=tuple(Target(it.ip, it.port) for it in resource.spec.targets),
+        targets=tuple(Backend(it.ip, it.port) for it in resource.spec.targets),
         access=NO_ACCESS,
     )
     return replace(resource, spec=spec)

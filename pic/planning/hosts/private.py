@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Sequence
 
 from pic.model.access import LOCKS, Access
+from pic.model.backends import Backend
 from pic.model.notices import Reason
 from pic.model.pass_through import HOST_HEADER
-from pic.model.plan import Target
 from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim
 from pic.planning.sources.keys import PASSING, VISIBILITY
@@ -25,7 +25,7 @@ def flaws(claims: Sequence[Claim]) -> Iterator[tuple[Claim, Problem]]:
         yield from ((claim, problem) for claim in asking)
 
 
-def beyond(access: Access, targets: Sequence[Target]) -> Problem | None:
+def beyond(access: Access, targets: Sequence[Backend]) -> Problem | None:
     """Return why a private host cannot lead to its targets; None if it can."""
     target = targets[0]
     if len(targets) > 1 or target.path is not None:

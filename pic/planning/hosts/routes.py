@@ -12,9 +12,10 @@ from typing import NamedTuple, assert_never
 from pic.core.frozen import frozen
 from pic.core.text import not_filled_in
 from pic.model import names
+from pic.model.backends import Backend
 from pic.model.ingress import (
-    Backend,
     Ingress,
+    IngressBackend,
     IngressPath,
     PathType,
     ResourceBackend,
@@ -23,7 +24,6 @@ from pic.model.ingress import (
     ServicePort,
 )
 from pic.model.notices import Reason
-from pic.model.plan import Target
 from pic.model.serialise import order
 from pic.planning.hosts.claims import Claim
 from pic.planning.sources import paths
@@ -71,7 +71,7 @@ class Resolved(NamedTuple):
         scheme_origin: What decided the scheme.
     """
 
-    target: Target
+    target: Backend
     remark: Problem | None = None
     scheme_origin: str = BY_ANNOTATION
 
@@ -93,7 +93,9 @@ class Resolver:
     h2c: bool = False
     protocol: str = _TCP
 
-    def resolve(self, backend: Backend | None, namespace: str, scheme: str | None) -> Resolved:
+    def resolve(
+        self, backend: IngressBackend | None, namespace: str, scheme: str | None
+    ) -> Resolved:
         """Return the target of a backend, without a path.
 
         Args:
@@ -177,13 +179,13 @@ class Resolver:
     ) -> Resolved:
         """Return a target with the scheme of the annotation, of the port or of the settings."""
         if scheme:
-            return Resolved(Target(address, number, scheme))
+            return Resolved(Backend(address, number, scheme))
         by_port, remark = self._scheme_of(service, port) if port.app_protocol else (None, None)
         method = by_port or self.settings.backend_scheme
         if by_port is None and remark is None and method == "http":
             remark = _guess(service, port)
         origin = BY_PORT if by_port else BY_SETTING
-        return Resolved(Target(address, number, method), remark, origin)
+        return Resolved(Backend(address, number, method), remark, origin)
 
     def _scheme_of(self, service: str, port: ServicePort) -> tuple[str | None, Problem | None]:
         if self.h2c and port.app_protocol.strip().lower() in _H2C:
@@ -191,7 +193,7 @@ class Resolver:
         return _scheme_of(service, port)
 
 
-def _usable(backend: Backend | None) -> ServiceBackend:
+def _usable(backend: IngressBackend | None) -> ServiceBackend:
     """Return a backend that can name a Service and a port; raise an error for any other."""
     if backend is None:
         raise BackendError(Reason.BACKEND_INVALID, "the backend names no Service")
@@ -321,7 +323,7 @@ class Route(NamedTuple):
         scheme_origin: What decided the scheme.
     """
 
-    target: Target
+    target: Backend
     match: PathMatch
     ingress: Ingress
     written: str
@@ -444,7 +446,7 @@ class Routes:
             check = options.health
             if check and check.port == bare.port:
                 check = replace(check, port=None)  # as a live check is read
-            target = Target(
+            target = Backend(
                 bare.ip,
                 bare.port,
                 bare.method,
@@ -491,7 +493,7 @@ def _dialect_problem(match: PathMatch, written: str, host: str) -> Problem | Non
             assert_never(match.dialect)
 
 
-def targets(routes: Routes, *, by_path: bool) -> tuple[Target, ...]:
+def targets(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
     """Return the targets in their order, and report those that the proxy may not serve as asked.
 
     Args:

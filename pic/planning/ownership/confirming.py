@@ -4,7 +4,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
-from pic.model.access import LOCKS, NO_ACCESS, Access, Health
+from pic.model.access import LOCKS, NO_ACCESS, Access
+from pic.model.backends import CHECK_OFF
 from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.planning.ownership.memory import Memory
 
@@ -33,8 +34,7 @@ def ending(resources: Sequence[Resource], snapshot: Snapshot, memory: Memory) ->
             continue
         targets = resource.spec.targets
         if ended.checked is not None:
-            off = Health(enabled=False)
-            targets = tuple(it if it.health else replace(it, health=off) for it in targets)
+            targets = tuple(it if it.health else replace(it, health=CHECK_OFF) for it in targets)
         access = resource.spec.access.over(ended)
         yield replace(resource, spec=replace(resource.spec, access=access, targets=targets))
 

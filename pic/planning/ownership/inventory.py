@@ -8,9 +8,10 @@ from operator import attrgetter
 
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
+from pic.model.backends import Backend
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveResource, Resource, Spec, Target, TunnelRef
+from pic.model.plan import LiveResource, Resource, Spec, TunnelRef
 from pic.model.register import HostEntry
 from pic.planning.ownership.memory import USABLE, Memory, OwnerKind
 
@@ -272,7 +273,7 @@ def held_spec(live: LiveResource) -> Spec:
     )
 
 
-def _without_default(target: Target) -> Target:
+def _without_default(target: Backend) -> Backend:
     # The CRD sets a default priority on every target, also on the one of the whole host.
     return target if target.path is not None else replace(target, priority=None, match=None)
 

@@ -15,7 +15,8 @@ from pic.core import lists
 from pic.core.frozen import frozen
 from pic.core.text import not_filled_in
 from pic.model import names
-from pic.model.access import NO_ACCESS, Access, Health, Rewrite
+from pic.model.access import NO_ACCESS, Access, Rewrite
+from pic.model.backends import HealthCheck
 from pic.model.ingress import Ingress
 from pic.model.notices import Reason
 from pic.model.pass_through import BOOLEAN, OPTIONS, Option, OptionValues, Value
@@ -116,7 +117,7 @@ class IngressOptions:
     hosts_unknown: bool = False
     unguarded: tuple[str, ...] = ()
     access: Access = NO_ACCESS
-    health: Health | None = None
+    health: HealthCheck | None = None
     rewrite: Rewrite | None = None
     no_sso: bool = field(default=False, compare=False)
     unmet: bool = field(default=False, compare=False)
@@ -354,7 +355,7 @@ class _Reader:
             return self.flag(name)
         return self.parsed(name, partial(access_values.typed, value_type=option.type))
 
-    def health(self) -> Health | None:
+    def health(self) -> HealthCheck | None:
         path = self.parsed("health-check-path", access_values.path)
         interval = self.parsed("health-check-interval", access_values.interval)
         port = self.parsed("health-check-port", access_values.port)
@@ -367,7 +368,7 @@ class _Reader:
             return None
         if not (path or interval or port or mode or status):
             return None
-        return Health(path or "/", interval, port, mode=mode or "http", status=status)
+        return HealthCheck(path or "/", interval, port, mode=mode or "http", status=status)
 
     def rewrite(self) -> Rewrite | None:
         path = self.parsed("rewrite-path", access_values.replacement)

@@ -20,8 +20,8 @@ from urllib.parse import unquote
 
 from pic.core.frozen import frozen
 from pic.model.access import Rewrite
+from pic.model.backends import Backend
 from pic.model.ingress import IngressPath, PathType
-from pic.model.plan import Target
 
 LONGEST = 1024
 # How many characters of a path a message shows.
@@ -229,7 +229,7 @@ def _check_clear(path: str) -> None:
         raise UnusablePathError(f"it contains {unclear[0]}")
 
 
-def rewritten(target: Target, match: PathMatch, rewrite: Rewrite | None) -> Target:
+def rewritten(target: Backend, match: PathMatch, rewrite: Rewrite | None) -> Backend:
     """Return a target whose requests get another path.
 
     pic sends a Prefix as a regular expression, whose only group is the slash after it. For one,
@@ -252,7 +252,7 @@ def rewritten(target: Target, match: PathMatch, rewrite: Rewrite | None) -> Targ
     return replace(target, rewrite=rewrite.path, rewrite_type=kind)
 
 
-def _rewritten_root(target: Target, rewrite: Rewrite) -> Target:
+def _rewritten_root(target: Backend, rewrite: Rewrite) -> Backend:
     """Rewrite every request of a host. The proxy does it only for a target with a path."""
     target = replace(target, path="/", match=_PREFIX)
     if rewrite.kind in (_EXACT, _REGEX):
@@ -261,7 +261,7 @@ def _rewritten_root(target: Target, rewrite: Rewrite) -> Target:
     return replace(target, rewrite=f"{stem}/", rewrite_type=_PREFIX)
 
 
-def _rewritten_prefix(target: Target, rewrite: Rewrite) -> Target:
+def _rewritten_prefix(target: Backend, rewrite: Rewrite) -> Backend:
     """Rewrite a Prefix, whose expression ends with the slash or with the end of the path."""
     path, kind = target.path or "", rewrite.kind
     if kind == _REGEX:
@@ -290,7 +290,7 @@ _ADDED = re.compile(r"\(\?:[0-9a-f]{8}\)\{0\}|\(\?:\\x[0-9a-f{}]+\|([%0-9A-F]+)\
 _FLAGS = re.compile(r"\\.|(\(\?[-imsU]+[):])")
 
 
-def router_key(target: Target) -> str:
+def router_key(target: Backend) -> str:
     """Return as much of the name of a router as Pangolin is sure to keep."""
     path = (target.path or "").translate(_ENCODED)
     name = "-".join(filter(None, (path, target.match, target.rewrite, target.rewrite_type)))
@@ -304,7 +304,7 @@ def unrewritable(match: PathMatch) -> str:
     return flags and f"cannot be rewritten: Pangolin drops a rewrite with flags such as {flags}"
 
 
-def served(targets: Sequence[Target]) -> list[Target]:
+def served(targets: Sequence[Backend]) -> list[Backend]:
     """Return targets for the same requests, of which the proxy serves each."""
     readable = [*map(_readable, targets)]
     # The key of the whole host is empty, unlike that of any path.
@@ -321,7 +321,7 @@ def unmarked(expression: str) -> str:
     return _ADDED.sub(lambda it: it[1] or "", expression)
 
 
-def _readable(target: Target) -> Target:
+def _readable(target: Backend) -> Backend:
     path = target.path or ""
     if "%" in path and _ESCAPES.sub(_decoded, path) != path:
         target = _as_expression(target)
@@ -350,7 +350,7 @@ def _character(character: str) -> str:
     return f"(?:{decoded}|{encoded})"
 
 
-def _distinct(target: Target) -> Target:
+def _distinct(target: Backend) -> Backend:
     """Begin an expression with a mark of its own, which is repeated zero times."""
     target = _as_expression(target)
     path = target.path or ""
@@ -358,7 +358,7 @@ def _distinct(target: Target) -> Target:
     return replace(target, path=f"^(?:{mark}){{0}}{path.removeprefix('^')}")
 
 
-def _as_expression(target: Target) -> Target:
+def _as_expression(target: Backend) -> Backend:
     if target.match != "exact":
         return target
     kind = "regex" if target.rewrite else None
@@ -370,7 +370,7 @@ _ESCAPED = re.compile(r"\\(\W)")
 _PLAIN = re.compile(r"/[\w/.~%-]*")
 
 
-def served_path(targets: Iterable[Target]) -> str:
+def served_path(targets: Iterable[Backend]) -> str:
     """Return `/` if it is served, else the first path that is; empty if pic knows none.
 
     A regular expression counts only where it is what `paths` makes of a plain path.
@@ -379,7 +379,7 @@ def served_path(targets: Iterable[Target]) -> str:
     return _ROOT_PATH if _ROOT_PATH in paths else next(filter(None, paths), "")
 
 
-def _plain_path(target: Target) -> str:
+def _plain_path(target: Backend) -> str:
     path = target.path or _ROOT_PATH
     if target.match == "regex":
         end = next((it for it in (_OR_BELOW, "$") if path.endswith(it)), None)

@@ -8,7 +8,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from pic.core.json_values import MalformedError, Raw, text
-from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Target
+from pic.model.backends import Backend
+from pic.model.plan import LiveResource, OutsideChange, OutsideExposure
 from pic.settings.kinds import RESOURCE
 from pic.snapshot import pangolin
 from pic.snapshot.assemble import RawSnapshot, has_stack_label
@@ -105,6 +106,6 @@ def _shown(resource: LiveResource) -> tuple[object, ...]:
     return resource.host, flags, spec.tunnel, tuple(map(_defaulted, spec.targets))
 
 
-def _defaulted(target: Target) -> Target:
+def _defaulted(target: Backend) -> Backend:
     priority = DEFAULT_PRIORITY if target.priority is None else target.priority
     return replace(target, method=target.method or DEFAULT_METHOD, priority=priority)

@@ -5,14 +5,12 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, TypedDict, TypeVar
 
-from pic.core.json_values import Raw
-from pic.model.access import LOCKS, Access, AccessRule, Health, header_lines
+from pic.model.access import LOCKS, Access, AccessRule, header_lines
 from pic.model.pass_through import OptionValues
-from pic.model.plan import Target
 from pic.model.published import Detail, Members
 from pic.targets.pangolin_api import members as naming
-from pic.targets.pangolin_api.client import model, targets
-from pic.targets.pangolin_api.provider.access_inputs import RESPONSE_HEADERS, health_of
+from pic.targets.pangolin_api.client import model
+from pic.targets.pangolin_api.provider.access_inputs import RESPONSE_HEADERS
 
 Id = TypeVar("Id", int, str)
 
@@ -84,21 +82,6 @@ def of_wanted(wanted: model.Wanted, known: Members | None) -> Access:
     )
 
 
-def health(row: Raw) -> Health | None:
-    """Return the health check of a target; None if it has none."""
-    if row.get("hcEnabled") is not True:
-        return None
-    if not targets.is_checked(row):
-        # It never succeeds, so it must equal no check that is asked for.
-        return Health(path="")
-    return planned_health(health_of(row))
-
-
-def planned_health(check: model.Health) -> Health:
-    """Return a health check of the client as planning has it."""
-    return Health(check.path, check.interval, check.port, check.enabled, check.mode, check.status)
-
-
 class Fields(TypedDict):
     """The fields of a wanted resource that say who passes, and how requests go on."""
 
@@ -157,13 +140,3 @@ def numbered(rules: Sequence[AccessRule]) -> Iterator[model.Rule]:
     """Yield rules as Pangolin has them; their priorities only say their order."""
     for at, rule in enumerate(rules, 1):
         yield model.Rule(at, model.ACTIONS[rule.action], rule.match.upper(), rule.value)
-
-
-def health_check(target: Target) -> model.Health | None:
-    """Return the health check of a target as the client takes it."""
-    check = target.health
-    if check is None:
-        return None
-    return model.Health(
-        check.enabled, check.path, check.port, check.interval, check.mode, check.status
-    )

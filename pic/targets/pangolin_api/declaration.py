@@ -27,7 +27,7 @@ from pic.settings.stack_file import PROJECT
 from pic.targets.base.interface import Declaration, Declarations, Provider
 from pic.targets.pangolin_api import access, sites
 from pic.targets.pangolin_api.client import naming
-from pic.targets.pangolin_api.client.model import Target, Wanted
+from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.provider import inputs
 from pic.targets.pangolin_api.provider.resource import KEEPS_LOCKS, UNREAD
 
@@ -180,21 +180,7 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
         nice_id=_nice_id(resource, host, rows, live),
         domain_id=domain,
         subdomain=None if port else http.subdomain,
-        targets=tuple(
-            Target(
-                site,
-                target.ip,
-                target.port,
-                target.method or "http",
-                path=target.path,
-                match=target.match,
-                priority=target.priority,
-                rewrite=target.rewrite,
-                rewrite_type=target.rewrite_type,
-                health=access.health_check(target),
-            )
-            for site, target in placed
-        ),
+        targets=tuple(replace(it, site=site, method=it.method or "http") for site, it in placed),
         sso=bool(http.sso),
         block=bool(http.block_access),
         enabled=spec.enabled is not False,

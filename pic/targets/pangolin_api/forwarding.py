@@ -8,8 +8,9 @@ from dataclasses import replace
 
 from pic.core.json_values import Raw, integer, text
 from pic.model.access import header_lines
+from pic.model.backends import Backend
 from pic.model.pass_through import BOOLEAN, OPTIONS
-from pic.model.plan import Resource, Target
+from pic.model.plan import Resource
 from pic.model.published import Published
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api import sites
@@ -96,13 +97,13 @@ def fates(
     return [it for it, stays in once if stays], [it for it, stays in once if not stays]
 
 
-def _key(site: int, target: Target) -> tuple[int, Target]:
+def _key(site: int, target: Backend) -> tuple[int, Backend]:
     """Return what makes a target the same one in Pangolin, as `client.targets.compare` has it."""
-    address = Target(target.ip, target.port, target.method or "http")
+    address = Backend(target.ip, target.port, target.method or "http")
     return site, replace(address, path=target.path, match=target.match)
 
 
-def _of_target(live: Target, planned: Target | None) -> Iterator[tuple[str, bool]]:
+def _of_target(live: Backend, planned: Backend | None) -> Iterator[tuple[str, bool]]:
     """Yield the settings of a target, each with whether it stays. They go with their target."""
     place = f"{live.ip}:{live.port}"
     if live.health:

@@ -7,13 +7,12 @@ from dataclasses import replace
 from functools import partial
 
 from pic.core.errors import FailureClass, PangolinError
-from pic.core.json_values import Raw, integer, text
+from pic.core.json_values import text
 from pic.model.access import Access
 from pic.model.policy import AccessPolicy, Part
 from pic.model.published import (
     BaseDomain,
     Detail,
-    DetailedTarget,
     Known,
     Members,
     PublicResource,
@@ -26,7 +25,7 @@ from pic.model.resource_id import ResourceId
 from pic.settings.parse import Settings
 from pic.targets.base.interface import Look, ReadTimeouts
 from pic.targets.pangolin_api import access, forwarding
-from pic.targets.pangolin_api.client import client, model, policies, private, readback
+from pic.targets.pangolin_api.client import client, model, policies, private, readback, targets
 from pic.targets.pangolin_api.client.client import Client, Server
 from pic.targets.pangolin_api.client.connection import IN_FLIGHT, Timeouts
 from pic.targets.pangolin_api.client.errors import GoneError, NoRouteError, RejectedError
@@ -362,27 +361,11 @@ def _detail(live: model.Live, asked: Access) -> Detail:
         live.flag(model.ENABLED) is not False,
         live.flag(model.SSO),
         text(fields.get("domainId")),
-        tuple(_detailed_target(target.fields) for target in live.targets),
+        tuple(targets.backend_of(target.fields) for target in live.targets),
         asked,
         policy=live.policy or 0,
         hides_users=live.hides_users,
         role_ids=live.roles,
         user_ids=live.users,
         forwarding=forwarding.of(fields, is_port=bool(live.port)),
-    )
-
-
-def _detailed_target(row: Raw) -> DetailedTarget:
-    return DetailedTarget(
-        text(row.get("ip")),
-        integer(row.get("port")) or 0,
-        integer(row.get("siteId")) or 0,
-        text(row.get("method")),
-        row.get("enabled") is True,
-        text(row.get("path")) or None,
-        text(row.get("pathMatchType")) or None,
-        integer(row.get("priority")),
-        text(row.get("rewritePath")) or None,
-        text(row.get("rewritePathType")) or None,
-        access.health(row),
     )

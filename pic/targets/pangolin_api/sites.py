@@ -8,13 +8,10 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from pic.model import serialise
-from pic.model.access import Health
-from pic.model.plan import Resource, Target, TunnelRef
-from pic.model.published import BY_ID, DetailedTarget, PublicTarget, Published
+from pic.model.backends import CHECK_UNKNOWN, Backend
+from pic.model.plan import Resource, TunnelRef
+from pic.model.published import BY_ID, PublicTarget, Published
 from pic.model.resource_id import ResourceId
-
-# It equals no check that is asked for.
-_MIXED = Health(path="")
 
 
 def site_name(published: Published, number: int) -> str:
@@ -34,7 +31,7 @@ def site_id(published: Published, reference: str) -> int | None:
 
 def placed(
     published: Published, resource: Resource, number: ResourceId
-) -> list[tuple[int, Target]] | None:
+) -> list[tuple[int, Backend]] | None:
     """Return the targets of a resource, each with the id of its site; None if a site is gone.
 
     Args:
@@ -52,13 +49,13 @@ def placed(
 
 
 def folded(
-    published: Published, targets: Iterable[tuple[int, Target]]
-) -> tuple[TunnelRef | None, tuple[Target, ...]]:
+    published: Published, targets: Iterable[tuple[int, Backend]]
+) -> tuple[TunnelRef | None, tuple[Backend, ...]]:
     """Return the sites of some targets, and each backend once: the reverse of `placed`.
 
     If the sites differ in their backends, there is no tunnel, and all targets are returned.
     """
-    by_site: dict[int, list[Target]] = defaultdict(list)
+    by_site: dict[int, list[Backend]] = defaultdict(list)
     ordered = list(targets)
     if len(ordered) > 1:
         ordered.sort(key=lambda it: serialise.order(it[1]))
@@ -71,30 +68,20 @@ def folded(
     if len(backends) != 1:
         return None, tuple(target for _, target in ordered)
     return TunnelRef.of_sites(site_name(published, site) for site in by_site), tuple(
-        same[0] if len(set(same)) == 1 else replace(same[0], health=_MIXED)
+        same[0] if len(set(same)) == 1 else replace(same[0], health=CHECK_UNKNOWN)
         for same in zip(*by_site.values(), strict=True)
     )
 
 
-def in_force(targets: Iterable[PublicTarget | DetailedTarget]) -> list[tuple[int, Target]]:
+def in_force(targets: Iterable[PublicTarget | Backend]) -> list[tuple[int, Backend]]:
     """Return the enabled targets of a live resource, each with the id of its site."""
-    return [(it.site, _target(it)) for it in targets if it.enabled]
+    return [(it.site, _as_planned(it)) for it in targets if it.enabled]
 
 
-def _target(target: PublicTarget | DetailedTarget) -> Target:
+def _as_planned(target: PublicTarget | Backend) -> Backend:
     if isinstance(target, PublicTarget):
-        return Target(target.ip, target.port)
-    # A target of the whole host has a default priority, which the plan does not name.
-    paths = (target.path, target.match, target.priority) if target.path else (None, None, None)
-    path, match, priority = paths
-    return Target(
-        target.ip,
-        target.port,
-        target.method or None,
-        path,
-        match,
-        priority,
-        target.rewrite if path else None,
-        target.rewrite_type if path else None,
-        target.health,
-    )
+        return Backend(target.ip, target.port)
+    if target.path:
+        return replace(target, site=0)
+    # The backend of a whole host has a default priority, which the plan does not name.
+    return Backend(target.ip, target.port, target.method, health=target.health)

@@ -1,10 +1,12 @@
 """Reads from the engine's state what a deployment declared in Pangolin itself. No I/O."""
 
+from dataclasses import replace
+
 from pic.backend.state import StateResource
-from pic.model.plan import HttpConfig, Resource, Spec, Target
+from pic.model.backends import Backend
+from pic.model.plan import HttpConfig, Resource, Spec
 from pic.model.published import Published
 from pic.targets.pangolin_api import access, sites
-from pic.targets.pangolin_api.client import model
 from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.provider import inputs
 
@@ -21,16 +23,15 @@ def decode(host: str, entry: StateResource, published: Published | None) -> Reso
 
 def _outline(wanted: Wanted) -> Spec:
     # A backend on several sites is one.
-    targets = dict.fromkeys(
-        Target(it.ip, it.port, _method(wanted, it), it.path, it.match) for it in wanted.targets
-    )
+    planned = (_as_planned(wanted, it) for it in wanted.targets)
+    targets = dict.fromkeys(Backend(it.ip, it.port, it.method, it.path, it.match) for it in planned)
     http = HttpConfig(sso=wanted.sso, block_access=wanted.block)
     parts = access.of_wanted(wanted, None)
     return Spec(enabled=wanted.enabled, http=http, targets=tuple(targets), access=parts)
 
 
 def _spec(wanted: Wanted, published: Published) -> Spec:
-    placed = ((it.site_id, _target(wanted, it)) for it in wanted.targets)
+    placed = ((it.site, _as_planned(wanted, it)) for it in wanted.targets)
     tunnel, targets = sites.folded(published, placed)
     return Spec(
         enabled=wanted.enabled,
@@ -43,20 +44,6 @@ def _spec(wanted: Wanted, published: Published) -> Spec:
     )
 
 
-def _method(wanted: Wanted, target: model.Target) -> str | None:
-    return None if wanted.port else target.method
-
-
-def _target(wanted: Wanted, target: model.Target) -> Target:
-    check = target.health
-    return Target(
-        target.ip,
-        target.port,
-        _method(wanted, target),
-        target.path,
-        target.match,
-        target.priority,
-        target.rewrite,
-        target.rewrite_type,
-        access.planned_health(check) if check else None,
-    )
+def _as_planned(wanted: Wanted, backend: Backend) -> Backend:
+    """Return a backend as a plan has it: without its site, and for a port without a method."""
+    return replace(backend, site=0, enabled=True, method=None if wanted.port else backend.method)

@@ -1,12 +1,13 @@
 """Tests the JSON of a plan and of an object."""
 
 from pic.model import serialise
+from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import HttpConfig, Plan, Record, Resource, Spec, Target, TunnelRef
+from pic.model.plan import HttpConfig, Plan, Record, Resource, Spec, TunnelRef
 
 WEB = Owner("prod", "web", "uid-1")
-FULL = Target("a", 80, "http", "/x", "exact", 107)
+FULL = Backend("a", 80, "http", "/x", "exact", 107)
 
 
 def test_the_plan_has_the_shape_of_its_version() -> None:
@@ -16,7 +17,7 @@ def test_the_plan_has_the_shape_of_its_version() -> None:
         protocol="http",
         tunnel=TunnelRef("edge", "net"),
         http=HttpConfig("example.com", "app", sso=False, block_access=True),
-        targets=(FULL, Target("b", 81)),
+        targets=(FULL, Backend("b", 81)),
     )
     plan = Plan(
         (Resource("app.example.com", "prod", "x", (WEB,), {"b": "2", "a": "1"}, spec, held=True),),
@@ -84,6 +85,6 @@ def test_absent_fields_are_left_out() -> None:
 
 
 def test_the_older_crd_gets_a_single_target() -> None:
-    assert serialise.spec(Spec(targets=(Target("b", 81),), single=True)) == {
+    assert serialise.spec(Spec(targets=(Backend("b", 81),), single=True)) == {
         "target": {"ip": "b", "port": 81}
     }

@@ -6,7 +6,7 @@ The Gateway then follows the rules itself, so none of them is refused.
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from pic.model.access import Health
+from pic.model.backends import HealthCheck
 from pic.model.ingress import Gateway, IngressPath, PathType, Rule, Service, ServiceBackend
 from pic.model.notices import Reason
 from pic.model.pass_through import HOST_HEADER, TLS_SERVER_NAME
@@ -120,7 +120,7 @@ def _without_http_check(
     )
     return replace(
         options,
-        health=Health(interval=check.interval, port=check.port, mode="tcp"),
+        health=HealthCheck(interval=check.interval, port=check.port, mode="tcp"),
         problems=(*options.problems, Problem(Reason.TARGET_CANNOT, message, host)),
     )
 

@@ -8,6 +8,7 @@ from pic.core.errors import PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, integer
 from pic.model.access import ALLOW, DENY, PASS, Access, AccessRule
+from pic.model.backends import Backend
 from pic.model.pass_through import NO_VALUES, OptionValues
 from pic.model.policy import AccessPolicy, declared
 from pic.model.ports import HostOrPort
@@ -20,52 +21,6 @@ POLICY = "resourcePolicyId"
 # What Pangolin calls the actions; it writes what a rule looks at in capitals.
 ACTIONS = {ALLOW: "ACCEPT", DENY: "DROP", PASS: "PASS"}
 _WORDS = {word: action for action, word in ACTIONS.items()}
-
-
-@frozen
-class Health:
-    """A health check; only sites of the type newt check.
-
-    Attributes:
-        port: None checks the port of the target.
-        interval: Seconds; None keeps that of the live check, and else takes the default.
-        mode: `http` or `tcp`.
-        status: The only healthy status; 0 for any from 200 to 299; None keeps the live one.
-    """
-
-    enabled: bool = True
-    path: str = "/"
-    port: int | None = None
-    interval: int | None = None
-    mode: str = "http"
-    status: int | None = None
-
-
-@frozen
-class Target:
-    """A target as it should be.
-
-    Attributes:
-        method: `http`, `https` or `h2c`; the target of a port has none.
-        path: None, like `match`, for the whole host.
-        match: `exact`, `prefix` or `regex`.
-        rewrite: The new path; `/` where the type is `stripPrefix`.
-        rewrite_type: `exact`, `prefix`, `regex` or `stripPrefix`.
-        priority: From 1 to 1000; None leaves it to Pangolin.
-        health: None leaves the health check as it is.
-    """
-
-    site_id: int
-    ip: str
-    port: int
-    method: str = "http"
-    enabled: bool = True
-    path: str | None = None
-    match: str | None = None
-    rewrite: str | None = None
-    rewrite_type: str | None = None
-    priority: int | None = None
-    health: Health | None = None
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -110,6 +65,7 @@ class Wanted(HostOrPort):
         nice_id: The marker, from `naming.nice_id`.
         domain_id: The id of the base domain.
         subdomain: None for the base domain itself.
+        targets: Each backend once for each of its sites, and with its method.
         pass_through: The options to set. An empty value unsets the field in Pangolin.
         rules: None leaves them; none at all switches rules off.
         roles: The ids of roles, without the one of administrators.
@@ -127,7 +83,7 @@ class Wanted(HostOrPort):
     nice_id: str
     domain_id: str
     subdomain: str | None
-    targets: tuple[Target, ...]
+    targets: tuple[Backend, ...]
     sso: bool = True
     block: bool = False
     enabled: bool = True

@@ -166,7 +166,7 @@ def _body(wanted: Wanted) -> Raw:
         "mode": private.MODE,
         "domainId": wanted.domain_id,
         "subdomain": wanted.subdomain,
-        "siteIds": sorted({it.site_id for it in wanted.targets}),
+        "siteIds": sorted({it.site for it in wanted.targets}),
         "destination": ip,
         "destinationPort": port,
         "scheme": scheme,
@@ -187,7 +187,7 @@ def _gaps(live: Live, wanted: Wanted) -> Iterator[str]:
         "niceId": (live.fields.get("niceId"), wanted.nice_id),
         "block": (live.flag(BLOCK), wanted.block),
         "switch": (live.flag(ENABLED), wanted.enabled),
-        "backend": (backends, {(it.site_id, it.ip, it.port, it.method) for it in wanted.targets}),
+        "backend": (backends, {(it.site, it.ip, it.port, it.method) for it in wanted.targets}),
         "roles": (live.roles, wanted.roles),
         "users": (live.users, wanted.users),
     }

@@ -16,6 +16,7 @@ from typing import Any
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.model import access
+from pic.model.backends import Backend
 from pic.model.pass_through import OPTIONS, Option, OptionValues
 from pic.model.ports import TCP, UDP, Port
 from pic.model.published import BaseDomain, PublicResource
@@ -43,7 +44,6 @@ from pic.targets.pangolin_api.client.model import (
     Credentials,
     Live,
     Rule,
-    Target,
     Wanted,
 )
 from pic.targets.pangolin_api.client.targets import NOWHERE
@@ -414,7 +414,8 @@ class _Private(_Subject):
         newts = [it.id for it in self._reader.sites() if it.checks]
         if not newts:
             raise _LackingError("a private host needs a site of the kind newt: create one")
-        self._wanted = replace(self._wanted, targets=(Target(min(newts), NOWHERE, 80),))
+        nowhere = Backend(NOWHERE, 80, "http", site=min(newts))
+        self._wanted = replace(self._wanted, targets=(nowhere,))
         try:
             return private_writing.create(self._reader, self._wanted)
         except NoRouteError as error:

@@ -20,6 +20,7 @@ from pic.core.errors import FailureClass, PangolinError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.model.access import header_rows
+from pic.model.backends import Backend
 from pic.targets.pangolin_api.client import locks, naming, parse, rules, targets
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
@@ -29,7 +30,6 @@ from pic.targets.pangolin_api.client.model import (
     WHITELIST,
     Live,
     Rule,
-    Target,
     Wanted,
 )
 from pic.targets.pangolin_api.client.openapi import Dialect
@@ -104,12 +104,12 @@ def of_port(wanted: Wanted) -> Wanted:
 
     With a sticky session for TCP, Traefik would refuse the routes of all resources.
     """
-    bare = tuple(Target(it.site_id, it.ip, it.port, "", it.enabled) for it in wanted.targets)
+    bare = tuple(Backend(it.ip, it.port, site=it.site, enabled=it.enabled) for it in wanted.targets)
     is_enabled = wanted.enabled and not wanted.block
     return Wanted(wanted.host, wanted.nice_id, "", None, bare, sso=False, enabled=is_enabled)
 
 
-def _target_problems(target: Target) -> Iterator[str]:
+def _target_problems(target: Backend) -> Iterator[str]:
     where = f"target {target.ip}:{target.port}"
     for name, value in (("path", target.path), ("rewrite path", target.rewrite)):
         if value and "`" in value:

@@ -1,4 +1,4 @@
-"""Compares targets, and makes their bodies. No I/O.
+"""Writes backends as targets of the Integration API, reads them, and compares them. No I/O.
 
 Every update of a target restarts its connection, and a field that is not sent may be reset. So pic
 sends a target only if something differs, and then the whole of it, with what others have set.
@@ -7,8 +7,10 @@ sends a target only if something differs, and then the whole of it, with what ot
 from collections.abc import Iterable, Sequence
 
 from pic.core.frozen import frozen
-from pic.core.json_values import Raw
-from pic.targets.pangolin_api.client.model import Health, LiveTarget, Target
+from pic.core.json_values import Raw, integer, text
+from pic.model import backends
+from pic.model.backends import CHECK_UNKNOWN, Backend, HealthCheck
+from pic.targets.pangolin_api.client.model import LiveTarget
 
 DEFAULT_PRIORITY = 100  # with it, Pangolin decides by the kind of the path
 DEFAULT_INTERVAL = 30  # seconds; Pangolin has no default, and runs no check without one
@@ -35,7 +37,7 @@ class TargetChanges:
 
 
 def compare(
-    live: Sequence[LiveTarget], wanted: Sequence[Target], fields: frozenset[str]
+    live: Sequence[LiveTarget], wanted: Sequence[Backend], fields: frozenset[str]
 ) -> TargetChanges:
     """Return the changes from live targets to wanted ones.
 
@@ -87,23 +89,36 @@ def _value(fields: Raw, name: str) -> object:
     return fields.get(name) or None
 
 
-def _body(target: Target) -> Raw:
+def _body(backend: Backend) -> Raw:
+    """Return the body of a request. It names each unset field too, to reset the live one."""
     return {
-        "siteId": target.site_id,
-        "ip": target.ip,
-        "port": target.port,
-        "method": target.method or None,
-        "enabled": target.enabled,
-        "path": target.path,
-        "pathMatchType": target.match,
-        "rewritePath": target.rewrite,
-        "rewritePathType": target.rewrite_type,
-        "priority": DEFAULT_PRIORITY if target.priority is None else target.priority,
-        **(_health(target, target.health) if target.health else {}),
+        "siteId": backend.site,
+        "enabled": backend.enabled,
+        **dict.fromkeys(backends.ROUTE_KEYS),
+        "priority": DEFAULT_PRIORITY,
+        **backends.route_json(backend),
+        **(_health(backend, backend.health) if backend.health else {}),
     }
 
 
-def _health(target: Target, health: Health) -> Raw:
+def backend_of(fields: Raw) -> Backend:
+    """Return the backend that a live target is."""
+    if fields.get("hcEnabled") is not True:
+        return backends.from_json(fields, None)
+    return backends.from_json(fields, health_of(fields) if is_checked(fields) else CHECK_UNKNOWN)
+
+
+def health_of(fields: Raw) -> HealthCheck:
+    """Return the health check of a live target for which `is_checked` is true."""
+    checked, interval = integer(fields.get("hcPort")), integer(fields.get("hcInterval"))
+    port = None if checked == integer(fields.get("port")) else checked
+    if _is_tcp_check(fields):
+        return HealthCheck(interval=interval, port=port, mode="tcp")
+    path, status = text(fields.get("hcPath")) or "/", integer(fields.get("hcStatus"))
+    return HealthCheck(path, interval, port, status=status)
+
+
+def _health(target: Backend, health: HealthCheck) -> Raw:
     if not health.enabled:
         return {"hcEnabled": False}
     interval = {} if health.interval is None else {"hcInterval": health.interval}
@@ -128,7 +143,7 @@ def _mode(method: object, *, is_own: bool) -> str:
     return "tcp" if method == "h2c" and is_own else "http"
 
 
-def is_tcp_check(fields: Raw) -> bool:
+def _is_tcp_check(fields: Raw) -> bool:
     """Say whether a live check is one that asks for TCP.
 
     One that asks a backend of h2c for a path only connects too, but it keeps its path.
@@ -139,12 +154,12 @@ def is_tcp_check(fields: Raw) -> bool:
 
 def are_in_pool(targets: Iterable[Raw]) -> bool:
     """Say whether the proxy may use each backend on one site at least; another may be offline."""
-    backends: dict[tuple[object, ...], bool] = {}
+    usable: dict[tuple[object, ...], bool] = {}
     for fields in targets:
         is_out = bool(fields.get("hcEnabled")) and fields.get("hcHealth") == "unhealthy"
         backend = _key({**fields, "siteId": None})
-        backends[backend] = backends.get(backend, False) or not is_out
-    return all(backends.values())
+        usable[backend] = usable.get(backend, False) or not is_out
+    return all(usable.values())
 
 
 def is_checked(fields: Raw) -> bool:

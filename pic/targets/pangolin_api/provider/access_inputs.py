@@ -5,21 +5,18 @@ absent now, ends it.
 """
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 from typing import Any, TypedDict
 
 from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
 from pic.model import access
 from pic.model.pass_through import OPTIONS, OptionValues
-from pic.targets.pangolin_api.client import targets
-from pic.targets.pangolin_api.client.model import WHITELIST, Health, Live, Rule, Wanted
+from pic.targets.pangolin_api.client.model import WHITELIST, Live, Rule, Wanted
 
 RULES, ROLES, USERS, EMAILS = "rules", "roleIds", "userIds", "emails"
 HEADERS, RESPONSE_HEADERS = "headers", "responseHeaders"
 LISTS = (RULES, ROLES, USERS, EMAILS, HEADERS, RESPONSE_HEADERS)
 NAMES = (*LISTS, *(option.field for option in OPTIONS))
-HEALTH = "healthCheck"
-RULE_TYPE, HEALTH_TYPE = "pangolin:index:Rule", "pangolin:index:HealthCheck"
+RULE_TYPE = "pangolin:index:Rule"
 ACTIONS = ("ACCEPT", "DROP", "PASS")
 # No annotation names the last three, but a held host may have to keep such a rule.
 MATCHES = ("CIDR", "IP", "PATH", "COUNTRY", "ASN", "COUNTRY_IS_NOT", "REGION", "METHOD")
@@ -31,14 +28,6 @@ TYPES: Mapping[str, object] = {
         "type": "object",
         "properties": dict.fromkeys(_RULE, _TEXT),
         "required": [*_RULE],
-    },
-    HEALTH_TYPE: {
-        "type": "object",
-        "properties": {
-            "enabled": _FLAG,
-            **dict.fromkeys(("path", "mode"), _TEXT),
-            **dict.fromkeys(("port", "interval", "status"), _NUMBER),
-        },
     },
 }
 FIELDS: Mapping[str, Mapping[str, object]] = {
@@ -165,22 +154,7 @@ def ending(before: Raw, properties: Raw) -> dict[str, object]:
     set_before = normal(before)
     gone = [name for name in set_before if properties.get(name) is None]
     ended: dict[str, object] = {name: type(set_before[name])() for name in gone}
-    if any(check and check.status for check in map(_check, _targets(before))):
-        ended["targets"] = [*map(_with_any_status, _targets(properties))]
     return {**properties, **ended}
-
-
-def _targets(properties: Raw) -> list[Raw]:
-    return [mapping(row, "a target") for row in sequence(properties.get("targets"), "targets")]
-
-
-def _check(target: Raw) -> Health | None:
-    return decode_health(target.get(HEALTH))
-
-
-def _with_any_status(target: Raw) -> Raw:
-    check = _check(target)
-    return {**target, HEALTH: check and encode_health(replace(check, status=check.status or 0))}
 
 
 def of_live(live: Live, asked: Raw) -> dict[str, object]:
@@ -199,60 +173,3 @@ def of_live(live: Live, asked: Raw) -> dict[str, object]:
         **parts["pass_through"].found_in(fields).by_field(),
     }
     return {name: value for name, value in found.items() if asked.get(name) is not None}
-
-
-def encode_health(health: Health | None) -> Raw | None:
-    """Return the property of a health check; None for none."""
-    if health is None:
-        return None
-    fields = {
-        "path": health.path,
-        "port": health.port,
-        "interval": health.interval,
-        "mode": None if health.mode == "http" else health.mode,
-        "status": health.status,
-    }
-    present = {name: value for name, value in fields.items() if value is not None}
-    return {"enabled": True, **present} if health.enabled else {"enabled": False}
-
-
-def decode_health(value: object) -> Health | None:
-    """Return the health check of a property; None for none.
-
-    Raises:
-        MalformedError: It is no map.
-    """
-    if value is None:
-        return None
-    row = mapping(value, "a health check")
-    path = text(row.get("path")) or "/"
-    is_on = row.get("enabled") in (None, True)
-    if not is_on:
-        return Health(enabled=False)
-    port, interval, status = (integer(row.get(name)) for name in ("port", "interval", "status"))
-    mode = text(row.get("mode")) or "http"
-    return Health(path=path, port=port, interval=interval, mode=mode, status=status)
-
-
-def live_health(row: Raw, asked: Health) -> Raw:
-    """Return the property that the health check of a live target has.
-
-    Args:
-        row: The target.
-        asked: What is asked for; what it leaves to Pangolin is not shown.
-    """
-    if not targets.is_checked(row):
-        return {"enabled": False}
-    check = health_of(row)
-    interval = None if asked.interval is None else check.interval
-    status = None if asked.status is None else check.status
-    return encode_health(replace(check, interval=interval, status=status)) or {}
-
-
-def health_of(row: Raw) -> Health:
-    """Return the health check of a live target that has one."""
-    port, interval = integer(row.get("hcPort")), integer(row.get("hcInterval"))
-    check = Health(port=None if port == integer(row.get("port")) else port, interval=interval)
-    if targets.is_tcp_check(row):
-        return replace(check, mode="tcp")
-    return replace(check, path=text(row.get("hcPath")) or "/", status=integer(row.get("hcStatus")))

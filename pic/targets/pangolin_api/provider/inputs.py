@@ -3,12 +3,9 @@
 A property that is absent leaves a field of Pangolin as it is. No I/O.
 """
 
-from collections.abc import Mapping
-
-from pic.core.json_values import Raw, integer, mapping, sequence, text
-from pic.targets.pangolin_api.client.model import Target, Wanted
-from pic.targets.pangolin_api.provider import access_inputs, locks
-from pic.targets.pangolin_api.provider.access_inputs import HEALTH
+from pic.core.json_values import Raw, text
+from pic.targets.pangolin_api.client.model import Wanted
+from pic.targets.pangolin_api.provider import access_inputs, backend_inputs, locks
 
 PRIVATE = "private"
 
@@ -27,7 +24,7 @@ def encode(wanted: Wanted) -> dict[str, object]:
         sso=wanted.sso,
         blockAccess=wanted.block,
         enabled=wanted.enabled,
-        targets=[_target(target) for target in wanted.targets],
+        targets=[backend_inputs.encode(backend) for backend in wanted.targets],
         **access_inputs.encode(wanted),
         **{locks.STAMPS: dict(wanted.locks) or None, PRIVATE: wanted.private or None},
     )
@@ -45,52 +42,18 @@ def decode(properties: Raw) -> Wanted:
     Raises:
         MalformedError: A property has the wrong type.
     """
-    rows = sequence(properties.get("targets"), "targets")
     return Wanted(
         host=text(properties.get("host")),
         nice_id=text(properties.get("niceId")),
         domain_id=text(properties.get("domainId")),
         subdomain=text(properties.get("subdomain")) or None,
-        targets=tuple(_decoded(mapping(row, "targets[]")) for row in rows),
+        targets=backend_inputs.decode(properties),
         sso=properties.get("sso") is not False,
         block=properties.get("blockAccess") not in (None, False),
         enabled=properties.get("enabled") in (None, True),
         locks=locks.stamps(properties),
         private=properties.get(PRIVATE) not in (None, False),
         **access_inputs.decode(properties),
-    )
-
-
-def _target(target: Target) -> Mapping[str, object]:
-    return _present(
-        siteId=target.site_id,
-        ip=target.ip,
-        port=target.port,
-        method=target.method,
-        enabled=target.enabled,
-        path=target.path,
-        pathMatchType=target.match,
-        priority=target.priority,
-        rewritePath=target.rewrite,
-        rewritePathType=target.rewrite_type,
-        **{HEALTH: access_inputs.encode_health(target.health)},
-    )
-
-
-def _decoded(row: Raw) -> Target:
-    return Target(
-        # The engine stores numbers as floats.
-        integer(row.get("siteId")) or 0,
-        text(row.get("ip")),
-        integer(row.get("port")) or 0,
-        text(row.get("method")) or "http",
-        enabled=row.get("enabled") in (None, True),
-        path=text(row.get("path")) or None,
-        match=text(row.get("pathMatchType")) or None,
-        priority=integer(row.get("priority")),
-        rewrite=text(row.get("rewritePath")) or None,
-        rewrite_type=text(row.get("rewritePathType")) or None,
-        health=access_inputs.decode_health(row.get(HEALTH)),
     )
 
 

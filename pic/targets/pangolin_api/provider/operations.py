@@ -34,7 +34,7 @@ from pic.targets.pangolin_api.client.model import (
     Wanted,
 )
 from pic.targets.pangolin_api.client.removing import Removals
-from pic.targets.pangolin_api.provider import access_inputs, inputs, locks, resource
+from pic.targets.pangolin_api.provider import access_inputs, backend_inputs, inputs, locks, resource
 
 # Returns the value of a lock and a stamp.
 ReadSecret = Callable[[str, str], Credentials]
@@ -163,7 +163,8 @@ def update(link: Link, number: ResourceId, state: Raw, properties: Raw) -> Raw:
     if state.get(UNCLAIMED) and resource.OBJECT not in properties:
         # These are the inputs of its import. No plan has asked for it, so it stays that of others.
         return state
-    wanted, client = inputs.decode(access_inputs.ending(state, properties)), link.client
+    ending = backend_inputs.ending(state, access_inputs.ending(state, properties))
+    wanted, client = inputs.decode(ending), link.client
     ended = {lock: "" for lock, stamp in locks.stamps(state).items() if stamp}
     wanted = replace(wanted, locks={**ended, **wanted.locks}, credentials=link.read_secret)
     declared = inputs.decode(properties)

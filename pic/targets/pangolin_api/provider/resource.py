@@ -14,12 +14,11 @@ from pic.model.ports import Port
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import lag, naming, steps
 from pic.targets.pangolin_api.client.model import Live
-from pic.targets.pangolin_api.client.targets import DEFAULT_PRIORITY
-from pic.targets.pangolin_api.provider import access_inputs, inputs, locks
-from pic.targets.pangolin_api.provider.access_inputs import HEALTH, HEALTH_TYPE
+from pic.targets.pangolin_api.provider import access_inputs, backend_inputs, inputs, locks
+from pic.targets.pangolin_api.provider.backend_inputs import HEALTH, PROPERTIES, TARGETS
 from pic.targets.pangolin_api.provider.inputs import PRIVATE
 
-HOST, TARGETS = "host", "targets"
+HOST = "host"
 # pic's own note of whose the host is. Pangolin never sees it.
 OBJECT = "object"
 # Why the run could not read a host that has to stay as it is. Then only its protection is sent.
@@ -32,21 +31,6 @@ _REQUIRED = (HOST, "niceId", TARGETS)
 _NICE_ID = re.compile(r"[A-Za-z0-9-]{1,255}")
 _TEXT, _FLAG, _NUMBER = {"type": "string"}, {"type": "boolean"}, {"type": "integer"}
 _TYPE_WORDS = {"string": "text", "boolean": "true or false", "integer": "a whole number"}
-_TARGET = {
-    "siteId": _NUMBER,
-    "ip": _TEXT,
-    "port": _NUMBER,
-    "method": _TEXT,
-    "enabled": _FLAG,
-    "path": _TEXT,
-    "pathMatchType": _TEXT,
-    "priority": _NUMBER,
-    "rewritePath": _TEXT,
-    "rewritePathType": _TEXT,
-    HEALTH: {"$ref": f"#/types/{HEALTH_TYPE}"},
-}
-_PATHS = ("path", "pathMatchType", "rewritePath", "rewritePathType")
-_TARGET_TYPE = "pangolin:index:Target"
 _FIELDS: Mapping[str, Mapping[str, object]] = {
     HOST: {**_TEXT, "description": "The public host, or a port such as tcp:5432."},
     "niceId": {**_TEXT, "description": "The marker that makes the resource pic's own."},
@@ -57,7 +41,7 @@ _FIELDS: Mapping[str, Mapping[str, object]] = {
     "enabled": {**_FLAG, "description": "Whether Pangolin serves the host; true if absent."},
     TARGETS: {
         "type": "array",
-        "items": {"$ref": f"#/types/{_TARGET_TYPE}"},
+        "items": {"$ref": f"#/types/{backend_inputs.TYPE}"},
         "description": "Where requests go.",
     },
     **access_inputs.FIELDS,
@@ -77,14 +61,7 @@ SCHEMA = {
     "name": "pangolin",
     "displayName": "Pangolin",
     "description": "Public hosts of a Pangolin.",
-    "types": {
-        _TARGET_TYPE: {
-            "type": "object",
-            "properties": _TARGET,
-            "required": ["siteId", "ip", "port"],
-        },
-        **access_inputs.TYPES,
-    },
+    "types": {**backend_inputs.TYPES, **access_inputs.TYPES},
     "resources": {
         PUBLIC_TYPE: {
             "description": "A public host. Its id is the resourceId of Pangolin.",
@@ -176,7 +153,7 @@ def _targets_problems(properties: Raw) -> Iterator[str]:
 def _fields_problems(row: Raw) -> Iterator[str]:
     port = integer(row.get("port"))
     where = f"target {text(row.get('ip'))}:{'' if port is None else port}"
-    for name in sorted(row.keys() - _TARGET.keys()):
+    for name in sorted(row.keys() - PROPERTIES.keys()):
         yield f"{where}: {name} is not a property of a target"
     for name in ("siteId", "port"):
         number = integer(row.get(name))
@@ -184,9 +161,9 @@ def _fields_problems(row: Raw) -> Iterator[str]:
             yield f"{where}: {name} is missing or not a possible number"
     if not row.get("ip"):
         yield f"{where}: ip is missing"
-    for name in sorted(row.keys() & _TARGET.keys() - {"siteId", "port"}):
-        if row[name] is not None and not _has_type(row[name], _TARGET[name]):
-            yield f"{where}: {name} is no {_TARGET[name].get('type', 'map')}"
+    for name in sorted(row.keys() & PROPERTIES.keys() - {"siteId", "port"}):
+        if row[name] is not None and not _has_type(row[name], PROPERTIES[name]):
+            yield f"{where}: {name} is no {PROPERTIES[name].get('type', 'map')}"
 
 
 def _has_type(value: object, schema: Mapping[str, object]) -> bool:
@@ -217,7 +194,7 @@ def differences(old: Raw, new: Raw) -> Iterator[tuple[str, bool]]:
 def outputs(properties: Raw) -> dict[str, object]:
     """Return what the engine stores of a resource that is as asked: each target once."""
     normal = _normal(properties)
-    distinct = {repr(target): target for target in _targets(properties)}
+    distinct = {repr(target): target for target in backend_inputs.normal(properties)}
     return {**normal, TARGETS: [*distinct.values()]}
 
 
@@ -250,29 +227,18 @@ def live_outputs(live: Live, state: Raw) -> dict[str, object]:
     is_moved = live.host != host
     place = {} if is_moved else {name: state.get(name, live.fields.get(name)) for name in _PLACE}
     notes = {name: state.get(name) for name in (OBJECT, REPAIRS, WAS_PRIVATE)}
-    own = {HOST: host, TARGETS: _live_targets(live, state), PRIVATE: live.id.private, **notes}
+    own = {
+        HOST: host,
+        TARGETS: backend_inputs.of_live(live, state),
+        PRIVATE: live.id.private,
+        **notes,
+    }
 
     fields = {name: it for name, it in live.fields.items() if name not in access_inputs.NAMES}
     found = _normal({**fields, **place, **own, **access_inputs.of_live(live, state)})
     if (not state or state.get(UNCLAIMED)) and not naming.is_marker(text(found.get("niceId"))):
         found[UNCLAIMED] = True
     return {**found, **locks.refreshed(state, live.locks)}
-
-
-def _live_targets(live: Live, state: Raw) -> list[Raw]:
-    """Return the live targets, with the health checks that are pic's."""
-    asked = {_place(_target(row)): row for row in _rows(state) if row.get(HEALTH) is not None}
-    rows: list[Raw] = []
-    for target in live.targets:
-        row = {name: it for name, it in target.fields.items() if name != HEALTH}
-        check = access_inputs.decode_health(asked.get(_place(_target(row)), {}).get(HEALTH))
-        health = check and access_inputs.live_health(row, check)
-        rows.append({**row, HEALTH: health})
-    return rows
-
-
-def _place(target: Mapping[str, object]) -> tuple[object, ...]:
-    return tuple(target.get(name) for name in ("siteId", "ip", "port", "method", *_PATHS[:2]))
 
 
 def live_inputs(found: Raw, given: Raw) -> dict[str, object]:
@@ -321,31 +287,8 @@ def _normal(properties: Raw) -> dict[str, object]:
         "sso": properties.get("sso") is not False,
         "blockAccess": properties.get("blockAccess") is True,
         "enabled": properties.get("enabled") is not False,
-        TARGETS: _targets(properties),
+        TARGETS: backend_inputs.normal(properties),
         **access_inputs.normal(properties),
         **{name: True for name in (PRIVATE, WAS_PRIVATE) if properties.get(name) is True},
         **({locks.STAMPS: stamps} if (stamps := locks.stamps(properties)) else {}),
     }
-
-
-def _rows(properties: Raw) -> list[Raw]:
-    return [mapping(row, "a target") for row in sequence(properties.get(TARGETS), TARGETS)]
-
-
-def _targets(properties: Raw) -> list[dict[str, object]]:
-    return sorted(map(_target, _rows(properties)), key=repr)
-
-
-def _target(row: Raw) -> dict[str, object]:
-    priority = integer(row.get("priority"))
-    fields: Mapping[str, object] = {
-        "siteId": integer(row.get("siteId")),
-        "ip": text(row.get("ip")),
-        "port": integer(row.get("port")),
-        "method": text(row.get("method")) or "http",
-        "enabled": row.get("enabled") is not False,
-        **{name: text(row.get(name)) for name in _PATHS},
-        HEALTH: access_inputs.encode_health(access_inputs.decode_health(row.get(HEALTH))),
-        "priority": None if priority == DEFAULT_PRIORITY else priority,
-    }
-    return {name: value for name, value in fields.items() if value not in (None, "")}

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from pic.model import serialise
-from pic.model.access import Health
+from pic.model.backends import Backend, HealthCheck
 from pic.model.ingress import Ingress, Rule
-from pic.model.plan import Snapshot, Spec, Target, TunnelRef
+from pic.model.plan import Snapshot, Spec, TunnelRef
 from pic.model.published import PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
 from pic.planning.hosts.rules import ResolvedTunnel
@@ -49,7 +49,7 @@ def test_a_resource_without_a_base_domain_in_the_organisation_is_its_own() -> No
 
 
 def test_the_form_of_targets_does_not_depend_on_their_order() -> None:
-    targets = (Target("a", 80), Target("b", 80, path="/x", match="exact", priority=7))
+    targets = (Backend("a", 80), Backend("b", 80, path="/x", match="exact", priority=7))
     changed = (targets[0], replace(targets[1], path="/y"))
 
     assert serialise.form(Spec(targets=targets)) == serialise.form(Spec(targets=targets[::-1]))
@@ -70,12 +70,12 @@ def test_a_list_names_sites_unless_it_is_the_name_of_one(reference, sites) -> No
 
 def test_a_check_on_one_site_alone_does_not_part_the_sites() -> None:
     published = Published(sites=(Site(1, "a", "a"), Site(2, "b", "b")))
-    plain = Target("web", 80)
+    plain = Backend("web", 80)
 
-    tunnel, [target] = folded(published, [(1, plain), (2, replace(plain, health=Health()))])
+    tunnel, [target] = folded(published, [(1, plain), (2, replace(plain, health=HealthCheck()))])
 
     assert (tunnel, replace(target, health=None)) == (TunnelRef("a,b"), plain)
-    assert target.health not in (None, Health())
+    assert target.health not in (None, HealthCheck())
 
 
 def test_no_host_keeps_a_site() -> None:

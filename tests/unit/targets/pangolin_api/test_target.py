@@ -9,7 +9,8 @@ import pytest
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.model.access import NO_ACCESS
-from pic.model.plan import HttpConfig, Plan, Resource, Snapshot, Spec, Target, TunnelRef
+from pic.model.backends import Backend
+from pic.model.plan import HttpConfig, Plan, Resource, Snapshot, Spec, TunnelRef
 from pic.model.published import Detail, PublicResource, Published
 from pic.model.register import Register
 from pic.model.resource_id import ResourceId
@@ -132,7 +133,7 @@ def resource(**fields: Any) -> Resource:
     spec = Spec(
         tunnel=TunnelRef("home"),
         http=HttpConfig("example.com", "web", sso=True, block_access=False),
-        targets=(Target("web", 80),),
+        targets=(Backend("web", 80),),
     )
     return replace(Resource(HOST, "prod", "pic-web", (), {}, spec), **fields)
 

@@ -8,10 +8,11 @@ import pytest
 
 from dev.pangolin_api import V1_22, V1_24, Fault, Pangolin, Version
 from pic.core.errors import FailureClass
+from pic.model.backends import Backend, HealthCheck
 from pic.targets.pangolin_api.client.client import Client
 from pic.targets.pangolin_api.client.errors import ConflictError, GoneError, UnfinishedError
-from pic.targets.pangolin_api.client.model import Health, Rule, Target, Wanted
-from pic.targets.pangolin_api.provider.access_inputs import health_of
+from pic.targets.pangolin_api.client.model import Rule, Wanted
+from pic.targets.pangolin_api.client.targets import health_of
 from tests.support.pangolin_api import HOST, Caller, Witness
 from tests.support.pangolin_client import (
     IMPATIENT,
@@ -70,7 +71,9 @@ def test_many_hosts_share_one_list_and_have_four_requests_in_flight() -> None:
 def test_nothing_is_sent_if_nothing_differs(version: Version) -> None:
     everything = wanted(
         targets=(
-            replace(BOTH[1], rewrite="/", rewrite_type="stripPrefix", priority=7, health=Health()),
+            replace(
+                BOTH[1], rewrite="/", rewrite_type="stripPrefix", priority=7, health=HealthCheck()
+            ),
         ),
         ssl=True,
         pass_through=passing(sticky_session=True, host_header="h.example.com", tls_server_name=""),
@@ -111,7 +114,7 @@ def test_a_changed_target_is_sent_whole_with_what_others_have_set(version: Versi
 
 @on_each_profile
 def test_an_old_target_stays_until_the_new_one_is_healthy(version: Version) -> None:
-    checked = wanted(targets=(replace(OTHER, health=Health(path="/up")),))
+    checked = wanted(targets=(replace(OTHER, health=HealthCheck(path="/up")),))
     with pangolin(version) as (server, client):
         resource = client.create(wanted())
         server.watch = witness = Witness(reachable={HOST: "/"})
@@ -122,7 +125,7 @@ def test_an_old_target_stays_until_the_new_one_is_healthy(version: Version) -> N
 
 def test_a_new_path_with_a_check_has_no_backend_until_its_first_verdict() -> None:
     """Its router exists at once, and outranks the one that served the path."""
-    checked = wanted(targets=(replace(BOTH[1], health=Health(path="/up")),))
+    checked = wanted(targets=(replace(BOTH[1], health=HealthCheck(path="/up")),))
     with pangolin() as (server, client):
         resource = client.create(wanted())
         server.watch = witness = Witness(reachable={HOST: "/api"})
@@ -132,7 +135,7 @@ def test_a_new_path_with_a_check_has_no_backend_until_its_first_verdict() -> Non
 
 
 def test_an_old_target_stays_if_the_new_one_never_is_healthy() -> None:
-    checked = wanted(targets=(replace(OTHER, health=Health()),))
+    checked = wanted(targets=(replace(OTHER, health=HealthCheck()),))
     with pangolin() as (server, client):
         resource = client.create(wanted())
         for _ in range(2):
@@ -147,7 +150,7 @@ def test_a_resource_that_is_deleted_while_pic_waits_for_health_is_gone() -> None
         live = client.reader.live(resource)
         assert live
         server.inject(Fault("answer", status=404, path=f"GET|/resource/{resource}$", body={}))
-        client.update(live, wanted(targets=(replace(OTHER, health=Health()),)))
+        client.update(live, wanted(targets=(replace(OTHER, health=HealthCheck()),)))
         assert list(server.store.targets) == [2]
 
 
@@ -323,7 +326,7 @@ def test_a_create_with_an_answer_of_another_form_is_reported() -> None:
 
 
 def test_what_pangolin_would_serve_wrongly_is_refused_before_sending() -> None:
-    bad = (Target(1, "2001:db8::1", 80, path="/x`", match="prefix"),)
+    bad = (Backend("2001:db8::1", 80, "http", "/x`", "prefix", site=1),)
     with pangolin() as (server, client):
         with fails(FailureClass.INVALID, "a backtick", "an IPv6 address"):
             client.create(wanted(targets=bad))
@@ -382,7 +385,7 @@ def test_a_site_that_never_reports_does_not_keep_the_old_target() -> None:
                 row["hcHealth"] = "healthy" if row["siteId"] == sites[0] else "unhealthy"
 
         client.sleep = report
-        checked = (replace(TARGET, site_id=it, health=Health(mode="tcp")) for it in sites)
+        checked = (replace(TARGET, site=it, health=HealthCheck(mode="tcp")) for it in sites)
         bring(client, resource, wanted(targets=tuple(checked)))
 
         found = [(it["siteId"], it["hcMode"]) for it in server.store.targets_of(resource)]
@@ -391,9 +394,15 @@ def test_a_site_that_never_reports_does_not_keep_the_old_target() -> None:
 
 @pytest.mark.parametrize("method", ["http", "h2c"])
 def test_each_check_is_read_as_it_was_asked_for(method: str) -> None:
-    checks = (Health(path="/up", interval=5), Health(mode="tcp", interval=5), Health(interval=5))
+    checks = (
+        HealthCheck(path="/up", interval=5),
+        HealthCheck(mode="tcp", interval=5),
+        HealthCheck(interval=5),
+    )
     with pangolin() as (_, client):
-        resource = client.create(wanted(targets=(replace(TARGET, method=method, health=Health()),)))
+        resource = client.create(
+            wanted(targets=(replace(TARGET, method=method, health=HealthCheck()),))
+        )
         for check in checks:
             bring(client, resource, wanted(targets=(replace(TARGET, method=method, health=check),)))
 
@@ -402,9 +411,9 @@ def test_each_check_is_read_as_it_was_asked_for(method: str) -> None:
 
 def test_the_healthy_status_stays_until_it_is_removed() -> None:
     with pangolin() as (server, client):
-        resource = client.create(wanted(targets=(replace(TARGET, health=Health(status=401)),)))
+        resource = client.create(wanted(targets=(replace(TARGET, health=HealthCheck(status=401)),)))
         statuses = [it["hcStatus"] for it in server.store.targets_of(resource)]
-        for check in (Health(path="/up"), Health(status=0)):
+        for check in (HealthCheck(path="/up"), HealthCheck(status=0)):
             bring(client, resource, wanted(targets=(replace(TARGET, health=check),)))
             statuses += [it["hcStatus"] for it in server.store.targets_of(resource)]
 

@@ -7,10 +7,11 @@ import pytest
 
 from dev.pangolin_api import Fault
 from pic.core.errors import FailureClass
+from pic.model.backends import HealthCheck
 from pic.model.ports import Port
 from pic.targets.pangolin_api.client import naming, parse
 from pic.targets.pangolin_api.client.lag import ROUTES
-from pic.targets.pangolin_api.client.model import Health, Rule, Wanted
+from pic.targets.pangolin_api.client.model import Rule, Wanted
 from pic.targets.pangolin_api.client.targets import NOWHERE
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_client import OTHER, STACK, STACK_ID, TARGET, fails, pangolin
@@ -74,7 +75,7 @@ def test_a_udp_port_leads_nowhere_before_it_is_disabled():
 
 
 def test_nothing_of_http_is_sent_and_a_block_disables():
-    target = replace(TARGET, health=Health(), path="/a", match="prefix")
+    target = replace(TARGET, health=HealthCheck(), path="/a", match="prefix")
     sticky = passing(sticky_session=True)
     want = port(pass_through=sticky, ssl=True, block=True, headers=("A: b",), targets=(target,))
     with pangolin() as (server, client):

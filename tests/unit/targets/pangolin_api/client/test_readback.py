@@ -8,8 +8,9 @@ import pytest
 from dev.pangolin_api import V1_22, Fault, Pangolin, Visitor, each_row
 from pic.core.errors import FailureClass
 from pic.model import access
+from pic.model.backends import Backend, HealthCheck
 from pic.targets.pangolin_api.client.client import Client
-from pic.targets.pangolin_api.client.model import Health, Rule, Target, Wanted
+from pic.targets.pangolin_api.client.model import Rule, Wanted
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_client import OTHER, client_of, fails, wanted
 from tests.support.pass_through import passing
@@ -218,7 +219,9 @@ def test_an_update_under_a_shared_policy_erases_nothing() -> None:
 def test_a_backend_of_h2c_is_checked_by_tcp(
     server: Pangolin, client: Client, port: int | None, mode: str
 ) -> None:
-    client.create(wanted(targets=(Target(1, "10.0.0.1", 80, "h2c", health=Health(port=port)),)))
+    client.create(
+        wanted(targets=(Backend("10.0.0.1", 80, "h2c", site=1, health=HealthCheck(port=port)),))
+    )
 
     assert [row["hcMode"] for row in server.store.targets_of(1)] == [mode]
 

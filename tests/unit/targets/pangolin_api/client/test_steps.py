@@ -8,9 +8,10 @@ import pytest
 from dev.pangolin_api import NEWEST
 from dev.pangolin_api.openapi import document
 from pic.core.errors import FailureClass
+from pic.model.backends import Backend
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import openapi
-from pic.targets.pangolin_api.client.model import Live, LiveTarget, Rule, Target, Wanted
+from pic.targets.pangolin_api.client.model import Live, LiveTarget, Rule, Wanted
 from pic.targets.pangolin_api.client.steps import Step, plan, problems
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_client import OTHER, TARGET, fails, wanted
@@ -214,5 +215,5 @@ def test_a_field_that_this_pangolin_does_not_have_is_never_sent() -> None:
         (replace(TARGET, priority=0), "the priority 0 is not from 1 to 1000"),
     ],
 )
-def test_what_pangolin_would_serve_wrongly_is_a_problem(target: Target, problem: str) -> None:
+def test_what_pangolin_would_serve_wrongly_is_a_problem(target: Backend, problem: str) -> None:
     assert [problem in text for text in problems(wanted(targets=(TARGET, target)))] == [True]

@@ -3,7 +3,8 @@
 from dataclasses import replace
 
 from pic.core.json_values import Raw
-from pic.targets.pangolin_api.client.model import Health, LiveTarget, Target
+from pic.model.backends import Backend, HealthCheck
+from pic.targets.pangolin_api.client.model import LiveTarget
 from pic.targets.pangolin_api.client.targets import TargetChanges, compare
 from tests.support.pangolin_client import OTHER, TARGET
 
@@ -45,7 +46,7 @@ def test_a_new_target_is_sent_whole() -> None:
 
 
 def test_a_health_check_has_all_that_newer_versions_want() -> None:
-    target = replace(TARGET, method="https", health=Health(path="/up", port=81, interval=9))
+    target = replace(TARGET, method="https", health=HealthCheck(path="/up", port=81, interval=9))
     body = compare([], [target], FIELDS).creates[0]
     assert {name: body[name] for name in ("hcPort", "hcScheme", "hcInterval", "hcPath")} == {
         "hcPort": 81,
@@ -62,7 +63,7 @@ def test_a_difference_sends_the_whole_target_with_what_others_have_set() -> None
 
 
 def test_a_health_check_can_be_switched_off() -> None:
-    target = replace(TARGET, health=Health(enabled=False))
+    target = replace(TARGET, health=HealthCheck(enabled=False))
     change = compare([live(hcEnabled=True)], [target], FIELDS)
     assert change.updates == ((1, {**BODY, "hcEnabled": False, "hcTimeout": 5}),)
 
@@ -81,7 +82,7 @@ def test_of_two_equal_live_targets_one_goes() -> None:
 
 
 def test_a_target_with_a_health_check_is_waited_for_before_another_one_goes() -> None:
-    checked = replace(OTHER, health=Health())
+    checked = replace(OTHER, health=HealthCheck())
     new = compare([live()], [checked], FIELDS)
     kept = compare([live(hcEnabled=True), live(2, port=9)], [TARGET], FIELDS)
     alone = compare([], [checked], FIELDS)
@@ -90,5 +91,5 @@ def test_a_target_with_a_health_check_is_waited_for_before_another_one_goes() ->
 
 
 def test_every_kind_of_method_has_a_scheme_for_its_health_check() -> None:
-    target = Target(1, "web", 80, method="h2c", health=Health())
+    target = Backend("web", 80, "h2c", site=1, health=HealthCheck())
     assert compare([], [target], FIELDS).creates[0]["hcScheme"] == "http"

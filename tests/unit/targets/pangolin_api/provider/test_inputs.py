@@ -7,20 +7,21 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pic.core.json_values import Raw
-from pic.targets.pangolin_api.client.model import Health, Rule, Target, Wanted
+from pic.model.backends import Backend, HealthCheck
+from pic.targets.pangolin_api.client.model import Rule, Wanted
 from pic.targets.pangolin_api.provider import inputs, resource
 from tests.support.pass_through import passing
 
 paths = st.sampled_from([(None, None), ("/shop", "prefix"), ("^/a$", "regex")])
 checks = st.builds(
-    Health,
+    HealthCheck,
     path=st.sampled_from(["/", "/up"]),
     port=st.none() | st.integers(1, 65535),
     interval=st.none() | st.integers(1, 60),
-) | st.just(Health(enabled=False))
+) | st.just(HealthCheck(enabled=False))
 targets = st.builds(
-    lambda site, port, method, enabled, path, priority, rewrite, health: Target(
-        *(site, "app.prod.svc", port, method, enabled, *path, *rewrite, priority, health)
+    lambda site, port, method, enabled, path, priority, rewrite, health: Backend(
+        *("app.prod.svc", port, method, *path, priority, *rewrite, health, site, enabled)
     ),
     st.integers(1, 9),
     st.integers(1, 65535),

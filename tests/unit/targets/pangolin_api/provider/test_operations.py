@@ -6,12 +6,13 @@ import pytest
 
 from dev.pangolin_api import Fault
 from pic.core.errors import FailureClass, PangolinError
+from pic.model.backends import HealthCheck
 from pic.model.resource_id import ResourceId
 from pic.targets.base.partial import PartialError
 from pic.targets.base.values import plain
 from pic.targets.pangolin_api.client import policies, private
 from pic.targets.pangolin_api.client.errors import GoneError
-from pic.targets.pangolin_api.client.model import Credentials, Health
+from pic.targets.pangolin_api.client.model import Credentials
 from pic.targets.pangolin_api.provider import inputs, operations, resource
 from pic.targets.pangolin_api.provider.operations import Link
 from tests.support.pangolin_api import HOST, Caller
@@ -141,8 +142,8 @@ def test_a_failed_create_leaves_its_lock_in_doubt(server):
     "want",
     [
         wanted("udp:15353", domain_id="", subdomain=None, sso=False),
-        wanted(targets=(replace(TARGET, health=Health(mode="tcp")),)),
-        wanted(targets=(replace(TARGET, health=Health(status=401)),)),
+        wanted(targets=(replace(TARGET, health=HealthCheck(mode="tcp")),)),
+        wanted(targets=(replace(TARGET, health=HealthCheck(status=401)),)),
         PRIVATE,
         replace(PRIVATE, block=True),
         replace(PRIVATE, enabled=False),
@@ -174,7 +175,7 @@ def private_rows(server):
 
 def test_a_block_switches_a_private_resource_off_even_if_the_rest_fails(server):
     number, state = operations.create(link(server), properties(PRIVATE))
-    broken = replace(PRIVATE, block=True, targets=(replace(TARGET, site_id=99),))
+    broken = replace(PRIVATE, block=True, targets=(replace(TARGET, site=99),))
     left_by(operations.update, link(server), number, state, properties(broken))
     assert [row["enabled"] for row in private_rows(server)] == [False]
 
@@ -274,7 +275,7 @@ def test_a_private_host_that_the_run_could_not_read_is_only_closed(server):
 @pytest.mark.parametrize(("is_ours", "left"), [(True, None), (False, 401)])
 def test_only_a_healthy_status_that_pic_has_set_ends_with_its_annotation(server, is_ours, left):
     def checked(**fields):
-        return properties(wanted(targets=(replace(TARGET, health=Health(**fields)),)))
+        return properties(wanted(targets=(replace(TARGET, health=HealthCheck(**fields)),)))
 
     number, state = operations.create(link(server), checked(status=401))
     before = state if is_ours else resource.outputs(checked())

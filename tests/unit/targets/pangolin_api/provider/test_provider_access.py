@@ -9,9 +9,10 @@ import pytest
 
 from dev.pangolin_api import Fault, Pangolin
 from pic.core.json_values import Raw
+from pic.model.backends import Backend, HealthCheck
 from pic.model.plan import PUBLIC_TYPE
 from pic.targets.pangolin_api.client.client import Client, Server
-from pic.targets.pangolin_api.client.model import Health, Rule, Target, Wanted
+from pic.targets.pangolin_api.client.model import Rule, Wanted
 from pic.targets.pangolin_api.provider import inputs
 from pic.targets.pangolin_api.provider.provider import Pangolin as Provider
 from tests.support.pangolin_api import HOST, Caller
@@ -22,7 +23,7 @@ from tests.support.provider import Calls, partial_failure, talk
 
 URN = f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::{HOST}"
 DROP = Rule(1, "DROP", "IP", "192.0.2.1")
-CHECKED: Target = replace(TARGET, health=Health(path="/up", interval=30))
+CHECKED: Backend = replace(TARGET, health=HealthCheck(path="/up", interval=30))
 FULL = wanted(
     targets=(CHECKED,),
     rules=(DROP, Rule(2, "ACCEPT", "CIDR", "10.0.0.0/8")),
@@ -110,7 +111,7 @@ def test_what_the_dashboard_changed_is_read_and_repaired(server: Pangolin) -> No
 def test_other_checks_of_a_target_and_what_nobody_asked_for_are_no_difference(
     server: Pangolin,
 ) -> None:
-    want = replace(FULL, targets=(replace(TARGET, health=Health(port=8080)),), roles=None)
+    want = replace(FULL, targets=(replace(TARGET, health=HealthCheck(port=8080)),), roles=None)
     state, given = created(server, want), properties(want)
     edit = Caller(server)
     edit("POST", "/resource/1/roles", {"roleIds": [2]})

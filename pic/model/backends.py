@@ -1,0 +1,110 @@
+"""Defines a backend and its health check, and the JSON keys of a backend. No I/O.
+
+Pangolin and its operators call a backend a *target*. A plan, a PangolinResource, the inputs of the
+provider and the Integration API all use the keys of `route_json`. Each adds its own form of the
+site and the health check.
+"""
+
+from operator import attrgetter
+
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw, integer, text
+
+
+@frozen
+class HealthCheck:
+    """A health check of a backend. Only sites of the kind newt run one.
+
+    Attributes:
+        interval: In seconds. None keeps the interval of the live check, or takes 30 for a new one.
+        port: None checks the port of the backend.
+        enabled: False switches the live check off.
+        mode: `http`, or `tcp`, which only connects and ignores `path` and `status`.
+        status: The only healthy status. With None, pic sets none, and Pangolin accepts 200 to 299.
+            The provider sends 0 to remove a status that pic has set before.
+    """
+
+    path: str = "/"
+    interval: int | None = None
+    port: int | None = None
+    enabled: bool = True
+    mode: str = "http"
+    status: int | None = None
+
+
+CHECK_OFF = HealthCheck(enabled=False)
+# Stands for a live check that must differ from every planned one.
+CHECK_UNKNOWN = HealthCheck(path="")
+
+
+@frozen
+class Backend:
+    """Where Pangolin sends the requests for a host, or for one path of it.
+
+    Attributes:
+        ip: An address or a DNS name inside the cluster, in spite of the name of the field.
+        method: `http`, `https` or `h2c`; None for the backend of a port.
+        path: None, like `match` and `priority`, for the backend of the whole host.
+        match: `exact`, `prefix` or `regex`.
+        priority: From 1 to 1000; the highest wins.
+        rewrite: The replacement for the path or a part of it; None, like its type, for no rewrite.
+        rewrite_type: `exact`, `prefix`, `regex` or `stripPrefix`.
+        health: None leaves the live health check as it is.
+        site: The id of its site in Pangolin. It is 0 in a plan, which names the sites of a host
+            once for all backends.
+        enabled: Whether Pangolin uses it. A plan has only enabled backends.
+    """
+
+    ip: str
+    port: int
+    method: str | None = None
+    path: str | None = None
+    match: str | None = None
+    priority: int | None = None
+    rewrite: str | None = None
+    rewrite_type: str | None = None
+    health: HealthCheck | None = None
+    site: int = 0
+    enabled: bool = True
+
+
+# The JSON key of each field that says which requests go where.
+_KEYS = {
+    "ip": "ip",
+    "port": "port",
+    "method": "method",
+    "path": "path",
+    "match": "pathMatchType",
+    "priority": "priority",
+    "rewrite": "rewritePath",
+    "rewrite_type": "rewritePathType",
+}
+ROUTE_KEYS = tuple(_KEYS.values())
+_ROUTE = attrgetter(*_KEYS)
+
+
+def route_json(backend: Backend) -> dict[str, object]:
+    """Return the address, the path and the rewrite of a backend as JSON, without unset fields."""
+    values = zip(ROUTE_KEYS, _ROUTE(backend), strict=True)
+    return {key: value for key, value in values if value is not None}
+
+
+def from_json(row: Raw, health: HealthCheck | None) -> Backend:
+    """Return a backend on a site, as the provider's inputs and the Integration API write it.
+
+    An empty text counts as unset. A value of `enabled` that is no boolean disables the backend.
+    """
+    ip, port, method, path, match, priority, rewrite, rewrite_type = map(row.get, ROUTE_KEYS)
+    return Backend(
+        text(ip),
+        integer(port) or 0,
+        text(method) or None,
+        text(path) or None,
+        text(match) or None,
+        integer(priority),
+        text(rewrite) or None,
+        text(rewrite_type) or None,
+        health,
+        site=integer(row.get("siteId")) or 0,
+        enabled=row.get("enabled") in (None, True),
+    )

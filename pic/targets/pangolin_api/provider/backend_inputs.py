@@ -1,0 +1,140 @@
+"""Writes backends as the property `targets` of the engine's resource, and reads them. No I/O."""
+
+from collections.abc import Mapping
+from dataclasses import replace
+
+from pic.core.json_values import Raw, integer, mapping, sequence, text
+from pic.model import backends
+from pic.model.backends import CHECK_OFF, Backend, HealthCheck
+from pic.targets.pangolin_api.client import targets
+from pic.targets.pangolin_api.client.model import Live
+
+TARGETS, HEALTH = "targets", "healthCheck"
+TYPE, _HEALTH_TYPE = "pangolin:index:Target", "pangolin:index:HealthCheck"
+_TEXT, _FLAG, _NUMBER = {"type": "string"}, {"type": "boolean"}, {"type": "integer"}
+# The state sorts backends by their text, so the order of these properties must stay.
+PROPERTIES: Mapping[str, Mapping[str, object]] = {
+    "siteId": _NUMBER,
+    "ip": _TEXT,
+    "port": _NUMBER,
+    "method": _TEXT,
+    "enabled": _FLAG,
+    "path": _TEXT,
+    "pathMatchType": _TEXT,
+    "priority": _NUMBER,
+    "rewritePath": _TEXT,
+    "rewritePathType": _TEXT,
+    HEALTH: {"$ref": f"#/types/{_HEALTH_TYPE}"},
+}
+_REQUIRED = ("siteId", "ip", "port")
+TYPES: Mapping[str, object] = {
+    TYPE: {"type": "object", "properties": PROPERTIES, "required": [*_REQUIRED]},
+    _HEALTH_TYPE: {
+        "type": "object",
+        "properties": {
+            "enabled": _FLAG,
+            **dict.fromkeys(("path", "mode"), _TEXT),
+            **dict.fromkeys(("port", "interval", "status"), _NUMBER),
+        },
+    },
+}
+
+
+def encode(backend: Backend) -> dict[str, object]:
+    """Return the properties of a backend, without those that are unset."""
+    row = backends.route_json(backend)
+    row.update(siteId=backend.site, enabled=backend.enabled)
+    if backend.health:
+        row[HEALTH] = _encode_health(backend.health)
+    return {name: row[name] for name in PROPERTIES if name in row}
+
+
+def decode(properties: Raw) -> tuple[Backend, ...]:
+    """Return the backends in the properties of a resource.
+
+    Raises:
+        MalformedError: The list, a backend or a health check has the wrong type.
+    """
+    rows = (mapping(row, "a target") for row in sequence(properties.get(TARGETS), TARGETS))
+    return tuple(map(_decode, rows))
+
+
+def _decode(row: Raw) -> Backend:
+    backend = backends.from_json(row, _decode_health(row.get(HEALTH)))
+    return backend if backend.method else replace(backend, method="http")
+
+
+def _encode_health(check: HealthCheck) -> Raw:
+    if not check.enabled:
+        return {"enabled": False}
+    fields = {
+        "enabled": True,
+        "path": check.path,
+        "port": check.port,
+        "interval": check.interval,
+        "mode": None if check.mode == "http" else check.mode,
+        "status": check.status,
+    }
+    return {name: value for name, value in fields.items() if value is not None}
+
+
+def _decode_health(value: object) -> HealthCheck | None:
+    if value is None:
+        return None
+    row = mapping(value, "a health check")
+    if row.get("enabled") not in (None, True):
+        return CHECK_OFF
+    port, interval, status = (integer(row.get(name)) for name in ("port", "interval", "status"))
+    path, mode = text(row.get("path")) or "/", text(row.get("mode")) or "http"
+    return HealthCheck(path, interval, port, mode=mode, status=status)
+
+
+def normal(properties: Raw) -> list[dict[str, object]]:
+    """Return the backends of a resource as the state stores them: sorted, with defaults unified."""
+    return sorted(map(_normal, decode(properties)), key=repr)
+
+
+def _normal(backend: Backend) -> dict[str, object]:
+    encoded = encode(backend)
+    row = {name: it for name, it in encoded.items() if it or name not in _REQUIRED}
+    # The priority comes last, and the default one is left out.
+    if row.pop("priority", targets.DEFAULT_PRIORITY) != targets.DEFAULT_PRIORITY:
+        row["priority"] = backend.priority
+    return row
+
+
+def ending(before: Raw, properties: Raw) -> Raw:
+    """Return properties whose health checks remove a status that only the last deployment set."""
+    if not any(backend.health and backend.health.status for backend in decode(before)):
+        return properties
+    return {**properties, TARGETS: [encode(_with_status(it)) for it in decode(properties)]}
+
+
+def _with_status(backend: Backend) -> Backend:
+    check = backend.health
+    return replace(backend, health=check and replace(check, status=check.status or 0))
+
+
+def of_live(live: Live, state: Raw) -> list[dict[str, object]]:
+    """Return the backends of a live resource, with the health checks that the state has set."""
+    asked = {_route(backend): backend.health for backend in decode(state) if backend.health}
+    rows = []
+    for target in live.targets:
+        backend = _decode({**target.fields, HEALTH: None})
+        check = asked.get(_route(backend))
+        rows.append(encode(replace(backend, health=check and _live_health(target.fields, check))))
+    return rows
+
+
+def _route(backend: Backend) -> tuple[object, ...]:
+    return backend.site, backend.ip, backend.port, backend.method, backend.path, backend.match
+
+
+def _live_health(row: Raw, asked: HealthCheck) -> HealthCheck:
+    """Return the health check of a live target, without the fields that `asked` leaves unset."""
+    if not targets.is_checked(row):
+        return CHECK_OFF
+    check = targets.health_of(row)
+    interval = None if asked.interval is None else check.interval
+    status = None if asked.status is None else check.status
+    return replace(check, interval=interval, status=status)
