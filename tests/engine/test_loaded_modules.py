@@ -2,6 +2,7 @@
 
 import re
 
+from pic.planning.sources.annotations import PREFIX
 from tests.engine.stage import Stage
 
 # Runs the command line, and then prints the modules of pic that the run has loaded.
@@ -21,7 +22,8 @@ def loaded(stage, verb):
 
 
 def test_no_verb_loads_another_target_the_gateway_api_a_forge_or_the_page(stage: Stage) -> None:
-    stage.ingress("www", "www")
+    # A standing warning is usual, and must not make a run load the reports.
+    stage.ingress("www", "www", annotations={f"{PREFIX}unknown": "x"})
 
     by_verb = {verb: loaded(stage, verb) for verb in ("plan", "diff", "up", "status")}
     idle = loaded(stage, "up")

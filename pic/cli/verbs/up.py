@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from pic.cli import common, deploying
 from pic.cli.deploying import Record
 from pic.core.errors import PicError, SettingsError
-from pic.model.notices import Level, Reason
+from pic.model.notices import Reason
 from pic.run import standby
 from pic.run.situation import Situation
 
@@ -111,13 +111,10 @@ def up(options: argparse.Namespace, environment: Mapping[str, str], record: Reco
 
 def _needs_attention(situation: Situation) -> bool:
     """Say whether a run may have something to report or to wait for, even if it deploys nothing."""
-    plan, changes = situation.plan, situation.changes
+    plan, changes, settings = situation.plan, situation.changes, situation.settings
     if changes.held or changes.waiting or situation.unread_targets or situation.partly_unread:
         return True
-    # In a stack without hosts, any notice may be the reason for that.
-    return any(
-        notice.level is Level.WARNING
-        or notice.reason is Reason.HELD_BY_FINALIZER
-        or not plan.resources
-        for notice in plan.notices
-    )
+    # Notices explain why a stack has no host, or why it does not take one that it should take.
+    if not plan.resources or settings.take_over or settings.adopt_from:
+        return bool(plan.notices)
+    return any(notice.reason is Reason.HELD_BY_FINALIZER for notice in plan.notices)
