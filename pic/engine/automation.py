@@ -8,7 +8,6 @@ import logging
 import os
 import sys
 from collections.abc import Mapping
-from dataclasses import field
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import cast
@@ -42,7 +41,6 @@ class Automation:
         command: Starts the CLI.
         record: The record of the run, to which the supervisor adds the process of the CLI.
         parallel: How many steps the engine takes at the same time.
-        variables: What the providers get besides.
         hosts: The size of the stack, which decides how much memory the engine may use.
     """
 
@@ -52,7 +50,6 @@ class Automation:
     command: Command
     record: Path | None = None
     parallel: int = PARALLEL
-    variables: Mapping[str, str] = field(default_factory=dict, repr=False)
     hosts: int = 0
 
     def run(self, operation: str, **arguments: object) -> None:
@@ -97,7 +94,6 @@ class Automation:
                 **({run_records.VARIABLE: str(self.record)} if self.record else {}),
                 "GOGC": GOGC,
                 "GOMEMLIMIT": f"{max(LEAST_MIB, round(self.hosts * MIB_PER_HOST))}MiB",
-                **self.variables,
                 **{key: value for key, value in self.environment.items() if key in OVERRIDES},
             },
         )

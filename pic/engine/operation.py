@@ -54,9 +54,8 @@ class Runner:
             program = arguments.get("program")
             parallel = getattr(program, "parallel", automation.PARALLEL)
             given = environment, self.engine.command, record.path, parallel
-            variables = getattr(program, "variables", {})
             api = automation.Automation(
-                self.engine.root, self.engine.stack, *given, variables, self.engine.hosts
+                self.engine.root, self.engine.stack, *given, self.engine.hosts
             )
             try:
                 api.run(operation, on_output=add, on_error=errors.append, **arguments)

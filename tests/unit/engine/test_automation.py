@@ -55,11 +55,10 @@ def test_the_supervisor_gets_the_record_of_the_run(
     tmp_path: Path, record: Path | None, variables: Mapping[str, str]
 ) -> None:
     cli = FakeCli(CliAnswer(code=1))
-    automation = Automation(tmp_path, "prod", {}, cli, record, variables={"PIC_GIVEN": "x"})
+    automation = Automation(tmp_path, "prod", {}, cli, record)
 
     with pytest.raises(RuntimeError):
         automation.run("preview", program=lambda: None)
-    assert cli.environment["PIC_GIVEN"] == "x"
 
     own = {key: value for key, value in cli.environment.items() if key == "PIC_RUN_RECORD"}
     assert own == variables

@@ -6,8 +6,9 @@ from pic.model.access import NO_ACCESS, Access
 from pic.model.bucket_data import MOST_BYTES, size
 from pic.model.writes import NO_WRITES, Writes, ended_by, unnoted_form
 from pic.snapshot import failures
+from tests.support.pass_through import passing
 
-ENDED = Access(password="", rules=(), sticky=False)
+ENDED = Access(password="", rules=(), pass_through=passing(sticky_session=False))
 
 
 def stored(writes):

@@ -9,7 +9,7 @@ from pic.watch.rivals import BUCKETS_A_CHECK, FOLLOW_UPS
 from tests.support.api import REGISTER, ingress
 from tests.support.hand_made import HandMade
 from tests.support.publishing import HOST, publishing
-from tests.unit.targets.pangolin_api.test_stacks import as_theirs, give_away
+from tests.unit.targets.pangolin_api.test_pangolin_api_stacks import as_theirs, give_away
 from tests.unit.watch.test_evaluation_pangolin_api import evaluator_of
 
 CHECKS = max(FOLLOW_UPS)

@@ -1,12 +1,16 @@
 """Tests what the values of access as code may be, and what is said about the others."""
 
 from collections.abc import Callable
+from functools import partial
 
 import pytest
 
+from pic.model.pass_through import HOST_NAME
 from pic.planning.sources import access_values as values
 from pic.planning.sources.access_values import UnusableError
 from tests.support.wording import says
+
+host_name = partial(values.typed, value_type=HOST_NAME)
 
 
 def lines(text: str) -> list[str]:
@@ -86,8 +90,8 @@ def test_emails_are_in_small_letters_and_at_most_fifty() -> None:
     ("parse", "text"),
     [
         (values.emails, "a b@example.com"),
-        (values.host_name, "a..b"),
-        (values.host_name, "a" * 254),
+        (host_name, "a..b"),
+        (host_name, "a" * 254),
         (values.path, "/a b"),
         (values.replacement, ""),
         (values.interval, "1m"),
@@ -111,8 +115,8 @@ def test_what_pangolin_would_misread_is_unusable(parse: Callable[[str], object],
         (values.emails, "a..b@example.com"),
         (values.emails, "a=b@example.com"),
         (values.emails, "ann@under_score.example.com"),
-        (values.host_name, "under_score.example.com"),
-        (values.host_name, "-a.example.com"),
+        (host_name, "under_score.example.com"),
+        (host_name, "-a.example.com"),
     ],
 )
 def test_what_pangolin_would_refuse_is_refused_while_planning(

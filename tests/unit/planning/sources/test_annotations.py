@@ -2,7 +2,8 @@
 
 import pytest
 
-from pic.model.access import Access, Health, Rewrite
+from pic.model.access import Access, Rewrite
+from pic.model.backends import HealthCheck
 from pic.model.notices import Reason
 from pic.planning.sources.annotations import (
     KEYS,
@@ -16,6 +17,7 @@ from pic.planning.sources.annotations import (
     switch,
 )
 from pic.planning.trail import Problem
+from tests.support.pass_through import passing
 from tests.support.unworded import sentences, unworded
 from tests.support.wording import says
 
@@ -68,15 +70,13 @@ def test_every_annotation_is_read() -> None:
             ("ann",),
             ("a@example.com",),
             (),
-            "in.example.com",
-            "b",
-            sticky=True,
+            passing(host_header="in.example.com", tls_server_name="b", sticky_session=True),
             password="shop/a",  # noqa: S106 - a name
             pincode="shop/b",
             basic_auth="shop/c.d",
             private=True,
         ),
-        health=Health("/up", 30, 8080, status=204),
+        health=HealthCheck("/up", 30, 8080, status=204),
         rewrite=Rewrite("/app", "stripPrefix"),
     )
     assert options.problems == ()
@@ -99,7 +99,11 @@ def test_every_annotation_is_read() -> None:
         ("rules", "- open ip 10.0.0.1", IngressOptions(holds=True)),
         ("host-header", "a b", IngressOptions(holds=True)),
         ("tls-server-name", "", IngressOptions(holds=True)),
-        ("sticky-session", "maybe", IngressOptions(access=Access(sticky=False), holds=True)),
+        (
+            "sticky-session",
+            "maybe",
+            IngressOptions(access=Access(pass_through=passing(sticky_session=False)), holds=True),
+        ),
         ("health-check-path", "up", IngressOptions(holds=True)),
         ("health-check-interval", "0", IngressOptions(holds=True)),
         ("health-check-port", "65536", IngressOptions(holds=True)),

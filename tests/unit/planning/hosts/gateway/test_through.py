@@ -12,6 +12,7 @@ from dev.gateway_api.objects import (
     route,
 )
 from pic.model.access import Access
+from tests.support.pass_through import passing
 from tests.support.routes import (
     EXPOSED,
     THROUGH,
@@ -87,7 +88,9 @@ def test_https_needs_a_target_that_sends_the_server_name(fields: Object) -> None
 
     assert (operator.see(*objects), own.see(*objects)) == ({}, EXPOSED)
     assert operator.reasons == [("HTTPRoute apps/web", "TargetCannot")]
-    assert own.plan.resources[0].spec.access == Access(host_header=HOST, tls_server_name=HOST)
+    assert own.plan.resources[0].spec.access == Access(
+        pass_through=passing(host_header=HOST, tls_server_name=HOST)
+    )
 
 
 def test_a_route_cannot_reach_the_host_of_another_one_at_the_gateway() -> None:
@@ -95,7 +98,7 @@ def test_a_route_cannot_reach_the_host_of_another_one_at_the_gateway() -> None:
     sly = annotated(route(), host_header="admin.example.com", subdomain="open")
 
     assert world.see(gateway(), sly) == EXPOSED
-    assert world.plan.resources[0].spec.access == Access(host_header=HOST)
+    assert world.plan.resources[0].spec.access == Access(pass_through=passing(host_header=HOST))
     assert world.reasons == [("HTTPRoute apps/web", "TargetCannot")] * 2
 
 
