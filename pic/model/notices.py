@@ -16,8 +16,6 @@ from pic.model.names import INGRESS, source_key
 from pic.model.reasons import Level as Level  # noqa: PLC0414 - exported with Notice
 from pic.model.reasons import Reason as Reason  # noqa: PLC0414 - exported with Notice
 
-NORMAL = frozenset(reason for reason in Reason if reason.level is Level.NORMAL)
-
 # How many hosts of an Ingress a line of text names. JSON names all of them.
 MOST_HOSTS = 5
 

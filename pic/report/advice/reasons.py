@@ -4,9 +4,6 @@ from collections.abc import Mapping
 
 from pic.model.notices import Ignored, Reason, Verdict
 from pic.model.reasons import Advice
-from pic.model.reasons import Fate as Fate  # noqa: PLC0414 - exported with ADVICE
-
-ADVICE = {reason: reason.advice for reason in Reason}
 
 # Why pic does not look after an Ingress; this is no notice.
 IGNORED_ADVICE: Mapping[Ignored, Advice] = {

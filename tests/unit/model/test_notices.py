@@ -1,23 +1,19 @@
 import pytest
 
-from pic.model.notices import NORMAL, Level, Notice, Reason, Ref
-from pic.report.advice.reasons import ADVICE, Fate
+from pic.model.notices import Level, Notice, Reason, Ref
+from pic.model.reasons import Fate
 
 WEB = Ref("Ingress", "prod", "web")
 
 
-def test_every_reason_has_advice() -> None:
-    assert sorted(ADVICE) == sorted(Reason)
-
-
 def test_advice_is_whole_sentences() -> None:
-    texts = [text for advice in ADVICE.values() for text in (advice.cause, advice.remedy)]
+    texts = [text for it in Reason for text in (it.advice.cause, it.advice.remedy)]
 
     assert [text for text in texts if not text.endswith(".") or "  " in text] == []
 
 
 def test_a_live_object_is_deleted_only_where_it_is_known_to_be_unwanted() -> None:
-    deleting = {reason for reason, advice in ADVICE.items() if advice.fate is Fate.DELETED}
+    deleting = {reason for reason in Reason if reason.advice.fate is Fate.DELETED}
 
     assert deleting == {
         Reason.API_HOST_PUBLISHED,
@@ -29,7 +25,7 @@ def test_a_live_object_is_deleted_only_where_it_is_known_to_be_unwanted() -> Non
 
 
 def test_a_reason_below_warning_affects_no_live_object() -> None:
-    assert {ADVICE[reason].fate for reason in NORMAL} == {Fate.NONE}
+    assert {reason.advice.fate for reason in Reason if reason.level is Level.NORMAL} == {Fate.NONE}
 
 
 def test_the_reason_decides_the_level() -> None:

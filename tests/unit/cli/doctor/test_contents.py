@@ -11,7 +11,6 @@ from pic.cli.doctor import contents
 from pic.cluster import listing
 from pic.cluster.listing import NETWORKING, PANGOLIN, Timeouts, Transport
 from pic.model.notices import Reason
-from pic.report.advice.reasons import ADVICE
 from pic.report.findings import Finding
 from pic.run import stack_config
 from pic.settings.parse import Settings, TargetName, parse
@@ -97,7 +96,7 @@ def test_a_tunnel_that_hosts_need_is_named_once_for_each_reason(
 
     assert found.name == "tunnels"
     assert says(found.message, "prod/i0", "PangolinTunnel", "gone", 2)
-    assert found.remedy == ADVICE[Reason.TUNNEL_NOT_FOUND].remedy
+    assert found.remedy == Reason.TUNNEL_NOT_FOUND.advice.remedy
 
 
 def test_a_host_without_a_verified_domain_is_named(api: Api, transport: Transport) -> None:
@@ -108,7 +107,7 @@ def test_a_host_without_a_verified_domain_is_named(api: Api, transport: Transpor
 
     assert (found.name, found.verdict.value) == ("domains", "fail")
     assert "prod/web" in found.message
-    assert found.remedy == ADVICE[Reason.DOMAIN_NOT_VERIFIED].remedy
+    assert found.remedy == Reason.DOMAIN_NOT_VERIFIED.advice.remedy
 
 
 def test_a_stack_without_the_operator_needs_no_tunnels(api: Api, transport: Transport) -> None:

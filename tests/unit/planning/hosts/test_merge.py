@@ -1,9 +1,9 @@
 """Tests what a held resource declares."""
 
 from pic.model.plan import HttpConfig, LiveResource, Spec, Target, TunnelRef
+from pic.model.reasons import Fate
 from pic.planning.hosts.merge import DELETING, HOLDING
 from pic.planning.ownership.inventory import held_spec
-from pic.report.advice.reasons import ADVICE, Fate
 
 SPEC = Spec(
     enabled=True,
@@ -64,5 +64,5 @@ def test_the_single_target_of_the_older_crd_is_held() -> None:
 
 
 def test_the_documentation_says_which_reasons_delete_and_hold() -> None:
-    assert {ADVICE[reason].fate for reason in DELETING} == {Fate.DELETED}
-    assert {ADVICE[reason].fate for reason in HOLDING} == {Fate.HELD}
+    assert {reason.advice.fate for reason in DELETING} == {Fate.DELETED}
+    assert {reason.advice.fate for reason in HOLDING} == {Fate.HELD}
