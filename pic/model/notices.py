@@ -227,6 +227,25 @@ class Held:
     reason: str
     digest: str
 
+    @property
+    def outcome(self) -> str:
+        """What happens to the host meanwhile, as the end of a sentence about it."""
+        match self.verdict:
+            case Verdict.WEAKENED:
+                return f"keeps its {self.old}"
+            case Verdict.MOVED:
+                # Its namespace may give the host up: then it goes, but to no other namespace.
+                to_namespace = self.old.startswith(f"{self.namespace} (")
+                return f"{'belongs to' if to_namespace else 'stays with'} {self.old}"
+            case Verdict.SHADOWING:
+                return f"stays {self.old}"
+            case Verdict.RETARGETED:
+                return f"stays at {self.old}"
+            case Verdict.REMOVED | Verdict.OUTSIDE:
+                # What stays of a DNS record is its address.
+                is_record = "/" in self.host
+                return f"stays {'at' if is_record else 'in'} {self.old}"
+
 
 def digest_of(*parts: object) -> str:
     """Return the digest that names one change."""

@@ -237,26 +237,7 @@ def _held_line(held: Held) -> str:
     instead = f", not {held.new}" if held.new and held.verdict is not Verdict.WEAKENED else ""
     if held.verdict is Verdict.SHADOWING:
         instead = f", not in {held.new}"
-    return f"{held.host} {_kept(held)}{instead}: {held.reason} ({held.verdict} {held.digest})"
-
-
-def _kept(held: Held) -> str:
-    """Say what stays as it is."""
-    match held.verdict:
-        case Verdict.WEAKENED:
-            return f"keeps its {held.old}"
-        case Verdict.MOVED:
-            # Its namespace may give the host up: then it goes, but to no other namespace.
-            to_namespace = held.old.startswith(f"{held.namespace} (")
-            return f"{'belongs to' if to_namespace else 'stays with'} {held.old}"
-        case Verdict.SHADOWING:
-            return f"stays {held.old}"
-        case Verdict.RETARGETED:
-            return f"stays at {held.old}"
-        case Verdict.REMOVED | Verdict.OUTSIDE:
-            # What stays of a DNS record is its address.
-            is_record = "/" in held.host
-            return f"stays {'at' if is_record else 'in'} {held.old}"
+    return f"{held.host} {held.outcome}{instead}: {held.reason} ({held.verdict} {held.digest})"
 
 
 def _outside(exposure: OutsideExposure) -> str:

@@ -1,21 +1,72 @@
-"""The tables of CONTRIBUTING.md: every path that they name exists."""
+"""The tables of CONTRIBUTING.md: what they name exists, and a change has few places."""
 
+import ast
 import re
+
+import pytest
 
 from dev.workspace import ROOT
 
 PAGE = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
 ROWS = [line for line in PAGE.splitlines() if line.startswith("| ")]
+SECTION = PAGE.partition("## Where a change goes")[2].partition("\n## ")[0]
+# What to add, and its places, which semicolons separate.
+CHANGES = {
+    cells[0]: cells[1].split("; ")
+    for cells in (line[2:].split(" | ") for line in SECTION.splitlines() if line.startswith("| "))
+    if cells[0] != "to add"
+}
+MOST_PLACES = 3
 
 
-def paths(text: str) -> list[str]:
+def paths(text):
     """Return what stands between backticks and looks like a path of the repository."""
     quoted = re.findall(r"`([^`]+)`", text)
     return [name for name in quoted if "/" in name or name.endswith((".py", ".md"))]
 
 
-def test_every_path_in_the_tables_exists() -> None:
+def defined(path):
+    """Return the classes, functions and variables that a module or a package defines."""
+    files = sorted(path.rglob("*.py")) if path.is_dir() else [path]
+    found = set()
+    for file in files:
+        body = ast.parse(file.read_text(encoding="utf-8")).body
+        members = (member for it in body if isinstance(it, ast.ClassDef) for member in it.body)
+        for node in (*body, *members):
+            if isinstance(node, ast.ClassDef | ast.FunctionDef):
+                found.add(node.name)
+            elif isinstance(node, ast.Assign | ast.AnnAssign):
+                targets = node.targets if isinstance(node, ast.Assign) else [node.target]
+                found.update(it.id for it in targets if isinstance(it, ast.Name))
+    return found
+
+
+def undefined(place):
+    """Return the names in the description of a place that its module or package lacks."""
+    names = set(re.findall(r"`(\w+)`", place))
+    return names - defined(ROOT / paths(place)[0]) if names else set()
+
+
+def test_every_path_in_the_tables_exists():
     named = [path for row in ROWS for path in paths(row)]
 
     assert [path for path in named if not (ROOT / path).exists()] == []
     assert named
+
+
+@pytest.mark.parametrize("change", CHANGES)
+def test_every_name_is_defined_in_the_place_that_the_table_gives(change):
+    assert [name for place in CHANGES[change] for name in undefined(place)] == []
+
+
+def test_a_name_that_has_moved_to_another_module_is_found():
+    assert undefined("`KEYS` and `Switch` in `pic/planning/sources/annotations.py`") == {"KEYS"}
+
+
+def test_only_a_new_target_has_more_than_three_places():
+    counts = {
+        change: sum(max(1, len(paths(place))) for place in places)
+        for change, places in CHANGES.items()
+    }
+
+    assert [change for change in counts if counts[change] > MOST_PLACES] == ["a **target**"]
