@@ -18,6 +18,7 @@ from bench.rounds import Rounds
 from bench.running import TAIL_LINES, settle
 from bench.stage import NAMESPACE, RESOURCES, Stage, ingress, service
 from bench.table import Sample
+from dev import watchers
 from dev.controlplane.processes import Deadline
 from pic.cluster.listing import NETWORKING, ApiTransport
 from pic.core.errors import ClusterError
@@ -27,7 +28,6 @@ from pic.settings.parse import Settings
 # An earlier Ingress would count as part of a burst, for which the watcher waits longer.
 QUIET_SECONDS = Settings().quiet_max_ms / 1000 + 0.1
 PATIENCE_SECONDS = 300
-ENDS = ("Done:", "Nothing to do")
 
 
 @dataclass
@@ -46,20 +46,21 @@ class Watcher:
         """Return the watcher and all that it keeps running."""
         return Observer(self.process.pid).descendants()
 
-    def await_run(self, since: float) -> None:
-        """Wait until a run has reported its end.
+    def runs(self) -> float:
+        """Return how many runs have ended.
 
         Raises:
             BenchError: The watcher has ended, or has logged an error.
         """
+        lines = [line for _, line in self.log]
+        if self.process.poll() is not None or any(" ERROR " in line for line in lines):
+            raise BenchError(f"the watcher failed:\n{''.join(lines[-TAIL_LINES:])}")
+        port = watchers.port_in(lines)
+        return watchers.samples(port)[watchers.RUNS] if port else 0
 
-        def has_ended() -> bool:
-            lines = [line for at, line in self.log if at >= since]
-            if self.process.poll() is not None or any(" ERROR " in line for line in lines):
-                raise BenchError(f"the watcher failed:\n{''.join(lines[-TAIL_LINES:])}")
-            return any(end in line for line in lines for end in ENDS)
-
-        Deadline(PATIENCE_SECONDS).until(has_ended, "end of a run")
+    def await_run(self, ended: float) -> None:
+        """Wait until more runs have ended than so many."""
+        Deadline(PATIENCE_SECONDS).until(lambda: self.runs() > ended, "end of a run")
 
     def rest(self, last_change: float) -> None:
         """Wait until the cluster is quiet, and the watcher has evaluated what its run did."""
@@ -98,14 +99,14 @@ def arrivals(transport: ApiTransport) -> Iterator[dict[str, float]]:
 @contextmanager
 def watching(stage: Stage) -> Iterator[Watcher]:
     """Yield a watcher that rests after its first run; it must end with exit code 0."""
-    project, began = stage.project, monotonic()
+    project = stage.project
     words = (str(project.python), "-m", "pic", "watch", "--stack", commands.STACK)
     with project.start(*words, "--listen", "127.0.0.1:0", "--log-format", "text") as process:
         watcher = Watcher(process)
         reader = threading.Thread(target=watcher.read)
         reader.start()
         try:
-            watcher.await_run(began)
+            watcher.await_run(0)
             watcher.rest(watcher.log[0][0] + 1)
             yield watcher
             children = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text()
@@ -120,12 +121,13 @@ def watching(stage: Stage) -> Iterator[Watcher]:
 def add_ingress(stage: Stage, watcher: Watcher, number: int) -> Sample:
     """Return the time from a new Ingress to its object, and the idle memory after it."""
     body = ingress(number)
-    host = body["spec"]["rules"][0]["host"]
+    host, ended = body["spec"]["rules"][0]["host"], watcher.runs()
     with arrivals(stage.transport) as times, Observer(watcher.process.pid) as observer:
         stage.transport.request("POST", f"{NETWORKING}/namespaces/{NAMESPACE}/ingresses", body)
         began = monotonic()
-        watcher.await_run(began)
+        # The object first: a request for the metrics would take time from the run.
         Deadline(PATIENCE_SECONDS).until(lambda: host in times, f"object for {host}")
+        watcher.await_run(ended)
     watcher.rest(times[host])
     idle = sum(map(resident_mb, watcher.processes()))
     return Sample.between(began, times[host], observer.engine, idle)

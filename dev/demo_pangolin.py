@@ -97,10 +97,8 @@ class Demo(PublicSteps):
         self.show()
         self.expect({OPEN: "nothing"}, f"nobody reaches {OPEN} any more")
         self.check("open" not in seen, "on the way out it was never open")
-        self.check(
-            "Pangolin has no resource for the removed host any more." in printed,
-            "pic has looked, and says so",
-        )
+        # The run would have failed if pic had still found the resource in Pangolin.
+        self.check(OPEN in printed, "pic has looked, and names the host that is gone")
         self.expect(
             {LOGIN: "login", BLOCKED: "blocked", MANUAL: "open"},
             "the other hosts are as before, and so is the resource that was made by hand",

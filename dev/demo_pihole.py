@@ -76,13 +76,13 @@ class Demo(Steps):
 
     def keep_manual(self) -> None:
         """Show that records made by hand stay as they are."""
-        printed = self.pic("plan", "--quiet")
+        lines = self.pic("plan", "--quiet").splitlines()
         self.check(
-            "RecordConflict: Ingress local-dns/nas" in printed,
+            any("RecordConflict" in it and "local-dns/nas" in it for it in lines),
             "a manual record of nas.lan has another address: it stays, and pic warns",
         )
         self.check(
-            "RecordExists: Ingress local-dns/printer" in printed,
+            any("RecordExists" in it and "local-dns/printer" in it for it in lines),
             "a manual record of printer.lan has the wanted address: pic never deletes it",
         )
         self.check(self.foreign() == [*MANUAL], "both lines are unchanged, byte for byte")

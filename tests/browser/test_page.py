@@ -1,5 +1,6 @@
 """Tests the page in a real browser, as a reader uses it."""
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -10,6 +11,7 @@ from dev.browser import Browser, BrowserError
 from pic.report import page
 from pic.report.exposure import Exposure, HostRow, State
 from tests.support import exposures
+from tests.support.facts import mentions, numbers
 
 pytestmark = pytest.mark.browser
 MANY = 5000
@@ -92,8 +94,9 @@ def test_a_search_finds_one_of_many_hosts(window: Browser, many: Path) -> None:
     before = hosts(window), window.run(SHOWN)
     window.run(SEARCH, "TEAM-5 shop-123.")
 
-    assert (len(before[0]), before[1]) == (200, "5,000 hosts; the first 200 are shown")
-    assert (hosts(window), window.run(SHOWN)) == (["shop-123.example.com"], "1 of 5,000 hosts")
+    assert (len(before[0]), set(numbers(before[1]))) == (200, {MANY, 200})
+    assert hosts(window) == ["shop-123.example.com"]
+    assert set(numbers(window.run(SHOWN))) == {1, MANY}
 
 
 def test_filters_narrow_together_and_can_be_cleared(window: Browser, few: Path) -> None:
@@ -105,7 +108,7 @@ def test_filters_narrow_together_and_can_be_cleared(window: Browser, few: Path) 
     window.run("return new Promise((done) => setTimeout(done))")
 
     assert narrowed == ["auth.example.com", "shop.example.com"]
-    assert window.run(SHOWN) == "12 hosts"
+    assert numbers(window.run(SHOWN)) == [12]
 
 
 def test_a_column_sorts_in_both_directions(window: Browser, few: Path) -> None:
@@ -132,7 +135,7 @@ def test_a_host_opens_to_its_explanation_from_the_keyboard(window: Browser, few:
 
     assert isinstance(opened, list)
     assert opened[0] == "true"
-    assert "lets it through" in opened[1]
+    assert mentions(opened[1], "auth.example.com")
     assert window.run(story) == ["false", None]
 
 
@@ -168,9 +171,9 @@ def test_without_scripts_the_table_has_every_host(window: Browser, many: Path) -
         window.scripts(on=True)
 
     assert seen
-    assert "Scripts are off" in str(text)
-    assert "shop-123.example.com" in str(text)
-    assert "Show all" not in str(text)
+    assert mentions(text, "pic explain HOST", "shop-123.example.com")
+    [more] = re.findall(r'<button id="more"[^>]*>([^<]+)', many.read_text(encoding="utf-8"))
+    assert more not in str(text)
 
 
 def test_the_page_loads_nothing_and_breaks_no_rule_of_its_policy(

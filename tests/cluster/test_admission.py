@@ -24,6 +24,7 @@ from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.registry import build_plan
 from tests.support.admin_api import api_of
+from tests.support.facts import mention_each
 from tests.support.scenarios import SCENARIOS, load, raw_snapshot
 from tests.support.waiting import until
 
@@ -316,13 +317,12 @@ def test_the_refusal_says_what_is_wrong(gate: Gate) -> None:
             gate.refusal(ingress("web", "shop", "a.shop.example.com", sso="maybe")),
         ]
 
-    said = [json.loads(f'"{(text or "").split(chr(34))[0]}"') for text in refusals]
-    assert said == [
-        "evil.example.com is not allowed in namespace shop: pic:hostPolicy allows"
-        " *.shop.example.com, shop.example.com there",
-        "www1.example.com is not allowed in namespace other: pic:hostPolicy allows no hosts there",
-        "pangolin.ingress.k8s.io/sso must be true or false",
-    ]
+    assert mention_each(
+        list(map(str, refusals)),
+        ["evil.example.com", "shop", "pic:hostPolicy", *POLICY["shop"]],
+        ["www1.example.com", "other", "pic:hostPolicy"],
+        [f"{PREFIX}sso", "true", "false"],
+    )
 
 
 def test_a_service_gets_only_the_ports_of_its_namespace(gate: Gate) -> None:
@@ -343,8 +343,8 @@ def test_a_service_gets_only_the_ports_of_its_namespace(gate: Gate) -> None:
     with gate.enforcing(Settings(targets=(TargetName.PANGOLIN_API,), port_policy=policy)):
         said = {name: gate.refusal(body) for name, body in bodies.items()}
 
-    assert {name: it.partition(" is not allowed")[0] for name, it in said.items() if it} == {
-        name: name for name in bodies if ":" in name
+    assert {name: name in it for name, it in said.items() if it} == {
+        name: True for name in bodies if ":" in name
     }
 
 

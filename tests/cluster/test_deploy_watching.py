@@ -18,6 +18,7 @@ from pic.watch.leader import Leader
 from pic.watch.store import Store
 from tests.support.accounts import Account, Grant, grants, open_account
 from tests.support.admin_api import api_of
+from tests.support.facts import mention_each
 from tests.support.waiting import until
 
 WATCH = grants("watch")
@@ -98,16 +99,11 @@ def test_a_missing_verb_for_watching_is_named_in_a_warning(
 
     warnings = follow(account, namespace, lambda _, warnings: bool(warnings))
 
-    scope = "all namespaces" if verb.wide else f"namespace {namespace}"
-    assert warnings == [
-        f"cannot watch {verb.resource} in {scope}: {verb.forbidden(account.user, namespace)}"
-        f" (HTTP 403); grant the verb watch to the account that runs pic{alternative(verb)}"
-    ]
+    assert mention_each(warnings, [verb.forbidden(account.user, namespace), 403, alternative(verb)])
 
 
 def alternative(verb: Grant) -> str:
-    remedy = next((kind.remedy for kind in KINDS if kind.plural == verb.resource), "")
-    return f", or {remedy}" if remedy else ""
+    return next((kind.remedy for kind in KINDS if kind.plural == verb.resource), "")
 
 
 @pytest.mark.parametrize("verb", LEASING, ids=str)

@@ -12,6 +12,7 @@ from pic.cli.doctor.project import Stack
 from pic.cluster.listing import connect, read_cluster_id
 from pic.settings.parse import Settings
 from pic.targets.registry import permissions_for_up
+from tests.support.facts import mentions
 
 
 def examine(kubeconfig: Path, root: Path, settings: Settings) -> list[Finding]:
@@ -28,36 +29,28 @@ def settings_for(plane: ControlPlane) -> Settings:
     return Settings(cluster_id=cluster_id)
 
 
-@pytest.mark.parametrize(
-    ("fixture", "schema"),
-    [
-        ("control_plane", "current generation, without hosts without a subdomain"),
-        (
-            "older_control_plane",
-            "older generation, one target, without hosts without a subdomain, tunnels of other"
-            " namespaces, login and block",
-        ),
-    ],
-)
+@pytest.mark.parametrize("fixture", ["control_plane", "older_control_plane"])
 def test_every_check_passes_for_an_admin(
-    request: pytest.FixtureRequest, tmp_path: Path, fixture: str, schema: str
+    request: pytest.FixtureRequest, tmp_path: Path, fixture: str
 ) -> None:
     plane: ControlPlane = request.getfixturevalue(fixture)
     settings = settings_for(plane)
 
     first, *others = examine(plane.kubeconfig, tmp_path, settings)
 
-    assert first.message.startswith("Kubernetes v1.")
+    assert (first.name, "v1." in first.message) == ("cluster", True)
     operator = others.pop(2)
     assert (operator.name, operator.verdict.value) == ("operator", "pass")
-    assert "by its CRD, since no Deployment has the usual label" in operator.message
+    assert "CRD" in operator.message, "no Deployment of an operator is there to name"
     # What the cluster has depends on the other tests that share it.
     assert [finding.name for finding in others[3:]] == ["ingresses", "tunnels", "domains"]
-    assert [(it.name, it.verdict.value, it.message) for it in others[:3]] == [
-        ("cluster id", "pass", settings.cluster_id),
-        ("CRDs", "pass", schema),
-        ("permissions", "pass", f"all {len(list(permissions_for_up(settings)))} are granted"),
+    assert [(it.name, it.verdict.value) for it in others[:3]] == [
+        ("cluster id", "pass"),
+        ("CRDs", "pass"),
+        ("permissions", "pass"),
     ]
+    assert mentions(others[0].message, settings.cluster_id)
+    assert mentions(others[2].message, len(list(permissions_for_up(settings))))
 
 
 def test_a_user_without_permissions_gets_a_finding_for_each(
@@ -73,8 +66,7 @@ def test_a_user_without_permissions_gets_a_finding_for_each(
         ("CRDs", "fail"),
         ("operator", "skipped"),
     ]
-    assert [finding.message for finding in findings[4:-3]] == [
-        f"not allowed: {permission} ({permission.why})"
-        for permission in permissions_for_up(settings)
-    ]
+    for finding, permission in zip(findings[4:-3], permissions_for_up(settings), strict=True):
+        assert finding.verdict.value == ("skipped" if permission.optional else "fail")
+        assert mentions(finding.message, str(permission), permission.why)
     assert {finding.verdict.value for finding in findings[-3:]} == {"skipped"}

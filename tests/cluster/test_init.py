@@ -7,6 +7,7 @@ import yaml
 
 from dev.controlplane import ControlPlane
 from pic.cli import main
+from tests.support.facts import mentions
 from tests.support.pulumi_machine import equipped
 
 TUNNEL = """
@@ -15,11 +16,7 @@ kind: PangolinTunnel
 metadata: {name: home}
 spec: {organizationRef: {name: acme}, siteName: home}
 """
-NEXT = """
-The cluster has all CRDs and permissions that pic needs. Next:
-  pic diff --stack prod
-  pic up --stack prod
-"""
+NEXT = ("pic diff --stack prod", "pic up --stack prod")
 
 Capture = pytest.CaptureFixture[str]
 
@@ -51,13 +48,12 @@ def test_init_binds_a_stack_to_the_cluster_and_can_be_repeated(
 
     assert isinstance(written, dict)
     stack_id = written["config"]["pic:stackId"]
-    head = (
-        "wrote stacks/Pulumi.prod.yaml\n"
-        f"  pic:tunnelNamespace: {namespace}\n"
-        f"  pic:clusterId: {cluster_id}\n"
-    )
-    more = f"  pic:stackId: {stack_id}\n  pic:registerNamespace: {namespace}\n"
-    assert (first, capsys.readouterr().out) == (head + more + NEXT, head + NEXT)
+    always = ("stacks/Pulumi.prod.yaml", "pic:tunnelNamespace", namespace, cluster_id, *NEXT)
+    once = ("pic:stackId", str(stack_id), "pic:registerNamespace")
+    second = capsys.readouterr().out
+    assert mentions(first, *always, *once)
+    assert mentions(second, *always)
+    assert [it for it in once if it in second] == []
     assert read_stack_file(tmp_path) == {
         "config": {
             "pic:tunnelNamespace": namespace,
@@ -85,8 +81,8 @@ def test_init_finds_the_only_namespace_with_the_tunnels_of_one_team(
     assert config["config"]["pic:tunnelNamespace"] == namespace
 
 
-@pytest.mark.usefixtures("cluster_id")
 def test_a_stack_of_another_cluster_is_refused(
+    cluster_id: str,
     older_control_plane: ControlPlane,
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
@@ -98,5 +94,5 @@ def test_a_stack_of_another_cluster_is_refused(
     monkeypatch.setenv("KUBECONFIG", str(older_control_plane.kubeconfig))
 
     assert main.main(["init", "--stack", "prod"]) == 2
-    assert capsys.readouterr().err.startswith("pic: stack prod belongs to cluster ")
+    assert mentions(capsys.readouterr().err, "prod", cluster_id, "KUBECONFIG")
     assert read_stack_file(tmp_path) == before

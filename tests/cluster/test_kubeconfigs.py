@@ -217,7 +217,7 @@ def test_kubectl_and_pic_are_the_same_user_or_both_refuse(world, name, monkeypat
 def test_a_missing_plugin_is_named_with_its_hint(world) -> None:
     user = script("", command="no-such-plugin", installHint="Ask\nthe platform team")
 
-    with pytest.raises(ClusterError, match=r"no-such-plugin .* not found.* Ask the platform team"):
+    with pytest.raises(ClusterError, match=r"(?s)no-such-plugin.*Ask the platform team"):
         connect(environment_of(world, {}, user))
 
 

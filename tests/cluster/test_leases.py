@@ -12,6 +12,7 @@ from pic.cluster.listing import Transport
 from pic.core.errors import ClusterError
 from pic.settings.parse import Settings
 from pic.watch.leader import TIMEOUTS, Leader
+from tests.support.facts import mentions
 
 CANDIDATES, ROUNDS = 6, 5
 
@@ -114,19 +115,13 @@ def test_the_error_about_missing_permissions_says_what_to_grant(
     with pytest.raises(ClusterError) as raised:
         leader.hold()
 
-    assert str(raised.value) == (
-        f'cannot hold Lease {namespace}/prod: leases.coordination.k8s.io "prod" is forbidden: User'
-        ' "nobody" cannot get resource "leases" in API group "coordination.k8s.io" in the namespace'
-        f' "{namespace}" (HTTP 403); grant get, create and update on leases of coordination.k8s.io'
-        f" in namespace {namespace} to the account that runs pic"
-    )
+    assert mentions(raised.value, f"{namespace}/prod", 'User "nobody" cannot get', 403)
+    assert mentions(raised.value, "create", "update")
 
 
 def test_a_missing_namespace_is_an_error_with_the_next_step(control_plane: ControlPlane) -> None:
     with pytest.raises(ClusterError) as raised:
         Leader(transport(control_plane), "nowhere", "prod", "a").hold()
 
-    assert str(raised.value) == (
-        'cannot hold Lease nowhere/prod: namespaces "nowhere" not found (HTTP 404); create'
-        " namespace nowhere, or name another one with --lease-namespace"
-    )
+    missing = 'namespaces "nowhere" not found'
+    assert mentions(raised.value, "nowhere/prod", missing, 404, "--lease-namespace")

@@ -14,10 +14,13 @@ from pic.settings.parse import ResourceSchema, Settings
 from pic.settings.permissions import Permission
 from pic.settings.stack_file import StackFile
 from pic.targets.registry import permissions_for_up
+from tests.support.facts import mentions
 from tests.support.pulumi_machine import equipped
 
 SECONDS = 20.0
-NOTHING = "0 resources, 0 warnings, 0 remarks\n"
+JSON = ("--output", "json")
+# The facts of a plan without a host and without a notice.
+NOTHING = ('"resources": []', '"notices": []')
 
 
 def uid(plane: ControlPlane) -> str:
@@ -112,12 +115,14 @@ def pic(
     return run
 
 
-def eventually(call: Callable[[], tuple[int, str]], expected: tuple[int, str]) -> tuple[int, str]:
-    """Call until the answer is the expected one; a new role takes effect after a moment."""
+def eventually(call: Callable[[], tuple[int, str]], code: int, *facts: str) -> bool:
+    """Call until a run ends with a code and names facts; a new role takes effect after a moment."""
     deadline = time.monotonic() + SECONDS
-    while (answer := call()) != expected and time.monotonic() < deadline:
-        pass
-    return answer
+    while True:
+        ended, printed = call()
+        if (ended == code and all(it in printed for it in facts)) or time.monotonic() > deadline:
+            assert ended == code, printed
+            return mentions(printed, *facts)
 
 
 def test_the_documented_permissions_suffice_for_a_plan(
@@ -125,9 +130,7 @@ def test_the_documented_permissions_suffice_for_a_plan(
 ) -> None:
     account.grant(permissions_for_up(MOST))
     StackFile(tmp_path, "prod").merge({"stackId": "0a0a0a0a"})
-    expected = (0, NOTHING)
-
-    assert eventually(lambda: pic("plan", *FLAGS), expected) == expected
+    assert eventually(lambda: pic("plan", *FLAGS, *JSON), 0, *NOTHING)
 
 
 def test_the_documented_permissions_suffice_for_init(
@@ -135,49 +138,40 @@ def test_the_documented_permissions_suffice_for_init(
 ) -> None:
     account.grant(permissions_for_up(MOST))
     StackFile(tmp_path, "prod").merge({"stackId": "0a0a0a0a", "tunnelNamespaces": "."})
-    expected = (
-        0,
-        "wrote stacks/Pulumi.prod.yaml\n"
-        '  pic:ingressClasses: ["pangolin", ""]\n'
-        f"  pic:registerNamespace: {account.namespace}\n"
-        f"  pic:clusterId: {uid(account.plane)}\n"
-        "\n"
-        "The cluster has all CRDs and permissions that pic needs. Next:\n"
-        "  pic diff --stack prod\n"
-        "  pic up --stack prod\n",
+    facts = (
+        "stacks/Pulumi.prod.yaml",
+        account.namespace,
+        uid(account.plane),
+        "pic up --stack prod",
     )
 
     words = ("init", "--stack", "prod", *FLAGS, "--register-namespace", account.namespace)
-    assert eventually(lambda: pic(*words), expected) == expected
+    assert eventually(lambda: pic(*words), 0, *facts)
 
 
-def forbidden(user: str, permission: Permission) -> tuple[str, str]:
-    """Return what cannot be read, and the message of the API server."""
+def forbidden(user: str, permission: Permission) -> str:
+    """Return the message of the API server."""
     resource, group = permission.resource, permission.group
     full = f"{resource}.{group}" if group else resource
     described = f'{full} "{permission.name}"' if permission.name else full
     scope = (
         ' in the namespace "kube-system"' if resource == "namespaces" else " at the cluster scope"
     )
-    names = {
-        "namespaces": "namespace kube-system",
-        "customresourcedefinitions": "the CRD of PangolinResource",
-        "ingressclasses": "ingressclasses in all namespaces",
-    }
-    return names.get(resource, f"{resource} in all namespaces"), (
+    return (
         f'{described} is forbidden: User "{user}" cannot {permission.verb} resource "{resource}" in'
         f' API group "{group}"{scope}'
     )
 
 
+# The setting that makes each permission unnecessary.
 REMEDIES = {
-    "ingresses": ", or narrow pic:namespaces",
-    "services": ", or narrow pic:namespaces",
-    "namespaces": ", or set pic:clusterId",
-    "ingressclasses": ', or remove "" from pic:ingressClasses',
-    "pangolintunnels": ", or set pic:tunnelNamespace",
-    "pangolinorganizations": ", or set pic:tunnelNamespace",
-    "customresourcedefinitions": ", or set pic:resourceSchema",
+    "ingresses": "pic:namespaces",
+    "services": "pic:namespaces",
+    "namespaces": "pic:clusterId",
+    "ingressclasses": "pic:ingressClasses",
+    "pangolintunnels": "pic:tunnelNamespace",
+    "pangolinorganizations": "pic:tunnelNamespace",
+    "customresourcedefinitions": "pic:resourceSchema",
     "pangolinresources": "",
 }
 
@@ -188,14 +182,9 @@ def test_the_error_about_a_missing_permission_names_it_and_the_next_step(
 ) -> None:
     account.grant(permission for permission in permissions_for_up(MOST) if permission != missing)
     StackFile(tmp_path, "prod").merge({"maxRemovals": 5})
-    what, reason = forbidden(account.user, missing)
-    expected = (
-        5,
-        f"pic: cannot {missing.verb} {what}: {reason} (HTTP 403); grant the verb {missing.verb} to"
-        f" the account that runs pic{REMEDIES[missing.resource]}\n",
-    )
+    facts = forbidden(account.user, missing), "403", REMEDIES[missing.resource]
 
-    assert eventually(lambda: pic("plan", *FLAGS), expected) == expected
+    assert eventually(lambda: pic("plan", *FLAGS), 5, *facts)
 
 
 def test_settings_replace_cluster_wide_permissions(
@@ -215,6 +204,4 @@ def test_settings_replace_cluster_wide_permissions(
             "stackId": "0a0a0a0a",
         }
     )
-    expected = (0, NOTHING)
-
-    assert eventually(lambda: pic("plan"), expected) == expected
+    assert eventually(lambda: pic("plan", *JSON), 0, *NOTHING)

@@ -16,11 +16,11 @@ from pic.model.operators import Schema
 from pic.settings.kinds import BY_NAME
 from pic.settings.parse import ResourceSchema, Settings, TargetName
 from pic.snapshot.assemble import snapshot
+from tests.support.facts import mentions
 from tests.support.pulumi_machine import equipped
 
 SECONDS = 20.0
 DEFAULT = Settings()
-HINT = "install the CRDs of the Pangolin operator, or check that this is the right cluster"
 
 INGRESS = """
 apiVersion: networking.k8s.io/v1
@@ -144,10 +144,7 @@ def test_a_wrong_token_is_an_error_that_says_so(
     path = tmp_path / "config"
     path.write_text(yaml.safe_dump(config))
 
-    assert read_error(control_plane, kubeconfig=path) == (
-        "cannot get namespace kube-system: Unauthorized (HTTP 401); the API server rejects"
-        " the credentials: renew them"
-    )
+    assert mentions(read_error(control_plane, kubeconfig=path), "kube-system", "Unauthorized", 401)
 
 
 def test_an_untrusted_authority_is_an_error_that_says_so(
@@ -160,8 +157,7 @@ def test_an_untrusted_authority_is_an_error_that_says_so(
 
     message = read_error(control_plane, kubeconfig=path)
 
-    assert message.startswith(f"no answer from {control_plane.server}: ")
-    assert "certificate verify failed" in message
+    assert mentions(message, control_plane.server, "certificate verify failed")
 
 
 @pytest.fixture(scope="module")
@@ -174,7 +170,7 @@ def bare_control_plane() -> Iterator[ControlPlane]:
 def test_the_error_about_a_missing_crd_says_what_to_install(
     bare_control_plane: ControlPlane,
 ) -> None:
-    assert read_error(bare_control_plane) == f"the cluster has no CRD for PangolinResource: {HINT}"
+    assert mentions(read_error(bare_control_plane), "PangolinResource", listing.INSTALL_HINT)
 
 
 def test_a_schema_setting_does_not_replace_a_missing_crd(
@@ -182,9 +178,8 @@ def test_a_schema_setting_does_not_replace_a_missing_crd(
 ) -> None:
     settings = Settings(resource_schema=ResourceSchema.TARGETS)
 
-    assert read_error(bare_control_plane, settings) == (
-        "cannot list pangolintunnels in all namespaces: no reason given (HTTP 404); " + HINT
-    )
+    message = read_error(bare_control_plane, settings)
+    assert mentions(message, "pangolintunnels", 404, listing.INSTALL_HINT)
 
 
 def test_without_the_target_pangolin_pic_needs_no_crd(bare_control_plane: ControlPlane) -> None:
@@ -210,14 +205,12 @@ def test_init_names_the_missing_crds(
 
     words = ["init", "--stack", "prod", "--tunnel-namespace", "tunnels"]
     assert main.main(words) == 5
-    assert capsys.readouterr().out.splitlines()[5:] == [
-        "",
-        "The cluster lacks:",
-        *(
-            f"  CRD {plural}.tunnel.pangolin.io is missing: {HINT}"
-            for plural in ("pangolinresources", "pangolintunnels", "pangolinorganizations")
-        ),
-        "  or do without an operator: pic init --stack prod --pangolin-url URL --pangolin-org ID",
-        "  namespace tunnels, which is to hold the register, does not exist: kubectl create"
-        " namespace tunnels, or name another: pic init --stack prod --register-namespace NAMESPACE",
-    ]
+    plurals = ("pangolinresources", "pangolintunnels", "pangolinorganizations")
+    assert mentions(
+        capsys.readouterr().out,
+        *(f"{plural}.tunnel.pangolin.io" for plural in plurals),
+        listing.INSTALL_HINT,
+        "pic init --stack prod --pangolin-url URL --pangolin-org ID",
+        "kubectl create namespace tunnels",
+        "pic init --stack prod --register-namespace NAMESPACE",
+    )

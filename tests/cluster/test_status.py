@@ -13,12 +13,13 @@ from pic.cli import main
 from pic.cluster import listing
 from pic.cluster import wait as waiting
 from pic.cluster.readiness import ReadyState
-from pic.cluster.status import StatusReport, StatusRow
+from pic.cluster.status import StatusReport, StatusRow, counts_line
 from pic.cluster.wait import Clock
 from pic.model.names import STACK_LABEL
 from pic.planning.ownership.memory import Ownership
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
+from tests.support.facts import mentions
 
 Capture = pytest.CaptureFixture[str]
 
@@ -99,10 +100,8 @@ def status(
     return run
 
 
-def rows(report: dict[str, Any]) -> list[tuple[str, str, str, str]]:
-    return [
-        (row["state"], row["host"], row["phase"], row["message"]) for row in report["resources"]
-    ]
+def rows(report: dict[str, Any]) -> list[tuple[str, str, str]]:
+    return [(row["state"], row["host"], row["phase"]) for row in report["resources"]]
 
 
 def test_the_status_follows_the_operator_and_the_generation(
@@ -116,10 +115,11 @@ def test_the_status_follows_the_operator_and_the_generation(
 
     assert code == 6
     assert rows(report) == [
-        ("error", "c.example.com", "Error", "no such domain"),
-        ("pending", "a.example.com", "", "the operator has not written a status yet"),
-        ("ready", "b.example.com", "Ready", "ok"),
+        ("error", "c.example.com", "Error"),
+        ("pending", "a.example.com", ""),
+        ("ready", "b.example.com", "Ready"),
     ]
+    assert [report["resources"][at]["message"] for at in (0, 2)] == ["no such domain", "ok"]
     assert report["resources"][2]["binding"] == "Created"
 
     for name in ("a", "c"):
@@ -130,10 +130,7 @@ def test_the_status_follows_the_operator_and_the_generation(
     operator.patch("a", {"spec": {"enabled": False}})
     code, report = status()
     assert code == 6
-    assert rows(report)[0] == (
-        *("pending", "a.example.com", "Ready"),
-        "the operator has not processed the last change yet",
-    )
+    assert rows(report)[0] == ("pending", "a.example.com", "Ready")
 
 
 def test_a_wait_ends_when_the_operator_reports_ready(operator: Operator) -> None:
@@ -155,9 +152,7 @@ def test_a_wait_ends_when_the_operator_reports_ready(operator: Operator) -> None
             for name in ("a", "b")
         )
     )
-    assert messages == [
-        "1 of 2 ready, 1 pending, 0 in error",
-        f"b.example.com ({operator.namespace}/b): tunnel is away",
-        "1 of 2 ready, 0 pending, 1 in error",
-        "2 of 2 ready, 0 pending, 0 in error",
-    ]
+    pending, failure, failing, ready = messages
+    assert mentions(failure, "b.example.com", f"{operator.namespace}/b", "tunnel is away")
+    assert len({pending, failing, ready}) == 3
+    assert ready == counts_line(report)

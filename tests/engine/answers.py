@@ -38,16 +38,9 @@ class Answer:
         return {host for op, host in self.steps if op == operation}
 
 
-def succeeded(
-    *steps: tuple[str, str], warnings: Sequence[str] = (), remarks: Sequence[str] = ()
-) -> Answer:
-    """Return the expected answer of a successful run."""
-    return Answer(0, steps, tuple(warnings), remarks=tuple(remarks))
-
-
-def failed(*complaints: str, warnings: Sequence[str] = ()) -> Answer:
-    """Return the expected answer of a run that failed without doing anything."""
-    return Answer(1, (), tuple(warnings), complaints)
+def succeeded(*steps: tuple[str, str]) -> Answer:
+    """Return the expected answer of a successful run without any message."""
+    return Answer(0, steps)
 
 
 def answer(code: int, printed: str, errors: str) -> Answer:

@@ -172,8 +172,9 @@ def _deploy(old: World, targets: list[str], unknown: tuple[str, ...], folder: Pa
         stage.settings(adopt=True)
     lines = old.stack_file.read_text().splitlines(keepends=True)
     old.stack_file.write_text("".join(it for it in lines if not it.strip().startswith(unknown)))
-    run = stage.pic("up", "--report", str(folder / "up.json"))
+    run = stage.pic("up")
     assert run.code == 0, run
+    (folder / "up.json").write_text(json.dumps(run.report, indent=2) + "\n")
 
 
 def _keep(old: World, folder: Path) -> None:

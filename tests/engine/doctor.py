@@ -16,10 +16,6 @@ def run_doctor(stage: Stage, **environment: str) -> tuple[int, list[Check]]:
     return result.returncode, report["checks"]
 
 
-def not_passed(checks: list[Check]) -> list[tuple[str, str, str]]:
-    """Return the name, the verdict and the message of each check that did not pass."""
-    return [
-        (check["name"], check["verdict"], check["message"])
-        for check in checks
-        if check["verdict"] != "pass"
-    ]
+def not_passed(checks: list[Check]) -> list[tuple[str, str]]:
+    """Return the name and the verdict of each check that did not pass."""
+    return [(check["name"], check["verdict"]) for check in checks if check["verdict"] != "pass"]

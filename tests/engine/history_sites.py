@@ -11,9 +11,8 @@ import secrets
 import shutil
 import signal
 import subprocess
-from collections import Counter
-from contextlib import ExitStack, closing, contextmanager, suppress
-from http.client import HTTPConnection, HTTPException
+from contextlib import ExitStack, contextmanager, suppress
+from http.client import HTTPException
 
 from dev.controlplane.api import APPLY, RefusedError
 from dev.workspace import bare_workspace, workspace
@@ -22,7 +21,7 @@ from pic.settings.stack_file import StackFile
 from tests.engine.answers import answer
 from tests.engine.component_project import PROJECT
 from tests.engine.stage import APIS, SECONDS, Cluster, Stage
-from tests.engine.watcher import watching
+from tests.engine.watcher import WELL, watching
 from tests.histories.luck import Luck
 from tests.histories.pangolin import Server
 from tests.histories.site import Result
@@ -32,9 +31,8 @@ from tests.support.waiting import until
 
 _PATHS = APIS | {"Secret": "/api/v1/namespaces/{}/secrets"}
 _HELD = re.compile(r"^= (\S+) .* \((\w+) [0-9a-f]{16}\)$", re.MULTILINE)
-_REFUSAL = re.compile(r"live hosts? would be removed")
-_RUNS = re.compile(r'pic_runs_total\{outcome="(\w+)"\} (\d+)')
-_WELL = {"changed", "unchanged"}
+# Among the errors, only a refusal offers a digest.
+_REFUSAL = re.compile(r'PIC_ACKNOWLEDGE=\w|acknowledge="\w')
 _PROGRAM = """import json
 
 import pulumi
@@ -214,7 +212,7 @@ class Watch(PicUp):
 
     def _end(self, stack):
         if stack in self._watchers:
-            ending, watcher, pid, _ = self._watchers.pop(stack)
+            ending, watcher, pid = self._watchers.pop(stack)
             with ending, suppress(ProcessLookupError):
                 # A stopped process would not see a gentler signal until it runs again.
                 if watcher.process.poll() is None:
@@ -232,21 +230,21 @@ class Watch(PicUp):
     def _started(self, stack):
         if stack not in self._watchers:
             ending, stage = ExitStack(), Stage(self.plane, self.cluster, self.workspace, stack)
-            started = watching(stage, "--no-leader-elect", listen="127.0.0.1:0")
+            started = watching(stage, "--no-leader-elect")
             watcher = ending.enter_context(started)
-            watcher.wait_for("/metrics on port")
-            port = re.search(r"/metrics on port (\d+)", "\n".join(watcher.lines))[1]
-            self._watchers[stack] = ending, watcher, watcher.pid, port
+            # Its pid is known only once the supervisor has started it.
+            assert watcher.port
+            self._watchers[stack] = ending, watcher, watcher.pid
         return self._watchers[stack][1:]
 
     def up(self, stack, settings, *, full):
         if full:
             return super().up(stack, settings, full=full)
         self._configure(stack, settings)
-        watcher, pid, port = self._started(stack)
+        watcher, pid = self._started(stack)
         known = len(watcher.lines)
         os.kill(pid, signal.SIGCONT)
-        code = self._await_rest(port)
+        code = self._await_rest(watcher)
         if code == 0:
             os.kill(pid, signal.SIGSTOP)
         else:
@@ -263,7 +261,7 @@ class Watch(PicUp):
         result.failed = frozenset(re.findall(r"(\S+) \((?:invalid|auth|temporary)\)", result.err))
         return result
 
-    def _await_rest(self, port):
+    def _await_rest(self, watcher):
         """Return the exit code of a run that fails, or 0 once the watcher rests."""
         seen = []
 
@@ -271,25 +269,18 @@ class Watch(PicUp):
             if self.server.luck.is_killed:
                 return True
             with suppress(OSError, HTTPException):
-                seen.append(_outcomes(port))
+                seen.append(watcher.outcomes)
                 since = next(it for it in seen if it["changed"] == seen[-1]["changed"])
                 is_idle = (seen[-1] - since)["unchanged"] >= 3
                 is_restless = (seen[-1] - seen[0])["changed"] >= 3
-                return is_idle or is_restless or seen[-1].keys() - _WELL
+                return is_idle or is_restless or seen[-1].keys() - WELL
             return False
 
         until(has_ended, "the watcher rests, or a run fails", SECONDS, longest_pause=0.2)
         if self.server.luck.is_killed:
             return None
-        failures = seen[-1].keys() - _WELL
+        failures = seen[-1].keys() - WELL
         return 3 if "refused" in failures else 6 if failures else 0
-
-
-def _outcomes(port):
-    with closing(HTTPConnection("127.0.0.1", int(port), timeout=SECONDS)) as connection:
-        connection.request("GET", "/metrics")
-        rows = _RUNS.findall(connection.getresponse().read().decode())
-    return +Counter({outcome: int(count) for outcome, count in rows})
 
 
 WAYS = {"pic up": PicUp, "pulumi up": PulumiUp, "component": Component, "watcher": Watch}

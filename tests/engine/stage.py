@@ -2,11 +2,12 @@
 
 import json
 import secrets
+import tempfile
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
 from dev.controlplane import ControlPlane
 from dev.controlplane.api import APPLY, Api, RefusedError
@@ -81,12 +82,31 @@ class Cluster:
         return uid
 
 
-class PicRun(NamedTuple):
-    """Holds the exit code and the output of a run of pic."""
+@dataclass(frozen=True)
+class PicRun:
+    """Holds the exit code and the output of a run of pic.
+
+    Attributes:
+        report: What `pic up` has written for `--report`; empty for any other verb.
+        has_deployed: Whether the engine has added an update to the history of a file backend.
+    """
 
     code: int
     out: str
     err: str
+    report: Object = field(default_factory=dict)
+    has_deployed: bool = False
+
+    @property
+    def changed(self) -> dict[str, int]:
+        """How many hosts and records `pic up` has changed, by the operation of the engine."""
+        return self.report["changed"]
+
+    @property
+    def is_idle(self) -> bool:
+        """Whether `pic up` had nothing to do: the engine did not deploy, and nothing is held."""
+        found = self.changed or self.report["held"] or self.report["failures"]
+        return self.code == 0 and not found and not self.has_deployed
 
 
 @dataclass(frozen=True)
@@ -133,6 +153,12 @@ class Stage:
     def locks(self) -> Path:
         """The folder with the locks of the stack."""
         return self.workspace.state / ".pulumi" / "locks" / "organization" / "pic" / self.name
+
+    @property
+    def updates(self) -> set[str]:
+        """The files in the history of the stack. Each deployment by the engine adds some."""
+        folder = self.workspace.state / ".pulumi" / "history" / "pic" / self.name
+        return {path.name for path in folder.glob("*")}
 
     @property
     def run_records(self) -> tuple[RunRecord, ...]:
@@ -273,12 +299,39 @@ class Stage:
         return self.pulumi("preview", PULUMI_ENABLE_STREAMING_JSON_PREVIEW="true", **env)
 
     def pic(self, *arguments: str, **env: str) -> PicRun:
-        """Run pic and return its exit code and its output."""
+        """Run pic and return its exit code, its output, and the report of a deployment."""
         command = (str(self.workspace.python), "-m", "pic", *arguments, "--stack", self.name)
-        with self.workspace.start(*command, stderr=-1, env=env) as process:
-            printed, errors = process.communicate(timeout=SECONDS)
-        self._check_secrets(printed + errors, env)
-        return PicRun(process.returncode, printed, errors)
+        before = self.updates
+        with tempfile.NamedTemporaryFile("r") as file:
+            flags = ("--report", file.name) if arguments[0] == "up" else ()
+            with self.workspace.start(*command, *flags, stderr=-1, env=env) as process:
+                printed, errors = process.communicate(timeout=SECONDS)
+            report = file.read()
+        self._check_secrets(printed + errors + report, env)
+        has_deployed = bool(self.updates - before)
+        return PicRun(process.returncode, printed, errors, json.loads(report or "{}"), has_deployed)
+
+    def query(self, *arguments: str, code: int = 0, **env: str) -> Object:
+        """Run a verb that only reads, expect an exit code, and return its JSON."""
+        run = self.pic(*arguments, "--output", "json", **env)
+        assert run.code == code, run
+        return json.loads(run.out)
+
+    def drift(self) -> list[tuple[str, str, Any, Any]]:
+        """Return what `pic drift` finds, with the first label of each host.
+
+        A changed field is its path, its declared value and its live one. Anything else is its kind.
+        """
+        return [
+            (it["host"].partition(".")[0], part["path"], part.get("declared"), part.get("live"))
+            for it in self.query("drift")["drift"]
+            for part in it["fields"] or [{"path": it["kind"]}]
+        ]
+
+    def explained(self, word: str) -> Object:
+        """Return what `pic explain` knows of a host."""
+        (host,) = self.query("explain", self.host(word))["hosts"]
+        return host
 
     def pulumi(self, *arguments: str, **env: str) -> Answer:
         """Run the engine and return what its events report."""

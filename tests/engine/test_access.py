@@ -18,7 +18,6 @@ from tests.engine.destroying import destroy
 from tests.engine.published import PublicStage, public_stage
 from tests.engine.stage import PicRun
 
-NOTHING = "Nothing to do: everything is as it was deployed.\n"
 OFFICE, STRANGER, BANNED = Visitor("10.1.2.3"), Visitor("203.0.113.7"), Visitor(country="AQ")
 PATHS = ("/", "/health")
 ORDER = ("nothing", "blocked", "denied", "login", "open")
@@ -140,7 +139,7 @@ def _a_lost_state_and_register_leave_the_same_resources(bench: Bench) -> None:
 
     assert (bench.deploy(MADE).code, public.resources) == (0, before)
     _assert_as_made(bench)
-    assert public.stage.pic("up").out == NOTHING
+    assert public.stage.pic("up").is_idle
 
 
 def _what_the_dashboard_changed_is_drift_and_comes_back(bench: Bench) -> None:
@@ -151,19 +150,18 @@ def _what_the_dashboard_changed_is_drift_and_comes_back(bench: Bench) -> None:
     ask("POST", paths["members"], {"enabled": False})
     ask("DELETE", paths["mailed"])
 
-    drift = stage.pic("drift").out
-
-    assert "spec.access.rules: declared" in drift
-    assert "spec.access.stickySession: declared true, live false" in drift
-    assert "spec.enabled: declared true, live false" in drift
-    assert f"- {stage.host('mailed')}" in drift
+    drift = stage.drift()
+    assert ("ruled", "spec.access.rules") in [it[:2] for it in drift]
+    assert ("ruled", "spec.access.stickySession", True, False) in drift
+    assert ("members", "spec.enabled", True, False) in drift
+    assert ("mailed", "missing", None, None) in drift
     # A host that an administrator has disabled stays off until someone acknowledges.
     held = bench.deploy(MADE, "--config", "deepReadHours=0")
     assert (held.code, bench.reach("members")) == (8, "nothing"), held
     digest = re.findall(r"--acknowledge ([0-9a-f]+)", held.out + held.err)[-1]
     assert bench.deploy(MADE, "--acknowledge", digest).code == 0
     _assert_as_made(bench)
-    assert stage.pic("drift").out == "Nothing differs from the last deployment.\n"
+    assert stage.drift() == []
 
 
 def _what_lets_more_visitors_pass_waits_for_an_acknowledgement(bench: Bench) -> None:
@@ -176,4 +174,4 @@ def _what_lets_more_visitors_pass_waits_for_an_acknowledgement(bench: Bench) -> 
     digest = re.findall(r"--acknowledge ([0-9a-f]+)", held.out + held.err)[-1]
     assert bench.deploy(CHANGED, "--acknowledge", digest).code == 0
     assert reached() == ("login", "open")
-    assert bench.public.stage.pic("up").out == NOTHING
+    assert bench.public.stage.pic("up").is_idle

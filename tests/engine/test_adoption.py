@@ -3,10 +3,11 @@
 from pic.model.names import STACK_LABEL
 from pic.settings.stack_file import StackFile
 from pic.targets.operator import managed_fields
-from tests.engine.answers import Answer, failed, succeeded
+from tests.engine.answers import Answer, succeeded
 from tests.engine.go_controller import FINALIZER, NOTE, create_go_object
 from tests.engine.managed_fields import MANAGED_FIELDS
 from tests.engine.stage import Object, Stage
+from tests.support.facts import mention_each
 
 LABELS = ("name", "namespace", "stack", "stack-id", "uid")
 OWNERS = {
@@ -137,15 +138,10 @@ def test_a_new_stack_takes_over_the_objects_of_an_earlier_one(stage: Stage) -> N
     www, key = stage.host("www"), f"{stage.name}/{before[0]['metadata']['name']}"
     assert answer == succeeded(("create", "cluster"), ("import", www), ("update", www))
     assert [_without_volatile(live) for live in taken] == labelled(before, stack)
-    assert late == failed(
-        f'before hook "pic:before-delete" failed: PangolinResource {key} is no longer ours'
-        " (other stack): not deleted. Run `pulumi state delete` on its URN to forget it",
-        "update failed",
-        warnings=[
-            f"HostConflict: Ingress {stage.name}/web: PangolinResource {key} already exposes {www},"
-            f" and it belongs to stack pic.{stack}: remove the host there"
-        ],
-    )
+    assert (late.code, late.steps, late.remarks) == (1, (), ())
+    refused = '"pic:before-delete"', key, "pulumi state delete"
+    assert mention_each(late.complaints, refused, ["update failed"])
+    assert mention_each(late.warnings, ["HostConflict", f"{stage.name}/web", key, www, stack])
     assert stage.objects() == taken
 
 
@@ -163,13 +159,7 @@ def test_a_renamed_stack_keeps_its_objects_and_deletes_only_adopted_ones(stage: 
 
     key = f"{stage.name}/{old['metadata']['name']}"
     steps = (("update", stage.host("www")),)
-    assert (answer.steps, answer.warnings, answer.complaints) == (
-        steps,
-        (
-            f"LeftBehind: PangolinResource {key}: {stage.host('old')}: it belongs to the stack in"
-            " pic:adoptFrom, and no Ingress of this stack asks for it: pic leaves it unchanged",
-        ),
-        (),
-    )
+    assert (answer.steps, answer.complaints) == (steps, ())
+    assert mention_each(answer.warnings, ["LeftBehind", key, stage.host("old"), "pic:adoptFrom"])
     assert stage.object("old") == old
     assert [_without_volatile(stage.object("www"))] == labelled([www], stack)

@@ -2,7 +2,6 @@
 
 import json
 import os
-import re
 import signal
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -13,12 +12,15 @@ import pytest
 from pic.backend import checkpoint, stores
 from pic.backend.history import prune
 from pic.backend.location import backend_url
+from pic.planning.explain.past import Past
+from pic.report.history import horizon
 from pic.settings.stack_file import PROJECT
 from tests.engine import servers
 from tests.engine.answers import succeeded
-from tests.engine.processes import is_engine, only
+from tests.engine.processes import is_engine, is_pic, only
 from tests.engine.servers import Backend
 from tests.engine.stage import SECONDS, Stage
+from tests.support.facts import mentions
 from tests.support.waiting import until
 
 UP = ("up", "--yes", "--skip-preview")
@@ -91,14 +93,8 @@ def pic(stage: Stage) -> Sequence[str]:
     return (str(stage.workspace.python), "-m", "pic", "up", "--stack", stage.name)
 
 
-# For each command that holds the lock: who else tries, its exit code, and what it says.
-LOSERS = {
-    pic: [
-        (pic, 4, r"another pic on this host \(pid \d+\) is deploying stack"),
-        (pulumi, 1, r"currently locked by 1 lock\(s\)[\s\S]* \(pid {pid}\) at \S+Z"),
-    ],
-    pulumi: [(pic, 4, r"stack {stack} is locked by a live run of \S+ \(pid {pid}\) since ")],
-}
+# For each command that holds the lock: who else tries, its exit code, and whose pid it names.
+LOSERS = {pic: [(pic, 4, is_pic), (pulumi, 1, is_engine)], pulumi: [(pic, 4, is_engine)]}
 
 
 @pytest.mark.parametrize(
@@ -132,10 +128,11 @@ def a_lock_holds_until_its_run_is_killed(stage, holder):
         until(lambda: set(stage.run_records) - earlier, "the run is recorded")
         os.kill(pid := only(stage, is_engine), signal.SIGSTOP)
         try:
-            for command, code, words in LOSERS[holder]:
+            for command, code, owner in LOSERS[holder]:
                 loser = stage.workspace.run(*command(stage), check=False)
                 assert loser.returncode == code, loser.stdout
-                assert re.search(words.format(pid=pid, stack=stage.name), loser.stdout)
+                assert mentions(loser.stdout, stage.name, only(stage, owner))
+                assert "--steal-locks" not in loser.stdout, "pic sees that the run lives"
         finally:
             os.kill(pid, signal.SIGKILL)
         killed.communicate(timeout=SECONDS)
@@ -183,4 +180,5 @@ def test_a_legacy_backend_is_pruned_and_its_compressed_history_is_named(stage, t
 
     assert len(history(plain)) == 2
     said = plain.pic("history").out
-    assert "The backend has 1 more, which pic has not read" in " ".join(said.split())
+    past = Past(deployments=1, since=plain.query("history")["since"], older=1)
+    assert horizon(past) in " ".join(said.split())

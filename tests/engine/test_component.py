@@ -11,6 +11,7 @@ import pytest
 from dev.gateway_api.objects import gateway, route, rule
 from tests.engine.component_project import open_project
 from tests.engine.records import MANUAL
+from tests.support.facts import mentions
 from tests.support.pangolin_api import Caller
 
 BOTH = """
@@ -107,7 +108,7 @@ def test_an_ingress_that_moves_to_another_component_keeps_its_login(public):
     assert (public.up().code, "www" in public.published) == (0, False)
     done = deploy(public, shop="open", www="login", wiki="open")
 
-    assert any("keeps its login" in it for it in done.warnings)
+    assert any('acknowledge="' in it and public.stage.host("www") in it for it in done.warnings)
 
 
 def manifests(project, word, service="", kinds=("Service", "Ingress", "HTTPRoute")):
@@ -160,7 +161,7 @@ def test_the_ingresses_and_routes_of_a_config_group_and_of_a_chart_are_exposed(p
 
     assert {project.child("group"), project.child("chart")} <= shown.hosts("create"), shown.printed
     # Pulumi tells a preview nothing about a new route in a group.
-    assert any("this preview may lack changes" in it for it in shown.remarks)
+    assert any("bare" in it for it in shown.remarks), shown.remarks
     deploy(project, **dict.fromkeys(words, "open"))
 
     (folder / "group.yaml").write_text(manifests(project, "group", kinds=["Service", "Ingress"]))
@@ -169,7 +170,7 @@ def test_the_ingresses_and_routes_of_a_config_group_and_of_a_chart_are_exposed(p
     (folder / "odd.yaml").write_text(manifests(project, "odd", "app", ["HTTPRoute"]))
     odd = 'k8s.yaml.v2.ConfigFile("odd", file="odd.yaml", resource_prefix="o", opts=IN_CLUSTER)'
     project.write(program.replace("[group, ", f"[{odd}, group, "))
-    assert "remove its resource_prefix" in "".join(project.up().complaints)
+    assert mentions("".join(project.up().complaints), "odd", "resource_prefix")
     assert len(project.published) == 4
 
 

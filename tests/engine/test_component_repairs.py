@@ -5,6 +5,7 @@ import pytest
 from dev.faults import Fault
 from tests.engine.component_project import open_project
 from tests.engine.stage import SECONDS
+from tests.support.facts import mentions
 from tests.support.pangolin_api import Caller
 
 # The usual patience is a minute.
@@ -36,7 +37,8 @@ def test_a_lost_record_is_updated_and_a_failed_delete_of_a_lost_host_ends_the_ru
     project.write(IMPATIENT, program)
     stalled = project.up("--continue-on-error")
     assert stalled.code != 0
-    assert f"has not finished {project.child('www')}" in stalled.printed
+    [stall] = (it for it in stalled.complaints if "--continue-on-error" in it)
+    assert mentions(stall, project.child("www"), 5)
 
     project.write(program)
     assert (project.up("--continue-on-error").code, project.published) == (0, {"www": "login"})

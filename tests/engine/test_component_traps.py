@@ -12,6 +12,9 @@ import yaml
 from dev.faults import Fault
 from pic.backend import components
 from tests.engine.component_project import open_project
+from tests.engine.stage import Cluster
+from tests.support.admin_api import api_of
+from tests.support.facts import mentions
 
 WEB = 'web = ingress("web", "www", "api", login=True)'
 EXPOSE = "expose(ingresses=[web])"
@@ -137,14 +140,14 @@ def test_a_pihole_that_is_down_fails_the_run(untouched):
     finally:
         untouched.pihole.restart()
 
-    assert "Pi-hole" in refusal(answer)
+    assert untouched.pihole.url in refusal(answer)
 
 
 def test_a_state_that_pic_cannot_read_fails_the_run(untouched, tmp_path):
     elsewhere = f'os.environ["PULUMI_BACKEND_URL"] = "file://{tmp_path}"'
     untouched.write(elsewhere, WEB, EXPOSE)
 
-    assert "state" in refusal(untouched.up())
+    assert "PULUMI_BACKEND_URL" in refusal(untouched.up())
 
 
 def test_a_kubeconfig_that_was_switched_is_refused(untouched, plane, other_plane):
@@ -175,7 +178,8 @@ def test_an_ingress_of_another_cluster_is_refused(untouched, other_plane):
     """
     untouched.write(WEB, program)
 
-    assert "cluster" in refusal(untouched.up())
+    ids = Cluster(api_of(other_plane)).id, untouched.stage.cluster.id
+    assert mentions(refusal(untouched.up()), *ids)
 
 
 def test_a_failed_ingress_neither_panics_the_engine_nor_leaves_a_lock(untouched):

@@ -1,6 +1,7 @@
 """The verbs of pic in a user's own project, on the state that the real engine has written."""
 
 from tests.engine.component_project import open_project
+from tests.support.facts import mentions
 
 PROGRAM = """
 ingress("theirs", "hidden")
@@ -16,7 +17,9 @@ def test_the_verbs_read_the_component_and_refuse_to_deploy_it(plane, tools):
             done = workspace.run(str(workspace.python), "-m", "pic", *words, check=False, env=env)
             return done.returncode, done.stdout
 
-        assert "has no pic.Exposure yet" in pic("diff")[1]
+        code, printed = pic("diff")
+        assert code == 2
+        assert mentions(printed, name, "pic.Exposure")
         project.write(PROGRAM.format(login=True))
         assert project.up().code == 0
         state = project.state_file.read_bytes()
@@ -27,7 +30,9 @@ def test_the_verbs_read_the_component_and_refuse_to_deploy_it(plane, tools):
         printed = pic("status")[1]
         assert (host in printed, "hidden" in printed) == (True, False), printed
         assert pic("explain", host)[0] == 0
-        assert "is not among the ingresses" in pic("explain", "ingress", f"{name}/theirs")[1]
+        code, printed = pic("explain", "ingress", f"{name}/theirs")
+        assert code == 2
+        assert mentions(printed, f"{name}/theirs", "ingresses=")
         assert [pic(verb)[0] for verb in ("up", "destroy", "init")] == [3, 3, 3]
         assert pic("init", "--plugins")[0] == 0
         assert project.state_file.read_bytes() == state

@@ -109,11 +109,12 @@ def test_the_image_writes_only_to_tmp_and_the_state_so_it_cannot_add_a_salt(
     shutil.rmtree(stage.workspace.state / ".pulumi")
     file.write_text(salted)
     first = run(stage, tmp_path, environment, "up")
+    updates = stage.updates
     again = run(stage, tmp_path, environment, "up")
 
     assert (without_salt.code, "read-only file system" in without_salt.err) == (5, True)
     assert (first.code, first.err, set(stage.identities())) == (0, "", {stage.host("www")})
-    assert again == PicRun(0, "Nothing to do: everything is as it was deployed.\n", "")
+    assert (again.code, again.err, stage.updates) == (0, "", updates)
     assert [path.name for path in (tmp_path / "home").iterdir()] == ["plugins"]
     assert (tmp_path / "tmp/pulumi-home/plugins").resolve() == tmp_path / "home" / "plugins"
 

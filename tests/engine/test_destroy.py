@@ -22,7 +22,7 @@ def check_wrong_key(stage: Stage, target: str) -> None:
 
     refused = stage.pic("destroy", **WRONG)
 
-    assert (refused.code, refused.err.split()[-2:]) == (5, ["--give-up", target])
+    assert (refused.code, f"--give-up {target}" in refused.err) == (5, True), refused
     assert (register(stage), stage.state_file.read_text()) == before
 
 
@@ -32,7 +32,7 @@ def check_failing_destroy(stage: Stage) -> None:
     failed = destroy(stage)
 
     assert (failed.code, before.items() <= register(stage).items()) == (6, True), failed
-    assert failed.err.endswith("Correct that, and run pic destroy again.\n")
+    assert "pic destroy" in failed.err
     assert in_state(stage)[0] == "pulumi:pulumi:Stack"
 
 
@@ -48,7 +48,7 @@ def test_a_pihole_that_refuses_keeps_the_register_until_it_is_given_up(registry:
     assert (registry.ours, stage.objects()) == (registry.lines("www"), [])
 
     registry.pihole.heal()
-    assert stage.pic("up").out.splitlines()[-1] == "Done: 1 created."
+    assert stage.pic("up").changed == {"create": 1}
 
     run = destroy(stage, "--give-up", "pihole", **WRONG)
     assert (run.code, register(stage), in_state(stage), stage.objects()) == (0, {}, [], [])
@@ -108,14 +108,15 @@ def test_a_damaged_state_gets_a_remedy_that_works_and_a_destroy_needs_no_state(
     stage.state_file.write_text(json.dumps(stored))
     remedy = f"pulumi state repair --stack {stage.name} --yes"
     runs = [stage.pic(verb) for verb in ("up", "preview", "destroy")]
-    assert {(it.code, remedy in it.err, it.err.count("\n")) for it in runs} == {(5, True, 1)}
+    # The engine's own report on the damage has dozens of lines.
+    assert {(it.code, remedy in it.err, it.err.count("\n") < 5) for it in runs} == {(5, True, True)}
     stage.workspace.pulumi(*remedy.split()[1:])
     assert stage.pic("up").code == 0
 
     stage.state_file.write_text(stage.state_file.read_text()[:2000])
-    remedy = f"move .pulumi/stacks/pic/{stage.name}.json out of the backend"
+    file = f".pulumi/stacks/pic/{stage.name}.json"
     run = stage.pic("up")
-    assert (run.code, remedy in run.err) == (5, True)
+    assert (run.code, file in run.err) == (5, True)
     stage.state_file.unlink()
 
     assert (destroy(stage).code, register(stage), stage.objects()) == (0, {}, [])

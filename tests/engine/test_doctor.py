@@ -7,6 +7,7 @@ from pathlib import Path
 
 from tests.engine.doctor import not_passed, run_doctor
 from tests.engine.stage import Stage
+from tests.support.facts import mention_each, mentions
 from tests.support.waiting import until
 
 WRONG = "not the passphrase of this stack"
@@ -18,15 +19,15 @@ def test_the_doctor_passes_a_healthy_stack_and_detects_a_wrong_passphrase(stage:
 
     assert (code, not_passed(findings)) == (0, [])
     assert len(findings) == 20
-    assert messages["pulumi"].endswith(f" at {stage.workspace.tools.pulumi}")
-    assert messages["backend"] == f"file://{stage.workspace.state}"
-    assert messages["locks"] == "no run holds a lock"
+    assert mentions(messages["pulumi"], str(stage.workspace.tools.pulumi))
+    assert mentions(messages["backend"], f"file://{stage.workspace.state}")
+    assert not any(it["remedy"] for it in findings if it["name"] == "locks")
 
     code, findings = run_doctor(stage, PULUMI_CONFIG_PASSPHRASE=WRONG)
-    assert (code, not_passed(findings)) == (
-        2,
-        [("passphrase", "fail", "the passphrase is wrong: it is not the one of this stack")],
-    )
+    assert (code, not_passed(findings)) == (2, [("passphrase", "fail")])
+    assert ["encryptionsalt" in it["remedy"] for it in findings if it["verdict"] == "fail"] == [
+        True
+    ]
     assert WRONG not in json.dumps(findings)
 
 
@@ -46,10 +47,7 @@ def test_the_doctor_reports_the_lock_of_a_live_run_and_of_a_dead_one(stage: Stag
 
     dead = run_doctor(stage)
 
-    assert alive[0] == 0
-    assert alive[1][-2]["message"].endswith("; that process is running")
-    assert f"(pid {engine})" in alive[1][-2]["message"]
-    assert dead[0] == 5
-    [(name, verdict, message)] = not_passed(dead[1])
-    assert (name, verdict) == ("locks", "fail")
-    assert message == alive[1][-2]["message"].replace("is running", "has ended")
+    assert (alive[0], not_passed(alive[1])) == (0, [])
+    assert (dead[0], not_passed(dead[1])) == (5, [("locks", "fail")])
+    for _, checks in (alive, dead):
+        assert mention_each([it["message"] for it in checks if it["name"] == "locks"], [engine])

@@ -7,10 +7,12 @@ from pathlib import Path
 
 import pytest
 
+from pic.engine.outcome import counts_as_text
 from tests.engine.policies import denied
 from tests.engine.processes import is_pic, only
 from tests.engine.recorder import Recorder, record
-from tests.engine.stage import PicRun, Stage
+from tests.engine.stage import Stage
+from tests.support.facts import mentions
 from tests.support.waiting import until_moment
 
 
@@ -27,7 +29,6 @@ def recorder(stage: Stage, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> R
 
 
 PARALLEL_STEPS = 32  # of the engine
-NOTHING = "Nothing to do: everything is as it was deployed.\n"
 
 
 def files(stage: Stage) -> set[str]:
@@ -49,23 +50,23 @@ def test_drift_and_preview_show_what_differs_and_up_touches_nothing_else(
 
     # Without changes, no engine starts and no file is written.
     written = files(stage)
-    assert stage.pic("up") == PicRun(0, NOTHING, "")
+    again = stage.pic("up")
+    assert (again.is_idle, again.err) == (True, "")
     assert (recorder.calls, files(stage)) == ([], written)
 
     stage.ingress("new", "new")
     before = (stage.identities(), stage.state_file.read_bytes())
     preview = stage.pic("preview", "--expect-no-changes")
     assert (preview.code, stage.host("new") in preview.out) == (7, True)
-    assert preview.err.endswith("pic: the engine agrees: 1 created\n")
+    assert counts_as_text({"create": 1}) in preview.err
     assert (stage.identities(), stage.state_file.read_bytes()) == before
 
     shop, docs = (stage.object(word)["metadata"]["name"] for word in ("shop", "docs"))
     stage.cluster.patch("PangolinResource", stage.name, docs, {"spec": {"enabled": False}})
-    assert stage.pic("drift", "--expect-no-changes") == PicRun(
-        7,
-        f"~ {stage.host('docs')} ({stage.name}/{docs}): spec.enabled: declared true, live false\n",
-        "",
-    )
+    drift = stage.pic("drift", "--expect-no-changes")
+    assert (drift.code, drift.err) == (7, "")
+    assert mentions(drift.out, stage.host("docs"), "spec.enabled")
+    assert stage.drift() == [("docs", "spec.enabled", True, False)]
 
     stage.cluster.delete("PangolinResource", stage.name, shop)
     recorder.steps()
@@ -76,7 +77,7 @@ def test_drift_and_preview_show_what_differs_and_up_touches_nothing_else(
     ]
     assert stage.identities()[stage.host("www")] == before[0][stage.host("www")]
     assert stage.object("docs")["spec"]["enabled"] is True
-    assert stage.pic("up").out == NOTHING
+    assert stage.pic("up").is_idle
 
 
 def test_after_a_lost_state_wanted_objects_stay_unchanged_and_unwanted_ones_are_deleted(
@@ -93,7 +94,7 @@ def test_after_a_lost_state_wanted_objects_stay_unchanged_and_unwanted_ones_are_
 
     answer = stage.pic("up")
 
-    assert (answer.code, answer.out.startswith(f"- {stage.host('old')} (")) == (0, True)
+    assert (answer.code, stage.host("old") in answer.out) == (0, True)
     steps = deployed_steps(recorder, "update")
     assert steps == [("delete", "old"), ("import", "old"), ("import", "www")]
     assert (stage.remembered, stage.identities()) == ([www], {www: before[www]})
@@ -110,26 +111,23 @@ def test_a_lock_of_another_host_is_respected(stage: Stage) -> None:
     lock = {"pid": 7, "username": "me", "hostname": "far", "timestamp": "2100-01-01T00:00:00Z"}
     (stage.locks / "one.json").write_text(json.dumps(lock))
 
-    assert stage.pic("up") == PicRun(
-        4,
-        "",
-        f"pic: stack {stage.name} is locked by me@far (pid 7) since 2100-01-01 00:00:00 UTC. pic"
-        " cannot see from here whether that run lives: if it is gone, run pic up --stack"
-        f" {stage.name} --steal-locks once"
-        f" the lock is older than pic:lockTimeout, or pulumi cancel --stack {stage.name}\n",
-    )
+    run = stage.pic("up")
+
+    assert (run.code, run.out) == (4, "")
+    assert mentions(run.err, "me@far", 7, "2100-01-01", "pic:lockTimeout")
+    assert mentions(run.err, f"pic up --stack {stage.name} --steal-locks")
+    assert mentions(run.err, f"pulumi cancel --stack {stage.name}")
     assert [file.name for file in stage.locks.iterdir()] == ["one.json"]
 
 
 def test_a_failed_resource_is_reported_with_its_class_and_the_others_are_deployed(
-    stage: Stage, tmp_path: Path
+    stage: Stage,
 ) -> None:
     stage.ingress("web", "www", "bad")
-    report = tmp_path / "report.json"
     with denied(stage, "bad"):
-        answer = stage.pic("up", "--report", str(report))
+        answer = stage.pic("up")
 
-    content = json.loads(report.read_text())
+    content = answer.report
     assert (answer.code, set(stage.identities())) == (6, {stage.host("www")})
     message = content["failures"][0].pop("message")
     assert "no bad hosts here" in message
@@ -162,28 +160,28 @@ def test_an_unreachable_system_has_its_own_exit_code(stage: Stage) -> None:
     passphrase = stage.pic("up", PULUMI_CONFIG_PASSPHRASE="wrong")  # noqa: S106
 
     assert [backend.code, cluster.code, passphrase.code] == [5, 5, 5]
-    assert "the passphrase is wrong" in passphrase.err
+    assert mentions(passphrase.err, "PULUMI_CONFIG_PASSPHRASE", "encryptionsalt")
     assert "/nowhere/at/all" in backend.err
     assert stage.pic("up", "--config", "maxRemovals=many").code == 2
 
 
 def test_a_signal_ends_a_run_cleanly_and_only_one_of_two_later_runs_finishes_it(
-    stage: Stage,
+    stage: Stage, tmp_path: Path
 ) -> None:
     words = [f"h{number}" for number in range(120)]
     for start in range(0, 120, 20):
         stage.ingress(f"web-{start}", *words[start : start + 20])
     command = (str(stage.workspace.python), "-m", "pic", "up", "--stack", stage.name)
-    with stage.workspace.start(*command, stderr=-1) as process:
+    report = tmp_path / "report.json"
+    with stage.workspace.start(*command, "--report", str(report), stderr=-1) as process:
         until_moment(lambda: len(stage.objects()) >= 5, "a few objects exist")
         os.kill(only(stage, is_pic), signal.SIGTERM)
         _, errors = process.communicate(timeout=60)
 
     live = set(stage.identities())
-    assert (process.returncode, errors) == (
-        1,
-        "pic: interrupted: the engine has stopped and saved what was done. Run again to finish\n",
-    )
+    # An unexpected error has the same exit code, but writes no report.
+    assert process.returncode == 1, errors
+    assert json.loads(report.read_text())["error"] in errors
     # Objects whose creation was in flight are live but not in the state; the next run adopts them.
     assert set(stage.remembered) <= live
     assert len(live) - len(stage.remembered) <= PARALLEL_STEPS
@@ -200,5 +198,5 @@ def test_a_signal_ends_a_run_cleanly_and_only_one_of_two_later_runs_finishes_it(
         process.communicate(timeout=60)
 
     assert (process.returncode, second.code) == (0, 4)
-    assert second.err.startswith("pic: another pic on this host (pid ")
+    assert mentions(second.err, stage.name, first)
     assert set(stage.identities()) == {stage.host(word) for word in (*words, "more")}

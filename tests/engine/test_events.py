@@ -1,7 +1,8 @@
 """Tests the Events of Ingresses, also with a plain `pulumi up`."""
 
 from pic.planning.sources.annotations import NAMES, PREFIX
-from tests.engine.stage import PicRun, Stage
+from tests.engine.stage import Stage
+from tests.support.facts import mention_each
 
 ODD = f"{PREFIX}one-odd-word"
 
@@ -15,16 +16,14 @@ def test_an_ingress_gets_an_event_for_each_change_and_a_warning_only_once(stage:
     stage.ingress("web", "www", paths=["/", "/api"])
     stage.up()
 
-    warning = f"{ODD} is not a known annotation; known are {', '.join(NAMES)} (its hosts: {odd})"
-    assert stage.events() == [
-        *(
-            ("Normal", "Created", f"{host} is exposed by PangolinResource {keys[host]}")
-            for host in (odd, old, www)
-        ),
-        ("Normal", "Deleted", f"{old} is no longer declared: deleted PangolinResource {keys[old]}"),
-        ("Normal", "Updated", f"{www} is changed in PangolinResource {keys[www]}"),
-        ("Warning", "UnknownAnnotation", warning),
-    ]
+    assert mention_each(
+        [" ".join(event) for event in stage.events()],
+        *(["Normal Created", host, keys[host]] for host in (odd, old, www)),
+        ["Normal Deleted", old, keys[old]],
+        ["Normal Updated", www, keys[www]],
+        ["Warning UnknownAnnotation", ODD, *NAMES, odd],
+    )
+    *_, warning = stage.events()[-1]
     assert [it["involvedObject"] for it in stage.event_objects() if it["reason"] == "Updated"] == [
         {
             "apiVersion": "networking.k8s.io/v1",
@@ -45,5 +44,6 @@ def test_an_ingress_gets_an_event_for_each_change_and_a_warning_only_once(stage:
     # The API server deletes Events after an hour.
     for event in stage.event_objects():
         stage.cluster.delete("Event", stage.name, event["metadata"]["name"])
-    assert stage.pic("up") == PicRun(0, "Nothing to do: everything is as it was deployed.\n", "")
+    again = stage.pic("up")
+    assert (again.is_idle, again.err) == (True, "")
     assert stage.events() == []

@@ -1,6 +1,5 @@
 """Tests faults of the API server: a run succeeds or reports the fault, and deletes nothing."""
 
-import re
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
@@ -25,34 +24,25 @@ from pic.cluster import listing
 from pic.core.errors import ClusterError
 from pic.settings.parse import Settings
 from tests.engine.stage import PicRun, Stage
+from tests.support.facts import mentions
 from tests.support.waiting import until
 
-# What a run reads, by the end of the path: the verb, the name in messages, and the message about an
-# answer of the wrong kind.
+# What a run reads, by the end of the path: the names in each message about it, and what a message
+# about an answer of the wrong kind has.
 READS = {
-    "/namespaces/kube-system": (
-        "get",
-        "namespace kube-system",
-        "namespace kube-system cannot be understood: it has no uid",
-    ),
+    "/namespaces/kube-system": (["kube-system"], ["uid"]),
     "/customresourcedefinitions/pangolinresources.tunnel.pangolin.io": (
-        "get",
-        "the CRD of PangolinResource",
-        "the installed CRD of PangolinResource does not serve v1alpha1: install the CRDs of a"
-        " Pangolin operator that does",
+        ["CRD", "PangolinResource"],
+        ["v1alpha1"],
     ),
     **{
-        f"/{plural}": (
-            "list",
-            f"{plural} {where}",
-            f"listing {plural} {where} gave PartialObjectMetadataList, not a whole {kind}List",
-        )
-        for plural, where, kind in (
-            ("ingresses", "in namespace {0}", "Ingress"),
-            ("services", "in namespace {0}", "Service"),
-            ("pangolintunnels", "in namespace {0}", "PangolinTunnel"),
-            ("pangolinorganizations", "in namespace {0}", "PangolinOrganization"),
-            ("pangolinresources", "in all namespaces", "PangolinResource"),
+        f"/{plural}": ([plural, *namespace], ["PartialObjectMetadataList", f"{kind}List"])
+        for plural, namespace, kind in (
+            ("ingresses", ["{}"], "Ingress"),
+            ("services", ["{}"], "Service"),
+            ("pangolintunnels", ["{}"], "PangolinTunnel"),
+            ("pangolinorganizations", ["{}"], "PangolinOrganization"),
+            ("pangolinresources", [], "PangolinResource"),
         )
     },
 }
@@ -119,51 +109,32 @@ def deploy_and_change(stage: Stage, *words: str) -> set[str]:
 
 def run_through(stage: Stage, proxy: Proxy, *arguments: str) -> PicRun:
     """Run pic through a proxy."""
-    run = stage.pic(*arguments, KUBECONFIG=str(proxy.kubeconfig))
-    return PicRun(run.code, run.out, run.err.replace(proxy.url, "URL"))
+    return stage.pic(*arguments, KUBECONFIG=str(proxy.kubeconfig))
 
 
-def without_sizes(words: str) -> str:
-    """Drop the sizes of answers from a message."""
-    return re.sub(r"IncompleteRead\([^)]*\)", "IncompleteRead", words)
-
-
-def refused(what: str, verb: str, why: str) -> str:
-    return f"cannot {verb} {what}: {why}; try again when the API server is healthy"
-
-
-def expected(stage: Stage, fault: str, end: str) -> str:
-    """Return the message of a run whose every attempt to read something fails."""
-    verb, what, kind = READS[end]
-    what = what.format(stage.name)
-    match fault:
-        case "500":
-            return refused(what, verb, "etcdserver: request timed out (HTTP 500)")
-        case "429":
-            return refused(what, verb, "too many requests, please try again later (HTTP 429)")
-        case "reset":
-            why = "('Connection aborted.', ConnectionResetError(104, 'Connection reset by peer'))"
-        case "truncated":
-            why = "('Connection broken: IncompleteRead', IncompleteRead)"
-        case _:
-            return kind.format(stage.name)
-    return f"no answer from URL: {why}. Check the network, KUBECONFIG and pic:context"
+def facts(stage: Stage, proxy: Proxy, fault: str, end: str) -> list[object]:
+    """Return what a run has to name whose every attempt to read something fails."""
+    names, of_wrong_kind = READS[end]
+    what = [it.format(stage.name) for it in names]
+    return {
+        "500": [*what, "etcdserver: request timed out", 500],
+        "429": [*what, "too many requests, please try again later", 429],
+        "reset": [proxy.url, "ConnectionResetError", "KUBECONFIG", "pic:context"],
+        "truncated": [proxy.url, "IncompleteRead", "KUBECONFIG", "pic:context"],
+        "kind": [*what, *of_wrong_kind],
+    }[fault]
 
 
 @pytest.mark.parametrize("fault", FAULTS)
 def test_no_snapshot_is_taken_if_any_read_fails(stage: Stage, fault: str) -> None:
     settings = Settings(namespaces=(stage.name,), tunnel_namespace=stage.name)
 
-    def attempt(end: str) -> str:
+    for end in READS:
         with proxied(stage.plane, always(FAULTS[fault], end)) as proxy:
             transport = listing.connect(settings, {"KUBECONFIG": str(proxy.kubeconfig)}, AT_ONCE)
             with transport.pool, pytest.raises(ClusterError) as raised:
                 listing.read_snapshot(transport, settings)
-            return without_sizes(str(raised.value).replace(proxy.url, "URL"))
-
-    assert {end: attempt(end) for end in READS} == {
-        end: expected(stage, fault, end) for end in READS
-    }
+            assert mentions(raised.value, *facts(stage, proxy, fault, end))
 
 
 def test_a_read_that_keeps_failing_changes_nothing_and_one_that_fails_once_stops_nothing(
@@ -175,7 +146,8 @@ def test_a_read_that_keeps_failing_changes_nothing_and_one_that_fails_once_stops
     with proxied(stage.plane, always(broken(), "/ingresses")) as proxy:
         run = run_through(stage, proxy, "up")
 
-    assert run == PicRun(5, "", f"pic: {expected(stage, '500', '/ingresses')}\n")
+    assert (run.code, run.out) == (5, "")
+    assert mentions(run.err, *facts(stage, proxy, "500", "/ingresses"))
     assert stage.identities() == before
 
     faults = cycle((overloaded(), Truncated(), Slow(1.0)))
@@ -183,7 +155,7 @@ def test_a_read_that_keeps_failing_changes_nothing_and_one_that_fails_once_stops
     with proxied(stage.plane, rule) as proxy:
         run = run_through(stage, proxy, "up")
 
-    assert (run.code, run.out.splitlines()[-1]) == (0, "Done: 1 created, 1 deleted, 1 updated.")
+    assert (run.code, run.changed) == (0, {"create": 1, "delete": 1, "update": 1})
     assert (len(rule.affected), hosts(stage)) == (len(READS), wanted)
 
 
@@ -202,7 +174,7 @@ def test_a_failed_write_affects_no_other_host(stage: Stage) -> None:
     assert hosts(stage) == wanted
     assert stage.remembered == sorted(stage.host(word) for word in wanted)
     assert stage.identities()[stage.host("same")] == before[stage.host("same")]
-    assert stage.pic("up").out == "Nothing to do: everything is as it was deployed.\n"
+    assert stage.pic("up").is_idle
 
 
 def test_a_run_survives_a_restart_of_etcd(other_stage: Stage) -> None:

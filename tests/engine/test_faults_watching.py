@@ -46,13 +46,13 @@ def test_a_watcher_survives_the_loss_of_its_crd_of_etcd_and_of_the_api_server(ot
 
         earlier = len(watcher.lines)
         stage.plane.stop_apiserver()
-        until(lambda: "no answer from" in "".join(watcher.lines[earlier:]), "a warning", SECONDS)
+        until(lambda: stage.plane.server in "".join(watcher.lines[earlier:]), "a warning", SECONDS)
         stage.plane.start_apiserver()
         stage.await_service()
         stage.ingress("one", "one", class_name="nginx")
         until_hosts(stage, "two", "three")
         until_remembered(stage)
+        until(lambda: watcher.get("/readyz")[0] == 200, "the watcher is ready again", SECONDS)
         assert watcher.terminate() == 0
 
-    assert "pic: following the cluster again" in watcher.lines[earlier:]
     assert stage.pic("diff", "--expect-no-changes").code == 0

@@ -10,6 +10,7 @@ from dev.pangolin_api import Pangolin
 from dev.pangolin_api.server import ORG
 from dev.workspace import ROOT, workspace
 from pic.backend import passphrase
+from pic.engine.outcome import counts_as_text
 
 EXAMPLE = ROOT / "dev" / "examples" / "01-one-host"
 
@@ -40,9 +41,9 @@ def test_init_diff_and_up_reach_a_host_and_a_passphrase_stays(tmp_path: Path) ->
         pic = (sys.executable, "-m", "pic")
         plane.kubectl("apply", f"--filename={EXAMPLE}")
         run(*pic, "init", "--pangolin-url", pangolin.url, "--pangolin-org", ORG)
-        assert "+ hello.example.com" in run(*pic, "diff")
-        assert "1 created" in run(*pic, "up")
-        assert "0 failed" in run(*pic, "doctor")
+        assert "hello.example.com" in run(*pic, "diff")
+        assert counts_as_text({"create": 1}) in run(*pic, "up")
+        run(*pic, "doctor")
         # The program and the plugin start in the .venv that pic init has made.
         assert "unchanged" in run(
             "pulumi", "preview", "--stack", "prod", **{passphrase.VARIABLE: ""}

@@ -2,6 +2,7 @@
 
 import re
 
+from pic.planning.hosts.contests import FINISH
 from tests.engine.stage import Stage
 
 LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
@@ -25,4 +26,4 @@ def test_a_claim_changes_nothing_until_its_digest_moves_the_host(stage: Stage) -
     assert (stage.pic("up").code, stage.objects(other)) == (0, [www])
     after = stage.pic("diff")
     said = " ".join((after.out + after.err).split())
-    assert ("remove the host here" in said, "--acknowledge" in said) == (True, False), after
+    assert (FINISH in said, "--acknowledge" in said) == (True, False), after

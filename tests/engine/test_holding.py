@@ -1,6 +1,7 @@
 """Tests that a host whose sources cannot be resolved stays unchanged, with a warning."""
 
 from tests.engine.stage import Stage
+from tests.support.facts import mention_each
 
 SSO, BLOCK, TUNNEL = (
     f"pangolin.ingress.k8s.io/{name}" for name in ("sso", "block-access", "tunnel-name")
@@ -26,13 +27,14 @@ def test_a_held_host_stays_unchanged_but_gets_a_new_protection_at_once(stage: St
     answer = stage.up()
 
     assert (answer.code, answer.steps) == (0, (("update", stage.host("protected")),))
-    assert sorted(warning.split(": ")[:2] for warning in answer.warnings) == [
-        ["BackendNotFound", f"Ingress {bare}/protected"],
-        ["BackendNotFound", f"Ingress {bare}/service"],
-        ["InvalidAnnotation", f"Ingress {stage.name}/block"],
-        ["InvalidAnnotation", f"Ingress {stage.name}/login"],
-        ["TunnelNotFound", f"Ingress {stage.name}/tunnel"],
-    ]
+    assert mention_each(
+        answer.warnings,
+        ["BackendNotFound", f"{bare}/protected"],
+        ["BackendNotFound", f"{bare}/service"],
+        ["InvalidAnnotation", f"{stage.name}/block"],
+        ["InvalidAnnotation", f"{stage.name}/login"],
+        ["TunnelNotFound", f"{stage.name}/tunnel"],
+    )
     assert (stage.objects(), stage.object("service", bare)) == before
     protected = {**spec, "httpConfig": {**spec["httpConfig"], "sso": True}}
     assert stage.object("protected", bare)["spec"] == protected

@@ -108,7 +108,7 @@ def test_one_run_repairs_what_a_killed_run_leaves(
         assert {host: after[host] for host in unchanged} == unchanged
         imported += sum(op == "import" for op, _ in steps)
         assert stage.workspace.processes() == []
-    assert stage.pic("up").out == "Nothing to do: everything is as it was deployed.\n"
+    assert stage.pic("up").is_idle
     assert imported or kills < 6, "at least one kill leaves objects that are not in the state"
 
 

@@ -17,7 +17,6 @@ from tests.support.waiting import until
 # `make kills` runs the large version. The first turn creates, and the second one changes.
 TURNS, INGRESSES, HOSTS = (KILLS, 20, 5) if KILLS >= 20 else (2, 4, 2)
 SSO = {"pangolin.ingress.k8s.io/sso": "true"}
-NOTHING = "Nothing to do: everything is as it was deployed.\n"
 # Each turn sends at least this many writes, so most kills hit the middle of them.
 MAX_WRITES = INGRESSES * HOSTS
 VICTIMS: tuple[Victim, ...] = ("pic", "engine", "plugin")
@@ -154,7 +153,7 @@ def test_one_run_heals_what_a_killed_run_leaves_and_no_host_is_open_or_lost(
         assert {host: before[host][0] for host in kept} == {host: after[host][0] for host in kept}
         assert world.witness.violations == []
     public.pangolin.log.clear()
-    assert stage.pic("up").out == NOTHING
+    assert stage.pic("up").is_idle
     assert public.pangolin.writes == []
     assert hit, "at least one run was killed before it was done"
 
@@ -191,7 +190,7 @@ def test_no_killed_run_opens_or_loses_a_lock_a_port_a_private_host_or_one_that_i
             assert (turn, kinds.unlike()) == (turn, []), healed
             assert SECRET not in f"{healed}{stage.state_file.read_text()}"
     pangolin.log.clear()
-    assert (stage.pic("up").out, pangolin.writes) == (NOTHING, [])
+    assert (stage.pic("up").is_idle, pangolin.writes) == (True, [])
     assert hit, "at least one run was killed before it was done"
 
 

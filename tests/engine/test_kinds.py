@@ -9,6 +9,7 @@ import pytest
 from dev.controlplane.api import APPLY
 from dev.pangolin_api.relay import BASE
 from pic.model.secrets import LABEL
+from pic.planning.ownership.confirming import BY_OTHERS
 from tests.engine.component_project import open_project
 from tests.engine.stage import open_stage
 from tests.support.pangolin_api import Caller
@@ -94,7 +95,7 @@ def test_a_password_is_written_once_for_each_change(stage, pangolin):
 
     (row,), _ = rows(pangolin)
     Caller(pangolin)("POST", f"/resource/{row['resourceId']}/password", {"password": "by-hand"})
-    assert "set by others" in pic(stage, "drift")
+    assert [(word, live) for word, _, _, live in stage.drift()] == [("www", BY_OTHERS)]
     pic(stage, "up", "--full")
     assert passwords(pangolin) == 4
     assert "-word" not in stage.state_file.read_text()
@@ -151,12 +152,13 @@ def test_a_host_whose_public_resource_cannot_be_deleted_fails_closed_and_may_sta
     pangolin.forbid("deleteResource")
     ingress(stage, PRIVATE)
     failed = stage.pic("up")
-    assert (failed.code, "is not private yet" in failed.out + failed.err) == (6, True), failed
+    assert (failed.code, [it["host"] for it in failed.report["failures"]]) == (6, [f"www.{BASE}"])
     (row,), private = rows(pangolin)
     assert (bool(row["enabled"]), private) == (False, [])
 
     ingress(stage, {})
-    assert "private visibility" not in pic(stage, "up")
+    assert stage.query("diff")["weakened"] == []
+    pic(stage, "up")
     assert pangolin.reach(f"www.{BASE}") == "open"
 
 

@@ -1,9 +1,12 @@
 """Tests what `pulumi up` does when Ingresses are created, changed and deleted."""
 
+from dataclasses import replace
+
 from pic.model.names import object_name
 from tests.engine.answers import succeeded
 from tests.engine.managed_fields import MANAGED_FIELDS
 from tests.engine.stage import Object, Stage
+from tests.support.facts import mention_each
 
 
 def test_an_ingress_becomes_an_object_whose_fields_pic_owns(stage: Stage) -> None:
@@ -102,7 +105,9 @@ def test_a_run_follows_each_change_of_an_ingress_and_undoes_each_change_of_an_ob
     without_labels = {"metadata": {"labels": dict.fromkeys(labels)}}
     stage.cluster.patch("PangolinResource", stage.name, names["stripped"], without_labels)
 
-    assert stage.up() == succeeded(
+    answer = stage.up()
+
+    assert replace(answer, remarks=()) == succeeded(
         ("create", stage.host("deleted")),
         ("delete", stage.host("dropped")),
         ("update", stage.host("edited")),
@@ -110,11 +115,8 @@ def test_a_run_follows_each_change_of_an_ingress_and_undoes_each_change_of_an_ob
         ("create", stage.host("recreated")),
         ("update", stage.host("shared")),
         ("update", stage.host("stripped")),
-        remarks=[
-            f"LabelsRepaired: PangolinResource {stage.name}/{names['stripped']}:"
-            f" {stage.host('stripped')}: another client removed its labels: pic sets them again"
-        ],
     )
+    assert mention_each(answer.remarks, ["LabelsRepaired", names["stripped"]])
     wanted = sorted(stage.host(word) for word in before.keys() - {"gone", "dropped"})
     assert stage.remembered == sorted(stage.identities()) == wanted
     path = stage.object("path")

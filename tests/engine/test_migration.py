@@ -16,7 +16,6 @@ from tests.engine.killing import KILLS, LATEST_KILL, Victim, after_seconds, kill
 from tests.engine.published import PublicStage, after_writes, public_stage
 from tests.support.waiting import until
 
-NOTHING = "Nothing to do: everything is as it was deployed.\n"
 SSO = {"pangolin.ingress.k8s.io/sso": "true"}
 # A stack migrates once, so each kill needs its own. The suite has time for one.
 TURNS, HOSTS = (KILLS, 12) if KILLS >= 20 else (1, 4)
@@ -68,7 +67,7 @@ def test_one_run_finishes_a_migration_that_was_killed(public: PublicStage, turn:
     assert all(nice.startswith("pic-") for _, nice in public.resources.values())
     assert [len(route.backends) for route in public.pangolin.routes] == [1] * 2 * HOSTS
     assert (stage.remembered, public.remembered) == ([], sorted(wanted))
-    assert stage.pic("up").out == NOTHING
+    assert stage.pic("up").is_idle
 
     # The stack goes on without the target of the operator.
     stage.settings(targets=["pangolin-api"])

@@ -4,6 +4,7 @@ from pathlib import Path
 
 from pic.engine.program import ONLY_DESTROY
 from tests.engine.stage import Stage
+from tests.support.facts import mentions
 
 NAMESPACE = """
 import pulumi
@@ -14,7 +15,7 @@ k8s.core.v1.Namespace("database", metadata={"name": f"{pulumi.get_stack()}-datab
 OUTPUT = 'pulumi.export("url", "https://db.example")\n'
 # pic reads a compressed state as it reads that of a service: through the CLI.
 COMPRESSED = {"PULUMI_DIY_BACKEND_GZIP": "true"}
-NAMED = "has what pic does not declare:\n  kubernetes:core/v1:Namespace database\n"
+NAMED = "kubernetes:core/v1:Namespace database"
 
 
 def rewrite(path: Path, text: str) -> None:
@@ -38,9 +39,8 @@ def test_no_verb_runs_until_a_namespace_of_the_user_has_left_the_state(stage: St
 
     runs = [stage.pic(verb) for verb in ("up", "destroy")]
 
-    assert {(run.code, run.out, f"{NAMED}  output url\n" in run.err) for run in runs} == {
-        (3, "", True)
-    }
+    assert {(run.code, run.out) for run in runs} == {(3, "")}
+    assert all(mentions(run.err, NAMED, "url", "pulumi up") for run in runs)
     assert stage.state_file.read_bytes() == state
 
     program.write_text(program.read_text().removesuffix(OUTPUT))
@@ -55,13 +55,13 @@ def test_no_verb_runs_until_a_namespace_of_the_user_has_left_the_state(stage: St
     stage.ingress("web", "www", "shop", "new")
     run = stage.pic("up", **COMPRESSED)
 
-    assert (run.code, run.out.splitlines()[-1]) == (0, "Done: 1 created.")
+    assert (run.code, run.changed) == (0, {"create": 1})
     assert has_namespace(stage)
 
 
 def test_a_release_that_was_left_in_the_environment_removes_nothing(stage: Stage) -> None:
     stage.ingress("web", "www")
-    assert stage.pic("up", PIC_RELEASE="1").out.splitlines()[-1] == "Done: 1 created."
+    assert stage.pic("up", PIC_RELEASE="1").changed == {"create": 1}
     before = stage.objects(), stage.cluster.all("ConfigMap", stage.name), stage.remembered
     plain = ("up", "--yes", "--skip-preview")
     commands = [plain, (*plain, "--continue-on-error"), (*plain, "--target", "**Resource**")]

@@ -11,6 +11,8 @@ from dev.controlplane.proxy import proxied
 from dev.pangolin_api import Pangolin
 from dev.toolchain import Toolchain
 from pic.model.plan import PUBLIC_TYPE
+from pic.model.register import GoneBy
+from pic.planning.explain.past import REASONS
 from pic.planning.sources.annotations import PREFIX
 from tests.engine.published import public_stage
 from tests.engine.stage import Stage
@@ -35,13 +37,13 @@ def test_a_block_that_the_engine_skipped_is_not_deployed(
         urn = f"urn:pulumi:{stage.name}::pic::{PUBLIC_TYPE}::{stage.host('www')}"
 
         refused = stage.pic("up", PULUMI_OPTION_EXCLUDE=urn)
-        assert (refused.code, "unset PULUMI_OPTION_EXCLUDE" in refused.err) == (2, True)
+        assert (refused.code, "PULUMI_OPTION_EXCLUDE" in refused.err) == (2, True)
         assert stage.pulumi("up", "--yes", "--skip-preview", "--exclude", urn).code == 0
 
         assert public.reach("www") == "open"
         assert stage.pic("diff", "--expect-no-changes").code == 7
         assert (stage.pic("up").code, public.reach("www")) == (0, "blocked")
-        assert "Nothing to do" in stage.pic("up").out
+        assert stage.pic("up").is_idle
 
 
 def test_a_failed_adoption_is_tried_again(stage: Stage) -> None:
@@ -83,11 +85,11 @@ def damage_and_restore(stage: Stage, tmp_path: Path) -> None:
     """Go back to a backup, as docs/state.md has it."""
     stage.state_file.write_bytes(stage.state_file.read_bytes()[:2000])
     run = stage.pic("up")
-    assert (run.code, f"move .pulumi/stacks/pic/{stage.name}.json" in run.err) == (5, True)
+    assert (run.code, f".pulumi/stacks/pic/{stage.name}.json" in run.err) == (5, True)
     stage.state_file.unlink()
     # The backend of a second person does not have the stack either.
-    assert "remove the line encryptionsalt" in remedies(stage, **OTHER)
-    assert "remove the line encryptionsalt" in stage.pic("up", **OTHER).err
+    assert "encryptionsalt" in remedies(stage, **OTHER)
+    assert "encryptionsalt" in stage.pic("up", **OTHER).err
     stage.workspace.pulumi("stack", "init", stage.name, "--no-select")
     backups = stage.workspace.state / ".pulumi" / "backups" / "pic" / stage.name
     backup = json.loads(max(backups.glob("*.json")).read_text())
@@ -107,14 +109,16 @@ def interrupt_and_forget_the_passphrase(stage: Stage) -> None:
     stage.state_file.write_text(json.dumps(stored))
 
     stage.delete_ingress("old")
-    assert "remove the line encryptionsalt" in stage.pic("up", **OTHER).err
+    assert "encryptionsalt" in stage.pic("up", **OTHER).err
     file = stage.workspace.path / "stacks" / f"Pulumi.{stage.name}.yaml"
     lines = file.read_text().splitlines(keepends=True)
     file.write_text("".join(it for it in lines if not it.startswith("encryptionsalt")))
     run = stage.pic("up", **OTHER)
     assert run.code == 0, run
     assert "pending_operations" not in stage.state_file.read_text()
-    assert "together with its Ingress; noticed by" in stage.pic("history").out
+    last = stage.query("history", stage.host("old"))["history"][0]
+    assert (last["what"], last["remark"]) == ("removed", REASONS[GoneBy.KUBERNETES])
+    assert last["deployment"]
 
 
 def rename_and_add_a_login(stage: Stage) -> None:

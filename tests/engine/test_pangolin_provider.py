@@ -14,6 +14,7 @@ from dev.pangolin_api import Fault
 from dev.toolchain import Toolchain
 from pic.targets.pangolin_api.client.model import Wanted
 from tests.engine.public_hosts import Publisher, set_publisher
+from tests.support.facts import mentions
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_client import OTHER, TARGET, wanted
 from tests.support.pangolin_server import REAL
@@ -90,7 +91,8 @@ def test_the_next_run_finishes_a_failed_create_and_takes_a_failed_update_back(
     failed = publisher.up("--continue-on-error")
 
     assert failed.code != 0
-    assert "/target with 400: no [invalid]" in str(failed)
+    [refusal] = (it for it in failed.complaints if "/target" in it)
+    assert mentions(refusal, 400, "[invalid]")
     assert (server.reach(old), server.reach(new)) == ("open", "nothing")
     ids = publisher.ids()
     server.heal()

@@ -8,7 +8,6 @@ import os
 import re
 import signal
 from dataclasses import replace
-from pathlib import Path
 
 from dev.controlplane import ControlPlane
 from dev.pihole import QUICK, PiHole
@@ -53,14 +52,14 @@ def test_a_plain_pulumi_up_registers_and_imports_and_pic_up_deletes_what_the_sta
 
 
 def test_one_target_fails_without_the_other_and_can_be_removed_once_it_is_empty(
-    registry: Registry, tmp_path: Path
+    registry: Registry,
 ) -> None:
     registry.stage.settings(maxRemovals=9)
     registry.register("web", "www", "shop")
     assert registry.stage.pic("up").code == 0
 
     _a_failed_resource_stops_no_record_no_repair_and_no_delete(registry)
-    _an_unread_pi_hole_stops_no_resource_and_loses_no_record(registry, tmp_path / "report.json")
+    _an_unread_pi_hole_stops_no_resource_and_loses_no_record(registry)
     _a_target_can_be_removed_once_no_ingress_wants_it(registry)
 
 
@@ -87,16 +86,14 @@ def _logged_records(run: PicRun) -> list[tuple[str, str]]:
     return sorted((it["msg"], it["host"]) for it in lines if it["msg"].startswith("dns record"))
 
 
-def _an_unread_pi_hole_stops_no_resource_and_loses_no_record(
-    registry: Registry, report: Path
-) -> None:
+def _an_unread_pi_hole_stops_no_resource_and_loses_no_record(registry: Registry) -> None:
     stage = registry.stage
     registry.register("web", "docs", "bad")
 
-    failed = stage.pic("up", "--report", str(report), PIHOLE_PASSWORD="wrong")  # noqa: S106
+    failed = stage.pic("up", PIHOLE_PASSWORD="wrong")  # noqa: S106
 
     assert failed.code == 6, failed
-    failures = json.loads(report.read_text())["failures"]
+    failures = failed.report["failures"]
     assert [(it["target"], it["host"], it["class"]) for it in failures] == [
         ("pihole", f"{stage.host('docs')}/A", "auth"),
         ("pihole", f"{stage.host('shop')}/A", "auth"),
@@ -135,7 +132,7 @@ def test_a_new_pi_hole_gets_every_record_and_a_copy_of_the_stack_empties_the_old
 
         assert stage.pic("up").code == 0
         assert moved.ours == registry.ours == registry.lines("www", "shop")
-        assert stage.pic("up").out.startswith("Nothing to do")
+        assert stage.pic("up").is_idle
 
         leaving.stage.settings(stackId=stage.stack_id, registerNamespace=stage.name)
 
@@ -194,5 +191,6 @@ def test_without_markers_only_our_records_are_changed_and_deleted(
         assert registry.stage.pic("up").code == 0
         registry.register("web", "www", ip=OTHER_IP)
 
-        assert registry.stage.pic("up").out.endswith("Done: 1 deleted, 1 updated.\n")
+        run = registry.stage.pic("up")
+        assert (run.code, run.changed) == (0, {"delete": 1, "update": 1})
         assert sorted(pihole.lines) == sorted((*manual, *registry.lines("www", ip=OTHER_IP)))

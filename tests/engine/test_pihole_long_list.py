@@ -44,7 +44,7 @@ def test_an_upgrade_from_a_line_for_each_name_with_an_old_marker_loses_no_name(
         assert tuple(pihole.lines[: len(FOREIGN)]) == FOREIGN
         assert _shared(registry) == OLD + NEW
         assert all(pihole.ask(name) == [OTHER_IP] for name in names)
-        assert stage.pic("up").out.startswith("Nothing to do")
+        assert stage.pic("up").is_idle
 
 
 def _shared(registry: Registry) -> int:

@@ -10,9 +10,11 @@ import pytest
 from dev.controlplane import ControlPlane
 from dev.pangolin_api import Pangolin
 from dev.toolchain import Toolchain
+from pic.cli.pipeline import NO_KUBECONFIG, NO_SNAPSHOT
 from tests.engine import servers
 from tests.engine.published import SITE, PublicStage, public_stage
 from tests.engine.runner import REMOTE, Runner
+from tests.support.facts import mentions
 from tests.support.forge import WRITER, commit, serving
 
 SSO = "pangolin.ingress.k8s.io/sso"
@@ -62,12 +64,12 @@ def test_the_first_pull_request_is_green_before_any_secret_is_stored(
 ) -> None:
     with first_pull_request(public, kind, remote, tmp_path) as runner:
         passes(runner, "diff", "preview")
-        assert b"no snapshot" in runner.forge.files["comment.md"]
+        assert NO_SNAPSHOT.encode() in runner.forge.files["comment.md"]
 
         # The target branch has the stack now.
         commit(runner.project)
         passes(runner, "preview")
-        assert ("No preview ran" in runner.log) == (kind == "github")
+        assert (NO_KUBECONFIG in runner.log) == (kind == "github")
 
 
 @pytest.mark.parametrize(("kind", "remote"), [("github", REMOTE), ("gitlab", "")])
@@ -102,7 +104,8 @@ def test_a_label_opens_the_reviewed_host_and_no_other(
             (project / f"{module}.py").write_text("raise SystemExit('code of the branch ran')")
         commit(project, ".")
         passes(runner, "diff", "preview", "comment")
-        assert ["1 change held" in comment["body"] for comment in forge.comments] == [True]
+        [comment] = forge.comments
+        assert mentions(comment["body"], stage.host("wiki"), "--acknowledge")
 
         forge.label(WRITER)
         forge.merge()

@@ -7,6 +7,7 @@ from pic.engine.declaring import PREVIEW_STOPS
 from pic.planning.sources.annotations import PREFIX
 from tests.engine.policies import denied
 from tests.engine.pulumi_service import busy_service
+from tests.support.facts import mentions
 
 LOGIN = {f"{PREFIX}sso": "true"}
 READER = """\
@@ -64,7 +65,7 @@ def test_plain_commands_leave_the_state_alone_on_another_cluster(stage, other_pl
         printed = stage.workspace.pulumi(
             *words, "--yes", check=False, KUBECONFIG=str(other_plane.kubeconfig)
         )
-        assert "and the stack belongs to" in printed
+        assert mentions(printed, stage.cluster.id, "pic:clusterId")
         assert stage.remembered == [stage.host("www")]
 
 
@@ -76,11 +77,10 @@ def test_from_the_first_preview_to_a_stack_that_reads_the_hosts(stage):
     assert pic(stage, "drift", "--stack", name).returncode == 0
     previewed = pic(stage, "preview", "--stack", name)
     assert (previewed.returncode, stage.state_file.exists()) == (0, False)
-    assert host in previewed.stdout
-    assert "the engine was not asked" in previewed.stdout
+    assert mentions(previewed.stdout, host, "pic up")
 
     assert pic(stage, "up", "--stack", name).returncode == 0
-    assert stage.pic("up").out.startswith("Nothing to do")
+    assert stage.pic("up").is_idle
 
     reader = project.path / "reader"
     reader.mkdir()
@@ -112,6 +112,6 @@ def test_another_update_in_the_service_is_a_lock_that_pic_does_not_steal(stage, 
 
     assert run.returncode == 4, (run.stdout, requests)
     assert f"pulumi cancel --stack acme/{stage.name}" in run.stdout
-    assert "--steal-locks does not work there" in run.stdout
+    assert "--steal-locks" in run.stdout
     assert requests[-1] == f"POST /api/stacks/acme/pic/{stage.name}/update/1"
     assert stage.objects() == []

@@ -13,6 +13,7 @@ from tests.engine.doctor import not_passed, run_doctor
 from tests.engine.records import IP
 from tests.engine.stage import SECONDS, Stage
 from tests.engine.watcher import watching
+from tests.support.facts import mentions
 from tests.support.systems import System
 from tests.support.waiting import until
 
@@ -56,9 +57,12 @@ def test_on_macos_a_watcher_takes_over_from_a_plain_pulumi_up_and_stops(mac: Sta
     assert (mac.up().code, list(mac.identities())) == (0, [mac.host("www")])
     lease = f"/apis/coordination.k8s.io/v1/namespaces/{mac.name}/leases/pic-{mac.name}"
 
+    updates = mac.updates
     with watching(mac, "--leader-elect", "--lease-namespace", mac.name) as watcher:
         # Without /proc, pic cannot know that the plain run has skipped no step.
-        watcher.wait_for("Done: nothing changed.")
+        watcher.wait_for_runs(1)
+        assert mac.updates - updates
+        assert watcher.outcomes.keys() == {"unchanged"}
         assert watcher.terminate() == 0
 
     assert mac.cluster.api.has(lease)
@@ -92,5 +96,5 @@ def test_on_windows_pulumi_says_that_the_program_needs_wsl(stage: Stage, windows
 
     printed = stage.workspace.pulumi("preview", check=False)
 
-    assert "error: the Pulumi program of pic needs WSL on Windows" in printed
+    assert mentions(printed, "error:", "WSL", "Windows")
     assert "Traceback" not in printed

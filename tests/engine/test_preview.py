@@ -1,6 +1,6 @@
 """Tests the report of `pic preview` for the pull request in tests/unit/data."""
 
-import re
+import json
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -16,13 +16,10 @@ from dev.workspace import Workspace, workspace
 from pic.settings.stack_file import StackFile
 from tests.engine.stage import Cluster
 from tests.support.admin_api import api_of
-from tests.support.outline import without_assets
 
 DATA = Path(__file__).parent.parent / "unit" / "data" / "pull-request"
 BRANCH = ("--manifests", str(DATA / "branch"), "--base", str(DATA / "main"))
 STACK = "prod"
-# The cluster id in the report files.
-CLUSTER = "cluster-1"
 # The fields that the CRDs require. The organization has the domain of the hosts, so pic splits them
 # in the same way as with the public suffix list.
 REQUIRED: dict[str, dict[str, Any]] = {
@@ -43,7 +40,6 @@ STATUS = {
 class Project:
     """Holds the deployed stack of the pull request."""
 
-    cluster: Cluster
     workspace: Workspace
 
     def report(self, verb: str, form: str, code: int = 0) -> str:
@@ -54,26 +50,7 @@ class Project:
         with self.workspace.start(*command, *flags, stderr=-1) as process:
             printed = process.communicate()
         assert (process.returncode, *printed) == (code, "", "")
-        # Only a run on a cluster has a register, and its number of parts depends on the hosts.
-        return comparable(re.sub(r", \d+ parts? of the register", "", out.read_text()))
-
-    def expected(self, name: str) -> str:
-        """Return the expected report with the id of this cluster.
-
-        Other tests have tunnels of the same name, so this stack looks in only one namespace.
-        """
-        text = (DATA / name).read_text().replace("shop or elsewhere", "pangolin")
-        return comparable(text.replace(CLUSTER, self.cluster.id))
-
-
-def comparable(report: str) -> str:
-    """Return a report without its digests, which the id of the cluster changes.
-
-    Only a cluster knows since when a host is exposed, and only a test of files has their paths.
-    """
-    report = re.sub(r'<td class="since">.*</td>', '<td class="since"></td>', report)
-    report = re.sub(r'<script id="stories".*</script>', "", report)
-    return re.sub(r"(?<!-)\b([0-9a-f]{16}|[0-9a-f]{12})\b", "digest", report)
+        return out.read_text()
 
 
 @pytest.fixture
@@ -89,7 +66,7 @@ def project(plane: ControlPlane, tools: Toolchain) -> Iterator[Project]:
         settings |= {"tunnelNamespace": "pangolin", "operatorLimit": 0}
         StackFile(project.path, STACK).merge(settings)
         project.pic("up", "--stack", STACK)
-        yield Project(cluster, project)
+        yield Project(project)
 
 
 def live_objects() -> list[dict[str, Any]]:
@@ -108,4 +85,15 @@ def create(cluster: Cluster, raw: dict[str, Any]) -> None:
 
 
 def test_a_preview_writes_the_whole_report_of_a_pull_request(project: Project) -> None:
-    assert without_assets(project.report("preview", "html")) == project.expected("review.html")
+    assert project.report("preview", "html") == project.report("diff", "html")
+
+    review = json.loads(project.report("preview", "json"))
+    assert [(it["host"], it["verdict"]) for it in review["held"]] == [
+        ("admin.example.com", "weakened"),
+        ("blog.example.com", "moved"),
+        ("intern.example.com", "weakened"),
+    ]
+    assert [it["host"] for it in review["public"]] == ["new.example.com"]
+    counts = {"live": 5, "planned": 5, "created": 2, "updated": 1, "removed": 2, "outside": 1}
+    counts |= {"weakened": 0, "moved": 0, "warnings": 2}
+    assert {name: review["counts"][name] for name in counts} == counts

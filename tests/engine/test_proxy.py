@@ -86,7 +86,8 @@ def test_pic_creates_only_what_is_missing_and_overwrites_nothing_that_it_cannot_
     proxy.rule = strict
     proxy.log.clear()
     stage.state_file.unlink()
-    assert stage.pic("up").out == "Done: 3 adopted.\n"
+    adopted = stage.pic("up")
+    assert (adopted.code, adopted.changed) == (0, {"import": 3})
     assert (stage.identities(), creates(proxy)) == (identities, set())
 
 

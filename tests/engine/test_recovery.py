@@ -4,12 +4,14 @@ import base64
 import os
 import shutil
 import signal
+from dataclasses import replace
 from pathlib import Path
 
 import yaml
 
 from tests.engine.answers import succeeded
 from tests.engine.stage import Stage
+from tests.support.facts import mention_each
 from tests.support.waiting import until_moment
 
 
@@ -26,13 +28,9 @@ def test_a_lost_state_is_recovered_without_a_change_and_with_a_warning_about_an_
     answer = stage.up()
 
     www, name = stage.host("www"), stage.object("old")["metadata"]["name"]
-    warning = (
-        f"UntrackedOrphan: PangolinResource {stage.name}/{name}: {stage.host('old')}: an"
-        " interrupted run left it and no Ingress asks for it; the state does not have it, so this"
-        " run leaves it: pic up deletes it"
-    )
     steps = (("create", "cluster"), ("import", www), ("update", www))
-    assert answer == succeeded(*steps, warnings=[warning])
+    assert replace(answer, warnings=()) == succeeded(*steps)
+    assert mention_each(answer.warnings, ["UntrackedOrphan", name, stage.host("old"), "pic up"])
     assert (stage.identities(), stage.events()) == (before, events)
 
 

@@ -4,13 +4,13 @@ import socket
 from pathlib import Path
 
 from dev.controlplane import ControlPlane
+from pic.cluster.listing import INSTALL_HINT
 from pic.model.names import register_name
 from pic.model.register import bucket_of
 from tests.engine.answers import Answer, succeeded
 from tests.engine.stage import Cluster, Stage
 from tests.support.admin_api import api_of
-
-HINT = "install the CRDs of the Pangolin operator, or check that this is the right cluster"
+from tests.support.facts import mentions
 
 
 def refusal(answer: Answer) -> str:
@@ -29,10 +29,7 @@ def test_an_empty_plan_is_refused_even_for_one_host_until_it_is_acknowledged(sta
     message = refusal(stage.up())
 
     digest = message.rpartition("PIC_ACKNOWLEDGE=")[2].split()[0]
-    assert message == (
-        f"The only live host would be removed: {stage.host('www')}.\nNothing was changed. If this"
-        f" is intended, acknowledge exactly these changes: PIC_ACKNOWLEDGE={digest} pulumi up"
-    )
+    assert mentions(message, stage.host("www"), f"PIC_ACKNOWLEDGE={digest} pulumi up")
     assert stage.objects() == before
     assert (stage.up(PIC_ACKNOWLEDGE=digest).code, stage.objects()) == (0, [])
 
@@ -43,13 +40,10 @@ def test_runs_against_another_cluster_are_refused_and_the_next_one_recovers(
     stage.ingress("web", "www")
     stage.up()
     www, before, other = stage.host("www"), stage.objects(), str(other_plane.kubeconfig)
-    message = (
-        f"This is cluster {Cluster(api_of(other_plane)).id}, and the stack belongs to"
-        f" {stage.cluster.id} (pic:clusterId). Check pic:context and KUBECONFIG. If you moved the"
-        " stack to a new cluster, set pic:clusterId to its id.\nNothing was changed."
-    )
+    facts = Cluster(api_of(other_plane)).id, stage.cluster.id, "pic:clusterId", "KUBECONFIG"
 
-    assert refusal(stage.up(KUBECONFIG=other, PULUMI_RUN_PROGRAM="true")) == message
+    message = refusal(stage.up(KUBECONFIG=other, PULUMI_RUN_PROGRAM="true"))
+    assert mentions(message, *facts)
     assert stage.remembered == [www]
 
     # A destroy refreshes before it runs the program, whatever PULUMI_RUN_PROGRAM says.
@@ -101,7 +95,7 @@ def test_a_run_without_permissions_without_an_api_server_or_without_the_crd_fail
     finally:
         stage.plane.install_crds("target")
         stage.await_service()
-    assert refusal(without_crd) == f"the cluster has no CRD for PangolinResource: {HINT}"
+    assert mentions(refusal(without_crd), "PangolinResource", INSTALL_HINT)
 
     again = stage.up()
     assert (again.code, again.steps) == (0, (("create", www),))

@@ -1,6 +1,8 @@
 """Tests that no host changes unless the register has been written."""
 
+from pic.engine.outcome import UNREGISTERED
 from tests.engine.policies import without_config_maps
+from tests.support.facts import mentions
 
 
 def test_no_host_comes_or_goes_while_the_register_cannot_be_written(stage):
@@ -15,7 +17,7 @@ def test_no_host_comes_or_goes_while_the_register_cannot_be_written(stage):
         run = stage.pic("up")
 
     assert run.code == 6, run
-    assert "so pic changed no host and no DNS record:\nregister-" in run.err
+    assert mentions(run.err, UNREGISTERED, "register-")
     assert "no register here" in run.err
     assert "new0" not in run.out
     assert (stage.identities(), stage.remembered) == (before, remembered)

@@ -9,14 +9,12 @@ BLOCK = {f"{PREFIX}block-access": "true"}
 
 
 def assert_still_public(stage):
-    for words, code, texts in (
-        (("diff", "--expect-no-changes"), 7, ("1 host changed", "blockAccess")),
-        (("explain", stage.host("www")), 0, ("is exposed: public\n",)),
-        (("status",), 6, (" public ",)),
-        (("page",), 0, ("1 host, 1 public", "public</span> → blocked")),
-    ):
-        run = stage.pic(*words)
-        assert (run.code, [it for it in texts if it not in run.out]) == (code, []), run.out
+    [update] = stage.query("diff", "--expect-no-changes", code=7)["updated"]
+    assert any("blockAccess" in it["path"] for it in update["fields"])
+    assert stage.explained("www")["access"] == "public"
+    assert [it["access"] for it in stage.query("status", code=6)["resources"]] == ["public"]
+    page = stage.pic("page")
+    assert (page.code, "public</span> → blocked" in page.out) == (0, True), page
 
 
 def test_a_block_that_the_api_server_rejects_is_not_set(stage):

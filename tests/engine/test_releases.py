@@ -35,7 +35,7 @@ def is_kept(before, world: World) -> bool:
 
 
 @pytest.mark.parametrize("folder", DEPLOYMENTS, ids=lambda path: path.name)
-def test_nothing_live_is_replaced_and_all_can_be_destroyed(plane, tools, folder, tmp_path) -> None:
+def test_nothing_live_is_replaced_and_all_can_be_destroyed(plane, tools, folder) -> None:
     with restore(plane, tools, folder) as world:
         stage, before = world.stage, live(world)
         assert (len(before[0]) + len(before[1]), len(before[2])) == (3, len(MANUAL) + 2)
@@ -46,10 +46,10 @@ def test_nothing_live_is_replaced_and_all_can_be_destroyed(plane, tools, folder,
 
         stage.ingress("wiki", "wiki")
         stage.ingress("admin", "admin", annotations={"pihole.io/register": "true"})
-        held = stage.pic("up", "--report", str(tmp_path / "up.json"))
+        held = stage.pic("up")
         assert (held.code, is_kept(before, world)) == (8, True), "the old login is remembered"
         assert sum(map(len, live(world)[:2])) == 4
-        old, new = (json.loads((it / "up.json").read_text()) for it in (folder, tmp_path))
+        old, new = json.loads((folder / "up.json").read_text()), held.report
         assert set(keys(old | {"changed": {}})) <= set(keys(new))
 
         digest = re.findall(r"--acknowledge ([0-9a-f]+)", stage.pic("destroy").err)[-1]

@@ -1,5 +1,6 @@
 """Tests that the accounts of deploy/roles suffice, and that pic needs each of their verbs."""
 
+import json
 import re
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
@@ -10,9 +11,11 @@ import pytest
 
 from pic.cli.doctor import DoctorContext, cluster
 from pic.cli.doctor.project import Stack
+from pic.model.notices import Level
 from pic.settings.parse import Settings
 from tests.engine.stage import PicRun, Stage
 from tests.support.accounts import Account, Grant, grants, open_account
+from tests.support.facts import mention_each, mentions
 
 PREVIEW, UP = grants("preview"), grants("up")
 WATCHED = re.compile(
@@ -89,13 +92,12 @@ def test_without_the_verb_for_the_register_pic_says_that_it_remembers_nothing(st
     account = granting(less(PREVIEW, "list-configmaps"))
     stage.ingress("web", "www")
 
-    answer = run(stage, account, "diff")
+    answer = run(stage, account, "diff", "--output", "json")
 
     assert (answer.code, answer.err) == (0, "")
-    assert (
-        f"Warning: RegisterMissing: the register: pic may not list ConfigMaps in namespace"
-        f" {stage.name}, so it remembers nothing: grant it (docs/permissions.md)\n"
-    ) in answer.out
+    [notice] = (it for it in json.loads(answer.out)["notices"] if it["reason"] == "RegisterMissing")
+    assert notice["level"] == Level.WARNING
+    assert mentions(notice["message"], "ConfigMaps", stage.name, "docs/permissions.md")
 
 
 def test_the_doctor_misses_each_verb_of_the_account_up(stage, granting):
@@ -109,9 +111,10 @@ def test_the_doctor_misses_each_verb_of_the_account_up(stage, granting):
 
     # With pic:namespaces, pic lists none.
     reviewed = [verb for verb in UP if not (verb.is_optional and verb.wide)]
-    assert {it.message.partition(" (")[0] for it in findings if "not allowed" in it.message} == {
-        f"not allowed: {verb.permission(stage.name)}" for verb in reviewed
-    }
+    denied = [it.message for it in findings if it.name == "permissions"]
+    # The longest first, since one permission may begin with the words of another.
+    permissions = sorted({str(it.permission(stage.name)) for it in reviewed}, key=len, reverse=True)
+    assert mention_each(denied, *([it] for it in permissions))
 
 
 def test_a_missing_verb_for_writing_is_named_and_stops_only_what_needs_it(stage, granting):

@@ -11,6 +11,7 @@ from dev.controlplane.crds import GATEWAY_API
 from dev.gateway_api.objects import Object, gateway, route, rule
 from tests.engine.stage import MERGE, SECONDS, Stage
 from tests.engine.watcher import watching
+from tests.support.facts import mentions
 from tests.support.waiting import until
 
 # `make migrations` moves 50 hosts, and says how many of them go one by one.
@@ -122,5 +123,5 @@ def test_a_gateway_does_not_take_its_hosts_with_it(stage: Stage) -> None:
     run = stage.pic("up")
 
     assert (run.code, stage.identities()) == (0, before)
-    assert f"Gateway {stage.name}/public does not exist" in run.err
+    assert mentions(run.err, "RouteNotAttached", f"{stage.name}/public")
     assert [it["port"] for it in stage.object("web")["spec"]["targets"]] == [81]

@@ -8,6 +8,7 @@ from dev.toolchain import Toolchain
 from pic.settings.parse import parse
 from pic.settings.stack_file import StackFile
 from tests.engine.stage import Stage
+from tests.support.facts import mentions
 
 TYPED = """shared: &shared
   pic:defaultTunnel: on
@@ -70,5 +71,5 @@ def test_pulumi_up_refuses_a_setting_outside_of_config(stage: Stage) -> None:
 
     answer = stage.up()
 
-    assert f"{path.name}:{len(text.splitlines()) + 1}: pic:maxRemovals is outside" in answer.printed
+    assert mentions(answer.printed, f"{path.name}:{len(text.splitlines()) + 1}", "pic:maxRemovals")
     assert stage.objects() == []

@@ -16,6 +16,7 @@ from tests.engine.destroying import destroy, register
 from tests.engine.published import public_stage
 from tests.engine.stage import SECONDS, open_stage
 from tests.engine.watcher import watching
+from tests.support.facts import mentions
 from tests.support.waiting import until
 
 LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
@@ -35,7 +36,7 @@ def test_a_host_with_a_login_goes_to_another_stack_only_by_a_digest(
         if not owner_first:
             early = other.pic("up")
             assert (early.code, other.objects()) == (0, []), early
-            assert f"stack {stage.label} exposes" in " ".join(early.err.split()), early
+            assert mentions(early.err, "HostConflict", stage.label)
         assert stage.pic("up").code == 0
         held = other.pic("up")
 
@@ -126,11 +127,11 @@ def test_a_namespace_moves_between_two_watchers_before_any_resync(pair, record_p
         return seen[-1][1] and seen[-1][1][1] == new.name
 
     with watching(old) as giving, watching(new) as taking:
-        giving.wait_for("waits (outside)")
+        giving.wait_for("--acknowledge")
         taking.wait_for("HostConflict")
-        [words] = re.findall(r"outside\): pic (up .*) lets it through", "\n".join(giving.lines))
-        assert words.split()[:3] == ["up", "--stack", old.name]
-        old.settings(acknowledge=words.split()[-1])
+        offer = next(line for line in giving.lines if "--acknowledge" in line)
+        assert mentions(offer, host, "outside", f"pic up --stack {old.name}")
+        old.settings(acknowledge=re.search(r"--acknowledge (\w+)", offer)[1])
         until(has_moved, "the host has moved", SECONDS)
 
     assert all(state[2] for _, state in seen if state), "it never lacks its login"
@@ -178,9 +179,10 @@ def config_maps(stage):
 def test_a_destroy_waits_for_the_watcher_to_stop(stage):
     stage.ingress("web", "www")
     with watching(stage) as watcher:
-        watcher.wait_for("Done:")
+        watcher.wait_for_runs(1)
         refused = destroy(stage)
-        assert (refused.code, "watcher" in refused.err, len(stage.objects())) == (3, True, 1)
+        assert (refused.code, len(stage.objects())) == (3, 1)
+        assert mentions(refused.err, watcher.pid)
         assert watcher.terminate() == 0
 
     assert (destroy(stage).code, stage.objects(), config_maps(stage)) == (0, [], [])

@@ -6,12 +6,12 @@ from contextlib import ExitStack, contextmanager
 
 import pytest
 
+from pic.engine.outcome import WAITING
 from pic.model.operators import FINALIZER
 from tests.engine.component_project import open_project
 from tests.engine.policies import undeletable
 from tests.engine.stage import SECONDS, open_stage
-from tests.engine.watcher import watching
-from tests.support.waiting import until
+from tests.engine.watcher import WELL, watching
 
 UP = "up", "--yes", "--skip-preview", "--continue-on-error"
 
@@ -30,11 +30,10 @@ def pic_up(stage):
 
 def one_watched_run(stage):
     with watching(stage, "--no-leader-elect") as watcher:
-        ends = ("Done: ", "resource failed", "Nothing to do")
-        until(lambda: any(it in "".join(watcher.lines) for it in ends), "a run ends", SECONDS)
+        watcher.wait_for_runs(1)
+        failures = watcher.outcomes.keys() - WELL
         watcher.terminate()
-    printed = "\n".join(watcher.lines)
-    return int("resource failed" in printed), printed
+    return len(failures), "\n".join(watcher.lines)
 
 
 @contextmanager
@@ -85,10 +84,10 @@ def test_a_denied_delete_fails_the_move_alone_and_the_next_run_finishes_it(name,
         if name == "pic up":
             review = json.loads(stage.pic("diff", "--output", "json").out)
             assert [it["host"] for it in review["moved"]] == [stage.host("www")], review
-            assert "did not make" not in json.dumps(review)
+            assert "HostConflict" not in json.dumps(review)
         code, printed = deploy()
         assert code == 0, printed
-        assert "did not make" not in printed
+        assert "HostConflict" not in printed
         assert (hosts(stage), hosts(stage, other)) == (set(), {"www", "new"})
 
 
@@ -103,11 +102,10 @@ def test_a_finalizer_is_named_and_the_move_ends_without_a_second_object(name, pl
 
         code, printed = deploy()
 
-        waits = [line for line in printed.splitlines() if "waiting for Kubernetes" in line]
+        waits = [line for line in printed.splitlines() if WAITING in line and FINALIZER in line]
         assert code != 0
         assert waits, printed
         assert stage.host("www") in waits[0]
-        assert FINALIZER in waits[0]
         assert "HeldByFinalizer" in printed
         assert (hosts(stage), hosts(stage, other)) == ({"www"}, {"new"})
         stage.cluster.patch(*old, {"metadata": {"finalizers": None}})

@@ -47,8 +47,8 @@ def test_it_keeps_its_id_and_every_protection(scene: Scene) -> None:
     before = made.entrance()
     scene.ingress(sso="true")
 
-    diff = stage.pic("diff", "--config", f"takeOver={HOST}")
-    assert "pic takes over" in diff.out
+    diff = stage.query("diff", "--config", f"takeOver={HOST}")
+    assert [(it["host"], "takenOver" in it) for it in diff["updated"]] == [(HOST, True)]
     assert made.row().nice_id == made.nice_id
 
     stage.settings(takeOver=[HOST])
@@ -97,7 +97,7 @@ def test_without_the_setting_it_is_not_finished(scene: Scene) -> None:
     run = scene.stage.pic("up")
 
     assert (run.code, scene.made.row(), scene.made.entrance()) == (0, *before), run
-    assert "another niceId" not in run.err
+    assert "NoLongerOurs" not in run.err
 
 
 def test_a_destroy_leaves_what_has_no_marker_yet(scene: Scene) -> None:

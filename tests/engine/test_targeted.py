@@ -5,10 +5,10 @@ import re
 
 from dev.controlplane.faults import PLUGIN, Answer, Request, forward, status
 from pic.cluster.events import EVENTS_A_RUN
+from pic.engine.outcome import counts_as_text
 from tests.engine.recorder import record
 from tests.engine.stage import Stage
 
-NOTHING = "Nothing to do: everything is as it was deployed.\n"
 NEW = "^/new(/|$)"
 REFUSAL = Answer(422, status(422, "Invalid", "it is invalid"))
 
@@ -34,7 +34,6 @@ def the_next_pass_finishes_one_that_failed_half_way(large, proxy, tmp_path):
     recorder, path = record(tmp_path, large.workspace.tools)
     refused = tuple(large.object(word)["metadata"]["name"] for word in "bc")
     bystander = large.object("standing-0")["metadata"]["name"]
-    report = tmp_path / "report.json"
 
     def rule(request: Request) -> Answer | None:
         if request.agent != PLUGIN or request.method == "GET" or not request.path.endswith(refused):
@@ -48,12 +47,12 @@ def the_next_pass_finishes_one_that_failed_half_way(large, proxy, tmp_path):
     proxy.rule = rule
 
     # The variable changes what the CLI displays, and must not change the report.
-    assert large.pic("up", "--report", str(report), PATH=path, PULUMI_OPTION_DIFF="true").code == 6
+    run = large.pic("up", PATH=path, PULUMI_OPTION_DIFF="true")
+    assert run.code == 6
 
     assert recorder.targets == list(map(large.host, "abc"))
-    reported = json.loads(report.read_text())
-    assert reported["changed"] == {"update": 1}
-    assert sorted((it["host"], it["class"]) for it in reported["failures"]) == [
+    assert run.changed == {"update": 1}
+    assert sorted((it["host"], it["class"]) for it in run.report["failures"]) == [
         (large.host(word), "invalid") for word in "bc"
     ]
     assert (path_of(large, "a"), path_of(large, "b")) == (NEW, "/")
@@ -81,7 +80,7 @@ def what_keeps_failing_costs_only_itself(large, proxy, recorder, path):
     assert (path_of(large, "b"), large.object("standing-0")["spec"]["enabled"]) == (NEW, True)
     assert large.remembered == sorted(large.identities())
     assert large.host("c") not in large.remembered
-    assert large.pic("up").out == NOTHING
+    assert large.pic("up").is_idle
 
 
 def a_pass_without_targets_keeps_every_host(large, tmp_path):
@@ -107,8 +106,6 @@ def a_destroy_leaves_to_the_engine_what_it_cannot_delete(stage, proxy):
     proxy.rule = rule
     answer = stage.pic("destroy", "--acknowledge", digest)
 
-    assert (answer.code, answer.out.splitlines()[-1]) == (
-        0,
-        "Done: 1 adopted, 101 deleted, 1 updated.",
-    )
+    assert answer.code == 0, answer
+    assert counts_as_text({"import": 1, "delete": 101, "update": 1}) in answer.out
     assert (stage.objects(), stage.remembered) == ([], [])

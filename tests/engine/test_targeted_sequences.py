@@ -104,7 +104,7 @@ def deploy(stage: Stage, *flags: str) -> tuple[bool, Object]:
     """Return whether the pass was targeted, and all that it left, without the stack's own ids."""
     until(lambda: is_collected(stage), "Kubernetes has collected the garbage")
     answer = stage.pic("up", *flags)
-    assert (answer.code, "only a full pass" in answer.err) == (0, False), answer.err
+    assert (answer.code, answer.report.get("unexpected", [])) == (0, []), answer.err
     stack, *resources = json.loads(stage.state_file.read_text())["checkpoint"]["latest"][
         "resources"
     ]
@@ -114,7 +114,7 @@ def deploy(stage: Stage, *flags: str) -> tuple[bool, Object]:
         if it["type"].endswith("PangolinResource")
     }
     live = {word: declared(it) for word, it in by_word(stage).items()}
-    text = json.dumps({"state": state, "live": live, "summary": answer.out.splitlines()[-1]})
+    text = json.dumps({"state": state, "live": live, "changed": answer.changed})
     text = text.replace(stage.name, "stack").replace(stage.stack_id, "id")
     return last_run.SINCE in stack["outputs"], json.loads(IDS.sub("id", text))
 
@@ -143,5 +143,5 @@ def test_targeted_passes_end_as_full_ones(stage: Stage, twin: Stage, seed: int) 
 
         assert (is_targeted, is_twin_targeted) == (turn > 0, False)
         assert left == expected
-    assert stage.pic("up").out == "Nothing to do: everything is as it was deployed.\n"
+    assert stage.pic("up").is_idle
     assert deploy(stage, "--full")[1]["live"] == left["live"]

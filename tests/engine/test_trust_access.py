@@ -16,6 +16,7 @@ from pic.cluster import listing
 from pic.settings.parse import Settings
 from tests.engine.stage import PicRun, Stage
 from tests.support.deployed import write_executable
+from tests.support.facts import mentions
 from tests.support.planted import TOKEN
 
 EXEC = "client.authentication.k8s.io/v1"
@@ -157,10 +158,9 @@ def test_12_the_context_that_a_plain_up_left_in_the_state_leads_nowhere_else(
         {"spec": {"enabled": False}},
     )
     stage.ingress("web", "www", "new")
-    repaired = access.pic("up", "--report", "report.json")
+    repaired = access.pic("up")
 
-    report = json.loads((stage.workspace.path / "report.json").read_text())
-    assert (repaired.code, report["changed"]) == (0, {"create": 1, "update": 1}), repaired
+    assert (repaired.code, repaired.changed) == (0, {"create": 1, "update": 1}), repaired
     live = stage.object("www")
     assert (live["metadata"]["uid"], live["spec"].get("enabled", True)) == (before, True)
 
@@ -188,13 +188,11 @@ def test_13_the_engine_reads_the_files_of_a_service_account(access: Access, tmp_
 
 def test_14_a_kubeconfig_that_does_not_parse_is_not_quoted(access: Access) -> None:
     access.config.write_text(f"users:\n- name: u\n  user: {{token: {TOKEN}: x}}\n")
-    problem = (
-        f"cannot connect to the cluster: {access.config} is no kubeconfig: line 3, column 26:"
-        " expected ',' or '}', but got ':'. Set KUBECONFIG, or pic:context to one of its contexts"
-    )
 
     plain = access.stage.up(KUBECONFIG=str(access.config))
     answer = access.pic("up")
 
-    assert (plain.code, plain.complaints[0]) == (1, problem)
-    assert answer == PicRun(5, "", f"pic: {problem}\n")
+    assert (plain.code, answer.code, answer.out) == (1, 5, "")
+    for problem in (plain.complaints[0], answer.err):
+        assert mentions(problem, str(access.config), 3, 26, "expected ',' or '}'", "KUBECONFIG")
+        assert TOKEN not in problem

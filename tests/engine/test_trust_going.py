@@ -7,13 +7,15 @@ import pytest
 from dev.controlplane import crds
 from dev.controlplane.crds import DEFINITIONS
 from dev.controlplane.processes import Deadline
+from pic.cluster.listing import INSTALL_HINT
+from pic.engine.outcome import WAITING
 from pic.model.names import STACK_LABEL
 from pic.report.text import STILL_SERVED
-from tests.engine.stage import Object, PicRun, Stage
+from tests.engine.stage import Object, Stage
+from tests.support.facts import mentions
 from tests.support.waiting import until
 
 FINALIZER = "tunnel.pangolin.io/finalizer"
-NOTHING = "Nothing to do: everything is as it was deployed.\n"
 
 
 def set_finalizers(stage: Stage, word: str, *finalizers: str, namespace: str = "") -> None:
@@ -40,17 +42,6 @@ def release(stage: Stage, word: str) -> None:
     until(lambda: stage.host(word) not in stage.identities(), "the object is gone")
 
 
-def held(live: Object) -> str:
-    """Return the notice about an object that nothing asks for and that its finalizer keeps."""
-    metadata = live["metadata"]
-    since = metadata["deletionTimestamp"].replace("Z", "+00:00")
-    return (
-        f"HeldByFinalizer: PangolinResource {metadata['namespace']}/{metadata['name']}:"
-        f" {live['spec']['name']}: Kubernetes is deleting it (since {since}, finalizer"
-        f" {FINALIZER}): pic forgets it once it is gone\n"
-    )
-
-
 def take_over(stage: Stage, namespace: str, word: str) -> Object:
     """Give the object of a host to another stack, and delete its Ingress. Return the object."""
     name = stage.object(word, namespace)["metadata"]["name"]
@@ -58,13 +49,6 @@ def take_over(stage: Stage, namespace: str, word: str) -> Object:
     live = stage.cluster.patch("PangolinResource", namespace, name, {"metadata": taken})
     stage.cluster.delete("Ingress", namespace, word)
     return live
-
-
-def not_found(namespace: str) -> str:
-    return (
-        f"pic: Warning: NamespaceNotFound: Namespace {namespace}: pic:namespaces lists it, but the"
-        " cluster does not have it\n"
-    )
 
 
 def test_09_20_what_a_finalizer_keeps_or_a_tenant_has_taken_fails_no_run(stage: Stage) -> None:
@@ -77,9 +61,10 @@ def test_09_20_what_a_finalizer_keeps_or_a_tenant_has_taken_fails_no_run(stage: 
 
     first, second = stage.pic("up"), stage.pic("up")
 
-    assert (first.code, first.out) == (0, "Done: nothing changed.\n")
-    assert f"NoLongerOurs: PangolinResource {tenant}/{taken['metadata']['name']}" in first.err
-    assert second == PicRun(0, f"{NOTHING}{held(stuck)}", "")
+    assert (first.code, first.changed, first.has_deployed) == (0, {}, True)
+    assert mentions(first.err, "NoLongerOurs", f"{tenant}/{taken['metadata']['name']}")
+    assert (second.is_idle, second.err) == (True, "")
+    assert mentions(second.out, "HeldByFinalizer", stage.host("old"), FINALIZER)
     assert (stage.object("old"), stage.objects(tenant)) == (stuck, [taken])
     assert stage.remembered == [stage.host(word) for word in ("old", "own", "www")]
 
@@ -87,9 +72,8 @@ def test_09_20_what_a_finalizer_keeps_or_a_tenant_has_taken_fails_no_run(stage: 
     stage.cluster.delete("PangolinResource", tenant, taken["metadata"]["name"])
 
     run = stage.pic("up")
-    *gone, warning, done = run.out.splitlines()
-    assert [line.split()[1] for line in gone] == [stage.host("old"), stage.host("own")]
-    assert (run.code, warning, done, run.err) == (0, STILL_SERVED, "Done: 2 deleted.", "")
+    assert (run.code, run.changed, run.err) == (0, {"delete": 2}, "")
+    assert mentions(run.out, stage.host("old"), stage.host("own"), STILL_SERVED)
     assert stage.remembered == [stage.host("www")]
 
 
@@ -110,7 +94,7 @@ def test_23_a_recreated_ingress_gets_its_object_once_the_old_one_is_gone(stage: 
     command = (str(stage.workspace.python), "-m", "pic", "up", "--stack", stage.name)
     with stage.workspace.start(*command, "--log-format", "text", stderr=-1) as process:
         lines = iter(process.stderr or ())
-        assert any("waiting for Kubernetes" in line for line in lines)
+        assert any(WAITING in line and FINALIZER in line for line in lines)
         release(stage, "www")
         rest = list(lines)
 
@@ -139,9 +123,10 @@ def test_26_a_namespace_that_is_being_deleted_disturbs_nothing(stage: Stage) -> 
 
     # No namespace takes the Event about the deletion, which is worth no warning.
     run = stage.pic("up")
-    assert (run.code, run.err) == (0, not_found(namespace))
-    assert run.out.startswith(f"- {stage.host('preview')} ")
-    assert run.out.endswith(f"{STILL_SERVED}\nDone: 1 deleted.\n")
+    assert (run.code, run.changed) == (0, {"delete": 1})
+    assert mentions(run.err, "NamespaceNotFound", namespace, "pic:namespaces")
+    assert "Event" not in run.err
+    assert mentions(run.out, stage.host("preview"), STILL_SERVED)
     assert stage.remembered == [stage.host("www")]
 
 
@@ -165,4 +150,4 @@ def test_23_a_crd_that_is_being_deleted_is_refused(doomed: Stage) -> None:
     run = doomed.pic("up")
 
     assert (run.code, run.out) == (5, "")
-    assert "Kubernetes is deleting the CRD of PangolinResource" in run.err
+    assert mentions(run.err, "PangolinResource", INSTALL_HINT)

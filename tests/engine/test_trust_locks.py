@@ -12,6 +12,7 @@ import pytest
 
 from tests.engine.processes import is_engine, only
 from tests.engine.stage import SECONDS, PicRun, Stage
+from tests.support.facts import mentions
 from tests.support.waiting import until
 
 # It gives a command its own process ids, as a container does, but the host name of this machine.
@@ -70,7 +71,7 @@ def names(stage: Stage) -> list[str]:
 
 
 def locked(stage: Stage, run: PicRun) -> bool:
-    return run.code == 4 and f"stack {stage.name} is locked by " in run.err
+    return run.code == 4 and mentions(run.err, stage.name, f"@{socket.gethostname()}")
 
 
 def test_10_the_lock_of_a_killed_plain_up_goes(busy_stage: Stage) -> None:

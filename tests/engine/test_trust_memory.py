@@ -8,7 +8,6 @@ from tests.engine.policies import without_config_maps
 from tests.engine.stage import Object, Stage
 
 LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
-UNCHANGED = "Nothing to do: everything is as it was deployed.\n"
 
 
 def config_map(stage: Stage, word: str) -> str:
@@ -84,7 +83,7 @@ def test_no_damage_to_register_or_state_gives_a_host_away_or_a_login_up(stage: S
     data = {stage.host("www"): "{"}
     stage.cluster.patch("ConfigMap", stage.name, config_map(stage, "www"), {"data": data})
     check_repaired(stage, "RegisterStale")
-    assert stage.pic("up").out == UNCHANGED
+    assert stage.pic("up").is_idle
 
     # Both are lost, and no Ingress asks for the login any more.
     stage.lose_state()

@@ -9,7 +9,6 @@ from dev.pihole import PiHole
 from dev.toolchain import Toolchain
 from tests.engine.records import IP, MANUAL, OTHER_IP, Registry, set_registry
 
-NOTHING = "Nothing to do: everything is as it was deployed.\n"
 ONE, TWO = "0123456789abcdef", "fedcba9876543210"
 
 
@@ -72,7 +71,7 @@ def test_24_a_stack_gets_its_marker_and_leaves_the_records_of_another(
     for name in ("same", "other"):
         two.stage.cluster.delete("Ingress", two.stage.name, name)
     assert [stack.stage.pic("up").code for stack in (one, two)] == [0, 0]
-    assert one.stage.pic("up").out == NOTHING
+    assert one.stage.pic("up").is_idle
     assert pihole.lines[: len(MANUAL)] == [*MANUAL]
     assert sorted(pihole.lines[len(MANUAL) :]) == sorted(
         [line(one, "app", ""), line(one, "www", ONE, OTHER_IP), line(two, "new", TWO)]

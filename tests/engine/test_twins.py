@@ -9,8 +9,6 @@ from dev.toolchain import Toolchain
 from tests.engine.destroying import destroy
 from tests.engine.records import MANUAL, Registry, set_registry
 
-NOTHING = "Nothing to do: everything is as it was deployed.\n"
-
 
 @pytest.fixture
 def twin(plane: ControlPlane, tools: Toolchain, registry: Registry) -> Iterator[Registry]:
@@ -39,7 +37,7 @@ def test_stacks_with_a_copied_id_leave_each_others_records(
     codes = [it.stage.pic("up").code for it in (registry, twin)]
 
     assert (codes, names(registry)) == ([0, 0], ["a", "b", "both", "x"])
-    assert [it.stage.pic("up").out for it in (registry, twin)] == [NOTHING] * 2
+    assert [it.stage.pic("up").is_idle for it in (registry, twin)] == [True, True]
     # The second destroy has no register to go by.
     assert [destroy(twin.stage).code for _ in range(2)] == [0, 0]
     assert (names(registry), len(registry.stage.objects())) == (["a", "b", "both"], 1)
@@ -50,7 +48,7 @@ def test_stacks_with_a_copied_id_leave_each_others_records(
     run = twin.stage.pic("up")
 
     assert (run.code, "RecordLeft" in run.err) == (0, True), run
-    assert (registry.stage.pic("up").out, names(registry)) == (NOTHING, ["a", "b", "both", "x"])
+    assert (registry.stage.pic("up").is_idle, names(registry)) == (True, ["a", "b", "both", "x"])
     assert (destroy(twin.stage).code, names(registry)) == (0, ["a", "b", "both"])
 
 

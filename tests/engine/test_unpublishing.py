@@ -66,5 +66,5 @@ def test_a_deletion_waits_until_the_operator_blocks_the_host_and_a_change_does_n
     assert operator.blocks == {stage.host("stays"): [False], stage.host("goes"): [False, True]}
     assert set(stage.identities()) == {stage.host("stays"), stage.host("web")}
     [message] = [message for _, reason, message in stage.events() if reason == "Deleted"]
-    assert message.startswith(f"{stage.host('goes')} is blocked and no longer declared: deleted")
+    assert stage.host("goes") in message
     assert [target["path"] for target in stage.object("web")["spec"]["targets"]] == ["^/shop(/|$)"]

@@ -141,13 +141,13 @@ def test_each_visitor_finds_what_ingresses_and_routes_ask_for(site: Site) -> Non
     for word, (options, paths, _) in INGRESSES.items():
         site.ingress(word, options, paths)
 
-    assert site.up().out.endswith("Done: 33 created.\n")
+    assert site.up().changed == {"create": 33}
 
     site.finds(
         {(word, path): it for word, row in INGRESSES.items() for path, it in row[2].items()}
         | {(word, "/docs/x"): answer for word, (_, answer) in ROUTES.items()}
     )
-    assert "Nothing to do" in site.up().out
+    assert site.up().is_idle
     assert site.stage.pic("drift", "--expect-no-changes").code == 0
     assert site.stage.pic("status", "--wait", "60").code == 0
     ask = probing.asking(site.proxy.pool())

@@ -15,6 +15,7 @@ from dev.pangolin_api.real import listing
 from pic.planning.sources.annotations import PREFIX
 from tests.engine.visited_site import Site, needs_proxy, open_site, variable
 from tests.engine.visiting import LOGIN, NO_ROUTE, REFUSED, Member, echoing, unlocked
+from tests.support.facts import mentions
 from tests.support.waiting import until
 
 pytestmark = needs_proxy
@@ -92,11 +93,12 @@ def test_a_host_that_was_renamed_by_hand_moves_back(site):
     site.api("POST", f"/resource/{row['resourceId']}", renamed)
     gets(site, shop=NO_ROUTE, store=LOGIN)
 
-    assert "is created" not in pic(site, 0, "up")
+    run = site.stage.pic("up")
+    assert (run.code, "create" in run.changed) == (0, False), run
 
     gets(site, shop=LOGIN, store=NO_ROUTE)
     assert [it["resourceId"] for it in resources(site)] == [row["resourceId"]]
-    assert "Nothing to do" in pic(site, 0, "up")
+    assert site.stage.pic("up").is_idle
 
 
 def test_no_report_vouches_for_the_login_of_a_host_with_a_public_twin(site):
@@ -107,9 +109,12 @@ def test_no_report_vouches_for_the_login_of_a_host_with_a_public_twin(site):
     path = by_hand(site, "twin", "b")
 
     # What a visitor gets now depends on the row that Pangolin's database returns first.
-    assert "does not know who passes" in pic(site, 0, "up")
-    assert "does not know who passes" in pic(site, 6, "status")
-    assert "does not know who gets in" in pic(site, 0, "explain", site.host("twin"))
+    assert "AccessNotManaged" in pic(site, 0, "up")
+    assert [it["state"] for it in site.stage.query("status", code=6)["resources"]] == ["error"]
+    [told] = site.stage.query("explain", site.host("twin"))["hosts"]
+    [notice] = (it for it in told["notices"] if it["reason"] == "AccessNotManaged")
+    assert mentions(notice["message"], "By hand")
+    assert mentions(told["whoGetsIn"]["sentence"], "By hand")
 
     site.api("DELETE", path)
     gets(site, twin=LOGIN)
@@ -140,7 +145,7 @@ def test_the_next_run_restores_a_block_rules_and_a_password(site):
     assert [site.host(it) in shown for it in ("closed", "listed")] == [True, True]
     pic(site, 0, "up")
     gets(site, closed=REFUSED, listed=REFUSED)
-    assert "Nothing to do" in pic(site, 0, "up")
+    assert site.stage.pic("up").is_idle
 
 
 def test_the_members_of_a_renamed_role_stay_in(site):
@@ -179,7 +184,7 @@ def test_a_health_check_does_not_take_down_a_host_behind_a_gateway(site):
     body["metadata"]["annotations"] = {f"{PREFIX}health-check-path": "/up"}
     site.gateway_api(body)
 
-    assert "checks only that the Gateway's port is open" in " ".join(pic(site, 0, "up").split())
+    assert mentions(pic(site, 0, "up"), "TargetCannot", host, f"{PREFIX}health-check-mode")
 
     targets = f"/resource/{site.id_of('behind')}/targets"
     until(lambda: site.api("GET", targets)["targets"][0]["hcHealth"] == "healthy", "newt agrees")
@@ -197,9 +202,9 @@ def test_what_would_bypass_a_whitelist_from_the_dashboard_is_held(site):
 
     site.ingress("after", EVERYONE)
     site.ingress("role", {"sso-roles": "Devs"})
-    shown = pic(site, HELD, "up")
-
-    assert [f"= {site.host(word)} " in shown for word in words] == [True] * 3
+    run = site.stage.pic("up")
+    held = {it["host"] for it in run.report["held"]}
+    assert (run.code, held) == (HELD, set(map(site.host, words))), run
     catch_up(site)
     gets(site, **dict.fromkeys(words, LOGIN))
     roles = site.api("GET", f"/resource/{site.id_of('role')}/roles")["roles"]
@@ -253,7 +258,8 @@ def test_what_closes_arrives_while_a_change_of_the_tunnel_is_held(site):
     for word, options in closing.items():
         site.ingress(word, options)
     site.secret("lock", {"password": SECOND})
-    assert "lacks the block" in pic(site, 6, "status")
+    rows = {it["host"]: it for it in site.stage.query("status", code=6)["resources"]}
+    assert [rows[site.host("block")][key] for key in ("state", "access")] == ["error", "public"]
     pic(site, HELD, "up")
 
     gets(site, block=REFUSED, sso=LOGIN, password=LOGIN, private=NO_ROUTE, same="a /")

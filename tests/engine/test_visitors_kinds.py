@@ -76,7 +76,7 @@ def test_the_right_value_passes_a_wrong_one_does_not_and_sessions_outlast_other_
     assert (passing(site, 0), passing(site, 1)) == ([*VALUES], [])
     response, _ = site.proxy.get(site.host("basic-auth"), "/")
     assert response.getheader("WWW-Authenticate", "").startswith("Basic")
-    assert "Nothing to do" in site.up().out
+    assert site.up().is_idle
 
     cookie = session(site, "password", "password", VALUES["password"][0])
     site.ingress("password", {"password-secret-ref": "password"}, (("/", "Prefix", "b"),))
@@ -98,7 +98,7 @@ def test_a_rotation_has_no_open_moment(site):
 
     assert [set(it) for it in seen] == [{LOGIN, REFUSED}, {LOGIN, REFUSED}, {REFUSED}]
     assert (passing(site, 0), passing(site, 1)) == ([], [*VALUES])
-    assert "Nothing to do" in site.up().out
+    assert site.up().is_idle
 
 
 def test_tcp_and_udp_echo_until_their_service_is_disabled(site):
@@ -115,7 +115,7 @@ def test_tcp_and_udp_echo_until_their_service_is_disabled(site):
         site.up()
 
         until(lambda: all(map(site.proxy.echoes, ports)), "each port echoes")
-        assert "Nothing to do" in site.up().out
+        assert site.up().is_idle
         assert stage.pic("drift", "--expect-no-changes").code == 0
 
         options[f"{PREFIX}enabled"] = "false"
@@ -145,7 +145,7 @@ def test_requests_succeed_again_when_one_of_two_sites_ends(site, end, name):
     with proxy.visited(site.host("two")) as answers:
         # Long enough for the proxy to have asked for its routes again.
         until(lambda: answers[-40:] == ["a /"] * 40, "both sites serve", 60)
-        assert "Nothing to do" in site.up().out
+        assert site.up().is_idle
         number = int(pid.read_text())
         os.kill(number, end)
         try:
@@ -185,7 +185,7 @@ def test_a_take_over_has_no_gap_and_keeps_password_and_sessions(site):
     assert [set(it) for it in seen] == [{"a /", "b /"}, {LOGIN}]
     assert {word: site.id_of(word) for word in ids} == ids
     assert site.proxy.visit(site.host("locked"), cookie=cookie) == "a /"
-    assert "Nothing to do" in site.up().out
+    assert site.up().is_idle
 
 
 def test_a_private_host_answers_the_client_of_its_user_and_not_the_internet(site, tmp_path):
@@ -208,7 +208,7 @@ def test_a_private_host_answers_the_client_of_its_user_and_not_the_internet(site
     site.finds({("outside", "/"): "a /", ("inside", "/"): NO_ROUTE})
     with member.connected(olm, site.real.org, tmp_path):
         until(answers, "the client reaches the backend", 60, longest_pause=1)
-        assert "Nothing to do" in site.up().out
+        assert site.up().is_idle
 
         site.ingress("inside", {"visibility": "private", "sso-roles": "Ops"})
         site.up()

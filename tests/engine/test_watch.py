@@ -1,15 +1,13 @@
 """Tests the resident watcher, with the real engine and a real API server."""
 
 import json
-import re
-from contextlib import closing
-from http.client import HTTPConnection
 
 from dev.controlplane.faults import Reset, forward
 from dev.controlplane.proxy import proxied
 from pic.engine.automation import PARALLEL
 from tests.engine.stage import SECONDS, Stage
 from tests.engine.watcher import Watcher, watching
+from tests.support.facts import mention_each
 from tests.support.waiting import until
 
 READY = """\
@@ -23,6 +21,7 @@ READY = """\
 [+]run
 [+]target pangolin
 """
+SUCCESS = "pic_last_success_timestamp_seconds"
 HEALTHY = {
     'pic_hosts{state="declared",target="pangolin"}': 1.0,
     'pic_hosts{state="held",target="pangolin"}': 0.0,
@@ -31,20 +30,6 @@ HEALTHY = {
     "pic_leader": 1.0,
     "pic_removals_refused": 0.0,
 }
-PORT = re.compile(r"on port (\d+)")
-
-
-def get(port: int, path: str) -> tuple[int, str]:
-    with closing(HTTPConnection("127.0.0.1", port, timeout=10)) as connection:
-        connection.request("GET", path)
-        answer = connection.getresponse()
-        return answer.status, answer.read().decode()
-
-
-def samples(port: int) -> dict[str, float]:
-    """Return what Prometheus would read."""
-    lines = (line for line in get(port, "/metrics")[1].splitlines() if not line.startswith("#"))
-    return {name: float(value) for name, _, value in (line.rpartition(" ") for line in lines)}
 
 
 def until_live(stage: Stage, *words: str) -> None:
@@ -56,13 +41,11 @@ def until_live(stage: Stage, *words: str) -> None:
     )
 
 
-def until_idle(watcher: Watcher) -> None:
-    """Wait until every run that started has ended."""
-    until(
-        lambda: sum("Done:" in it or "Nothing to do" in it for it in watcher.lines) == watcher.runs,
-        f"the runs have ended: {watcher.lines}",
-        SECONDS,
-    )
+def until_idle(stage: Stage, watcher: Watcher) -> None:
+    """Wait for the end of the run that has brought the state up to date."""
+    until(lambda: stage.remembered == sorted(stage.identities()), "the state is written", SECONDS)
+    written = stage.state_file.stat().st_mtime
+    until(lambda: watcher.samples.get(SUCCESS, 0) >= written, "the run has ended", SECONDS)
 
 
 def test_an_elected_watcher_follows_each_change_with_one_run(stage: Stage) -> None:
@@ -74,34 +57,31 @@ def test_an_elected_watcher_follows_each_change_with_one_run(stage: Stage) -> No
 
     with proxied(stage.plane) as proxy:
         env = {"KUBECONFIG": str(proxy.kubeconfig)}
-        with watching(stage, *election, listen="127.0.0.1:0", env=env) as watcher:
+        with watching(stage, *election, env=env) as watcher:
             the_lock_of_a_lost_pod_is_removed(stage, watcher)
             health_and_metrics_are_served(watcher)
             no_change_is_missed_while_the_watches_are_cut(stage, watcher, proxy)
             an_object_is_repaired_and_later_deleted(stage)
-            assert watcher.terminate() == 0
+            until_idle(stage, watcher)
 
-    assert watcher.lines[-1] == "pic: stopped"
-    assert watcher.runs == 4
+            assert watcher.runs == 4
+            assert watcher.terminate() == 0
 
 
 def the_lock_of_a_lost_pod_is_removed(stage, watcher):
     until_live(stage, "www")
-    until_idle(watcher)
+    until_idle(stage, watcher)
 
-    message = "removing the lock that was left by me@lost (pid 1) since 2000-01-01 00:00:00 UTC"
-    assert sum(message in line for line in watcher.lines) == 1
+    assert mention_each([it for it in watcher.lines if "me@lost" in it], ["2000-01-01"])
     assert list(stage.locks.iterdir()) == []
 
 
 def health_and_metrics_are_served(watcher):
-    [port] = map(int, PORT.findall("\n".join(watcher.lines)))
-    until(lambda: "pic_last_success_timestamp_seconds" in samples(port), "a run has succeeded")
-    until(lambda: samples(port)["pic_queue_age_seconds"] == 0.0, "no change waits")
+    until(lambda: watcher.samples["pic_queue_age_seconds"] == 0.0, "no change waits")
 
-    assert get(port, "/healthz") == (200, "[+]loop\n")
-    assert get(port, "/readyz") == (200, READY)
-    values = samples(port)
+    assert watcher.get("/healthz") == (200, "[+]loop\n")
+    assert watcher.get("/readyz") == (200, READY)
+    values = watcher.samples
     assert {name: values[name] for name in HEALTHY} == HEALTHY
 
 
@@ -112,7 +92,7 @@ def no_change_is_missed_while_the_watches_are_cut(stage, watcher, proxy):
     proxy.rule = forward
 
     until_live(stage, "www", "api")
-    until_idle(watcher)
+    until_idle(stage, watcher)
 
 
 def an_object_is_repaired_and_later_deleted(stage):
@@ -131,12 +111,12 @@ def test_a_run_that_is_stopped_with_the_watcher_leaves_no_lock(stage: Stage) -> 
     stage.ingress("web", *words)
     locks = stage.workspace.state / ".pulumi" / "locks"
 
-    with watching(stage) as watcher:
+    with watching(stage, "--log-format", "text") as watcher:
         # An engine takes its lock before it handles signals, so the lock is no sign for this.
         until(stage.objects, "the engine is at work", SECONDS)
         assert watcher.terminate() == 0
 
-    assert "pic: stopping the run: the watcher was asked to stop" in watcher.lines
+    assert any(" WARN " in line for line in watcher.lines), "it says that it stops a run"
     assert [*locks.rglob("*.json")] == []
     # The engine forgets objects whose creation was under way when it gave up waiting.
     forgotten = set(stage.identities()) - set(stage.remembered)

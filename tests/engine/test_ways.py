@@ -2,10 +2,12 @@
 
 import pytest
 
+from pic.planning.ownership.confirming import BY_OTHERS
 from pic.snapshot import failures, register
 from tests.engine.component_project import open_project
 from tests.engine.published import public_stage
 from tests.engine.test_kinds import PREFIX, secret
+from tests.support.facts import mentions
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_server import serve
 
@@ -68,7 +70,7 @@ def test_a_password_from_the_dashboard_is_replaced_and_a_skipped_host_stays_unco
     for count in (3, 5):
         path = f"/resource/{way.row('www')['resourceId']}/password"
         Caller(way.pangolin)("POST", path, {"password": "by-hand"})
-        assert "set by others" in way.stage.pic("diff").out
+        assert BY_OTHERS in way.stage.pic("diff").out
         way.up("--refresh=false")
         assert way.row("www")["passwordId"] == count
     assert way.up().steps == ()
@@ -110,9 +112,11 @@ def test_a_withheld_list_stops_no_other_host_and_fails_what_it_leaves_open(way):
 
     way.ask("inside", PRIVATE | BLOCK)
     way.stage.delete_ingress("old")
-    assert any("the next one fails" in it for it in way.up().warnings)
+    # Only this message has both the host and the permission that is missing.
+    facts = way.stage.host("inside"), "listSiteResources"
+    assert any(all(fact in it for fact in facts) for it in way.up().warnings)
     way.ask("new")
-    assert "still lacks its block" in "".join(way.up(code=1).complaints)
+    assert mentions("".join(way.up(code=1).complaints), *facts)
     # A private resource that pic cannot list may have the name of the new host.
     assert (way.reach("old"), way.reach("new")) == ("nothing", "nothing")
 

@@ -1,5 +1,7 @@
 """Tests that the verbs need no Python environment in the project."""
 
+import json
+
 
 def test_no_pass_builds_a_venv(stage):
     # The stage runs pic from its .venv, so the project names another one, which is not there.
@@ -16,12 +18,14 @@ def test_no_pass_builds_a_venv(stage):
     stage.ingress("web", "www")
     assert run("up").code == 0
     stage.cluster.delete("PangolinResource", stage.name, stage.object("www")["metadata"]["name"])
-    assert "is missing" in run("drift").out
+    assert [it["kind"] for it in json.loads(run("drift", "--output", "json").out)["drift"]] == [
+        "missing"
+    ]
     assert run("preview").code == 0
 
     repaired = run("up")
 
-    assert (repaired.code, "Done: 1 created" in repaired.out) == (0, True), repaired
+    assert (repaired.code, repaired.changed) == (0, {"create": 1}), repaired
     assert list(stage.identities()) == [stage.host("www")]
     digest = run("destroy").err.rpartition("--acknowledge ")[2].split()[0]
     assert run("destroy", "--acknowledge", digest).code == 0

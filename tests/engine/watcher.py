@@ -1,18 +1,24 @@
 """Runs a watcher for a stage, as a process that ends with the block at the latest."""
 
 import os
+import re
 import signal
 import subprocess
 import threading
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from dev import watchers
 from tests.engine.stage import SECONDS, Stage
 from tests.support.waiting import until
 
-STARTING = "a deployment is due: starting a run"
+# The outcomes of a run that has not failed.
+WELL = {"changed", "unchanged"}
+
+_OUTCOME = re.compile(r'pic_runs_total\{outcome="(\w+)"\} (\d+)')
 
 
 @dataclass
@@ -23,8 +29,31 @@ class Watcher:
     lines: list[str] = field(default_factory=list)
 
     @property
+    def port(self) -> int:
+        """The port of its health and its metrics, once it serves them."""
+        until(lambda: watchers.port_in(self.lines), "the watcher serves its metrics", SECONDS)
+        return watchers.port_in(self.lines)
+
+    @property
+    def samples(self) -> dict[str, float]:
+        return watchers.samples(self.port)
+
+    @property
     def runs(self) -> int:
-        return sum(STARTING in line for line in self.lines)
+        """How many of its runs have ended."""
+        return int(self.samples[watchers.RUNS])
+
+    @property
+    def outcomes(self) -> Counter[str]:
+        """How many runs and checks have ended, by their outcome."""
+        rows = _OUTCOME.findall(self.get("/metrics")[1])
+        return +Counter({outcome: int(count) for outcome, count in rows})
+
+    def get(self, path: str) -> tuple[int, str]:
+        return watchers.get(self.port, path)
+
+    def wait_for_runs(self, count: int) -> None:
+        until(lambda: self.runs >= count, f"{count} runs have ended", SECONDS, longest_pause=0.3)
 
     @property
     def pid(self) -> int:
@@ -50,11 +79,11 @@ class Watcher:
 
 @contextmanager
 def watching(
-    stage: Stage, *arguments: str, listen: str = "", env: Mapping[str, str] | None = None
+    stage: Stage, *arguments: str, env: Mapping[str, str] | None = None
 ) -> Iterator[Watcher]:
     """Run a watcher until the block ends; if the block fails, the error has the log as well."""
     command = (str(stage.workspace.python), "-m", "pic", "watch", "--stack", stage.name)
-    with stage.workspace.start(*command, "--listen", listen, *arguments, env=env) as process:
+    with stage.workspace.start(*command, "--listen", "127.0.0.1:0", *arguments, env=env) as process:
         watcher = Watcher(process)
         reader = threading.Thread(target=watcher.read)
         reader.start()
