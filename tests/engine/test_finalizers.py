@@ -51,7 +51,7 @@ def take_over(stage: Stage, namespace: str, word: str) -> Object:
     return live
 
 
-def test_09_20_what_a_finalizer_keeps_or_a_tenant_has_taken_fails_no_run(stage: Stage) -> None:
+def test_what_a_finalizer_keeps_or_a_tenant_has_taken_fails_no_run(stage: Stage) -> None:
     tenant = stage.add_namespace()
     stage.ingress("web", "www")
     stage.ingress("gone", "old")
@@ -77,7 +77,7 @@ def test_09_20_what_a_finalizer_keeps_or_a_tenant_has_taken_fails_no_run(stage: 
     assert stage.remembered == [stage.host("www")]
 
 
-def test_23_a_recreated_ingress_gets_its_object_once_the_old_one_is_gone(stage: Stage) -> None:
+def test_a_recreated_ingress_gets_its_object_once_the_old_one_is_gone(stage: Stage) -> None:
     stage.ingress("web", "www")
     assert stage.pic("up").code == 0
     live = strand(stage, "www", "web")
@@ -102,7 +102,7 @@ def test_23_a_recreated_ingress_gets_its_object_once_the_old_one_is_gone(stage: 
     assert stage.object("www")["metadata"]["ownerReferences"][0]["uid"] == uid
 
 
-def test_26_a_namespace_that_is_being_deleted_disturbs_nothing(stage: Stage) -> None:
+def test_a_namespace_that_is_being_deleted_disturbs_nothing(stage: Stage) -> None:
     namespace = stage.add_namespace()
     stage.ingress("web", "www")
     stage.ingress("preview", "preview", namespace=namespace)
@@ -146,7 +146,7 @@ def doomed(other_stage: Stage) -> Iterator[Stage]:
         crds.install(stage.cluster.api, "target", Deadline(60))
 
 
-def test_23_a_crd_that_is_being_deleted_is_refused(doomed: Stage) -> None:
+def test_a_crd_that_is_being_deleted_is_refused(doomed: Stage) -> None:
     run = doomed.pic("up")
 
     assert (run.code, run.out) == (5, "")

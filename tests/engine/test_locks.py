@@ -74,7 +74,7 @@ def locked(stage: Stage, run: PicRun) -> bool:
     return run.code == 4 and mentions(run.err, stage.name, f"@{socket.gethostname()}")
 
 
-def test_10_the_lock_of_a_killed_plain_up_goes(busy_stage: Stage) -> None:
+def test_the_lock_of_a_killed_plain_up_goes(busy_stage: Stage) -> None:
     kill_run(busy_stage, previewing(busy_stage))
     assert len(names(busy_stage)) == 1
 
@@ -84,7 +84,7 @@ def test_10_the_lock_of_a_killed_plain_up_goes(busy_stage: Stage) -> None:
     assert (names(busy_stage), busy_stage.run_records) == ([], ())
 
 
-def test_10_a_live_lock_of_a_container_with_this_host_name_stays(busy_stage: Stage) -> None:
+def test_a_live_lock_of_a_container_with_this_host_name_stays(busy_stage: Stage) -> None:
     if subprocess.run([*UNSHARE, "true"], check=False).returncode:
         pytest.skip("no pid namespace without more rights")
     with stopped_run(busy_stage, contained(busy_stage)):
@@ -98,7 +98,7 @@ def test_10_a_live_lock_of_a_container_with_this_host_name_stays(busy_stage: Sta
     assert names(busy_stage) == []
 
 
-def test_10_the_lock_of_a_killed_pic_goes_and_one_without_a_record_stays(busy_stage: Stage) -> None:
+def test_the_lock_of_a_killed_pic_goes_and_one_without_a_record_stays(busy_stage: Stage) -> None:
     kill_run(busy_stage, pic(busy_stage))
     assert len(names(busy_stage)) == 1
     lock = {"pid": 2**22 + 1, "username": "me", "hostname": socket.gethostname()}
@@ -112,7 +112,7 @@ def test_10_the_lock_of_a_killed_pic_goes_and_one_without_a_record_stays(busy_st
     assert (names(busy_stage), busy_stage.run_records) == ([], ())
 
 
-def test_11_a_live_lock_stays_after_a_step_of_the_clock(busy_stage: Stage) -> None:
+def test_a_live_lock_stays_after_a_step_of_the_clock(busy_stage: Stage) -> None:
     with stopped_run(busy_stage, pulumi(busy_stage)):
         [name] = names(busy_stage)
         file = busy_stage.locks / name

@@ -40,7 +40,7 @@ def line(registry: Registry, word: str, marker: str, ip: str = IP) -> str:
     return f"{ip} {registry.stage.host(word)} # {comment}"
 
 
-def test_24_a_stack_gets_its_marker_and_leaves_the_records_of_another(
+def test_a_stack_gets_its_marker_and_leaves_the_records_of_another(
     one: Registry, two: Registry, pihole: PiHole
 ) -> None:
     one.register("web", "app", "old", "www")

@@ -115,7 +115,7 @@ def access(stage: Stage, tmp_path: Path, nowhere: str) -> Access:
     return access
 
 
-def test_12_a_switch_of_the_current_context_leads_no_run_elsewhere(access: Access) -> None:
+def test_a_switch_of_the_current_context_leads_no_run_elsewhere(access: Access) -> None:
     stage = access.stage
     stage.ingress("web", "www", "old")
     created = access.switched("up")
@@ -137,7 +137,7 @@ def test_12_a_switch_of_the_current_context_leads_no_run_elsewhere(access: Acces
     assert (destroyed.code, stage.objects()) == (0, []), destroyed
 
 
-def test_12_the_context_that_a_plain_up_left_in_the_state_leads_nowhere_else(
+def test_the_context_that_a_plain_up_left_in_the_state_leads_nowhere_else(
     access: Access,
 ) -> None:
     stage = access.stage
@@ -165,7 +165,7 @@ def test_12_the_context_that_a_plain_up_left_in_the_state_leads_nowhere_else(
     assert (live["metadata"]["uid"], live["spec"].get("enabled", True)) == (before, True)
 
 
-def test_13_the_engine_reads_the_files_of_a_service_account(access: Access, tmp_path: Path) -> None:
+def test_the_engine_reads_the_files_of_a_service_account(access: Access, tmp_path: Path) -> None:
     stage, content = access.stage, access.content()
     cluster = content["clusters"][0]["cluster"]
     authority = base64.b64decode(cluster["certificate-authority-data"])
@@ -186,7 +186,7 @@ def test_13_the_engine_reads_the_files_of_a_service_account(access: Access, tmp_
     assert (answer.code, len(stage.objects())) == (0, 1), answer
 
 
-def test_14_a_kubeconfig_that_does_not_parse_is_not_quoted(access: Access) -> None:
+def test_a_kubeconfig_that_does_not_parse_is_not_quoted(access: Access) -> None:
     access.config.write_text(f"users:\n- name: u\n  user: {{token: {TOKEN}: x}}\n")
 
     plain = access.stage.up(KUBECONFIG=str(access.config))

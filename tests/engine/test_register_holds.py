@@ -11,7 +11,7 @@ def logins(stage: Stage, namespace: str = "") -> dict[str, bool]:
     return {it["subdomain"]: it["sso"] for it in configs}
 
 
-def test_01_02_a_host_keeps_its_namespace_and_its_login_until_an_acknowledgement(
+def test_a_host_keeps_its_namespace_and_its_login_until_an_acknowledgement(
     stage: Stage,
 ) -> None:
     other = stage.add_namespace()

@@ -110,7 +110,7 @@ SAME: Mapping[str, Mapping[str, str]] = {
 
 
 @pytest.mark.parametrize("case", SAME)
-def test_15_pic_reads_what_kubectl_applies(
+def test_pic_reads_what_kubectl_applies(
     control_plane: ControlPlane, namespace: str, tmp_path: Path, case: str
 ) -> None:
     write(tmp_path, SAME[case])
@@ -138,7 +138,7 @@ HIDING: Mapping[str, Mapping[str, str]] = {
 
 
 @pytest.mark.parametrize("case", HIDING)
-def test_15_pic_refuses_files_of_which_kubectl_applies_another_part(
+def test_pic_refuses_files_of_which_kubectl_applies_another_part(
     control_plane: ControlPlane, namespace: str, tmp_path: Path, case: str
 ) -> None:
     write(tmp_path, HIDING[case])
@@ -149,7 +149,7 @@ def test_15_pic_refuses_files_of_which_kubectl_applies_another_part(
     assert read(tmp_path, namespace) == REFUSED
 
 
-def test_22_kubectl_follows_a_link_out_of_the_folder_and_pic_refuses_it(
+def test_kubectl_follows_a_link_out_of_the_folder_and_pic_refuses_it(
     control_plane: ControlPlane, namespace: str, tmp_path: Path
 ) -> None:
     write(tmp_path, {"tree/a.yaml": ingress("a"), "elsewhere/b.yaml": ingress("b")})
@@ -175,7 +175,7 @@ spec:
 """
 
 
-def test_15_a_resource_in_files_is_listed_until_the_cluster_has_it(
+def test_a_resource_in_files_is_listed_until_the_cluster_has_it(
     control_plane: ControlPlane, namespace: str, tmp_path: Path
 ) -> None:
     def changes() -> list[tuple[OutsideChange, str]]:
@@ -197,7 +197,7 @@ def test_15_a_resource_in_files_is_listed_until_the_cluster_has_it(
     assert weaker == [(OutsideChange.CHANGED, "raw.example.com")]
 
 
-def test_15_an_object_without_a_namespace_is_where_kubectl_puts_it(
+def test_an_object_without_a_namespace_is_where_kubectl_puts_it(
     control_plane: ControlPlane, namespace: str, tmp_path: Path
 ) -> None:
     write(tmp_path, {"a.yaml": ingress("web")})
