@@ -128,7 +128,7 @@ def test_a_warning_has_the_event_type_warning() -> None:
     assert post_one(level=Level.WARNING)["type"] == "Warning"
 
 
-def test_26_an_event_in_a_namespace_that_is_gone_is_dropped() -> None:
+def test_an_event_in_a_namespace_that_is_gone_is_dropped() -> None:
     subject = Owner("preview", "web", "uid")
 
     post(Refusing(403, namespace_gone=True), subject, Level.NORMAL, "Deleted", "it is gone")

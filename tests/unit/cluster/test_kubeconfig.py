@@ -101,7 +101,7 @@ def test_without_credentials_no_header_is_sent(tmp_path: Path) -> None:
         (403, None, False),
     ],
 )
-def test_26_an_error_says_whether_the_namespace_is_gone(
+def test_an_error_says_whether_the_namespace_is_gone(
     tmp_path: Path, status: int, details: object, *, expected: bool
 ) -> None:
     with serving() as api:

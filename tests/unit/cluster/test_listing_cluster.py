@@ -181,7 +181,7 @@ def test_a_malformed_crd_is_an_error() -> None:
         {"status": {"conditions": [{"type": "Terminating", "status": "True"}]}},
     ],
 )
-def test_23_a_crd_that_is_being_deleted_is_an_error(part: dict[str, object]) -> None:
+def test_a_crd_that_is_being_deleted_is_an_error(part: dict[str, object]) -> None:
     with pytest.raises(ClusterError) as caught:
         listing.read_schema(Canned({CRD: part}), DEFAULT)
 

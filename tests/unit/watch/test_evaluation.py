@@ -175,7 +175,7 @@ class Clock(Transport):
         return self.inner.request(method, path, body)
 
 
-def test_17_a_plan_is_made_again_when_time_alone_changes_it(api: Api, evaluator: Evaluator) -> None:
+def test_a_plan_is_made_again_when_time_alone_changes_it(api: Api, evaluator: Evaluator) -> None:
     """Without a change in the cluster, a host that is gone becomes free for others."""
     gone = entry(HOST, "team", gone="2026-01-01T00:01:00Z", gone_by=GoneBy.KUBERNETES)
     api.set_objects(REGISTER, *config_maps_of(register([gone], stack_id=STACK_ID)))
@@ -214,7 +214,7 @@ def test_an_evaluation_reports_what_the_guard_refuses(api: Api, evaluator: Evalu
     assert evaluation.removals == 1
 
 
-def test_26_a_namespace_that_begins_to_go_makes_a_new_plan(evaluator: Evaluator, api: Api) -> None:
+def test_a_namespace_that_begins_to_go_makes_a_new_plan(evaluator: Evaluator, api: Api) -> None:
     first, _ = evaluator.evaluate()
     going = {"metadata": {"name": "prod", "deletionTimestamp": "2026-01-01T00:00:00Z"}}
     api.set_objects(f"{CORE}/namespaces", going)
@@ -226,7 +226,7 @@ def test_26_a_namespace_that_begins_to_go_makes_a_new_plan(evaluator: Evaluator,
     assert (first.verdict.in_sync, second.verdict.in_sync) == (False, False)
 
 
-def test_26_an_evaluation_does_without_the_namespaces(evaluator: Evaluator, api: Api) -> None:
+def test_an_evaluation_does_without_the_namespaces(evaluator: Evaluator, api: Api) -> None:
     api.refuse(f"{CORE}/namespaces", 403, "no")
 
     _, plan = evaluator.evaluate()

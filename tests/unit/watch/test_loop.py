@@ -381,7 +381,7 @@ def test_each_held_change_is_logged_once_and_again_after_it_has_gone() -> None:
     assert stage.lines == [line, other, line]
 
 
-def test_17_the_loop_wakes_when_time_alone_changes_the_plan() -> None:
+def test_the_loop_wakes_when_time_alone_changes_the_plan() -> None:
     stage = Stage([IN_SYNC, IN_SYNC])
     stage.evaluator.wake = 7.0
 

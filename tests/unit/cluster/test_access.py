@@ -42,13 +42,13 @@ def resolve(
     return listing.resolve(settings or Settings(), environment, service_account=account)
 
 
-def test_13_in_a_pod_the_kubeconfig_in_the_home_directory_comes_first(
+def test_in_a_pod_the_kubeconfig_in_the_home_directory_comes_first(
     home: Path, account: Path
 ) -> None:
     assert resolve({**POD, "HOME": str(home)}, account).pinned.server == HOME
 
 
-def test_13_kubeconfig_comes_before_the_home_directory(home: Path, account: Path) -> None:
+def test_kubeconfig_comes_before_the_home_directory(home: Path, account: Path) -> None:
     file = home / "other"
     file.write_text(yaml.safe_dump(kubeconfig(OTHER)))
     environment = {**POD, "HOME": str(home), "KUBECONFIG": f":{file}"}
@@ -57,7 +57,7 @@ def test_13_kubeconfig_comes_before_the_home_directory(home: Path, account: Path
 
 
 @pytest.mark.parametrize("variables", [{}, {"KUBECONFIG": "/none"}, {"HOME": "/none"}])
-def test_13_without_a_kubeconfig_the_service_account_is_used(
+def test_without_a_kubeconfig_the_service_account_is_used(
     account: Path, variables: dict[str, str]
 ) -> None:
     assert resolve({**POD, **variables}, account).pinned == Pinned(
@@ -70,12 +70,12 @@ def test_13_without_a_kubeconfig_the_service_account_is_used(
     )
 
 
-def test_13_the_setting_never_falls_back_to_the_service_account(account: Path) -> None:
+def test_the_setting_never_falls_back_to_the_service_account(account: Path) -> None:
     with pytest.raises(ClusterError, match=r": there is no kubeconfig at /none\. Set "):
         resolve(POD, account, Settings(kubeconfig="/none"))
 
 
-def test_13_without_a_token_there_is_no_service_account(tmp_path: Path) -> None:
+def test_without_a_token_there_is_no_service_account(tmp_path: Path) -> None:
     file = tmp_path / "config"
     file.write_text("kind: Config\n")
 
@@ -83,7 +83,7 @@ def test_13_without_a_token_there_is_no_service_account(tmp_path: Path) -> None:
         resolve({**POD, "KUBECONFIG": str(file)}, tmp_path / "none")
 
 
-def test_12_another_cluster_of_the_same_name_gets_no_credentials_of_this_one(
+def test_another_cluster_of_the_same_name_gets_no_credentials_of_this_one(
     tmp_path: Path,
 ) -> None:
     file = tmp_path / "config"
@@ -100,7 +100,7 @@ def test_12_another_cluster_of_the_same_name_gets_no_credentials_of_this_one(
         assert [request.headers["Authorization"] for request in api.requests] == [f"Bearer {TOKEN}"]
 
 
-def test_12_renewed_credentials_are_those_of_the_same_context(tmp_path: Path) -> None:
+def test_renewed_credentials_are_those_of_the_same_context(tmp_path: Path) -> None:
     file = tmp_path / "config"
     with serving() as api:
         file.write_text(yaml.safe_dump(kubeconfig(api.server)))
@@ -118,7 +118,7 @@ def with_token(config: dict[str, Any], token: str) -> dict[str, Any]:
     return {**config, "users": [{"name": "u", "user": {"token": token}}]}
 
 
-def test_12_a_context_that_is_gone_has_no_new_credentials(tmp_path: Path) -> None:
+def test_a_context_that_is_gone_has_no_new_credentials(tmp_path: Path) -> None:
     file = tmp_path / "config"
     file.write_text(yaml.safe_dump(kubeconfig(OTHER)))
     access = listing.resolve(Settings(), {"KUBECONFIG": str(file)})
@@ -136,7 +136,7 @@ def test_a_rotated_token_of_a_service_account_is_read_again(account: Path) -> No
     assert access.renewed().authorization == "Bearer rotated"
 
 
-def test_14_a_token_of_a_service_account_that_is_not_text_is_not_quoted(account: Path) -> None:
+def test_a_token_of_a_service_account_that_is_not_text_is_not_quoted(account: Path) -> None:
     (account / "ca.crt").write_text("authority")
     (account / "token").write_bytes(b"\xff")
 

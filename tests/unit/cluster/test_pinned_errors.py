@@ -34,7 +34,7 @@ def refusal(file: Path, *, in_subprocess: bool = False) -> ClusterError:
         TOKEN,
     ],
 )
-def test_14_a_kubeconfig_that_does_not_parse_is_not_quoted(tmp_path: Path, text: str) -> None:
+def test_a_kubeconfig_that_does_not_parse_is_not_quoted(tmp_path: Path, text: str) -> None:
     file = tmp_path / "config"
     file.write_text(text)
 
@@ -68,7 +68,7 @@ def test_14_a_kubeconfig_that_does_not_parse_is_not_quoted(tmp_path: Path, text:
         ),
     ],
 )
-def test_14_a_value_of_the_wrong_form_is_not_quoted(
+def test_a_value_of_the_wrong_form_is_not_quoted(
     tmp_path: Path,
     cluster: dict[str, object],
     user: dict[str, object],
