@@ -10,6 +10,7 @@ import pytest
 
 from dev.workspace import ROOT
 from pic.cli import pipeline
+from pic.forge import offer
 from pic.forge.gitea import NO_ACKNOWLEDGEMENT, NO_SNAPSHOT
 from tests.support import gitea
 from tests.support.api import ingress
@@ -77,6 +78,6 @@ def test_a_review_is_posted_and_then_edited(
     assert [it["id"] for it in comments] == [comments[0]["id"]] * 3
     for host, made, comment in zip(("first", "second", "third"), commits, comments, strict=True):
         assert f"`{host}.example.com`" in comment["body"]
-        assert f"Planned for commit {made}" in comment["body"]
+        assert offer.is_about(comment["body"], "prod", made)
         assert NO_SNAPSHOT in comment["body"]
     assert NO_ACKNOWLEDGEMENT in capsys.readouterr().out

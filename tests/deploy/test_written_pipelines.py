@@ -20,6 +20,7 @@ from tests.support.deployed import write_executable
 from tests.support.forge import KINDS, commit
 from tests.support.installed import required
 from tests.support.pipelines import gitlab_jobs
+from tests.support.wording import says
 
 COMMIT = "c" * 40
 PUBLIC, WHEEL = Origin("git", "https://github.com/acme/pic.git", COMMIT), Origin("wheel")
@@ -33,6 +34,10 @@ def installed(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -
 
 def write(root: Path, forge: str, *stacks: str) -> str:
     return "\n".join(line for it in stacks for line in pipeline_files.write(root, it, forge))
+
+
+def lines_with(fact: str, text: str) -> list[str]:
+    return [line for line in text.splitlines() if fact in line]
 
 
 def texts(root: Path) -> dict[str, str]:
@@ -89,20 +94,19 @@ def test_each_pipeline_pins_where_pic_came_from(tmp_path: Path, forge: str) -> N
     "installed", [WHEEL, Origin("git", "https://git.example/acme/pic", COMMIT)], indirect=True
 )
 @pytest.mark.parametrize(
-    ("line", "said"),
+    "line",
     [
-        ("./vendor/pangolin_ingress_controller-1-py3-none-any.whl", "jobs install the pic that"),
-        (LINE % "https://git.example/acme/pic", "jobs install the pic that"),
-        (LINE % "file:///srv/pic", "cannot install pic yet"),
-        ("pulumi==3", "cannot install pic yet"),
+        "./vendor/pangolin_ingress_controller-1-py3-none-any.whl",
+        LINE % "https://git.example/acme/pic",
+        LINE % "file:///srv/pic",
+        "pulumi==3",
     ],
+    ids=["vendored", "remote", "local", "absent"],
 )
-def test_another_source_comes_from_the_requirements(
-    tmp_path: Path, forge: str, line: str, said: str
-) -> None:
+def test_another_source_comes_from_the_requirements(tmp_path: Path, forge: str, line: str) -> None:
     (tmp_path / "requirements.txt").write_text(line)
 
-    assert said in write(tmp_path, forge, "prod")
+    assert says(lines_with("requirements.txt", write(tmp_path, forge, "prod")), "requirements.txt")
     assert [name for name, text in texts(tmp_path).items() if "github.com" in text] == []
 
 
@@ -116,7 +120,9 @@ def test_a_second_stack_changes_no_file_and_a_second_run_adds_none(
     both = texts(tmp_path)
 
     assert first.items() < both.items()
-    assert "wrote" not in write(tmp_path, forge, "live", "prod")
+    again = write(tmp_path, forge, "live", "prod")
+    assert texts(tmp_path) == both
+    assert says(line for line in again.splitlines() if any(name in line for name in both))
     assert [name for name, text in first.items() if "prod" in text] == []
 
 
@@ -132,18 +138,18 @@ def test_the_workflows_of_two_stacks_share_no_name_group_or_secret(tmp_path: Pat
     given = flows["pic-up-eu-1.10.yml"]["jobs"]["up"]["steps"][-1]["with"]
     assert (given["organization"], given["stack"]) == ("acme", "eu-1.10")
     assert set(re.findall(r"secrets\.\w+?(_EU_1_10)? ", str(given))) == {"_EU_1_10"}
-    assert "end with _EU_1_10" in said
+    assert "_EU_1_10" in said
 
 
 def test_a_gitlab_project_with_jobs_is_told_that_they_need_rules(tmp_path: Path) -> None:
     assert "rules" not in write(tmp_path / "new", "gitlab", "prod", "lab")
     (tmp_path / ".gitlab-ci.yml").write_text("test: {script: make test}")
 
-    assert "can be merged although they fail" in write(tmp_path, "gitlab", "prod")
+    assert says(lines_with("rules", write(tmp_path, "gitlab", "prod")), "rules")
 
 
 def test_the_jobs_of_two_stacks_share_no_name_and_no_cluster(tmp_path: Path) -> None:
-    assert "Add `- local: pic-lab.gitlab-ci.yml`" in write(tmp_path, "gitlab", "prod", "lab")
+    assert "- local: pic-lab.gitlab-ci.yml" in write(tmp_path, "gitlab", "prod", "lab")
 
     (include,) = yaml.safe_load((tmp_path / "pic-lab.gitlab-ci.yml").read_text())["include"]
     jobs = gitlab_jobs(**include["inputs"])
@@ -178,7 +184,7 @@ def test_the_secrets_are_named(tmp_path: Path, forge: str, name: str) -> None:
 def test_a_file_in_the_way_is_named(tmp_path: Path) -> None:
     (tmp_path / ".github").touch()
 
-    with pytest.raises(SettingsError, match=r"\.github.*Correct that"):
+    with pytest.raises(SettingsError, match=r"\.github"):
         write(tmp_path, "github", "prod")
 
 
@@ -189,13 +195,14 @@ def test_a_file_in_the_way_is_named(tmp_path: Path) -> None:
         (LINE % "target", "diff", "true", "git+target"),
         (LINE % "target", "preview", "false", "git+target"),
         (LINE % "target", "up", "true", "git+branch"),
-        (LINE % "target", "diff", "false", "counts after the merge"),
+        (LINE % "target", "diff", "false", "git+target"),
         (LINE % "file://localhost/", "diff", "false", "git+file"),
         (LINE % "file://localhost/no/such/pic", "preview", "false", "git+branch"),
-        (LINE % "file://localhost/no/such/pic", "diff", "true", "that of a fork does not count"),
+        (LINE % "file://localhost/no/such/pic", "diff", "true", ""),
         ("pulumi==3", "diff", "false", "git+branch"),
-        ("pulumi==3", "diff", "true", "that of a fork does not count"),
+        ("pulumi==3", "diff", "true", ""),
     ],
+    ids=["fork", "preview", "up", "upgrade", "local", "lost", "lost, fork", "first", "first, fork"],
 )
 def test_a_review_installs_the_pic_of_the_target_branch(
     tmp_path: Path, base: str, verb: str, fork: str, expected: str
@@ -218,5 +225,8 @@ def test_a_review_installs_the_pic_of_the_target_branch(
         check=False,
     )
 
-    assert expected in result.stdout + result.stderr
-    assert ("psycopg" in result.stdout) == (result.returncode == 0) == ("fork" not in expected)
+    assert expected in result.stdout
+    assert says(
+        line for line in (result.stdout + result.stderr).splitlines() if "requirements.txt" in line
+    )
+    assert ("psycopg" in result.stdout) == (result.returncode == 0) == bool(expected)

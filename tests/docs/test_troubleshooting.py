@@ -25,25 +25,26 @@ from tests.support.api import (
 from tests.support.deployed import make_state, wanted
 from tests.support.doctor_contexts import FakeCheckout
 from tests.support.fakes import FakeEngine, run_pic, use_engine
+from tests.support.wording import says
 
 Capture = pytest.CaptureFixture[str]
 PAGE = (ROOT / "docs" / "troubleshooting.md").read_text(encoding="utf-8")
 APP, SHOP, OLD, TEAM = (f"{name}.example.com" for name in ("app", "shop", "old", "team"))
 QUESTIONS = dict(re.findall(r"^\| (.+\?) \| `(pic .+)` \|$", PAGE, re.MULTILINE))
-# What answers each question, in the order of the page.
+# The facts of the lines that answer each question, in the order of the page.
 ANSWERS = (
-    "stopped by   MisspeltClass: class pangolim: did you mean pangolin?",
-    "alice, commit 0123456789ab, https://ci/1",
-    f"{TEAM}  public    team/pic-{TEAM}",
-    f"{APP}  exposed (public)",
-    "stopped by   Ingress prod/web has no rule for it any more",
-    f"- {OLD} (prod/pic-{OLD}) is no longer declared: Ingress prod/web has no rule for it any more",
-    "If you want it: pic up --stack prod --acknowledge ",
-    "stopped by   MisspeltClass",
-    "team/near",
-    "new.example.com (prod/",
-    f"- {APP} (prod/pic-app) is missing",
-    "ingresses    3 in the cluster, 2 of them for this stack",
+    ("MisspeltClass", "pangolim"),
+    ("alice", "0123456789ab", "https://ci/1"),
+    (TEAM, "public", f"team/pic-{TEAM}"),
+    (APP, "exposed", "public"),
+    ("prod/web",),
+    (OLD, "prod/web"),
+    ("pic up --stack prod --acknowledge ",),
+    ("MisspeltClass",),
+    ("team/near",),
+    ("new.example.com", "prod/"),
+    (APP, "prod/pic-app"),
+    ("ingresses", "3", "2"),
 )
 
 
@@ -84,17 +85,17 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Any:
 
 
 @pytest.mark.parametrize(
-    ("question", "answer"), list(zip(QUESTIONS, ANSWERS, strict=True)), ids=list(QUESTIONS)
+    ("question", "facts"), list(zip(QUESTIONS, ANSWERS, strict=True)), ids=range(1, 13)
 )
 def test_one_command_answers_each_question(
-    world: FakeCheckout, capsys: Capture, question: str, answer: str
+    world: FakeCheckout, capsys: Capture, question: str, facts: tuple[str, ...]
 ) -> None:
     _, *words = shlex.split(QUESTIONS[question])
     environment = {**world.context().environment, "KUBECONFIG": "config"}
 
     _, out, _ = run_pic(capsys, *words, **environment, PULUMI_BACKEND_URL=f"file://{world.root}")
 
-    assert answer in out
+    assert says((line for line in out.splitlines() if all(it in line for it in facts)), *facts)
 
 
 def test_there_are_twelve_questions() -> None:

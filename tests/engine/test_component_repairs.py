@@ -37,8 +37,8 @@ def test_a_lost_record_is_updated_and_a_failed_delete_of_a_lost_host_ends_the_ru
     project.write(IMPATIENT, program)
     stalled = project.up("--continue-on-error")
     assert stalled.code != 0
-    [stall] = (it for it in stalled.complaints if "--continue-on-error" in it)
-    assert mentions(stall, project.child("www"), 5)
+    lines = (it for it in stalled.printed.splitlines() if "--continue-on-error" in it)
+    assert mentions("\n".join(lines), project.child("www"))
 
     project.write(program)
     assert (project.up("--continue-on-error").code, project.published) == (0, {"www": "login"})

@@ -14,6 +14,7 @@ from pic.core.errors import ClusterError
 from pic.settings.parse import Settings
 from tests.support.api import SHORT_TIMEOUTS, Answer, kubeconfig, serving
 from tests.support.planted import TOKEN
+from tests.support.wording import says
 
 HOME, OTHER = "http://home.example.com", "http://other.example.com"
 POD = {"KUBERNETES_SERVICE_HOST": "10.0.0.1", "KUBERNETES_SERVICE_PORT": "443"}
@@ -71,16 +72,18 @@ def test_without_a_kubeconfig_the_service_account_is_used(
 
 
 def test_the_setting_never_falls_back_to_the_service_account(account: Path) -> None:
-    with pytest.raises(ClusterError, match=r": there is no kubeconfig at /none\. Set "):
+    with pytest.raises(ClusterError) as raised:
         resolve(POD, account, Settings(kubeconfig="/none"))
+    assert says(raised.value, "/none")
 
 
 def test_without_a_token_there_is_no_service_account(tmp_path: Path) -> None:
     file = tmp_path / "config"
     file.write_text("kind: Config\n")
 
-    with pytest.raises(ClusterError, match=rf": there is no current context in {file}\. Set "):
+    with pytest.raises(ClusterError) as raised:
         resolve({**POD, "KUBECONFIG": str(file)}, tmp_path / "none")
+    assert says(raised.value, file)
 
 
 def test_another_cluster_of_the_same_name_gets_no_credentials_of_this_one(
@@ -124,8 +127,9 @@ def test_a_context_that_is_gone_has_no_new_credentials(tmp_path: Path) -> None:
     access = listing.resolve(Settings(), {"KUBECONFIG": str(file)})
     file.unlink()
 
-    with pytest.raises(ClusterError, match="there is no context 'here'"):
+    with pytest.raises(ClusterError) as raised:
         access.renewed()
+    assert says(raised.value, "'here'")
 
 
 def test_a_rotated_token_of_a_service_account_is_read_again(account: Path) -> None:
@@ -140,5 +144,6 @@ def test_a_token_of_a_service_account_that_is_not_text_is_not_quoted(account: Pa
     (account / "ca.crt").write_text("authority")
     (account / "token").write_bytes(b"\xff")
 
-    with pytest.raises(ClusterError, match=rf": {account / 'token'} is not text\. Set "):
+    with pytest.raises(ClusterError) as raised:
         resolve(POD, account).first()
+    assert says(raised.value, account / "token")

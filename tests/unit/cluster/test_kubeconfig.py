@@ -16,6 +16,7 @@ from pic.settings.parse import Settings
 from tests.support.api import SHORT_TIMEOUTS, Answer, serving
 from tests.support.api import kubeconfig as kubeconfig_for
 from tests.support.planted import TOKEN
+from tests.support.wording import says
 
 SERVER = "https://one.example.com"
 
@@ -35,12 +36,13 @@ def test_a_process_of_its_own_reads_the_same_of_a_provider() -> None:
 
 def test_a_provider_without_a_token_is_an_error_also_in_a_process_of_its_own() -> None:
     pinned = pinned_of({"auth-provider": {"name": "unknown"}})
-    with pytest.raises(ClusterError, match="gives no token") as in_subprocess:
+    with pytest.raises(ClusterError) as in_subprocess:
         kubeconfig.read_in_subprocess(pinned, os.environ)
     with pytest.raises(SystemExit) as in_process:
         kubeconfig.main(pinned.as_text())
 
     assert str(in_subprocess.value) == str(in_process.value)
+    assert says(in_subprocess.value)
 
 
 def test_no_credentials_cross_a_network_in_clear() -> None:

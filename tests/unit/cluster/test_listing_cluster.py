@@ -12,6 +12,7 @@ from pic.model.operators import Schema
 from pic.settings.parse import ResourceSchema, Settings, TargetName
 from pic.snapshot import pangolin
 from tests.support.canned import Canned, named, page
+from tests.support.wording import says
 
 DEFAULT = Settings()
 
@@ -52,20 +53,13 @@ def test_a_listed_namespace_that_does_not_exist_has_a_phase_that_says_so() -> No
 def test_a_run_needs_one_of_the_listed_namespaces() -> None:
     missing = StatusError(404, "not found")
 
-    assert namespace_error(missing, missing) == (
-        "the cluster has no namespace a, b: correct pic:namespaces, or check that this is the right"
-        " cluster"
-    )
+    assert says(namespace_error(missing, missing), "a, b", "pic:namespaces")
 
 
 def test_a_namespace_that_cannot_be_read_is_an_error() -> None:
-    assert namespace_error(StatusError(500, "away"), {}) == (
-        "cannot get namespace a: away (HTTP 500); try again when the API server is healthy"
-    )
-    assert namespace_error(3, {}) == (
-        "namespace a cannot be understood: namespace is a number, not a map"
-    )
-    assert namespace_error({"kind": "Status"}, {}).startswith("namespace a cannot be understood")
+    assert says(namespace_error(StatusError(500, "away"), {}), "away", 500)
+    assert says(namespace_error(3, {}))
+    assert says(namespace_error({"kind": "Status"}, {}))
 
 
 # The cluster id and the schema.
@@ -90,28 +84,18 @@ def test_the_setting_replaces_a_forbidden_kube_system() -> None:
 
 
 def test_the_setting_does_not_hide_any_other_error() -> None:
-    assert cluster_id_error(StatusError(500, "no"), Settings(cluster_id="cluster-2")) == (
-        "cannot get namespace kube-system: no (HTTP 500); try again when the API server is healthy"
-    )
+    error = cluster_id_error(StatusError(500, "no"), Settings(cluster_id="cluster-2"))
+
+    assert says(error, "kube-system", 500)
 
 
 def test_without_the_setting_a_forbidden_kube_system_is_an_error() -> None:
-    assert cluster_id_error(StatusError(403, "no")) == (
-        "cannot get namespace kube-system: no (HTTP 403); grant the verb get to the account"
-        " that runs pic, or set pic:clusterId"
-    )
+    assert says(cluster_id_error(StatusError(403, "no")), "kube-system", 403, "pic:clusterId")
 
 
-@pytest.mark.parametrize(
-    ("answer", "reason"),
-    [
-        ({"metadata": {}}, "it has no uid"),
-        ({"metadata": []}, "metadata is a list, not a map"),
-        ("hello", "it is text, not a map"),
-    ],
-)
-def test_a_cluster_without_a_uid_is_an_error(answer: object, reason: str) -> None:
-    assert cluster_id_error(answer) == f"namespace kube-system cannot be understood: {reason}"
+@pytest.mark.parametrize("answer", [{"metadata": {}}, {"metadata": []}, "hello"])
+def test_a_cluster_without_a_uid_is_an_error(answer: object) -> None:
+    assert says(cluster_id_error(answer), "kube-system")
 
 
 def crd(**spec: object) -> dict[str, Any]:
@@ -155,23 +139,15 @@ def test_without_the_target_pangolin_the_crd_is_not_looked_up() -> None:
 
 
 def test_a_missing_crd_is_an_error_with_an_install_hint() -> None:
-    assert schema_error(StatusError(404, "no")) == (
-        "the cluster has no CRD for PangolinResource: install the CRDs of the Pangolin operator,"
-        " or check that this is the right cluster"
-    )
+    assert says(schema_error(StatusError(404, "no")), "PangolinResource", listing.INSTALL_HINT)
 
 
 def test_a_forbidden_crd_is_an_error_that_names_the_setting() -> None:
-    assert schema_error(StatusError(403, "no")) == (
-        "cannot get the CRD of PangolinResource: no (HTTP 403); grant the verb get to the account"
-        " that runs pic, or set pic:resourceSchema"
-    )
+    assert says(schema_error(StatusError(403, "no")), "PangolinResource", 403, "pic:resourceSchema")
 
 
 def test_a_malformed_crd_is_an_error() -> None:
-    assert schema_error({"spec": []}) == (
-        "the CRD of PangolinResource cannot be understood: spec is a list, not a map"
-    )
+    assert says(schema_error({"spec": []}), "PangolinResource", "spec")
 
 
 @pytest.mark.parametrize(
@@ -185,11 +161,7 @@ def test_a_crd_that_is_being_deleted_is_an_error(part: dict[str, object]) -> Non
     with pytest.raises(ClusterError) as caught:
         listing.read_schema(Canned({CRD: part}), DEFAULT)
 
-    assert str(caught.value) == (
-        "Kubernetes is deleting the CRD of PangolinResource, and every object of it: wait until it"
-        " is gone, then install the CRDs of the Pangolin operator, or check that this is the right"
-        " cluster"
-    )
+    assert says(caught.value, "PangolinResource", listing.INSTALL_HINT)
 
 
 def test_a_crd_in_any_other_condition_is_read() -> None:

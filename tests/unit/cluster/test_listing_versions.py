@@ -12,6 +12,7 @@ from pic.watch.follower import FollowerTimes, following
 from pic.watch.store import Store
 from tests.support.api import GATEWAY_API, Answer, serving
 from tests.support.waiting import until
+from tests.support.wording import says
 
 GRANTS, OLD = Listing(BY_NAME[GRANT]), f"{GATEWAY_API}beta1/referencegrants"
 BODY = {"metadata": {"name": "g"}}
@@ -25,8 +26,9 @@ def test_a_kind_that_is_not_served_is_empty_and_a_forbidden_one_is_an_error(tmp_
         api.set_objects(OLD, BODY)
         assert listing.list_objects(transport, GRANTS) == [BODY]
         api.refuse(GRANTS.path, 403, "forbidden")
-        with pytest.raises(listing.ForbiddenError, match="remove httproute from pic:sources"):
+        with pytest.raises(listing.ForbiddenError) as raised:
             listing.list_objects(transport, GRANTS)
+        assert says(raised.value, "httproute", "pic:sources")
 
 
 def test_a_watcher_finds_a_kind_that_is_installed_later(tmp_path: Path) -> None:

@@ -1,5 +1,6 @@
 """Merging kubeconfig files, and pinning one context of them."""
 
+import errno
 import os
 from pathlib import Path
 from typing import Any
@@ -10,6 +11,7 @@ import yaml
 from pic.cluster.pinned import REMEDY, Pinned, pin
 from pic.core.errors import ClusterError
 from tests.support.api import kubeconfig
+from tests.support.wording import says
 
 ONE, TWO = "https://one.example.com", "https://two.example.com"
 
@@ -27,10 +29,8 @@ def with_user(user: dict[str, Any]) -> dict[str, Any]:
 def problem(*files: Path, context: str = "") -> str:
     with pytest.raises(ClusterError) as raised:
         pin(files, context)
-    message = str(raised.value)
-    assert message.startswith("cannot connect to the cluster: ")
-    assert message.endswith(f". {REMEDY}")
-    return message.removeprefix("cannot connect to the cluster: ").removesuffix(f". {REMEDY}")
+    assert REMEDY in str(raised.value)
+    return str(raised.value)
 
 
 def test_the_current_context_is_pinned(tmp_path: Path) -> None:
@@ -116,37 +116,30 @@ def test_a_context_without_a_user_sends_no_credentials(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("content", "message"),
+    ("content", "fact"),
     [
-        ([], "{} is no kubeconfig: it is a list, not a map"),
-        ({"contexts": 3}, "{} is no kubeconfig: contexts is a number, not a list"),
-        ({"users": ["u"]}, "{} is no kubeconfig: an entry of users is text, not a map"),
-        (
-            {"clusters": [{"cluster": 1}]},
-            "{} is no kubeconfig: cluster in clusters is a number, not a map",
-        ),
-        ({"current-context": "x"}, "there is no context 'x' in {}"),
-        ({**kubeconfig(ONE), "clusters": []}, "the cluster of context 'here' has no server in {}"),
+        ([], "list"),
+        ({"contexts": 3}, "contexts"),
+        ({"users": ["u"]}, "users"),
+        ({"clusters": [{"cluster": 1}]}, "clusters"),
+        ({"current-context": "x"}, "'x'"),
+        ({**kubeconfig(ONE), "clusters": []}, "'here'"),
     ],
 )
-def test_a_file_of_the_wrong_shape_is_an_error(
-    tmp_path: Path, content: object, message: str
-) -> None:
+def test_a_file_of_the_wrong_shape_is_an_error(tmp_path: Path, content: object, fact: str) -> None:
     file = write(tmp_path / "a", content)
 
-    assert problem(file) == message.format(file)
+    assert says(problem(file), file, fact)
 
 
 def test_a_context_that_no_file_has_is_an_error(tmp_path: Path) -> None:
     files = (write(tmp_path / "a", kubeconfig(ONE)), tmp_path / "none")
 
-    assert problem(*files, context="moon") == (
-        f"there is no context 'moon' in {files[0]}, {files[1]}"
-    )
+    assert says(problem(*files, context="moon"), "moon", *files)
 
 
 def test_a_file_that_cannot_be_read_is_an_error(tmp_path: Path) -> None:
-    assert problem(tmp_path) == f"{tmp_path} cannot be read: Is a directory"
+    assert says(problem(tmp_path), tmp_path, varying={os.strerror(errno.EISDIR): "<error>"})
 
 
 def test_a_pinned_context_is_a_kubeconfig_with_all_its_names() -> None:

@@ -1,5 +1,7 @@
 """A kubeconfig that does not parse or has the wrong shape is never quoted."""
 
+import errno
+import os
 import traceback
 from pathlib import Path
 
@@ -11,6 +13,7 @@ from pic.core.errors import ClusterError
 from pic.settings.parse import Settings
 from tests.support.api import kubeconfig
 from tests.support.planted import TOKEN, leaks
+from tests.support.wording import says
 
 SERVER = "http://127.0.0.1:1"
 
@@ -33,6 +36,7 @@ def refusal(file: Path, *, in_subprocess: bool = False) -> ClusterError:
         f"users: {TOKEN}\n",
         TOKEN,
     ],
+    ids=["syntax", "alias", "user", "users", "text"],
 )
 def test_a_kubeconfig_that_does_not_parse_is_not_quoted(tmp_path: Path, text: str) -> None:
     file = tmp_path / "config"
@@ -40,39 +44,28 @@ def test_a_kubeconfig_that_does_not_parse_is_not_quoted(tmp_path: Path, text: st
 
     error = refusal(file)
 
-    assert f"{file} is no kubeconfig: " in str(error)
+    assert says(error, file)
     assert leaks("".join(traceback.format_exception(error))) == []
 
 
 @pytest.mark.parametrize("in_subprocess", [False, True])
 @pytest.mark.parametrize(
-    ("cluster", "user", "problem"),
+    ("cluster", "user"),
     [
-        ({}, {"token": f"a\n{TOKEN}"}, "the token has a character that a header cannot contain"),
-        ({}, {"token": f"ü{TOKEN}"}, "the token has a character that a header cannot contain"),
-        ({}, {"tokenFile": "/none"}, "/none cannot be read: No such file or directory"),
-        (
-            {"server": "https://a", "certificate-authority-data": f"{TOKEN}ü"},
-            {},
-            "the cluster or the user of the context has a value of the wrong form",
+        pytest.param({}, {"token": f"a\n{TOKEN}"}, id="line feed"),
+        pytest.param({}, {"token": f"ü{TOKEN}"}, id="umlaut"),
+        pytest.param({}, {"tokenFile": "/none"}, id="no file"),
+        pytest.param(
+            {"server": "https://a", "certificate-authority-data": f"{TOKEN}ü"}, {}, id="authority"
         ),
-        (
-            {"proxy-url": f"http://u:{TOKEN}@[proxy"},
-            {},
-            "the URL of the server or of its proxy is malformed",
-        ),
-        (
-            {"proxy-url": f"{TOKEN}://proxy"},
-            {},
-            "the URL of the server or of its proxy is malformed",
-        ),
+        pytest.param({"proxy-url": f"http://u:{TOKEN}@[proxy"}, {}, id="proxy"),
+        pytest.param({"proxy-url": f"{TOKEN}://proxy"}, {}, id="scheme"),
     ],
 )
 def test_a_value_of_the_wrong_form_is_not_quoted(
     tmp_path: Path,
     cluster: dict[str, object],
     user: dict[str, object],
-    problem: str,
     *,
     in_subprocess: bool,
 ) -> None:
@@ -84,5 +77,5 @@ def test_a_value_of_the_wrong_form_is_not_quoted(
 
     error = refusal(file, in_subprocess=in_subprocess)
 
-    assert str(error).startswith(f"cannot connect to the cluster: {problem}. ")
+    assert says(error, user.get("tokenFile", ""), varying={os.strerror(errno.ENOENT): "<error>"})
     assert leaks(str(error)) == []

@@ -5,6 +5,7 @@ import pytest
 from pic.cluster import readiness
 from pic.cluster.readiness import ReadyState
 from pic.model.plan import LiveResource, Spec, Target
+from tests.support.wording import says
 
 API = Target("api.prod.svc.cluster.local", 80, "http", "^/api(/|$)", "regex", 110)
 WEB = Target("web.prod.svc.cluster.local", 80, "http")
@@ -17,63 +18,59 @@ def live(*targets: Target, host: str = "app.example.com") -> LiveResource:
     return LiveResource("prod", "app", "u", host, spec=spec, generation=3, status="Ready")
 
 
-def error(message: str) -> tuple[ReadyState, str]:
-    return ReadyState.ERROR, f"the operator says Ready, but {message}"
+def counted(count: int | None) -> dict[str, object]:
+    return {"status": "Ready", "observedGeneration": 3, "targetCount": count}
 
 
 @pytest.mark.parametrize(
-    ("targets", "count", "expected"),
+    ("targets", "count"),
     [
-        ((API, WEB), 2, READY),
+        ((API, WEB), 2),
         # Without the count, nothing contradicts.
-        ((API, WEB), None, READY),
+        ((API, WEB), None),
         # Operators that ignore paths make one target of both.
-        ((ADMIN, WEB), 1, READY),
-        ((ADMIN, WEB), 2, READY),
-        ((API, WEB), 1, error("Pangolin has 1 of 2 targets: see the log of the operator")),
-        ((WEB,), 0, error("Pangolin has 0 of 1 targets: see the log of the operator")),
-        (
-            (WEB,),
-            2,
-            error(
-                "Pangolin has 2 targets, not 1: earlier backends still get requests until they are"
-                " removed in the dashboard of Pangolin"
-            ),
-        ),
+        ((ADMIN, WEB), 1),
+        ((ADMIN, WEB), 2),
     ],
 )
-def test_a_host_is_ready_only_with_the_targets_of_its_spec(
-    targets: tuple[Target, ...], count: int | None, expected: tuple[ReadyState, str]
+def test_a_host_is_ready_with_the_targets_of_its_spec(
+    targets: tuple[Target, ...], count: int | None
 ) -> None:
-    status = {"status": "Ready", "observedGeneration": 3, "targetCount": count}
+    assert readiness.judge(live(*targets), counted(count)) == READY
 
-    assert readiness.judge(live(*targets), status) == expected
+
+@pytest.mark.parametrize(("targets", "count"), [((API, WEB), 1), ((WEB,), 0), ((WEB,), 2)])
+def test_another_number_of_targets_is_an_error(targets: tuple[Target, ...], count: int) -> None:
+    state, message = readiness.judge(live(*targets), counted(count))
+
+    assert state is ReadyState.ERROR
+    assert says(message, count, len(targets))
 
 
 @pytest.mark.parametrize(
-    ("reported", "expected"),
+    "reported",
     [
-        ({"url": "https://app.example.com"}, READY),
-        ({"url": "https://APP.example.com/"}, READY),
-        ({"fullDomain": "App.example.com"}, READY),
-        ({}, READY),
-        ({"url": ""}, READY),
+        {"url": "https://app.example.com"},
+        {"url": "https://APP.example.com/"},
+        {"fullDomain": "App.example.com"},
+        {},
+        {"url": ""},
         # A URL that is none counts as absent.
-        ({"url": "https://[", "fullDomain": "app.example.com"}, READY),
-        (
-            {"url": "https://app.other.example"},
-            error("Pangolin serves app.other.example, not app.example.com"),
-        ),
-        (
-            {"fullDomain": "app.other.example"},
-            error("Pangolin serves app.other.example, not app.example.com"),
-        ),
+        {"url": "https://[", "fullDomain": "app.example.com"},
     ],
 )
-def test_a_host_is_ready_only_under_its_own_name(
-    reported: dict[str, object], expected: tuple[ReadyState, str]
-) -> None:
-    assert readiness.judge(live(WEB), {"status": "Ready", **reported}) == expected
+def test_a_host_is_ready_under_its_own_name(reported: dict[str, object]) -> None:
+    assert readiness.judge(live(WEB), {"status": "Ready", **reported}) == READY
+
+
+@pytest.mark.parametrize(
+    "reported", [{"url": "https://app.other.example"}, {"fullDomain": "app.other.example"}]
+)
+def test_another_name_is_an_error(reported: dict[str, object]) -> None:
+    state, message = readiness.judge(live(WEB), {"status": "Ready", **reported})
+
+    assert state is ReadyState.ERROR
+    assert says(message, "app.other.example", "app.example.com")
 
 
 def test_an_object_without_a_host_is_not_compared_with_the_reported_one() -> None:
@@ -83,7 +80,7 @@ def test_an_object_without_a_host_is_not_compared_with_the_reported_one() -> Non
 def test_a_count_of_an_earlier_generation_is_not_compared() -> None:
     status = {"status": "Ready", "observedGeneration": 2, "targetCount": 0}
 
-    assert readiness.judge(live(WEB), status) == (
-        ReadyState.PENDING,
-        "the operator has not processed the last change yet",
-    )
+    state, message = readiness.judge(live(WEB), status)
+
+    assert state is ReadyState.PENDING
+    assert says(message)

@@ -9,6 +9,7 @@ from pic.cluster.review_access import REVIEWS_PATH, is_allowed, served_kinds
 from pic.core.errors import ClusterError
 from pic.core.json_values import MalformedError
 from pic.settings.permissions import Permission
+from tests.support.wording import says
 
 LIST_INGRESSES = Permission("networking.k8s.io", "ingresses", "list", "to plan", "prod")
 PATCH_STATUS = Permission("networking.k8s.io", "ingresses/status", "patch", "to write it")
@@ -51,15 +52,16 @@ def test_a_cluster_without_the_api_group_serves_no_kind() -> None:
 
 
 def test_kinds_that_cannot_be_read_are_an_error() -> None:
-    message = r"^cannot read the kinds of the cluster: away \(HTTP 500\)$"
 
-    with pytest.raises(ClusterError, match=message):
+    with pytest.raises(ClusterError) as raised:
         served_kinds(Server(StatusError(500, "away")))
+    assert says(raised.value, "away", 500)
 
 
 def test_kinds_of_another_shape_are_an_error() -> None:
-    with pytest.raises(MalformedError, match=r"^kinds.resources is text, not a list$"):
+    with pytest.raises(MalformedError) as raised:
         served_kinds(Server({"resources": "pangolinresources"}))
+    assert says(raised.value, "kinds.resources")
 
 
 @pytest.mark.parametrize(
@@ -94,7 +96,7 @@ def test_a_permission_needs_an_explicit_yes(status: object) -> None:
 
 
 def test_a_refused_review_is_an_error() -> None:
-    message = r"^cannot review the permissions: no \(HTTP 403\)$"
 
-    with pytest.raises(ClusterError, match=message):
+    with pytest.raises(ClusterError) as raised:
         is_allowed(Server(StatusError(403, "no")), LIST_INGRESSES)
+    assert says(raised.value, 403)

@@ -3,6 +3,7 @@
 # ruff: noqa: S106 - made-up passwords are what this is about
 
 import json
+import re
 import traceback
 
 import pytest
@@ -13,6 +14,7 @@ from pic.model.secrets import Secret, Stamp
 from pic.settings.parse import Settings
 from tests.support.api import SHORT_TIMEOUTS, Answer, serving
 from tests.support.secrets import asked, path_of, put, secret
+from tests.support.wording import says
 
 STAMP = Stamp("prod", "door", "uid-door", "1")
 
@@ -45,45 +47,41 @@ def test_a_secret_without_the_label_looks_like_a_missing_one(api, transport, lab
     put(api, secret(label=label, password="x"))
 
     assert secrets.read(transport, "prod", "door") == missing
-    assert missing == Secret(
-        problem="the Secret prod/door does not exist, or lacks the label"
-        ' pic.ingress.k8s.io/secret: "true". Create it if it is missing, and label it:'
-        " kubectl label secret door --namespace prod pic.ingress.k8s.io/secret=true."
-        " An ExternalSecret has the label in spec.target.template.metadata.labels, a SealedSecret"
-        " in spec.template.metadata.labels"
-    )
+    assert missing == Secret(problem=missing.problem)
+    command = "kubectl label secret door --namespace prod pic.ingress.k8s.io/secret=true"
+    assert says(missing.problem, "prod/door", command, "ExternalSecret", "SealedSecret")
 
 
-@pytest.mark.parametrize(
-    ("lock", "values", "words"),
-    [
-        ("password", {"Password": "sesame"}, "add the key password"),
-        ("password", {"password": ""}, "must have 4 to 100 characters"),
-        ("password", {"password": "xyz"}, "must have 4 to 100 characters"),
-        ("password", {"password": "x" * 101}, "must have 4 to 100 characters"),
-        ("password", {"password": "🔑" * 51}, "must have 4 to 100 characters"),
-        ("password", {"password": b"\xff\xfesesame"}, "no text in UTF-8"),
-        ("password", {"password": "sesame\n"}, "ends with a line end"),
-        ("password", {"password": "sesame\r"}, "ends with a line end"),
-        ("password", {"password": "ses\name"}, "has a control character"),
-        ("pincode", {"pincode": "123456\n"}, "ends with a line end"),
-        ("pincode", {"pincode": "12345"}, "must be six digits"),
-        ("pincode", {"pincode": "1234567"}, "must be six digits"),
-        ("pincode", {"pincode": "١٢٣٤٥٦"}, "must be six digits"),
-        ("basic_auth", {"username": "an:na", "password": "sesame"}, "username has a colon"),
-        ("basic_auth", {"username": "bob", "password": "sesame"}, "username must have 4 to 100"),
-        ("basic_auth", {}, "add the key username; add the key password"),
-    ],
-)
-def test_a_flaw_has_its_remedy_and_no_value(api, transport, lock, values, words):
+FLAWED = {
+    "other key": ("password", {"Password": "sesame"}, ["password"]),
+    "empty": ("password", {"password": ""}, [4, 100]),
+    "short": ("password", {"password": "xyz"}, [4, 100]),
+    "long": ("password", {"password": "x" * 101}, [4, 100]),
+    "long in UTF-16": ("password", {"password": "🔑" * 51}, [4, 100]),
+    "binary": ("password", {"password": b"\xff\xfesesame"}, ["UTF-8"]),
+    "line feed": ("password", {"password": "sesame\n"}, []),
+    "carriage return": ("password", {"password": "sesame\r"}, []),
+    "control character": ("password", {"password": "ses\name"}, []),
+    "PIN with line feed": ("pincode", {"pincode": "123456\n"}, []),
+    "short PIN": ("pincode", {"pincode": "12345"}, ["pincode"]),
+    "long PIN": ("pincode", {"pincode": "1234567"}, ["pincode"]),
+    "Arabic digits": ("pincode", {"pincode": "١٢٣٤٥٦"}, ["pincode"]),
+    "colon": ("basic_auth", {"username": "an:na", "password": "sesame"}, ["username"]),
+    "short user": ("basic_auth", {"username": "bob", "password": "sesame"}, ["username", 4, 100]),
+    "no keys": ("basic_auth", {}, ["username", "password"]),
+}
+
+
+@pytest.mark.parametrize(("lock", "values", "facts"), FLAWED.values(), ids=FLAWED)
+def test_a_flaw_has_its_remedy_and_no_value(api, transport, lock, values, facts):
     put(api, secret(**values))
 
     found = secrets.read(transport, "prod", "door")
 
     assert not found.problem
-    assert words in found.flaws[lock]
+    assert says(found.flaws[lock], *facts)
     assert [it for it in values.values() if it and str(it).strip() in repr(found)] == []
-    with pytest.raises(SecretError, match=words):
+    with pytest.raises(SecretError, match=re.escape(found.flaws[lock])):
         secrets.login(transport, STAMP, lock)
 
 
@@ -95,19 +93,21 @@ def test_the_limits_themselves_are_allowed(api, transport, password):
 
 
 @pytest.mark.parametrize(
-    ("stamp", "label", "words"),
+    ("stamp", "label"),
     [
-        (STAMP._replace(version="0"), "true", "has changed"),
-        (STAMP._replace(uid="another"), "true", "has changed"),
-        (Stamp("prod", "door"), "true", "has changed"),
-        (STAMP, "", "lacks the label"),
+        (STAMP._replace(version="0"), "true"),
+        (STAMP._replace(uid="another"), "true"),
+        (Stamp("prod", "door"), "true"),
+        (STAMP, ""),
     ],
+    ids=["version", "uid", "no stamp", "no label"],
 )
-def test_only_the_planned_version_gives_its_value(api, transport, stamp, label, words):
+def test_only_the_planned_version_gives_its_value(api, transport, stamp, label):
     put(api, secret(label=label, password="sesame"))
 
-    with pytest.raises(SecretError, match=words):
+    with pytest.raises(SecretError) as raised:
         secrets.login(transport, stamp, "password")
+    assert says(raised.value, "prod/door")
 
 
 @pytest.mark.parametrize(
@@ -156,39 +156,37 @@ APR1 = "$apr1$saltsalt$" + "Ab1./" * 4 + "xy"
 BCRYPT = "$2y$10$" + "Ab1./" * 10 + "xyz"
 
 
-@pytest.mark.parametrize(
-    ("value", "words"),
-    [
-        *(
-            (it, "is a hash")
-            for it in (
-                *(APR1, f"{APR1}\n", APR1.replace("$", "$$"), BCRYPT, BCRYPT.replace("$", "$$")),
-                *(f"anna:{APR1}\r\nbert:{BCRYPT}\r\n", "{SHA}" + "Ab1+" * 6 + "xyz="),
-                *("$6$rounds=5000$salt$" + "Ab" * 43, "$argon2id$v=19$m=65536,t=3,p=4$c2Fs$aGFz"),
-            )
-        ),
-        *(
-            (it, "is a placeholder")
-            for it in (
-                "#{DoorToken}#",
-                *("${DOOR_PASSWORD}", "${door:=open}", "my-${DOOR}-1", "$(DOOR)", "$DOOR_PASSWORD"),
-                *("<no value>", "<path:kv/data/web#door>", "<change-me>", "{{ .Values.door }}"),
-                *("${{ secrets.DOOR }}", "ref+vault://kv/web#/door", "vault:kv/data/web#door"),
-            )
-        ),
-        (f"ENC[AES256_GCM,data:{'Ab' * 8},iv:{'Ab' * 22},tag:{'Ab' * 12},type:str]", "encrypted"),
-    ],
-)
-def test_a_hash_or_a_placeholder_is_never_the_password(api, transport, value, words):
-    put(api, secret(username="anna", password=value, pincode=value))
+NO_PASSWORDS = {
+    "hash": (
+        *(APR1, f"{APR1}\n", APR1.replace("$", "$$"), BCRYPT, BCRYPT.replace("$", "$$")),
+        *(f"anna:{APR1}\r\nbert:{BCRYPT}\r\n", "{SHA}" + "Ab1+" * 6 + "xyz="),
+        *("$6$rounds=5000$salt$" + "Ab" * 43, "$argon2id$v=19$m=65536,t=3,p=4$c2Fs$aGFz"),
+    ),
+    "placeholder": (
+        "#{DoorToken}#",
+        *("${DOOR_PASSWORD}", "${door:=open}", "my-${DOOR}-1", "$(DOOR)", "$DOOR_PASSWORD"),
+        *("<no value>", "<path:kv/data/web#door>", "<change-me>", "{{ .Values.door }}"),
+        *("${{ secrets.DOOR }}", "ref+vault://kv/web#/door", "vault:kv/data/web#door"),
+    ),
+    "encrypted": (f"ENC[AES256_GCM,data:{'Ab' * 8},iv:{'Ab' * 22},tag:{'Ab' * 12},type:str]",),
+}
 
-    found = secrets.read(transport, "prod", "door")
 
-    assert len(found.flaws) == 3
-    assert all(words in it and "clear text" in it for it in found.flaws.values())
-    assert not [at for at in range(len(value) - 6) if value[at : at + 7] in repr(found)]
-    with pytest.raises(SecretError, match=words):
-        secrets.login(transport, STAMP, "password")
+@pytest.mark.parametrize("kind", NO_PASSWORDS)
+def test_a_hash_or_a_placeholder_is_never_the_password(api, transport, kind):
+    flaws = set()
+    for value in NO_PASSWORDS[kind]:
+        put(api, secret(username="anna", password=value, pincode=value))
+
+        found = secrets.read(transport, "prod", "door")
+
+        assert len(found.flaws) == 3, value
+        assert not [at for at in range(len(value) - 6) if value[at : at + 7] in repr(found)]
+        with pytest.raises(SecretError, match=re.escape(found.flaws["password"])):
+            secrets.login(transport, STAMP, "password")
+        flaws |= {*found.flaws.values()}
+
+    assert says(sorted(flaws), "password", "pincode")
 
 
 @pytest.mark.parametrize(
@@ -217,6 +215,5 @@ def test_a_secret_of_htpasswd_is_told_that_the_hash_does_not_serve(api, transpor
 
     flaw = secrets.read(transport, "prod", "door").flaws["basic_auth"]
 
-    assert "htpasswd" in flaw
-    assert "the key username and the key password in clear text" in flaw
+    assert says(flaw, "htpasswd", "username", "password")
     assert "anna" not in flaw

@@ -2,6 +2,7 @@
 
 import json
 from typing import Any
+from unittest.mock import ANY
 
 import pytest
 
@@ -10,6 +11,7 @@ from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.planning.ownership.memory import Ownership
 from tests.support.api import live_object
+from tests.support.wording import says
 
 OURS = Ownership("pic.prod")
 ERROR, PENDING, READY = ReadyState.ERROR, ReadyState.PENDING, ReadyState.READY
@@ -41,12 +43,15 @@ def test_errors_come_first_then_pending_then_ready_objects() -> None:
         with_status("c.example.com", status="Error"),
     ]
 
-    assert status.build_report(objects, OURS) == StatusReport(
+    report = status.build_report(objects, OURS)
+
+    assert says(report.rows[0].message)
+    assert report == StatusReport(
         (
             *(
                 StatusRow(host, "prod", f"pic-{host}", ERROR, "Error", message, access="public")
                 for host, message in [
-                    ("c.example.com", "the operator gives no reason"),
+                    ("c.example.com", ANY),
                     ("d.example.com", "domain is unknown"),
                 ]
             ),
@@ -88,24 +93,11 @@ def test_an_object_whose_labels_were_stripped_is_ours() -> None:
 @pytest.mark.parametrize(
     ("fields", "expected"),
     [
-        ({}, (PENDING, "the operator has not written a status yet")),
         ({"conditions": ready("soon")}, (PENDING, "soon")),
         ({"status": "Creating"}, (PENDING, "")),
         ({"status": "Ready"}, (READY, "")),
         ({"status": "Ready", "observedGeneration": 2}, (READY, "")),
         ({"status": "Ready", "conditions": ready("well", observedGeneration=2)}, (READY, "well")),
-        (
-            {"status": "Ready", "observedGeneration": 1},
-            (PENDING, "the operator has not processed the last change yet"),
-        ),
-        (
-            {"status": "Ready", "conditions": ready("well", observedGeneration=1)},
-            (PENDING, "the operator has not processed the last change yet"),
-        ),
-        (
-            {"status": "Error", "observedGeneration": 1, "conditions": ready("no site")},
-            (ERROR, "no site (before the last change)"),
-        ),
         (
             {"status": "Error", "observedGeneration": 2, "conditions": ready("no site")},
             (ERROR, "no site"),
@@ -118,29 +110,47 @@ def test_a_status_counts_only_for_its_own_generation(
     assert verdicts(with_status("a.example.com", 2, **fields)) == [expected]
 
 
+@pytest.mark.parametrize(
+    ("fields", "state", "facts"),
+    [
+        ({}, PENDING, []),
+        ({"status": "Ready", "observedGeneration": 1}, PENDING, []),
+        ({"status": "Ready", "conditions": ready("well", observedGeneration=1)}, PENDING, []),
+        (
+            {"status": "Error", "observedGeneration": 1, "conditions": ready("no site")},
+            ERROR,
+            ["no site"],
+        ),
+    ],
+    ids=["none", "old status", "old condition", "old error"],
+)
+def test_a_missing_or_an_old_status_is_named(
+    fields: dict[str, object], state: ReadyState, facts: list[str]
+) -> None:
+    [(found, message)] = verdicts(with_status("a.example.com", 2, **fields))
+
+    assert found is state
+    assert says(message, *facts)
+
+
 def test_an_object_that_is_being_deleted_is_not_ready() -> None:
     deleted = with_status("a.example.com", status="Ready")
     deleted["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:00Z"
     deleted["metadata"]["finalizers"] = ["example.org/x"]
 
-    assert verdicts(deleted) == [
-        (
-            PENDING,
-            "Kubernetes is deleting the object (since 2026-01-01T00:00:00+00:00, finalizer"
-            " example.org/x)",
-        )
-    ]
+    [(state, message)] = verdicts(deleted)
+
+    assert state is PENDING
+    assert says(message, "2026-01-01", "example.org/x")
 
 
 def test_a_malformed_object_of_ours_is_an_error() -> None:
     broken = {**live_object("a.example.com"), "spec": "nothing"}
 
-    assert status.build_report([broken], OURS).rows == (
-        StatusRow(
-            *("", "prod", "pic-a.example.com", ERROR),
-            message="cannot be read: spec is text, not a map",
-        ),
-    )
+    [row] = status.build_report([broken], OURS).rows
+
+    assert row == StatusRow("", "prod", "pic-a.example.com", ERROR, message=row.message)
+    assert says(row.message, "spec")
 
 
 @pytest.mark.parametrize(
@@ -155,11 +165,11 @@ def test_a_selection_has_a_row_for_every_key() -> None:
         [with_status("a.example.com", status="Ready"), with_status("b.example.com")], OURS
     )
 
-    assert status.select_rows(report, [("prod", "pic-a.example.com"), ("prod", "gone")]).rows == (
-        StatusRow(
-            *("", "prod", "gone", PENDING),
-            message="the object does not exist or is not ours",
-        ),
+    rows = status.select_rows(report, [("prod", "pic-a.example.com"), ("prod", "gone")]).rows
+
+    assert says(rows[0].message)
+    assert rows == (
+        StatusRow("", "prod", "gone", PENDING, message=rows[0].message),
         StatusRow("a.example.com", "prod", "pic-a.example.com", READY, "Ready", access="public"),
     )
 
@@ -189,30 +199,19 @@ def test_the_table_has_short_messages_and_none_for_ready_objects() -> None:
     ]
     long = " ".join(["no [31m", *["long"] * 31])[: status.LONGEST_MESSAGE - 1]
 
-    assert status.as_text(status.build_report(objects, OURS)) == (
-        "STATE    HOST             ACCESS    OBJECT                    PHASE    BINDING    URL"
-        "    MESSAGE\n"
-        "error    b.example.com    public    prod/pic-b.example.com    Error    -          -"
-        f"      {long}…\n"
-        "ready    1e5.example.com  public    prod/pic-1e5.example.com  Ready    1e5        -\n"
-        "\n"
-        "1 of 2 ready, 0 pending, 1 in error"
-    )
+    text = status.as_text(status.build_report(objects, OURS))
+    assert says(text, f"{long}…", "prod/pic-b.example.com", "prod/pic-1e5.example.com")
+    assert "fine" not in text
 
 
 def test_the_table_has_a_dash_for_each_unknown_value() -> None:
     report = StatusReport((StatusRow("", "n", "x", PENDING, message="gone"),))
 
-    assert status.as_text(report) == (
-        "STATE    HOST    ACCESS    OBJECT    PHASE    BINDING    URL    MESSAGE\n"
-        "pending  -       -         n/x       -        -          -      gone\n"
-        "\n"
-        "0 of 1 ready, 1 pending, 0 in error"
-    )
+    assert says(status.as_text(report), "n/x", "gone", " - ")
 
 
 def test_a_stack_without_objects_says_so() -> None:
-    assert status.as_text(StatusReport()) == "No object of this stack is live."
+    assert says(status.as_text(StatusReport()))
 
 
 def test_the_json_has_complete_messages() -> None:

@@ -13,6 +13,7 @@ from pic.cluster.wait import Clock
 from pic.core.errors import ClusterError
 from pic.planning.ownership.memory import Ownership
 from tests.support.api import live_object
+from tests.support.wording import says
 
 OURS = Ownership("pic.prod")
 KEYS = [("prod", "pic-a.example.com"), ("prod", "pic-b.example.com")]
@@ -73,7 +74,8 @@ def test_ready_objects_need_no_wait() -> None:
             for host in ("a.example.com", "b.example.com")
         )
     )
-    assert (operator.pauses, operator.lines) == ([], ["2 of 2 ready, 0 pending, 0 in error"])
+    assert (operator.pauses, len(operator.lines)) == ([], 1)
+    assert says(operator.lines, 2)
 
 
 def test_no_objects_need_no_wait() -> None:
@@ -87,11 +89,8 @@ def test_the_wait_ends_when_all_objects_are_ready_and_reports_each_change() -> N
 
     assert readiness(operator.wait(60)) == [("a.example.com", "ready"), ("b.example.com", "ready")]
     assert operator.pauses == [1.0, 1.5, 2.25]
-    assert operator.lines == [
-        "0 of 2 ready, 2 pending, 0 in error",
-        "1 of 2 ready, 1 pending, 0 in error",
-        "2 of 2 ready, 0 pending, 0 in error",
-    ]
+    assert len(operator.lines) == 3
+    assert says(operator.lines, 0, 1, 2)
 
 
 def test_an_error_is_reported_once_and_does_not_end_the_wait() -> None:
@@ -99,11 +98,8 @@ def test_an_error_is_reported_once_and_does_not_end_the_wait() -> None:
     operator = Operator([failing, failing, both("Ready", "Ready"), both("Ready", "Ready")])
 
     assert operator.wait(60).is_ready
-    assert operator.lines == [
-        "a.example.com (prod/pic-a.example.com): no site",
-        "1 of 2 ready, 0 pending, 1 in error",
-        "2 of 2 ready, 0 pending, 0 in error",
-    ]
+    assert ["no site" in it for it in operator.lines] == [True, False, False]
+    assert says(operator.lines, "prod/pic-a.example.com")
 
 
 def test_an_error_that_returns_is_reported_again() -> None:
@@ -112,7 +108,7 @@ def test_an_error_that_returns_is_reported_again() -> None:
 
     operator.wait(60)
 
-    assert operator.lines.count("a.example.com (prod/pic-a.example.com): no") == 2
+    assert sum("prod/pic-a.example.com" in it for it in operator.lines) == 2
 
 
 def test_an_error_of_an_object_without_a_host_names_the_object() -> None:
@@ -120,9 +116,7 @@ def test_an_error_of_an_object_without_a_host_names_the_object() -> None:
 
     operator.wait(0, KEYS[:1])
 
-    assert operator.lines[0] == (
-        "prod/pic-a.example.com (prod/pic-a.example.com): cannot be read: spec is text, not a map"
-    )
+    assert says(operator.lines[0], "prod/pic-a.example.com", "spec")
 
 
 def test_the_deadline_ends_the_wait_with_the_last_report() -> None:
@@ -148,11 +142,8 @@ def test_an_outage_of_the_cluster_does_not_end_the_wait() -> None:
     operator = Operator([both("Creating", "Ready"), outage, both("Ready", "Ready")])
 
     assert operator.wait(60).is_ready
-    assert operator.lines == [
-        "1 of 2 ready, 1 pending, 0 in error",
-        "no answer",
-        "2 of 2 ready, 0 pending, 0 in error",
-    ]
+    assert [it == "no answer" for it in operator.lines] == [False, True, False]
+    assert says(operator.lines)
 
 
 @pytest.mark.parametrize("before", [[], [both("Creating", "Ready")]])

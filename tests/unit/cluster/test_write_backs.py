@@ -9,6 +9,7 @@ from pic.model.ingress import Ingress, Owner
 from pic.model.plan import Plan, Record, record_id
 from pic.planning.dns.requests import MANAGED_HOSTS
 from pic.settings.parse import Settings, TargetName
+from tests.support.wording import says
 
 WEB, API, OLD = (
     Ingress("prod", name, f"uid-{name}", class_name="pangolin") for name in ("web", "api", "old")
@@ -90,9 +91,7 @@ def test_what_is_refused_is_reported_unless_its_ingress_was_deleted() -> None:
     write_backs.write(Api(web=403, old=403), annotations, lines.append)
     write_backs.write(Api(status=403), [IngressAddress(WEB, "")], lines.append)
 
-    problem = "cannot write pihole.io/managed-hosts: Ingress prod/web: no web"
-    assert lines == [
-        problem,
-        f"{problem}, and 1 more",
-        "cannot write the status: Ingress prod/web: no status",
-    ]
+    one, two, of_status = lines
+    assert says(one, MANAGED_HOSTS, "prod/web", "no web")
+    assert says(two, MANAGED_HOSTS, "prod/web", 1)
+    assert says(of_status, "prod/web", "no status")

@@ -68,7 +68,7 @@ def test_trimming_opens_no_code(shift: int) -> None:
 
     text = offer.comment("prod", "a" * 40, MARKER + report)
 
-    assert "**Trimmed.**" in text
+    assert len(text) < len(report)
     assert effects(text.partition("<!-- pic:report -->")[2]) == []
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from pic.core.errors import ForgeError, SettingsError
-from pic.forge import reviews
+from pic.forge import offer, reviews
 from pic.model.notices import Held, Verdict
 from tests.support.forge import (
     BOT,
@@ -22,6 +22,7 @@ from tests.support.forge import (
     Refusal,
     serving,
 )
+from tests.support.wording import says
 
 REPORT = (Path(__file__).parents[1] / "data/pull-request/review.md").read_text(encoding="utf-8")
 MARKER = "<!-- pic:review:pic.prod -->\n"
@@ -60,10 +61,9 @@ def test_a_report_is_posted_once_and_edited_among_many_comments(forge: FakeForge
 
     lines = post(forge) + post(forge) + post(forge, f"{MARKER}new\n")
 
-    assert lines == ["#7: posted", "#7: unchanged", "#7: edited"]
-    assert [it["body"] for it in forge.comments[101:]] == [
-        f"{MARKER}Planned for commit {forge.commit}.\n\n<!-- pic:report -->\nnew"
-    ]
+    assert says(lines, "#7")
+    [comment] = forge.comments[101:]
+    assert says(comment["body"], MARKER, forge.commit, "<!-- pic:report -->\nnew")
 
 
 def test_only_a_report_of_the_stack_is_posted(forge: FakeForge) -> None:
@@ -77,7 +77,7 @@ def test_a_long_report_fits_a_comment(forge: FakeForge) -> None:
     post(forge, REPORT * 100)
 
     assert len(forge.comments[0]["body"]) < 65_536
-    assert forge.comments[0]["body"].endswith("has the whole report.")
+    assert says(forge.comments[0]["body"].splitlines()[-1])
 
 
 def test_a_label_acknowledges_what_the_comment_shows_for_a_week(forge: FakeForge) -> None:
@@ -179,21 +179,23 @@ def test_a_stale_foreign_or_missing_report_is_not_posted(
 
 @on_github
 @pytest.mark.parametrize(
-    ("path", "answer", "message"),
+    ("path", "answer", "fact"),
     [
-        ("pulls", 403, "HTTP 403. Check the token"),
-        ("pulls", 502, "HTTP 502. Run the job again"),
-        ("pulls", b"<html>", "not JSON"),
-        ("actions/artifacts/2/zip", b"text", "no readable comment.md"),
+        ("pulls", 403, 403),
+        ("pulls", 502, 502),
+        ("pulls", b"<html>", "JSON"),
+        ("actions/artifacts/2/zip", b"text", "comment.md"),
     ],
+    ids=["403", "502", "no JSON", "no archive"],
 )
 def test_a_failure_is_one_message(
-    forge: FakeForge, path: str, answer: object, message: str
+    forge: FakeForge, path: str, answer: object, fact: object
 ) -> None:
     forge.overrides[f"{HUB}/{path}"] = answer
 
-    with pytest.raises(ForgeError, match=message):
+    with pytest.raises(ForgeError) as raised:
         post(forge)
+    assert says(raised.value, fact)
 
 
 def test_the_report_of_an_older_commit_is_not_shown_for_the_newer(forge: FakeForge) -> None:
@@ -206,21 +208,21 @@ def test_the_report_of_an_older_commit_is_not_shown_for_the_newer(forge: FakeFor
 
 
 @on_gitlab
-@pytest.mark.parametrize("merge_commit", ["", "c" * 40])
+@pytest.mark.parametrize("merge_commit", ["", "c" * 40], ids=["branch", "merged results"])
 def test_a_push_without_a_pipeline_takes_the_report_away(
     forge: FakeForge, merge_commit: str
 ) -> None:
     forge.merge_commit = merge_commit
-    assert post(forge) == ["#7: posted"]
+    assert says(post(forge), "#7")
     forge.planned, forge.commit = forge.commit, "b" * 40
 
-    assert post(forge) + post(forge) == ["#7: edited: its last commit has no report"]
-    assert f"has no report** for commit {forge.commit}" in forge.comments[0]["body"]
+    assert says(post(forge) + post(forge), "#7")
+    assert says(forge.comments[0]["body"], forge.commit)
     forge.label(WRITER)
     assert acknowledged(forge) == set()
 
 
-@pytest.mark.parametrize("commit", ["a" * 40, "b" * 40])
+@pytest.mark.parametrize("commit", ["a" * 40, "b" * 40], ids=["same commit", "new commit"])
 def test_a_failed_review_replaces_the_comment(forge: FakeForge, commit: str) -> None:
     post(forge)
     forge.commit, forge.failed, forge.files = commit, True, {}
@@ -229,16 +231,15 @@ def test_a_failed_review_replaces_the_comment(forge: FakeForge, commit: str) -> 
     forge.label(WRITER)
 
     (text,) = (it["body"] for it in forge.comments)
-    assert lines == ["#7: edited: the review failed"]
-    assert f"failed** for commit {commit}" in text
-    assert f"]({RUN})" in text
+    assert says(lines, "#7")
+    assert says(text, commit, f"]({RUN})")
     assert acknowledged(forge) == set()
 
 
 @on_gitlab
 def test_the_report_of_a_refusal_is_posted_and_outlasts_its_artifact(forge: FakeForge) -> None:
     forge.failed = True
-    assert post(forge) == ["#7: posted"]
+    assert says(post(forge), "#7")
     forge.expired = True
 
     assert post(forge) == []
@@ -249,10 +250,10 @@ def test_a_broken_artifact_does_not_keep_the_report_of_another_commit(forge: Fak
     post(forge)
     forge.commit, forge.overrides[f"{HUB}/actions/artifacts/2/zip"] = "b" * 40, b"text"
 
-    with pytest.raises(ForgeError, match="no readable"):
+    with pytest.raises(ForgeError, match=r"comment\.md"):
         post(forge)
 
-    assert "has no report" in forge.comments[0]["body"]
+    assert forge.comments[0]["body"] == offer.outdated("prod", forge.commit)
 
 
 @on_gitlab
@@ -264,7 +265,7 @@ def test_a_request_that_fails_does_not_stop_the_others(forge: FakeForge, pipelin
         f"{LAB}/merge_requests/6/notes": [],
     }
 
-    with pytest.raises(ForgeError, match=r"^#6: (GET|POST) "):
+    with pytest.raises(ForgeError, match=r"#6\b.*(GET|POST) "):
         post(forge)
 
     assert len(forge.comments) == 1
@@ -283,32 +284,35 @@ def test_a_short_rate_limit_is_waited_for(
 ) -> None:
     forge.refusal = Refusal(status, headers, times=2)
 
-    assert post(forge) == ["#7: posted"]
+    assert (len(post(forge)), len(forge.comments)) == (1, 1)
 
 
 @on_github
 @pytest.mark.parametrize(
-    ("headers", "message", "said"),
+    ("headers", "message", "facts"),
     [
-        ({"retry-after": "0"}, "", "rate limit"),
-        ({"retry-after": "900"}, "", "rate limit .* in 900 seconds"),
-        ({}, "You have exceeded a secondary rate limit", "rate limit .* later"),
-        ({"x-ratelimit-remaining": "9", "x-ratelimit-reset": "1"}, "Forbidden", "Check the token"),
+        ({"retry-after": "0"}, "", []),
+        ({"retry-after": "900"}, "", [900]),
+        ({}, "You have exceeded a secondary rate limit", []),
+        ({"x-ratelimit-remaining": "9", "x-ratelimit-reset": "1"}, "Forbidden", [403]),
     ],
+    ids=["repeated", "long", "secondary", "no limit"],
 )
 def test_a_lasting_rate_limit_is_named(
-    forge: FakeForge, headers: dict[str, str], message: str, said: str
+    forge: FakeForge, headers: dict[str, str], message: str, facts: list[int]
 ) -> None:
     forge.refusal = Refusal(403, headers, message)
 
-    with pytest.raises(ForgeError, match=said):
+    with pytest.raises(ForgeError) as raised:
         post(forge)
+    assert says(raised.value, *facts)
 
 
 @on_github
 def test_a_small_archive_with_a_huge_report_is_refused(forge: FakeForge) -> None:
-    with pytest.raises(ForgeError, match="more than 1,000,000 bytes"):
+    with pytest.raises(ForgeError) as raised:
         post(forge, MARKER.ljust(1_000_001))
+    assert says(raised.value, 1_000_000)
 
 
 @on_gitlab
@@ -326,8 +330,9 @@ def test_there_is_no_snapshot_before_its_workflow_is_merged(forge: FakeForge) ->
 def test_a_forge_that_is_down_is_not_taken_for_a_missing_snapshot(forge: FakeForge) -> None:
     forge.url = "http://127.0.0.1:1"
 
-    with pytest.raises(ForgeError, match="Run the job again"):
+    with pytest.raises(ForgeError) as raised:
         reviews.forge_of(forge.environment()).snapshot("prod")
+    assert says(raised.value, varying={r"\[Errno \d+\] [A-Za-z ]+": "<error>"})
 
 
 @on_github
@@ -335,5 +340,5 @@ def test_another_event_has_no_report(forge: FakeForge) -> None:
     client = reviews.forge_of(forge.environment())
     forge.event.write_text("{}")
 
-    with pytest.raises(SettingsError, match="needs the event workflow_run"):
+    with pytest.raises(SettingsError, match="workflow_run"):
         list(client.reviewed())

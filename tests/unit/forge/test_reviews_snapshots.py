@@ -9,6 +9,7 @@ import pytest
 from pic.forge import inert, reviews
 from pic.model.register import timestamp
 from tests.support.forge import HUB, LAB, FakeForge, serving
+from tests.support.wording import says
 
 
 @pytest.fixture
@@ -45,7 +46,7 @@ def test_each_tier_and_version_gives_the_newest_snapshot(
     lab.paid, lab.searches = paid, searches
     schedule(lab, days=1)
 
-    assert schedule(lab) == "The snapshot is in the package pic-snapshot-prod.\n"
+    assert says(schedule(lab), "pic-snapshot-prod")
     assert [review(lab)] == [lab.files["snapshot.json"]] == list(lab.packages.values())
 
 
@@ -60,16 +61,16 @@ def test_the_artifact_wins_over_a_package_that_a_developer_wrote(lab: FakeForge)
 def test_another_target_branch_does_not_get_the_package(lab: FakeForge) -> None:
     schedule(lab)
 
-    assert "gave this job none" in review(lab, CI_MERGE_REQUEST_TARGET_BRANCH_NAME="staging")
+    assert says(review(lab, CI_MERGE_REQUEST_TARGET_BRANCH_NAME="staging"))
 
 
 @pytest.mark.parametrize("visibility", ["public", "internal"])
 def test_outsiders_get_the_snapshot_only_by_consent(lab: FakeForge, visibility: str) -> None:
     lab.visibility, lab.paid = visibility, True
 
-    assert "set PIC_SHARE_SNAPSHOT to true" in schedule(lab)
+    assert says(schedule(lab), "PIC_SHARE_SNAPSHOT")
     lab.member = False
-    assert "may not read it" in review(lab)
+    assert says(review(lab))
 
     lab.member = True
     schedule(lab, PIC_SHARE_SNAPSHOT="true")
@@ -82,27 +83,27 @@ def test_an_old_snapshot_is_not_used(lab: FakeForge, *, paid: bool) -> None:
     lab.paid = paid
     schedule(lab, days=4)
 
-    assert "has expired" in review(lab)
+    assert says(review(lab), varying={r"\d{4}-\d\d-\d\d": "<day>"})
 
 
 def test_a_registry_that_refuses_is_said_and_fails_nothing(lab: FakeForge) -> None:
     lab.maintainer = False
     schedule(lab, days=1)
-    assert "Older copies stay" in schedule(lab)
+    assert says(schedule(lab))
     assert review(lab) == lab.files["snapshot.json"]
 
     lab.overrides[f"{LAB}/packages/generic/pic-snapshot-prod/latest/snapshot.json"] = 400
-    assert "must be on, and allow duplicates" in schedule(lab)
+    assert says(schedule(lab))
 
 
 def test_an_expired_artifact_of_github_is_no_error(hub: FakeForge) -> None:
     assert review(hub) == b"{}"
 
     hub.overrides[f"{HUB}/actions/artifacts/1/zip"] = 410
-    assert "has expired" in review(hub)
+    assert says(review(hub))
 
     hub.overrides, hub.expired = {}, True
-    assert "has expired" in review(hub)
+    assert says(review(hub))
 
 
 def test_a_stack_may_have_a_snapshot_workflow_of_its_own(hub: FakeForge) -> None:

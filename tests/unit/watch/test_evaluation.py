@@ -34,6 +34,7 @@ from tests.support.api import (
 from tests.support.deployed import STACK
 from tests.support.evaluators import refill
 from tests.support.memories import entry, register
+from tests.support.wording import says
 
 HOST = "app.example.com"
 RESOURCES = f"{PANGOLIN}/pangolinresources"
@@ -154,8 +155,9 @@ def test_a_changed_schema_makes_a_new_plan(api: Api, evaluator: Evaluator) -> No
 def test_an_evaluation_without_a_schema_fails(api: Api, evaluator: Evaluator) -> None:
     api.refuse(CRD, 404, "not found")
 
-    with pytest.raises(ClusterError, match="the cluster has no CRD for PangolinResource"):
+    with pytest.raises(ClusterError) as raised:
         evaluator.evaluate()
+    assert says(raised.value, "PangolinResource")
 
 
 class Clock(Transport):
@@ -208,9 +210,7 @@ def test_an_evaluation_reports_what_the_guard_refuses(api: Api, evaluator: Evalu
     refill(evaluator)
     evaluation, _ = evaluator.evaluate()
 
-    assert evaluation.verdict.refusal.splitlines()[1:] == [
-        f"The only live host would be removed: {HOST}."
-    ]
+    assert says(evaluation.verdict.refusal.splitlines()[1:], HOST)
     assert evaluation.removals == 1
 
 

@@ -20,6 +20,7 @@ from pic.watch.store import Store
 from tests.support.api import CLUSTER, SHORT_TIMEOUTS, Api, fill_cluster, ingress, serving
 from tests.support.deployed import STACK
 from tests.support.evaluators import refill
+from tests.support.wording import says
 
 HOST, TARGET = "web.lan", "192.0.2.1"
 LINE = f"{TARGET} {HOST} # k8s:{CLUSTER}"
@@ -129,9 +130,7 @@ def test_record_removals_that_the_guard_refuses_are_counted(api: Api, evaluator:
 
     evaluation, _ = evaluator.evaluate()
 
-    assert evaluation.verdict.refusal.splitlines()[1:] == [
-        f"The only live DNS record would be removed: {HOST} ({TARGET})."
-    ]
+    assert says(evaluation.verdict.refusal.splitlines()[1:], HOST, TARGET)
     assert evaluation.removals == 1
 
 

@@ -19,6 +19,7 @@ from pic.watch.follower import Follower, FollowerTimes, ProblemLog, following
 from pic.watch.store import Store
 from tests.support.waiting import until
 from tests.support.watched import FakeCollection, Fault, serving
+from tests.support.wording import says
 
 SERVICES = Listing(kinds.BY_NAME[kinds.SERVICE])
 SHORT_TIMES = FollowerTimes(chance=lambda: 0.0, first_pause=0.01, longest_pause=0.02)
@@ -174,14 +175,9 @@ def test_a_failing_api_server_is_reported_once(collection: FakeCollection) -> No
     with follow(collection) as result:
         result.until_names("web")
 
-    assert result.lines == [
-        (
-            logs.WARN,
-            "cannot list services in all namespaces: no list (HTTP 500); try again when the API"
-            " server is healthy",
-        ),
-        (logs.INFO, "following the cluster again"),
-    ]
+    levels, messages = zip(*result.lines, strict=True)
+    assert levels == (logs.WARN, logs.INFO)
+    assert says(messages, "services", "no list", 500)
 
 
 def test_a_collection_is_not_synced_while_its_watch_fails(collection: FakeCollection) -> None:
@@ -212,8 +208,9 @@ def test_a_follower_waits_for_a_kind_that_goes_away_and_comes_back(
         collection.put("back")
         result.until_names("back")
 
-    verbs = [line.split()[1] for level, line in result.lines if level == logs.WARN]
-    assert verbs[:2] in (["watch", "list"], ["watch", "watch"])
+    first, second, *_ = (line for level, line in result.lines if level == logs.WARN)
+    assert says(first, "watch", "services", 404)
+    assert "404" in second
 
 
 @pytest.mark.parametrize(
@@ -253,10 +250,9 @@ def test_a_list_without_a_version_is_an_error(collection: FakeCollection) -> Non
     with follow(collection) as result:
         result.until_names("web")
 
-    assert result.lines[0] == (
-        logs.WARN,
-        "listing services in all namespaces gave no resource version",
-    )
+    level, message = result.lines[0]
+    assert level == logs.WARN
+    assert says(message, "services")
 
 
 def test_a_follower_that_pauses_stops_at_once(collection: FakeCollection) -> None:

@@ -10,6 +10,7 @@ from pic.model.plan import Family, Plan, Record, Resource, Spec
 from pic.watch.health import Health
 from pic.watch.metrics import Histogram, MetricValues
 from pic.watch.probes import MaxAges
+from tests.support.wording import says
 
 WEB = Ref("Ingress", "prod", "web")
 CHANGED = {"version": 1, "exitCode": 0, "changed": {"create": 2}, "failures": [], "error": None}
@@ -41,7 +42,12 @@ def leading_health(clock: Clock, *targets: str) -> Health:
 
 
 def ready(health: Health) -> list[str]:
-    return [str(check) for check in health.ready()]
+    return [str(it) for it in health.ready()]
+
+
+def check(health: Health, name: str) -> str:
+    (line,) = (it for it in ready(health) if it[3:].partition(":")[0] == name)
+    return line
 
 
 def failure(target: str, failure_class: str) -> dict[str, object]:
@@ -65,40 +71,32 @@ def test_a_loop_with_a_recent_beat_is_alive() -> None:
     health = new_health(clock)
 
     clock.now += 60
-    assert [str(check) for check in health.alive()] == ["[+]loop"]
+    assert [str(it) for it in health.alive()] == ["[+]loop"]
     clock.now += 1
-    assert [str(check) for check in health.alive()] == [
-        "[-]loop: the last one was 61 s ago, limit 60 s"
-    ]
+    assert says(map(str, health.alive()), "[-]loop", 61, 60)
     health.beat(clock.now)
-    assert [str(check) for check in health.alive()] == ["[+]loop"]
+    assert [str(it) for it in health.alive()] == ["[+]loop"]
 
 
 # Ready.
 
 
 def test_a_watcher_is_not_ready_before_the_first_election() -> None:
-    assert ready(new_health(Clock())) == ["[-]leader: not known yet"]
+    assert says(ready(new_health(Clock())), "[-]leader")
 
 
 def test_a_standby_is_ready() -> None:
     health = new_health(Clock())
     health.leading(yes=False)
 
-    assert ready(health) == ["[+]leader: standby"]
+    assert says(ready(health), "[+]leader")
 
 
 def test_a_new_leader_is_not_ready_before_its_caches_are_synced() -> None:
     health = new_health(Clock())
     health.leading(yes=True)
 
-    assert ready(health) == [
-        "[+]leader",
-        "[-]api: none yet",
-        "[-]caches: none yet",
-        "[+]run: none yet",
-        "[+]target pangolin",
-    ]
+    assert says(ready(health), "[+]leader", "[-]api", "[-]caches", "[+]run", "[+]target pangolin")
 
 
 def test_a_leader_with_synced_caches_is_ready_before_its_first_run() -> None:
@@ -108,14 +106,8 @@ def test_a_leader_with_synced_caches_is_ready_before_its_first_run() -> None:
     health.synced("Service", ok=True)
     health.synced("Ingress", ok=True)
 
-    assert ready(health) == [
-        "[+]leader",
-        "[+]api",
-        "[+]cache Ingress",
-        "[+]cache Service",
-        "[+]run: none yet",
-        "[+]target pangolin",
-    ]
+    assert all(it.ok for it in health.ready())
+    assert says(ready(health), "[+]api", "[+]cache Ingress", "[+]cache Service", "[+]run")
 
 
 def test_a_leader_without_a_run_is_not_ready_after_the_start_period() -> None:
@@ -124,9 +116,9 @@ def test_a_leader_without_a_run_is_not_ready_after_the_start_period() -> None:
     health.leading(yes=True)
 
     clock.now += 30
-    assert "[+]run: none yet" in ready(health)
+    assert says(check(health, "run"), "[+]")
     clock.now += 1
-    assert "[-]run: none yet" in ready(health)
+    assert says(check(health, "run"), "[-]")
     health.run_started(clock.now)
     assert "[+]run" in ready(health)
 
@@ -140,7 +132,7 @@ def test_a_late_leader_has_the_whole_start_period_for_its_first_run() -> None:
     health.leading(yes=True)
     clock.now += 30
 
-    assert "[+]run: none yet" in ready(health)
+    assert says(check(health, "run"), "[+]")
 
 
 def test_a_repeated_report_of_leading_does_not_extend_the_start_period() -> None:
@@ -151,7 +143,7 @@ def test_a_repeated_report_of_leading_does_not_extend_the_start_period() -> None
     clock.now += 31
     health.leading(yes=True)
 
-    assert "[-]run: none yet" in ready(health)
+    assert says(check(health, "run"), "[-]")
 
 
 def test_each_check_that_is_too_old_shows_its_age() -> None:
@@ -161,13 +153,7 @@ def test_each_check_that_is_too_old_shows_its_age() -> None:
     health.synced("Ingress", ok=False)
     clock.now += 1501
 
-    assert ready(health) == [
-        "[+]leader",
-        "[-]api: the last one was 1501 s ago, limit 90 s",
-        "[-]cache Ingress: not synced",
-        "[-]run: the last one was 1501 s ago, limit 1500 s",
-        "[+]target pangolin",
-    ]
+    assert says(ready(health), "[-]api", "[-]cache Ingress", "[-]run", 1501, 90, 1500)
 
 
 def test_an_evaluation_counts_for_the_age_of_the_last_run() -> None:
@@ -187,8 +173,8 @@ def test_an_evaluation_counts_for_the_age_of_the_last_run() -> None:
         ({"exitCode": 3}, "[+]target pangolin", "[+]target pihole"),
         (
             {"exitCode": 5, "error": "no answer from https://secret"},
-            "[-]target pangolin: the last run could not reach a system that it needs; see its log",
-            "[-]target pihole: the last run could not reach a system that it needs; see its log",
+            "[-]target pangolin",
+            "[-]target pihole",
         ),
         (
             {
@@ -201,11 +187,12 @@ def test_an_evaluation_counts_for_the_age_of_the_last_run() -> None:
                 ],
             },
             "[+]target pangolin",
-            "[-]target pihole: the last run failed: 1 auth, 2 temporary",
+            "[-]target pihole",
         ),
         ({"exitCode": 6, "failures": 3}, "[+]target pangolin", "[+]target pihole"),
         ({"exitCode": 6, "failures": [3]}, "[+]target pangolin", "[+]target pihole"),
     ],
+    ids=["changed", "refused", "unreachable", "failed", "no list", "no failure"],
 )
 def test_a_target_has_the_state_of_the_last_run(
     report: dict[str, object], pangolin: str, pihole: str
@@ -215,7 +202,8 @@ def test_a_target_has_the_state_of_the_last_run(
 
     health.run_ended(clock.now, report)
 
-    assert ready(health)[-2:] == [pangolin, pihole]
+    assert says(ready(health)[-2:], pangolin, pihole)
+    assert "secret" not in "".join(ready(health))
 
 
 def test_a_target_is_ready_again_after_a_successful_run() -> None:
@@ -225,7 +213,7 @@ def test_a_target_is_ready_again_after_a_successful_run() -> None:
 
     health.run_ended(clock.now, CHANGED)
 
-    assert all(check.ok for check in health.ready())
+    assert all(it.ok for it in health.ready())
 
 
 @pytest.mark.parametrize(("minutes", "seconds"), [(1, 1500), (5, 1500), (60, 8100)])

@@ -15,6 +15,7 @@ from pic.watch.health import Health
 from pic.watch.http_server import MAX_CONNECTIONS, HttpPage
 from pic.watch.probes import MaxAges
 from tests.support.waiting import until
+from tests.support.wording import says
 
 LOCALHOST = "127.0.0.1"
 PAGES = {"/healthz": lambda: HttpPage(200, b"ok\n")}
@@ -67,13 +68,17 @@ def test_an_unhealthy_watcher_answers_503() -> None:
     with served(Health(MaxAges(beat=-1))) as port:
         status, _, body = get(port, "/healthz")
         assert (status, body[:7]) == (503, "[-]loop")
-        assert get(port, "/readyz")[::2] == (503, "[-]leader: not known yet\n")
+        status, _, body = get(port, "/readyz")
+        assert status == 503
+        assert says(body, "[-]leader")
 
 
 def test_other_paths_are_not_found() -> None:
     with served(Health()) as port:
-        for path in ("/", "/healthz/", "/../etc/passwd", "/favicon.ico"):
-            assert get(port, path)[::2] == (404, "page not found\n")
+        paths = ("/", "/healthz/", "/../etc/passwd", "/favicon.ico")
+        [(status, body)] = {get(port, path)[::2] for path in paths}
+        assert status == 404
+        assert says(body)
 
 
 def test_a_head_request_gets_the_status_and_no_body() -> None:
@@ -93,13 +98,16 @@ def test_a_file_is_sent_as_it_is(tmp_path: Path, method: str, body: str) -> None
 @pytest.mark.parametrize("method", ["POST", "PUT", "DELETE", "OPTIONS", "TRACE", "get"])
 def test_other_methods_are_not_allowed(method: str) -> None:
     with served(Health()) as port:
-        assert send(port, f"{method} /healthz HTTP/1.0\r\n\r\n".encode()) == (
-            b"HTTP/1.0 405 Method Not Allowed\r\n"
-            b"Allow: GET, HEAD\r\n"
-            b"Content-Type: text/plain; charset=utf-8\r\n"
-            b"Content-Length: 16\r\n\r\n"
-            b"use GET or HEAD\n"
-        )
+        answer = send(port, f"{method} /healthz HTTP/1.0\r\n\r\n".encode()).decode()
+
+    head, _, body = answer.partition("\r\n\r\n")
+    assert head.split("\r\n") == [
+        "HTTP/1.0 405 Method Not Allowed",
+        "Allow: GET, HEAD",
+        "Content-Type: text/plain; charset=utf-8",
+        f"Content-Length: {len(body)}",
+    ]
+    assert says(body, "GET", "HEAD")
 
 
 @pytest.mark.parametrize(
@@ -182,8 +190,8 @@ def test_a_port_in_use_is_an_error() -> None:
     ):
         pass
 
-    assert (
-        str(caught.value) == f"cannot listen on 127.0.0.1:{port}: [Errno 98] Address already in use"
+    assert says(
+        caught.value, f"127.0.0.1:{port}", "Errno", varying={r"\[Errno .*? in use": "<error>"}
     )
 
 
@@ -191,7 +199,7 @@ def test_an_invalid_port_is_an_error() -> None:
     with pytest.raises(SettingsError) as caught, http_server.serve(("", 70_000), {}):
         pass
 
-    assert str(caught.value) == "cannot listen on *:70000: bind(): port must be 0-65535."
+    assert says(caught.value, "*:70000", varying={r"bind\(\): .*?65535\.": "<error>"})
 
 
 def test_the_server_also_serves_ipv6() -> None:

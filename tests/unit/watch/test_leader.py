@@ -20,6 +20,7 @@ from tests.support.leases import (
     failing,
     two_contenders,
 )
+from tests.support.wording import says
 
 
 def test_the_first_contender_creates_the_lease_and_holds_it() -> None:
@@ -272,30 +273,22 @@ def test_an_answer_that_comes_too_late_does_not_count() -> None:
 
 
 @pytest.mark.parametrize(
-    ("status", "reason", "remedy"),
+    ("status", "reason", "facts"),
     [
-        (401, "Unauthorized", "the API server rejects the credentials: renew them"),
-        (
-            403,
-            'leases "prod" is forbidden',
-            "grant get, create and update on leases of coordination.k8s.io in namespace pic to"
-            " the account that runs pic",
-        ),
-        (
-            404,
-            'namespaces "pic" not found',
-            "create namespace pic, or name another one with --lease-namespace",
-        ),
+        (401, "Unauthorized", []),
+        (403, 'leases "prod" is forbidden', ["get", "create", "update", "coordination.k8s.io"]),
+        (404, 'namespaces "pic" not found', ["--lease-namespace"]),
     ],
+    ids=["401", "403", "404"],
 )
-def test_a_permanent_error_says_what_to_do(status: int, reason: str, remedy: str) -> None:
+def test_a_permanent_error_says_what_to_do(status: int, reason: str, facts: list[str]) -> None:
     leases, time = Leases(), FakeTime()
     leases.before = failing(StatusError(status, reason), "POST")
 
     with pytest.raises(ClusterError) as caught:
         contender("a", leases, time).hold()
 
-    assert str(caught.value) == f"cannot hold Lease pic/prod: {reason} (HTTP {status}); {remedy}"
+    assert says(caught.value, "pic/prod", reason, status, *facts)
 
 
 def test_a_holder_survives_a_short_refusal() -> None:
@@ -322,23 +315,21 @@ def test_a_contender_without_an_answer_does_not_hold_the_lease_and_knows_why(
 
 
 @pytest.mark.parametrize(
-    ("answer", "problem"),
+    ("answer", "fact"),
     [
-        ([], "it is a list, not a map"),
-        ({}, "it has no kind"),
-        ({"kind": "Status"}, "its kind is Status"),
-        ({"kind": "Lease", "spec": 3}, "spec is a number, not a map"),
+        ([], "list"),
+        ({}, "kind"),
+        ({"kind": "Status"}, "Status"),
+        ({"kind": "Lease", "spec": 3}, "spec"),
     ],
 )
-def test_a_malformed_lease_is_not_held(answer: object, problem: str) -> None:
+def test_a_malformed_lease_is_not_held(answer: object, fact: str) -> None:
     leases, time = Leases(), FakeTime()
     leases.objects[PATH] = answer  # type: ignore[assignment]
     first = contender("a", leases, time)
 
-    assert (first.hold(), first.problem) == (
-        False,
-        f"Lease pic/prod is malformed: {problem}",
-    )
+    assert first.hold() is False
+    assert says(first.problem, "pic/prod", fact)
 
 
 def test_the_default_clock_counts_the_time_of_a_suspended_machine() -> None:

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
+from unittest.mock import ANY
 
 import pytest
 
@@ -23,6 +24,7 @@ from pic.watch.store import Store
 from pic.watch.wakeup import Wakeup
 from tests.support.fakes import unchanged_situation
 from tests.support.leases import NO_ANSWER, FakeTime, Leases, failing, two_contenders
+from tests.support.wording import says
 
 SERVICES = Listing(kinds.BY_NAME[kinds.SERVICE])
 DONE = RunReport(0, deployed={"digest": "d"}, raw={"exitCode": 0})
@@ -190,6 +192,10 @@ class Stage:
     def change(self) -> None:
         self.store.put(SERVICES, f"a/{self.wakeup.now}", b"{}")
 
+    def stops(self) -> list[str]:
+        """Return the reason of each request to stop a run."""
+        return [it[1] for it in self.events if isinstance(it, tuple) and it[0] == "stop"]
+
     def end(self, report: RunReport = DONE) -> None:
         self.runs.reports.append(report)
 
@@ -216,7 +222,7 @@ def test_the_first_run_starts_once_the_store_is_complete() -> None:
         ("evaluate", {"digest": "d"}),
         ("ended", 0),
     ]
-    assert stage.lines == ["a deployment is due: starting a run"]
+    assert says(stage.lines)
 
 
 def test_a_change_is_evaluated_after_the_quiet_period() -> None:
@@ -237,7 +243,7 @@ def test_the_log_says_when_a_failed_run_is_retried() -> None:
 
     stage.play(lambda: stage.end(RunReport(5, temporary=True, raw={"exitCode": 5})), do_nothing)
 
-    assert stage.lines[1:] == ["the run failed: trying again in 30 s at the latest"]
+    assert says(stage.lines[1:], 30)
     assert ("ended", 5) in stage.events
 
 
@@ -249,7 +255,7 @@ def test_a_rate_limited_target_is_not_read_before_its_retry_time() -> None:
     stage.play(lambda: stage.end(limited), stage.change, *[do_nothing] * 12)
 
     assert stage.evaluator.reads == [True, False, True]
-    assert stage.lines[1] == "the run failed: trying again in 90 s at the latest"
+    assert says(stage.lines[1], 90)
 
 
 def test_an_evaluation_that_fails_repeatedly_is_logged_once() -> None:
@@ -271,7 +277,8 @@ def test_a_stop_waits_for_the_run_to_end() -> None:
     reason = stage.play(stage.stop, do_nothing, lambda: stage.end(interrupted))
 
     assert reason is StopReason.STOPPED
-    assert stage.events[-2:] == [("stop", "the watcher was asked to stop"), ("ended", 1)]
+    assert stage.events[-2:] == [("stop", ANY), ("ended", 1)]
+    assert says(stage.stops()[-1])
 
 
 def test_changed_settings_end_the_loop_between_two_runs() -> None:
@@ -291,11 +298,8 @@ def test_only_the_leader_starts_runs() -> None:
 
     stage.play(do_nothing, do_nothing, stage.end, do_nothing)
 
-    assert stage.lines == [
-        "this watcher is on standby",
-        "this watcher is the leader",
-        "a deployment is due: starting a run",
-    ]
+    assert len(stage.lines) == 3
+    assert says(stage.lines)
     assert stage.events[:3] == [("leading", False), ("leading", True), "refresh"]
     assert stage.events[-1] == "release"
 
@@ -318,7 +322,7 @@ def test_a_run_stops_when_the_lease_is_lost() -> None:
 
     stage.play(do_nothing, stage.end, do_nothing)
 
-    assert ("stop", "this watcher has lost the Lease") in stage.events
+    assert says(stage.stops()[0], "Lease")
 
 
 def test_a_lease_that_cannot_be_held_is_logged_once() -> None:
@@ -327,20 +331,22 @@ def test_a_lease_that_cannot_be_held_is_logged_once() -> None:
 
     stage.play(do_nothing, do_nothing, do_nothing)
 
-    assert stage.lines == ["this watcher is not ready: grant create on leases"]
+    assert len(stage.lines) == 1
+    assert says(stage.lines, "grant create on leases")
 
 
 @pytest.mark.parametrize(
-    ("error", "cause"),
+    ("error", "facts"),
     [
-        (NO_ANSWER, "gives no usable answer"),
-        (StatusError(422, "the name is invalid"), "answers HTTP 422"),
-        (StatusError(409, "it was modified"), "answers HTTP 409"),
-        (StatusError(403, "you may not"), "answers HTTP 403"),
+        (NO_ANSWER, []),
+        (StatusError(422, "the name is invalid"), [422]),
+        (StatusError(409, "it was modified"), [409]),
+        (StatusError(403, "you may not"), [403]),
     ],
+    ids=["no answer", "422", "409", "403"],
 )
 def test_a_watcher_is_a_standby_only_while_it_sees_another_holder(
-    error: Exception, cause: str
+    error: Exception, facts: list[int]
 ) -> None:
     leases, stage = Leases(before=failing(error, "POST")), Stage([])
     stage.loop.leader, other = two_contenders(leases, FakeTime())
@@ -355,13 +361,10 @@ def test_a_watcher_is_a_standby_only_while_it_sees_another_holder(
 
     stage.play(ask, another_takes_it, ask)
 
-    assert answers == [
-        f"[-]leader: cannot get the Lease: the API server {cause}; see the log",
-        "[+]leader: standby",
-    ]
-    problem, standby = stage.lines
-    assert problem.startswith(f"this watcher is not ready: cannot hold Lease pic/prod: {error}")
-    assert standby == "this watcher is on standby"
+    assert [it[:9] for it in answers] == ["[-]leader", "[+]leader"]
+    assert says(answers, *facts)
+    assert len(stage.lines) == 2
+    assert says(stage.lines, "pic/prod", error)
 
 
 def test_each_held_change_is_logged_once_and_again_after_it_has_gone() -> None:
@@ -376,9 +379,10 @@ def test_each_held_change_is_logged_once_and_again_after_it_has_gone() -> None:
     for _ in range(4):
         stage.loop._evaluate()  # noqa: SLF001
 
-    line = f"a.example.com waits (weakened): {up} --acknowledge {'11' * 8} lets it through"
-    other = f"b.example.com waits (moved): {up} --acknowledge {'22' * 8} lets it through"
-    assert stage.lines == [line, other, line]
+    line, other, again = stage.lines
+    assert says(line, "a.example.com", "weakened", f"{up} --acknowledge {weak.digest}")
+    assert says(other, "b.example.com", "moved", f"{up} --acknowledge {move.digest}")
+    assert again == line
 
 
 def test_the_loop_wakes_when_time_alone_changes_the_plan() -> None:
@@ -460,4 +464,5 @@ def test_a_watcher_that_fails_stops_its_run_first():
     with pytest.raises(ValueError, match="a defect"):
         stage.play(fail, stage.end)
 
-    assert stage.events[-2:] == [("stop", "the watcher has failed"), ("ended", 0)]
+    assert stage.events[-2:] == [("stop", ANY), ("ended", 0)]
+    assert says(stage.stops()[-1])

@@ -1,15 +1,14 @@
-"""Tests the metrics as Prometheus reads them, word for word."""
+"""Tests the metrics as Prometheus reads them."""
 
 import pytest
 
 from pic.watch import metrics
 from pic.watch.metrics import BUCKETS, OUTCOMES, Histogram, MetricValues
+from tests.support.wording import says
 
 AT_START = """\
-# HELP pic_build_info The version of pic.
 # TYPE pic_build_info gauge
 pic_build_info{version="1.2.3"} 1.0
-# HELP pic_runs_total Runs that ended, by outcome.
 # TYPE pic_runs_total counter
 pic_runs_total{outcome="changed"} 0.0
 pic_runs_total{outcome="unchanged"} 0.0
@@ -19,7 +18,6 @@ pic_runs_total{outcome="locked"} 0.0
 pic_runs_total{outcome="unreachable"} 0.0
 pic_runs_total{outcome="failed"} 0.0
 pic_runs_total{outcome="error"} 0.0
-# HELP pic_run_duration_seconds How long the runs took that the watcher started.
 # TYPE pic_run_duration_seconds histogram
 pic_run_duration_seconds_bucket{le="0.5"} 0.0
 pic_run_duration_seconds_bucket{le="1.0"} 0.0
@@ -34,26 +32,16 @@ pic_run_duration_seconds_bucket{le="600.0"} 0.0
 pic_run_duration_seconds_bucket{le="+Inf"} 0.0
 pic_run_duration_seconds_count 0.0
 pic_run_duration_seconds_sum 0.0
-# HELP pic_last_success_timestamp_seconds When the cluster last matched its Ingresses, as Unix\
- time.
 # TYPE pic_last_success_timestamp_seconds gauge
-# HELP pic_hosts Hosts of the last plan, by target and state.
 # TYPE pic_hosts gauge
-# HELP pic_notices Notices of the last plan, by reason.
 # TYPE pic_notices gauge
-# HELP pic_held Changes that wait for an acknowledgement, by verdict.
 # TYPE pic_held gauge
-# HELP pic_removals_refused Removals that the guard refuses now.
 # TYPE pic_removals_refused gauge
 pic_removals_refused 0.0
-# HELP pic_queue_age_seconds How long the oldest change has waited for a run that includes it;\
- 0 if none waits.
 # TYPE pic_queue_age_seconds gauge
 pic_queue_age_seconds 0.0
-# HELP pic_leader 1 if this watcher holds the Lease, 0 if it does not.
 # TYPE pic_leader gauge
 pic_leader 0.0
-# HELP pic_unexpected_changes_total Changes that only a full pass has found.
 # TYPE pic_unexpected_changes_total counter
 pic_unexpected_changes_total 0.0
 """
@@ -68,7 +56,9 @@ def samples(values: MetricValues) -> list[str]:
 def test_at_the_start_counters_are_zero_and_unknown_gauges_are_absent() -> None:
     text = metrics.exposition(metrics.registry(lambda: MetricValues("1.2.3"))).decode()
 
-    assert text[: text.index("# HELP process_")] == AT_START
+    lines = text[: text.index("# HELP process_")].splitlines()
+    assert [it for it in lines if not it.startswith("# HELP")] == AT_START.splitlines()
+    assert says(it for it in lines if it.startswith("# HELP"))
 
 
 def test_every_value_is_exposed() -> None:

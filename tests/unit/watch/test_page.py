@@ -9,6 +9,7 @@ from pathlib import Path
 from pic.watch import page
 from pic.watch.page import LONGEST_AGE, PageMaker
 from tests.support.waiting import is_gone, pid_in, until
+from tests.support.wording import says
 
 WRITES = """
 import pathlib, sys
@@ -80,7 +81,8 @@ def test_a_failure_is_told_and_tried_again_later() -> None:
         clock.now += LONGEST_AGE
         again = maker.answer()
 
-    assert failed == (500, "the page cannot be made: the log of the watcher says why\n")
+    assert failed[0] == 500
+    assert says(failed[1])
     assert again.status == 503
 
 

@@ -19,6 +19,7 @@ from tests.support.fakes import (
     unchanged_situation,
     use_engine,
 )
+from tests.support.wording import says
 
 NOTE = f"{CORE}/namespaces/{REGISTER_NAMESPACE}/configmaps/pic-prod-watcher"
 
@@ -60,7 +61,8 @@ def test_the_verb_ends_with_3_before_it_offers_a_digest(api, capsys, monkeypatch
 
     code, _, err = run_pic(capsys, "destroy")
 
-    assert (code, "Stop the watcher" in err, "--acknowledge" in err) == (3, True, False)
+    assert (code, "--acknowledge" in err) == (3, False)
+    assert says(err, "pid 7 on pod", "pic destroy", varying={r"\d{4}-\d\d-\d\dT[\d:]+Z": "<time>"})
 
 
 @pytest.mark.parametrize(("status", "warnings"), [(404, 0), (403, 1)])

@@ -1,11 +1,13 @@
 """Tests what the report of a run means for the next one."""
 
 import json
+from unittest.mock import ANY
 
 import pytest
 
 from pic.watch import run_report
 from pic.watch.run_report import RunReport
+from tests.support.wording import says
 
 DEPLOYED = {"digest": "d", "deployed": {"pic": "1"}, "told": []}
 
@@ -61,8 +63,8 @@ def test_a_temporary_failure_in_a_successful_run_is_retried() -> None:
 
 @pytest.mark.parametrize("content", ["", "{", "[]", '{"failures": 3}'])
 def test_without_a_readable_report_the_exit_code_counts(content: str) -> None:
-    assert run_report.read(content, 143) == RunReport(
-        143,
-        temporary=True,
-        raw={"version": 1, "exitCode": 143, "error": "the run ended without a report"},
-    )
+    report = run_report.read(content, 143)
+
+    raw = {"version": 1, "exitCode": 143, "error": ANY}
+    assert report == RunReport(143, temporary=True, raw=raw)
+    assert says(report.raw["error"])

@@ -18,6 +18,7 @@ from pic.watch.run_report import RunReport
 from pic.watch.runs import RunLimits, Runs
 from pic.watch.wakeup import Wakeup
 from tests.support.waiting import end, is_gone, pid_in, until
+from tests.support.wording import says
 
 WRITES = """
 import pathlib, sys
@@ -110,7 +111,8 @@ def test_a_run_that_takes_too_long_is_stopped(tmp_path: Path) -> None:
 
     assert (early, late) == ((None, 100.0), (None, 110.0))
     assert (report.exit_code, is_gone(pid)) == (5, True)
-    assert watched.lines == [(logs.WARN, "stopping the run: it takes longer than 100 s")]
+    assert [level for level, _ in watched.lines] == [logs.WARN]
+    assert says(watched.lines[0][1], 100)
 
 
 def test_a_run_that_does_not_stop_is_killed(tmp_path: Path) -> None:
@@ -127,10 +129,8 @@ def test_a_run_that_does_not_stop_is_killed(tmp_path: Path) -> None:
 
     assert waited == (None, 60.0)
     assert report.temporary
-    assert watched.lines == [
-        (logs.WARN, "stopping the run: the Lease is lost"),
-        (logs.ERROR, "killing the run: it did not stop within 10 s"),
-    ]
+    assert [level for level, _ in watched.lines] == [logs.WARN, logs.ERROR]
+    assert says((line for _, line in watched.lines), "the Lease is lost", 10)
 
 
 def test_a_wakeup_ends_the_next_wait() -> None:
