@@ -128,6 +128,7 @@ def test_a_host_opens_to_its_explanation_from_the_keyboard(window: Browser, few:
     button = "document.querySelector('#table tbody th button')"
     text = "document.querySelector('dl')?.textContent"
     story = f"return [{button}.getAttribute('aria-expanded'), {text}]"
+    first = hosts(window)[0]
     window.run(f"{button}.focus()")
     window.press(ENTER)
     opened = window.run(story)
@@ -135,7 +136,7 @@ def test_a_host_opens_to_its_explanation_from_the_keyboard(window: Browser, few:
 
     assert isinstance(opened, list)
     assert opened[0] == "true"
-    assert mentions(opened[1], "auth.example.com")
+    assert mentions(opened[1], first, "spec.ingressClassName")
     assert window.run(story) == ["false", None]
 
 
