@@ -151,6 +151,7 @@ class _Engine(Engine):
         states[self.stack] = [it for it in states[self.stack] if it["urn"] not in urns]
 
     def _run(self, operation, *, program, target=None, **_):
+        self.site.passes += 1
         start = functools.partial(self._start, getattr(program, "variables", {}))
         applier = Operation(self.stack, self.site.states[self.stack], start)
         if operation == "refresh":

@@ -50,10 +50,13 @@ class Site:
 
     Attributes:
         note: Gets a line for each write to the cluster.
+        passes: How often the engine has run.
+        report: What the last `pic up` has written with `--report`.
     """
 
     def __init__(self, folder):
         self.folder, self.states, self.note = folder, {}, lambda _: None
+        self.passes, self.report = 0, {}
         self.cluster, self.server = cluster.Cluster(), Server()
         self.put, self.delete = self.cluster.put, self.cluster.delete
         self.settings = {"clusterId": cluster.ID, "pangolinUrl": PANGOLIN_URL}
@@ -97,7 +100,8 @@ class Site:
         if result.code is None:
             return result
         result.hosts = (self.states.get(stack) or [{}])[0].get("outputs", {}).get("hosts")
-        return result.with_report(json.loads(report.read_text() or "{}"))
+        self.report = json.loads(report.read_text() or "{}")
+        return result.with_report(self.report)
 
     def check_alive(self):
         if self.server.luck.is_killed:

@@ -32,7 +32,8 @@ from tests.histories.steps import (
     Up,
     full_name,
 )
-from tests.histories.test_writes import BLOCK, DENY, LOCK, PRIVATE, SSO, Stack
+from tests.histories.test_writes import BLOCK, DENY, LOCK, PRIVATE, SSO, Stack, printed
+from tests.support.wording import says
 
 ALLOW = {"rules": "- allow path /*"}
 PORT, TWO_PORTS = {"tcp-ports": "15432:5432"}, {"tcp-ports": "15432:5432, 15433:5433"}
@@ -57,6 +58,22 @@ class Visited(Stack):
 
     def ask(self, *words):
         return self.world.ask("prod", *words)
+
+    def shown(self, *words):
+        return json.loads(self.ask(*words, "--output", "json").out)
+
+    def who_gets_in(self):
+        [host] = self.shown("explain", full_name("a"))["hosts"]
+        return host["whoGetsIn"]["sentence"]
+
+    def is_as_planned(self):
+        review = self.shown("diff")
+        return not any(review[it] for it in ("created", "updated", "moved", "removed", "held"))
+
+    def held(self):
+        """Return what the last run says of the one change that it holds."""
+        [held] = self.report["held"]
+        return held["stays"], held["insteadOf"], held["reason"]
 
 
 @pytest.fixture
@@ -233,8 +250,9 @@ def test_a_host_that_loses_its_secret_and_its_password_waits_with_one_digest(sta
     said = [stack.up(code=8) for _ in range(2)]
 
     assert len({it.partition("--acknowledge ")[2][:16] for it in said}) == 1
-    assert (stack.reach(), "open to everyone" in said[0]) == ("blocked", False)
-    assert "its login is gone from Pangolin" in said[0]
+    assert stack.reach() == "blocked"
+    assert says((it for it in map(printed, said[0].splitlines()) if "SecretUnusable" in it), "door")
+    assert says(stack.held())
     stack.up(Secret("red", "first"))
     assert (stack.reach(), stack.reach(who="password red-first")) == ("login", "open")
 
@@ -275,7 +293,8 @@ def test_a_block_on_a_namespace_stops_a_new_port(stack):
 
 def test_a_held_change_of_visibility_names_the_block_that_would_end_with_it(stack):
     stack.up(Apply("red/a", PRIVATE | BLOCK))
-    assert "its access block would end" in stack.up(Apply("red/a", {"sso-roles": "Devs"}), code=8)
+    stack.up(Apply("red/a", {"sso-roles": "Devs"}), code=8)
+    assert says(stack.held(), "block")
 
 
 def test_without_memory_a_private_host_gets_no_public_twin(stack):
@@ -311,9 +330,10 @@ def test_rules_that_the_key_may_not_read_are_not_taken_for_none(stack):
     stack.up(Apply("red/a"), Apply("red/b"))
     stack.up(Edit("a", "rules", ("deny path /*",)), Forbid("listResourceRules"), Delete("red/a"))
 
-    said = stack.up(Apply("red/a"), code=8)
+    stack.up(Apply("red/a"), code=8)
 
-    assert (stack.lives(), "unread rules removed" in said) == ((), True)
+    assert stack.lives() == ()
+    assert says(stack.held(), "rules")
 
 
 def test_status_and_drift_fail_if_a_rule_from_the_dashboard_lets_everyone_in(stack):
@@ -335,7 +355,7 @@ def test_reports_show_protection_from_the_dashboard(stack, part):
     (host,) = json.loads(stack.ask("status", "--output", "json").out)["resources"]
 
     assert host["access"] == "login"
-    assert "Anyone gets in" not in stack.ask("explain", full_name("a")).out
+    assert says(stack.who_gets_in(), part)
 
 
 def test_a_second_resource_of_a_host_makes_its_access_unknown(stack):
@@ -345,7 +365,7 @@ def test_a_second_resource_of_a_host_makes_its_access_unknown(stack):
     next(it for it in rows if it["subdomain"] == "b").update(fullDomain=full_name("a"))
 
     assert stack.ask("status").code != 0
-    assert "does not know who gets in" in stack.ask("explain", full_name("a")).out
+    assert says(stack.who_gets_in())
 
 
 def with_clients(stack):
@@ -358,7 +378,7 @@ def test_a_private_host_may_be_for_administrators_alone(stack, only):
 
     stack.up(Apply("red/a", alone))
     assert (with_clients(stack), stack.reach(who="admin")) == (["admin"], "nothing")
-    assert "No changes" in stack.ask("diff").out
+    assert stack.is_as_planned()
 
     stack.up(Apply("red/a", {**PRIVATE, "sso-roles": "Admin, Devs"}), code=8)
     assert with_clients(stack) == ["admin"]
@@ -372,7 +392,7 @@ def test_a_private_host_loses_its_last_role_at_once(stack, only):
     stack.up(Apply("red/a", {"visibility": "private", **only}))
 
     assert with_clients(stack) == ["admin"]
-    assert "No changes" in stack.ask("diff").out
+    assert stack.is_as_planned()
 
 
 def test_admin_alone_lets_no_user_of_another_ingress_pass(stack):

@@ -4,7 +4,8 @@ import pytest
 
 from tests.histories.replaying import account, new_world
 from tests.histories.steps import Apply, Create, Delete, Rename, Settle, Up
-from tests.histories.test_writes import DENY, LOCK, SSO, Stack
+from tests.histories.test_writes import DENY, LOCK, SSO, Stack, printed
+from tests.support.wording import says
 
 
 def test_a_take_over_leaves_the_password_of_a_resource_that_has_the_name_of_ours():
@@ -15,7 +16,7 @@ def test_a_take_over_leaves_the_password_of_a_resource_that_has_the_name_of_ours
         said = stack.up(Rename("a"), Create("a", {"password": True}), take_over="a", code=6)
         stack.do(Up(), Settle())
 
-        assert "under another name" in said
+        assert says(it for it in map(printed, said.splitlines()) if "pic:takeOver" in it)
         assert not world.violations, account(world)
 
 

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from pic.planning.ownership.confirming import BY_OTHERS
 from pic.snapshot import failures, register
 from tests.histories import dashboard
 from tests.histories.replaying import new_world
@@ -22,6 +23,7 @@ from tests.histories.steps import (
     Set,
     Up,
 )
+from tests.support.wording import says
 
 A, B = "a.example.com", "b.example.com"
 SSO, BLOCK, LOCK = {"sso": "true"}, {"block-access": "true"}, {"password-secret-ref": "door"}
@@ -44,6 +46,16 @@ class Stack:
         said = self.do(*steps, Up(**options))
         assert ("  killed" if code is None else f"  exit code {code}") in said.splitlines(), said
         return said
+
+    def is_idle(self):
+        """Say whether `pic up` succeeds without the engine."""
+        passes = self.world.site.passes
+        self.up()
+        return self.world.site.passes == passes
+
+    @property
+    def report(self):
+        return self.world.site.report
 
     def diff(self):
         said = self.do(Up(review=True)).partition("  pic up")[0]
@@ -73,6 +85,11 @@ class Stack:
             return (403, {"message": "quota"}) if is_refused else answer(method, target, body)
 
         self.cluster.answer = refusing
+
+
+def printed(line):
+    """Return what pic has printed in a line of the trace; empty for any other line."""
+    return line.removeprefix("  | ") if line.startswith("  | ") else ""
 
 
 @pytest.fixture
@@ -131,7 +148,7 @@ def test_a_password_from_the_dashboard_shows_in_the_diff_and_is_replaced(stack):
     stack.do(Edit("a", "password", value=True))
     by_hand = stack.password_id()
 
-    assert "set by others" in stack.diff()
+    assert BY_OTHERS in stack.diff()
     assert stack.password_id() != by_hand
     assert stack.diff() == ""
 
@@ -140,14 +157,17 @@ def test_a_password_from_the_dashboard_shows_in_the_diff_and_is_replaced(stack):
 def test_a_password_that_pic_writes_again_is_told_and_is_not_of_others(stack, step):
     stack.up(Apply("red/a", LOCK))
 
-    assert "its sessions end" in stack.up(step, full=True)
+    told = [it for it in stack.up(step, full=True).splitlines() if "red/door" in printed(it)]
+
+    assert says(map(printed, told), "password", varying={r"\d+": "<version>"})
+    assert BY_OTHERS not in str(told)
     assert stack.diff() == ""
 
 
 def test_a_run_with_nothing_to_do_writes_nothing_and_a_confirmation_raises_no_serial(stack):
     stack.up(Apply("red/a", LOCK), Apply("red/b"))
     objects, entries = json.dumps([*stack.cluster.objects.values()]), stack.entries("pic-1")
-    assert "Nothing to do" in stack.up()
+    assert stack.is_idle()
     assert json.dumps([*stack.cluster.objects.values()]) == objects
 
     stack.up(Edit("a", "password", value=True), Kill(0), code=None)
@@ -160,13 +180,13 @@ def test_a_stack_without_a_record_gets_the_ids_of_its_locks_from_the_state(stack
     stack.up(Apply("red/a", LOCK))
     record = stack.record
     stack.cluster.delete("ConfigMap", "pic-1", "pic-prod-failed")
-    assert ("Nothing to do" in stack.up(), stack.record) == (True, None)
+    assert (stack.is_idle(), stack.record) == (True, None)
 
     stack.up(Apply("red/b"))
     assert stack.record == record
 
     stack.cluster.delete("ConfigMap", "pic-1", "pic-prod-failed")
-    assert "set by others" in stack.up(Edit("a", "password", value=True), Apply("red/c"))
+    assert BY_OTHERS in stack.up(Edit("a", "password", value=True), Apply("red/c"))
 
 
 def test_a_record_that_cannot_be_decoded_makes_one_run_read_every_host(stack):
@@ -188,7 +208,8 @@ def test_an_update_is_written_each_time_although_the_declaration_is_the_same(sta
     for _ in range(2):
         stack.up(edit)
         assert stack.door() == door
-        assert "Done: 1 created." in stack.up(Apply(f"red/{'bc'[_]}"))
+        stack.up(Apply(f"red/{'bc'[_]}"))
+        assert stack.report["changed"] == {"create": 1}
 
 
 def test_a_block_is_restored_in_the_run_in_which_the_secret_of_its_host_is_gone(stack):
@@ -256,5 +277,7 @@ def test_a_register_does_not_move_to_where_pic_may_not_read_it(stack):
         (403, {"message": "no"}) if "/pic-2/configmaps" in target else answer(method, target, body)
     )
 
-    assert "cannot move to pic-2" in stack.up(MoveRegister(), code=3)
+    stack.up(MoveRegister(), code=3)
+
+    assert says(stack.report["error"], "pic-2", "pic:registerNamespace")
     assert stack.entries("pic-1") == entries

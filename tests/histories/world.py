@@ -22,7 +22,7 @@ SETTINGS = {
     "events": False,
     "portPolicy": dict.fromkeys(NAMESPACES, PORTS),
 }
-_OFFER = re.compile(r"--acknowledge ([0-9a-f]{16})\Z")
+_OFFER = re.compile(r"--acknowledge ([0-9a-f]{16})\b")
 _CHANGES = ("removed", "moved", "updated", "created")
 
 

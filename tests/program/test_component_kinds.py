@@ -9,6 +9,7 @@ from pic.cluster.listing import CORE
 from tests.support import api as apis
 from tests.support import loopback_names
 from tests.support.component_mocks import INGRESS, MockedStack
+from tests.support.wording import says
 
 HOST = "a.example.com"
 PORTS = {"pangolin.ingress.k8s.io/tcp-ports": "15432:80"}
@@ -89,7 +90,7 @@ def test_a_preview_shows_a_host_whose_secret_is_still_to_come_but_no_run_exposes
     preview, run = stack.pulumi("preview", program), stack.pulumi("up", program)
 
     assert (preview.error, preview.declared) == ("", [f"public/{HOST}"])
-    assert "cannot use the Secret prod/door yet" in preview.said("INFO")
+    assert says(preview.said("INFO"), "prod/door", "depends_on")
     assert (run.error, run.declared) == ("", [])
     assert "SecretUnusable" in run.said("WARNING")
 
@@ -108,7 +109,7 @@ def test_after_a_lost_state_the_refusal_names_the_id_that_finds_the_hosts_again(
     stack.state = []
 
     refusal = stack.pulumi("up", program).error
-    assert (stack_id in refusal, "set stack_id to this id" in refusal) == (True, True), refusal
+    assert says(refusal, stack_id, "stack_id", varying={stack_id: "<id>"})
     assert stack.pulumi("up", lambda: program(stack_id=stack_id)).error == ""
 
 
@@ -128,4 +129,4 @@ def test_the_host_of_the_api_is_not_exposed_and_the_state_explains_a_silent_api(
     with apis.serving() as backend:
         url = loopback_names.named(backend.server, "api.example.com")
         outcome = stack.pulumi("up", lambda: expose(server, INGRESS, given, pangolin_url=url))
-    assert "Delete the resource api.example.com in the dashboard" in outcome.error
+    assert says(outcome.error, "api.example.com", varying={r":\d{5}\b": ":<port>"})

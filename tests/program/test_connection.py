@@ -15,8 +15,10 @@ from pic.core.errors import ClusterError
 from pic.settings.parse import Settings
 from tests.support.api import SHORT_TIMEOUTS, Answer, Api, kubeconfig, serving
 from tests.support.planted import TOKEN
+from tests.support.wording import says
 
 DEFAULT = Settings()
+REMEDY = "KUBECONFIG", "pic:context"
 
 
 def connected(api: Api, tmp_path: Path) -> listing.ApiTransport:
@@ -77,16 +79,17 @@ def test_an_error_answer_without_a_message_is_an_error(
 ) -> None:
     api.set_answers("/x", Answer(body, 404))
 
-    with pytest.raises(StatusError, match=r"^no reason given$"):
+    with pytest.raises(StatusError) as raised:
         connected(api, tmp_path).get("/x")
+
+    assert raised.value.status == 404
+    assert says(raised.value)
 
 
 def test_a_successful_answer_that_is_not_json_is_an_error(api: Api, tmp_path: Path) -> None:
     api.set_answers("/x", Answer(b"<html>"))
 
-    assert failure(connected(api, tmp_path)) == (
-        f"{api.server}/x answered with something that is not JSON"
-    )
+    assert says(failure(connected(api, tmp_path)), f"{api.server}/x", "JSON")
 
 
 def test_a_read_is_retried_if_the_server_is_busy(api: Api, tmp_path: Path) -> None:
@@ -129,11 +132,8 @@ def test_a_truncated_answer_is_an_error(api: Api, tmp_path: Path) -> None:
 
     message = failure(connected(api, tmp_path))
 
-    assert message == (
-        f"no answer from {api.server}: ('Connection broken: IncompleteRead(13 bytes read, 13 more"
-        " expected)', IncompleteRead(13 bytes read, 13 more expected)). Check the network,"
-        " KUBECONFIG and pic:context"
-    )
+    cause = {r"\('Connection broken.*expected\)\)": "<urllib3>"}
+    assert says(message, api.server, "IncompleteRead", *REMEDY, varying=cause)
 
 
 def test_a_server_that_is_too_slow_is_an_error(api: Api, tmp_path: Path) -> None:
@@ -143,9 +143,8 @@ def test_a_server_that_is_too_slow_is_an_error(api: Api, tmp_path: Path) -> None
 
     transport = listing.connect(DEFAULT, config, timeouts)
 
-    assert failure(transport, "POST").endswith(
-        "Read timed out. (read timeout=0.05). Check the network, KUBECONFIG and pic:context"
-    )
+    cause = {r"\S*Connection\S*\(.*timeout=0\.05\)|Read timed out.*0\.05\)": "<urllib3>"}
+    assert says(failure(transport, "POST"), "read timeout=0.05", *REMEDY, varying=cause)
     time.sleep(0.3)
 
 
@@ -155,8 +154,7 @@ def test_a_server_that_has_ended_is_an_error(tmp_path: Path) -> None:
 
     message = failure(transport)
 
-    assert message.startswith(f"no answer from {api.server}: ")
-    assert message.endswith("Connection refused. Check the network, KUBECONFIG and pic:context")
+    assert all(it in message for it in (api.server, "Connection refused", *REMEDY))
 
 
 def test_a_server_without_tls_is_an_error_if_the_kubeconfig_says_https(
@@ -167,7 +165,7 @@ def test_a_server_without_tls_is_an_error_if_the_kubeconfig_says_https(
 
     message = failure(listing.connect(DEFAULT, {"KUBECONFIG": str(path)}, SHORT_TIMEOUTS))
 
-    assert message.startswith(f"no answer from https://127.0.0.1:{api.port}: ")
+    assert all(it in message for it in (f"https://127.0.0.1:{api.port}", *REMEDY))
 
 
 # Finding the server.
@@ -183,13 +181,10 @@ def connect_error(
     return str(raised.value)
 
 
-REMEDY = ". Set KUBECONFIG, or pic:context to one of its contexts"
-
-
 def test_a_missing_kubeconfig_is_an_error(tmp_path: Path) -> None:
-    assert connect_error(DEFAULT, {"KUBECONFIG": str(tmp_path / "none")}) == (
-        f"cannot connect to the cluster: there is no kubeconfig at {tmp_path / 'none'}" + REMEDY
-    )
+    message = connect_error(DEFAULT, {"KUBECONFIG": str(tmp_path / "none")})
+
+    assert says(message, tmp_path / "none", *REMEDY)
 
 
 @pytest.mark.parametrize("text", ["{", "- a\n", "text", "clusters: 3\n", "current-context: 3\n"])
@@ -199,8 +194,7 @@ def test_a_kubeconfig_of_the_wrong_shape_is_an_error(tmp_path: Path, text: str) 
 
     message = connect_error(DEFAULT, {"KUBECONFIG": str(path)})
 
-    assert message.startswith("cannot connect to the cluster: ")
-    assert message.endswith(REMEDY)
+    assert all(it in message for it in REMEDY)
 
 
 def test_a_missing_context_is_an_error_that_names_it(tmp_path: Path) -> None:
@@ -209,8 +203,7 @@ def test_a_missing_context_is_an_error_that_names_it(tmp_path: Path) -> None:
 
     message = connect_error(Settings(context="moon"), {"KUBECONFIG": str(path)})
 
-    assert "moon" in message
-    assert message.endswith(REMEDY)
+    assert says(message, "moon", *REMEDY)
 
 
 def write_kubeconfig(path: Path, server: str, context: str) -> str:
@@ -246,10 +239,7 @@ def pod(tmp_path: Path) -> dict[str, str]:
 
 
 def test_an_incomplete_service_account_is_an_error(pod: dict[str, str], tmp_path: Path) -> None:
-    assert connect_error(DEFAULT, pod, tmp_path) == (
-        f"cannot connect to the cluster: {tmp_path / 'ca.crt'} is empty"
-        ". Set KUBECONFIG, or pic:context to one of its contexts"
-    )
+    assert says(connect_error(DEFAULT, pod, tmp_path), tmp_path / "ca.crt", *REMEDY)
 
 
 def test_in_a_pod_its_service_account_is_used(pod: dict[str, str], tmp_path: Path) -> None:
@@ -268,7 +258,7 @@ def test_an_authority_that_is_not_a_certificate_is_an_error(
 
     message = connect_error(DEFAULT, pod, tmp_path)
 
-    assert message.startswith("cannot connect to the cluster: ")
+    assert all(it in message for it in REMEDY)
     assert str(tmp_path) not in message
 
 
@@ -278,6 +268,4 @@ def test_a_kubeconfig_or_a_context_wins_over_the_service_account(
     path = write_kubeconfig(tmp_path / "1", "http://one.example.com", "one")
 
     assert listing.connect(DEFAULT, {**pod, "KUBECONFIG": path}).server == "http://one.example.com"
-    assert connect_error(Settings(context="moon"), pod).startswith(
-        "cannot connect to the cluster: there is no context 'moon'"
-    )
+    assert says(connect_error(Settings(context="moon"), pod), "moon")

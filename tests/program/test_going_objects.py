@@ -3,25 +3,15 @@
 from typing import Any
 
 from pic.cluster.listing import PANGOLIN
+from pic.engine.outcome import WAITING
 from tests.support.api import Answer, Api, fill_cluster, ingress, live_object
 from tests.support.programs import RunProgram, StateEngine
+from tests.support.wording import says
 
 A, NAME_A = "a.example.com", "pic-prod-web-a85a2439"
 RESOURCES = f"{PANGOLIN}/pangolinresources"
 IN_PROD = f"{PANGOLIN}/namespaces/prod/pangolinresources"
-WAITING = (
-    "INFO",
-    f"waiting for Kubernetes to delete PangolinResource prod/{NAME_A} of {A} (finalizer"
-    " tunnel.pangolin.io/finalizer)",
-)
-WARNING = (
-    f"{A}: HeldByFinalizer: Kubernetes is still deleting PangolinResource prod/{NAME_A} (finalizer"
-    " tunnel.pangolin.io/finalizer), which has this host: run pic up again once it is gone"
-)
-NOTICE = (
-    f"HeldByFinalizer: PangolinResource prod/{NAME_A}: Kubernetes is deleting it (finalizer"
-    f" tunnel.pangolin.io/finalizer): pic exposes {A} again once it is gone"
-)
+FACTS = f"prod/{NAME_A}", A, "tunnel.pangolin.io/finalizer"
 
 
 def going() -> dict[str, Any]:
@@ -44,7 +34,9 @@ def test_23_a_run_makes_the_new_object_once_the_old_one_is_gone(api: Api, run: R
     registered = run()
 
     assert (registered.error, registered.names) == (None, ["cluster", A])
-    assert registered.log == [WAITING]
+    [(level, text)] = registered.log
+    assert (level, text.startswith(WAITING)) == ("INFO", True)
+    assert says(text, *FACTS)
 
 
 def test_23_a_preview_does_not_wait_and_declares_what_the_state_has(
@@ -56,7 +48,9 @@ def test_23_a_preview_does_not_wait_and_declares_what_the_state_has(
     registered = run(preview=True)
 
     assert (registered.error, registered.names) == (None, ["cluster", NAME_A])
-    assert registered.log == [("INFO", NOTICE), ("WARNING", WARNING)]
+    assert [level for level, _ in registered.log] == ["INFO", "WARNING"]
+    for _, text in registered.log:
+        assert says(text, "HeldByFinalizer", *FACTS)
 
 
 def test_20_without_a_state_a_run_declares_the_plan(

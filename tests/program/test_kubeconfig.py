@@ -17,6 +17,7 @@ from pic.settings.parse import Settings
 from tests.support import engine
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, kubeconfig
 from tests.support.engine import ProgramRun
+from tests.support.wording import says
 
 HOST = "app.example.com"
 BOUND = {"pic:clusterId": CLUSTER}
@@ -51,10 +52,7 @@ def test_13_a_pod_with_a_kubeconfig_in_its_home_directory_is_refused(
     refused = run({**POD, "HOME": str(tmp_path)}, account)
 
     assert isinstance(refused.error, pulumi.RunError)
-    assert str(refused.error) == (
-        f"this pod has a service account and {path}, which may lead to different clusters: run with"
-        f" KUBECONFIG={path}, remove that file, or use pic up"
-    )
+    assert says(refused.error, f"KUBECONFIG={path}", "pic up")
     assert (refused.resources, api.requests) == ([], [])
 
 
@@ -76,10 +74,7 @@ def test_13_a_setting_with_a_tilde_is_not_the_same_as_the_variable(
 ) -> None:
     refused = run({"KUBECONFIG": "~/config", "HOME": str(tmp_path)}, account, kubeconfig="~/config")
 
-    assert str(refused.error) == (
-        "the engine's Kubernetes plugin does not know pic:kubeconfig: run with"
-        " KUBECONFIG=~/config, or use pic up"
-    )
+    assert says(refused.error, "pic:kubeconfig", "KUBECONFIG=~/config", "pic up")
 
 
 @pytest.mark.parametrize(("calls", "names"), [(1, ["cluster"]), (2, ["cluster", HOST])])
@@ -121,8 +116,4 @@ def test_12_a_kubeconfig_that_leads_elsewhere_than_before_is_an_error(
     with pytest.raises(ClusterError) as raised:
         before.check_unchanged(listing.resolve(Settings(), environment))
 
-    assert str(raised.value) == (
-        f"the kubeconfig led to {api.server} when this run began, and now leads to"
-        " http://other.example.com: this run stops and deletes nothing. Set pic:context, or use"
-        " pic up, which keeps to one cluster"
-    )
+    assert says(raised.value, api.server, "http://other.example.com", "pic:context", "pic up")

@@ -7,6 +7,7 @@ from pic.backend import processes
 from pic.core import private_folder
 from tests.support.api import Api, fill_cluster, ingress
 from tests.support.programs import RunProgram
+from tests.support.wording import says
 
 
 def test_a_program_without_a_cli_above_it_records_nothing(
@@ -25,12 +26,6 @@ def test_a_backend_that_cannot_be_read_stops_no_program(api: Api, run: RunProgra
 
     registered = run(PULUMI_BACKEND_URL="s3://[secret")
 
-    assert (registered.error, registered.log) == (
-        None,
-        [
-            (
-                "INFO",
-                "if this run is killed, its lock stays: the URL of the backend cannot be read",
-            )
-        ],
-    )
+    [(level, text)] = registered.log
+    assert (registered.error, level, "secret" in text) == (None, "INFO", False)
+    assert says(text)

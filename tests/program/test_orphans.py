@@ -4,12 +4,9 @@ import pytest
 
 from tests.support.api import REGISTER, Api, fill_cluster, ingress, live_object
 from tests.support.programs import RunProgram, StateEngine
+from tests.support.wording import says
 
 A, B, C = "a.example.com", "b.example.com", "c.example.com"
-LEFT = (
-    "an interrupted run left it and no Ingress asks for it; the state does not have it, so this"
-    " run leaves it: pic up deletes it"
-)
 
 
 @pytest.mark.parametrize("preview", [False, True])
@@ -22,9 +19,9 @@ def test_an_object_that_the_state_does_not_have_causes_a_warning(
     registered = run(preview=preview)
 
     assert registered.error is None
-    assert registered.log == [
-        ("WARNING", f"UntrackedOrphan: PangolinResource prod/pic-{C}: {LEFT}")
-    ]
+    [(level, text)] = registered.log
+    assert level == "WARNING"
+    assert says(text, "UntrackedOrphan", f"prod/pic-{C}", "pic up")
 
 
 def test_a_failing_engine_does_not_stop_the_run(
@@ -36,12 +33,9 @@ def test_a_failing_engine_does_not_stop_the_run(
     registered = run()
 
     assert (registered.error, registered.names) == (None, ["cluster", A])
-    assert registered.log == [
-        (
-            "INFO",
-            "pic does not look for what interrupted runs may have left: no answer from the backend",
-        )
-    ]
+    [(level, text)] = registered.log
+    assert level == "INFO"
+    assert says(text, "no answer from the backend")
 
 
 def test_without_a_stack_nothing_is_reported_as_left(
@@ -50,13 +44,9 @@ def test_without_a_stack_nothing_is_reported_as_left(
     fill_cluster(api, [ingress("web", A)], live_object(A), live_object(B))
     state_engine.exists = False
 
-    assert run().log == [
-        (
-            "INFO",
-            "pic does not look for what interrupted runs may have left: the backend has no stack"
-            " organization/pic/prod",
-        )
-    ]
+    [(level, text)] = run().log
+    assert level == "INFO"
+    assert says(text, "organization/pic/prod")
 
 
 def test_the_engine_is_queried_only_if_an_object_would_be_deleted_or_the_register_changes(

@@ -15,6 +15,7 @@ from tests.support.api import STACK_ID, Api, fill_cluster, ingress
 from tests.support.engine import ProgramRun
 from tests.support.programs import RunProgram
 from tests.support.publishing import publishing
+from tests.support.wording import says
 
 HOST = "web.example.com"
 
@@ -132,5 +133,6 @@ def test_a_role_that_cannot_be_revoked_fails_a_run_unless_it_has_to_delete(tmp_p
         run = engine.run(lambda: declaring.declare(situation, Hooks(), checks))
 
     said = warnings[-1] if is_removing else str(run.error)
-    assert (run.error is None, f"{HOST} still admits Devs" in said) == (is_removing, True)
+    assert (run.error is None) is is_removing
+    assert says(said, HOST, "Devs")
     assert HOST in run.names

@@ -11,6 +11,7 @@ from tests.support.api import CLUSTER, STACK_ID, Answer, Api, fill_cluster, ingr
 from tests.support.engine import ProgramRun
 from tests.support.pihole_cluster import MARKER, remember
 from tests.support.programs import RunProgram, StateEngine
+from tests.support.wording import says
 
 A, B = "a.example.com", "b.example.com"
 IP, OTHER_IP = "10.0.0.1", "10.0.0.2"
@@ -141,10 +142,8 @@ def test_a_record_that_the_state_does_not_have_causes_a_warning(
 
     registered = up({"pic:events": "false"})
 
-    assert [text for level, text in registered.log if level == "WARNING"] == [
-        f"UntrackedOrphan: DNS record {B}/A: an interrupted run left it and no Ingress asks for it;"
-        " the state does not have it, so this run leaves it: pic up deletes it"
-    ]
+    [warning] = (text for level, text in registered.log if level == "WARNING")
+    assert says(warning, "UntrackedOrphan", f"{B}/A", "pic up")
 
 
 @pytest.mark.parametrize("in_state", [False, True])
@@ -191,8 +190,9 @@ def test_a_preview_writes_nothing_and_a_refused_annotation_is_a_warning(
     api.refuse(INGRESS_PATH, 403, "may not patch")
     registered = up()
 
-    warning = "cannot write pihole.io/managed-hosts: Ingress prod/web: may not patch"
-    assert (registered.error, registered.log) == (None, [("WARNING", warning)])
+    [(level, text)] = registered.log
+    assert (registered.error, level) == (None, "WARNING")
+    assert says(text, "pihole.io/managed-hosts", "prod/web", "may not patch")
 
 
 def test_a_release_checks_that_pihole_answers(api: Api, up: RunProgram, pihole: PiHole) -> None:
@@ -209,4 +209,4 @@ def test_a_release_that_cannot_read_pihole_deletes_nothing(api: Api, up: RunProg
 
     registered = up(PIC_RELEASE="1", PIHOLE_PASSWORD="wrong")  # noqa: S106
 
-    assert str(registered.error).endswith("delete the rest: pic destroy --give-up pihole")
+    assert "pic destroy --give-up pihole" in str(registered.error)

@@ -11,6 +11,7 @@ import pytest
 from pic.cluster.listing import IDENTITY
 from pic.core.version import installed_version
 from pic.engine import program
+from pic.engine.outcome import UNREGISTERED
 from pic.model.ingress import Owner
 from pic.model.names import STACK_LABEL
 from pic.model.plan import Plan, Resource, Spec
@@ -20,6 +21,7 @@ from tests.support import engine
 from tests.support.api import CLUSTER, STACK_ID, Api, fill_cluster, ingress, live_object
 from tests.support.engine import HOOKS, Faults, ProgramRun
 from tests.support.programs import BOUND, RunProgram, StateEngine
+from tests.support.wording import says
 
 PROVIDER_TYPE = "pulumi:providers:kubernetes"
 PROVIDER = f"urn:pulumi:prod::pic::pulumi:pulumi:Stack${PROVIDER_TYPE}::cluster"
@@ -248,8 +250,8 @@ def test_a_run_that_changes_many_hosts_posts_no_events(
     registered = run({"pic:operatorLimit": "0"})
 
     assert ("afterCreate" in registered.resources[1]["hooks"]) is events
-    message = [("INFO", f"{count} hosts change at once in prod, so pic posts no Events for them")]
-    assert registered.log == ([] if events else message)
+    assert [level for level, _ in registered.log] == ([] if events else ["INFO"])
+    assert events or says(registered.log[0][1], count, "prod")
 
 
 def test_without_events_only_the_check_before_a_deletion_is_bound(
@@ -295,7 +297,7 @@ def test_the_register_comes_first_and_no_host_follows_if_it_fails(api: Api, tmp_
     )
 
     assert registered.order == ["cluster", "register-7", "register-c"]
-    assert str(registered.error).startswith("the register could not be written")
+    assert UNREGISTERED in str(registered.error)
     assert [it["object"]["metadata"]["name"] for it in registered.register] == [
         "pic-prod-7",
         "pic-prod-c",
@@ -369,11 +371,7 @@ def test_a_release_on_another_cluster_is_refused(run: RunProgram) -> None:
 
     registered = run({"pic:clusterId": other}, PIC_RELEASE="1")
 
-    assert str(registered.error) == (
-        f"This is cluster {CLUSTER}, and the stack belongs to {other} (pic:clusterId). Check"
-        " pic:context and KUBECONFIG. If you moved the stack to a new cluster, set pic:clusterId"
-        " to its id.\nNothing was changed."
-    )
+    assert says(registered.error, CLUSTER, other, "pic:clusterId", "pic:context", "KUBECONFIG")
 
 
 def make_plan(uid: str = "uid") -> Plan:

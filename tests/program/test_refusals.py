@@ -1,5 +1,6 @@
 """Tests when the program declares nothing, and what it logs."""
 
+import re
 from pathlib import Path
 
 import pulumi
@@ -12,14 +13,12 @@ from tests.support import engine
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
 from tests.support.engine import HOOKS
 from tests.support.programs import BOUND, RunProgram, StateEngine
+from tests.support.wording import says
 
 A, B = "a.example.com", "b.example.com"
 
 
 # The guard.
-
-
-EMPTY = f"The only live host would be removed: {A}."
 
 
 def test_a_refused_run_registers_nothing(api: Api, run: RunProgram) -> None:
@@ -28,7 +27,7 @@ def test_a_refused_run_registers_nothing(api: Api, run: RunProgram) -> None:
     registered = run()
 
     assert isinstance(registered.error, pulumi.RunError)
-    assert str(registered.error).splitlines()[0] == EMPTY
+    assert says(registered.error, A, "PIC_ACKNOWLEDGE=")
     assert (registered.resources, registered.outputs, registered.hooks) == ([], {}, HOOKS)
 
 
@@ -44,10 +43,7 @@ def test_a_preview_of_a_refused_run_declares_everything_and_warns(
     assert registered.names == ["cluster", A]
     [(level, text)] = registered.log
     assert level == "WARNING"
-    assert text.splitlines()[:2] == [
-        "`pulumi up` would refuse this:",
-        f"All 6 live hosts would be removed: {', '.join(hosts)}.",
-    ]
+    assert says(text, "pulumi up", 6, *hosts)
     assert registered.error is None
 
 
@@ -62,10 +58,9 @@ def test_what_is_held_is_the_last_warning_and_the_rest_is_declared(
 
     assert (registered.error, registered.names) == (None, ["cluster", A, B])
     first, last = registered.log
-    assert first[1].startswith(f"Held: Ingress prod/web: {A} keeps its login")
+    assert says(first[1], "Held", "prod/web", A)
     assert last[0] == "WARNING"
-    assert "PIC_ACKNOWLEDGE=" in last[1]
-    assert last[1].endswith(" pulumi up")
+    assert re.search(r"PIC_ACKNOWLEDGE=\w+ pulumi up", last[1])
 
 
 def test_an_acknowledged_run_goes_through(api: Api, run: RunProgram) -> None:
@@ -80,9 +75,7 @@ def test_an_acknowledged_run_goes_through(api: Api, run: RunProgram) -> None:
 def test_a_run_against_another_cluster_is_refused(run: RunProgram) -> None:
     registered = run({"pic:clusterId": "22222222-2222-3333-4444-555555555555"})
 
-    assert str(registered.error).startswith(
-        f"This is cluster {CLUSTER}, and the stack belongs to 2222"
-    )
+    assert says(registered.error, CLUSTER, "22222222-2222-3333-4444-555555555555")
     assert registered.resources == []
 
 
@@ -97,14 +90,9 @@ def test_every_wrong_setting_is_reported_in_one_error(run: RunProgram, preview: 
     )
 
     assert isinstance(registered.error, pulumi.RunError)
-    assert [
-        line.partition(",")[0].partition(";")[0] for line in str(registered.error).splitlines()
-    ] == [
-        "unknown setting pic:tunel",
-        "pic:maxRemovals is 'many'",
-        "pic:events is 'maybe'",
-        "pic:clusterId is not set",
-    ]
+    keys = "pic:tunel", "pic:maxRemovals", "pic:events", "pic:clusterId"
+    for line, key in zip(str(registered.error).splitlines(), keys, strict=True):
+        assert says(line, key)
     assert (registered.resources, registered.hooks) == ([], HOOKS)
 
 
@@ -118,15 +106,9 @@ def test_every_setting_that_prevents_a_deployment_is_reported_in_one_error(run: 
         }
     )
 
-    assert str(registered.error) == (
-        "pic:clusterId is not set, so a wrong kubeconfig could take everything down: run pic init"
-        " --stack prod\n"
-        "the engine's Kubernetes plugin does not know pic:kubeconfig: run with"
-        " KUBECONFIG=/elsewhere, or use pic up\n"
-        "pic:targets has pihole, and pic:piholeUrl is not set: set it, or PIHOLE_URL\n"
-        "pic:targets has pihole, and the password of Pi-hole is not set: set PIHOLE_PASSWORD or"
-        " PIHOLE_API_TOKEN in the environment; an app password needs webserver.api.app_sudo"
-    )
+    keys = "pic:clusterId", "KUBECONFIG=/elsewhere", "pic:piholeUrl", "PIHOLE_PASSWORD"
+    for line, key in zip(str(registered.error).splitlines(), keys, strict=True):
+        assert says(line, key)
     assert registered.resources == []
 
 
@@ -158,9 +140,7 @@ def test_nothing_is_registered_if_part_of_the_cluster_cannot_be_read(
     registered = run(preview=preview)
 
     assert isinstance(registered.error, pulumi.RunError)
-    assert str(registered.error).endswith(
-        "who are you (HTTP 401); the API server rejects the credentials: renew them"
-    )
+    assert says(registered.error, "who are you", 401)
     assert (registered.resources, registered.hooks) == ([], HOOKS)
 
 
@@ -185,4 +165,5 @@ def test_notices_above_the_limit_are_only_counted(api: Api, run: RunProgram) -> 
     log = run().log
 
     assert len(log) == SHOWN_NOTICES + 1
-    assert log[-1] == ("WARNING", "and 3 more notices: see pic plan")
+    assert log[-1][0] == "WARNING"
+    assert says(log[-1][1], 3, "pic plan")

@@ -6,6 +6,7 @@ from pic.cluster.events import EVENTS_A_RUN
 from pic.report.text import SHOWN_NOTICES
 from tests.support.api import Api, fill_cluster, ingress
 from tests.support.programs import RunProgram
+from tests.support.wording import says
 
 
 def test_21_the_log_shows_notices_of_every_namespace_warnings_first(
@@ -17,12 +18,10 @@ def test_21_the_log_shows_notices_of_every_namespace_warnings_first(
 
     log = run().log
 
-    shown = [text for level, text in log if "team/odd" in text]
-    assert (len(log), shown, log[-1]) == (
-        SHOWN_NOTICES + 1,
-        ["EmptyHost: Ingress team/odd: a rule without a host is skipped: set its host"],
-        ("WARNING", "and 4 more notices: see pic plan"),
-    )
+    [shown] = (text for _, text in log if "team/odd" in text)
+    assert (len(log), log[-1][0]) == (SHOWN_NOTICES + 1, "WARNING")
+    assert says(shown, "EmptyHost")
+    assert says(log[-1][1], 4, "pic plan")
 
 
 def test_21_a_namespace_with_many_new_hosts_leaves_others_their_events(
@@ -45,9 +44,9 @@ def test_21_a_namespace_with_many_new_hosts_leaves_others_their_events(
         **{host: ["afterDelete", "beforeDelete"] for host in hosts},
         "quiet.example.com": every,
     }
-    assert registered.log == [
-        ("INFO", "100 hosts change at once in prod, so pic posts no Events for them")
-    ]
+    [(level, text)] = registered.log
+    assert level == "INFO"
+    assert says(text, 100, "prod")
 
 
 def test_21_a_namespace_with_100_warnings_leaves_others_their_events(

@@ -17,6 +17,7 @@ from tests.support import engine
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
 from tests.support.engine import ProgramRun
 from tests.support.programs import RunProgram
+from tests.support.wording import says
 
 EVENTS = "/api/v1/namespaces/prod/events"
 
@@ -40,7 +41,7 @@ def test_a_warning_is_posted_for_its_ingress_and_stored_in_the_outputs(
         "Warning",
         "EmptyHost",
     )
-    assert event["message"] == "a rule without a host is skipped: set its host"
+    assert says(event["message"])
     assert event["involvedObject"]["uid"] == "uid-prod-odd"
 
 
@@ -81,23 +82,18 @@ def test_a_warning_of_the_last_run_is_not_posted_again(api: Api, tmp_path: Path)
     assert len(posted(api)) == 1
 
 
-@pytest.mark.parametrize(
-    ("status", "logged"),
-    [(409, []), (403, [("INFO", "1 warnings could not be posted as Events at their Ingresses")])],
-)
+@pytest.mark.parametrize(("status", "levels"), [(409, []), (403, ["INFO"])])
 def test_an_existing_event_counts_as_posted_and_a_refused_one_does_not_fail_the_run(
-    api: Api, run: RunProgram, status: int, logged: list[tuple[str, str]]
+    api: Api, run: RunProgram, status: int, levels: list[str]
 ) -> None:
     fill_cluster(api, [ingress("odd", "")])
     api.refuse(EVENTS, status, "no")
 
     registered = run()
 
-    assert (registered.error, len(registered.outputs["told"]), registered.log[1:]) == (
-        None,
-        1,
-        logged,
-    )
+    assert (registered.error, len(registered.outputs["told"])) == (None, 1)
+    assert [level for level, _ in registered.log[1:]] == levels
+    assert not levels or says(registered.log[1][1], 1)
 
 
 def test_a_large_deployment_posts_warnings_but_no_events_for_its_hosts(

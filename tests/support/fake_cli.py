@@ -13,8 +13,6 @@ from pic.core.errors import PicError
 from pic.engine.engine import Engine
 from tests.support.events import event_line
 
-INTERRUPTED = "interrupted: the engine has stopped and saved what was done. Run again to finish"
-
 
 @dataclass(frozen=True)
 class CliAnswer:

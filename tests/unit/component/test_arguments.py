@@ -12,6 +12,7 @@ from pic.component import arguments
 from pic.core.errors import SettingsError
 from pic.settings.fields import FIELDS
 from pic.settings.parse import Settings, TargetName, parse
+from tests.support.wording import says
 
 DEFAULTS = {"piholeAnnotate": False, "registerNamespace": "kube-system"}
 
@@ -47,10 +48,9 @@ def test_the_constructor_refuses_before_it_registers():
     with pytest.raises(pulumi.RunError) as caught:
         Exposure("public", tenants="few", tunel_namespace="x")
 
-    assert str(caught.value).splitlines() == [
-        "pic.Exposure('public'): unknown argument tunel_namespace; did you mean tunnel_namespace?",
-        "pic.Exposure('public'): tenants is 'few'; allowed: many or one",
-    ]
+    unknown, wrong = str(caught.value).splitlines()
+    assert says(unknown, "public", "tunel_namespace", "tunnel_namespace")
+    assert says(wrong, "public", "tenants", "few", "many", "one")
 
 
 def test_false_and_zero_are_given_and_none_is_not():
@@ -61,32 +61,36 @@ def test_false_and_zero_are_given_and_none_is_not():
 
 @pytest.mark.parametrize("name", ["", " ", "a/b", "a::b", None, ["web"]])
 def test_a_name_that_no_urn_can_hold_is_refused(name):
-    assert [it[:16] for it in problems(name)] == ["the name must be"]
+    (problem,) = problems(name)
+
+    assert says(problem)
 
 
 @pytest.mark.parametrize("name", [*arguments.REFUSED, "adoptFrom"])
 def test_a_setting_that_a_component_lacks_is_refused_with_its_reason(name):
     reason = arguments.REFUSED.get(name, arguments.REFUSED["adopt_from"])
 
-    assert problems(others={name: "block"}) == [f"{name} is no argument, since {reason}"]
+    (problem,) = problems(others={name: "block"})
+
+    assert says(problem, name, reason)
 
 
 @pytest.mark.parametrize(
-    ("name", "ending"),
+    ("name", "hint"),
     [
-        ("tunnelNamespace", "did you mean tunnel_namespace?"),
-        ("ingress", "did you mean ingresses?"),
-        ("zzz", "unknown argument zzz"),
-        ("depends_on", "pass opts=pulumi.ResourceOptions(depends_on=…)"),
-        ("pangolin_api_key", "set PANGOLIN_API_KEY in the environment"),
-        ("pihole_password", "set PIHOLE_PASSWORD in the environment"),
-        ("pihole_api_token", "set PIHOLE_PASSWORD in the environment"),
+        ("tunnelNamespace", "tunnel_namespace"),
+        ("ingress", "ingresses"),
+        ("zzz", "zzz"),
+        ("depends_on", "opts=pulumi.ResourceOptions(depends_on="),
+        ("pangolin_api_key", "PANGOLIN_API_KEY"),
+        ("pihole_password", "PIHOLE_PASSWORD"),
+        ("pihole_api_token", "PIHOLE_PASSWORD"),
     ],
 )
-def test_another_argument_gets_a_hint_without_its_value(name, ending):
+def test_another_argument_gets_a_hint_without_its_value(name, hint):
     (problem,) = problems(others={name: "hunter2"})
 
-    assert problem.endswith(ending)
+    assert says(problem, hint)
     assert "hunter2" not in problem
 
 
@@ -97,7 +101,7 @@ def test_another_argument_gets_a_hint_without_its_value(name, ending):
 def test_ingresses_that_are_no_resources_are_refused(ingresses, kind):
     (problem,) = problems(ingresses=ingresses)
 
-    assert problem.startswith(f"ingresses takes a list of resources, not {kind}:")
+    assert says(problem, "ingresses", kind)
 
 
 def test_resources_and_outputs_are_taken_alone_and_in_lists():
@@ -110,9 +114,9 @@ def test_resources_and_outputs_are_taken_alone_and_in_lists():
 def test_what_is_not_resolved_is_checked_later_and_the_rest_now():
     values = {"hostPolicy": {"apps": ["a.example.com", Later()]}, "maxRemovals": -1}
 
-    assert problems(values=values) == [
-        "max_removals is -1; allowed: a whole number from 0 to 999999999"
-    ]
+    (problem,) = problems(values=values)
+
+    assert says(problem, "max_removals", "-1", 999999999)
 
 
 def test_the_name_of_a_site_waits_for_the_targets():
@@ -177,5 +181,6 @@ def test_resolved_values_are_refused_with_every_problem():
     with pytest.raises(SettingsError) as caught:
         arguments.settings({"maxRemovals": 1.5, "piholeUrl": "https://me:hunter2@pi.hole"})
 
-    assert [it.split()[0] for it in caught.value.problems] == ["max_removals", "pihole_url"]
+    first, second = caught.value.problems
+    assert ("max_removals" in first, "pihole_url" in second) == (True, True)
     assert "hunter2" not in str(caught.value)

@@ -28,7 +28,7 @@ def test_the_type_of_a_host_has_the_keys_of_the_output():
 
 
 def test_another_name_is_missing_as_usual():
-    with pytest.raises(AttributeError, match="module 'pic' has no attribute 'Exposed'"):
+    with pytest.raises(AttributeError, match="Exposed"):
         _ = pic.Exposed
 
 

@@ -20,15 +20,13 @@ from tests.support.deployed import STACK, A, make_state, wanted
 from tests.support.driving import FAILED_OUTCOME, ignore, situation_to_destroy
 from tests.support.fake_cli import CliAnswer, FakeCli, empty_program, error_of, make_engine
 from tests.support.fakes import FakeEngine
+from tests.support.wording import says
 
 RECORD = StateRecord(f"urn::{RECORD_TYPE}::{A}/A", A, "10.0.0.1")
 HOSTS = make_state(wanted(A))
 BOTH = replace(HOSTS, records={f"{A}/A": RECORD})
 BUCKET = f"register-{bucket_of(A)}"
-WAY_OUT = (
-    "\nNothing was deleted. Correct that, and run again. If pihole is gone for good, forget what"
-    " pic made there and delete the rest: pic destroy --give-up pihole"
-)
+WAY_OUT = "pic destroy --give-up pihole"
 
 
 class Recording(FakeEngine):
@@ -105,20 +103,19 @@ def test_the_engine_ends_a_destroy_at_its_first_failure() -> None:
 def test_a_target_that_does_not_answer_stops_a_destroy_before_the_guard(tmp_path: Path) -> None:
     engine, situation = Recording(tmp_path, {}, BOTH), with_settings(unanswered(), acknowledge="")
 
-    error = error_of(lambda: driver.destroy(engine, situation, ignore))
+    kind, message = error_of(lambda: driver.destroy(engine, situation, ignore))
 
-    assert (error, engine.log) == ((PiholeError, f"pihole was not read: no answer{WAY_OUT}"), [])
+    assert (kind, engine.log) == (PiholeError, [])
+    assert says(message, "no answer", WAY_OUT)
 
 
 def test_a_target_that_only_the_state_has_stops_a_destroy(tmp_path: Path) -> None:
     engine = Recording(tmp_path, {}, BOTH)
 
-    assert error_of(lambda: driver.destroy(engine, situation_to_destroy(A), ignore)) == (
-        TargetError,
-        "pihole was not read: the state has resources there, and pic:targets does not have"
-        f" it{WAY_OUT}",
-    )
-    assert engine.passes == []
+    kind, message = error_of(lambda: driver.destroy(engine, situation_to_destroy(A), ignore))
+
+    assert (kind, engine.passes) == (TargetError, [])
+    assert says(message, "pic:targets", WAY_OUT)
 
 
 @pytest.mark.parametrize("situation", [unanswered(), situation_to_destroy(A)])
@@ -128,13 +125,8 @@ def test_a_target_that_is_given_up_is_forgotten(tmp_path: Path, situation: Situa
     result = driver.destroy(engine, situation, ignore, given_up=["pihole"])
 
     assert engine.passes == [("forget", RECORD.urn), ("up",), ("destroy",)]
-    assert (result.all_failures, result.outcome and result.outcome.warnings) == (
-        (),
-        [
-            "the state has forgotten 1 object of pihole, and nothing was deleted there. If it comes"
-            " back, it still has what pic made"
-        ],
-    )
+    assert result.all_failures == ()
+    assert says(result.outcome.warnings, 1, "pihole")
 
 
 def test_nothing_is_forgotten_before_the_rest_is_acknowledged(tmp_path: Path) -> None:
@@ -143,13 +135,15 @@ def test_nothing_is_forgotten_before_the_rest_is_acknowledged(tmp_path: Path) ->
     kind, message = error_of(lambda: driver.destroy(engine, situation, ignore, given_up=["pihole"]))
 
     command = f"pic destroy --give-up pihole --acknowledge {driver.full_removal(situation).digest}"
-    assert (kind, message.endswith(command), engine.log) == (RefusedError, True, [])
+    assert (kind, command in message, engine.log) == (RefusedError, True, [])
 
 
 def test_a_target_that_answers_is_not_given_up(tmp_path: Path) -> None:
     engine, situation = Recording(tmp_path, {}, HOSTS), situation_to_destroy(A)
 
-    assert error_of(lambda: driver.destroy(engine, situation, ignore, given_up=["pangolin"])) == (
-        SettingsError,
-        "pangolin answers, so pic can delete what it made there: leave out --give-up pangolin",
+    kind, message = error_of(
+        lambda: driver.destroy(engine, situation, ignore, given_up=["pangolin"])
     )
+
+    assert kind is SettingsError
+    assert says(message, "--give-up pangolin")

@@ -12,6 +12,7 @@ from pic.planning.changes import FieldChange
 from pic.settings.parse import PiholeApi
 from tests.support.deployed import OURS, A, B, C, make_live, make_situation, make_state, wanted
 from tests.support.memories import forgetful
+from tests.support.wording import says
 
 MEMORY = forgetful(OURS)
 MISSING = DriftedObject(A, ("prod", "pic-a"), Kind.MISSING)
@@ -52,7 +53,7 @@ def test_an_object_that_is_being_deleted_differs() -> None:
     drifted = drift.find_objects(make_state(wanted(A)), (going,), MEMORY)
 
     assert drifted == (DriftedObject(A, ("prod", "pic-a"), Kind.GOING),)
-    assert drift.as_text(Drift(drifted)) == f"- {A} (prod/pic-a) is being deleted"
+    assert says(drift.as_text(Drift(drifted)), A, "prod/pic-a")
 
 
 def test_the_drift_of_a_situation_has_objects_and_records() -> None:
@@ -79,14 +80,14 @@ def test_the_drift_of_a_situation_has_objects_and_records() -> None:
 
 
 def test_drift_as_text_is_one_line_for_each_object() -> None:
-    assert drift.as_text(Drift()) == "Nothing differs from the last deployment."
-    assert drift.as_text(Drift((MISSING, CHANGED, UNTRACKED))) == (
-        "- a.example.com (prod/pic-a) is missing\n"
-        "~ b.example.com (prod/pic-b): spec.enabled: declared true, live false; spec.name: declared"
-        " b.example.com, live (absent)\n"
-        "? c.example.com (prod/pic-c) belongs to this stack, but the last deployment did not"
-        " declare it"
+    missing, changed, untracked = drift.as_text(Drift((MISSING, CHANGED, UNTRACKED))).splitlines()
+
+    assert says(drift.as_text(Drift()))
+    assert says(missing, "a.example.com", "prod/pic-a")
+    assert says(
+        changed, "b.example.com", "prod/pic-b", "spec.enabled", "true", "false", "spec.name"
     )
+    assert says(untracked, "c.example.com", "prod/pic-c")
 
 
 def test_drift_as_json_has_a_version() -> None:

@@ -5,6 +5,7 @@ from pic.engine import drift
 from pic.engine.drift import Drift, DriftedRecord, Kind
 from pic.model.plan import LiveRecord
 from pic.targets.pihole.live import own_records
+from tests.support.wording import says
 
 V4, V6, OTHER = "192.0.2.1", "2001:db8::1", "192.0.2.9"
 
@@ -65,12 +66,12 @@ def test_24_a_record_of_an_earlier_version_is_ours_if_the_state_has_it() -> None
 
 
 def test_drift_as_text_is_one_line_for_each_record() -> None:
-    assert drift.as_text(Drift(records=(MISSING, MOVED, UNTRACKED))) == (
-        "- DNS record gone.lan 192.0.2.1 is missing\n"
-        "~ DNS record tv.lan: declared 192.0.2.1, live 192.0.2.9\n"
-        "? DNS record web.lan 2001:db8::1 belongs to this stack, but the last deployment did not"
-        " declare it"
-    )
+    text = drift.as_text(Drift(records=(MISSING, MOVED, UNTRACKED)))
+
+    missing, moved, untracked = text.splitlines()
+    assert says(missing, "gone.lan", "192.0.2.1")
+    assert says(moved, "tv.lan", "192.0.2.1", "192.0.2.9")
+    assert says(untracked, "web.lan", "2001:db8::1")
 
 
 def test_drift_as_json_has_the_records() -> None:

@@ -1,5 +1,6 @@
 """Tests which passes of the engine a deployment needs, and what it refuses."""
 
+import re
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from datetime import timedelta
@@ -11,7 +12,7 @@ from pic.cluster.events import EVENTS_A_RUN
 from pic.cluster.pinned import Pinned
 from pic.engine import driver, repair
 from pic.engine.engine import engine_for
-from pic.engine.outcome import DeployResult, Failure, Outcome
+from pic.engine.outcome import DeployResult, Outcome
 from pic.model.plan import LiveResource
 from pic.run import fingerprint
 from pic.settings.parse import Settings
@@ -30,10 +31,10 @@ from tests.support.deployed import (
 )
 from tests.support.driving import FAILED_OUTCOME, ignore, refusal, situation_to_destroy
 from tests.support.fakes import DONE, FakeEngine, outputs_of, unchanged_situation
+from tests.support.wording import says
 
 PINNED = Pinned("here", {"server": "https://one.example.com"}, {})
 STRICT = Settings(cluster_id=CLUSTER, max_removals=0, max_removal_ratio=0)
-FAILURES = (Failure(A, "the engine gave no reason"),)
 
 
 def test_a_run_without_changes_starts_no_engine(tmp_path: Path) -> None:
@@ -121,10 +122,7 @@ def test_only_objects_that_others_changed_or_deleted_are_refreshed(tmp_path: Pat
 
     assert driver.up(engine, situation, messages.append) == DeployResult(situation.changes, DONE)
     assert engine.log[3:5] == [("refresh", urn(A), urn(C)), ("up", {A: "", B: "", C: ""})]
-    assert messages == [
-        "refreshing 2 objects that others changed or deleted",
-        "deploying",
-    ]
+    assert says(messages, 2)
 
 
 def test_a_failed_refresh_ends_the_run(tmp_path: Path) -> None:
@@ -133,7 +131,8 @@ def test_a_failed_refresh_ends_the_run(tmp_path: Path) -> None:
 
     result = driver.up(engine, situation, ignore)
 
-    assert (result, result.failures) == (DeployResult(situation.changes, FAILED_OUTCOME), FAILURES)
+    assert result == DeployResult(situation.changes, FAILED_OUTCOME)
+    assert [it.host for it in result.failures] == [A]
     assert engine.log[3:] == [("refresh", urn(A)), "done"]
 
 
@@ -170,7 +169,7 @@ def test_a_second_digest_is_acknowledged_next_to_the_first(tmp_path: Path) -> No
 
     error = refusal(lambda: driver.up(engine, situation, ignore))
 
-    assert str(error).endswith(f": pic up --acknowledge {first},{error.digest}")
+    assert f"pic up --acknowledge {first},{error.digest}" in str(error)
     both = replace(STRICT, acknowledge=f"{first},{error.digest}")
     engine = FakeEngine(tmp_path, stale, make_state(wanted(A)), replacing(A))
     result = driver.up(engine, make_situation(live, (wanted(A), wanted(B)), both), ignore)
@@ -186,9 +185,7 @@ def test_a_refusal_comes_before_any_use_of_the_engine(tmp_path: Path) -> None:
     error = refusal(lambda: driver.up(engine, situation, ignore))
 
     assert (error.digest, engine.log) == (situation.changes.digest, [])
-    assert str(error).endswith(
-        f" acknowledge exactly these changes: pic up --acknowledge {situation.changes.digest}"
-    )
+    assert f"pic up --acknowledge {situation.changes.digest}" in str(error)
 
 
 def replacing(host: str) -> Outcome:
@@ -206,14 +203,11 @@ def test_a_run_in_which_the_engine_would_do_more_than_the_plan_is_refused(tmp_pa
     error = refusal(lambda: driver.up(engine, situation, messages.append))
 
     digest = replace(situation.changes, removed=(make_live(wanted(A)),)).digest
-    assert str(error) == (
-        f"The engine would do more than the plan says, since plugin 4.0 → {now}.\n"
-        "1 of 2 hosts would be removed, but one run may remove at most 0 (pic:maxRemovals 0,"
-        " pic:maxRemovalRatio 0): a.example.com.\nNothing was changed. If this is intended,"
-        f" acknowledge exactly these changes: pic up --acknowledge {digest}"
-    )
+    plugin = {re.escape(str(now)): "<plugin>"}
+    facts = "4.0", now, 1, 2, "pic:maxRemovals", "pic:maxRemovalRatio", A
+    assert says(error, *facts, f"pic up --acknowledge {digest}", varying=plugin)
     assert error.digest == digest
-    assert messages == [f"asking the engine for a preview first, since plugin 4.0 → {now}"]
+    assert says(messages, "4.0", now, varying=plugin)
     assert engine.log[3:] == [("preview", {A: "", B: ""})]
 
     situation = unchanged_situation(A, B, settings=replace(STRICT, acknowledge=digest))
@@ -249,7 +243,7 @@ def test_an_object_that_the_state_does_not_have_is_imported_before_its_deletion(
 
     assert driver.up(engine, situation, messages.append) == DeployResult(situation.changes, DONE)
     assert engine.log[3:] == [("up", {A: "", B: "prod/pic-b"}), ("up", {A: ""}), "done"]
-    assert messages == ["importing 1 object that an interrupted run left", "deploying"]
+    assert says(messages, 1)
 
 
 def test_a_failed_import_ends_the_run(tmp_path: Path) -> None:

@@ -9,6 +9,7 @@ from pic.engine.outcome import DeployResult
 from tests.support.deployed import A, B, make_state, wanted
 from tests.support.driving import FAILED_OUTCOME, ignore, refusal, situation_to_destroy
 from tests.support.fakes import DONE, FakeEngine, outputs_of, unchanged_situation
+from tests.support.wording import says
 
 
 def test_a_destroy_is_refused_until_it_is_acknowledged(tmp_path: Path) -> None:
@@ -17,13 +18,8 @@ def test_a_destroy_is_refused_until_it_is_acknowledged(tmp_path: Path) -> None:
     error = refusal(lambda: driver.destroy(engine, situation, ignore))
 
     digest = driver.full_removal(situation).digest
-    assert (str(error), error.digest, engine.log) == (
-        "The only live host would be removed: a.example.com.\nNothing was"
-        " changed. If this is intended, acknowledge exactly these changes: pic destroy"
-        f" --acknowledge {digest}",
-        digest,
-        [],
-    )
+    assert (error.digest, engine.log) == (digest, [])
+    assert says(error, A, f"pic destroy --acknowledge {digest}")
 
 
 def test_a_destroy_registers_only_the_hooks(tmp_path: Path) -> None:
@@ -49,7 +45,7 @@ def test_a_destroy_imports_the_objects_that_the_state_does_not_have(tmp_path: Pa
         ("destroy", {}),
         "done",
     ]
-    assert messages == ["importing 1 object that the state does not have", "deleting"]
+    assert says(messages, 1)
 
 
 def test_a_destroy_creates_a_missing_stack(tmp_path: Path) -> None:
@@ -82,8 +78,6 @@ def test_a_destroy_on_another_cluster_deletes_nothing(tmp_path: Path) -> None:
     other = replace(situation, config=replace(situation.config, settings=settings))
     engine = FakeEngine(tmp_path, {})
 
-    assert str(refusal(lambda: passes.releasing(other).run(engine.destroy))) == (
-        "This is cluster cluster-1, and the stack belongs to cluster-2 (pic:clusterId). Check"
-        " pic:context and KUBECONFIG. If you moved the stack to a new cluster, set pic:clusterId"
-        " to its id.\nNothing was changed."
-    )
+    error = refusal(lambda: passes.releasing(other).run(engine.destroy))
+
+    assert says(error, "cluster-1", "cluster-2", "pic:clusterId", "pic:context", "KUBECONFIG")

@@ -24,6 +24,7 @@ from pic.targets.registry import build_plan
 from tests.support.deployed import CLUSTER, OURS, STACK, A, B
 from tests.support.driving import IdentityTransport, ignore
 from tests.support.fakes import DONE, FakeEngine, outputs_of
+from tests.support.wording import says
 
 IP, OTHER = "10.0.0.1", "10.0.0.2"
 SETTINGS = Settings(
@@ -101,7 +102,7 @@ def test_a_record_that_an_interrupted_run_left_is_imported_and_then_deleted(tmp_
         ("up", {f"{A}/A": f"{A}/A", f"{B}/A": f"{B}/A"}),
         ("up", {f"{A}/A": f"{A}/A"}),
     ]
-    assert messages == ["importing 1 object that an interrupted run left", "deploying"]
+    assert says(messages, 1)
 
 
 def test_without_markers_no_record_is_imported_for_deletion(tmp_path: Path) -> None:
@@ -156,8 +157,9 @@ def test_without_markers_no_run_removes_every_record_of_the_state(tmp_path: Path
     situation = unmarked(A, B, wanted="", settings=settings)
     engine = make_engine(tmp_path, situation, make_state(A, B))
 
-    with pytest.raises(RefusedError, match="All 2 live DNS records would be removed"):
+    with pytest.raises(RefusedError) as caught:
         driver.up(engine, situation, ignore)
+    assert says(caught.value, 2, A, B)
     assert steps(engine) == []
 
 
@@ -321,7 +323,7 @@ def test_a_destroy_imports_missing_records_and_removes_the_annotations(
         ("destroy", {}),
     ]
     assert written_annotations(situation) == [{}]
-    assert messages == ["importing 1 object that the state does not have", "deleting"]
+    assert says(messages, 1)
 
 
 def test_a_destroy_that_failed_keeps_the_annotations(tmp_path: Path) -> None:

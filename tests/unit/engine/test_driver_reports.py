@@ -6,7 +6,7 @@ from pathlib import Path
 from pic.cluster.events import EVENTS_A_RUN
 from pic.engine import driver
 from pic.engine.hooks import EventShares, Hooks, event_shares
-from pic.engine.outcome import DeployResult, Outcome, counts_as_text
+from pic.engine.outcome import DeployResult, Outcome
 from pic.model.ingress import Owner
 from pic.model.plan import LiveRecord, Record
 from pic.planning.changes import Changes, Move, RecordChanges, RecordUpdate, Update
@@ -17,6 +17,7 @@ from tests.support.driving import FAILED_OUTCOME, ignore, situation_to_destroy
 from tests.support.events import failure_event, message_event
 from tests.support.fakes import FailingEngine, FakeEngine, outputs_of
 from tests.support.hooks import OneObjectTransport, hook_args, inputs
+from tests.support.wording import says
 
 ADOPTED = Outcome({"import": [urn(B)], "create": [urn(C)]}, done=frozenset({B, C}))
 DELETED = Outcome({"delete": [urn(B)]}, done=frozenset({B}))
@@ -35,7 +36,7 @@ def test_25_the_result_has_what_an_adopting_pass_and_the_deployment_did(tmp_path
     assert outcome == Outcome(
         {"import": [urn(B)], "create": [urn(C)], "delete": [urn(B)]}, done=frozenset({B, C})
     )
-    assert counts_as_text(outcome.changed) == "1 adopted, 1 created, 1 deleted"
+    assert outcome.changed == {"import": 1, "create": 1, "delete": 1}
 
 
 def test_25_the_result_of_a_failed_deployment_has_what_the_adopting_pass_did(
@@ -132,7 +133,7 @@ def test_21_a_namespace_with_more_changes_than_its_share_leaves_others_their_eve
 
     names = frozenset(resource.host for resource in MANY)
     assert shared == EventShares(frozenset({"noisy"}), names, EVENTS_A_RUN)
-    assert shared.message == "100 hosts change at once in noisy, so pic posts no Events for them"
+    assert says(shared.message, 100, "noisy")
 
 
 def test_21_a_host_that_moves_counts_in_both_of_its_namespaces() -> None:
@@ -167,9 +168,7 @@ def test_21_a_large_import_binds_no_hooks_for_what_does_not_change() -> None:
 def test_21_a_message_names_the_first_of_many_namespaces() -> None:
     shared = EventShares(frozenset("abcdefg"), count=700)
 
-    assert shared.message == (
-        "700 hosts change at once in a, b, c, d, e and 2 more, so pic posts no Events for them"
-    )
+    assert says(shared.message, 700, "a, b, c, d, e", 2)
 
 
 def test_21_a_quiet_namespace_posts_no_events() -> None:

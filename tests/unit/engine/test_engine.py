@@ -19,6 +19,7 @@ from pic.engine.outcome import Failure, Outcome
 from tests.support.deployed import TYPE, A, state_resource, urn, wanted
 from tests.support.events import event_line, failure_event, message_event, step_event, taken_events
 from tests.support.fake_cli import CliAnswer, FakeCli, empty_program, error_of, make_engine
+from tests.support.wording import says
 
 ENVIRONMENT = {"PULUMI_SKIP_UPDATE_CHECK": "true"}
 NO_STACK = "error: no stack named 'prod' found\n"
@@ -85,24 +86,21 @@ def test_a_missing_stack_has_no_outputs_and_an_empty_state() -> None:
 
 
 @pytest.mark.parametrize(
-    ("answer", "message"),
+    ("answer", "facts"),
     [
-        (CliAnswer(err="error: no such folder\n", code=255), "no such folder"),
-        (CliAnswer(out="it is broken\n", code=1), "it is broken"),
-        (
-            CliAnswer("{"),
-            "pulumi did not answer with JSON: Expecting property name enclosed in"
-            " double quotes: line 1 column 2 (char 1)",
-        ),
-        (
-            CliAnswer("[]"),
-            "pulumi did not answer with JSON: the answer of pulumi is a list, not a map",
-        ),
+        (CliAnswer(err="error: no such folder\n", code=255), ["no such folder"]),
+        (CliAnswer(out="it is broken\n", code=1), ["it is broken"]),
+        (CliAnswer("{"), ["JSON", "line 1 column 2"]),
+        (CliAnswer("[]"), ["JSON"]),
     ],
+    ids=["stderr", "stdout", "no JSON", "no map"],
 )
-def test_a_backend_that_cannot_be_read_is_an_error(answer: CliAnswer, message: str) -> None:
-    for read in (make_engine(FakeCli(answer)).outputs, make_engine(FakeCli(answer)).state):
-        assert error_of(read) == (EngineError, message)
+def test_a_backend_that_cannot_be_read_is_an_error(answer: CliAnswer, facts: list[str]) -> None:
+    kind, message = error_of(make_engine(FakeCli(answer)).outputs)
+
+    assert error_of(make_engine(FakeCli(answer)).state) == (kind, message)
+    assert kind is EngineError
+    assert says(message, *facts, varying={r"Expecting .*\(char 1\)": "<json>"})
 
 
 def test_the_state_is_read_from_the_export_of_the_stack() -> None:
@@ -116,10 +114,10 @@ def test_the_state_is_read_from_the_export_of_the_stack() -> None:
 
 
 def test_a_state_of_another_shape_is_an_error() -> None:
-    assert error_of(make_engine(FakeCli(CliAnswer('{"deployment": 7}'))).state) == (
-        EngineError,
-        "the state of stack prod cannot be read: deployment is a number, not a map",
-    )
+    kind, message = error_of(make_engine(FakeCli(CliAnswer('{"deployment": 7}'))).state)
+
+    assert kind is EngineError
+    assert says(message, "prod", "deployment")
 
 
 def test_a_new_stack_is_not_selected() -> None:
@@ -289,7 +287,7 @@ def test_a_success_whose_output_is_not_understood_may_have_changed_hosts(answer)
     kind, message = error_of(lambda: make_engine(FakeCli(answer)).up(empty_program))
 
     assert kind is EngineError
-    assert "may have changed hosts" in message
+    assert says(message, "pic status", "pic doctor")
 
 
 def test_failed_resources_are_returned_and_do_not_stop_the_others() -> None:
@@ -318,7 +316,6 @@ def test_failed_resources_are_returned_and_do_not_stop_the_others() -> None:
             "no cluster\nno plan",
         ),
         (CliAnswer(err="error: incorrect\npassphrase\n", code=255), "incorrect\npassphrase"),
-        (CliAnswer(code=255), "the engine failed and gave no reason"),
     ],
 )
 def test_an_engine_that_fails_without_a_failed_resource_is_an_error(
@@ -328,3 +325,10 @@ def test_an_engine_that_fails_without_a_failed_resource_is_an_error(
         EngineError,
         message,
     )
+
+
+def test_an_engine_that_fails_without_a_word_is_an_error() -> None:
+    kind, message = error_of(lambda: make_engine(FakeCli(CliAnswer(code=255))).up(empty_program))
+
+    assert kind is EngineError
+    assert says(message)

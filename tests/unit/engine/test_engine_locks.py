@@ -3,6 +3,7 @@
 import contextlib
 import json
 import os
+import re
 import socket
 import subprocess
 import sys
@@ -20,13 +21,13 @@ from pic.engine.engine import Engine
 from tests.support.deployed import A, urn
 from tests.support.events import failure_event, step_event
 from tests.support.fake_cli import (
-    INTERRUPTED,
     CliAnswer,
     FakeCli,
     empty_program,
     error_of,
     make_engine,
 )
+from tests.support.wording import says
 
 
 def locked(*owners: tuple[str, int], since: str = "2100-01-01") -> CliAnswer:
@@ -41,18 +42,15 @@ def locked(*owners: tuple[str, int], since: str = "2100-01-01") -> CliAnswer:
 
 UP = "up --yes --skip-preview --client=HERE --exec-kind auto.inline --stack prod"
 HERE, ENDED = socket.gethostname(), 2**22 + 1  # no process has this id
-HELD = (
-    "stack prod is locked by {}. pic cannot see from here whether that run lives: if it is gone,"
-    " run pic up --steal-locks once the lock is older than pic:lockTimeout, or pulumi cancel"
-    " --stack prod"
-)
+WAYS_OUT = "pic up --steal-locks", "pic:lockTimeout", "pulumi cancel --stack prod"
+THIS_RUN = {re.escape(f"me@{HERE}"): "me@<here>", rf"\b({os.getpid()}|{ENDED})\b(?!-)": "<pid>"}
 CREATED = CliAnswer(step_event("create", urn(A)))
 # pic does not reach the locks in such a backend.
 ELSEWHERE = "azblob://states"
 
 
-def owner(host: str, pid: int) -> str:
-    return f"me@{host} (pid {pid}) since 2100-01-01 00:00:00 UTC"
+def owner(host: str, pid: int) -> tuple[object, ...]:
+    return f"me@{host}", pid, "2100-01-01 00:00:00 UTC"
 
 
 @pytest.fixture
@@ -91,14 +89,14 @@ def test_a_lock_of_a_live_or_unknown_run_is_an_error(runtime: Path) -> None:
         locked((here, ENDED), (here, pid)), locked(("far", ENDED)), locked((here, 7)), locked()
     )
 
-    messages = [error_of(lambda: engine_of(cli, runtime).up(empty_program)) for _ in range(4)]
+    errors = [error_of(lambda: engine_of(cli, runtime).up(empty_program)) for _ in range(4)]
 
-    assert messages == [
-        (LockedError, HELD.format(f"{owner(here, ENDED)}, {owner(here, pid)}")),
-        (LockedError, HELD.format(owner("far", ENDED))),
-        (LockedError, HELD.format(owner(here, 7))),
-        (LockedError, HELD.format("an owner that it does not name")),
-    ]
+    assert {kind for kind, _ in errors} == {LockedError}
+    two, far, unknown, unnamed = (message for _, message in errors)
+    assert says(two, *owner(here, ENDED), pid, *WAYS_OUT, varying=THIS_RUN)
+    assert says(far, *owner("far", ENDED), *WAYS_OUT, varying=THIS_RUN)
+    assert says(unknown, *owner(here, 7), *WAYS_OUT, varying=THIS_RUN)
+    assert says(unnamed, *WAYS_OUT)
 
 
 def test_only_a_lock_whose_run_pic_sees_is_called_live(tmp_path: Path) -> None:
@@ -108,10 +106,10 @@ def test_only_a_lock_whose_run_pic_sees_is_called_live(tmp_path: Path) -> None:
     path.write_text(json.dumps(json.loads(path.read_text()) | alive))
     cli = FakeCli(locked((HERE, os.getpid())))
 
-    assert error_of(lambda: engine_of(cli, runtime).up(empty_program)) == (
-        LockedError,
-        f"stack prod is locked by a live run of {owner(HERE, os.getpid())}: wait for it to end",
-    )
+    kind, message = error_of(lambda: engine_of(cli, runtime).up(empty_program))
+
+    assert (kind, "--steal-locks" in message) == (LockedError, False)
+    assert says(message, "prod", *owner(HERE, os.getpid()), varying=THIS_RUN)
 
 
 def test_where_pic_reaches_no_locks_all_must_be_dead_and_the_cli_removes_them(
@@ -129,7 +127,8 @@ def test_dead_locks_are_removed_only_once(runtime: Path) -> None:
 
     kind, message = error_of(lambda: engine_of(cli, runtime).up(empty_program))
 
-    assert (issubclass(kind, LockedError), message) == (True, HELD.format(owner(HERE, ENDED)))
+    assert issubclass(kind, LockedError)
+    assert says(message, *owner(HERE, ENDED), *WAYS_OUT, varying=THIS_RUN)
     assert error_of(lambda: engine_of(stuck, runtime).up(empty_program)) == (
         EngineError,
         "no access",
@@ -146,9 +145,10 @@ def test_10_only_the_dead_lock_goes_where_pic_reaches_the_locks(tmp_path: Path) 
         (folder / f"{pid}.json").write_text(json.dumps(lock))
     cli = FakeCli(locked((HERE, ENDED), (HERE, 7)), locked((HERE, 7)))
 
-    error = error_of(lambda: engine_of(cli, runtime, url).up(empty_program))
+    kind, message = error_of(lambda: engine_of(cli, runtime, url).up(empty_program))
 
-    assert error == (LockedError, HELD.format(owner(HERE, 7)))
+    assert kind is LockedError
+    assert says(message, *owner(HERE, 7), *WAYS_OUT, varying=THIS_RUN)
     assert [path.name for path in folder.iterdir()] == ["7.json"]
     assert cli.command_lines == [UP, UP]
 
@@ -167,14 +167,11 @@ def test_an_abandoned_lock_of_an_unknown_run_is_removed_only_with_an_age_limit(
 
     assert thief.up(empty_program).steps == {"create": [urn(A)]}
     assert stealing.command_lines == [UP, "cancel --yes --stack prod", UP]
-    assert capsys.readouterr().err == (
-        "pic: removing the lock that was left by me@far (pid 7) since 2000-01-01 00:00:00 UTC\n"
-    )
+    assert says(capsys.readouterr().err, "me@far", 7, "2000-01-01 00:00:00 UTC")
     waiting = replace(engine_of(young, runtime), steal_after=timedelta(minutes=30))
-    assert error_of(lambda: waiting.up(empty_program)) == (
-        LockedError,
-        HELD.format(owner("far", 7)),
-    )
+    kind, message = error_of(lambda: waiting.up(empty_program))
+    assert kind is LockedError
+    assert says(message, *owner("far", 7), *WAYS_OUT)
 
 
 @pytest.mark.parametrize(("code", "left"), [(0, 0), (255, 1)])
@@ -212,7 +209,9 @@ def test_an_interrupted_run_is_reported_as_interrupted_however_the_engine_ended(
         for action in (lambda: make_engine(cli).up(empty_program), *[make_engine(cli).outputs] * 2)
     ]
 
-    assert errors == [(InterruptedRunError, INTERRUPTED)] * 3
+    [(kind, message)] = set(errors)
+    assert kind is InterruptedRunError
+    assert says(message)
 
 
 HOLD = """
@@ -235,28 +234,22 @@ def test_only_one_of_two_runs_on_one_host_gets_the_stack(tmp_path: Path) -> None
         [file] = (tmp_path / "pic").iterdir()
         assert file.read_text() == f"{os.getpid()}\n"
         assert file.stat().st_mode & 0o777 == 0o600
-    assert refused_by_another(ours, file, "4711") == "4711"
-    assert refused_by_another(ours, file, "") == "unknown"
+    assert says(refused_by_another(ours, file, "4711"), 4711, "prod")
+    assert says(refused_by_another(ours, file, ""), "prod")
     with ours.exclusive():
         assert file.read_text() == f"{os.getpid()}\n"
 
 
 def refused_by_another(ours: Engine, file: Path, pid: str) -> str:
-    """Let another process lock the file, and return the owner that the error names."""
+    """Let another process lock the file, and return the error."""
     command = [sys.executable, "-I", "-S", "-c", HOLD, str(file), pid]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
         assert process.stdout
         process.stdout.readline()
         kind, message = error_of(ours.exclusive().__enter__)
         process.communicate()
-    head, tail = (
-        "another pic on this host (pid ",
-        ") is deploying stack prod: wait for it to end",
-    )
     assert kind is LockedError
-    assert message.startswith(head)
-    assert message.endswith(tail)
-    return message.removeprefix(head).removesuffix(tail)
+    return message
 
 
 def test_11_two_checkouts_of_one_stack_have_one_lock(tmp_path: Path) -> None:

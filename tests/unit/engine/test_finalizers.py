@@ -15,6 +15,7 @@ from pic.snapshot.pangolin import live_resource
 from pic.targets.base.hooks import RunContext
 from tests.support import engine
 from tests.support.hooks import OBJECT_PATH, STACK, hook_args, inputs
+from tests.support.wording import says
 
 HOST, FINALIZER = "app.example.com", "example.com/keep"
 GONE = StatusError(404, "not found")
@@ -78,7 +79,7 @@ def test_nothing_is_deleted_if_the_old_object_is_gone_or_there_is_none():
 def test_an_object_that_another_stack_has_taken_is_not_deleted():
     cluster = Cluster(body(stack="pic.other"))
 
-    assert "no longer ours" in create_successor(cluster)
+    assert says(create_successor(cluster), "prod/pic-web")
     assert cluster.requests == []
 
 

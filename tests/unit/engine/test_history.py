@@ -15,6 +15,7 @@ from pic.planning.changes import FieldChange
 from pic.planning.explain.past import (
     ADOPTED,
     AFTER_GAP,
+    REASONS,
     Deployment,
     Happening,
     What,
@@ -26,6 +27,7 @@ from pic.snapshot import register as stored
 from tests.support import histories
 from tests.support.deployed import A, B, wanted
 from tests.support.memories import entry, register
+from tests.support.wording import says
 
 FIRST = {"create": 3}
 
@@ -128,9 +130,8 @@ def test_an_entry_that_cannot_be_read_is_counted(tmp_path: Path, name: str, cont
     reading = read(tmp_path)
 
     assert [(it.time[14:16], it.host) for it in reading.happenings] == [("01", A), ("03", B)]
-    assert reading.remarks == [
-        "1 deployment cannot be read; the next readable one shows what they did"
-    ]
+    (remark,) = reading.remarks
+    assert says(remark, 1)
 
 
 def test_entries_that_are_half_gone_and_objects_that_are_none_are_counted(tmp_path: Path) -> None:
@@ -139,9 +140,8 @@ def test_entries_that_are_half_gone_and_objects_that_are_none_are_counted(tmp_pa
     histories.write(tmp_path, 3, replace(wanted(A), name="No Name"))
     (tmp_path / histories.FOLDER / "prod-2.checkpoint.json").unlink()
 
-    assert read(tmp_path).remarks == [
-        "2 deployments cannot be read; the newest is among them, so the latest changes are missing"
-    ]
+    (remark,) = read(tmp_path).remarks
+    assert says(remark, 2)
 
 
 @pytest.mark.parametrize("time", [0, -5, "soon", 10**30])
@@ -155,8 +155,8 @@ def test_a_service_and_an_unknown_backend_are_remarks() -> None:
     (service,) = past.read("https://api.example.com", "pic", "prod", 5).remarks
     (unknown,) = past.read("gs://bucket", "pic", "prod", 5).remarks
 
-    assert service.endswith("pulumi stack history --stack prod lists them")
-    assert unknown.startswith("the history of the stack cannot be read: ")
+    assert says(service, "pulumi stack history --stack prod")
+    assert says(unknown)
 
 
 def test_a_host_in_pangolin_itself_changes_as_well(tmp_path: Path) -> None:
@@ -211,9 +211,8 @@ def test_a_collected_host_has_its_reason_and_one_that_never_existed_no_row(tmp_p
     told = tell(reading.deployments, reading.happenings, register(gone), (), reading.unmade)
 
     assert [(it.host, it.what) for it in told.happenings] == [(A, What.REMOVED), (A, What.EXPOSED)]
-    assert row(told.happenings[0])["BY"].startswith(
-        "Kubernetes deleted it together with its Ingress; noticed by alice"
-    )
+    assert told.happenings[0].remark == REASONS[GoneBy.KUBERNETES]
+    assert says(row(told.happenings[0]).values(), A, "alice")
     assert told.remarks == (never_made(B),)
 
 
@@ -234,22 +233,13 @@ def test_zstd_is_named_and_the_next_deployment_is_not_credited_for_sure(tmp_path
 
     reading = read(tmp_path)
 
-    assert "pic does not read zstd: set PULUMI_DIY_BACKEND_GZIP" in reading.remarks[0]
+    assert says(reading.remarks[0], "zstd", "PULUMI_DIY_BACKEND_GZIP")
     assert [it.remark for it in reading.happenings] == [AFTER_GAP]
     assert [read(tmp_path, most).older for most in (1, 2, 3)] == [2, 2, 0]
 
 
-@pytest.mark.parametrize(
-    ("unread", "said", "effect"),
-    [
-        ((1, 2), "The backend has 2 more, which pic has not read", "the next readable one shows"),
-        ((1, 2, 3), "although the backend has 3", "the latest changes are missing"),
-        ((3,), "The backend has no older ones", "the latest changes are missing"),
-    ],
-)
-def test_deployments_in_zstd_are_counted_as_unread(
-    tmp_path: Path, unread: tuple[int, ...], said: str, effect: str
-) -> None:
+@pytest.mark.parametrize("unread", [(1, 2), (1, 2, 3), (3,)], ids=["oldest", "all", "newest"])
+def test_deployments_in_zstd_are_counted_as_unread(tmp_path: Path, unread: tuple[int, ...]) -> None:
     for number in (1, 2, 3):
         histories.write(tmp_path, number, wanted(A))
     for number in unread:
@@ -259,8 +249,9 @@ def test_deployments_in_zstd_are_counted_as_unread(
     reading = read(tmp_path)
 
     told = tell(reading.deployments, reading.happenings, register(()), (), reading.unmade)
-    assert said in horizon(replace(told, older=reading.older))
-    assert effect in reading.remarks[0]
+    assert reading.older == (0 if unread == (3,) else len(unread))
+    assert says(horizon(replace(told, older=reading.older)))
+    assert says(reading.remarks[0], "zstd")
 
 
 def test_the_legacy_layout_is_read(tmp_path: Path) -> None:

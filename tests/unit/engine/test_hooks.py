@@ -13,7 +13,7 @@ from pic.cluster.listing import StatusError
 from pic.core.errors import ClusterError
 from pic.engine.hooks import Hooks
 from pic.model.names import NAME_LABEL, NAMESPACE_LABEL, STACK_LABEL, UID_LABEL
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.memory import OwnerKind, Ownership
 from pic.targets.base.hooks import RunContext
 from pic.targets.operator.declaration import TOKEN
 from tests.support import engine
@@ -26,6 +26,7 @@ from tests.support.hooks import (
     inputs,
     live_object,
 )
+from tests.support.wording import says
 
 
 def outputs(generation: int) -> dict[str, Any]:
@@ -45,9 +46,7 @@ def posted_event(call: HookCall) -> dict[str, Any]:
     return {**expected_event, "name": name}
 
 
-def expected_event(
-    reason: str, message: str, name: str = "web", uid: str = "uid-1"
-) -> dict[str, Any]:
+def expected_event(reason: str, name: str = "web", uid: str = "uid-1") -> dict[str, Any]:
     return {
         "apiVersion": "v1",
         "kind": "Event",
@@ -62,7 +61,6 @@ def expected_event(
         },
         "type": "Normal",
         "reason": reason,
-        "message": message,
         "source": {"component": "pic"},
         "reportingComponent": "pic",
         "count": 1,
@@ -139,44 +137,46 @@ def test_an_adopted_object_is_taken_over_before_its_update() -> None:
 
 
 def test_a_new_object_is_reported_at_its_ingress() -> None:
-    assert posted_event(create) == expected_event(
-        "Created", "app.example.com is exposed by PangolinResource prod/pic-web"
-    )
+    event = posted_event(create)
+
+    assert says(event.pop("message"), "app.example.com", "prod/pic-web")
+    assert event == expected_event("Created")
 
 
 def test_a_changed_object_is_reported_at_its_ingress() -> None:
-    assert posted_event(update) == expected_event(
-        "Updated", "app.example.com is changed in PangolinResource prod/pic-web"
-    )
+    event = posted_event(update)
+
+    assert says(event.pop("message"), "app.example.com", "prod/pic-web")
+    assert event == expected_event("Updated")
 
 
 def test_a_deleted_object_is_reported_at_its_ingress() -> None:
-    assert posted_event(delete) == expected_event(
-        "Deleted",
-        "app.example.com is no longer declared: deleted PangolinResource prod/pic-web",
-    )
+    event = posted_event(delete)
+
+    assert says(event.pop("message"), "app.example.com", "prod/pic-web")
+    assert event == expected_event("Deleted")
 
 
 @pytest.mark.parametrize("owners", [None, []])
 def test_without_owner_references_the_labels_name_the_ingress(owners: object) -> None:
     bare = inputs(ownerReferences=owners)
 
-    assert posted_event(
+    event = posted_event(
         lambda hooks: hooks.callbacks["pic:after-create"](hook_args(new_inputs=bare))
-    ) == expected_event(
-        "Created",
-        "app.example.com is exposed by PangolinResource prod/pic-web",
-        "label-web",
-        "label-uid",
     )
+
+    assert event.pop("message") == posted_event(create)["message"]
+    assert event == expected_event("Created", "label-web", "label-uid")
 
 
 def test_an_apex_host_has_no_subdomain() -> None:
     apex = {**inputs(), "spec": {"httpConfig": {"domainName": "example.com"}}}
 
-    assert posted_event(
+    event = posted_event(
         lambda hooks: hooks.callbacks["pic:after-create"](hook_args(new_inputs=apex))
-    )["message"] == ("example.com is exposed by PangolinResource prod/pic-web")
+    )
+
+    assert event["message"] == posted_event(create)["message"].replace("app.example", "example")
 
 
 def test_an_adoption_that_changes_nothing_posts_no_event() -> None:
@@ -240,11 +240,8 @@ def check_owner(live: object) -> str | None:
     return None if error is None else str(error)
 
 
-def not_ours(label: str) -> str:
-    return (
-        f"PangolinResource prod/pic-web is no longer ours ({label}): not deleted. Run `pulumi"
-        " state delete` on its URN to forget it"
-    )
+def not_ours(message: str | None, kind: OwnerKind) -> bool:
+    return says(str(message), "prod/pic-web", kind, "pulumi state delete")
 
 
 def test_an_object_of_ours_may_be_deleted() -> None:
@@ -260,17 +257,17 @@ def test_a_missing_object_may_be_deleted() -> None:
 
 
 def test_an_object_of_another_stack_is_not_deleted() -> None:
-    assert check_owner(live_object(**{STACK_LABEL: "pic.test"})) == not_ours("other stack")
+    assert not_ours(check_owner(live_object(**{STACK_LABEL: "pic.test"})), OwnerKind.OTHER_STACK)
 
 
 def test_a_foreign_object_is_not_deleted() -> None:
-    assert check_owner(live_object([{"manager": "kubectl"}])) == not_ours("foreign")
+    assert not_ours(check_owner(live_object([{"manager": "kubectl"}])), OwnerKind.FOREIGN)
 
 
 def test_an_object_of_the_go_controller_is_not_deleted() -> None:
     seeds = dict.fromkeys((NAME_LABEL, NAMESPACE_LABEL, UID_LABEL), "x")
 
-    assert check_owner(live_object(**seeds)) == not_ours("predecessor")
+    assert not_ours(check_owner(live_object(**seeds)), OwnerKind.PREDECESSOR)
 
 
 @pytest.mark.parametrize("error", [StatusError(403, "no"), ClusterError("away")])
@@ -281,7 +278,8 @@ def test_an_object_that_cannot_be_read_is_not_deleted(error: Exception) -> None:
 def test_a_hook_without_a_context_deletes_nothing() -> None:
     error = call_hook(before_delete, None)
 
-    assert str(error) == "pic does not know its cluster yet, so nothing is deleted"
+    assert error
+    assert says(error)
 
 
 def test_26_a_namespace_that_is_being_deleted_gets_no_event() -> None:

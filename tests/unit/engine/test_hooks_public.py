@@ -10,6 +10,7 @@ from pic.planning.ownership.memory import Ownership
 from pic.targets.base.hooks import RunContext
 from tests.support import engine
 from tests.support.hooks import STACK, OneObjectTransport, hook_args
+from tests.support.wording import says
 
 HOST = "app.example.com"
 OWNERS = {HOST: (Owner("prod", "web", "uid-1"),)}
@@ -34,18 +35,14 @@ def call(hook: str, context: RunContext | None) -> str:
 
 
 @pytest.mark.parametrize(
-    ("hook", "reason", "text"),
+    ("hook", "reason"),
     [
-        ("pic:public-after-create", "Created", "is published by Pangolin"),
-        ("pic:public-after-update", "Updated", "is changed in Pangolin"),
-        (
-            "pic:public-after-delete",
-            "Deleted",
-            "is no longer published: its resource in Pangolin is deleted",
-        ),
+        ("pic:public-after-create", "Created"),
+        ("pic:public-after-update", "Updated"),
+        ("pic:public-after-delete", "Deleted"),
     ],
 )
-def test_a_changed_host_is_reported_at_its_ingress(hook: str, reason: str, text: str) -> None:
+def test_a_changed_host_is_reported_at_its_ingress(hook: str, reason: str) -> None:
     transport = OneObjectTransport()
     context = RunContext(transport, Ownership(STACK), events=True, owners={"pangolin-api": OWNERS})
 
@@ -53,10 +50,9 @@ def test_a_changed_host_is_reported_at_its_ingress(hook: str, reason: str, text:
     assert call(hook, replace(context, owners={})) == ""
     assert call(hook, None) == ""
 
-    events = [
-        (b["involvedObject"]["name"], b["reason"], b["message"]) for _, _, b in transport.requests
-    ]
-    assert events == [("web", reason, f"{HOST} {text}")]
+    [(_, _, event)] = transport.requests
+    assert (event["involvedObject"]["name"], event["reason"]) == ("web", reason)
+    assert says(event["message"], HOST)
 
 
 def test_no_host_is_deleted_if_pangolin_was_not_read() -> None:
@@ -64,9 +60,5 @@ def test_no_host_is_deleted_if_pangolin_was_not_read() -> None:
     unread = replace(context, unread_reasons={"pangolin-api": "no answer [temporary]"})
 
     assert call("pic:public-before-delete", context) == ""
-    assert call("pic:public-before-delete", unread) == (
-        "not deleted: this run could not read pangolin-api: no answer [temporary]"
-    )
-    assert call("pic:public-before-delete", None) == (
-        "pic does not know its Pangolin yet, so nothing is deleted"
-    )
+    assert says(call("pic:public-before-delete", unread), "pangolin-api", "no answer [temporary]")
+    assert says(call("pic:public-before-delete", None), "Pangolin")

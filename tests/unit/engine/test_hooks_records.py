@@ -10,6 +10,7 @@ from pic.planning.ownership.memory import Ownership
 from pic.targets.base.hooks import RunContext
 from tests.support import engine
 from tests.support.hooks import STACK, OneObjectTransport, hook_args
+from tests.support.wording import says
 
 
 def call_record_hook(hook: str, context: RunContext | None) -> Exception | None:
@@ -34,20 +35,14 @@ OWNERS = {"app.lan": (Owner("prod", "web", "uid-1"), Owner("team", "api", "uid-2
 
 
 @pytest.mark.parametrize(
-    ("hook", "reason", "text"),
+    ("hook", "reason"),
     [
-        ("pic:pihole-after-create", "Created", "Pi-hole answers app.lan with 10.0.0.1"),
-        (
-            "pic:pihole-after-update",
-            "Updated",
-            "Pi-hole answers app.lan with a new address, 10.0.0.1",
-        ),
-        ("pic:pihole-after-delete", "Deleted", "Pi-hole no longer answers app.lan with 10.0.0.1"),
+        ("pic:pihole-after-create", "Created"),
+        ("pic:pihole-after-update", "Updated"),
+        ("pic:pihole-after-delete", "Deleted"),
     ],
 )
-def test_a_changed_record_is_reported_at_each_of_its_ingresses(
-    hook: str, reason: str, text: str
-) -> None:
+def test_a_changed_record_is_reported_at_each_of_its_ingresses(hook: str, reason: str) -> None:
     transport = OneObjectTransport()
 
     assert (
@@ -68,7 +63,9 @@ def test_a_changed_record_is_reported_at_each_of_its_ingresses(
     events = [
         (b["involvedObject"]["name"], b["reason"], b["message"]) for _, _, b in transport.requests
     ]
+    text = events[0][2]
     assert events == [("web", reason, text), ("api", reason, text)]
+    assert says(text, "app.lan", "10.0.0.1")
 
 
 def test_no_record_is_deleted_if_pihole_was_not_read() -> None:
@@ -76,9 +73,6 @@ def test_no_record_is_deleted_if_pihole_was_not_read() -> None:
     read = RunContext(OneObjectTransport(), Ownership(STACK), events=True)
 
     assert call_record_hook("pic:pihole-before-delete", read) is None
-    assert str(
-        call_record_hook("pic:pihole-before-delete", replace(read, unread_reasons=unread))
-    ) == ("not deleted: this run could not read pihole: no answer [temporary]")
-    assert str(call_record_hook("pic:pihole-before-delete", None)) == (
-        "pic does not know its Pi-hole yet, so nothing is deleted"
-    )
+    error = call_record_hook("pic:pihole-before-delete", replace(read, unread_reasons=unread))
+    assert says(str(error), "pihole", "no answer [temporary]")
+    assert says(str(call_record_hook("pic:pihole-before-delete", None)), "Pi-hole")

@@ -8,6 +8,7 @@ import pytest
 from pic.cluster.listing import StatusError
 from pic.engine.hooks import Hooks
 from pic.model.names import STACK_LABEL
+from pic.planning.ownership.memory import OwnerKind
 from tests.support.hooks import (
     OBJECT_PATH,
     PREDECESSOR_FIELDS,
@@ -19,6 +20,7 @@ from tests.support.hooks import (
     inputs,
     live_object,
 )
+from tests.support.wording import says
 
 TAKEN_OVER = {
     "metadata": {
@@ -65,11 +67,12 @@ def test_an_object_that_changes_in_between_is_read_again() -> None:
 
 
 def test_an_object_that_keeps_changing_is_not_taken_over() -> None:
-    assert take_over(live_object([PREDECESSOR_FIELDS], **PREDECESSOR_LABELS), *[CONFLICT] * 3) == (
-        "PangolinResource prod/pic-web keeps changing: not taken over. Scale the Go"
-        " controller to 0, then run pic again",
-        [PATCHED] * 3,
+    error, requests = take_over(
+        live_object([PREDECESSOR_FIELDS], **PREDECESSOR_LABELS), *[CONFLICT] * 3
     )
+
+    assert requests == [PATCHED] * 3
+    assert says(error, "prod/pic-web", "Go controller", 0)
 
 
 def test_an_object_that_may_not_be_written_is_not_taken_over() -> None:
@@ -82,16 +85,19 @@ def test_an_object_that_may_not_be_written_is_not_taken_over() -> None:
 
 
 @pytest.mark.parametrize(
-    ("labels", "owner"), [({STACK_LABEL: "pic.test"}, "other stack"), ({}, "foreign")]
+    ("labels", "owner"),
+    [({STACK_LABEL: "pic.test"}, OwnerKind.OTHER_STACK), ({}, OwnerKind.FOREIGN)],
+    ids=["labelled", "unlabelled"],
 )
 def test_an_object_of_another_owner_is_not_taken_over(labels: dict[str, str], owner: str) -> None:
-    assert take_over(live_object([PREDECESSOR_FIELDS], **labels)) == (
-        f"PangolinResource prod/pic-web belongs to another owner ({owner}): not taken over",
-        [],
-    )
+    error, requests = take_over(live_object([PREDECESSOR_FIELDS], **labels))
+
+    assert requests == []
+    assert says(error, "prod/pic-web", owner)
 
 
 def test_a_hook_without_a_context_takes_nothing_over() -> None:
     error = call_hook(before_update, None)
 
-    assert str(error) == "pic does not know its cluster yet, so nothing is taken over"
+    assert error
+    assert says(error)

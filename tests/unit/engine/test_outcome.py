@@ -5,10 +5,11 @@ import json
 import pytest
 
 from pic.core.errors import FailureClass, PicError, PiholeError, SettingsError, with_class
-from pic.engine.outcome import Failure, Outcome, counts_as_text
+from pic.engine.outcome import WAITING, Failure, Outcome, counts_as_text
 from pic.model.plan import RECORD_TYPE
 from tests.support.deployed import URN, urn
 from tests.support.events import event_line, failure_event, message_event, step_event, taken_events
+from tests.support.wording import says
 
 A, B, C = "a.example.com", "b.example.com", "c.example.com"
 
@@ -80,10 +81,9 @@ def test_a_failed_resource_has_the_message_of_the_engine_without_colours() -> No
         message_event("info#err", "noise"),
     )
 
-    assert outcome.failures == (
-        Failure(A, "the engine gave no reason"),
-        Failure(B, "it is wrong\nin two ways"),
-    )
+    silent, explained = outcome.failures
+    assert (silent.host, explained) == (A, Failure(B, "it is wrong\nin two ways"))
+    assert says(silent.message)
     assert list(outcome.other_errors()) == ["elsewhere", "update failed"]
     assert outcome.warnings == ["take care"]
     assert outcome.changed == {"update": 1}
@@ -115,7 +115,7 @@ def test_a_refresh_that_finds_a_change_has_written_nothing() -> None:
 
 def test_a_failure_names_its_finalizer_and_not_the_hook() -> None:
     outcome = outcome_of(
-        message_event("info", f"waiting for Kubernetes to delete x/y of {A} (finalizer keep)"),
+        message_event("info", f"{WAITING}Kubernetes to delete x/y of {A} (finalizer keep)"),
         *map(failure_event, (A, B, C)),
         message_event("error", "timed out waiting for the condition", urn(A)),
         message_event("error", "timed out waiting for the condition", urn(B)),
@@ -162,13 +162,13 @@ def test_counts_of_operations_are_shown_as_text() -> None:
     assert counts_as_text({}) == ""
     counts = {"update": 2, "create": 3, "delete": 1, "import": 4, "import-replacement": 1}
 
-    assert counts_as_text(counts) == "5 adopted, 3 created, 1 deleted, 2 updated"
+    assert says(counts_as_text(counts), 5, 3, 1, 2)
 
 
 def test_a_replacement_is_one_change_in_the_text() -> None:
     counts = {"replace": 5, "create-replacement": 5, "delete-replaced": 5, "discard": 1}
 
-    assert counts_as_text(counts) == "1 discard, 5 replaced"
+    assert says(counts_as_text(counts), "discard", 1, 5)
 
 
 RECORD = f"{URN}{RECORD_TYPE}::{A}/A"
@@ -188,11 +188,12 @@ def test_records_count_as_changed_and_their_failures_keep_their_class() -> None:
     busy = "it is busy [rateLimited, retry after 30 s]"
 
     assert outcome.changed == {"create": 2}
-    assert outcome.failures == (
+    first, second = outcome.failures
+    assert (first, second.host, second.target) == (
         Failure(f"{A}/A", busy, "pihole"),
-        Failure("pihole", "the engine gave no reason", "pihole"),
+        "pihole",
+        "pihole",
     )
-    first = outcome.failures[0]
     assert (first.kind, first.retry_after) == (FailureClass.RATE_LIMITED, 30)
     assert first.plain_message == "it is busy"
 

@@ -13,6 +13,7 @@ from pic.model.register import Bucket, Register
 from pic.planning.changes import Changes, Move
 from tests.support.deployed import A, B, C, make_live, make_state, urn, wanted
 from tests.support.memories import entry, register
+from tests.support.wording import says
 
 
 def stale(
@@ -135,8 +136,7 @@ def test_only_a_condition_that_the_last_deployment_had_can_change() -> None:
     before = {"pic": "1", "plugin": "4", "targets": "pangolin"}
     after = {"pic": "2", "plugin": "4", "targets": "pihole", "namespaces": "all"}
 
-    assert list(repair.changed_conditions(before, after)) == [
-        "pic 1 → 2",
-        "targets pangolin → pihole",
-    ]
+    version, targets = repair.changed_conditions(before, after)
+    assert says(version, "pic", 1, 2)
+    assert says(targets, "targets", "pangolin", "pihole")
     assert list(repair.changed_conditions({}, after)) == []

@@ -29,7 +29,7 @@ def test_flags_variables_and_a_hidden_command_line_may_skip(words, environment, 
 
 @pytest.mark.parametrize("name", ["EXCLUDE", "TARGET", "TARGET_REPLACE", "PREVIEW_ONLY"])
 def test_a_variable_that_skips_steps_is_refused_by_name(name: str) -> None:
-    with pytest.raises(SettingsError, match=f"unset PULUMI_OPTION_{name},"):
+    with pytest.raises(SettingsError, match=rf"PULUMI_OPTION_{name}\b"):
         selection.refuse({f"PULUMI_OPTION_{name}": "true"})
 
 

@@ -9,6 +9,7 @@ import pytest
 from pulumi.runtime.proto import resource_pb2, resource_pb2_grpc
 
 from pic.engine import stalls
+from tests.support.wording import says
 
 
 class Monitor(resource_pb2_grpc.ResourceMonitorServicer):
@@ -39,8 +40,10 @@ def register():
 
 
 def test_a_registration_that_the_engine_forgets_fails_the_program_by_its_name(register):
-    with pytest.raises(pulumi.RunError, match="has not finished forgotten"):
+    with pytest.raises(pulumi.RunError) as caught:
         register("forgotten", 0.05)
+
+    assert says(caught.value, "forgotten")
 
 
 def test_an_answer_and_an_error_pass_unchanged(register):

@@ -4,6 +4,7 @@ import pytest
 
 from pic.engine import unread
 from pic.settings.parse import Settings, TargetName
+from tests.support.wording import says
 
 
 @pytest.mark.parametrize("kept", TargetName)
@@ -11,4 +12,5 @@ def test_a_target_that_the_settings_lack_counts_as_unread(kept: TargetName) -> N
     reasons = unread.reasons(Settings(targets=(kept,)), {})
 
     assert reasons.keys() == {str(name) for name in TargetName if name is not kept}
-    assert all(f"pic:targets does not have {name}" in why for name, why in reasons.items())
+    for name, why in sorted(reasons.items()):
+        assert says(why, "pic:targets", name)

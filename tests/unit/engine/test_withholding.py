@@ -4,7 +4,6 @@ from dataclasses import replace
 from pathlib import Path
 
 from pic.engine import driver, withholding
-from pic.engine.outcome import Failure
 from pic.model.ingress import Deletion
 from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
@@ -13,14 +12,10 @@ from pic.targets.base.interface import Declaration
 from tests.support.deployed import A, B, C, make_live, make_situation, make_state, wanted
 from tests.support.driving import ignore
 from tests.support.fakes import DONE, FakeEngine, outputs_of
+from tests.support.wording import says
 
 GOING = Deletion("2025-01-01T00:00:00+00:00", ("tunnel.pangolin.io/finalizer",))
-FAILURE_OF_A = Failure(
-    A,
-    "HeldByFinalizer: Kubernetes is still deleting PangolinResource prod/pic-a (since"
-    " 2025-01-01T00:00:00+00:00, finalizer tunnel.pangolin.io/finalizer), which has this host: run"
-    " pic up again once it is gone",
-)
+WAITS = "HeldByFinalizer", "prod/pic-a", GOING.since, *GOING.finalizers, "pic up"
 
 
 def going(resource: Resource) -> LiveResource:
@@ -47,7 +42,9 @@ def test_23_a_host_whose_object_is_going_stays_declared_as_it_was(tmp_path: Path
     )
     engine = FakeEngine(tmp_path, outputs_of(situation), state)
     result = driver.up(engine, situation, ignore)
-    assert result.failures == result.all_failures == (FAILURE_OF_A,)
+    [failure] = result.failures
+    assert (failure.host, failure.target, result.all_failures) == (A, "pangolin", (failure,))
+    assert says(failure.message, *WAITS)
     assert (result.outcome, result.changes) == (DONE, situation.changes)
     assert ("up", {A: "", B: ""}) in engine.log
 
@@ -77,7 +74,9 @@ def test_23_a_host_waits_without_a_state_as_well() -> None:
     without = withholding.withhold(situation, make_state())
 
     assert (without.plan.resources, without.kept) == ((), {})
-    assert withholding.failures(without.withheld) == (FAILURE_OF_A,)
+    [failure] = withholding.failures(without.withheld)
+    assert failure.host == A
+    assert says(failure.message, *WAITS)
 
 
 def test_23_a_name_in_the_state_that_is_going_is_not_declared_for_another_object() -> None:
@@ -101,15 +100,13 @@ def test_09_an_object_with_other_labels_stays_declared_and_fails_no_run(tmp_path
     taken = replace(make_live(wanted(A)), labels={})
     situation = make_situation((taken, make_live(wanted(B)), going(wanted(C))), (wanted(B),))
     state = make_state(wanted(A), wanted(B), wanted(C))
-    notice = Notice(
-        Reason.NO_LONGER_OURS,
-        Ref("PangolinResource", "prod", "pic-a"),
-        "someone gave it other labels, so pic neither changes nor deletes it, and no Ingress asks"
-        " for its host: delete it with kubectl",
-        A,
-    )
+    withheld = withholding.withhold(situation, state)
 
-    assert withholding.withhold(situation, state) == replace(
+    [notice] = withheld.config.remarks
+    about = Ref("PangolinResource", "prod", "pic-a")
+    assert notice == Notice(Reason.NO_LONGER_OURS, about, notice.message, A)
+    assert says(notice.message, "kubectl")
+    assert withheld == replace(
         situation,
         config=replace(situation.config, remarks=(notice,)),
         kept={"pangolin": [kept(wanted(A)), kept(wanted(C))]},

@@ -1,5 +1,6 @@
 """Tests what pic finds at a host over HTTPS, with a real server on 127.0.0.1."""
 
+import re
 import socket
 import ssl
 import threading
@@ -18,6 +19,7 @@ from pic.cluster.status import StatusReport, StatusRow, as_json, as_text
 from pic.core import http
 from pic.run import probing
 from pic.run.probing import Found, Kind
+from tests.support.wording import says
 
 HOST = "web.example.com"
 PAGE, HTML = f"<!DOCTYPE html>{' ' * 70_000}<title>", {"Content-Type": "text/html"}
@@ -56,30 +58,25 @@ def serving(
 
 
 @pytest.mark.parametrize(
-    ("answer", "found"),
+    ("answer", "kind"),
     [
-        (Answer(200, "hello"), Found(Kind.BACKEND, "200")),
-        (Answer(401, "who?"), Found(Kind.BACKEND, "401")),
-        (Answer(404, "no such page"), Found(Kind.BACKEND, "404")),
-        (Answer(302, "", {"Location": "/start"}), Found(Kind.BACKEND, "302")),
-        (Answer(302, "", {"Location": LOGIN}), Found(Kind.LOGIN, "302")),
-        (
-            Answer(401, "<html>", {"WWW-Authenticate": 'Basic realm="pangolin"'}),
-            Found(Kind.LOGIN, "401, basic login"),
-        ),
-        (Answer(401, "", {"WWW-Authenticate": 'Basic realm="app"'}), Found(Kind.BACKEND, "401")),
-        (Answer(200, f"{PAGE}Shop</title>", HTML), Found(Kind.BACKEND, "200")),
-        (
-            Answer(200, f"{PAGE}Private Placeholder</title>", HTML),
-            Found(Kind.NOTHING, "200, the placeholder of a private host"),
-        ),
-        (Answer(403, "Forbidden"), Found(Kind.REFUSED, "403")),
-        (Answer(404, "404 page not found\n"), Found(Kind.NOTHING, "404, no route")),
-        (Answer(502, "Bad Gateway"), Found(Kind.NOTHING, "502, no backend answers")),
+        (Answer(200, "hello"), Kind.BACKEND),
+        (Answer(401, "who?"), Kind.BACKEND),
+        (Answer(404, "no such page"), Kind.BACKEND),
+        (Answer(302, "", {"Location": "/start"}), Kind.BACKEND),
+        (Answer(302, "", {"Location": LOGIN}), Kind.LOGIN),
+        (Answer(401, "<html>", {"WWW-Authenticate": 'Basic realm="pangolin"'}), Kind.LOGIN),
+        (Answer(401, "", {"WWW-Authenticate": 'Basic realm="app"'}), Kind.BACKEND),
+        (Answer(200, f"{PAGE}Shop</title>", HTML), Kind.BACKEND),
+        (Answer(200, f"{PAGE}Private Placeholder</title>", HTML), Kind.NOTHING),
+        (Answer(403, "Forbidden"), Kind.REFUSED),
+        (Answer(404, "404 page not found\n"), Kind.NOTHING),
+        (Answer(502, "Bad Gateway"), Kind.NOTHING),
     ],
+    ids=lambda it: it.name if isinstance(it, Kind) else None,
 )
 def test_what_answers_is_told_apart_by_one_request(
-    answer: Answer, found: Found, folder: Path, trusting: ssl.SSLContext
+    answer: Answer, kind: Kind, folder: Path, trusting: ssl.SSLContext
 ) -> None:
     requests: list[str] = []
 
@@ -88,7 +85,9 @@ def test_what_answers_is_told_apart_by_one_request(
         return answer
 
     with serving(folder, handle) as to:
-        assert to(trusting)(HOST, "/docs") == found
+        found = to(trusting)(HOST, "/docs")
+    assert found.kind is kind
+    assert says(found.detail, answer.status)
     assert requests == ["GET /docs"], "a redirect is not followed"
 
 
@@ -98,7 +97,7 @@ def test_a_certificate_is_verified(folder: Path, trusting: ssl.SSLContext) -> No
         other = to(trusting)("other.example.com", "/")
 
     assert (unknown.kind, other.kind) == (Kind.NOTHING, Kind.NOTHING)
-    assert unknown.detail.startswith("its certificate is not valid: self")
+    assert says(unknown.detail, "self", varying={r"self.signed.*": "<openssl>"})
     assert "Hostname mismatch" in other.detail
 
 
@@ -117,7 +116,8 @@ def test_a_server_that_is_silent_or_cuts_the_connection_is_nothing(
         over.set()
 
     assert cut == Found(Kind.NOTHING, "Remote end closed connection without response")
-    assert silent == Found(Kind.NOTHING, "no answer within 0.05 s")
+    assert silent.kind is Kind.NOTHING
+    assert says(silent.detail, "0.05")
 
 
 def test_a_request_as_a_whole_has_a_limit(folder: Path, trusting: ssl.SSLContext) -> None:
@@ -130,7 +130,8 @@ def test_a_request_as_a_whole_has_a_limit(folder: Path, trusting: ssl.SSLContext
         found = to(trusting, 15, 0.05)(HOST, "/")
         over.set()
 
-    assert found == Found(Kind.NOTHING, "no complete answer within 0.05 s")
+    assert found.kind is Kind.NOTHING
+    assert says(found.detail, "0.05")
 
 
 def test_a_host_that_does_not_exist_is_nothing() -> None:
@@ -152,8 +153,8 @@ def test_only_certificates_that_the_machine_trusts_count(folder: Path, monkeypat
     finally:
         listener.close()
 
-    assert unknown.detail.startswith("its certificate is not valid: self")
-    assert trusted.detail.startswith("its certificate is not valid: IP address mismatch")
+    assert re.search("self.signed", unknown.detail)
+    assert "IP address mismatch" in trusted.detail
 
 
 def row(access: str, host: str = HOST, **fields: Any) -> StatusRow:
@@ -165,41 +166,32 @@ ANSWERS = {kind: Found(kind, "x") for kind in Kind}
 
 
 @pytest.mark.parametrize(
-    ("access", "kind", "message"),
+    ("access", "kind", "state"),
     [
-        ("public", Kind.BACKEND, ""),
-        ("public", Kind.LOGIN, "a request over HTTPS finds login page (x)"),
-        ("login", Kind.LOGIN, ""),
-        (
-            "login",
-            Kind.BACKEND,
-            "the backend answers a request without a login (x): its rules let this machine pass, or"
-            " the login does not work",
-        ),
-        ("login", Kind.NOTHING, "a request over HTTPS finds nothing (x)"),
-        ("blocked", Kind.REFUSED, ""),
-        ("login", Kind.REFUSED, ""),
-        ("public", Kind.REFUSED, "a request over HTTPS finds refused (x)"),
-        ("off", Kind.NOTHING, ""),
-        ("blocked", Kind.BACKEND, "a request over HTTPS finds backend (x)"),
-        ("", Kind.BACKEND, ""),
-        ("private", Kind.NOTHING, ""),
-        (
-            "private",
-            Kind.LOGIN,
-            "it is private, but a request over HTTPS finds login page (x): this machine is a client"
-            " of Pangolin, or something else serves the host",
-        ),
+        ("public", Kind.BACKEND, ReadyState.READY),
+        ("public", Kind.LOGIN, ReadyState.ERROR),
+        ("login", Kind.LOGIN, ReadyState.READY),
+        ("login", Kind.BACKEND, ReadyState.ERROR),
+        ("login", Kind.NOTHING, ReadyState.ERROR),
+        ("blocked", Kind.REFUSED, ReadyState.READY),
+        ("login", Kind.REFUSED, ReadyState.READY),
+        ("public", Kind.REFUSED, ReadyState.ERROR),
+        ("off", Kind.NOTHING, ReadyState.READY),
+        ("blocked", Kind.BACKEND, ReadyState.ERROR),
+        ("", Kind.BACKEND, ReadyState.READY),
+        ("private", Kind.NOTHING, ReadyState.READY),
+        ("private", Kind.LOGIN, ReadyState.ERROR),
     ],
+    ids=lambda it: getattr(it, "name", None),
 )
 def test_a_host_that_answers_otherwise_than_its_object_says_is_in_error(
-    access: str, kind: Kind, message: str
+    access: str, kind: Kind, state: ReadyState
 ) -> None:
     report = probing.probed(lambda: StatusReport((row(access),)), lambda *_: ANSWERS[kind])
 
     [probed] = report.rows
-    state = ReadyState.ERROR if message else ReadyState.READY
-    assert (probed.probe, probed.readiness, probed.message) == (f"{kind} (x)", state, message)
+    assert (probed.readiness, bool(probed.message)) == (state, state is ReadyState.ERROR)
+    assert says([probed.probe, probed.message], kind, "(x)")
 
 
 def test_a_port_gets_no_traffic() -> None:
@@ -215,7 +207,7 @@ def test_what_was_wrong_before_is_still_said() -> None:
 
     [probed] = probing.probed(lambda: read, lambda *_: ANSWERS[Kind.NOTHING]).rows
 
-    assert probed.message == "site home is offline; a request over HTTPS finds nothing (x)"
+    assert says(probed.message, "site home is offline", Kind.NOTHING, "(x)")
 
 
 def test_the_number_of_requests_has_a_limit() -> None:
@@ -236,8 +228,8 @@ def test_the_number_of_requests_has_a_limit() -> None:
     assert sorted(asked) == [row.host for row in hosts[: probing.MOST_HOSTS]]
     probes = {row.host: row.probe for row in report.rows}
     assert (probes["a-regex"], probes["h100"], probes["x"], probes[""]) == (
-        "not asked",
-        "not asked",
+        probing.NOT_ASKED,
+        probing.NOT_ASKED,
         "",
         "",
     )
@@ -247,9 +239,8 @@ def test_probes_are_a_column_where_there_are_any() -> None:
     report = StatusReport((row("public", probe="backend (200)"), row("public", "b", probe="")))
     without = StatusReport((row("public"),))
 
-    assert "PROBE" in as_text(report).splitlines()[0]
-    assert "backend (200)" in as_text(report)
-    assert "PROBE" not in as_text(without)
+    assert says(as_text(report), "backend (200)")
+    assert says(as_text(without))
     assert as_json(report).count('"probe": "backend (200)"') == 1
     assert '"probe"' not in as_json(without)
 

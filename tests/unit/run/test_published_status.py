@@ -18,6 +18,7 @@ from pic.run.situation import gather
 from pic.run.sources import Sources
 from tests.support.api import ingress
 from tests.support.publishing import HOST, Publisher, publishing
+from tests.support.wording import says
 
 OTHER = "shop.example.com"
 
@@ -43,17 +44,15 @@ def test_a_host_is_ready_once_it_is_published(publisher: Publisher) -> None:
 
 
 @pytest.mark.parametrize(
-    ("sso", "action", "found", "access", "message"),
+    ("sso", "action", "found", "access"),
     [
-        ("false", "DROP", probing.Kind.REFUSED, "rules-only", ""),
-        (
-            *("true", "ACCEPT", probing.Kind.BACKEND, "public"),
-            f"what pic did not set lets anyone in: see pic explain {HOST}",
-        ),
+        ("false", "DROP", probing.Kind.REFUSED, "rules-only"),
+        ("true", "ACCEPT", probing.Kind.BACKEND, "public"),
     ],
+    ids=["closing", "opening"],
 )
-def test_a_probe_checks_the_rules_that_others_have_set(  # noqa: PLR0913, PLR0917 - a table
-    publisher, sso, action, found, access, message
+def test_a_probe_checks_the_rules_that_others_have_set(
+    publisher, sso, action, found, access
 ) -> None:
     publisher.ingresses(ingress("web", HOST, sso=sso))
     situation = publisher.deploy()
@@ -66,8 +65,9 @@ def test_a_probe_checks_the_rules_that_others_have_set(  # noqa: PLR0913, PLR091
         lambda *_: probing.Found(found, "x"),
     ).rows
 
-    assert (row.access, row.message) == (access, message)
-    assert (row.readiness is ReadyState.ERROR) == bool(message)
+    is_open = access == "public"
+    assert (row.access, row.readiness is ReadyState.ERROR) == (access, is_open)
+    assert says(row.message, f"pic explain {HOST}") if is_open else row.message == ""
 
 
 def test_a_report_after_a_run_knows_the_hosts_that_the_run_has_added(publisher: Publisher) -> None:
@@ -96,22 +96,10 @@ def test_a_status_says_what_is_wrong(publisher: Publisher) -> None:
         target.update(hcEnabled=True, hcHealth="unhealthy")
 
     address = "web.prod.svc.cluster.local:80"
-    assert status(publisher) == [
-        (
-            OTHER,
-            "error",
-            "published",
-            f"unhealthy by the check of Pangolin: {address}; site home is offline",
-        ),
-        (
-            HOST,
-            "error",
-            "disabled",
-            "it is disabled in Pangolin: enabling it needs an acknowledgement;"
-            " unhealthy by the check of"
-            f" Pangolin: {address}; site home is offline",
-        ),
-    ]
+    other, disabled = status(publisher)
+    assert (other[:3], disabled[:3]) == ((OTHER, "error", "published"), (HOST, "error", "disabled"))
+    assert says(other[3], address, "home")
+    assert says(disabled[3], address, "home")
 
 
 def test_a_host_with_one_healthy_target_or_none_is_pending(publisher: Publisher) -> None:
@@ -147,10 +135,9 @@ def test_a_plain_run_sees_a_block_that_was_lifted_by_hand(publisher: Publisher) 
     )
 
     assert [it.resource.host for it in publisher.situation().changes.updated] == [OTHER, HOST]
-    assert [row[3] for row in status(publisher)] == [
-        "it lacks the login that is asked for: run pic up",
-        "it lacks the block that is asked for: run pic up",
-    ]
+    login, block = (row[3] for row in status(publisher))
+    assert says(login, "login", "pic up")
+    assert says(block, "block", "pic up")
 
 
 def test_an_explanation_says_what_a_status_says(publisher: Publisher) -> None:
@@ -162,9 +149,14 @@ def test_an_explanation_says_what_a_status_says(publisher: Publisher) -> None:
     explained = explaining.explainer(world.situation).explain(HOST)
     text = explanation.render(explained, [operator_line(world.row(explained))])
 
-    assert text.startswith(f"{HOST} is exposed: public\n")
-    assert "\n  tunnel       home (" in text
-    assert "\n  Pangolin     error: it lacks the block" in text
+    assert says(
+        text,
+        HOST,
+        "public",
+        "home",
+        world.row(explained).message,
+        varying={r"\d{4}-\S+Z": "<time>"},
+    )
 
 
 def test_a_pangolin_that_does_not_answer_is_an_error(publisher: Publisher) -> None:
@@ -199,5 +191,6 @@ def test_a_host_without_the_password_that_it_asks_for_is_not_ready(publisher, ss
     publisher.deploy()
     publisher.ingresses(ingress("web", HOST, sso=sso, password_secret_ref="door"))  # noqa: S106
 
-    problem = "it lacks a protection that its source asks for (SecretUnusable)"
-    assert status(publisher) == [(HOST, "error", "published", problem)]
+    [row] = status(publisher)
+    assert row[:3] == (HOST, "error", "published")
+    assert says(row[3], "SecretUnusable")

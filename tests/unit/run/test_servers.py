@@ -12,6 +12,7 @@ from pic.settings.stack_file import StackFile
 from tests.support import loopback_names
 from tests.support.api import CLUSTER, fill_cluster, ingress, kubeconfig, serving
 from tests.support.fakes import ENVIRONMENT, run_pic
+from tests.support.wording import says
 
 URL = "PULUMI_BACKEND_URL"
 KUBERNETES, STATE = "k8s.example.org", "state.example.org"
@@ -79,4 +80,5 @@ def test_a_review_of_a_snapshot_holds_what_the_run_holds(tmp_path, monkeypatch, 
 
     Path("snapshot.json").write_text(json.dumps({**content, "servers": {"a": []}}))
     code, _, error = run_pic(capsys, "diff", "--snapshot", "snapshot.json")
-    assert (code, "servers is not a map" in error) == (2, True)
+    assert code == 2
+    assert says(error, "servers")

@@ -15,6 +15,7 @@ from pic.run import settling
 from pic.run.situation import Situation
 from pic.settings.parse import ResourceSchema, Settings
 from tests.support.deployed import CLUSTER, A, B, make_live, make_situation, wanted
+from tests.support.wording import says
 
 SETTINGS = Settings(cluster_id=CLUSTER, resource_schema=ResourceSchema.TARGETS)
 PLURAL = "/apis/tunnel.pangolin.io/v1alpha1/namespaces/prod/pangolinresources"
@@ -114,7 +115,4 @@ def test_an_answer_that_is_an_error_ends_the_wait() -> None:
     with pytest.raises(ClusterError) as caught:
         wait_until_gone(cluster, [going(A)], 1, cluster.clock)
 
-    assert str(caught.value) == (
-        "cannot list pangolinresources in namespace prod: away: /apis (HTTP 500); try again when"
-        " the API server is healthy"
-    )
+    assert says(caught.value, "pangolinresources", "prod", "away: /apis", 500)

@@ -27,6 +27,7 @@ from tests.support.pihole_cluster import (
     remember,
     serving_cluster,
 )
+from tests.support.wording import says
 
 OURS = Ownership("pic.prod", stack_id=STACK_ID)
 
@@ -101,11 +102,7 @@ def test_a_pihole_that_does_not_answer_is_reported_and_does_not_stop_the_run(
         ("web.lan", TARGET_IP)
     ]
     assert situation.changes.records == RecordChanges(planned_count=1)
-    assert situation.plan.notices == (
-        Notice(
-            Reason.PIHOLE_UNREADABLE,
-            Ref("Pi-hole", "", url),
-            "its records are unknown, so pic neither compares nor holds them:"
-            f" {situation.unread_targets['pihole']}",
-        ),
-    )
+    [notice] = situation.plan.notices
+    assert notice == Notice(Reason.PIHOLE_UNREADABLE, Ref("Pi-hole", "", url), notice.message)
+    error = str(situation.unread_targets["pihole"])
+    assert says(notice.message.replace(error, "<error>"), "<error>")

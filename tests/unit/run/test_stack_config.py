@@ -14,6 +14,7 @@ from pic.settings.parse import Settings
 from pic.settings.stack_file import EXAMPLE, FOLDER, StackFile
 from tests.support.api import CLUSTER, REMEMBERING
 from tests.support.pihole_cluster import PASSWORD, TARGET_IP, pihole_settings
+from tests.support.wording import says
 
 
 def test_the_label_of_a_stack_is_legal_however_long_its_name_is() -> None:
@@ -25,7 +26,7 @@ def test_the_error_for_a_missing_stack_file_names_pic_init(tmp_path: Path) -> No
     with pytest.raises(SettingsError) as caught:
         stack_config.only_stack(tmp_path)
 
-    assert str(caught.value) == "there is no stack file yet: pic init --stack NAME writes one"
+    assert says(caught.value, "pic init --stack")
 
 
 def test_the_only_stack_is_used(tmp_path: Path) -> None:
@@ -53,8 +54,9 @@ def test_one_of_several_stacks_must_be_named(tmp_path: Path) -> None:
     StackFile(tmp_path, "prod").merge({"adopt": True})
     StackFile(tmp_path, "dev").merge({"adopt": False})
 
-    with pytest.raises(SettingsError, match=r"^name the stack with --stack: dev, prod$"):
+    with pytest.raises(SettingsError) as caught:
         stack_config.only_stack(tmp_path)
+    assert says(caught.value, "--stack", "dev", "prod")
     loaded = stack_config.load(tmp_path, "prod", [], {})
     assert loaded.ownership == Ownership("pic.prod", adopt=True)
 
@@ -79,7 +81,8 @@ def test_every_flag_of_another_form_is_in_the_error() -> None:
     with pytest.raises(SettingsError) as caught:
         stack_config.overrides(["a=b", "adopt", "=x", "c=d=e"])
 
-    assert str(caught.value) == "--config 'adopt' is not KEY=VALUE\n--config '=x' is not KEY=VALUE"
+    assert len(caught.value.problems) == 2
+    assert says(caught.value, "--config", "adopt", "=x")
     assert stack_config.overrides(["a=b", "c=d=e", "f="]) == {"a": "b", "c": "d=e", "f": ""}
 
 
@@ -103,41 +106,26 @@ def test_a_deployment_has_its_stack_label_and_the_earlier_stack() -> None:
 
 
 @pytest.mark.parametrize(
-    ("values", "problems"),
+    ("values", "named"),
     [
         (
             {"targets": "pangolin,pihole", "piholeUrl": "http://pi.hole"},
-            (
-                "pic:clusterId is not set, so a wrong kubeconfig could take everything down: run"
-                " pic init --stack prod",
-                "no route to pangolin",
-                "pic:targets has pihole, and pic:piholeTargetIp is not set: set it, or"
-                " DEFAULT_TARGET_IP, to the IPv4 address for records whose Ingress names none",
-                "pic:targets has pihole, and the password of Pi-hole is not set: set"
-                " PIHOLE_PASSWORD or PIHOLE_API_TOKEN in the environment; an app password needs"
-                " webserver.api.app_sudo",
-            ),
+            ("pic:clusterId", "no route to pangolin", "pic:piholeTargetIp", "PIHOLE_PASSWORD"),
         ),
-        (
-            {"maxRemovals": "many", "clusterId": ""},
-            (
-                "pic:maxRemovals is 'many'; allowed: a whole number from 0 to 999999999",
-                "pic:clusterId is not set, so a wrong kubeconfig could take everything down: run"
-                " pic init --stack prod",
-            ),
-        ),
+        ({"maxRemovals": "many", "clusterId": ""}, ("pic:maxRemovals", "pic:clusterId")),
         ({"clusterId": "cluster-1"}, ("no route to pangolin",)),
     ],
 )
 def test_all_problems_of_a_deployment_are_reported_at_once(
-    values: dict[str, object], problems: tuple[str, ...]
+    values: dict[str, object], named: tuple[str, ...]
 ) -> None:
     with pytest.raises(SettingsError) as caught:
         stack_config.deployable(
             values, "prod", {}, lambda settings: [f"no route to {settings.targets[0]}"]
         )
 
-    assert caught.value.problems == problems
+    for problem, name in zip(caught.value.problems, named, strict=True):
+        assert says(problem, name)
 
 
 def test_an_earlier_stack_is_recognised_by_its_label(tmp_path: Path) -> None:
@@ -155,13 +143,11 @@ def problems_of(values: Mapping[str, object], variables: Mapping[str, str]) -> t
 
 
 def test_a_deployment_to_pihole_needs_a_url_an_address_and_a_password() -> None:
-    assert problems_of({"targets": "pangolin,pihole"}, {"PIHOLE_PASSWORD": ""}) == (
-        "pic:targets has pihole, and pic:piholeUrl is not set: set it, or PIHOLE_URL",
-        "pic:targets has pihole, and pic:piholeTargetIp is not set: set it, or DEFAULT_TARGET_IP,"
-        " to the IPv4 address for records whose Ingress names none",
-        "pic:targets has pihole, and the password of Pi-hole is not set: set PIHOLE_PASSWORD or"
-        " PIHOLE_API_TOKEN in the environment; an app password needs webserver.api.app_sudo",
-    )
+    url, address, password = problems_of({"targets": "pangolin,pihole"}, {"PIHOLE_PASSWORD": ""})
+
+    assert says(url, "pic:piholeUrl", "PIHOLE_URL")
+    assert says(address, "pic:piholeTargetIp", "DEFAULT_TARGET_IP")
+    assert says(password, "PIHOLE_PASSWORD", "PIHOLE_API_TOKEN", "webserver.api.app_sudo")
 
 
 @pytest.mark.parametrize("variable", ["PIHOLE_PASSWORD", "PIHOLE_API_TOKEN"])

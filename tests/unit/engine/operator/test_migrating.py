@@ -16,6 +16,7 @@ from pic.settings.parse import Settings, TargetName
 from tests.support.canned import Canned
 from tests.support.deployed import CLUSTER, A, B, make_situation, make_state, wanted
 from tests.support.fakes import FakeEngine
+from tests.support.wording import says
 
 BOTH = Settings(
     cluster_id=CLUSTER, targets=(TargetName.PANGOLIN, TargetName.PANGOLIN_API), stack_id="1"
@@ -55,33 +56,36 @@ def test_the_engine_forgets_the_objects_of_an_operator_that_does_not_run(
 
     assert sorted(engine.forgotten) == sorted(it.urn for it in STATE.resources.values())
     assert left is engine.stored_state
-    assert told == ["forgetting 2 objects of the operator, which stay in the cluster"]
+    assert says(told, 2)
 
 
 @pytest.mark.parametrize(
-    ("answer", "message"),
+    ("answer", "fact"),
     [
         (deployments(1), "kubectl scale deployment manager --namespace ops --replicas=0"),
-        (deployments(None), "the operator still runs (ops/manager)"),
-        (deployments(0, running=1), "wait until its pods are gone"),
-        (StatusError(403, "no"), "pic may not list Deployments"),
+        (deployments(None), "ops/manager"),
+        (deployments(0, running=1), "manager"),
+        (StatusError(403, "no"), "Deployments"),
     ],
+    ids=["running", "default replicas", "pods left", "forbidden"],
 )
 def test_nothing_is_forgotten_while_the_operator_may_run(
-    tmp_path: Path, answer: object, message: str
+    tmp_path: Path, answer: object, fact: str
 ) -> None:
     engine = Forgetful(tmp_path)
 
     with pytest.raises(RefusedError) as caught:
         migrating.released(engine, situation(answer), STATE, print)
 
-    assert message in str(caught.value)
+    assert says(caught.value, fact)
     assert engine.forgotten == []
 
 
 def test_an_api_server_that_does_not_answer_is_an_error(tmp_path: Path) -> None:
-    with pytest.raises(ClusterError, match="cannot list Deployments"):
+    with pytest.raises(ClusterError) as caught:
         migrating.released(Forgetful(tmp_path), situation(StatusError(500, "no")), STATE, print)
+
+    assert says(caught.value, "Deployments")
 
 
 def test_nothing_is_forgotten_if_pangolin_does_not_answer(tmp_path: Path) -> None:
@@ -102,8 +106,9 @@ def test_without_objects_or_a_migration_the_state_stays(tmp_path: Path) -> None:
     assert migrating.released(engine, alone, STATE, print) is STATE
     assert migrating.released(engine, situation({"items": []}), empty, print) is empty
     migrating.refuse(alone.settings)
-    with pytest.raises(RefusedError, match="only pic up moves the hosts"):
+    with pytest.raises(RefusedError) as caught:
         migrating.refuse(BOTH)
+    assert says(caught.value, "pic up")
 
 
 def test_an_export_loses_only_what_is_named() -> None:

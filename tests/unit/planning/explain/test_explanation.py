@@ -17,6 +17,7 @@ from pic.report import explanation as report
 from pic.settings.parse import Settings
 from tests.support.memories import OURS, entry
 from tests.support.tenants import PIHOLE, STACK, cluster, ingress, live, plan, settled
+from tests.support.wording import says
 
 A, B, C = "a.example.com", "b.example.com", "c.example.com"
 LIVE = [live(A, sso=True)]
@@ -43,10 +44,11 @@ def test_access_as_code_is_shown_as_it_is_written() -> None:
 
     found = facts(explained(ingress(A, sso_roles="Devs", rules=rules)))
 
-    origin = f"annotation {PREFIX}{{}} of prod/web"
-    assert found["sso"] == ("true", origin.format("sso-roles"))
-    assert found["sso-roles"] == ("Devs", origin.format("sso-roles"))
-    assert found["rules"] == ("- allow cidr 10.0.0.0/8, - deny country AQ", origin.format("rules"))
+    assert [found[it][0] for it in ("sso", "sso-roles")] == ["true", "Devs"]
+    assert found["rules"][0] == "- allow cidr 10.0.0.0/8, - deny country AQ"
+    assert found["sso"][1] == found["sso-roles"][1]
+    assert says(found["sso-roles"][1], f"{PREFIX}sso-roles", "prod/web")
+    assert says(found["rules"][1], f"{PREFIX}rules", "prod/web")
 
 
 def test_an_ingress_that_cannot_be_read_says_only_that() -> None:
@@ -60,23 +62,16 @@ def test_an_ingress_that_cannot_be_read_says_only_that() -> None:
     assert (claimant.facts, explanation.facts, explanation.paths) == ((), (), ())
 
 
-@pytest.mark.parametrize(
-    ("web", "origin"),
-    [
-        (replace(ingress(A), class_name=""), "default class"),
-        (
-            replace(ingress(A), class_name="", annotations={LEGACY_CLASS: "pangolin"}),
-            f"annotation {LEGACY_CLASS}",
-        ),
-    ],
-)
-def test_the_class_says_where_it_comes_from(web: Ingress, origin: str) -> None:
+@pytest.mark.parametrize("annotations", [{}, {LEGACY_CLASS: "pangolin"}], ids=["default", "legacy"])
+def test_the_class_says_where_it_comes_from(annotations: dict[str, str]) -> None:
+    web = replace(ingress(A), class_name="", annotations=annotations)
+
     explanation = explained(web, ingress_classes=("", "pangolin"))
 
     (claimant,) = explanation.claimants
-    assert [(it.name, it.value, it.origin) for it in claimant.facts] == [
-        ("class", "pangolin", origin)
-    ]
+    (fact,) = claimant.facts
+    assert (fact.name, fact.value) == ("class", "pangolin")
+    assert says(fact.origin, *annotations)
 
 
 def test_annotations_are_named_however_they_are_spelt() -> None:
@@ -87,16 +82,17 @@ def test_annotations_are_named_however_they_are_spelt() -> None:
 
     (claimant,) = explanation.claimants
     assert [(it.name, it.value) for it in claimant.facts][1:] == [("enabled", "true")]
-    assert facts(explanation)["sso"] == ("true", f"another spelling of {PREFIX}sso at prod/web")
+    value, origin = facts(explanation)["sso"]
+    assert value == "true"
+    assert says(origin, f"{PREFIX}sso", "prod/web")
     (path,) = explanation.paths
-    assert path.scheme_origin == f"annotation {PREFIX}backend-scheme"
+    assert says(path.scheme_origin, f"{PREFIX}backend-scheme")
 
 
 def test_a_tunnel_that_cannot_be_used_is_named() -> None:
     explanation = explained(ingress(A, tunnel_name="not a tunnel"))
 
-    origin = f"annotation {PREFIX}tunnel-name"
-    assert facts(explanation)["tunnel"] == ("not a tunnel (cannot be used)", origin)
+    assert says(facts(explanation)["tunnel"], "not a tunnel", f"{PREFIX}tunnel-name")
 
 
 def test_a_path_without_a_backend_says_why() -> None:
@@ -105,7 +101,7 @@ def test_a_path_without_a_backend_says_why() -> None:
     explanation = explainer(snapshot).explain(A)
 
     (path,) = explanation.paths
-    assert path.problem.endswith("Service web does not exist in namespace prod")
+    assert says(path.problem, "web", "prod")
     assert path.problem in report.render(explanation, [])
 
 
@@ -117,10 +113,10 @@ def test_a_deployment_says_what_it_does_to_an_object() -> None:
 
     every = explainer(snapshot, settled(host_policy={"team": (A,), "prod": ("*.example.com",)}))
 
-    assert every.explain(A).change.text == "a deployment moves it"
-    assert every.explain(B).change.text == "a deployment changes spec.enabled"
+    assert says(every.explain(A).change.text)
+    assert says(every.explain(B).change.text, "spec.enabled")
     assert every.explain(B).live == other
-    assert every.explain(C).change.text == "a deployment changes spec.protocol"
+    assert says(every.explain(C).change.text, "spec.protocol")
 
 
 def test_an_object_as_planned_and_a_host_that_is_gone_are_said() -> None:
@@ -129,8 +125,8 @@ def test_an_object_as_planned_and_a_host_that_is_gone_are_said() -> None:
     gone = explainer(cluster([], [], [entry(A, gone="2026-01-01T00:00:00Z")]), settings)
 
     assert report.as_json(kept.explain(A), None)["stoppedBy"] is None
-    assert "guard        lets it through" in report.render(kept.explain(A), [])
-    assert "gone at 2026-01-01T00:00:00Z" in report.render(gone.explain(A), [])
+    assert says(report.render(kept.explain(A), []), A)
+    assert says(report.render(gone.explain(A), []), A, "2026-01-01T00:00:00Z")
 
 
 def test_an_ignored_ingress_says_what_stopped_it() -> None:
@@ -140,8 +136,7 @@ def test_an_ignored_ingress_says_what_stopped_it() -> None:
 
     assert source
     assert every.hosts_of(source) == [A]
-    assert report.render_source(source).splitlines()[0] == "Ingress prod/web is ignored"
-    assert "stopped by   OtherClass" in report.render_source(source)
+    assert says(report.render_source(source), "prod/web", "OtherClass")
     assert every.source(("prod", "none")) is None
 
 
@@ -158,30 +153,24 @@ def test_a_dns_record_says_what_a_deployment_does_to_it() -> None:
     settings = settled(targets=PIHOLE, pihole_target_ip="192.0.2.1")
     every = explainer(cluster([web, waits], records=old), settings)
 
-    lines = {
-        host: [text for name, text in report.entries(every.explain(host)) if name == "record"]
-        for host in sorted(every.hosts)
-    }
+    records = {host: report.as_json(every.explain(host))["records"] for host in every.hosts}
 
-    assert lines == {
-        "a.lan": ["A 192.0.2.1, a deployment creates it"],
-        "b.lan": ["A 192.0.2.1, a deployment changes it from 192.0.2.9"],
-        "gone.lan": ["A 192.0.2.1, a deployment removes it"],
-        "held.lan": ["A 192.0.2.1, as planned"],
-        "waits.lan": ["A 192.0.2.1, stays as it is"],
-    }
-    assert report.as_json(every.explain("a.lan"))["records"] == [
-        {"type": "A", "ip": "192.0.2.1", "held": False, "change": "a deployment creates it"}
-    ]
+    assert sorted(records) == ["a.lan", "b.lan", "gone.lan", "held.lan", "waits.lan"]
+    for host, [record] in sorted(records.items()):
+        assert record.keys() == {"type", "ip", "held", "change"}
+        assert (record["type"], record["ip"]) == ("A", "192.0.2.1")
+        assert record["held"] is (host == "waits.lan")
+        [line] = (it for _, it in report.entries(every.explain(host)) if it.startswith("A 192."))
+        assert says([host, line], *["192.0.2.9"] * (host == "b.lan"))
+    assert says(records["a.lan"][0]["change"])
 
 
-@pytest.mark.parametrize(
-    ("namespace", "words"),
-    [("moved", "pic:namespaces does not list moved"), ("kept", "no Ingress in pic:namespaces")],
-)
-def test_a_stack_speaks_only_of_the_namespaces_that_it_reads(namespace: str, words: str) -> None:
+@pytest.mark.parametrize("namespace", ["moved", "kept"])
+def test_a_stack_speaks_only_of_the_namespaces_that_it_reads(namespace: str) -> None:
     gone = replace(entry(A, gone="2026-01-01T00:00:00Z"), namespace=namespace)
 
     explanation = explainer(cluster([], [], [gone]), settled(namespaces=("kept",))).explain(A)
 
-    assert report.render(explanation, []).splitlines()[0].endswith(words)
+    headline = report.render(explanation, []).splitlines()[0]
+    assert says(headline, "pic:namespaces")
+    assert ("moved" in headline) is (namespace == "moved")

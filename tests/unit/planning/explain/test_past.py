@@ -4,6 +4,7 @@ from pic.model.register import GoneBy, RecordEntry, Register
 from pic.planning.explain import past
 from pic.planning.explain.past import REGISTER, Deployment, Happening, Past, What
 from tests.support.memories import entry, register
+from tests.support.wording import says
 
 A, B = "a.example.com", "b.example.com"
 JANUARY, MAY, JUNE = "2025-01-01T00:00:00Z", "2025-05-01T00:00:00Z", "2025-06-01T00:00:00Z"
@@ -19,7 +20,7 @@ def test_without_a_history_the_register_tells_since_when_and_why_a_host_went() -
 
     lines = [(it.time, it.host, it.what, it.access, it.remark) for it in told.happenings]
     assert lines == [
-        (JUNE, B, What.REMOVED, "", "its removal was acknowledged"),
+        (JUNE, B, What.REMOVED, "", past.REASONS[GoneBy.ACKNOWLEDGED]),
         (MAY, "c.example.com", What.REMOVED, "", REGISTER),
         (MAY, "nas.lan", What.EXPOSED, "", REGISTER),
         (JANUARY, A, What.EXPOSED, "public", REGISTER),
@@ -54,7 +55,7 @@ def test_clocks_that_differ_are_a_remark() -> None:
     told = past.tell([LATER, Deployment(3), MADE], [], Register())
 
     (remark,) = told.remarks
-    assert remark.startswith("the clocks of the machines that deployed differ")
+    assert says(remark)
 
 
 def test_the_first_date_does_not_get_the_access_of_an_entry_that_changed_since() -> None:

@@ -11,6 +11,8 @@ from pic.planning.ownership.memory import recall
 from pic.settings.parse import Settings
 from tests.support.memories import OURS, entry
 from tests.support.tenants import RECENTLY, STACK, cluster, ingress, live, places, plan, settled
+from tests.support.unworded import sentences, unworded
+from tests.support.wording import says
 
 A, B, C = "a.example.com", "b.example.com", "c.example.com"
 WORLD = cluster(
@@ -25,12 +27,10 @@ def waiting(acknowledge: str, world: Snapshot = WORLD) -> list[str]:
     return [it.host for it in plan(world, settled(acknowledge=acknowledge)).held]
 
 
-def unused(digest: str) -> Notice:
-    return Notice(
-        Reason.ACKNOWLEDGEMENT_UNUSED,
-        Ref("Setting", "", "acknowledge"),
-        f"{digest} fits nothing that waits: it was used, or something has changed",
-    )
+def are_unused(notices: tuple[Notice, ...], *digests: str) -> bool:
+    about = Ref("Setting", "", "acknowledge")
+    assert unworded(notices) == (Notice(Reason.ACKNOWLEDGEMENT_UNUSED, about, ""),) * len(digests)
+    return says(sentences(notices), *digests)
 
 
 def reported(acknowledge: str) -> tuple[Notice, ...]:
@@ -84,8 +84,8 @@ def test_an_acknowledgement_that_fits_nothing_is_reported() -> None:
     other = "0123456789abcdef"
 
     assert reported(FIRST) == ()
-    assert reported(f"{FIRST},{other},") == (unused(other),)
-    assert reported(f"{other},ffff") == (unused(other), unused("ffff"))
+    assert are_unused(reported(f"{FIRST},{other},"), other)
+    assert are_unused(reported(f"{other},ffff"), other, "ffff")
     assert waiting(f"{other}") == [A, B]
 
 
@@ -125,9 +125,5 @@ def test_held_changes_are_sorted_by_host_and_verdict() -> None:
         (A, Verdict.WEAKENED),
         (B, Verdict.WEAKENED),
     ]
-    assert [it.message for it in planned.notices] == [
-        f"{host} keeps its login: no Ingress asks for its login any more: Ingress prod/web has no"
-        " annotation sso. This waits for an"
-        " acknowledgement"
-        for host in (A, B)
-    ]
+    for notice, host in zip(planned.notices, (A, B), strict=True):
+        assert says(notice.message, host, "prod/web", "sso")

@@ -7,6 +7,8 @@ import pytest
 from pic.model.notices import Verdict
 from tests.support.memories import entry
 from tests.support.tenants import cluster, ingress, live, plan
+from tests.support.unworded import sentences
+from tests.support.wording import says
 
 A = "a.example.com"
 
@@ -21,10 +23,7 @@ def test_the_loss_is_named_and_neither_held_nor_sent(source):
     planned = without_fields(source)
 
     assert (planned.held, planned.resources[0].spec.http.sso) == ((), None)
-    assert (
-        f"{A} has lost its login, because the CRD has no sso and no blockAccess any more: restore"
-        " the CRD and run pic up, or remove the host"
-    ) in [it.message for it in planned.notices]
+    assert says(sentences(planned.notices), A, "CRD", "sso", "blockAccess", "pic up")
 
 
 def test_the_login_comes_back_with_the_crd_although_nobody_asks_any_more():

@@ -10,6 +10,8 @@ from pic.model.register import GoneBy
 from pic.settings.parse import Settings
 from tests.support.memories import entry, register
 from tests.support.tenants import cluster, held, ingress, live, places, plan, settled
+from tests.support.unworded import sentences, unworded
+from tests.support.wording import says
 
 HOSTS = [f"h{at:02}.example.com" for at in range(12)]
 A, B = HOSTS[:2]
@@ -145,20 +147,13 @@ def test_more_hosts_than_the_limit_led_elsewhere_are_held() -> None:
     planned = plan(leading(11, targets=OLD))
 
     assert plan(leading(10, targets=OLD)).held == ()
-    assert planned.held == tuple(
-        held(
-            Verdict.RETARGETED,
-            entry(host),
-            ("old.prod.svc.cluster.local:80", "web.prod.svc.cluster.local:80"),
-            "too many hosts would lead elsewhere in one run (pic:maxRetargeted)",
-        )
-        for host in HOSTS[:11]
+    addresses = "old.prod.svc.cluster.local:80", "web.prod.svc.cluster.local:80"
+    assert unworded(planned.held) == tuple(
+        held(Verdict.RETARGETED, entry(host), addresses, "") for host in HOSTS[:11]
     )
     assert [it.spec.targets for it in planned.resources] == [OLD] * 11 + [NEW]
-    assert planned.notices[0].message == (
-        f"{A} stays at old.prod.svc.cluster.local:80: too many hosts would lead elsewhere in one"
-        " run (pic:maxRetargeted). This waits for an acknowledgement"
-    )
+    [reason] = set(sentences(planned.held))
+    assert says(planned.notices[0].message, A, addresses[0], "pic:maxRetargeted", reason)
 
 
 def test_another_tunnel_of_the_same_namespace_leads_elsewhere_and_more_targets_do_not() -> None:
@@ -176,10 +171,8 @@ def test_another_tunnel_of_the_same_namespace_leads_elsewhere_and_more_targets_d
 def test_a_held_change_of_the_tunnel_names_both_tunnels() -> None:
     held = plan(leading(0), settled(max_retargeted=0, default_tunnel="edge")).held[0]
 
-    assert [it.partition(" ")[2] for it in (held.old, held.new)] == [
-        "through default",
-        "through edge",
-    ]
+    assert says(held.old, "default")
+    assert says(held.new, "edge")
 
 
 def test_a_host_that_is_held_for_another_reason_leads_nowhere_else() -> None:

@@ -14,14 +14,12 @@ from pic.planning.trail import NoticeLog
 from pic.settings.parse import Settings, Tenants
 from tests.support.memories import NOW, register
 from tests.support.tenants import PIHOLE, RECENTLY, SINCE, cluster, held, plan, settled
+from tests.support.unworded import sentences, unworded
+from tests.support.wording import says
 
 IP, OTHER = "192.0.2.1", "192.0.2.9"
 HOSTS = [f"h{at:02}.lan" for at in range(12)]
 A, B = HOSTS[:2]
-TOO_MANY = (
-    "Ingress lab/nas does not request it any more, but pic has removed as many records as it may"
-    " (pic:maxRemovals)"
-)
 
 
 def settings(**fields: object) -> Settings:
@@ -65,16 +63,13 @@ def removing(count: int, namespace: str = "lab") -> Snapshot:
 def test_more_removals_than_the_limit_are_held_as_they_are() -> None:
     planned = plan(removing(6), settings())
 
-    assert planned.held == tuple(
-        held(Verdict.REMOVED, remembered(host), (IP, ""), TOO_MANY) for host in HOSTS[:6]
+    assert unworded(planned.held) == tuple(
+        held(Verdict.REMOVED, remembered(host), (IP, ""), "") for host in HOSTS[:6]
     )
     assert shown(planned) == [(host, IP, True) for host in HOSTS[:6]] + [(HOSTS[6], IP, False)]
-    assert planned.notices[0] == Notice(
-        Reason.HELD,
-        Ref("DNS record", "", f"{A}/A"),
-        f"{A}/A stays at {IP}: {TOO_MANY}. This waits for an acknowledgement",
-        f"{A}/A",
-    )
+    notice, [reason] = planned.notices[0], set(sentences(planned.held))
+    assert notice == Notice(Reason.HELD, Ref("DNS record", "", f"{A}/A"), notice.message, f"{A}/A")
+    assert says(notice.message, f"{A}/A", IP, "lab/nas", "pic:maxRemovals", reason)
 
 
 def test_removals_up_to_the_limit_leave_tombstones() -> None:
@@ -134,8 +129,8 @@ def test_records_of_a_namespace_that_is_not_listed_stay() -> None:
 
     planned = plan(snapshot, settings(namespaces=("lab",)))
 
-    reason = "pic:namespaces does not list old"
-    assert planned.held == (held(Verdict.OUTSIDE, entries[0], (IP, ""), reason),)
+    assert unworded(planned.held) == (held(Verdict.OUTSIDE, entries[0], (IP, ""), ""),)
+    assert says(planned.held[0].reason, "pic:namespaces", "old")
     assert shown(planned) == [(A, IP, True), (HOSTS[1], IP, False)]
     assert [notice.reason for notice in planned.notices] == [Reason.LEFT_OUTSIDE]
 
@@ -163,17 +158,10 @@ def test_16_a_record_that_moves_without_a_policy_is_held() -> None:
 
     planned = plan(snapshot, settings())
 
-    move = held(
-        Verdict.MOVED,
-        remembered(A),
-        (f"lab ({OTHER})", f"evil ({IP})"),
-        "Ingress evil/nas requests it",
-    )
-    assert (planned.held, shown(planned)) == ((move,), [])
-    assert [notice.message for notice in planned.notices] == [
-        f"{A}/A is kept for lab ({OTHER}): Ingress evil/nas requests it. This waits for an"
-        " acknowledgement"
-    ]
+    move = held(Verdict.MOVED, remembered(A), (f"lab ({OTHER})", f"evil ({IP})"), "")
+    assert (unworded(planned.held), shown(planned)) == ((move,), [])
+    [notice] = planned.notices
+    assert says(notice.message, f"{A}/A", "lab", OTHER, "evil/nas", planned.held[0].reason)
     for free in (
         settings(host_policy={"evil": (A,)}),
         settings(acknowledge=move.digest),

@@ -10,6 +10,7 @@ from pic.model.plan import LiveRecord, LiveResource, Resource, Spec
 from pic.planning.changes import Changes, Move, RecordChanges, Weakening
 from pic.planning.guard import refusals as guard
 from pic.settings.parse import Settings
+from tests.support.wording import says
 
 DEFAULT = Settings()
 UNCHANGED = Changes("pic.prod", "cluster-1")
@@ -44,10 +45,7 @@ def refusal(changes: Changes, settings: Settings = DEFAULT) -> str:
 
 
 def remedy(changes: Changes) -> str:
-    return (
-        "Nothing was changed. If this is intended, acknowledge exactly these changes:"
-        f" PIC_ACKNOWLEDGE={changes.digest} pulumi up"
-    )
+    return f"PIC_ACKNOWLEDGE={changes.digest} pulumi up"
 
 
 def test_a_first_run_may_create_any_number_of_hosts() -> None:
@@ -74,26 +72,22 @@ def test_a_run_that_holds_something_is_not_refused() -> None:
 def test_a_plan_in_which_no_host_survives_is_refused_with_its_hosts_and_the_next_step() -> None:
     changes = losing(2)
 
-    assert refusal(changes) == (
-        "All 2 live hosts would be removed: h0.example.com, h1.example.com.\n" + remedy(changes)
-    )
+    assert says(refusal(changes), 2, "h0.example.com", "h1.example.com", remedy(changes))
 
 
 def test_no_limit_lets_the_loss_of_every_host_through() -> None:
     generous = Settings(max_removals=100, max_removal_ratio=1.0)
 
-    assert refusal(losing(1), generous).startswith("The only live host would be removed")
+    assert says(refusal(losing(1), generous), "h0.example.com")
 
 
 def test_moved_hosts_are_listed_with_the_removed_ones_and_long_lists_are_cut() -> None:
     moved = tuple(move(number) for number in range(6, 12))
     changes = replace(losing(6), live_count=12, moved=moved)
 
-    assert refusal(changes) == (
-        "All 12 live hosts would be removed: h0.example.com, h1.example.com,"
-        " h2.example.com, h3.example.com, h4.example.com, h5.example.com, h6.example.com,"
-        " h7.example.com, h8.example.com, h9.example.com and 2 more.\n" + remedy(changes)
-    )
+    listed = (f"h{number}.example.com" for number in range(10))
+    assert says(refusal(changes), 12, *listed, 2, remedy(changes))
+    assert "h10." not in refusal(changes)
 
 
 def test_the_next_step_uses_the_command_of_the_caller() -> None:
@@ -102,10 +96,7 @@ def test_the_next_step_uses_the_command_of_the_caller() -> None:
     with pytest.raises(RefusedError) as error:
         guard.check(changes, DEFAULT, "pic up --acknowledge {}")
 
-    assert str(error.value).splitlines()[-1] == (
-        "Nothing was changed. If this is intended, acknowledge exactly these changes:"
-        f" pic up --acknowledge {changes.digest}"
-    )
+    assert says(error.value, f"pic up --acknowledge {changes.digest}")
 
 
 def test_a_refusal_carries_its_digest_and_exit_code() -> None:
@@ -121,10 +112,7 @@ def test_a_refusal_lists_every_reason() -> None:
     records = RecordChanges(1, 0, removed=(LiveRecord("nas.lan", "192.0.2.1"),), compared=True)
     changes = replace(losing(1), no_record_survives=True, records=records)
 
-    assert refusal(changes) == (
-        "The only live host would be removed: h0.example.com.\n"
-        "The only live DNS record would be removed: nas.lan (192.0.2.1).\n" + remedy(changes)
-    )
+    assert says(refusal(changes), "h0.example.com", "nas.lan", "192.0.2.1", remedy(changes))
 
 
 def test_another_cluster_is_refused_and_cannot_be_acknowledged() -> None:
@@ -135,11 +123,7 @@ def test_another_cluster_is_refused_and_cannot_be_acknowledged() -> None:
         guard.check(changes, settings)
 
     assert error.value.digest == ""
-    assert str(error.value) == (
-        "This is cluster cluster-1, and the stack belongs to cluster-2 (pic:clusterId). Check"
-        " pic:context and KUBECONFIG. If you moved the stack to a new cluster, set pic:clusterId"
-        " to its id.\nNothing was changed."
-    )
+    assert says(error.value, "cluster-1", "cluster-2", "pic:clusterId", "pic:context", "KUBECONFIG")
 
 
 def test_a_cluster_without_an_id_counts_as_another_cluster() -> None:
@@ -147,7 +131,7 @@ def test_a_cluster_without_an_id_counts_as_another_cluster() -> None:
 
     text = refusal(changes, Settings(cluster_id="cluster-2"))
 
-    assert text.startswith("This is cluster (unknown), and the stack belongs to cluster-2 ")
+    assert says(text, "cluster-2", "pic:clusterId")
 
 
 def test_the_cluster_of_the_stack_is_allowed() -> None:
@@ -158,11 +142,9 @@ def test_the_cluster_of_the_stack_is_allowed() -> None:
 def test_the_register_of_another_stack_is_refused_and_cannot_be_acknowledged() -> None:
     changes = replace(losing(1), other_stack_id="0b0b0b0b")
 
-    assert refusal(changes, Settings(acknowledge=changes.digest)) == (
-        "The register of this stack was written by a stack with the same name and the id 0b0b0b0b."
-        " If that is this stack, set pic:stackId to this id. If it is another one, rename this"
-        " stack or set another pic:registerNamespace.\nNothing was changed."
-    )
+    text = refusal(changes, Settings(acknowledge=changes.digest))
+
+    assert says(text, "0b0b0b0b", "pic:stackId", "pic:registerNamespace")
 
 
 def test_a_refusal_that_cannot_be_acknowledged_offers_no_digest() -> None:
@@ -172,10 +154,8 @@ def test_a_refusal_that_cannot_be_acknowledged_offers_no_digest() -> None:
         guard.check(changes, DEFAULT)
 
     assert error.value.digest == ""
-    assert str(error.value).splitlines()[1:] == [
-        "The only live host would be removed: h0.example.com.",
-        "Nothing was changed.",
-    ]
+    assert changes.digest not in str(error.value)
+    assert says(error.value, "0b0b0b0b", "h0.example.com")
 
 
 def test_an_acknowledgement_covers_only_its_own_changes() -> None:
@@ -190,10 +170,9 @@ def test_an_acknowledgement_covers_only_its_own_changes() -> None:
 def test_a_refusal_mentions_an_acknowledgement_of_other_changes() -> None:
     changes = losing(6)
 
-    assert refusal(changes, Settings(acknowledge="0123456789ab")).splitlines()[1:] == [
-        "The acknowledgement 0123456789ab is for other changes.",
-        remedy(changes),
-    ]
+    text = refusal(changes, Settings(acknowledge="0123456789ab"))
+
+    assert says(text, "0123456789ab", remedy(changes))
 
 
 def unplanned(count: int, total: int, settings: Settings) -> str:
@@ -235,17 +214,13 @@ def test_the_engine_may_remove_up_to_the_larger_limit(
 def test_one_removal_of_the_engine_above_both_limits_is_refused(
     count: int, total: int, settings: Settings
 ) -> None:
-    assert unplanned(count, total, settings).startswith(
-        f"{count} of {total} hosts would be removed, but one run may remove at most"
-    )
+    assert says(unplanned(count, total, settings), count, total, "pic:maxRemovals")
 
 
 def test_a_refusal_of_what_the_engine_would_remove_has_its_numbers_and_is_acknowledgeable() -> None:
     changes = replace(UNCHANGED, live_count=20, removed=lives(6))
 
-    assert unplanned(6, 20, DEFAULT) == (
-        "6 of 20 hosts would be removed, but one run may remove at most 5 (pic:maxRemovals 5,"
-        " pic:maxRemovalRatio 0.2): h0.example.com, h1.example.com, h2.example.com,"
-        " h3.example.com, h4.example.com, h5.example.com.\n" + remedy(changes)
-    )
+    limits = "pic:maxRemovals", 5, "pic:maxRemovalRatio", "0.2"
+    hosts = (it.host for it in changes.removed)
+    assert says(unplanned(6, 20, DEFAULT), 6, 20, *limits, *hosts, remedy(changes))
     assert unplanned(6, 20, Settings(acknowledge=changes.digest)) == ""

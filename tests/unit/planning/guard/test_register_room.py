@@ -23,6 +23,7 @@ from pic.targets.base import register as declaring
 from tests.support.api import ingress
 from tests.support.memories import CLUSTER, NOW, OURS, STACK_ID, entry, register
 from tests.support.publishing import publishing
+from tests.support.wording import says
 
 SETTINGS = Settings(stack_id=STACK_ID, register_namespace="pic")
 
@@ -161,8 +162,10 @@ def test_damaged_lists_make_the_bucket_unreadable_and_not_empty(packed) -> None:
 def test_what_cannot_wait_is_refused_before_a_write() -> None:
     plan = Plan(register=register(entry(it, access=noise(it)) for it in hosts(20)))
 
-    with pytest.raises(RefusedError, match="would pass the 1 MiB of ConfigMap pic/pic-prod-0"):
+    with pytest.raises(RefusedError) as caught:
         declaring.declarations(plan, Snapshot(CLUSTER), SETTINGS, "pic.prod")
+
+    assert says(caught.value, "1 MiB", "pic/pic-prod-0")
 
 
 def test_with_pangolin_what_waits_is_told_and_keeps_its_rules(tmp_path, monkeypatch) -> None:

@@ -12,6 +12,7 @@ from pic.planning.dns.requests import REGISTER
 from pic.report.text import render_held
 from tests.support.memories import entry, register
 from tests.support.tenants import PIHOLE, RECENTLY, cluster, ingress, live, places, plan, settled
+from tests.support.wording import says
 
 API, DNS, CLUSTER, STATE, WEB = (f"{it}.example.com" for it in ("api", "dns", "k8s", "s3", "web"))
 IP = "192.0.2.1"
@@ -46,10 +47,7 @@ def test_a_new_host_waits_until_it_is_acknowledged(host):
 def test_the_report_names_the_server_and_who_asks():
     waiting = planned(cluster([ingress(DNS)], remembered=()))
 
-    assert (
-        f"= {DNS} stays unpublished, not in prod (public): Ingress prod/web asks for the name of"
-        " the Pi-hole, so it could receive pic's requests and credentials (shadowing "
-    ) in render_held(waiting.held, "{}")
+    assert says(render_held(waiting.held, "{}"), DNS, "prod/web", "Pi-hole", waiting.held[0].digest)
 
 
 @pytest.mark.parametrize("other", [ingress(DNS, namespace="team", sso="true"), ingress(DNS)])

@@ -10,10 +10,10 @@ from pic.model.register import RecordEntry
 from pic.planning.dns.requests import REGISTER, TARGET_IP
 from tests.support.memories import entry, register
 from tests.support.tenants import PIHOLE, cluster, ingress, live, plan, settled
+from tests.support.wording import says
 
 A, B = "a.example.com", "b.example.com"
 LIVE = live(A)
-CLASSES = "its class is nginx, and pic exposes only the classes pangolin, pangolin-*"
 
 
 def planned(*ingresses: Ingress, sso: bool = False, **settings: object) -> Plan:
@@ -22,55 +22,53 @@ def planned(*ingresses: Ingress, sso: bool = False, **settings: object) -> Plan:
 
 
 @pytest.mark.parametrize(
-    ("ingresses", "why"),
+    ("ingresses", "facts"),
     [
-        ([], "Ingress prod/web is gone"),
-        ([ingress(B)], "Ingress prod/web has no rule for it any more"),
-        (
-            [ingress(A, enabled="false")],
-            "Ingress prod/web does not count: its annotation pangolin.ingress.k8s.io/enabled is"
-            " false",
-        ),
+        ([], []),
+        ([ingress(B)], []),
+        ([ingress(A, enabled="false")], ["pangolin.ingress.k8s.io/enabled", "false"]),
         (
             [replace(ingress(A), class_name="nginx", origin="web.yaml:3")],
-            f"Ingress prod/web does not count: {CLASSES} (pic does not know which class it had)"
-            " (web.yaml:3)",
+            ["nginx", "pangolin-*", "web.yaml:3"],
         ),
     ],
+    ids=["gone", "other host", "disabled", "other class"],
 )
-def test_the_owner_of_an_object_says_why_it_goes(ingresses: list[Ingress], why: str) -> None:
-    assert planned(*ingresses).departures == {LIVE.key: why}
+def test_the_owner_of_an_object_says_why_it_goes(
+    ingresses: list[Ingress], facts: list[str]
+) -> None:
+    [(key, why)] = planned(*ingresses).departures.items()
+
+    assert key == LIVE.key
+    assert says(why, "prod/web", *facts)
 
 
 def test_a_policy_is_a_reason() -> None:
     result = planned(ingress(A), host_policy={"prod": (B,)})
 
-    assert result.departures == {
-        LIVE.key: f"Ingress prod/web does not get it: {A} is not allowed in namespace prod:"
-        f" pic:hostPolicy allows {B} there"
-    }
+    assert [*result.departures] == [LIVE.key]
+    assert says(result.departures[LIVE.key], "prod/web", A, "pic:hostPolicy", B)
 
 
 def test_a_namespace_that_the_stack_gives_up_is_a_reason() -> None:
     result = planned(namespaces=("apps",))
 
-    assert result.departures == {LIVE.key: "pic:namespaces does not list prod"}
+    assert [*result.departures] == [LIVE.key]
+    assert says(result.departures[LIVE.key], "pic:namespaces", "prod")
 
 
 def test_a_host_that_stays_has_no_reason() -> None:
     assert planned(ingress(A)).departures == {}
 
 
-@pytest.mark.parametrize(
-    ("options", "says"),
-    [({}, "has no annotation sso"), ({"sso": "false"}, "sets sso to false")],
-)
-def test_the_ingress_says_why_a_login_is_lost(options: dict[str, str], says: str) -> None:
+@pytest.mark.parametrize("options", [{}, {"sso": "false"}], ids=["absent", "false"])
+def test_the_ingress_says_why_a_login_is_lost(options: dict[str, str]) -> None:
     result = planned(replace(ingress(A, **options), origin="web.yaml:3"), sso=True)
 
     (held,) = result.held
-    assert result.weakenings == {A: f"Ingress prod/web {says} (web.yaml:3)"}
-    assert held.reason == f"no Ingress asks for its login any more: Ingress prod/web {says}"
+    assert [*result.weakenings] == [A]
+    assert says(result.weakenings[A], "prod/web", "sso", *options.values(), "web.yaml:3")
+    assert says(held.reason, "prod/web", "sso", *options.values())
 
 
 RECORD = LiveRecord("nas.lan", "192.0.2.1", ours=True)
@@ -82,34 +80,33 @@ def requesting(*hosts: str, **annotations: str) -> Ingress:
 
 
 @pytest.mark.parametrize(
-    ("ingresses", "remembered", "settings", "why"),
+    ("ingresses", "remembered", "settings", "facts"),
     [
-        ([], [REMEMBERED], {}, "Ingress prod/web is gone"),
-        ([], [], {}, "no Ingress requests it"),
-        ([], [REMEMBERED], {"namespaces": ("apps",)}, "pic:namespaces does not list prod"),
-        (
-            [requesting("tv.lan")],
-            [REMEMBERED],
-            {},
-            "Ingress prod/web does not request it any more",
-        ),
+        ([], [REMEMBERED], {}, ["prod/web"]),
+        ([], [], {}, []),
+        ([], [REMEMBERED], {"namespaces": ("apps",)}, ["pic:namespaces", "prod"]),
+        ([requesting("tv.lan")], [REMEMBERED], {}, ["prod/web"]),
         (
             [requesting("nas.lan")],
             [REMEMBERED],
             {"host_policy": {"prod": ("tv.lan",)}},
-            "Ingress prod/web does not get it: nas.lan is not allowed in namespace prod:"
-            " pic:hostPolicy allows tv.lan there",
+            ["prod/web", "nas.lan", "pic:hostPolicy", "tv.lan"],
         ),
     ],
+    ids=["gone", "unknown", "outside", "other host", "policy"],
 )
 def test_the_owner_of_a_record_says_why_it_goes(
-    ingresses: list[Ingress], remembered: list[RecordEntry], settings: dict[str, object], why: str
+    ingresses: list[Ingress],
+    remembered: list[RecordEntry],
+    settings: dict[str, object],
+    facts: list[str],
 ) -> None:
     snapshot = cluster(ingresses, (), register((), remembered), records=[RECORD])
 
     result = plan(snapshot, settled(targets=PIHOLE, pihole_target_ip="192.0.2.1", **settings))
 
-    assert result.departures == {RECORD.key: why}
+    assert [*result.departures] == [RECORD.key]
+    assert says(result.departures[RECORD.key], *facts)
 
 
 def test_a_record_that_stays_has_no_reason() -> None:

@@ -16,6 +16,7 @@ from pic.model.plan import LiveResource
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import OwnerKind, Ownership
 from tests.support.memories import forgetful
+from tests.support.wording import says
 
 SEED = {UID_LABEL: "uid-1", NAME_LABEL: "web", NAMESPACE_LABEL: "prod"}
 STACK = {STACK_LABEL: "pic.prod"}
@@ -155,10 +156,10 @@ def test_a_message_names_the_stack_of_an_object_as_far_as_its_labels_tell() -> N
     ours = replace(OURS, ownership=Ownership("pic.prod", stack_id="0a0a0a0a"))
     inventory = Inventory([*(live(*it) for it in made.items()), live("d", other)], ours)
 
-    assert [inventory.stack_of(("prod", name)) for name in "abcde"] == [
-        "stack pic.dev",
-        "another stack",
-        "another stack",
-        "another stack with the name pic.prod and the id 0b0b0b0b",
-        "another stack",
-    ]
+    named, empty, unlabelled, namesake, absent = (
+        inventory.stack_of(("prod", it)) for it in "abcde"
+    )
+    assert says(named, "pic.dev")
+    assert says(namesake, "pic.prod", "0b0b0b0b")
+    assert says(absent)
+    assert empty == unlabelled == absent

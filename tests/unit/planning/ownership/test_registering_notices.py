@@ -1,5 +1,6 @@
 """Tests what is reported about the register and the id of the stack."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -11,6 +12,7 @@ from pic.planning.ownership.memory import Ownership
 from pic.settings.parse import Settings
 from tests.support.memories import OURS, entry, register
 from tests.support.tenants import cluster, ingress, live, plan, settled
+from tests.support.wording import says
 
 A = "a.example.com"
 DIGIT = bucket_of(A)
@@ -30,41 +32,33 @@ def test_a_register_that_was_read_is_not_reported() -> None:
 
 
 def test_a_stack_without_a_namespace_for_its_register_remembers_nothing() -> None:
-    message = (
-        "no setting names its namespace, so pic remembers nothing: run pic init, or set"
-        " pic:registerNamespace"
-    )
-
     # Without that setting the id would be no help, so it is not reported as well.
-    assert notices(replace(CURRENT, registers=None), Settings()) == [
-        (Reason.REGISTER_MISSING, REGISTER, message)
-    ]
+    [(reason, about, message)] = notices(replace(CURRENT, registers=None), Settings())
+
+    assert (reason, about) == (Reason.REGISTER_MISSING, REGISTER)
+    assert says(message, "pic init", "pic:registerNamespace")
 
 
 def test_a_register_that_pic_may_not_read_is_reported() -> None:
-    message = (
-        "pic may not list ConfigMaps in namespace pic, so it remembers nothing: grant it"
-        " (docs/permissions.md)"
-    )
+    [(reason, about, message)] = notices(replace(CURRENT, registers=None))
 
-    assert notices(replace(CURRENT, registers=None)) == [
-        (Reason.REGISTER_MISSING, REGISTER, message)
-    ]
+    assert (reason, about) == (Reason.REGISTER_MISSING, REGISTER)
+    assert says(message, "ConfigMaps", "docs/permissions.md")
 
 
 def test_a_register_that_is_gone_is_reported_with_where_it_was() -> None:
-    message = (
-        "it is gone from namespace pic: pic up writes it again from the state and from what is live"
-    )
+    [(reason, about, message)] = notices(replace(CURRENT, registers={}))
 
-    assert notices(replace(CURRENT, registers={})) == [(Reason.REGISTER_MISSING, REGISTER, message)]
+    assert (reason, about) == (Reason.REGISTER_MISSING, REGISTER)
+    assert says(message, "pic up")
 
 
 def test_the_first_register_of_a_stack_with_hosts_is_reported() -> None:
     old = cluster([ingress(A)], [live(A, stack_id="")])
-    message = "pic up writes it for the first time, in pic"
+    [(reason, about, message)] = notices(old)
 
-    assert notices(old) == [(Reason.REGISTER_BEGUN, REGISTER, message)]
+    assert (reason, about) == (Reason.REGISTER_BEGUN, REGISTER)
+    assert says(message, "pic up")
     assert {notice.level for notice in plan(old).notices} == {Level.NORMAL}
 
 
@@ -74,13 +68,10 @@ def test_the_first_register_of_a_new_stack_is_not_reported() -> None:
 
 def test_a_stack_without_an_id_is_reported() -> None:
     settings = replace(settled(), stack_id="")
-    message = (
-        "it is not set, so pic cannot tell this stack from another with its name: run pic init"
-    )
+    [(reason, about, message)] = notices(CURRENT, settings, replace(OURS, stack_id=""))
 
-    assert notices(CURRENT, settings, replace(OURS, stack_id="")) == [
-        (Reason.STACK_ID_MISSING, Ref("Setting", "", "stackId"), message)
-    ]
+    assert (reason, about) == (Reason.STACK_ID_MISSING, Ref("Setting", "", "stackId"))
+    assert says(message, "pic init")
 
 
 STORED = register([entry(A)])
@@ -102,15 +93,12 @@ def test_a_bucket_that_is_not_the_last_one_is_reported(
 ) -> None:
     snapshot = cluster([ingress(A)], [live(A)], stored)
 
-    assert notices(replace(snapshot, state=StateMemory(serials=serials))) == [
-        (
-            Reason.REGISTER_STALE,
-            REGISTER,
-            f"bucket {digit} is not the one that pic wrote last: pic completes it from the state"
-            " and from what is live",
-        )
-        for digit in stale
-    ]
+    found = notices(replace(snapshot, state=StateMemory(serials=serials)))
+
+    for (reason, about, message), digit in zip(found, stale, strict=True):
+        assert (reason, about) == (Reason.REGISTER_STALE, REGISTER)
+        assert re.search(rf"\b{digit}\b", message)
+        assert says(message)
 
 
 def test_without_a_time_nothing_is_reported_as_the_plan_is_of_files() -> None:

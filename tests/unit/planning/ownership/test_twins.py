@@ -15,6 +15,7 @@ from pic.snapshot.pangolin import SCHEMA_API
 from pic.targets.pangolin_api.client import naming
 from tests.support import memories
 from tests.support.memories import CLUSTER, NOW, STACK_ID
+from tests.support.wording import says
 
 URL, IP = "http://pi.hole", "10.0.0.1"
 SETTINGS = Settings(
@@ -106,11 +107,8 @@ def test_what_stays_has_one_notice() -> None:
 
     [notice] = planning.plan_for(config, snapshot).notices
 
-    assert (notice.reason, notice.message) == (
-        "RecordLeft",
-        "pic leaves the records with its marker that the register of this stack does not have,"
-        " unless the state has them: a.lan/A, b.lan/A, c.lan/A and 2 more",
-    )
+    assert notice.reason == "RecordLeft"
+    assert says(notice.message, "a.lan/A", "b.lan/A", "c.lan/A", 2)
 
 
 @pytest.mark.parametrize("other", ["prod-eu", "prod_eu", "prod.eu.", "prod-us", "prodeu"])
