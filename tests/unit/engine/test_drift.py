@@ -9,8 +9,18 @@ from pic.model.ingress import Deletion
 from pic.model.names import STACK_LABEL
 from pic.model.plan import LiveRecord, LiveResource
 from pic.planning.changes import FieldChange
-from pic.settings.parse import PiholeApi
-from tests.support.deployed import OURS, A, B, C, make_live, make_situation, make_state, wanted
+from pic.settings.parse import PiholeApi, Settings, TargetName
+from tests.support.deployed import (
+    CLUSTER,
+    OURS,
+    A,
+    B,
+    C,
+    make_live,
+    make_situation,
+    make_state,
+    wanted,
+)
 from tests.support.memories import forgetful
 from tests.support.wording import says
 
@@ -60,7 +70,8 @@ def test_the_drift_of_a_situation_has_objects_and_records() -> None:
     state = replace(
         make_state(wanted(A)), records={"r": StateRecord("urn", "nas.lan", "192.0.2.1")}
     )
-    situation = make_situation((edited(B),), ())
+    both = Settings(cluster_id=CLUSTER, targets=(TargetName.PANGOLIN, TargetName.PIHOLE))
+    situation = make_situation((edited(B),), (), both)
     unmarked = LiveRecord("nas.lan", "192.0.2.1")
     snapshot = replace(situation.snapshot, records=(unmarked,))
     settings = replace(situation.settings, pihole_api=PiholeApi.DNS_LOCAL)
