@@ -18,6 +18,7 @@ from time import monotonic
 from dev.chaos.stage import PLATFORM, STACK
 from dev.workspace import SUPERVISOR, Workspace
 from pic.core.supervisor import process_table
+from pic.watch.loop import STARTING
 
 DOWN_SECONDS = (0.2, 2.0)
 STOP_SECONDS = 60.0
@@ -144,9 +145,7 @@ def crashes(logs: Path) -> Iterator[str]:
 
 
 def _run_events(message: str, code: object) -> Iterator[str]:
-    if message.endswith("starting a run"):
+    if message == STARTING:
         yield "started"
-    elif message.startswith("Done: "):
-        yield "done"
     elif code is not None:
         yield ENDINGS.get(code, f"exit code {code}") if isinstance(code, int) else "error"

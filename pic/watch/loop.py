@@ -34,6 +34,8 @@ SECRETS_SECONDS = 10.0
 # The same for the hosts that another stack has. One that moves here is down for that long.
 RIVALS_SECONDS = 2.0
 
+STARTING = "a deployment is due: starting a run"
+
 
 class StopReason(Enum):
     """Why the loop has ended."""
@@ -262,7 +264,7 @@ class Loop:
 
     def _start_run(self) -> None:
         now = self.clock()
-        self.log(logs.INFO, "a deployment is due: starting a run")
+        self.log(logs.INFO, STARTING)
         self.state = schedule.after_run_start(self.state)
         self.health.run_started(now)
         self.runs.start(now)

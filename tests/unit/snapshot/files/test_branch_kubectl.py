@@ -1,6 +1,6 @@
 """Tests that a branch hides nothing from its review that kubectl applies.
 
-tests/cluster/test_trust_review.py compares the same cases with the real kubectl.
+tests/cluster/test_manifest_files.py compares the same cases with the real kubectl.
 """
 
 import io
