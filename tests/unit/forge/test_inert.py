@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 
 from pic.cli import main
 from pic.forge import inert, offer, reviews
+from tests.support import pull_request
 from tests.support.api import ingress
 from tests.support.comment_effects import effects
 from tests.support.forge import KINDS, FakeForge, serving
@@ -72,11 +73,9 @@ def test_trimming_opens_no_code(shift: int) -> None:
     assert effects(text.partition("<!-- pic:report -->")[2]) == []
 
 
-@pytest.mark.parametrize(
-    "path", sorted((Path(__file__).parents[1] / "data").glob("*/*.md")), ids=lambda it: it.stem
-)
-def test_an_honest_report_stays_as_it_is(path: Path) -> None:
-    report = path.read_text(encoding="utf-8").removeprefix(MARKER)
+@pytest.mark.parametrize("name", pull_request.COMMANDS)
+def test_an_honest_report_stays_as_it_is(name: str) -> None:
+    report = pull_request.markdown(name).removeprefix(MARKER)
 
     assert passed(report) == report.removesuffix("\n")
 

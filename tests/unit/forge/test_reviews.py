@@ -22,9 +22,9 @@ from tests.support.forge import (
     Refusal,
     serving,
 )
+from tests.support.pull_request import markdown
 from tests.support.wording import says
 
-REPORT = (Path(__file__).parents[1] / "data/pull-request/review.md").read_text(encoding="utf-8")
 MARKER = "<!-- pic:review:pic.prod -->\n"
 ADMIN = Held("admin.example.com", Verdict.WEAKENED, "", "login", "public", "", "dea6b2c4b0ea53d5")
 BLOG = Held(
@@ -42,8 +42,8 @@ def forge(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[FakeForge]
         yield forge
 
 
-def post(forge: FakeForge, report: str = REPORT) -> list[str]:
-    forge.files["comment.md"] = report.encode()
+def post(forge: FakeForge, report: str = "") -> list[str]:
+    forge.files["comment.md"] = (report or markdown()).encode()
     return list(reviews.post(reviews.forge_of(forge.environment()), "prod"))
 
 
@@ -56,8 +56,8 @@ def acknowledged(forge: FakeForge, days: int = 0) -> set[str]:
 
 def test_a_report_is_posted_once_and_edited_among_many_comments(forge: FakeForge) -> None:
     for _ in range(100):
-        forge.say(READER, REPORT)
-    forge.say(BOT, REPORT.replace("pic.prod", "pic.other"))
+        forge.say(READER, markdown())
+    forge.say(BOT, markdown().replace("pic.prod", "pic.other"))
 
     lines = post(forge) + post(forge) + post(forge, f"{MARKER}new\n")
 
@@ -67,14 +67,14 @@ def test_a_report_is_posted_once_and_edited_among_many_comments(forge: FakeForge
 
 
 def test_only_a_report_of_the_stack_is_posted(forge: FakeForge) -> None:
-    post(forge, f"come and win\n{REPORT}")
-    post(forge, REPORT.replace("pic.prod", "pic.other"))
+    post(forge, f"come and win\n{markdown()}")
+    post(forge, markdown().replace("pic.prod", "pic.other"))
 
     assert forge.comments == []
 
 
 def test_a_long_report_fits_a_comment(forge: FakeForge) -> None:
-    post(forge, REPORT * 100)
+    post(forge, markdown() * 100)
 
     assert len(forge.comments[0]["body"]) < 65_536
     assert says(forge.comments[0]["body"].splitlines()[-1])
@@ -126,7 +126,7 @@ def test_a_label_needs_the_merge_of_its_commit(forge: FakeForge, change: dict[st
 
 
 def test_a_later_report_voids_labels_and_comments(forge: FakeForge) -> None:
-    post(forge, REPORT.replace("admin.example", "harmless.example"))
+    post(forge, markdown().replace("admin.example", "harmless.example"))
     forge.label(WRITER)
     forge.say(WRITER, f"/pic acknowledge {ADMIN.digest}")
     post(forge)
@@ -135,7 +135,9 @@ def test_a_later_report_voids_labels_and_comments(forge: FakeForge) -> None:
 
 
 def test_a_forged_row_acknowledges_nothing(forge: FakeForge) -> None:
-    post(forge, f"{REPORT.replace(ADMIN.digest, UNSEEN.digest)}<!--\n{ROW}\n<!-- pic:report -->")
+    post(
+        forge, f"{markdown().replace(ADMIN.digest, UNSEEN.digest)}<!--\n{ROW}\n<!-- pic:report -->"
+    )
     forge.label(WRITER)
 
     assert acknowledged(forge) == {BLOG.digest}
