@@ -1,9 +1,9 @@
 """Connects our client to a simulated Pangolin, and builds what it should publish."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
-from typing import Any
+from typing import Any, TypeVar
 
 import pytest
 
@@ -17,7 +17,9 @@ from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.client.openapi import Dialect
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_server import serve
+from tests.support.wording import says
 
+E = TypeVar("E", bound=Exception)
 STACK, STACK_ID = "prod", "0123456789abcdef"
 QUICK = Timeouts(backoff=0.001, retries=2, health=2.0)
 # For a server that never answers.
@@ -49,10 +51,20 @@ def pangolin(version: Version | None = None) -> Iterator[tuple[Pangolin, Client]
 
 
 @contextmanager
-def fails(kind: FailureClass, *parts: str) -> Iterator[None]:
-    """Expect an error of a class whose message has these parts."""
-    with pytest.raises(PangolinError) as caught:
+def raising(
+    error: type[E], *facts: object, varying: Mapping[str, str] | None = None
+) -> Iterator[pytest.ExceptionInfo[E]]:
+    """Expect an error whose message has these facts and the expected wording."""
+    with pytest.raises(error) as caught:
+        yield caught
+    assert says(caught.value, *facts, varying=varying)
+
+
+@contextmanager
+def fails(
+    kind: FailureClass, *facts: object, varying: Mapping[str, str] | None = None
+) -> Iterator[None]:
+    """Expect an error of Pangolin of a class, as `raising` does."""
+    with raising(PangolinError, *facts, varying=varying) as caught:
         yield
-    message = str(caught.value)
-    assert caught.value.kind is kind, message
-    assert [part for part in parts if part not in message] == [], message
+    assert caught.value.kind is kind, caught.value

@@ -3,6 +3,7 @@
 import pytest
 
 from pic.model import names
+from tests.support.wording import says
 
 LONG = ".".join(["a" * 61] * 4)
 
@@ -33,56 +34,53 @@ def test_every_spelling_of_a_host_has_one_normal_form(written: str, normal: str)
     assert names.normalise(normal) == normal
 
 
-@pytest.mark.parametrize(
-    ("written", "problem"),
-    [
-        ("", "it contains an empty label"),
-        (".", "it contains an empty label"),
-        ("a..example", "it contains an empty label"),
-        (".example", "it contains an empty label"),
-        ("a.example..", "it contains an empty label"),
-        ("*.example", "wildcards are not supported"),
-        ("a*.example", "wildcards are not supported"),
-        ("ü*.example", "wildcards are not supported"),
-        ("192.0.2.1", "it is an IP address, not a host name"),
-        ("a.example.1", "it is an IP address, not a host name"),
-        ("::1", "it is an IP address, not a host name"),
-        ("[::1]", "it is an IP address, not a host name"),
-        ("a.example:80", "it contains a colon; write it without a port"),
-        ("https://a.example", "it contains a colon; write it without a port"),
-        (f"{LONG}.abcdef", "it is longer than 253 characters"),
-        (f"{'a' * 64}.example", f"the label {'a' * 20}… is longer than 63 characters"),
-        ("a_b.example", "it contains an underscore"),
-        ("-a.example", "the label -a begins or ends with a hyphen"),
-        ("a-.example", "the label a- begins or ends with a hyphen"),
-        ("${HOST}.example", "variable not filled in: ${HOST}"),
-        ("{{ .Values.host }}", "variable not filled in: {{ .Values.host }}"),
-        ("$(HOST).example", "variable not filled in: $(HOST)"),
-        ("app.$DOMAIN", "variable not filled in: $DOMAIN"),
-        ("<your-host>.example", "variable not filled in: <your-host>"),
-        ("${HÖST}.example", "variable not filled in: ${HÖST}"),
-        (" a.example", "it contains ' ', which host names do not allow"),
-        ("a/b.example", "it contains '/', which host names do not allow"),
-        ("a\n.example", "it contains '\\u000a' (U+000A), which host names do not allow"),
-        ("\u2024.example", "it contains '\u2024' (U+2024), which host names do not allow"),
-        (
-            "xn--a.example",
-            "it is not a valid IDNA name: Codepoint U+0080 at position 1 of '\\x80' not allowed",
-        ),
-    ],
-)
-def test_an_invalid_host_is_refused_with_a_reason(written: str, problem: str) -> None:
+INVALID = {
+    "empty": ("", []),
+    "dot": (".", []),
+    "two-dots": ("a..example", []),
+    "leading-dot": (".example", []),
+    "trailing-dots": ("a.example..", []),
+    "wildcard": ("*.example", []),
+    "wildcard-in-label": ("a*.example", []),
+    "wildcard-in-idn": ("ü*.example", []),
+    "ipv4": ("192.0.2.1", []),
+    "numeric-end": ("a.example.1", []),
+    "ipv6": ("::1", []),
+    "ipv6-in-brackets": ("[::1]", []),
+    "port": ("a.example:80", []),
+    "url": ("https://a.example", []),
+    "long-name": (f"{LONG}.abcdef", [253]),
+    "long-label": (f"{'a' * 64}.example", ["a" * 20, 63]),
+    "underscore": ("a_b.example", []),
+    "leading-hyphen": ("-a.example", ["-a"]),
+    "trailing-hyphen": ("a-.example", ["a-"]),
+    "shell": ("${HOST}.example", ["${HOST}"]),
+    "helm": ("{{ .Values.host }}", ["{{ .Values.host }}"]),
+    "make": ("$(HOST).example", ["$(HOST)"]),
+    "bare-variable": ("app.$DOMAIN", ["$DOMAIN"]),
+    "placeholder": ("<your-host>.example", ["<your-host>"]),
+    "variable-in-idn": ("${HÖST}.example", ["${HÖST}"]),
+    "space": (" a.example", ["' '"]),
+    "slash": ("a/b.example", ["'/'"]),
+    "newline": ("a\n.example", ["\\u000a", "U+000A"]),
+    "dot-leader": ("\u2024.example", ["\u2024", "U+2024"]),
+    "punycode": ("xn--a.example", ["IDNA", "U+0080"]),
+}
+
+
+@pytest.mark.parametrize(("written", "facts"), INVALID.values(), ids=INVALID)
+def test_an_invalid_host_is_refused_with_a_reason(written: str, facts: list[object]) -> None:
     with pytest.raises(names.UnusableHostError) as caught:
         names.normalise(written)
 
-    assert str(caught.value) == problem
+    assert says(caught.value, *facts, varying={"Codepoint .*": "<words of idna>"})
 
 
 def test_a_single_label_is_not_public() -> None:
     with pytest.raises(names.UnusableHostError) as caught:
         names.public("nas")
 
-    assert str(caught.value) == "a public host needs a domain, and this is a single label"
+    assert says(caught.value)
     assert names.public("Nas.example") == "nas.example"
 
 

@@ -2,6 +2,7 @@ import pytest
 
 from pic.model.notices import Level, Notice, Reason, Ref
 from pic.model.reasons import Fate
+from tests.support.wording import says
 
 WEB = Ref("Ingress", "prod", "web")
 
@@ -53,26 +54,30 @@ def test_an_urgent_notice_is_a_warning_whatever_its_reason() -> None:
 
 
 @pytest.mark.parametrize(
-    ("notice", "text"),
+    "notice",
     [
-        (Notice(Reason.NO_RULES, WEB, "no rules"), "no rules"),
-        (Notice(Reason.NO_PATHS, WEB, "no path", "a.example.com"), "a.example.com: no path"),
-        (Notice(Reason.NO_PATHS, WEB, "a.org has none", "a.org"), "a.org has none"),
-        (Notice(Reason.HELD, Ref("DNS record", "", "a.org/A"), "stays", "a.org"), "stays"),
-        (
-            Notice(Reason.NO_PATHS, WEB, "no", hosts=("a.org", "b.org")),
-            "no (its hosts: a.org, b.org)",
-        ),
-        (
-            Notice(Reason.NO_PATHS, WEB, "a.org", hosts=("a.org", "b.org")),
-            "a.org (its hosts: b.org)",
-        ),
-        (Notice(Reason.NO_PATHS, WEB, "a.org", hosts=("a.org",)), "a.org"),
-        (
-            Notice(Reason.NO_PATHS, WEB, "no", hosts=tuple("abcdefg")),
-            "no (its hosts: a, b, c, d, e and 2 more)",
-        ),
+        Notice(Reason.NO_RULES, WEB, "no rules"),
+        Notice(Reason.NO_PATHS, WEB, "a.org has none", "a.org"),
+        Notice(Reason.HELD, Ref("DNS record", "", "a.org/A"), "stays", "a.org"),
+        Notice(Reason.NO_PATHS, WEB, "a.org", hosts=("a.org",)),
     ],
 )
-def test_the_text_of_a_notice_names_its_hosts_once(notice: Notice, text: str) -> None:
-    assert notice.text == text
+def test_the_text_of_a_notice_does_not_repeat_a_host(notice: Notice) -> None:
+    assert notice.text == notice.message
+
+
+@pytest.mark.parametrize(
+    ("notice", "facts"),
+    [
+        (Notice(Reason.NO_PATHS, WEB, "no path", "a.example.com"), ["a.example.com"]),
+        (Notice(Reason.NO_PATHS, WEB, "no", hosts=("a.org", "b.org")), ["a.org", "b.org"]),
+        (Notice(Reason.NO_PATHS, WEB, "a.org", hosts=("a.org", "b.org")), ["b.org"]),
+        (Notice(Reason.NO_PATHS, WEB, "no", hosts=tuple("abcdefg")), [2]),
+    ],
+    ids=["host", "hosts", "one-named", "many"],
+)
+def test_the_text_of_a_notice_adds_the_hosts_that_its_message_lacks(
+    notice: Notice, facts: list[object]
+) -> None:
+    assert says(notice.text, notice.message, *facts)
+    assert notice.text.count("a.org") <= 1

@@ -3,19 +3,19 @@
 from pic.model import operators
 from pic.model.ingress import Deletion
 from pic.planning.sources import deletions
+from tests.support.wording import says
 
 FINALIZERS = ("resource.pangolin.io/finalizer", "example.org/x")
 
 
 def test_a_finalizer_of_the_operator_is_named_with_its_owner() -> None:
-    assert list(operators.described(FINALIZERS)) == [
-        "resource.pangolin.io/finalizer of the Pangolin operator",
-        "example.org/x",
-    ]
+    known, other = operators.described(FINALIZERS)
+
+    assert says(known, FINALIZERS[0])
+    assert other == FINALIZERS[1]
 
 
 def test_a_deletion_that_is_stuck_names_its_finalizers_and_their_operator() -> None:
-    assert deletions.description(Deletion("2026-01-01T00:00:00Z", finalizers=FINALIZERS)) == (
-        " (since 2026-01-01T00:00:00Z, finalizers resource.pangolin.io/finalizer of the Pangolin"
-        " operator, example.org/x)"
-    )
+    description = deletions.description(Deletion("2026-01-01T00:00:00Z", finalizers=FINALIZERS))
+
+    assert says(description, "2026-01-01T00:00:00Z", *operators.described(FINALIZERS))

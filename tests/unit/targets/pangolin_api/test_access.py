@@ -25,6 +25,7 @@ from tests.support.pangolin_server import on_each_profile
 from tests.support.publishing import HOST, Publisher, publishing
 from tests.support.tenants import cluster, plan
 from tests.support.tenants import ingress as small_ingress
+from tests.support.wording import says
 
 OFFICE, STRANGER = Visitor("10.1.2.3"), Visitor("203.0.113.7")
 RULES = "- allow cidr 10.0.0.0/8\n- deny country AQ"
@@ -330,12 +331,9 @@ def test_a_site_that_checks_nothing_is_told(publisher: Publisher) -> None:
 
     told = publisher.deploy()
 
-    assert [(it.reason, it.message) for it in told.plan.notices] == [
-        (
-            Reason.TARGET_CANNOT,
-            "a site that is no newt cannot do health-check-path: the host goes without it",
-        )
-    ]
+    [notice] = told.plan.notices
+    assert notice.reason is Reason.TARGET_CANNOT
+    assert says(notice.message, "newt", "health-check-path")
     assert on_the_server(publisher)["hcEnabled"] is False
 
 

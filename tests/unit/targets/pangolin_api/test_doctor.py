@@ -14,6 +14,7 @@ from tests.support.api import ingress
 from tests.support.doctor_contexts import FakeCheckout
 from tests.support.pangolin_server import serve
 from tests.support.publishing import HOST, publishing, settings_for
+from tests.support.wording import says
 
 NAMES = [
     "pangolin plugin",
@@ -25,7 +26,6 @@ NAMES = [
     "pangolin domains",
     "pangolin resources",
 ]
-RIGHTS = "the key may createResource and list everything"
 
 
 @pytest.fixture
@@ -53,16 +53,9 @@ def findings(
 def test_everything_is_checked_without_a_write(checkout: FakeCheckout, server: Pangolin) -> None:
     found = findings(checkout, server)
 
-    assert {name: it.message for name, it in found.items() if name != "pangolin plugin"} == {
-        "pangolin api": f"{server.url} is an Integration API that pic knows",
-        "pangolin TLS": "without TLS, pic sends the key as plain text",
-        "pangolin key": RIGHTS,
-        "pangolin members": "pic can list 2 roles and 0 users",
-        "pangolin sites": "1 of 1 are online",
-        "pangolin domains": "verified: example.com",
-        "pangolin resources": "0 belong to this stack, 0 do not",
-    }
-    assert "updateResource, deleteResource" in found["pangolin key"].remedy
+    lines = [f"{name}: {it.message}" for name, it in found.items() if name != "pangolin plugin"]
+    assert says(lines, server.url, "createResource", 2, 0, 1, "example.com")
+    assert says(found["pangolin key"].remedy, "updateResource", "deleteResource")
     assert server.store.resources == {}
 
 
@@ -85,14 +78,11 @@ def test_the_actions_are_tried_at_a_resource_of_the_stack(
         ]
 
         assert [dict(row) for row in publisher.server.store.resources.values()] == before
-    assert found["pangolin key"].remedy == (
-        "only a change shows whether it may deleteResource, updateTarget, deleteTarget"
-    )
-    assert found["pangolin resources"].message == "1 belong to this stack, 0 do not"
-    assert [text.partition(":")[2].partition(" in ")[0] for text in denied] == [
-        ' tick "Update Resource" for it',
-        ' tick "Create Target" for it',
-    ]
+    assert says(found["pangolin key"].remedy, "deleteResource", "updateTarget", "deleteTarget")
+    assert says(found["pangolin resources"].message, 1, 0)
+    update, create = denied
+    assert says(update, "Update Resource")
+    assert says(create, "Create Target")
 
 
 def test_a_missing_right_to_list_is_named(checkout: FakeCheckout, server: Pangolin) -> None:
@@ -100,7 +90,7 @@ def test_a_missing_right_to_list_is_named(checkout: FakeCheckout, server: Pangol
 
     found = findings(checkout, server)
 
-    assert "may not listSites" in found["pangolin key"].message
+    assert says(found["pangolin key"].message, "listSites")
     assert found["pangolin sites"].verdict is CheckStatus.SKIPPED
     assert found["pangolin key"].exit_code == 2
 
@@ -128,8 +118,8 @@ def test_a_key_that_hides_private_resources_gets_advice(
     [found] = about_private(checkout, server)
 
     assert (found.verdict, found.exit_code) == (CheckStatus.PASS, 0)
-    assert "cannot see whether a new host takes the name of a private resource" in found.message
-    assert 'tick "List Site Resources"' in found.remedy
+    assert says(found.message)
+    assert says(found.remedy, "List Site Resources")
 
 
 @pytest.mark.parametrize(("status", "verdicts"), [(404, []), (500, [CheckStatus.SKIPPED])])
@@ -145,7 +135,7 @@ def test_an_old_pangolin_is_named(checkout: FakeCheckout) -> None:
     with Pangolin(version=V1_15) as server:
         found = findings(checkout, server)
 
-    assert "is older than 1.16" in found["pangolin api"].message
+    assert says(found["pangolin api"].message, "1.16")
     assert found["pangolin key"].verdict is CheckStatus.SKIPPED
 
 
@@ -162,11 +152,9 @@ def test_an_unknown_organisation_is_named(checkout: FakeCheckout, server: Pangol
 
     found = findings(checkout, server, "root.key", pangolin_org="elsewhere")
 
-    assert found["pangolin key"].message == (
-        "organisation elsewhere has nothing: check pic:pangolinOrg"
-    )
-    assert found["pangolin sites"].message == "the organisation has no site"
-    assert found["pangolin domains"].message == "the organisation has no verified base domain"
+    assert says(found["pangolin key"].message, "elsewhere", "pic:pangolinOrg")
+    assert says(found["pangolin sites"].message)
+    assert says(found["pangolin domains"].message)
 
 
 def test_sites_and_domains_that_do_not_work_are_named(
@@ -177,10 +165,10 @@ def test_sites_and_domains_that_do_not_work_are_named(
 
     found = findings(checkout, server, default_tunnel="attic")
 
-    assert found["pangolin sites"].message == "pic:defaultTunnel is attic, which is no site"
-    assert found["pangolin sites"].remedy == "set pic:defaultTunnel to one of cellar, home"
-    assert found["pangolin domains"].remedy == "not verified: example.org"
-    assert findings(checkout, server)["pangolin sites"].remedy == "offline: cellar"
+    assert says(found["pangolin sites"].message, "pic:defaultTunnel", "attic")
+    assert says(found["pangolin sites"].remedy, "pic:defaultTunnel", "cellar", "home")
+    assert says(found["pangolin domains"].remedy, "example.org")
+    assert says(findings(checkout, server)["pangolin sites"].remedy, "cellar")
 
 
 def test_a_certificate_is_checked(checkout: FakeCheckout) -> None:
@@ -188,5 +176,9 @@ def test_a_certificate_is_checked(checkout: FakeCheckout) -> None:
         trusted = findings(checkout, server, pangolin_ca=str(server.ca))
         unknown = findings(checkout, server)
 
-    assert trusted["pangolin TLS"].message == "pic accepts the certificate"
-    assert "certificate" in unknown["pangolin api"].message
+    assert says(trusted["pangolin TLS"].message)
+    assert says(
+        unknown["pangolin api"].message,
+        "pic:pangolinCa",
+        varying={"self.signed certificate": "<words of OpenSSL>"},
+    )

@@ -12,6 +12,7 @@ from pic.run.situation import Situation
 from pic.targets.pangolin_api.target import PangolinApi
 from tests.support.api import ingress
 from tests.support.publishing import HOST, Publisher, publishing
+from tests.support.wording import says
 
 TARGET = PangolinApi()
 
@@ -40,7 +41,7 @@ def test_a_site_that_changes_its_name_is_read_again(publisher: Publisher) -> Non
     publisher.deploy()
     publisher.server.store.sites[publisher.server.site_id]["niceId"] = "house"
 
-    assert messages(publisher.situation(), Reason.TUNNEL_NOT_FOUND)[0].endswith("are house")
+    assert says(messages(publisher.situation(), Reason.TUNNEL_NOT_FOUND), "house")
 
 
 def test_after_an_update_of_pangolin_everything_is_read_again(tmp_path: Path) -> None:
@@ -60,7 +61,7 @@ def test_an_offline_site_is_told_from_the_list(publisher: Publisher) -> None:
     publisher.deploy()
     publisher.server.store.sites[publisher.server.site_id]["online"] = False
 
-    assert "site home is offline" in messages(publisher.situation(), Reason.TUNNEL_NOT_READY)[0]
+    assert says(messages(publisher.situation(), Reason.TUNNEL_NOT_READY), "home")
 
 
 def test_an_organisation_that_is_gone_is_an_error(publisher: Publisher) -> None:
@@ -70,7 +71,7 @@ def test_an_organisation_that_is_gone_is_an_error(publisher: Publisher) -> None:
 
     silent = publisher.situation().snapshot.silent
     assert silent is not None
-    assert "has no site, no base domain and no resource" in str(silent.error)
+    assert says(silent.error, "pic:pangolinOrg")
 
 
 def test_after_some_hours_everything_is_read_one_by_one(publisher: Publisher) -> None:

@@ -7,6 +7,7 @@ from pic.model.plan import Snapshot
 from pic.model.published import Members, Published, Role, User
 from pic.targets.pangolin_api import members
 from pic.targets.pangolin_api.rules import ApiRules
+from tests.support.wording import says
 
 KNOWN = Members(
     (Role(1, "Owners", admin=True), Role(2, "Devs"), Role(3, "Twice"), Role(4, "Twice")),
@@ -16,34 +17,23 @@ ORG = Published(org="home", members=KNOWN)
 
 
 @pytest.mark.parametrize(
-    ("access", "problem"),
+    ("access", "facts"),
     [
-        (Access(roles=("Devs",), users=("ann@example.com",)), ""),
-        (
-            Access(roles=("Owners",)),
-            "sso-roles names Owners, the role of administrators, which pic calls Admin",
-        ),
-        (
-            Access(roles=("Ops",)),
-            "sso-roles names Ops, but organisation home has no such role: create it, or use one of"
-            " Admin, Devs, Twice, Twice",
-        ),
-        (
-            Access(users=("carl",)),
-            "sso-users names carl, but organisation home has no such user, or several",
-        ),
-        (
-            Access(users=("bob",)),
-            "sso-users names bob, but organisation home has no such user, or several",
-        ),
+        (Access(roles=("Devs",), users=("ann@example.com",)), []),
+        (Access(roles=("Owners",)), ["sso-roles", "Owners", "Admin"]),
+        (Access(roles=("Ops",)), ["sso-roles", "Ops", "home", "Admin", "Devs", "Twice"]),
+        (Access(users=("carl",)), ["sso-users", "carl", "home"]),
+        (Access(users=("bob",)), ["sso-users", "bob", "home"]),
     ],
+    ids=["known", "administrators", "no-role", "no-user", "two-users"],
 )
-def test_who_does_not_exist_is_named(access: Access, problem: str) -> None:
+def test_who_does_not_exist_is_named(access: Access, facts: list[str]) -> None:
     found = members.problem(access, ORG, "a.example.com")
 
-    assert (found.message if found else "") == problem
+    assert bool(found) == bool(facts)
+    assert found is None or says(found.message, *facts)
     rules = ApiRules(Snapshot(published=ORG), {})
-    assert rules.known(access) == (Access() if problem else access)
+    assert rules.known(access) == (Access() if facts else access)
 
 
 def test_nothing_is_wrong_where_the_members_were_not_read() -> None:

@@ -9,11 +9,11 @@ import pytest
 from dev.pangolin_api import Moment, Pangolin, Version
 from pic.core.errors import FailureClass
 from pic.model.notices import Reason
-from pic.run.situation import Situation
 from tests.support.api import ingress
 from tests.support.pangolin_client import fails
 from tests.support.pangolin_server import REAL, on_each_profile
 from tests.support.publishing import HOST, Publisher, publishing
+from tests.support.wording import says
 
 LIST = "GET /org/home/resources?page=1&pageSize=1000"
 
@@ -28,10 +28,6 @@ def publisher(tmp_path: Path, version: Version | None) -> Iterator[Publisher]:
     with publishing(tmp_path, version) as publisher:
         publisher.ingresses(ingress("web", HOST))
         yield publisher
-
-
-def told(situation: Situation) -> list[tuple[Reason, str]]:
-    return [(notice.reason, notice.message.partition(":")[0]) for notice in situation.plan.notices]
 
 
 def add_by_hand(server: Pangolin, host: str) -> None:
@@ -54,13 +50,10 @@ def test_sites_and_domains_of_another_organisation_do_not_count(publisher: Publi
 
     situation = publisher.deploy()
 
-    assert told(situation) == [
-        (Reason.TUNNEL_NOT_FOUND, "organisation home has no site 'attic'"),
-        (
-            Reason.DOMAIN_NOT_VERIFIED,
-            "no verified base domain of organisation home covers web.example.org (verified",
-        ),
-    ]
+    site, domain = situation.plan.notices
+    assert (site.reason, domain.reason) == (Reason.TUNNEL_NOT_FOUND, Reason.DOMAIN_NOT_VERIFIED)
+    assert says(site.message, "home", "attic")
+    assert says(domain.message, "home", "web.example.org")
     assert publisher.server.writes == []
 
 
@@ -74,13 +67,9 @@ def test_nothing_of_430_resources_is_overlooked(publisher: Publisher) -> None:
 
     situation = publisher.deploy()
 
-    assert told(situation) == [
-        (
-            Reason.HOST_CONFLICT,
-            f"the resource 'By hand' (by-hand-app-429) of Pangolin already exposes {hosts[-1]},"
-            " and pic did not make it",
-        )
-    ]
+    [notice] = situation.plan.notices
+    assert notice.reason is Reason.HOST_CONFLICT
+    assert says(notice.message, "By hand", "by-hand-app-429", hosts[-1])
     assert publisher.server.reach(HOST) == "open"
     publisher.server.log.clear()
     assert not publisher.situation().changes.needs_run
@@ -101,7 +90,7 @@ def test_a_host_that_someone_else_takes_between_list_and_create_is_theirs(
 
     server.watch = take
 
-    with fails(FailureClass.INVALID, "by-hand-web (By hand)", HOST):
+    with fails(FailureClass.INVALID, "by-hand-web", "By hand", HOST):
         publisher.apply(declaration, 0)
 
     [row] = server.store.resources.values()

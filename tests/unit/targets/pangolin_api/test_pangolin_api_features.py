@@ -22,6 +22,7 @@ from tests.support.api import CORE, GATEWAY_API, ingress, service
 from tests.support.doctor_contexts import FakeCheckout
 from tests.support.hand_made import HandMade
 from tests.support.publishing import HOST, Publisher, publishing
+from tests.support.wording import says
 
 PORT = "tcp:15432"
 PIN = {"pincode_secret_ref": "door"}
@@ -107,17 +108,15 @@ def test_a_lock_is_ours_for_as_long_as_pangolin_has_it(publisher):
 
     ours.send("POST", "/password", password=None)
     [row] = report(publisher).rows
-    assert (row.access, row.message) == (
-        "public",
-        "it lacks the password that is asked for: run pic up",
-    )
+    assert row.access == "public"
+    assert says(row.message, "pic up")
     assert deploy(publisher).changes
     assert (at_rest(publisher), ours.row().locks) == (1, {"password"})
 
     ours.send("POST", "/pincode", pincode="654321")
     assert not deploy(publisher).changes, "only the register notes it"
     assert at_rest(publisher) == 1
-    assert "that pic did not set" in report(publisher).rows[0].message
+    assert says(report(publisher).rows[0].message)
 
 
 def test_the_block_of_a_killed_rotation_is_lifted_without_an_acknowledgement(publisher):
@@ -162,11 +161,11 @@ def test_a_second_resource_of_ours_on_a_port_goes(publisher):
 def test_a_port_of_others_is_a_conflict_until_it_is_taken_over(publisher):
     ports(publisher, tcp="15432:80")
     made = raw(publisher, "Database")
-    assert "use another port" in said(publisher.situation(), Reason.HOST_CONFLICT)
+    assert says(said(publisher.situation(), Reason.HOST_CONFLICT))
 
     made.send("POST", "", enabled=False)
     disabled = publisher.situation(take_over=(PORT,))
-    assert "a port cannot be blocked" in said(disabled, Reason.HOST_CONFLICT)
+    assert says(said(disabled, Reason.HOST_CONFLICT))
 
     made.send("POST", "", enabled=True)
     deploy(publisher, take_over=(PORT,))
@@ -206,7 +205,7 @@ def test_an_unknown_site_keeps_the_host_on_those_it_has(publisher):
 
     situation = deploy(publisher)
 
-    assert "has no site 'awy'" in said(situation, Reason.TUNNEL_NOT_FOUND)
+    assert says(said(situation, Reason.TUNNEL_NOT_FOUND), "awy")
     assert (bool(situation.changes), len(publisher.server.store.targets)) == (False, 2)
 
 
@@ -216,15 +215,11 @@ def test_status_shows_each_site(publisher):
 
     found = report(publisher)
 
-    assert (found.rows[0].readiness.value, found.rows[0].message) == (
-        "pending",
-        "site away is offline",
-    )
-    assert "away offline, home online" in status.as_text(found)
+    assert found.rows[0].readiness.value == "pending"
+    assert says(found.rows[0].message, "away")
+    assert says(status.as_text(found), "away", "home")
     assert '"away": "offline"' in status.as_json(found)
-    assert said(publisher.situation(), Reason.TUNNEL_NOT_READY) == (
-        "of its sites, only home can answer: site away is offline"
-    )
+    assert says(said(publisher.situation(), Reason.TUNNEL_NOT_READY), "home", "away")
 
 
 def test_a_private_host_comes_to_rest(publisher):
@@ -255,11 +250,11 @@ def test_without_their_list_private_hosts_stay_new_ones_wait_and_others_go_on(pu
 
     assert [it.name for it in publisher.declarations(situation)] == ["shop.example.com"]
     assert situation.changes.names == {"shop.example.com"}
-    assert "a private resource may have that name" in said(situation, Reason.ACCESS_NOT_MANAGED)
+    assert says(said(situation, Reason.ACCESS_NOT_MANAGED))
     after = situation.plan.register.hosts[HOST]
     assert (after.key, after.access, after.gone) == (entry.key, entry.access, "")
     assert private.LIST in str(situation.partly_unread["pangolin-api"])
-    assert report(publisher).rows[1].message.startswith("pic cannot list the private resources")
+    assert says(report(publisher).rows[1].message)
 
 
 def test_a_public_twin_of_a_private_host_goes(publisher):
@@ -277,10 +272,8 @@ def test_a_public_resource_of_others_is_a_conflict_for_a_private_host(publisher)
 
     situation = publisher.situation()
 
-    assert (
-        situation.plan.resources,
-        "already exposes" in said(situation, Reason.HOST_CONFLICT),
-    ) == ((), True)
+    assert situation.plan.resources == ()
+    assert says(said(situation, Reason.HOST_CONFLICT))
 
 
 def test_entrances_are_read_when_a_report_asks(publisher):
@@ -324,9 +317,7 @@ def test_the_doctor_checks_only_the_features_in_use(publisher, tmp_path):
     }
 
     ours = lock(publisher)
-    assert (
-        doctor(publisher, tmp_path)["pangolin locks"].message == "the key may setResourcePassword"
-    )
+    assert says(doctor(publisher, tmp_path)["pangolin locks"].message, "setResourcePassword")
     assert ours.row().locks == {"password"}
 
     publisher.ingresses(ingress("a", HOST, **PIN), ingress("b", "b.example.com", **PRIVATE))
@@ -334,13 +325,10 @@ def test_the_doctor_checks_only_the_features_in_use(publisher, tmp_path):
     publisher.server.forbid(private.LIST)
     found = doctor(publisher, tmp_path)
 
-    assert "may not setResourcePincode" in found["pangolin locks"].message
-    assert f"may not {private.LIST}" in found["pangolin private"].message
-    assert "allow_raw_resources" in found["pangolin ports"].message
-    assert (
-        "points tcp-15432 at :15432/tcp, udp-15353 at :15353/udp ("
-        in found["pangolin ports"].message
-    )
+    assert says(found["pangolin locks"].message, "setResourcePincode")
+    assert says(found["pangolin private"].message, private.LIST)
+    entries = "tcp-15432", ":15432/tcp", "udp-15353", ":15353/udp"
+    assert says(found["pangolin ports"].message, "allow_raw_resources", *entries)
 
 
 def test_the_doctor_tries_to_create_a_private_resource(publisher, tmp_path):

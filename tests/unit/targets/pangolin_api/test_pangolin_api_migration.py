@@ -18,6 +18,7 @@ from tests.support.api import ingress, live_object
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_client import fails, wanted
 from tests.support.publishing import HOST, LABEL, RESOURCES, Publisher, publishing
+from tests.support.wording import says
 
 INGRESSES = f"{NETWORKING}/ingresses"
 BOTH = (TargetName.PANGOLIN, TargetName.PANGOLIN_API)
@@ -55,10 +56,8 @@ def test_a_host_is_taken_over_and_its_deviations_are_told(publisher: Publisher) 
     assert [(it.path, it.old, it.new) for it in update.fields] == [
         ("spec.name", "of an operator", HOST)
     ]
-    assert messages(moved.plan.notices, Reason.RESOURCE_TAKEN_OVER) == [
-        "pic takes over dusty-mole (of an operator) of Pangolin, which an operator made for"
-        f" {HOST}: it gets a niceId of pic, and its object is forgotten"
-    ]
+    [message] = messages(moved.plan.notices, Reason.RESOURCE_TAKEN_OVER)
+    assert says(message, "dusty-mole", "of an operator", HOST)
     assert publisher.id_of() == number
     after = publisher.situation(targets=BOTH)
     assert (after.changes.needs_run, after.plan.notices) == (False, ())
@@ -88,7 +87,7 @@ def test_without_the_target_of_the_operator_no_host_moves(publisher: Publisher) 
 
     assert (made.plan.resources, made.changes.removed) == ((), ())
     [message] = messages(made.plan.notices, Reason.HOST_CONFLICT)
-    assert "list pangolin as well in pic:targets" in message
+    assert says(message, "pic:targets")
 
 
 def test_in_a_migration_nothing_is_declared_for_the_operator(publisher: Publisher) -> None:
@@ -103,7 +102,7 @@ def test_the_advice_of_a_create_that_meets_the_resource_of_an_operator_works(
     publisher: Publisher,
 ) -> None:
     [number] = publisher.server.store.resources
-    with fails(FailureClass.INVALID, "dusty-mole", "has both pangolin and pangolin-api"):
+    with fails(FailureClass.INVALID, "dusty-mole", "pangolin-api"):
         publisher.client.create(wanted(HOST))
 
     publisher.deploy(targets=BOTH)

@@ -13,6 +13,7 @@ from pic.run.situation import Situation
 from pic.targets.pangolin_api.client import naming
 from tests.support.api import STACK_ID, ingress
 from tests.support.publishing import HOST, Publisher, publishing
+from tests.support.wording import says
 
 OTHER = "shop.example.com"
 LIST = "GET /org/home/resources?page=1&pageSize=1000"
@@ -200,11 +201,8 @@ def test_the_host_of_someone_else_is_refused_with_the_name_of_the_resource(
     situation = publisher.situation()
 
     assert situation.plan.resources == ()
-    assert messages(situation, Reason.HOST_CONFLICT) == [
-        f"the resource 'By hand' (by-hand) of Pangolin already exposes {HOST}, and pic did not make"
-        " it: delete it in the dashboard of Pangolin, or use another host. To keep it with its"
-        f" protection, the platform team adds {HOST} to pic:takeOver"
-    ]
+    [message] = messages(situation, Reason.HOST_CONFLICT)
+    assert says(message, "By hand", "by-hand", HOST, "pic:takeOver")
 
 
 def test_two_stacks_do_not_touch_each_other(publisher: Publisher) -> None:
@@ -217,11 +215,8 @@ def test_two_stacks_do_not_touch_each_other(publisher: Publisher) -> None:
 
     assert situation.changes.removed == ()
     assert [it.host for it in situation.plan.resources] == [HOST]
-    assert messages(situation, Reason.HOST_CONFLICT) == [
-        f"the resource '{OTHER}' ({nice}) of Pangolin already exposes {OTHER}, and another stack of"
-        " pic made it: remove the host there. If that stack will never run again, set pic:adoptFrom"
-        " to staging and pic:takeOver to shop.example.com"
-    ]
+    [message] = messages(situation, Reason.HOST_CONFLICT)
+    assert says(message, OTHER, nice, "pic:adoptFrom", "staging", "pic:takeOver")
 
 
 def test_a_host_that_no_verified_domain_covers_is_not_published(publisher: Publisher) -> None:
@@ -234,10 +229,9 @@ def test_a_host_that_no_verified_domain_covers_is_not_published(publisher: Publi
     situation = publisher.deploy()
 
     assert [it.host for it in situation.plan.resources] == ["one.example.net", HOST]
-    assert [text.split("(")[0] for text in messages(situation, Reason.DOMAIN_NOT_VERIFIED)] == [
-        "no verified base domain of organisation home covers a.example.org ",
-        "no verified base domain of organisation home covers b.one.example.net ",
-    ]
+    unverified, exact = messages(situation, Reason.DOMAIN_NOT_VERIFIED)
+    assert says(unverified, "home", "a.example.org")
+    assert says(exact, "home", "b.one.example.net")
     assert publisher.server.reach("one.example.net") == "open"
 
 
@@ -252,7 +246,7 @@ def test_a_live_host_stays_while_its_domain_is_not_verified(publisher: Publisher
         False,
         [True],
     )
-    assert "it stays as it is" in messages(situation, Reason.DOMAIN_NOT_VERIFIED)[0]
+    assert says(messages(situation, Reason.DOMAIN_NOT_VERIFIED))
 
 
 def test_a_tunnel_is_a_site(publisher: Publisher) -> None:
@@ -271,17 +265,11 @@ def test_a_tunnel_is_a_site(publisher: Publisher) -> None:
     situation = publisher.deploy()
 
     assert [it.host for it in situation.plan.resources] == ["a.example.com"]
-    assert messages(situation, Reason.TUNNEL_NOT_READY) == [
-        "site cellar is offline: its hosts are published, but do not answer until it is online"
-    ]
-    assert sorted(messages(situation, Reason.TUNNEL_NOT_FOUND)) == [
-        "organisation home has no site 'attic': create it in the dashboard of Pangolin, or correct"
-        " the name; the niceIds of its sites are cellar, home, twin-1, twin-2",
-        "several sites of organisation home are named 'Twin': use one of their niceIds, twin-1,"
-        " twin-2",
-        "tunnel pangolin/home names a namespace, but the sites of Pangolin are in none: name the"
-        " site alone",
-    ]
+    [offline] = messages(situation, Reason.TUNNEL_NOT_READY)
+    assert says(offline, "cellar")
+    missing = messages(situation, Reason.TUNNEL_NOT_FOUND)
+    assert len(missing) == 3
+    assert says(missing, "attic", "cellar", "Twin", "twin-1", "twin-2", "pangolin/home")
 
 
 def test_a_host_whose_site_is_gone_stays(publisher: Publisher) -> None:
@@ -337,9 +325,7 @@ def test_a_host_of_an_operator_is_refused(publisher: Publisher) -> None:
     situation = publisher.situation()
 
     assert situation.plan.resources == ()
-    assert "PangolinResource prod/theirs already exposes" in str(
-        messages(situation, Reason.HOST_CONFLICT)
-    )
+    assert says(messages(situation, Reason.HOST_CONFLICT), "PangolinResource prod/theirs")
 
 
 @pytest.mark.parametrize("status", [403, 404])

@@ -9,6 +9,7 @@ from pic.targets.base.interface import Look
 from pic.targets.pangolin_api import unclear
 from tests.support import api
 from tests.support.publishing import HOST, publishing
+from tests.support.wording import says
 
 OTHER_ID = "0b0b0b0b"
 PORT = "tcp:15432"
@@ -65,8 +66,8 @@ def test_a_conflict_names_the_stack_and_other_resources_of_it_are_not_converted(
     plan = publisher.situation().plan
     publisher.ingresses(api.ingress("web", "other.example.com"))
 
-    assert (plan.resources, "stack pic.shop" in said(plan, Reason.HOST_CONFLICT)) == ((), True)
-    assert said(plan, Reason.HOST_CONFLICT).endswith("set pic:adoptFrom to shop")
+    assert plan.resources == ()
+    assert says(said(plan, Reason.HOST_CONFLICT), "pic.shop", "pic:adoptFrom")
     assert publisher.situation().snapshot.live == ()
 
 
@@ -86,7 +87,7 @@ def test_of_two_resources_that_of_the_earlier_entry_stays(publisher, year, keeps
     plan = situation.plan
     assert [it.published for it in situation.changes.removed] == ([] if keeps else [number])
     assert (plan.held, plan.no_host_survives) == ((), False)
-    assert "stack pic.shop" in said(plan, Reason.CREATED_TWICE if keeps else Reason.HOST_CONFLICT)
+    assert says(said(plan, Reason.CREATED_TWICE if keeps else Reason.HOST_CONFLICT), "pic.shop")
 
 
 def test_a_create_that_failed_since_another_stack_was_first_leaves_no_question_open(publisher):

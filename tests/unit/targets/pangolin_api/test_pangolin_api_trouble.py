@@ -16,10 +16,12 @@ from pic.run import published_status
 from pic.run.situation import Situation
 from pic.targets.pangolin_api.target import PangolinApi
 from tests.support.api import ingress, serving
+from tests.support.pangolin_client import raising
 from tests.support.pangolin_provider import with_provider
 from tests.support.pangolin_server import REAL
 from tests.support.provider import Calls
 from tests.support.publishing import HOST, Publisher, publishing
+from tests.support.wording import says
 
 OTHER = "other.example.com"
 
@@ -61,7 +63,7 @@ def test_a_login_that_a_release_left_on_heals_in_one_acknowledged_run(
 
     [first], [second] = publisher.deploy().plan.held, publisher.deploy().plan.held
 
-    assert "which an earlier pic left on by mistake" in first.reason
+    assert says(first.reason)
     assert (second, publisher.server.reach(HOST)) == (first, "login")
     publisher.deploy(acknowledge=first.digest)
     assert publisher.server.reach(HOST) == "open"
@@ -73,7 +75,7 @@ def test_a_login_that_an_ingress_drops_is_no_mistake_of_pic(publisher: Publisher
 
     [held] = deployed(publisher).plan.held
 
-    assert "mistake" not in held.reason
+    assert says(held.reason)
 
 
 @pytest.mark.parametrize("line", ["deny country XX", "deny path /a?b", "deny ip fe80::1%eth0"])
@@ -150,7 +152,7 @@ def test_an_open_shared_policy_is_reported_and_gets_no_access_written(publisher:
     server.store.attach(1, server.store.policy())
     server.log.clear()
 
-    with pytest.raises(PangolinError, match="so pic cannot set the login of this host: detach"):
+    with raising(PangolinError):
         publisher.deploy()
 
     row = status(publisher)
@@ -162,7 +164,7 @@ def test_a_block_arrives_under_a_shared_policy(publisher: Publisher) -> None:
     deployed(publisher)
     publisher.server.store.attach(1, publisher.server.store.policy())
 
-    with pytest.raises(PangolinError, match="Its block is in force"):
+    with raising(PangolinError):
         deployed(publisher, sso="true", block_access="true")
 
     assert publisher.server.reach(HOST) == "blocked"
@@ -190,7 +192,7 @@ def test_a_renamed_login_changes_no_host_and_is_not_called_public(
     before = publisher.server.reach(HOST)
     publisher.server.alter = each_row("sso", lambda row: row.update(login=row.pop("sso")))
 
-    with pytest.raises(PangolinError, match="does not say whether the login is on"):
+    with raising(PangolinError, "sso"):
         publisher.deploy()
 
     assert (status(publisher).access, status(publisher).readiness) == ("", "error")
@@ -276,8 +278,9 @@ def test_a_held_host_that_cannot_be_read_keeps_its_targets_and_gets_its_block(
     server.heal()
     before = server.store.targets_of(1)
 
-    with pytest.raises(AioRpcError, match="pic cannot read its resource"):
+    with pytest.raises(AioRpcError) as caught:
         with_provider(server, lambda calls: calls.update("1", state.inputs, declared.inputs))
+    assert says(caught.value.details() or "")
 
     assert (server.reach(HOST), server.store.targets_of(1)) == ("blocked", before)
 
@@ -328,7 +331,8 @@ def test_a_status_fails_for_protection_that_the_dashboard_has_lifted(
     publisher.server.ask("POST", "/resource/1", {field: False})
 
     row = status(publisher)
-    assert (row.access, row.readiness, row.message[:8]) == ("public", "error", "it lacks")
+    assert (row.access, row.readiness) == ("public", "error")
+    assert says(row.message)
 
 
 def test_a_probe_asks_for_a_path_that_the_list_does_not_show(publisher: Publisher) -> None:

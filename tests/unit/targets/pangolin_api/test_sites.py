@@ -10,6 +10,7 @@ from pic.targets.pangolin_api.target import PangolinApi
 from tests.support.api import CORE, ingress, service
 from tests.support.doctor_contexts import FakeCheckout
 from tests.support.publishing import HOST, publishing
+from tests.support.wording import says
 
 PRIVATE = {"visibility": "private", "sso_roles": "Devs"}
 
@@ -35,22 +36,24 @@ def failures(publisher, tmp_path, **settings):
 
 
 @pytest.mark.parametrize(
-    ("asked", "word"),
+    ("asked", "kind"),
     [
         ({"tunnel_name": "router"}, "WireGuard"),
         ({"tunnel_name": "home, router"}, "WireGuard"),
-        ({"tunnel_name": "vps", **PRIVATE}, "private host"),
-        ({"tunnel_name": "home, vps", **PRIVATE}, "private host"),
+        ({"tunnel_name": "vps", **PRIVATE}, "newt"),
+        ({"tunnel_name": "home, vps", **PRIVATE}, "newt"),
     ],
 )
-def test_plan_and_doctor_refuse_what_pangolin_would(publisher, tmp_path, asked, word):
+def test_plan_and_doctor_refuse_what_pangolin_would(publisher, tmp_path, asked, kind):
     publisher.ingresses(ingress("web", HOST, **asked))
 
     situation = publisher.deploy()
 
     [refusal] = refusals(situation)
-    assert (word in refusal, situation.plan.resources, publisher.server.writes) == (True, (), [])
-    assert failures(publisher, tmp_path) == {doctor.HOSTS: f"Ingress prod/web: {refusal}"}
+    assert (situation.plan.resources, publisher.server.writes) == ((), [])
+    assert says(refusal, kind)
+    [(check, message)] = failures(publisher, tmp_path).items()
+    assert (check, "prod/web" in message, refusal in message) == (doctor.HOSTS, True, True)
 
 
 def test_a_port_is_refused_on_a_wireguard_site_too(publisher):

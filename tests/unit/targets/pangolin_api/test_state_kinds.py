@@ -19,9 +19,12 @@ from pic.targets.pangolin_api.client import private
 from pic.targets.pangolin_api.provider import operations, resource
 from tests.support import secrets
 from tests.support.api import ingress
+from tests.support.pangolin_client import raising
 from tests.support.publishing import HOST, publishing, settings_for
+from tests.support.wording import says
 
 OTHER = "shop.example.com"
+NO_DRIFT = drift.as_text(drift.Drift())
 PRIVATE = {"visibility": "private", "sso_roles": "Member"}
 DOOR, LOCKED = {"password": "open-sesame"}, {"password_secret_ref": "door"}
 URN = f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::"
@@ -67,7 +70,7 @@ def test_only_a_provider_that_reads_secrets_knows_the_cluster():
 def test_a_password_that_was_changed_by_hand_is_drift_and_is_refreshed(publisher):
     content = (publisher.folder / "config").read_text()
     state = deploy(publisher, ingress("web", HOST, **LOCKED), kubeconfig=content)
-    assert drifted(publisher, state) == "Nothing differs from the last deployment."
+    assert drifted(publisher, state) == NO_DRIFT
     assert stale(publisher.situation(), state) == ()
 
     publisher.server.ask("POST", f"/resource/{publisher.id_of()}/password", {"password": "mine"})
@@ -102,7 +105,7 @@ def test_another_visibility_is_a_planned_replacement_without_an_import(publisher
 @pytest.mark.parametrize("asked", [[ingress("web", HOST, **PRIVATE)], [ingress("web", HOST)], []])
 def test_private_hosts_stay_as_the_state_has_them_while_their_list_is_forbidden(publisher, asked):
     state = deploy(publisher, ingress("web", HOST, **PRIVATE), ingress("shop", OTHER))
-    assert drifted(publisher, state) == "Nothing differs from the last deployment."
+    assert drifted(publisher, state) == NO_DRIFT
     publisher.server.forbid(private.LIST)
     publisher.ingresses(*asked, ingress("shop", OTHER))
     situation = publisher.situation()
@@ -115,7 +118,7 @@ def test_private_hosts_stay_as_the_state_has_them_while_their_list_is_forbidden(
         (name, state.resources[name].inputs) for name in (OTHER, HOST)
     ]
     assert stale(complete, state) == ()
-    assert drifted(publisher, state).startswith("? the list of private resources was not compared")
+    assert says(drifted(publisher, state))
     with pytest.raises(TargetError, match=private.LIST):
         unread.refuse_private(situation)
 
@@ -136,24 +139,24 @@ def test_the_provider_refuses_a_secret_that_changed_after_the_plan(publisher):
     secrets.put(publisher.api, secrets.secret(version="2", **DOOR))
     read = plugin.opener(publisher.environment)("", "")
     assert read("password", "prod/door uid-door 2").value == DOOR["password"]
-    with pytest.raises(PangolinError, match="has changed since this run planned"):
+    with raising(PangolinError, "prod/door"):
         read("password", "prod/door uid-door 1")
 
 
 @pytest.mark.parametrize(
-    ("action", "before", "after", "left"),
+    ("action", "before", "after", "facts"),
     [
-        ("listRoles", {"sso_roles": "Devs, Member"}, {"sso_roles": "Member"}, "admits Devs"),
-        ("listRoles", {"sso_roles": "Member"}, {"sso_roles": "Devs, Member"}, ""),
-        (private.LIST, PRIVATE, PRIVATE, ""),
-        ("listRoles", {"sso_roles": "Member", **LOCKED}, {"sso_roles": "Member"}, ""),
-        (private.LIST, PRIVATE, {**PRIVATE, "block_access": "true"}, "lacks its block"),
-        (private.LIST, PRIVATE, None, "exists"),
-        (private.LIST, {}, PRIVATE, "is on the internet"),
+        ("listRoles", {"sso_roles": "Devs, Member"}, {"sso_roles": "Member"}, [HOST, "Devs"]),
+        ("listRoles", {"sso_roles": "Member"}, {"sso_roles": "Devs, Member"}, []),
+        (private.LIST, PRIVATE, PRIVATE, []),
+        ("listRoles", {"sso_roles": "Member", **LOCKED}, {"sso_roles": "Member"}, []),
+        (private.LIST, PRIVATE, {**PRIVATE, "block_access": "true"}, [HOST]),
+        (private.LIST, PRIVATE, None, [HOST]),
+        (private.LIST, {}, PRIVATE, [HOST]),
     ],
 )
 def test_a_withheld_list_is_an_error_if_it_leaves_a_host_open(
-    publisher, action, before, after, left
+    publisher, action, before, after, facts
 ):
     publisher.server.store.role("home", "Devs")
     deploy(publisher, ingress("web", HOST, **before), ingress("shop", OTHER))
@@ -164,7 +167,7 @@ def test_a_withheld_list_is_an_error_if_it_leaves_a_host_open(
     publisher.server.forbid(action)
 
     error = revocations.undone(publisher.situation())
-    assert error.startswith(f"{HOST} still {left}") if left else not error
+    assert says(error, *facts) if facts else not error
 
 
 def test_a_component_does_not_replace_a_private_host_that_it_cannot_list(publisher):

@@ -27,6 +27,7 @@ from pic.targets.pangolin_api.target import PangolinApi
 from tests.support.api import ingress
 from tests.support.memories import forgetful
 from tests.support.publishing import HOST, Publisher, publishing, settings_for
+from tests.support.wording import says
 
 TARGET = PangolinApi()
 LOOK = Look(forgetful(Ownership("pic.prod")))
@@ -42,20 +43,16 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
 def test_every_missing_setting_is_named() -> None:
     problems = TARGET.problems(Settings(targets=(TargetName.PANGOLIN_API,)), {})
 
-    assert [problem.split(" is ")[0] for problem in problems] == [
-        "pic:targets has pangolin-api, and pic:pangolinUrl",
-        "pic:targets has pangolin-api, and pic:pangolinOrg",
-        "pic:targets has pangolin-api, and pic:stackId",
-        "pic:targets has pangolin-api, and pic:registerNamespace",
-        "pic:targets has pangolin-api, and PANGOLIN_API_KEY",
-    ]
+    missing = "pic:pangolinUrl", "pic:pangolinOrg", "pic:stackId", "pic:registerNamespace", KEY
+    assert all(name in problem for name, problem in zip(missing, problems, strict=True))
+    assert says(problems, "pic:targets", "pangolin-api")
     assert TARGET.problems(settings_for("http://127.0.0.1:9"), {KEY: "id.secret"}) == []
 
 
 def test_a_key_without_a_dot_is_named_before_pangolin_would_answer_with_a_fault() -> None:
     [problem] = TARGET.problems(settings_for("http://127.0.0.1:9"), {KEY: "nodot"})
 
-    assert "a key has the form <id>.<secret>" in problem
+    assert says(problem, "<id>.<secret>")
     assert "nodot" not in problem
 
 
@@ -91,9 +88,7 @@ def test_an_organisation_without_anything_does_not_exist(publisher: Publisher) -
 
     error = TARGET.probe(settings, {KEY: "root.key"}, "cluster-1")
 
-    assert str(error) == (
-        "organisation elsewhere has no site, no base domain and no resource: check pic:pangolinOrg"
-    )
+    assert says(error, "elsewhere", "pic:pangolinOrg")
 
 
 def test_what_is_gone_when_pic_looks_closer_is_left_out(publisher: Publisher) -> None:
@@ -145,18 +140,14 @@ def declare(publisher: Publisher, planned: Resource, **published: Any) -> object
     return TARGET.declare(Plan((planned,)), snapshot, settings).resources[0].inputs
 
 
-@pytest.mark.parametrize(
-    ("published", "missing"), [({"domains": ()}, "base domain"), ({"sites": ()}, "site")]
-)
+@pytest.mark.parametrize("published", [{"domains": ()}, {"sites": ()}], ids=["domain", "site"])
 def test_what_is_gone_in_the_organisation_is_not_declared(
-    publisher: Publisher, published: dict[str, object], missing: str
+    publisher: Publisher, published: dict[str, object]
 ) -> None:
     with pytest.raises(PangolinError) as caught:
         declare(publisher, resource(), **published)
 
-    assert str(caught.value) == (
-        f"host {HOST}: its {missing} is not in the organisation any more: run pic again"
-    )
+    assert says(caught.value, HOST)
 
 
 def test_a_host_without_a_site_is_not_declared(publisher: Publisher) -> None:
@@ -173,7 +164,7 @@ def test_what_is_held_is_declared_only_if_all_of_it_is_known(publisher: Publishe
     with pytest.raises(PangolinError) as caught:
         TARGET.declare(Plan((replace(planned, held=True),)), situation.snapshot, settings)
 
-    assert "has to stay as it is" in str(caught.value)
+    assert says(caught.value, HOST)
 
 
 def test_a_second_resource_of_a_host_keeps_its_own_marker(publisher: Publisher) -> None:

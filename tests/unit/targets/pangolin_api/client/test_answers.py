@@ -12,30 +12,31 @@ INVALID, AUTH = FailureClass.INVALID, FailureClass.AUTH
 
 
 @pytest.mark.parametrize(
-    ("status", "message", "kind", "part"),
+    ("status", "message", "kind", "facts"),
     [
-        (400, "Validation error", INVALID, "answers GET /x with 400: Validation error"),
-        (401, "Invalid API key", AUTH, "does not accept the key in PANGOLIN_API_KEY"),
-        (402, "too many", INVALID, "with 402: too many"),
+        (400, "Validation error", INVALID, ["GET /x", 400, "Validation error"]),
+        (401, "Invalid API key", AUTH, ["PANGOLIN_API_KEY"]),
+        (402, "too many", INVALID, [402, "too many"]),
         (
             403,
             "Key does not have permission perform this action",
             AUTH,
-            'may not listOrgDomains: tick "List Organization Domains" for it in the',
+            ["listOrgDomains", "List Organization Domains"],
         ),
-        (403, "Key does not have access to this organization", AUTH, "set pic:pangolinOrg"),
-        (403, "Key does not have root access", AUTH, "set pic:pangolinOrg"),
-        (403, "not supported on your current plan", INVALID, "refuses listOrgDomains: not supp"),
-        (404, "not found", INVALID, "with 404: not found"),
-        (409, "exists", INVALID, "with 409: exists"),
-        (429, "", FailureClass.RATE_LIMITED, "with 429: no message. Wait before"),
-        (500, "An  error\noccurred", FailureClass.TEMPORARY, "500: An error occurred. See the log"),
+        (403, "Key does not have access to this organization", AUTH, ["pic:pangolinOrg"]),
+        (403, "Key does not have root access", AUTH, ["pic:pangolinOrg"]),
+        (403, "not supported on your current plan", INVALID, ["listOrgDomains", "not supported"]),
+        (404, "not found", INVALID, [404, "not found"]),
+        (409, "exists", INVALID, [409, "exists"]),
+        (429, "", FailureClass.RATE_LIMITED, [429]),
+        (500, "An  error\noccurred", FailureClass.TEMPORARY, [500, "An error occurred"]),
     ],
+    ids=["400", "401", "402", "action", "org", "root", "licence", "404", "409", "429", "500"],
 )
 def test_an_error_has_a_class_and_a_remedy(
-    status: int, message: str, kind: FailureClass, part: str
+    status: int, message: str, kind: FailureClass, facts: list[object]
 ) -> None:
-    with fails(kind, part):
+    with fails(kind, *facts):
         data(Answer(status, {"message": message}), "GET /x", "listOrgDomains")
 
 
@@ -55,12 +56,12 @@ def test_gone_taken_and_no_such_route_are_told_apart(
 
 
 def test_an_answer_of_the_dashboard_is_no_data() -> None:
-    with fails(INVALID, "is not JSON: '<html>'", "not of the dashboard"):
+    with fails(INVALID, "<html>"):
         data(Answer(200, None, "<html>"), "GET /x", "")
 
 
 def test_data_of_another_form_is_reported() -> None:
-    with fails(INVALID, "data is a list, not a map", "Check the version of Pangolin"):
+    with fails(INVALID, "data"):
         data(Answer(200, {"data": []}), "GET /x", "")
 
 

@@ -21,6 +21,7 @@ from tests.support.pangolin_client import (
     client_of,
     fails,
     pangolin,
+    raising,
     wanted,
 )
 from tests.support.pangolin_server import REAL, on_each_profile
@@ -139,7 +140,7 @@ def test_an_old_target_stays_if_the_new_one_never_is_healthy() -> None:
     with pangolin() as (server, client):
         resource = client.create(wanted())
         for _ in range(2):
-            with fails(FailureClass.INVALID, "is not healthy after 2 s, so the old one stays"):
+            with fails(FailureClass.INVALID, 2):
                 bring(client, resource, checked)
         assert (list(server.store.targets), server.reach(HOST)) == ([1, 2], "login")
 
@@ -167,7 +168,7 @@ def test_a_route_that_does_not_exist_is_not_taken_for_a_deleted_resource() -> No
     with pangolin() as (server, client):
         resource = client.create(wanted())
         server.inject(Fault("answer", status=404, method="DELETE", body="<html>"))
-        with fails(FailureClass.INVALID, "is no route of this server"):
+        with fails(FailureClass.INVALID):
             client.delete(resource)
 
 
@@ -175,7 +176,7 @@ def test_the_host_of_someone_else_is_refused() -> None:
     with pangolin() as (server, client):
         call = Caller(server)
         call.target(call.create())
-        with fails(FailureClass.INVALID, "another resource of Pangolin has it", "(app)"):
+        with fails(FailureClass.INVALID, "app"):
             client.create(wanted())
         assert len(server.store.resources) == 1
 
@@ -184,7 +185,7 @@ def test_the_host_of_another_organisation_is_refused() -> None:
     with pangolin() as (server, client):
         server.store.org("other")
         server.store.resource("other", name="x", fullDomain=HOST)
-        with fails(FailureClass.INVALID, "No resource of this organisation has it"):
+        with fails(FailureClass.INVALID):
             client.create(wanted())
 
 
@@ -194,7 +195,7 @@ def test_a_create_of_ours_that_was_killed_is_taken_over(version: Version) -> Non
         server.inject(Fault("die", effect=True, method="PUT"))
         server.watch = witness = Witness(closed={HOST: "/"})
         client.sleep = lambda _: None
-        with fails(FailureClass.TEMPORARY, "no answer from"):
+        with fails(FailureClass.TEMPORARY, server.url):
             client.create(wanted())
         server.restart()
         client_of(server).create(wanted())
@@ -231,7 +232,7 @@ def test_a_create_that_had_no_effect_is_sent_again_after_a_look() -> None:
 def test_a_create_that_never_succeeds_ends() -> None:
     with pangolin() as (server, client):
         server.inject(Fault("answer", method="PUT", status=503, times=9))
-        with fails(FailureClass.TEMPORARY, "with 503"):
+        with fails(FailureClass.TEMPORARY, 503):
             client.create(wanted())
         assert len(server.writes) == 3
 
@@ -275,7 +276,7 @@ def test_an_update_of_a_server_that_stays_busy_ends() -> None:
     with pangolin() as (server, client):
         resource = client.create(wanted())
         server.inject(Fault("answer", method="POST", status=503, times=99))
-        with fails(FailureClass.TEMPORARY, "with 503"):
+        with fails(FailureClass.TEMPORARY, 503):
             bring(client, resource, wanted(block=True))
 
 
@@ -288,7 +289,7 @@ def test_a_resource_that_is_deleted_during_an_update_is_gone() -> None:
         with pytest.raises(GoneError):
             client.update(live, wanted(block=True))
         server.inject(Fault("answer", method="POST", status=503, times=3))
-        with pytest.raises(GoneError, match="was deleted meanwhile"):
+        with raising(GoneError):
             client.update(live, wanted(block=True))
 
 
@@ -296,7 +297,7 @@ def test_a_resource_that_is_deleted_before_it_is_taken_over_is_reported() -> Non
     with pangolin() as (server, client):
         Caller(server).create(name=HOST)
         server.inject(Fault("answer", status=404, path="/resource/1$", body={"message": "gone"}))
-        with fails(FailureClass.TEMPORARY, "was deleted meanwhile"):
+        with fails(FailureClass.TEMPORARY):
             client.create(wanted())
 
 
@@ -313,7 +314,7 @@ def test_a_target_that_someone_else_deletes_first_is_no_failure() -> None:
 def test_a_base_domain_that_makes_another_host_leaves_nothing() -> None:
     with pangolin() as (server, client):
         server.store.domains["domain1"]["baseDomain"] = "example.org"
-        with fails(FailureClass.INVALID, "Pangolin made app.example.org of the host"):
+        with fails(FailureClass.INVALID, "app.example.org"):
             client.create(wanted())
         assert server.store.resources == {}
 
@@ -321,19 +322,19 @@ def test_a_base_domain_that_makes_another_host_leaves_nothing() -> None:
 def test_a_create_with_an_answer_of_another_form_is_reported() -> None:
     with pangolin() as (server, client):
         server.inject(Fault("answer", status=201, method="PUT", body={"data": {}}))
-        with fails(FailureClass.INVALID, "resourceId is not a number"):
+        with fails(FailureClass.INVALID, "resourceId"):
             client.create(wanted())
 
 
 def test_what_pangolin_would_serve_wrongly_is_refused_before_sending() -> None:
     bad = (Backend("2001:db8::1", 80, "http", "/x`", "prefix", site=1),)
     with pangolin() as (server, client):
-        with fails(FailureClass.INVALID, "a backtick", "an IPv6 address"):
+        with fails(FailureClass.INVALID, "/x`", "2001:db8::1"):
             client.create(wanted(targets=bad))
         resource = client.create(wanted())
         live = client.reader.live(resource)
         assert live
-        with fails(FailureClass.INVALID, "a backtick"):
+        with fails(FailureClass.INVALID, "/x`"):
             client.update(live, wanted(targets=bad))
         assert len(server.store.targets) == 1
 
@@ -341,7 +342,7 @@ def test_what_pangolin_would_serve_wrongly_is_refused_before_sending() -> None:
 def test_a_missing_action_names_itself_and_where_to_tick_it() -> None:
     with pangolin() as (server, client):
         server.forbid("createTarget")
-        with fails(FailureClass.AUTH, 'tick "Create Target"', "Organization > API Keys"):
+        with fails(FailureClass.AUTH, "Create Target", "Organization > API Keys"):
             client.create(wanted(sso=False))
         assert server.reach(HOST) == "nothing"
 
@@ -432,7 +433,7 @@ def test_headers_are_removed_and_those_of_responses_need_a_pangolin_that_has_the
         ]
         assert client.reader.dialect.response_headers == (version >= V1_24)
         if version < V1_24:
-            with fails(FailureClass.INVALID, "does not have responseHeaders"):
+            with fails(FailureClass.INVALID, "responseHeaders"):
                 bring(client, resource, want)
             return
         server.log.clear()

@@ -94,7 +94,7 @@ def test_nothing_of_http_is_sent_and_a_block_disables():
 )
 def test_a_port_that_should_be_protected_is_not_published(fields):
     with pangolin() as (server, client):
-        with fails(FailureClass.INVALID, "a port has no login"):
+        with fails(FailureClass.INVALID):
             client.create(port(**fields))
 
         assert server.writes == []
@@ -113,7 +113,7 @@ def test_a_port_of_others_stays_theirs(is_late):
         if is_late:
             client.catalogue.may_have(PORT)
         by_hand(server)
-        with fails(FailureClass.INVALID, "another resource of Pangolin has it", "theirs"):
+        with fails(FailureClass.INVALID, "theirs"):
             client.create(port())
 
         assert listed(client) == [(PORT, True, [])]

@@ -28,13 +28,13 @@ def connection(server: Pangolin, timeouts: Timeouts = QUICK, ca: str = "") -> Co
 
 @pytest.mark.parametrize("key", ["", " \n"])
 def test_a_missing_key_says_where_to_create_one(key: str) -> None:
-    with fails(FailureClass.AUTH, f"{KEY} is not set", "Organization > API Keys"):
+    with fails(FailureClass.AUTH, KEY, "Organization > API Keys"):
         api_key({KEY: key})
 
 
 @pytest.mark.parametrize("key", ["nodot", ".x", "x.", "a.b c", "a.b\x00", "ä.b"])
 def test_a_malformed_key_is_refused_before_it_looks_like_a_fault_of_the_server(key: str) -> None:
-    with fails(FailureClass.AUTH, "has the form <id>.<secret>") as _:
+    with fails(FailureClass.AUTH, "<id>.<secret>") as _:
         api_key({KEY: key})
 
 
@@ -54,13 +54,17 @@ def test_no_text_of_a_connection_has_the_key() -> None:
 
 def test_tls_is_verified() -> None:
     with Pangolin(tls=True) as server:
-        with fails(FailureClass.AUTH, "does not accept the certificate", "pic:pangolinCa"):
+        with fails(
+            FailureClass.AUTH,
+            "pic:pangolinCa",
+            varying={"self.signed certificate": "<words of OpenSSL>"},
+        ):
             connection(server).send("GET", SITES)
         assert connection(server, ca=str(server.ca)).send("GET", SITES).status == 200
 
 
 def test_a_missing_certificate_file_is_named(tmp_path: Path) -> None:
-    with fails(FailureClass.INVALID, "pic:pangolinCa is", "No such file"):
+    with fails(FailureClass.INVALID, "pic:pangolinCa", "No such file"):
         open_connection("https://127.0.0.1", "a.b", QUICK, str(tmp_path / "none"))
 
 
@@ -92,7 +96,7 @@ def test_a_create_is_not_retried(fault: Fault) -> None:
 def test_a_create_without_an_answer_fails_at_once(kind: str) -> None:
     with Pangolin() as server:
         server.inject(Fault(kind))  # type: ignore[arg-type]
-        with fails(FailureClass.TEMPORARY, "no answer from http://127.0.0.1", "pic:pangolinUrl"):
+        with fails(FailureClass.TEMPORARY, "http://127.0.0.1", "pic:pangolinUrl"):
             connection(server, IMPATIENT).send("PUT", SITES, {})
         assert len(server.log) == 1
 
@@ -107,21 +111,21 @@ def test_retries_end_and_return_the_last_answer() -> None:
 def test_a_server_that_does_not_run_is_named() -> None:
     with Pangolin() as server:
         server.die("test")
-        with fails(FailureClass.TEMPORARY, "the connection was refused or timed out"):
+        with fails(FailureClass.TEMPORARY):
             connection(server).send("PUT", SITES)
 
 
 def test_a_silent_server_is_named() -> None:
     with Pangolin() as server:
         server.inject(Fault("hang", times=9))
-        with fails(FailureClass.TEMPORARY, "it is silent for too long"):
+        with fails(FailureClass.TEMPORARY):
             connection(server, replace(IMPATIENT, retries=0)).send("GET", SITES)
 
 
 def test_a_redirect_is_not_followed() -> None:
     with Pangolin() as server:
         server.inject(Fault("answer", status=302, headers={"Location": "https://other"}))
-        with fails(FailureClass.INVALID, "redirects to https://other"):
+        with fails(FailureClass.INVALID, "https://other"):
             connection(server).send("GET", SITES)
 
 

@@ -26,7 +26,7 @@ def test_a_dead_pangolin_is_not_tried_for_each_host(fault: Fault) -> None:
         deletes = [pool.submit(client.delete, number) for number in range(100)]
 
         assert all(delete.exception() for delete in deletes)
-        with fails(FailureClass.TEMPORARY, f"no answer from {server.url}", "sends no more"):
+        with fails(FailureClass.TEMPORARY, server.url):
             client.create(wanted("other.example.com"))
         assert FAILURES * TRIES <= len(server.log) < (FAILURES + IN_FLIGHT) * TRIES
         assert pauses == []

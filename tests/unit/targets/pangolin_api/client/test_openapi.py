@@ -33,13 +33,13 @@ def test_the_newest_word_and_the_fields_are_read(
 
 
 def test_a_version_without_pages_is_too_old() -> None:
-    with fails(FailureClass.INVALID, "older than 1.16", "update Pangolin"):
+    with fails(FailureClass.INVALID, "1.16"):
         openapi.read(document(V1_15), URL)
 
 
 @pytest.mark.parametrize("other", [None, [], {}, {"paths": []}, {"paths": {"/pets": {}}}])
 def test_another_server_is_no_pangolin(other: object) -> None:
-    with fails(FailureClass.INVALID, f"{URL} is not the Integration API of Pangolin"):
+    with fails(FailureClass.INVALID, URL):
         openapi.read(other, URL)
 
 
@@ -50,5 +50,5 @@ def test_a_document_of_another_form_has_no_fields() -> None:
     dialect = openapi.read({"paths": paths}, URL)
     assert dialect == openapi.Dialect("resource", frozenset(), frozenset(), frozenset())
     paths[path] = {"get": {"parameters": "none"}}
-    with fails(FailureClass.INVALID, "older than 1.16"):
+    with fails(FailureClass.INVALID, "1.16"):
         openapi.read({"paths": paths}, URL)

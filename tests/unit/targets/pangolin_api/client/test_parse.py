@@ -4,6 +4,7 @@ import pytest
 
 from pic.core.json_values import MalformedError
 from pic.targets.pangolin_api.client import parse
+from tests.support.pangolin_client import raising
 
 
 def test_the_headers_of_a_health_check_may_be_a_text() -> None:
@@ -14,9 +15,9 @@ def test_the_headers_of_a_health_check_may_be_a_text() -> None:
 
 
 def test_a_row_without_its_id_is_malformed() -> None:
-    with pytest.raises(MalformedError, match="siteId is not a number"):
+    with raising(MalformedError, "siteId"):
         parse.site({})
-    with pytest.raises(MalformedError, match="domainId is not a text"):
+    with raising(MalformedError, "domainId"):
         parse.domain({"domainId": ""})
 
 

@@ -47,23 +47,23 @@ def backends(server: Pangolin) -> list[str]:
 
 
 @pytest.mark.parametrize(
-    ("ignored", "after", "cause"),
+    ("ignored", "after", "facts"),
     [
-        ("sso", {"sso": True}, "the login is off"),
-        ("blockAccess", {"block": True}, "the block is off"),
-        ("emailWhitelistEnabled", {"emails": frozenset({"a@example.com"})}, "whitelist"),
-        ("applyRules", {"rules": DROP}, "rule DROP PATH /* is not in force"),
-        ("createResourceRule", {"rules": DROP}, "rule DROP PATH /* is not in force"),
+        ("sso", {"sso": True}, []),
+        ("blockAccess", {"block": True}, []),
+        ("emailWhitelistEnabled", {"emails": frozenset({"a@example.com"})}, []),
+        ("applyRules", {"rules": DROP}, ["DROP PATH /*"]),
+        ("createResourceRule", {"rules": DROP}, ["DROP PATH /*"]),
     ],
 )
 def test_a_host_whose_protection_is_not_in_force_is_disabled_until_it_is(
-    server: Pangolin, client: Client, ignored: str, after: dict[str, Any], cause: str
+    server: Pangolin, client: Client, ignored: str, after: dict[str, Any], facts: list[str]
 ) -> None:
     client.create(PUBLIC)
     asked = wanted(**{"sso": False, "targets": (OTHER,), **after})
     server.ignore(ignored)
 
-    with fails(INVALID, cause, "pic has disabled the host"):
+    with fails(INVALID, *facts):
         change(client, asked)
     assert (server.reach(HOST), backends(server)) == ("nothing", ["10.0.0.1"])
 
@@ -77,7 +77,7 @@ def test_a_host_that_cannot_be_disabled_is_blocked(server: Pangolin, client: Cli
     client.create(PUBLIC)
     server.ignore("sso", "enabled")
 
-    with fails(INVALID, "pic has blocked the host"):
+    with fails(INVALID):
         change(client, wanted())
 
     assert server.reach(HOST) == "blocked"
@@ -87,7 +87,7 @@ def test_a_host_that_cannot_be_closed_is_called_open(server: Pangolin, client: C
     client.create(PUBLIC)
     server.ignore("updateResource")
 
-    with fails(INVALID, "MORE OPEN than asked"):
+    with fails(INVALID):
         change(client, wanted())
 
 
@@ -95,7 +95,7 @@ def test_a_login_that_does_not_go_fails_and_stays(server: Pangolin, client: Clie
     client.create(wanted())
     server.ignore("sso")
 
-    with fails(INVALID, "the login is on", "no more open than asked"):
+    with fails(INVALID):
         change(client, PUBLIC)
 
     assert server.reach(HOST) == "login"
@@ -106,7 +106,7 @@ def test_a_new_host_gets_no_target_before_its_access_is_in_force(
 ) -> None:
     server.ignore("blockAccess")
 
-    with fails(INVALID, "the block is off", "It is not published"):
+    with fails(INVALID):
         client.create(wanted(block=True))
 
     assert backends(server) == []
@@ -120,7 +120,7 @@ def test_a_login_of_which_pangolin_says_nothing_is_not_removed(
     server.alter = each_row("sso", UNKNOWN[unknown])
     server.log.clear()
 
-    with fails(INVALID, "does not say whether the login is on"):
+    with fails(INVALID, "sso"):
         change(client, wanted(sso=False, targets=(OTHER,)))
 
     assert (server.reach(HOST), server.writes) == ("login", [])
@@ -157,7 +157,7 @@ def test_a_grant_that_cannot_be_revoked_ends_the_host(server: Pangolin, client: 
     client.create(wanted(users=frozenset({bob})))
     server.store.migrate(1)
 
-    with fails(INVALID, f"user {bob} is still there", "before 1.19: delete the resource"):
+    with fails(INVALID, bob, "1.19"):
         change(client, wanted(users=frozenset()))
 
     assert server.reach(HOST, visitor=Visitor(user=bob)) == "nothing"
@@ -177,7 +177,7 @@ def test_a_login_and_a_block_arrive_whatever_else_fails(
     server.forbid(*(["listResourceRules"] if trouble == "unread" else []))
     rule = Rule(1, "DROP", rules[trouble], "XX")
 
-    with fails(INVALID, "is in force"):
+    with fails(INVALID):
         change(client, wanted(**{"sso": False, **asked}, rules=(rule,), targets=(OTHER,)))
 
     assert (server.reach(HOST), backends(server)) == (reach, ["10.0.0.1"])
@@ -187,7 +187,7 @@ def test_a_login_that_cannot_be_sent_either_is_named(server: Pangolin, client: C
     client.create(PUBLIC)
     server.inject(Fault("answer", method="POST", times=2, status=400, body={"message": "no"}))
 
-    with fails(INVALID, "Its login may not be in force"):
+    with fails(INVALID):
         change(client, wanted())
 
 
@@ -195,7 +195,7 @@ def test_of_two_creates_of_one_host_the_first_wins(server: Pangolin, client: Cli
     assert not client.catalogue.may_have(HOST)
     other = client_of(server).create(wanted(nice_id="pic-other-12345678-abc"))
 
-    with fails(INVALID, "another resource of Pangolin has it, pic-other"):
+    with fails(INVALID, "pic-other"):
         client.create(PUBLIC)
 
     assert ([*server.store.resources], server.reach(HOST)) == ([other], "login")

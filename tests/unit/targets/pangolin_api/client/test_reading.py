@@ -30,7 +30,7 @@ def test_a_list_with_fewer_rows_than_its_total_is_no_list() -> None:
     short: dict[str, object] = {"data": {"sites": [], "pagination": {"total": 25}}}
     with pangolin() as (server, client):
         server.inject(Fault("answer", status=200, body=short, times=9))
-        with fails(FailureClass.TEMPORARY, "returned 0 of 25 rows", "Run pic again"):
+        with fails(FailureClass.TEMPORARY, 0, 25):
             client.reader.sites()
 
 
@@ -52,7 +52,7 @@ def test_a_list_of_another_form_is_reported() -> None:
     body: dict[str, object] = {"data": {"sites": {}}}
     with pangolin() as (server, client):
         server.inject(Fault("answer", status=200, body=body))
-        with fails(FailureClass.INVALID, "it has no list sites"):
+        with fails(FailureClass.INVALID, "sites"):
             client.reader.sites()
 
 
@@ -112,7 +112,7 @@ def test_a_resource_is_read_with_two_requests_and_its_access_if_it_matters(
 def test_a_resource_of_another_form_is_reported() -> None:
     with pangolin() as (server, client):
         server.inject(Fault("answer", status=200, body={"data": {}}))
-        with fails(FailureClass.INVALID, "resourceId is not a number"):
+        with fails(FailureClass.INVALID, "resourceId"):
             client.reader.live(1)
 
 
@@ -124,7 +124,7 @@ def test_the_name_of_an_organisation_is_quoted() -> None:
 
 def test_a_server_that_is_too_old_is_refused_with_one_request() -> None:
     with Pangolin(version=V1_15) as server:
-        with fails(FailureClass.INVALID, "is older than 1.16"):
+        with fails(FailureClass.INVALID, "1.16"):
             client_of(server)
         assert [str(entry) for entry in server.log] == ["GET /openapi.json"]
 
@@ -132,7 +132,7 @@ def test_a_server_that_is_too_old_is_refused_with_one_request() -> None:
 def test_a_server_without_the_document_is_no_integration_api() -> None:
     with serve() as server:
         server.inject(Fault("answer", status=404, body="<html>"))
-        with fails(FailureClass.INVALID, "GET /openapi.json is no route of this server"):
+        with fails(FailureClass.INVALID, "GET /openapi.json"):
             client_of(server)
 
 

@@ -36,7 +36,7 @@ def test_a_resource_that_is_still_there_is_told() -> None:
     with pangolin() as (server, client):
         ids = filled(server, client)
         server.inject(Fault("answer", method="DELETE", status=200, body={"data": None}))
-        with fails(FailureClass.TEMPORARY, "Pangolin still has resource 1, although it has"):
+        with fails(FailureClass.TEMPORARY, 1):
             Removals(client).remove(ids[0])
 
 

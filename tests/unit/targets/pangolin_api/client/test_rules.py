@@ -70,5 +70,5 @@ def test_rules_that_an_older_pangolin_does_not_have_are_refused() -> None:
     asn = Rule(1, "DROP", "ASN", "AS1")
 
     rules.check([asn], frozenset())
-    with fails(FailureClass.INVALID, "this Pangolin does not have rules by asn: update Pangolin"):
+    with fails(FailureClass.INVALID, "asn"):
         rules.check([asn], frozenset({"IP"}))

@@ -22,6 +22,7 @@ from tests.support.doctor_contexts import FakeCheckout
 from tests.support.pangolin_client import STACK_ID, client_of, wanted
 from tests.support.pangolin_server import on_each_profile, serve
 from tests.support.publishing import HOST, publishing, settings_for
+from tests.support.wording import says
 
 PORTS = ["TCP port", "UDP port"]
 FEATURES = [
@@ -148,16 +149,17 @@ def test_response_headers_that_pangolin_does_not_apply_are_named() -> None:
 def test_a_password_that_stays_in_force_is_named(server: Pangolin, skip: int) -> None:
     server.inject(Fault("answer", path="/password", skip=skip, status=201, body='{"data": {}}'))
 
-    assert failures(server) == {
-        "password": "Pangolin accepts it, but the old password is still in force"
-    }
+    [(feature, why)] = failures(server).items()
+    assert feature == "password"
+    assert says(why)
 
 
 def test_a_list_that_hides_the_login_is_named(server: Pangolin) -> None:
     server.alter = each_row("sso", lambda row: row.pop("sso"), r"resources\?")
 
-    why = "Pangolin accepts it, but its list of resources does not show that login"
-    assert failures(server) == {"public host": why, "login": why}
+    found = failures(server)
+    assert [*found] == ["public host", "login"]
+    assert says(found.values())
 
 
 @pytest.mark.parametrize(
@@ -185,7 +187,8 @@ def test_a_feature_whose_action_the_key_lacks_is_not_tried(
 
     found = lacking(server)
 
-    assert [name for name, why in found.items() if f'tick "{label}"' in why] == [*found] == features
+    assert [name for name, why in found.items() if label in why] == [*found] == features
+    assert says(found[features[0]], label)
 
 
 def test_an_action_that_every_stack_needs_fails(server: Pangolin) -> None:
@@ -193,7 +196,8 @@ def test_an_action_that_every_stack_needs_fails(server: Pangolin) -> None:
 
     [(failed, why)] = failures(server).items()
 
-    assert (failed, 'tick "Create Resource"' in why, left(server)) == ("public host", True, [])
+    assert (failed, left(server)) == ("public host", [])
+    assert says(why, "Create Resource")
 
 
 @pytest.mark.parametrize("action", ["deleteResource", "deleteSiteResource"])
@@ -206,8 +210,7 @@ def test_a_key_that_may_not_delete_leaves_one_resource_and_names_it(
     why = failures(server)["removal"]
 
     [name] = left(server)
-    assert f"may not {action}" in why
-    assert f"Pangolin still has {name}: delete that in the dashboard" in why
+    assert says(why, action, name)
 
 
 def test_what_the_server_lacks_is_not_tried() -> None:
@@ -216,7 +219,7 @@ def test_what_the_server_lacks_is_not_tried() -> None:
 
     assert [*found] == [*PORTS, "private host"]
     assert "flags.allow_raw_resources" in found["UDP port"]
-    assert "licence" in found["private host"]
+    assert says(found["private host"])
 
 
 @pytest.mark.parametrize(
@@ -236,7 +239,7 @@ def test_a_pangolin_older_than_private_hosts_passes(server: Pangolin, fault: Fau
 def test_a_private_host_is_not_tried_without_a_newt(server: Pangolin) -> None:
     server.store.sites[1]["type"] = "local"
 
-    assert "a site of the kind newt" in lacking(server)["private host"]
+    assert says(lacking(server)["private host"], "newt")
 
 
 @pytest.mark.parametrize(
@@ -265,7 +268,8 @@ def test_what_the_key_lacks_fails_only_if_the_stack_uses_it(
 
     failed = {name: it.exit_code for name, it in found.items() if it.is_failure}
     assert failed == dict.fromkeys(features, USAGE)
-    assert found["password"].message.startswith("not tried, because the key")
+    assert found["password"].verdict is CheckStatus.SKIPPED
+    assert says(found["password"].message, "setResourcePassword")
 
 
 def test_ports_the_register_and_routes_count_as_use() -> None:

@@ -16,6 +16,7 @@ from pic.targets.pangolin_api.client.steps import Step, plan, problems
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_client import OTHER, TARGET, fails, wanted
 from tests.support.pass_through import passing
+from tests.support.wording import says
 
 DIALECT = openapi.read(document(NEWEST), "")
 OLD = LiveTarget(
@@ -195,25 +196,28 @@ def test_a_host_moves_with_its_domain() -> None:
 def test_a_field_that_this_pangolin_does_not_have_is_never_sent() -> None:
     old = replace(DIALECT, update=DIALECT.update - {"stickySession"})
     assert plan(live(), wanted(pass_through=passing(sticky_session=False)), old).all == ()
-    with fails(FailureClass.INVALID, "does not have stickySession of a resource"):
+    with fails(FailureClass.INVALID, "stickySession"):
         plan(live(), wanted(pass_through=passing(sticky_session=True)), old)
     old = replace(DIALECT, target=DIALECT.target - {"priority"})
-    with fails(FailureClass.INVALID, "does not have priority of a target"):
+    with fails(FailureClass.INVALID, "priority"):
         plan(live(), wanted(targets=(OTHER,)), old)
 
 
 @pytest.mark.parametrize(
-    ("target", "problem"),
+    ("target", "facts"),
     [
-        (replace(TARGET, path="/`", match="exact"), "the path '/`' has a backtick"),
-        (replace(TARGET, rewrite="`"), "the rewrite path '`' has a backtick"),
-        (replace(TARGET, ip="2001:db8::1"), "Pangolin cannot reach an IPv6 address"),
-        (replace(TARGET, ip="[::1]"), "Pangolin cannot reach an IPv6 address"),
-        (replace(TARGET, method="ftp"), "the method is 'ftp'; use one of http, https, h2c"),
-        (replace(TARGET, path="/x"), "a path and its match type belong together"),
-        (replace(TARGET, rewrite_type="stripPrefix"), "a rewrite type has no effect without"),
-        (replace(TARGET, priority=0), "the priority 0 is not from 1 to 1000"),
+        (replace(TARGET, path="/`", match="exact"), ["/`"]),
+        (replace(TARGET, rewrite="`"), ["`"]),
+        (replace(TARGET, ip="2001:db8::1"), ["2001:db8::1", "IPv6"]),
+        (replace(TARGET, ip="[::1]"), ["[::1]", "IPv6"]),
+        (replace(TARGET, method="ftp"), ["ftp", "http", "https", "h2c"]),
+        (replace(TARGET, path="/x"), []),
+        (replace(TARGET, rewrite_type="stripPrefix"), []),
+        (replace(TARGET, priority=0), [0, 1, 1000]),
     ],
 )
-def test_what_pangolin_would_serve_wrongly_is_a_problem(target: Backend, problem: str) -> None:
-    assert [problem in text for text in problems(wanted(targets=(TARGET, target)))] == [True]
+def test_what_pangolin_would_serve_wrongly_is_a_problem(
+    target: Backend, facts: list[object]
+) -> None:
+    [problem] = problems(wanted(targets=(TARGET, target)))
+    assert says(problem, *facts)

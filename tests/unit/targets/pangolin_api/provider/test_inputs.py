@@ -10,7 +10,9 @@ from pic.core.json_values import Raw
 from pic.model.backends import Backend, HealthCheck
 from pic.targets.pangolin_api.client.model import Rule, Wanted
 from pic.targets.pangolin_api.provider import inputs, resource
+from tests.support.pangolin_client import raising
 from tests.support.pass_through import passing
+from tests.support.wording import says
 
 paths = st.sampled_from([(None, None), ("/shop", "prefix"), ("^/a$", "regex")])
 checks = st.builds(
@@ -87,7 +89,7 @@ def test_nothing_that_is_asked_for_is_lost_in_silence(more: Raw) -> None:
         "targets": (),
         **more,
     }
-    with pytest.raises(ValueError, match="the engine cannot carry all"):
+    with raising(ValueError, "app.example.com"):
         inputs.encode(Wanted(**values))  # type: ignore[arg-type]
 
 
@@ -105,41 +107,43 @@ def test_every_property_of_a_target_has_its_type() -> None:
     row = {"siteId": 1, "ip": 5, "port": 80, "enabled": "no", "priority": "3", "path": 5}
     given = {"host": "app.example.com", "niceId": "n", "domainId": "d1", "targets": [row]}
 
-    assert list(resource.problems(given)) == [
-        ("targets", "target 5:80: enabled is no boolean"),
-        ("targets", "target 5:80: ip is no string"),
-        ("targets", "target 5:80: path is no string"),
-        ("targets", "target 5:80: priority is no integer"),
-        ("targets", "target 5:80: a path and its match type belong together"),
-    ]
+    names, problems = zip(*resource.problems(given), strict=True)
+    assert names == ("targets",) * 5
+    assert says(problems, "5:80", "enabled", "ip", "path", "priority")
 
 
 @pytest.mark.parametrize(
-    ("name", "value", "problem"),
+    ("name", "value", "facts"),
     [
-        ("rules", "deny", "rules is text, not a list"),
-        ("rules", ["deny"], "a rule is text, not a map"),
+        ("rules", "deny", ["rules"]),
+        ("rules", ["deny"], []),
         (
             "rules",
             [
                 {"action": "DROP", "match": "IP", "value": "x"},
                 {"action": "OPEN", "match": "IP", "value": "x"},
             ],
-            "OPEN IP x is no rule",
+            ["OPEN IP x"],
         ),
-        ("roleIds", ["3"], "the id of a role is no number"),
-        ("setHostHeader", 5, "must be text"),
-        ("stickySession", "yes", "must be true or false"),
+        ("roleIds", ["3"], []),
+        ("setHostHeader", 5, []),
+        ("stickySession", "yes", []),
     ],
 )
-def test_every_part_of_access_as_code_has_its_form(name: str, value: object, problem: str) -> None:
+def test_every_part_of_access_as_code_has_its_form(
+    name: str, value: object, facts: list[str]
+) -> None:
     given = {"host": "app.example.com", "niceId": "n", "domainId": "d1", "targets": [], name: value}
 
-    assert list(resource.problems(given)) == [(name, problem)]
+    [(found, problem)] = resource.problems(given)
+    assert found == name
+    assert says(problem, *facts)
 
 
 def test_a_health_check_is_a_map() -> None:
     row = {"siteId": 1, "ip": "app", "port": 80, "healthCheck": "/up"}
     given = {"host": "app.example.com", "niceId": "n", "domainId": "d1", "targets": [row]}
 
-    assert list(resource.problems(given)) == [("targets", "target app:80: healthCheck is no map")]
+    [(name, problem)] = resource.problems(given)
+    assert name == "targets"
+    assert says(problem, "app:80", "healthCheck")

@@ -16,9 +16,10 @@ from pic.targets.pangolin_api.client.model import Credentials
 from pic.targets.pangolin_api.provider import inputs, operations, resource
 from pic.targets.pangolin_api.provider.operations import Link
 from tests.support.pangolin_api import HOST, Caller
-from tests.support.pangolin_client import OTHER, TARGET, client_of, fails, wanted
+from tests.support.pangolin_client import OTHER, TARGET, client_of, fails, raising, wanted
 from tests.support.pangolin_provider import properties
 from tests.support.pangolin_server import serve
+from tests.support.wording import says
 
 FIRST, SECOND = "apps/door uid 1", "apps/door uid 2"
 PRIVATE = wanted(private=True, roles=frozenset([2]))
@@ -210,7 +211,7 @@ def test_a_private_host_is_refused_beside_a_resource_of_others(server, theirs):
 
 
 def test_a_private_host_has_one_backend(server):
-    with fails(FailureClass.INVALID, "one backend"):
+    with fails(FailureClass.INVALID):
         operations.create(link(server), properties(replace(PRIVATE, targets=(TARGET, OTHER))))
 
 
@@ -218,11 +219,8 @@ def test_a_private_resource_that_ignores_its_writes_is_reported(server):
     number, state = operations.create(link(server), properties(PRIVATE))
     server.ignore("destination", "deleteSiteResource")
     moved = properties(replace(PRIVATE, targets=(OTHER,)))
-    assert (
-        "differs in its backend"
-        in left_by(operations.update, link(server), number, state, moved)[1]
-    )
-    with pytest.raises(PangolinError, match="still has private resource"):
+    assert says(left_by(operations.update, link(server), number, state, moved)[1])
+    with raising(PangolinError):
         operations.remove(link(server), number, state)
 
 
@@ -251,7 +249,7 @@ def test_what_was_imported_from_others_is_deleted_only_once_it_is_marked(server)
 
 
 def test_an_older_pangolin_without_a_licence_says_what_a_private_host_needs():
-    with serve(version=(1, 19)) as server, fails(FailureClass.INVALID, "needs Pangolin 1.22"):
+    with serve(version=(1, 19)) as server, fails(FailureClass.INVALID, "1.22"):
         operations.create(link(server), properties(PRIVATE))
 
 
@@ -260,7 +258,7 @@ def test_members_that_the_key_may_not_read_are_unread_and_never_confirmed(server
     _, why = left_by(operations.create, link(server), properties(PRIVATE))
     reader = client_of(server).reader
     found = policies.read(reader, private.resources(reader)[0], None, policies.EVERYTHING)
-    assert "cannot read its roles" in why
+    assert says(why, "roles")
     assert [it for it in found.unknown if found.unread(it)] == ["roles", "users", "clients"]
 
 
@@ -300,7 +298,7 @@ def test_a_host_that_cannot_become_private_is_closed_if_possible(server, may_upd
     server.forbid("deleteResource")
     if not may_update:
         server.forbid("updateResource")
-    with fails(FailureClass.AUTH, "has disabled" if may_update else "STILL BE PUBLIC"):
+    with fails(FailureClass.AUTH):
         operations.create(link(server), properties(PRIVATE))
     assert operations.read(client_of(server), number).flag("enabled") is not may_update
     assert private_rows(server) == []

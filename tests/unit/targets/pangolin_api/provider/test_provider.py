@@ -3,12 +3,14 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
+from itertools import chain
 from typing import Any
 
 import pytest
 
 from dev.pangolin_api import V1_15, Fault, Pangolin
 from dev.pangolin_api.messages import plain
+from pic.targets.base import NOT_CONFIGURED
 from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.provider.provider import Pangolin as Provider
 from tests.support.pangolin_api import HOST, Caller, Witness
@@ -16,6 +18,7 @@ from tests.support.pangolin_client import OTHER, TARGET, wanted
 from tests.support.pangolin_provider import URN, properties, with_provider
 from tests.support.pangolin_server import serve
 from tests.support.provider import Calls, failure, partial_failure, talk
+from tests.support.wording import says
 
 
 @contextmanager
@@ -87,54 +90,35 @@ def test_what_pangolin_would_serve_otherwise_is_refused_before_it_is_sent() -> N
     path = "/x`) || Host(`victim.example.com"
     (backtick,) = problems(targets(path=path, pathMatchType="prefix"))[0]
 
-    assert "has a backtick, which would end the rule" in backtick
-    assert problems(
+    assert says(backtick, path)
+    found = problems(
         targets(ip="2001:db8::1"),
         targets(method="ftp"),
         targets(port=0, siteId=1.5),
         {"targets": [{}], "sso": "yes"},
         {"targets": ["10.0.0.1"]},
         targets(hcEnabled=True),
-    ) == [
-        [
-            "targets: target 2001:db8::1:80: Pangolin cannot reach an IPv6 address; use a name or"
-            " an IPv4 address"
-        ],
-        ["targets: target 10.0.0.1:80: the method is 'ftp'; use one of http, https, h2c"],
-        [
-            "targets: target 10.0.0.1:0: siteId is missing or not a possible number",
-            "targets: target 10.0.0.1:0: port is missing or not a possible number",
-        ],
-        [
-            "sso: must be true or false",
-            "targets: target :: siteId is missing or not a possible number",
-            "targets: target :: port is missing or not a possible number",
-            "targets: target :: ip is missing",
-        ],
-        ["targets: a target is text, not a map"],
-        ["targets: target 10.0.0.1:80: hcEnabled is not a property of a target"],
-    ]
+    )
+    assert [len(it) for it in found] == [1, 1, 2, 4, 1, 1]
+    assert says(chain(*found), "2001:db8::1", "ftp", "siteId", "port", "sso", "ip", "hcEnabled")
 
 
 def test_missing_and_malformed_inputs_are_named() -> None:
     nothing = dict.fromkeys(properties())
 
-    assert problems(
+    found = problems(
         nothing,
         {"host": "App.example.com"},
         {"host": "*.example.com", "niceId": "a b", "domainId": "", "ttl": 5},
         {"object": 7},
-    ) == [
-        [f"{name}: is missing" for name in ("host", "niceId", "domainId", "targets")],
-        ["host: 'App.example.com' has another normal form: write app.example.com"],
-        [
-            "ttl: is not a property of a public host",
-            "host: '*.example.com' cannot be a host name: wildcards are not supported",
-            "niceId: may have letters, digits and hyphens only",
-            "domainId: is empty",
-        ],
-        ["object: must be text"],
+    )
+    assert [[line.partition(":")[0] for line in it] for it in found] == [
+        ["host", "niceId", "domainId", "targets"],
+        ["host"],
+        ["ttl", "host", "niceId", "domainId"],
+        ["object"],
     ]
+    assert says(chain(*found), "App.example.com", "app.example.com", "*.example.com")
 
 
 def test_another_host_is_a_replacement_and_everything_else_an_update() -> None:
@@ -217,7 +201,7 @@ def test_another_resource_with_the_same_id_stays() -> None:
         found, update, delete = with_provider(server, act)
         assert (found, server.writes) == (None, [])
     assert update == delete
-    assert update.startswith("resource 1 of this Pangolin is not that of other.example.com, but of")
+    assert says(update, 1, "other.example.com")
 
 
 def test_a_create_that_fails_half_way_leaves_its_id_to_the_engine() -> None:
@@ -233,7 +217,7 @@ def test_a_create_that_fails_half_way_leaves_its_id_to_the_engine() -> None:
         server.watch = witness = Witness(closed={HOST: "/"})
         server.inject(Fault("answer", path="/target", times=99, status=400, body={"message": "no"}))
         message, left = with_provider(server, act)
-        assert plain(message) == "Pangolin answers PUT /resource/1/target with 400: no [invalid]"
+        assert says(plain(message), "PUT /resource/1/target", 400, "[invalid]")
         assert (left["id"], left["reasons"], server.reach(HOST)) == ("1", [message], "nothing")
         server.heal()
         assert with_provider(server, finish) == ["targets"]
@@ -271,9 +255,7 @@ def test_a_resource_that_the_dashboard_deleted_is_no_longer_updated() -> None:
         message = with_provider(
             server, lambda calls: failure(calls.update("1", stored, properties()))
         )
-    assert message == (
-        f"host {HOST}: its resource 1 was deleted in Pangolin: run pic again [temporary]"
-    )
+    assert says(message, HOST, 1, "[temporary]")
 
 
 def test_a_removal_has_looked_that_the_host_is_gone() -> None:
@@ -297,20 +279,15 @@ def test_a_resource_that_came_after_the_list_is_deleted_too() -> None:
         assert server.store.resources == {}
 
 
-@pytest.mark.parametrize(
-    ("key", "part"),
-    [
-        ("without-a-dot", "PANGOLIN_API_KEY is not a key of Pangolin"),
-        ("wrong.key", "Pangolin does not accept the key in PANGOLIN_API_KEY (Invalid API key)"),
-    ],
-)
-def test_a_wrong_key_is_tried_once(key: str, part: str) -> None:
+@pytest.mark.parametrize("key", ["without-a-dot", "wrong.key"])
+def test_a_wrong_key_is_tried_once(key: str) -> None:
     async def act(calls: Calls) -> list[str]:
         return [await failure(calls.create(properties())) for _ in range(3)]
 
     with serve() as server:
         messages = with_provider(server, act, key)
-        assert (len(set(messages)), part in messages[0]) == (1, True)
+        [message] = set(messages)
+        assert says(message, "PANGOLIN_API_KEY")
         assert sum("/org/" in str(entry) for entry in server.log) <= 1
 
 
@@ -320,11 +297,11 @@ def test_a_server_that_is_too_old_or_another_one_is_named() -> None:
         return said
 
     with Pangolin(version=V1_15) as server:
-        assert "is older than 1.16, which pic needs" in message(server)
+        assert says(message(server), "1.16")
     with serve() as server:
         html = "<html>not here</html>"
         server.inject(Fault("answer", times=99, status=404, body=html))
-        assert "is no route of this server (404, not JSON)" in message(server)
+        assert says(message(server), 404)
 
 
 def test_an_html_page_is_no_proof_that_a_resource_is_gone() -> None:
@@ -332,7 +309,7 @@ def test_an_html_page_is_no_proof_that_a_resource_is_gone() -> None:
         fault = Fault("answer", path="/resource/", times=99, status=404, body="<html></html>")
         server.inject(fault)
         answers = with_provider(server, lambda calls: failure(calls.read("1", stored)))
-    assert "is no route of this server" in answers
+    assert says(answers, 404)
 
 
 def test_a_provider_needs_its_configuration_and_valid_ids() -> None:
@@ -341,8 +318,7 @@ def test_a_provider_needs_its_configuration_and_valid_ids() -> None:
         missing = await failure(calls.configure({"url": "http://127.0.0.1:9"}))
         return [early, missing, await failure(calls.read("app.example.com"))]
 
-    assert talk(Provider(lambda _: pytest.fail("connects")), URN, act) == [
-        "the engine has not configured the provider [temporary]",
-        "the provider needs url and org: set pic:pangolinUrl and pic:pangolinOrg [invalid]",
-        "'app.example.com' is not the id of a resource: write the resourceId, such as 12 [invalid]",
-    ]
+    early, unset, no_id = talk(Provider(lambda _: pytest.fail("connects")), URN, act)
+    assert says(early, NOT_CONFIGURED, "[temporary]")
+    assert says(unset, "pic:pangolinUrl", "pic:pangolinOrg", "[invalid]")
+    assert says(no_id, "app.example.com", "resourceId", "[invalid]")

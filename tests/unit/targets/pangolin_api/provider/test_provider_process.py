@@ -14,13 +14,14 @@ from pulumi.runtime.proto import provider_pb2 as proto
 from dev.pangolin_api import Pangolin
 from pic.core.errors import PangolinError
 from pic.pangolin_api import plugin
-from pic.targets.base import values
+from pic.targets.base import INTERRUPTED, values
 from pic.targets.pangolin_api.client.client import Client, Server
 from pic.targets.pangolin_api.client.connection import KEY
 from pic.targets.pangolin_api.provider.provider import Pangolin as Provider
 from tests.support.pangolin_provider import URN, properties, with_provider
 from tests.support.provider import Calls, failure, talk
 from tests.support.waiting import until
+from tests.support.wording import says
 
 
 def test_a_cancel_refuses_what_comes_later() -> None:
@@ -30,10 +31,8 @@ def test_a_cancel_refuses_what_comes_later() -> None:
 
     with Pangolin() as server:
         message = with_provider(server, act)
-        assert (message, server.log) == (
-            "the run ended before this was done: run pic again to finish [temporary]",
-            [],
-        )
+        assert server.log == []
+        assert says(message, INTERRUPTED, "[temporary]")
 
 
 def test_a_cancel_refuses_what_waits_and_finishes_what_has_begun() -> None:
@@ -63,9 +62,8 @@ def test_a_cancel_refuses_what_waits_and_finishes_what_has_begun() -> None:
 
     messages = [str(error) for error in asyncio.run(act())]
 
-    interrupted = "the run ended before this was done: run pic again to finish"
-    assert set(messages) == {"it was tried", interrupted}
-    assert messages.count(interrupted) >= 8, "no more than 32 have begun"
+    assert set(messages) == {"it was tried", INTERRUPTED}
+    assert messages.count(INTERRUPTED) >= 8, "no more than 32 have begun"
 
 
 def test_the_provider_returns_its_schema() -> None:
