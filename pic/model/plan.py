@@ -206,9 +206,6 @@ class HttpConfig:
     domain_id: str | None = None
 
 
-Target = Backend
-
-
 @frozen
 class Spec:
     """The fields of `spec` that pic writes; None is an absent field.

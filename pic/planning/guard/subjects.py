@@ -12,9 +12,10 @@ from operator import attrgetter
 from pic.core.frozen import frozen
 from pic.model import names
 from pic.model.access import LOCKS
+from pic.model.backends import Backend
 from pic.model.ingress import Grant, Ingress, is_granted, services_at
 from pic.model.notices import Ref, Verdict
-from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, Target, record_id
+from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, record_id
 from pic.model.policy import AccessPolicy, Part
 from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
@@ -465,5 +466,5 @@ def _owner_uids(live: LiveResource) -> set[str]:
     return {names.label_value(owner.uid) for owner in live.sources} - {""}
 
 
-def _addresses(targets: Collection[Target]) -> str:
+def _addresses(targets: Collection[Backend]) -> str:
     return ", ".join(sorted({f"{target.ip}:{target.port}" for target in targets}))

@@ -4,16 +4,17 @@ import pytest
 
 from pic.cluster import readiness
 from pic.cluster.readiness import ReadyState
-from pic.model.plan import LiveResource, Spec, Target
+from pic.model.backends import Backend
+from pic.model.plan import LiveResource, Spec
 from tests.support.wording import says
 
-API = Target("api.prod.svc.cluster.local", 80, "http", "^/api(/|$)", "regex", 110)
-WEB = Target("web.prod.svc.cluster.local", 80, "http")
-ADMIN = Target("web.prod.svc.cluster.local", 80, "http", "/admin", "exact", 115)
+API = Backend("api.prod.svc.cluster.local", 80, "http", "^/api(/|$)", "regex", 110)
+WEB = Backend("web.prod.svc.cluster.local", 80, "http")
+ADMIN = Backend("web.prod.svc.cluster.local", 80, "http", "/admin", "exact", 115)
 READY = (ReadyState.READY, "")
 
 
-def live(*targets: Target, host: str = "app.example.com") -> LiveResource:
+def live(*targets: Backend, host: str = "app.example.com") -> LiveResource:
     spec = Spec(targets=targets)
     return LiveResource("prod", "app", "u", host, spec=spec, generation=3, status="Ready")
 
@@ -34,13 +35,13 @@ def counted(count: int | None) -> dict[str, object]:
     ],
 )
 def test_a_host_is_ready_with_the_targets_of_its_spec(
-    targets: tuple[Target, ...], count: int | None
+    targets: tuple[Backend, ...], count: int | None
 ) -> None:
     assert readiness.judge(live(*targets), counted(count)) == READY
 
 
 @pytest.mark.parametrize(("targets", "count"), [((API, WEB), 1), ((WEB,), 0), ((WEB,), 2)])
-def test_another_number_of_targets_is_an_error(targets: tuple[Target, ...], count: int) -> None:
+def test_another_number_of_targets_is_an_error(targets: tuple[Backend, ...], count: int) -> None:
     state, message = readiness.judge(live(*targets), counted(count))
 
     assert state is ReadyState.ERROR

@@ -3,25 +3,17 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
+from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.names import NAME_LABEL, NAMESPACE_LABEL, STACK_LABEL, UID_LABEL
-from pic.model.plan import (
-    HttpConfig,
-    LiveResource,
-    Plan,
-    Resource,
-    Snapshot,
-    Spec,
-    Target,
-    TunnelRef,
-)
+from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Snapshot, Spec, TunnelRef
 from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening, between
 from pic.planning.ownership.memory import Ownership
 from tests.support.memories import forgetful
 
 STACK = "pic.prod"
 OURS = Ownership(STACK)
-WEB = Target("web", 80, method="http")
+WEB = Backend("web", 80, method="http")
 
 
 def labels(owner: Owner) -> dict[str, str]:
@@ -33,7 +25,7 @@ def labels(owner: Owner) -> dict[str, str]:
     }
 
 
-def spec(host: str, *targets: Target, sso: bool = False, block: bool = False) -> Spec:
+def spec(host: str, *targets: Backend, sso: bool = False, block: bool = False) -> Spec:
     subdomain, _, domain = host.partition(".")
     return Spec(
         enabled=True,

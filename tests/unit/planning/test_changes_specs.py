@@ -2,12 +2,13 @@
 
 from itertools import product
 
-from pic.model.plan import HttpConfig, Spec, Target
+from pic.model.backends import Backend
+from pic.model.plan import HttpConfig, Spec
 from pic.planning import changes
 
-ROOT = Target("web", 80, "http")
-WITH_DEFAULT = Target("web", 80, "http", priority=100)
-TARGETS = (ROOT, WITH_DEFAULT, Target("web", 81), Target("web", 80, "http", "/a", "exact", 107))
+ROOT = Backend("web", 80, "http")
+WITH_DEFAULT = Backend("web", 80, "http", priority=100)
+TARGETS = (ROOT, WITH_DEFAULT, Backend("web", 81), Backend("web", 80, "http", "/a", "exact", 107))
 SPECS = [
     Spec(http=HttpConfig(sso=sso), targets=targets)
     for sso in (None, True, False)

@@ -1,17 +1,9 @@
 """Tests what a plan adopts and which labels it sets."""
 
+from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, Owner, PathType, Rule, ServiceBackend
 from pic.model.names import label_value, labels, object_name
-from pic.model.plan import (
-    HttpConfig,
-    LiveResource,
-    Plan,
-    Resource,
-    Snapshot,
-    Spec,
-    Target,
-    TunnelRef,
-)
+from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Snapshot, Spec, TunnelRef
 from pic.planning.ownership.memory import Ownership
 from pic.settings.parse import Settings, TargetName
 from pic.targets.registry import build_plan
@@ -40,7 +32,7 @@ def resource(name: str, stack: str, *, adopts: bool) -> Resource:
             protocol="http",
             tunnel=TunnelRef("default"),
             http=HttpConfig("example.com", "app", sso=False, block_access=False),
-            targets=(Target("web.prod.svc.cluster.local", 80, "http"),),
+            targets=(Backend("web.prod.svc.cluster.local", 80, "http"),),
         ),
         adopts=adopts,
     )

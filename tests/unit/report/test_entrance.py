@@ -5,8 +5,9 @@ from dataclasses import replace
 import pytest
 
 from pic.model.access import Access, rule
+from pic.model.backends import Backend
 from pic.model.notices import Ending, Stop
-from pic.model.plan import HttpConfig, LiveResource, Spec, Target
+from pic.model.plan import HttpConfig, LiveResource, Spec
 from pic.model.policy import NOT_READ, OPEN, AccessPolicy
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
@@ -16,7 +17,7 @@ from pic.report.entrance import FOREIGN, Ways
 from tests.support.wording import says
 
 HOST = "web.example.com"
-SPEC = Spec(targets=(Target("web", 80),))
+SPEC = Spec(targets=(Backend("web", 80),))
 LIVE = LiveResource("apps", "web", "7", HOST, spec=SPEC, published=ResourceId(7))
 STAMP = "apps/door 1 1"
 

@@ -6,8 +6,9 @@ import pytest
 
 from pic.model.access import Access as Parts
 from pic.model.access import rule
+from pic.model.backends import Backend
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Spec, Target
+from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Spec
 from pic.model.policy import AccessLevel
 from pic.model.serialise import Json
 from pic.planning.changes import Changes, Move, Update, Weakening
@@ -26,7 +27,7 @@ WEB = Ref("Ingress", "prod", "web")
 
 
 def spec(http: HttpConfig, *, enabled: bool | None = True) -> Spec:
-    return Spec(enabled=enabled, http=http, targets=(Target("web", 80, "http"),))
+    return Spec(enabled=enabled, http=http, targets=(Backend("web", 80, "http"),))
 
 
 def wanted(host: str, http: HttpConfig = PUBLIC, namespace: str = "prod") -> Resource:

@@ -5,8 +5,9 @@ from dataclasses import replace
 import pytest
 
 from pic.model.access import Access
+from pic.model.backends import Backend
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Spec, Target, TunnelRef
+from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Spec, TunnelRef
 from pic.model.policy import AccessPolicy
 from pic.model.resource_id import ResourceId
 from pic.planning.changes import Changes, FieldChange, Update, Weakening
@@ -14,7 +15,7 @@ from pic.report import hosts_output, markdown, review, summary, tables, text
 from tests.support.wording import says
 
 HOST, STAMP = "a.example.com", "apps/door uid-1 5"
-WEB = (Target("web", 80, "http"),)
+WEB = (Backend("web", 80, "http"),)
 
 
 def resource(host=HOST, *, sso=False, **access):
@@ -34,7 +35,7 @@ def reviewed(*resources, notices=(), **changes):
 
 
 PORT = Resource(
-    "tcp:15432", "db", "pg", (), {}, Spec(protocol="tcp", targets=(Target("pg", 5432),))
+    "tcp:15432", "db", "pg", (), {}, Spec(protocol="tcp", targets=(Backend("pg", 5432),))
 )
 
 

@@ -4,9 +4,10 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from pic.model.access import Access
+from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveResource, Plan, Record, Resource, Spec, Target, TunnelRef
+from pic.model.plan import LiveResource, Plan, Record, Resource, Spec, TunnelRef
 from pic.model.policy import AccessLevel, AccessPolicy
 from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening
 from pic.report import summary, tables, text
@@ -21,7 +22,7 @@ WARNING, REMARK = Notice(Reason.NO_RULES, WEB, "no rules"), Notice(Reason.BLOCK_
 
 
 def wanted(host: str, namespace: str = "prod") -> Resource:
-    targets = (Target("web", 80, "http"), Target("api", 8443, "https", "/api", "prefix"))
+    targets = (Backend("web", 80, "http"), Backend("api", 8443, "https", "/api", "prefix"))
     spec = Spec(tunnel=TunnelRef("home"), targets=targets)
     return Resource(host, namespace, f"pic-{host}", (), {}, spec)
 

@@ -2,9 +2,10 @@
 
 from dataclasses import replace
 
+from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import HttpConfig, LiveResource, Plan, Record, Resource, Spec, Target, TunnelRef
+from pic.model.plan import HttpConfig, LiveResource, Plan, Record, Resource, Spec, TunnelRef
 from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening
 from pic.planning.guard.refusals import Refusal
 from pic.report import markdown, page, tables
@@ -18,7 +19,7 @@ OWNER = Owner("prod", "web", "uid-1")
 
 def resource(host: str, http: HttpConfig | None = None, *, held: bool = False) -> Resource:
     http = http or HttpConfig()
-    spec = Spec(tunnel=TunnelRef("home"), http=http, targets=(Target("web", 80, "http"),))
+    spec = Spec(tunnel=TunnelRef("home"), http=http, targets=(Backend("web", 80, "http"),))
     return Resource(host, "prod", f"pic-{host}", (OWNER,), {}, spec, held)
 
 
@@ -36,8 +37,8 @@ def test_a_plan_shows_hosts_then_records_then_notices_then_counts() -> None:
         public.spec,
         tunnel=TunnelRef("home", "tunnels"),
         targets=(
-            Target("web", 80, "http", "/api", "prefix", 100),
-            Target("web", 8443, "https"),
+            Backend("web", 80, "http", "/api", "prefix", 100),
+            Backend("web", 8443, "https"),
         ),
     )
     blocked = resource("c.org", HttpConfig(sso=True, block_access=True))

@@ -7,9 +7,10 @@ import yaml
 
 from pic.core.errors import ClusterError
 from pic.core.json_values import Raw
+from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.operators import Schema
-from pic.model.plan import HttpConfig, LiveResource, Spec, Target, TunnelRef
+from pic.model.plan import HttpConfig, LiveResource, Spec, TunnelRef
 from pic.snapshot import pangolin
 from tests.support.wording import says
 
@@ -89,7 +90,7 @@ def test_every_field_of_a_resource_is_parsed() -> None:
             protocol="http",
             tunnel=TunnelRef("t", "net"),
             http=HttpConfig("Example.com", "app", sso=False, block_access=True),
-            targets=(Target("a", 80, "http", "/x", "exact", 107),),
+            targets=(Backend("a", 80, "http", "/x", "exact", 107),),
         ),
         owned=frozenset({"httpConfig", "httpConfig.sso", "targets"}),
         managed=True,
@@ -101,7 +102,7 @@ def test_every_field_of_a_resource_is_parsed() -> None:
 def test_an_object_of_the_older_generation_has_a_single_target() -> None:
     live = pangolin.live_resource(with_spec({"target": {"ip": "a", "port": "80"}}))
 
-    assert live.spec == Spec(targets=(Target("a", 0),), single=True)
+    assert live.spec == Spec(targets=(Backend("a", 0),), single=True)
     assert (live.owned, live.managed, live.host) == (None, False, "")
 
 

@@ -4,8 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from pic.model.backends import Backend
 from pic.model.notices import Held, Verdict
-from pic.model.plan import Plan, Snapshot, Spec, Target, Unreadable
+from pic.model.plan import Plan, Snapshot, Spec, Unreadable
 from pic.model.register import GoneBy
 from pic.settings.parse import Settings
 from tests.support.memories import entry, register
@@ -139,8 +140,8 @@ def leading(count: int, **spec: object) -> Snapshot:
     return cluster([ingress(*HOSTS)], lives, map(entry, HOSTS))
 
 
-OLD = (Target("old.prod.svc.cluster.local", 80, "http"),)
-NEW = (Target("web.prod.svc.cluster.local", 80, "http"),)
+OLD = (Backend("old.prod.svc.cluster.local", 80, "http"),)
+NEW = (Backend("web.prod.svc.cluster.local", 80, "http"),)
 
 
 def test_more_hosts_than_the_limit_led_elsewhere_are_held() -> None:

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from pic.model.access import NO_ACCESS
+from pic.model.backends import Backend
 from pic.model.ingress import Grant
 from pic.model.notices import Verdict
-from pic.model.plan import Target
 from pic.model.resource_id import ResourceId
 from pic.model.writes import Writes
 from tests.support.memories import entry
@@ -15,7 +15,7 @@ from tests.support.tenants import STACK, cluster, ingress, live, plan, settled
 
 HOST = "web.example.com"
 IN_PANGOLIN, OF_OPERATOR = ResourceId(1), ResourceId(0)
-FOREIGN = Target("db.data.svc.cluster.local", 80, "http")
+FOREIGN = Backend("db.data.svc.cluster.local", 80, "http")
 GRANT = Grant("data", frozenset({"prod"}), frozenset({"db"}))
 
 

@@ -1,6 +1,7 @@
 """Tests what a held resource declares."""
 
-from pic.model.plan import HttpConfig, LiveResource, Spec, Target, TunnelRef
+from pic.model.backends import Backend
+from pic.model.plan import HttpConfig, LiveResource, Spec, TunnelRef
 from pic.model.reasons import Fate
 from pic.planning.hosts.merge import DELETING, HOLDING
 from pic.planning.ownership.inventory import held_spec
@@ -12,11 +13,11 @@ SPEC = Spec(
     tunnel=TunnelRef("edge", "net"),
     http=HttpConfig("example.com", "app", sso=True, block_access=False),
     targets=(
-        Target("a", 80, "http", "^/a(/|$)", "regex", 106),
-        Target("b", 80, "http", priority=100),
+        Backend("a", 80, "http", "^/a(/|$)", "regex", 106),
+        Backend("b", 80, "http", priority=100),
     ),
 )
-TARGETS = (Target("a", 80, "http", "^/a(/|$)", "regex", 106), Target("b", 80, "http"))
+TARGETS = (Backend("a", 80, "http", "^/a(/|$)", "regex", 106), Backend("b", 80, "http"))
 
 
 def held(*owned: str, spec: Spec = SPEC) -> Spec:
@@ -57,7 +58,7 @@ def test_each_field_that_pic_owns_is_held() -> None:
 
 
 def test_the_single_target_of_the_older_crd_is_held() -> None:
-    single = Spec(targets=(Target("a", 80),), single=True)
+    single = Spec(targets=(Backend("a", 80),), single=True)
 
     assert held("target", "target.ip", spec=single) == single
     assert held("tunnelRef", spec=single) == Spec(single=True)

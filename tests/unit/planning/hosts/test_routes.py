@@ -1,8 +1,8 @@
 """Tests which target each path of a host gets, and in which order."""
 
+from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import Target
 from pic.model.serialise import order
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.routes import Resolver, Route, Routes
@@ -53,7 +53,7 @@ def test_a_default_backend_takes_a_free_root() -> None:
 
     [route] = routes.routes
     assert route == Route(
-        *(Target(ADDRESS, 80, "http"), ROOT, alone.ingress, route.written),
+        *(Backend(ADDRESS, 80, "http"), ROOT, alone.ingress, route.written),
         scheme_origin="pic:backendScheme",
     )
     assert says(route.written)

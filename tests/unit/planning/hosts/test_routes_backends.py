@@ -2,9 +2,9 @@
 
 import pytest
 
+from pic.model.backends import Backend
 from pic.model.ingress import ResourceBackend, Service, ServiceBackend, ServicePort
 from pic.model.notices import Reason
-from pic.model.plan import Target
 from pic.planning.hosts.routes import BackendError, Resolver
 from pic.planning.trail import Problem
 from pic.settings.parse import Settings
@@ -48,21 +48,21 @@ ALLOWED = Resolver(SERVICES, Settings(allow_external_name=True))
 @pytest.mark.parametrize(
     ("resolver", "service", "port", "scheme", "target"),
     [
-        (READ, "web", 80, None, Target("web.prod.svc.cluster.local", 80, "http")),
-        (READ, "web", "http", "https", Target("web.prod.svc.cluster.local", 80, "https")),
-        (READ, "web", "tls", None, Target("web.prod.svc.cluster.local", 443, "https")),
-        (READ, "web", "grpc", "http", Target("web.prod.svc.cluster.local", 81, "http")),
-        (READ, "pods", "a", None, Target("pods.prod.svc.cluster.local", 8080, "http")),
-        (READ, "pods", "b", None, Target("pods.prod.svc.cluster.local", 81, "http")),
-        (READ, "pods", "c", None, Target("pods.prod.svc.cluster.local", 82, "http")),
-        (UNREAD, "any", 80, None, Target("any.prod.svc.k8s.lan", 80, "https")),
-        (ALLOWED, "far", 8080, None, Target("a.example.org", 8080, "http")),
-        (ALLOWED, "far", 443, None, Target("a.example.org", 443, "https")),
-        (ALLOWED, "far", "tls", "http", Target("a.example.org", 443, "http")),
+        (READ, "web", 80, None, Backend("web.prod.svc.cluster.local", 80, "http")),
+        (READ, "web", "http", "https", Backend("web.prod.svc.cluster.local", 80, "https")),
+        (READ, "web", "tls", None, Backend("web.prod.svc.cluster.local", 443, "https")),
+        (READ, "web", "grpc", "http", Backend("web.prod.svc.cluster.local", 81, "http")),
+        (READ, "pods", "a", None, Backend("pods.prod.svc.cluster.local", 8080, "http")),
+        (READ, "pods", "b", None, Backend("pods.prod.svc.cluster.local", 81, "http")),
+        (READ, "pods", "c", None, Backend("pods.prod.svc.cluster.local", 82, "http")),
+        (UNREAD, "any", 80, None, Backend("any.prod.svc.k8s.lan", 80, "https")),
+        (ALLOWED, "far", 8080, None, Backend("a.example.org", 8080, "http")),
+        (ALLOWED, "far", 443, None, Backend("a.example.org", 443, "https")),
+        (ALLOWED, "far", "tls", "http", Backend("a.example.org", 443, "http")),
     ],
 )
 def test_a_backend_resolves_to_an_address_port_and_scheme(
-    resolver: Resolver, service: str, port: int | str, scheme: str | None, target: Target
+    resolver: Resolver, service: str, port: int | str, scheme: str | None, target: Backend
 ) -> None:
     assert resolver.resolve(ServiceBackend(service, port), "prod", scheme)[:2] == (target, None)
 

@@ -5,8 +5,8 @@ import re
 import pytest
 
 from pic.model.access import Rewrite
+from pic.model.backends import Backend
 from pic.model.ingress import PathType
-from pic.model.plan import Target
 from pic.planning.sources import paths
 from pic.planning.sources.paths import rewritten
 
@@ -16,7 +16,7 @@ EXACT, PREFIX, SPECIFIC = PathType.EXACT, PathType.PREFIX, PathType.IMPLEMENTATI
 def sent(written: str, kind: PathType, rewrite: Rewrite, request: str) -> str | None:
     """Return the path that a backend sees; None if the path does not match."""
     match = paths.translate(written, kind, regex=True)
-    plain = Target("web", 80, "http", match.path, match.match, match.priority)
+    plain = Backend("web", 80, "http", match.path, match.match, match.priority)
     target = rewritten(plain, match, rewrite)
     path = target.path or "/"
     pattern = {"regex": path, "exact": f"^{re.escape(path)}$", "prefix": f"^{re.escape(path)}(.*)"}

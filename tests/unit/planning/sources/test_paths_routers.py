@@ -3,20 +3,20 @@
 import pytest
 import re2
 
+from pic.model.backends import Backend
 from pic.model.ingress import PathType
-from pic.model.plan import Target
 from pic.planning.sources import paths
 from pic.planning.sources.paths import served_path
 
 LONG = "/" + "k" * 44
 
 
-def target(path: str, kind: PathType = PathType.PREFIX, rewrite: str | None = None) -> Target:
+def target(path: str, kind: PathType = PathType.PREFIX, rewrite: str | None = None) -> Backend:
     match = paths.translate(path, kind, regex=True)
-    return Target("web", 80, "http", match.path, match.match, match.priority, rewrite)
+    return Backend("web", 80, "http", match.path, match.match, match.priority, rewrite)
 
 
-def matches(it: Target, *requests: str) -> list[bool]:
+def matches(it: Backend, *requests: str) -> list[bool]:
     assert it.match == "regex"
     return [re2.search(it.path, request) is not None for request in requests]
 
