@@ -9,6 +9,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
 from pic.model.ingress import Ingress, Service, ServiceBackend, ServicePort
 from pic.model.plan import Snapshot
+from pic.planning.sources import locks
 from pic.run import reading
 from pic.run.reading import Closer, Reading
 from pic.settings.kinds import NAMESPACE
@@ -61,8 +62,6 @@ class Preview:
         """Return the Secrets that new or changed sources name: the program may make them too."""
         if not settings.reads_secrets:
             return frozenset()
-        from pic.planning.sources import locks  # noqa: PLC0415
-
         refs = {it.ref for it in self.objects}
         changing = tuple(it for it in snapshot.ingresses if it.about in refs)
         return frozenset(locks.named(replace(snapshot, ingresses=changing), settings))

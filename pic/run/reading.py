@@ -11,6 +11,7 @@ from pic.core.frozen import frozen
 from pic.model.plan import Plan, Snapshot
 from pic.model.resource_id import ResourceId
 from pic.model.secrets import Secret
+from pic.planning.sources import locks
 from pic.run import planning
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP
@@ -93,7 +94,6 @@ class Reading:
         if not settings.reads_secrets or self.transport is NO_CLUSTER:
             return snapshot
         from pic.cluster import secrets  # noqa: PLC0415 - most stacks never need it
-        from pic.planning.sources import locks  # noqa: PLC0415
 
         found = secrets.read_all(self.transport, locks.named(snapshot, settings))
         counted = {key: it for key, it in found.items() if self._counts(key, it)}
