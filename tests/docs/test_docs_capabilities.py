@@ -8,6 +8,7 @@ from dev import capabilities
 from dev.capabilities import COLUMNS, FEATURES, YES, Column, Feature
 from dev.workspace import ROOT
 from pic.model.operators import OPERATORS
+from pic.model.pass_through import OPTIONS
 from pic.planning.sources import annotations
 
 PAGE = (ROOT / "docs" / "capabilities.md").read_text(encoding="utf-8")
@@ -45,6 +46,9 @@ def test_only_pangolin_itself_knows_access_as_code(name: str) -> None:
     assert row[1:] == [word or "warned (`TargetCannot`)"] * len(OPERATORS) + [YES]
 
 
-@pytest.mark.parametrize("name", annotations.ACCESS_AS_CODE)
-def test_the_guide_explains_every_annotation(name: str) -> None:
+PASSED_ON = {option.annotation for option in OPTIONS}
+
+
+@pytest.mark.parametrize("name", [it for it in annotations.ACCESS_AS_CODE if it not in PASSED_ON])
+def test_the_guide_explains_every_annotation_that_pic_interprets(name: str) -> None:
     assert re.search(f"`{name}[`:]", GUIDE)

@@ -1,7 +1,15 @@
 """Lists the annotations of the other controllers for Pangolin."""
 
 from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
+from pic.model.pass_through import OPTIONS
 from pic.planning.sources.foreign.words import Controller
+
+
+def without_passed_on(table: str) -> str:
+    """Drop the rows of the annotations that pic passes on, since a move loses nothing of those."""
+    ours = {f"pangolin.ingress.k8s.io/{option.annotation}" for option in OPTIONS}
+    return "\n".join(row for row in table.splitlines() if row.partition("|")[0].strip() not in ours)
+
 
 # It shares class and prefix with pic, so only the keys that pic does not have are its own. It sends
 # no `sso` without the annotation, and Pangolin gives each new resource a login.
@@ -12,7 +20,7 @@ CORELYR = Controller(
     (),
     ("pangolin",),
     "",
-    """
+    without_passed_on("""
     pangolin.ingress.k8s.io/email-whitelist | emails | lets these addresses pass
     pangolin.ingress.k8s.io/email-whitelist-enabled | emails | asks for a code sent by email
     pangolin.ingress.k8s.io/role-ids | members | lets these roles pass
@@ -41,7 +49,7 @@ CORELYR = Controller(
     pangolin.ingress.k8s.io/resource-ids | record | written by the controller: id of each host
     pangolin.ingress.k8s.io/password-hash | record | written by the controller: last password
     pangolin.ingress.k8s.io/pincode-hash | record | written by the controller: last PIN
-    """,
+    """),
     login_switch="pangolin.ingress.k8s.io/sso",
 )
 

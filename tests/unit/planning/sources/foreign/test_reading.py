@@ -4,8 +4,10 @@ import re
 
 import pytest
 
+from pic.model.pass_through import OPTIONS
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import NAMES, PREFIX
+from pic.planning.sources.foreign.peers import without_passed_on
 from pic.planning.sources.foreign.reading import CONTROLLERS, find, kept, read
 from pic.planning.sources.foreign.words import REMEDIES, Effect, Topic
 
@@ -218,3 +220,11 @@ def test_a_snapshot_keeps_of_a_value_only_that_it_asks_for_something(
     assert stays == expected
     if stays and isinstance(value, str):
         assert read({key: stays})[0].effect is read({key: value})[0].effect
+
+
+@pytest.mark.parametrize("option", OPTIONS, ids=lambda option: option.annotation)
+def test_an_annotation_that_pic_passes_on_is_not_that_of_another_controller(option):
+    other = f"{PREFIX}ssl | https | serves HTTPS"
+
+    assert without_passed_on(f"{PREFIX}{option.annotation} | dashboard | x\n{other}") == other
+    assert find(f"{PREFIX}{option.annotation}") is None
