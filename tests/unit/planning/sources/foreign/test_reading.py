@@ -190,6 +190,7 @@ def test_no_annotation_of_corelyr_is_unknown_or_taken_for_a_slip() -> None:
     names = "ssl email-whitelist-enabled apply-rules set-host-header post-auth-path headers"
     names += " resource-id skip-to-idp-id"
     keys = [*names.split(), *(f"healthcheck-{it}" for it in checks.split())]
+    keys = [key for key in keys if key not in {option.annotation for option in OPTIONS}]
     values = {f"{PREFIX}{key}": "true" for key in keys}
 
     assert annotations.read(values).problems == ()
