@@ -189,3 +189,11 @@ def _read(
             stopped = now
             process_group.interrupt(process)
     return "".join(lines["out"]), "".join(lines["err"]), stopped < math.inf
+
+
+def checked(answer: CommandResult) -> CommandResult:
+    """Return an answer of the CLI, or raise its complaint as an `EngineError`."""
+    if answer.code != 0:
+        message = answer.stderr.strip() or answer.stdout.strip()
+        raise EngineError(message.removeprefix("error: "))
+    return answer

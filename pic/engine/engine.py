@@ -21,7 +21,7 @@ from pic.backend import (
     state,
     stores,
 )
-from pic.backend.command import Command, CommandResult
+from pic.backend.command import Command, CommandResult, checked
 from pic.backend.obstacles import Obstacles
 from pic.backend.state import StackState
 from pic.cluster.pinned import Pinned
@@ -294,14 +294,6 @@ def engine_for(
         steal_after=steal_after,
         kubeconfig=kubeconfig,
     )
-
-
-def checked(answer: CommandResult) -> CommandResult:
-    """Return an answer of the CLI, or raise its complaint as an `EngineError`."""
-    if answer.code != 0:
-        message = answer.stderr.strip() or answer.stdout.strip()
-        raise EngineError(message.removeprefix("error: "))
-    return answer
 
 
 def _json(answer: str) -> Raw:

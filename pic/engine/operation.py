@@ -5,25 +5,29 @@ import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
+from typing import TYPE_CHECKING
 
 from pic.backend import (
     locks,
     run_records,
     stores,
 )
+from pic.backend.command import checked
 from pic.backend.run_records import Recording
 from pic.core import logs
 from pic.core.errors import EngineError, LockedError
 from pic.engine import automation, private_kubeconfig
-from pic.engine.engine import Engine, checked
 from pic.engine.outcome import Outcome
+
+if TYPE_CHECKING:
+    from pic.engine.engine import Engine
 
 
 @dataclass
 class Runner:
     """Runs operations on the stack of an engine."""
 
-    engine: Engine
+    engine: "Engine"
 
     def run(self, operation: str, **arguments: object) -> Outcome:
         """Run an operation, and once more if only the locks of dead runs were in its way."""
