@@ -49,6 +49,8 @@ def test_a_run_sends_few_requests(public: PublicStage) -> None:
         LIST,
         *("GET /resource/1", "GET /resource/1/targets"),
         OPENAPI,
+        # The provider reads the resource itself, so that it never writes on an earlier reading.
+        *("GET /resource/1", "GET /resource/1/targets"),
         *("POST /resource/1", LIST),
         *("PUT /resource/1/target", "DELETE /target/1"),
     ]
