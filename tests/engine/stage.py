@@ -287,6 +287,13 @@ class Stage:
         events = self.cluster.all("Event", self.name)
         return [event for event in events if event["source"].get("component") == "pic"]
 
+    def own_rows(self, status):
+        """Return the rows of `pic status` for the namespaces of this stage.
+
+        Other tests share the cluster, and `status` also lists their objects without a stack label.
+        """
+        return [row for row in status["resources"] if row["namespace"] in self.namespaces]
+
     def lose_state(self) -> None:
         """Delete the state and create an empty stack, as after the loss of the bucket."""
         self.state_file.unlink()

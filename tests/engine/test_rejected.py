@@ -47,7 +47,7 @@ def test_a_host_whose_login_is_rejected_is_public_and_failed_until_it_succeeds(s
     assert access(stage, "www") == ("public", "login")
     assert "no www hosts here" in failure(stage, "www")
     status = stage.query("status", code=6)
-    assert [it["access"] for it in status["resources"]] == ["public"]
+    assert [it["access"] for it in stage.own_rows(status)] == ["public"]
     assert not_as_asked(status) == [("www", "HostFailed")]
     page = stage.pic("page")
     assert page.code == 0

@@ -12,7 +12,7 @@ def assert_still_public(stage):
     [update] = stage.query("diff", "--expect-no-changes", code=7)["updated"]
     assert any("blockAccess" in it["path"] for it in update["fields"])
     assert stage.explained("www")["access"] == "public"
-    assert [it["access"] for it in stage.query("status", code=6)["resources"]] == ["public"]
+    assert [it["access"] for it in stage.own_rows(stage.query("status", code=6))] == ["public"]
     page = stage.pic("page")
     assert (page.code, "public</span> → blocked" in page.out) == (0, True), page
 
