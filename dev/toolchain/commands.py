@@ -47,28 +47,33 @@ def run(
         ToolchainError: The command takes longer than the limit.
     """
     with tempfile.TemporaryFile() as log, terminable():
-        with contextlib.ExitStack() as cleanup:
-            with _signals_deferred():
-                process = subprocess.Popen(
-                    command,
-                    env=dict(env),
-                    cwd=cwd,
-                    stdin=subprocess.DEVNULL,
-                    stdout=log,
-                    stderr=log,
-                    process_group=0,
-                )
-                cleanup.callback(_end, process)
-            cleanup.callback(progress.clear)
-            _wait(process, progress, limit)
+        with _signals_deferred() as signals:
+            process = subprocess.Popen(
+                command,
+                env=dict(env),
+                cwd=cwd,
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                process_group=0,
+            )
+            try:
+                _wait(process, progress, limit, signals)
+            finally:
+                _end(process)
+                progress.clear()
         log.seek(0)
         lines = log.read().decode(errors="replace").strip().splitlines()
     return Result(process.returncode, "\n".join(lines[-_TAIL_LINES:]))
 
 
 @contextlib.contextmanager
-def _signals_deferred() -> Iterator[None]:
-    """Raise SIGINT and SIGTERM after the block: within Popen, they would lose the new process."""
+def _signals_deferred() -> Iterator[list[int]]:
+    """Collect SIGINT and SIGTERM in the list that this yields, and raise the first afterwards.
+
+    Popen does not survive an exception at an arbitrary point. It can lose a process that it has
+    just started, or keep the lock of `wait`, so that the next `wait` never returns.
+    """
     is_main = threading.current_thread() is threading.main_thread()
     arrived: list[int] = []
     previous = {
@@ -76,7 +81,7 @@ def _signals_deferred() -> Iterator[None]:
         for number in ((signal.SIGINT, signal.SIGTERM) if is_main else ())
     }
     try:
-        yield
+        yield arrived
     finally:
         for number, handler in previous.items():
             signal.signal(number, handler)
@@ -84,8 +89,10 @@ def _signals_deferred() -> Iterator[None]:
             signal.raise_signal(arrived[0])
 
 
-def _wait(process: subprocess.Popen[bytes], progress: Progress, limit: float) -> None:
-    while True:
+def _wait(
+    process: subprocess.Popen[bytes], progress: Progress, limit: float, signals: list[int]
+) -> None:
+    while not signals:
         with contextlib.suppress(subprocess.TimeoutExpired):
             process.wait(timeout=progress.pause)
             return

@@ -187,15 +187,37 @@ def test_an_interrupted_build_leaves_nothing(
     machine: Machine, number: signal.Signals, code: int, message: str
 ) -> None:
     machine.go(build=f'echo half > "$2"; echo $$ > {machine.root}/pid; sleep 600')
-    process = start(machine)
-    go = pid_in(machine.root / "pid")
-
-    process.send_signal(number)
-    _, errors = process.communicate(timeout=60)
+    with start(machine) as process:
+        try:
+            go = pid_in(machine.root / "pid")
+            process.send_signal(number)
+            _, errors = process.communicate(timeout=60)
+        finally:
+            process.kill()
 
     assert (process.returncode, errors) == (code, message)
     assert is_gone(go)
     assert [name.rpartition("/")[2] for name in files_in(machine.root / "cache")] == [".lock"]
+
+
+def test_an_interrupt_is_not_raised_inside_popen(machine, monkeypatch):
+    survived = []
+
+    class Interrupted(subprocess.Popen):
+        def wait(self, timeout=None):
+            if not survived and self.args[1] == "build":
+                signal.raise_signal(signal.SIGINT)
+                survived.append(self.pid)
+            return super().wait(timeout)
+
+    machine.go(build="sleep 600")
+    monkeypatch.setattr(subprocess, "Popen", Interrupted)
+
+    with pytest.raises(KeyboardInterrupt):
+        build.ensure(machine.context(), CONTROLPLANE)
+
+    (go,) = survived
+    assert is_gone(go)
 
 
 def test_the_next_build_removes_the_leftovers_of_a_killed_one(machine: Machine) -> None:
