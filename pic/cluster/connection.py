@@ -166,6 +166,10 @@ class ApiTransport:
     def request(self, method: str, path: str, body: object) -> object:
         """Send a body to a path and return the decoded JSON of the answer."""
         policy = http.Policy(self.timeouts, LARGEST, repeated=("GET",))
+        if "resourceVersionMatch=" in path:
+            # A 504 says that the watch cache lags, after the server has waited three seconds for
+            # it. The caller then reads from etcd, so each retry would only add that wait.
+            policy = replace(policy, busy=tuple(it for it in policy.busy if it != 504))
         content = None if body is None else json.dumps(body).encode()
 
         def ask(url: str) -> http.Response:
