@@ -20,7 +20,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel tutorial docs-site lock toolchain servers cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-pangolin record-pangolin cases histories histories-engine kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel tutorial docs-site pictures lock toolchain servers cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-pangolin record-pangolin cases histories histories-engine kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
 
 help: ## Lists the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  \033[1m%-13s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -66,6 +66,9 @@ tutorial: toolchain ## Types what docs/tutorial.md says: installs the wheel outs
 docs-site: setup $(PUBLISHING)/.ready ## Builds the documentation into site/, where search needs a web server; a broken link or a page outside the navigation fails it
 	@$(PY) -m dev.docs_site
 	@$(PUBLISHING)/bin/mkdocs build --strict
+
+pictures: setup ## Writes the pictures of docs/images from what pic prints; needs Chromium
+	@$(PY) -m dev.pictures
 
 toolchain: setup ## Finds or builds the Pulumi engine, its Kubernetes plugin and the control plane
 	@$(PY) -m dev.toolchain

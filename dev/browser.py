@@ -28,7 +28,11 @@ AXE = "axe-core@4.14.1"
 _STARTED = re.compile(r"started successfully on port (\d+)")
 _SECONDS = 60.0
 # Tests run as root in containers, where Chromium has no sandbox of its own.
-_FLAGS = ("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage")
+_FLAGS = (
+    *("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage"),
+    # Letters without coloured edges suit every screen, and make a screenshot smaller.
+    "--disable-lcd-text",
+)
 
 
 class BrowserError(Exception):
