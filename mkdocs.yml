@@ -5,10 +5,11 @@ use_directory_urls: false
 theme:
   name: material
   font: false
-  features: [navigation.tabs, navigation.footer, search.highlight]
+  features: [content.code.copy, navigation.tabs, navigation.sections, navigation.footer, search.highlight]
   palette:
     - {media: "(prefers-color-scheme: light)", scheme: default}
     - {media: "(prefers-color-scheme: dark)", scheme: slate}
+extra_css: [site.css]
 markdown_extensions:
   - pymdownx.highlight
   - pymdownx.superfences
@@ -23,40 +24,53 @@ validation:
   anchors: warn
 nav:
   - Home: index.md
-  - Start:
+  - Tutorials:
       - tutorial.md
-      - concepts.md
-      - safety.md
-  - Targets:
-      - operator.md
-      - pangolin-api.md
-      - pihole.md
-      - capabilities.md
+      - tutorial-operator.md
   - Guides:
+      - Common tasks:
+          - expose-an-application.md
+          - add-a-login.md
+          - add-a-password.md
+          - open-a-port.md
+          - review-a-pull-request.md
+          - approve-a-held-change.md
+          - take-over-a-host.md
+      - Running pic:
+          - deploying.md
+          - pipelines.md
+          - component.md
+          - monitoring.md
+          - troubleshooting.md
+      - Other sources and targets:
+          - gateway-api.md
+          - pihole.md
+      - Moving to pic:
+          - migrating.md
+          - moving-from-another-controller.md
+  - Reference:
+      - annotations.md
+      - settings.md
+      - commands.md
+      - notices.md
       - access.md
       - ports.md
-      - gateway-api.md
-      - component.md
-      - deploying.md
-      - pipelines.md
       - reviewing.md
-      - state.md
-      - monitoring.md
-      - troubleshooting.md
-      - migrating.md
-      - moving-from-another-controller.md
-  - Reference:
-      - commands.md
-      - settings.md
-      - annotations.md
-      - notices.md
+      - pangolin-api.md
+      - operator.md
+      - capabilities.md
       - permissions.md
       - limits.md
-      - performance.md
       - compatibility.md
+      - performance.md
+      - tested.md
       - httproute-reference.md
       - httproute-conformance.md
       - changelog.md
-  - Development:
+  - Explanation:
+      - concepts.md
+      - ways-to-run.md
+      - safety.md
+      - state.md
       - architecture.md
-      - contributing.md
+  - Contributing: contributing.md

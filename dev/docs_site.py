@@ -1,8 +1,7 @@
 """Prepares the pages for MkDocs: `make docs-site`.
 
 The pages are written to be read in the repository. On the site, links to other files lead to the
-repository if it has an address, each block of commands says whether a test runs it, and there are
-screenshots.
+repository if it has an address, and the picture of the exposure page opens a working example.
 """
 
 import os
@@ -13,19 +12,18 @@ import sys
 from collections.abc import Mapping
 from pathlib import Path
 
-from dev import browser
 from dev.workspace import ROOT
 from pic.core.origin import REPOSITORY
 
 OUT = ROOT / ".toolchain" / "site"
 TESTED, SCREENSHOT = "<!-- tested -->\n", "<!-- screenshot -->\n"
+IMAGES = ROOT / "docs" / "images"
 _OTHERS = {
     "README.md": "index.md",
     "CONTRIBUTING.md": "contributing.md",
     "CHANGELOG.md": "changelog.md",
 }
 _LINK = re.compile(r"\[(?P<text>[^]]*)\]\((?!https?:)(?P<path>[^)#\s]+)(?P<rest>[^)]*)\)")
-_COMMANDS = re.compile(f"({TESTED})?(```(?:console|sh|shell|bash))$", re.MULTILINE)
 # GitHub lets a list follow its sentence at once, and MkDocs does not.
 _TIGHT_LIST = re.compile(r"^([A-Z*`].*:\n)(?=- |1\. )", re.MULTILINE)
 
@@ -44,6 +42,8 @@ def converted(text: str, page: Path, names: Mapping[Path, str]) -> str:
         target = (page.parent / match["path"]).resolve()
         if target in names:
             address = os.path.relpath(names[target], Path(names[page]).parent)
+        elif target.parent == IMAGES:
+            address = f"{IMAGES.name}/{target.name}"
         elif not target.exists():
             return match[0]  # MkDocs reports it
         elif REPOSITORY:
@@ -52,10 +52,7 @@ def converted(text: str, page: Path, names: Mapping[Path, str]) -> str:
             return match["text"]
         return f"[{match['text']}]({address}{match['rest']})"
 
-    def titled(match: re.Match[str]) -> str:
-        return f'{match[2]} title="{"Run" if match[1] else "Not run"} by a test"'
-
-    return _TIGHT_LIST.sub(r"\1\n", _COMMANDS.sub(titled, _LINK.sub(link, text)))
+    return _TIGHT_LIST.sub(r"\1\n", _LINK.sub(link, text.replace(TESTED, "")))
 
 
 def _example() -> str:
@@ -63,20 +60,14 @@ def _example() -> str:
     page, examples = OUT / "example.html", sorted(ROOT.glob("dev/examples/0[1-5]-*"))
     words = ("page", "--offline", "--out", page, "--manifests", *examples)
     subprocess.run([sys.executable, "-m", "pic", *map(str, words)], cwd=OUT, check=True)
-    if why := browser.missing():
-        print(f"docs-site: no screenshot: {why}")
-        return "[Open an example](example.html).\n"
-    with browser.browser() as window:
-        window.size(1500, 800)
-        window.open(page)
-        window.screenshot(OUT / "example.png")
-    return "[![The hosts of the demo on the exposure page](example.png)](example.html)\n"
+    return "[![The exposure page](images/exposure-page.png)](example.html)\n"
 
 
 def main() -> None:
     """Write the pages into the folder that mkdocs.yml names."""
     shutil.rmtree(OUT, ignore_errors=True)
-    OUT.mkdir(parents=True)
+    shutil.copytree(IMAGES, OUT / IMAGES.name)
+    shutil.copy(ROOT / "dev" / "site.css", OUT)
     names, example = pages(), _example()
     for page, name in names.items():
         text = converted(page.read_text(encoding="utf-8"), page, names)
