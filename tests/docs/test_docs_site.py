@@ -22,10 +22,10 @@ def test_a_link_leads_to_a_page_or_to_the_repository(
     )
 
 
-def test_each_block_of_commands_says_whether_a_test_runs_it() -> None:
-    assert converted(f"{TESTED}```console\n```\n```sh\n```\n```yaml\n", PAGE, pages()) == (
-        '```console title="Run by a test"\n```\n```sh title="Not run by a test"\n```\n```yaml\n'
-    )
+def test_a_block_of_commands_has_no_label() -> None:
+    blocks = "```console\n```\n```sh\n```\n"
+
+    assert converted(f"{TESTED}{blocks}", PAGE, pages()) == blocks
 
 
 def test_only_the_pages_that_tests_type_have_the_mark() -> None:
