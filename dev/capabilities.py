@@ -50,8 +50,8 @@ EXAMPLES: Mapping[str, str] = {
 }
 _TITLES = {
     "password-secret-ref": "password",
-    "pincode-secret-ref": "pincode",
-    "basic-auth-secret-ref": "basic login",
+    "pincode-secret-ref": "PIN",
+    "basic-auth-secret-ref": "basic authentication",
     "visibility": "private",
 }
 # These only confirm what was asked for.

@@ -51,16 +51,18 @@ def _annotations() -> str:
         "Annotations",
         "These annotations of an Ingress change what pic does. For `true` and `false` you can also"
         " write yes and no, on and off, or 1 and 0, in any case.",
-        "## Pangolin\n\nThey apply to an Ingress whose class matches `pic:ingressClasses`. Another"
-        " annotation with this prefix, or one that looks like ours, gets a warning that suggests"
-        " the right one. If it asks for `sso` or `block-access`, it protects all the same."
-        " [Moving from another controller](moving-from-another-controller.md) says what becomes of"
-        " the annotations of other controllers. [Access as code](access.md) explains those from"
-        " `sso-roles` on, [ports](ports.md) the two for a Service,"
-        " and [what each target can do](capabilities.md) says where they work.\n\n"
-        + _keys(annotations.PREFIX, annotations.KEYS)
-        + "\n## Pi-hole\n\nThey apply to an Ingress of any class, if `pic:targets` includes"
-        " `pihole`: see [Pi-hole](pihole.md).\n\n" + _keys(dns_requests.PREFIX, dns_requests.KEYS),
+        "## Pangolin\n\n"
+        "These annotations apply to an Ingress whose class matches `pic:ingressClasses`. If you"
+        " misspell an annotation, pic warns you and suggests the right name. If you misspell"
+        " `sso` or `block-access` by one letter, pic still applies the protection. [Moving from"
+        " another controller](moving-from-another-controller.md) covers the annotations of other"
+        " controllers. [Access as code](access.md) explains roles, users, passwords and rules."
+        " [Ports](ports.md) explains `tcp-ports` and `udp-ports`, which belong on a Service."
+        " [What each target can do](capabilities.md) shows which annotations work with which"
+        " target.\n\n" + _keys(annotations.PREFIX, annotations.KEYS) + "\n"
+        "## Pi-hole\n\n"
+        "These annotations apply to an Ingress of any class, if `pic:targets` includes"
+        " `pihole`. See [Pi-hole](pihole.md).\n\n" + _keys(dns_requests.PREFIX, dns_requests.KEYS),
     )
 
 
@@ -73,13 +75,15 @@ def _capabilities() -> str:
     limits = "".join(f"- {it.name}: {'; '.join(it.limits)}.\n" for it in operators.OPERATORS)
     return _page(
         "What each target can do",
-        "pic plans an example of each feature for each target, and this table says what becomes of"
-        " it. *Refused* means that a new host is not exposed, and that a live one stays as it is."
-        " *Warned* means that the host is exposed without the feature, and that pic warns."
-        " Nothing is dropped in silence. [Access as code](access.md) explains the annotations,"
-        " and [notices](notices.md) the reasons.",
-        f"{_table(heads, rows)}\nThe operators have limits beside these, which only"
-        f" [pic doctor and pic status](operator.md) can see:\n\n{limits}",
+        "This table shows which features work with which target. A target is a value of"
+        " `pic:targets`. *Refused* means that a new host is not exposed, and that an existing"
+        " host stays as it is. *Warned* means that pic exposes the host without the feature, and"
+        " warns you. pic never drops a feature silently. [Access as code](access.md) explains the"
+        " annotations, and [notices](notices.md) explains the warnings.",
+        f"{_table(heads, rows)}\n"
+        "Each operator has further limits. A plan cannot detect them, but [pic doctor and pic"
+        " status](operator.md) can:\n\n"
+        f"{limits}",
     )
 
 
@@ -87,9 +91,10 @@ def _routes() -> str:
     heads = ("a rule with", *(f"`{it}`" for it in reference.TARGETS), "`target: gateway`")
     return _page(
         "What becomes of each field of an HTTPRoute",
-        "pic plans a route with each field, and this table shows the result. The first two results"
-        " are for `target: routes`. *Refused* means that a new host is not exposed, and that a live"
-        " one stays as it is. [Gateway API](gateway-api.md) explains the rest.",
+        "This table shows what pic does with each field of an HTTPRoute. The first two result"
+        " columns are for `target: routes`. *Refused* means that a new host is not exposed, and"
+        " that an existing host stays as it is. [Gateway API](gateway-api.md) explains how to"
+        " expose routes.",
         _table(heads, reference.rows()),
     )
 
@@ -118,46 +123,51 @@ def _moving() -> str:
     at_services = ", ".join(it.title for it in CONTROLLERS if "Service" in it.kinds)
     return _page(
         "Moving from another controller",
-        "An Ingress that moves to pic keeps the annotations of its controller, and none of them has"
-        " an effect here. This page says what each of them does there, and what happens here in its"
-        f" place: {names}.\n\n"
+        "When you move an Ingress to pic, the annotations of its old controller no longer have"
+        " any effect. This page lists what each annotation did, and what to use with pic instead."
+        f" It covers {names}.\n\n"
         "## Your own files\n\n"
-        "`--from` prints this for each Ingress, HTTPRoute and Service of a controller, before"
-        " anything changes, together with what they ask of other controllers. `pic plan --help`"
-        " lists the controllers:\n\n"
+        "To check your own manifests before you change anything, run `pic plan` with `--from` and"
+        " the name of the old controller. It reports the annotations that would lose their effect"
+        " on each Ingress, HTTPRoute and Service. `pic plan --help` lists the names of the"
+        " controllers.\n\n"
         "```console\n"
         "$ pic plan --offline --manifests deploy/ --from nginx\n"
         "$ helm template . | pic plan --offline --manifests - --from traefik --output markdown\n"
         "```\n\n"
         "## Protection\n\n"
-        "Annotations marked **protects** limit who may open a host. Without them the host is public"
-        " here. pic warns about each such host (`ForeignProtection`), and a review shows it among"
-        " the hosts that become public. Say who may open it:\n\n"
+        "Annotations marked **protects** restrict access to a host. Pangolin does not apply them,"
+        " so the host would be public. pic warns about each such host (`ForeignProtection`), and"
+        " a review shows it among the hosts that become public. Decide for each host:\n\n"
         '- `pangolin.ingress.k8s.io/sso: "true"` requires a login at Pangolin.\n'
-        '- `pangolin.ingress.k8s.io/sso: "false"` says that the host should be public, and ends the'
-        " warning.\n\n"
-        "With `pic:foreignProtection: hold`, pic exposes no new host that only another controller"
-        " would protect. With `ignore`, it does not warn. All other annotations without effect are"
-        " one remark for each Ingress (`ForeignAnnotation`).\n\n"
-        "Protection need not stand among the annotations of the Ingress:\n\n"
+        '- `pangolin.ingress.k8s.io/sso: "false"` says that the host should be public, and ends'
+        " the warning.\n\n"
+        "With `pic:foreignProtection: hold`, pic does not expose a new host that only another"
+        " controller would protect. With `ignore`, pic does not warn. pic lists all other"
+        " annotations without effect in one remark for each Ingress (`ForeignAnnotation`).\n\n"
+        "Protection can also come from outside the Ingress:\n\n"
         f"- These controllers read annotations of Services too: {at_services}. pic warns about the"
         " hosts of such a backend.\n"
-        "- The controllers of corelyr and p3l1 give each host a login unless their `sso` is false."
-        " A plan warns if another annotation shows that a source comes from there. `--from` needs"
-        " no such sign: it counts each Ingress of the class `pangolin`, or each HTTPRoute.\n"
-        "- A [load balancer](#load-balancers-of-services) may keep visitors from a Service that"
+        "- The controllers of corelyr and p3l1 give each host a login unless their `sso` is"
+        " false. A plan warns about this if another annotation shows that the object was written"
+        " for one of these controllers. With `--from`, pic assumes this for every Ingress of the"
+        " class `pangolin`, or for every HTTPRoute.\n"
+        "- A [load balancer](#load-balancers-of-services) may restrict access to a Service that"
         " lists ports.\n\n"
-        "pic judges an annotation that this page does not list by its prefix and its name. It does"
-        " not read a controller's flags, nor resources such as Middlewares, HTTPProxies and"
-        " VirtualServers.\n\n"
+        "If this page does not list an annotation, pic guesses its purpose from its prefix and"
+        " its name. pic does not read a controller's flags, or resources such as Middlewares,"
+        " HTTPProxies and VirtualServers.\n\n"
         "## Paths\n\n"
-        "| path, with path type ImplementationSpecific or none | there | here |\n"
+        "| path, with path type ImplementationSpecific or none | with the old controller | with"
+        " pic |\n"
         "| --- | --- | --- |\n"
-        "| `/api/*` | GKE and AWS: all paths below /api | the same, as a Prefix (`PathPattern`) |\n"
-        "| `/grafana(/\\|$)(.*)` | ingress-nginx: a regular expression, with `use-regex` or"
-        " `rewrite-target` | this very text (`PathPattern`, a warning), unless `path-regex` is true"
+        "| `/api/*` | GKE and AWS: all paths below /api | all paths below /api (`PathPattern`)"
         " |\n"
-        "| `/~/api/v\\d+` | Kong: a regular expression | the same as above; leave out `/~` |",
+        r"| `/grafana(/\|$)(.*)` | ingress-nginx: a regular expression, with `use-regex` or"
+        " `rewrite-target` | only this literal text (`PathPattern`, a warning), unless"
+        " `path-regex` is true |\n"
+        r"| `/~/api/v\d+` | Kong: a regular expression | only this literal text, unless you set"
+        " `path-regex` to true and leave out `/~` |",
         f"{sections}\n{_balancers()}",
     )
 
@@ -166,9 +176,10 @@ def _balancers() -> str:
     rows = [(f"`{word.key}`", word.there) for word in LOAD_BALANCERS.words]
     return (
         f"## {LOAD_BALANCERS.title}\n\n"
-        "None of these limits who connects to a [public port](ports.md#source-ranges). Other"
-        " annotations count if their name has words such as `load-balancer` and `internal`,"
-        f" `acl` or `firewall`.\n\n{_table(('field or annotation', 'there'), rows)}"
+        "With pic, none of these restricts who can connect to a [public"
+        " port](ports.md#source-ranges). pic also warns about other annotations whose names"
+        " contain words such as `load-balancer` and `internal`, `acl` or `firewall`.\n\n"
+        f"{_table(('field or annotation', 'effect'), rows)}"
     )
 
 
@@ -176,7 +187,7 @@ def _controller(controller: Controller) -> str:
     rows = [
         (f"`{word.key}`", word.there, word.here, _EFFECTS[word.effect]) for word in controller.words
     ]
-    heads = ("annotation", "there", "here", "without it")
+    heads = ("annotation", "with the old controller", "with pic", "after the move")
     return f"## {controller.title}\n\n<{controller.source}>\n\n{_table(heads, rows)}"
 
 
@@ -189,7 +200,7 @@ _EFFECTS = {Effect.PROTECTS: "**protects**", Effect.LOST: "no effect", Effect.NO
 
 def _keys(prefix: str, keys: Iterable[annotations.Key]) -> str:
     rows = [(f"`{prefix}{key.name}`", key.values, key.meaning, key.unreadable) for key in keys]
-    return _table(("annotation", "values", "effect", "while it cannot be read"), rows)
+    return _table(("annotation", "values", "effect", "if the value is invalid"), rows)
 
 
 def _settings() -> str:
@@ -200,13 +211,17 @@ def _settings() -> str:
         "Settings",
         "Set these in `stacks/Pulumi.<stack>.yaml`."
         " [stacks/Pulumi.example.yaml](../stacks/Pulumi.example.yaml) is an example.",
-        f"## What most teams set\n\n{_table(heads, common)}\n## All other settings\n\n"
-        f"{_table(heads, rows.values())}\n## Where a value comes from\n\n"
-        "The flag `--config KEY=VALUE`, without `pic:`, changes a setting for one run of `pic`. If"
-        " the stack does not set a value, pic takes it from the environment variable. If both are"
-        " set and differ, the stack wins and a notice says so. No setting is a secret.\n\n"
-        "Only `pic watch` uses `resyncPeriod`. `pic doctor`, `pic up --steal-locks`, and a watcher"
-        " that holds its Lease use `lockTimeout`.\n",
+        "## What most teams set\n\n"
+        f"{_table(heads, common)}\n"
+        "## All other settings\n\n"
+        f"{_table(heads, rows.values())}\n"
+        "## Where a value comes from\n\n"
+        "The flag `--config KEY=VALUE`, without `pic:`, changes a setting for one run of `pic`."
+        " If the stack does not set a value, pic takes it from the environment variable. If both"
+        " are set and differ, pic uses the value of the stack and reports the difference. No"
+        " setting is a secret.\n\n"
+        "Only `pic watch` uses `resyncPeriod`. `pic doctor`, `pic up --steal-locks`, and a"
+        " watcher that holds its Lease use `lockTimeout`.\n",
     )
 
 
@@ -223,12 +238,12 @@ def _notices() -> str:
     ]
     return _page(
         "Notices",
-        "A notice reports something about an object. It appears in the plan, in the log of a run,"
-        " and as an Event of the Ingress if it is a warning. The last column says what happens to a"
-        " live object when this reason takes away the last usable path of its host: it is deleted,"
-        " or it is kept (declared again as it is). `n/a` means that the reason takes no"
-        " path away.",
-        _table(("reason", "level", "cause", "what to do", "live object"), rows),
+        "A notice is a warning or a remark about one object. Notices appear in the plan and in"
+        " the log of a run. A warning also appears as an Event of the Ingress.\n\n"
+        "Some problems leave a host without any usable path. The last column says what then"
+        " happens to a host that is already exposed. It is either deleted, or kept as it is."
+        " `n/a` means that the problem does not affect paths.",
+        _table(("reason", "level", "cause", "what to do", "existing host"), rows),
     )
 
 
@@ -241,36 +256,39 @@ def _permissions() -> str:
     return _page(
         "Permissions",
         "These are the permissions that pic needs with `pic:targets: [pangolin, pihole]`,"
-        " `pic:registerNamespace: pic` and otherwise default settings. *preview* is for the verbs"
-        " that only read: `plan`, `diff`, `preview`, `drift`, `status` and `snapshot`. `up` and"
-        " `destroy` need *up* as well, and `watch` needs all three.\n\n"
+        " `pic:registerNamespace: pic` and otherwise default settings. The *preview* permissions"
+        " are for the commands that only read, which are `plan`, `diff`, `preview`, `drift`,"
+        " `status` and `snapshot`. `up` and `destroy` need *up* as well, and `watch` needs all"
+        " three.\n\n"
         "Settings change what pic needs:\n\n"
         "- With `pic:namespaces`, pic needs the permissions on Ingresses and Services, and all"
         " permissions to write, only in those namespaces. It always lists its own objects in all"
         " namespaces.\n"
         "- With `pic:tunnelNamespace`, it reads tunnels and organisations only there and in"
         ' `pic:tunnelNamespaces`, where `"."` stands for the namespaces of the Ingresses.\n'
-        "- The permissions on ConfigMaps are for the [ownership register](safety.md#the-register)."
-        " pic needs them in `pic:registerNamespace`, else in `pic:tunnelNamespace`, and in no other"
-        " namespace. Without them it remembers nothing (`RegisterMissing`).\n"
+        "- The permissions on ConfigMaps are for the [ownership"
+        " register](safety.md#the-register). pic needs them in `pic:registerNamespace`, else in"
+        " `pic:tunnelNamespace`, and in no other namespace. Without them it remembers nothing"
+        " (`RegisterMissing`).\n"
         "- With `pic:readSecrets` and the target pangolin-api, *up* also needs `get` on"
-        " [Secrets](deploying.md#secrets-of-tenants) in the namespaces that pic reads. Verbs that"
-        " only read need no right to them.\n"
+        " [Secrets](deploying.md#secrets-of-tenants) in the namespaces that pic reads. Commands"
+        " that only read need no access to Secrets.\n"
         "- With `pic:resourceSchema` other than `auto`, it does not read the CRD.\n"
         "- If it may not read the namespace kube-system, it takes the id of the cluster from"
         " `pic:clusterId`. It then cannot detect that it runs on the wrong cluster.\n"
         "- The optional permission tells pic which namespaces are being deleted. Without it, pic"
-        " takes all of them as there. With `pic:namespaces`, pic gets each of those and does not"
-        " list all.\n"
+        " assumes that none is being deleted. With `pic:namespaces`, pic reads only the listed"
+        " namespaces.\n"
         "- With `pic:events: false`, it creates no Events. With `pic:piholeAnnotate: false`, it"
         " changes no Ingress.\n"
         "- With `httproute` in `pic:sources`, it also lists and watches `httproutes`, `gateways`,"
-        " `listenersets` and `referencegrants`: see [Gateway API](gateway-api.md)."
-        " If it may, it lists `securitypolicies` too.\n"
+        " `listenersets` and `referencegrants`: see [Gateway API](gateway-api.md). If it may, it"
+        " lists `securitypolicies` too.\n"
         '- With `""` in `pic:ingressClasses`, it also lists and watches `ingressclasses`.\n\n'
         "`pic init` and `pic doctor` check each permission on the cluster. The roles in"
-        " [deploy/roles](../deploy/roles) grant exactly these permissions. The one to change"
-        " Ingresses for Pi-hole is a separate component: see [deploying](deploying.md).",
+        " [deploy/roles](../deploy/roles) grant exactly these permissions. The permission to"
+        " annotate Ingresses for Pi-hole is a separate kustomize component. See"
+        " [deploying](deploying.md).",
         _table(("for", "API group", "resource", "verb", "where", "what for"), rows),
     )
 

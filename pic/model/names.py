@@ -197,10 +197,10 @@ def public(text: str) -> str:
         UnusableHostError: The text is not a host name, or a single label.
     """
     if text.startswith("*."):
-        raise UnusableHostError("wildcards are not supported, since they need Pangolin's licence")
+        raise UnusableHostError("wildcards are not supported, because they need Pangolin's licence")
     host = normalise(text)
     if "." not in host:
-        raise UnusableHostError("a public host needs a domain, and this is a single label")
+        raise UnusableHostError("a public host needs a domain, and this name has no dot")
     return host
 
 

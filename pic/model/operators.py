@@ -35,8 +35,8 @@ _CURRENT = (
 )
 _OLDER = (
     "it has one target for each host",
-    "it has neither login nor block",
-    "it takes another domain without domainId",
+    "it supports neither a login nor a block",
+    "it uses the wrong domain unless domainId is set",
 )
 _LEAK = "it writes the API key to its log: use another image"
 

@@ -31,7 +31,7 @@ from pic.model.ingress import (
     Owner,
     Service,
 )
-from pic.model.notices import Held, Notice, Source
+from pic.model.notices import Held, Notice, Ref, Source
 from pic.model.operators import CURRENT_CRD, Organization, Schema, Tunnel
 from pic.model.policy import OPEN, SWITCHES, AccessPolicy, Part, declared
 from pic.model.ports import HostOrPort
@@ -325,6 +325,11 @@ class LiveResource(HostOrPort):
     def sources(self) -> tuple[Owner, ...]:
         """Its owners; without owner references, the one that its labels name."""
         return self.owners or Owner.of_labels(self.namespace, self.labels)
+
+    @property
+    def about(self) -> Ref:
+        """What a notice about it names. A resource in Pangolin itself has no object."""
+        return Ref("Host", "", self.host) if self.published else Ref(KIND, *self.key)
 
     @property
     def identity(self) -> ResourceId | tuple[str, str]:

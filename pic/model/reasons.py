@@ -69,29 +69,33 @@ class Reason(StrEnum):
     # Alerts and scripts use these names, so they never change. The form is that of Kubernetes.
     ACCESS_NOT_MANAGED = _warning(
         "AccessNotManaged",
-        "A shared policy of Pangolin decides who passes at the host, or Pangolin does not say who "
-        "does. pic writes no access there but a block.",
-        "Detach the policy in the dashboard, or do what the message says. While the host may be "
-        "more open than asked, its backends stay as they are.",
+        "A shared policy in Pangolin controls access to the host, or pic could not read who has"
+        " access. pic can block such a host, but sets no other access on it.",
+        "Detach the policy in the dashboard, or do what the message says. While the host may be"
+        " more open than its Ingress asks, pic does not change its backends.",
     )
     ACKNOWLEDGEMENT_UNUSED = _warning(
         "AcknowledgementUnused",
-        "An acknowledgement fits nothing that waits: it was used, or the change is another one.",
-        "Remove it from pic:acknowledge. If something waits, acknowledge its present digest.",
+        "A digest matches no held change. It was already used, or the change is now a different"
+        " one.",
+        "Remove the digest from pic:acknowledge. If a change is still held, approve it with its"
+        " current digest.",
     )
     ANNOTATION_CONFLICT = _warning(
         "AnnotationConflict",
         "Ingresses that share a host have different annotations.",
-        "Give them the same values. Until then `true` wins for sso and block-access, only those "
-        "pass whom all let pass, and the oldest Ingress decides everything else. A host whose "
-        "Ingresses share no login method stays as it is.",
+        "Give the Ingresses the same values. Until then, `true` wins for sso and block-access, a"
+        " visitor gets in only if every Ingress allows it, and the oldest Ingress decides"
+        " everything else. If the Ingresses have no authentication method in common, the host"
+        " stays as it is.",
     )
     ANNOTATION_NOT_TEXT = _warning(
         "AnnotationNotText",
-        "The value of an annotation in a file has no quotes, and YAML reads it as a number, a date "
-        "or a boolean. pic takes it as written, but the API server refuses the Ingress.",
-        "Put the value in quotes. Flux drops the quotes around a variable, so there write "
-        "${quote}${NAME}${quote}, with a double quote as the value of quote.",
+        "The value of an annotation in a file has no quotes, and YAML reads it as a number, a"
+        " date or a boolean. pic uses the value as written, but the API server refuses the"
+        " Ingress.",
+        "Put the value in quotes. Flux drops the quotes around a variable, so with Flux write"
+        " ${quote}${NAME}${quote}, and set the variable quote to a double quote.",
     )
     APEX_UNSUPPORTED = _warning(
         "ApexUnsupported",
@@ -102,15 +106,15 @@ class Reason(StrEnum):
     )
     API_HOST_PUBLISHED = _warning(
         "ApiHostPublished",
-        "An earlier run has published the host of pic:pangolinUrl, so the backend of that host may "
-        "have received the API key. The warning ends when the register forgets the host.",
+        "An earlier run published the host of pic:pangolinUrl, so the backend of that host may"
+        " have received the API key. The warning ends when the register forgets the host.",
         "Delete the resource in the dashboard of Pangolin if it is still there. Then create a new "
         "API key, and delete the old one.",
         Fate.DELETED,
     )
     APP_PROTOCOL_IGNORED = _normal(
         "AppProtocolIgnored",
-        "The field appProtocol of a Service port has a word that says nothing about HTTP.",
+        "The appProtocol of a Service port names neither HTTP nor HTTPS.",
         "Nothing, if the port speaks the protocol in pic:backendScheme. Otherwise set the "
         "annotation backend-scheme, or appProtocol to http or https.",
     )
@@ -129,14 +133,15 @@ class Reason(StrEnum):
     )
     BEING_DELETED = _normal(
         "BeingDeleted",
-        "Kubernetes is deleting the Ingress, or its namespace. pic makes nothing new for it, and "
-        "what it has stays until it is gone.",
-        "Nothing. After ten minutes the notice is a warning: find out why the finalizers that it "
-        "names remain.",
+        "Kubernetes is deleting the Ingress, or its namespace. pic creates nothing new for the"
+        " Ingress. Its hosts stay until the deletion is complete.",
+        "Nothing. After ten minutes the notice becomes a warning. Then find out why the"
+        " finalizers in the message have not been removed.",
     )
     BLOCK_ACCESS = _normal(
         "BlockAccess",
-        "The annotation block-access makes Pangolin block all access, for logged-in users as well.",
+        "The annotation block-access makes Pangolin block all access, even for users who are"
+        " logged in.",
         "Nothing, if you want that. To require a login instead, use the annotation sso.",
     )
     CANARY_IGNORED = _normal(
@@ -146,27 +151,27 @@ class Reason(StrEnum):
     )
     DOMAIN_NOT_VERIFIED = _warning(
         "DomainNotVerified",
-        "The organisation of the tunnel has no verified domain that covers the host.",
+        "The Pangolin organisation has no verified domain that covers the host.",
         "Verify the domain in Pangolin, or use a host below a verified domain.",
         Fate.HELD,
     )
     DUPLICATE_KEY = _warning(
         "DuplicateKey",
-        "A file has an annotation twice that decides who may open a host, or has `annotations` "
-        "twice. The last one counts, as for the API server.",
+        "An object in a file has the same access annotation twice, or has the key `annotations`"
+        " twice. Only the last one applies, as with the API server.",
         "Remove one of the two.",
     )
     DUPLICATE_PATH = _warning(
         "DuplicatePath",
         "The host has the same path and path type more than once.",
-        "Remove one of them. Until then the first one of the oldest Ingress wins.",
+        "Remove the duplicate. Until then the first occurrence in the oldest Ingress wins.",
     )
     EDITED_BY_HAND = _warning(
         "EditedByHand",
-        "A user changed the spec of an object that pic made, with kubectl. The message names the "
-        "field, and what pic writes instead.",
-        "Change the Ingress if the change should stay. pic declares the whole object, so its next "
-        "update takes the field back.",
+        "Someone used kubectl to change the spec of an object that pic created. The message names"
+        " the field, and the value that pic writes instead.",
+        "To keep the change, make it in the Ingress. Otherwise pic reverts the field with its"
+        " next update.",
     )
     EMPTY_HOST = _warning(
         "EmptyHost",
@@ -188,75 +193,78 @@ class Reason(StrEnum):
     )
     FILE_SKIPPED = _warning(
         "FileSkipped",
-        "A file cannot be read, or has an object that another file has in another form. "
-        "--skip-broken left it out.",
+        "A file cannot be read, or it defines an object differently than another file does."
+        " --skip-broken left the file out.",
         "Correct the file, or leave it out with --exclude. A template has to be rendered first.",
     )
     FOREIGN_ANNOTATION = _normal(
         "ForeignAnnotation",
         "The Ingress has annotations of another controller, which have no effect here.",
-        "Use what the message names in their place, or remove them. "
-        "[Moving from another controller](moving-from-another-controller.md) lists them.",
+        "Use the replacements that the message names, or remove the annotations. [Moving from"
+        " another controller](moving-from-another-controller.md) lists them.",
     )
     FOREIGN_PROTECTION = _warning(
         "ForeignProtection",
-        "An annotation of another controller, a SecurityPolicy, or the load balancer of a Service "
-        "limits who may open the host or port, but not here: it is public. "
-        "With pic:foreignProtection hold, a new one is not exposed.",
-        'Set the annotation sso to "true", or to "false" if the host should be public. Rules count '
-        "if they end with `deny path /*`. A SecurityPolicy applies with `target: gateway`. "
-        'For a port, only sso "false" on the Service counts.',
+        "An annotation of another controller, a SecurityPolicy, or the load balancer of a Service"
+        " restricts access to the host or port. Pangolin does not apply that restriction, so the"
+        " host or port is public. If pic:foreignProtection is hold, pic does not expose a new"
+        " host or port like this.",
+        'Set the annotation sso to "true", or to "false" if the host should be public. Access'
+        " rules also count as protection if they end with `deny path /*`. A SecurityPolicy"
+        ' applies if you use `target: gateway`. For a port, set sso to "false" on the Service'
+        " to confirm that everyone may connect.",
     )
     HELD = _warning(
         "Held",
-        "The change needs an acknowledgement: the host would let more visitors in, move to "
-        "another namespace, go together with too many others, or take the name of a server that "
-        "pic depends on.",
-        "If the change is intended, let the platform team acknowledge it: pic status shows the "
-        "command. Otherwise change the Ingress back.",
+        "The change is held until you approve it. The host would let more visitors in, move to"
+        " another namespace, be removed or changed together with too many others, or take the"
+        " name of a server that pic depends on.",
+        "If the change is intended, ask the platform team to approve it. pic status shows the"
+        " command. Otherwise change the Ingress back.",
         Fate.HELD,
     )
     HELD_BY_FINALIZER = _normal(
         "HeldByFinalizer",
-        "Kubernetes is deleting an object that pic made, and waits for its finalizers. The object "
-        "counts as gone already.",
-        "Nothing. After ten minutes the notice is a warning: check that the Pangolin operator "
-        "runs, because it removes its finalizer. If an Ingress asks for the host, `pic up` ends "
-        "with exit code 6 until the object is gone.",
+        "Kubernetes is deleting an object that pic created, and waits for its finalizers. pic"
+        " already treats the object as deleted.",
+        "Nothing. After ten minutes the notice becomes a warning. Then check that the Pangolin"
+        " operator is running, because the operator removes the finalizer. If an Ingress asks for"
+        " the host, `pic up` exits with code 6 until the object is deleted.",
     )
     HOST_CONFLICT = _warning(
         "HostConflict",
-        "The host belongs to another namespace or stack, or to an object that this stack does not "
-        "own.",
-        "Remove the host from one of the two. The message names the other one. If the current "
-        "owner gives the host up, the next Ingress gets it. To move a host between namespaces, "
-        "acknowledge the digest in the message. Another stack gives a host up only when it runs. "
-        "For one that will never run again, see pic help safety#an-abandoned-stack.",
+        "The host belongs to another namespace or stack, or to a resource that this stack does"
+        " not own.",
+        "The message names the current owner. Remove the host there, or use another host. If the"
+        " owner gives the host up, the next Ingress gets it. To move a host between namespaces,"
+        " approve the digest in the message. Another stack gives up a host only when it runs. If"
+        " that stack will never run again, see pic help safety#an-abandoned-stack.",
         Fate.HELD,
     )
     CREATED_TWICE = _warning(
         "CreatedTwice",
-        "Two stacks have created one host or DNS record at the same moment. This one keeps it.",
-        "Run the other stack, which removes its own. Then check that the right namespace has the "
-        "host, and remove it from the other Ingress. pic:hostPolicy prevents such a race.",
+        "Two stacks created the same host or DNS record at the same moment. This stack keeps it.",
+        "Run the other stack, which then removes its own copy. Check that the right namespace"
+        " owns the host, and remove the host from the other Ingress. pic:hostPolicy prevents such"
+        " a race.",
     )
     HOST_FAILED = _warning(
         "HostFailed",
-        "The API server, Pangolin or Pi-hole did not take the last change of the host.",
+        "The API server, Pangolin or Pi-hole did not accept the last change to the host.",
         "Correct what the message names, and run pic up.",
     )
     HOST_NOT_ALLOWED = _warning(
         "HostNotAllowed",
-        "The setting pic:hostPolicy does not allow the host in this namespace, or it is the host "
-        "of Pangolin's API, which pic never publishes.",
+        "The setting pic:hostPolicy does not allow the host in this namespace, or the host is"
+        " that of Pangolin's API, which pic never publishes.",
         "Use another host, or ask the platform team to extend the policy.",
         Fate.DELETED,
     )
     INVALID_ANNOTATION = _warning(
         "InvalidAnnotation",
         "The value of an annotation cannot be read.",
-        "Correct the value. The message says what is allowed. An sso or a block-access that "
-        "cannot be read counts as true.",
+        "Correct the value. The message says what is allowed. If the value of sso or block-access"
+        " cannot be read, pic treats it as true.",
         Fate.HELD,
     )
     INVALID_HOST = _warning(
@@ -274,8 +282,8 @@ class Reason(StrEnum):
     )
     INVALID_PATH = _warning(
         "InvalidPath",
-        "The proxy cannot express the path. It contains an unsafe character, or it is not a valid"
-        " regular expression.",
+        "The proxy cannot use the path. The path contains an unsafe character, or it is not a"
+        " valid regular expression.",
         "Correct the path. Other paths of the host are exposed.",
         Fate.HELD,
     )
@@ -288,63 +296,66 @@ class Reason(StrEnum):
     IPV6_UNSUPPORTED = _warning(
         "IPv6Unsupported",
         "With pic:piholeApi dns-local, Pi-hole has no records for IPv6 addresses.",
-        "Nothing, if IPv4 is enough: that record is declared. Otherwise set pic:piholeApi to v6.",
+        "Nothing, if IPv4 is enough. pic still creates the IPv4 record. Otherwise set"
+        " pic:piholeApi to v6.",
     )
     LABELS_REPAIRED = _normal(
         "LabelsRepaired",
-        "An object that pic made had lost its labels.",
+        "An object that pic created has lost its labels.",
         "Nothing. pic sets them again. If it happens repeatedly, find out which client removes "
         "them.",
     )
     LEFT_BEHIND = _warning(
         "LeftBehind",
-        "An object belongs to the stack in pic:adoptFrom, and no Ingress of this stack asks for "
-        "it. Or pic:takeOver names a host that no Ingress gets.",
-        "Nothing, if the earlier stack is still in use. Otherwise delete the object with kubectl."
-        " Until then it keeps its host exposed. A host of pic:takeOver stays as it is: add its"
-        " Ingress, or remove it from the setting.",
+        "A host belongs to the stack in pic:adoptFrom, or pic:takeOver names it, but no Ingress"
+        " of this stack gets the host.",
+        "Nothing, if the earlier stack is still in use. Otherwise the host stays exposed until"
+        " you delete its resource, with kubectl or in Pangolin's dashboard. For a host in"
+        " pic:takeOver, add its Ingress, or remove the host from the setting.",
     )
     LEFT_OUTSIDE = _warning(
         "LeftOutside",
         "pic:namespaces does not list the namespace of a host that pic exposes.",
-        "Add the namespace to pic:namespaces. To give the host up, acknowledge its removal: pic "
-        "status shows the command.",
+        "Add the namespace to pic:namespaces. To give the host up, approve its removal. pic"
+        " status shows the command.",
         Fate.HELD,
     )
     MISSPELT_OBJECT = _warning(
         "MisspeltObject",
-        "An object in the files is nearly an Ingress, a Service or another kind that pic reads.",
-        "Correct the kind, the apiVersion or the key that the message names. Until then, the plan "
-        "lacks the object, or what stands below that key, such as a login. If that is a "
-        "protecting annotation of pic, live hosts stay unchanged and new hosts are not exposed.",
+        "An object in the files looks like a misspelt Ingress, Service or other kind that pic"
+        " reads.",
+        "Correct the kind, the apiVersion or the key that the message names. Until then the plan"
+        " lacks the object, or everything below that key, such as a login. If one of pic's access"
+        " annotations is affected, existing hosts stay unchanged and new hosts are not exposed.",
     )
     NAMESPACE_ASSUMED = _normal(
         "NamespaceAssumed",
-        "Objects in manifest files name no namespace, as in the output of helm template. pic takes "
-        "default for them.",
+        "Objects in manifest files name no namespace, as in the output of helm template. pic puts"
+        " them in the namespace default.",
         "Pass --namespace NAME, as to kubectl, or write metadata.namespace.",
     )
     NAMESPACE_NOT_FOUND = _warning(
         "NamespaceNotFound",
         "The setting pic:namespaces lists a namespace that the cluster does not have.",
-        "Correct the name, or remove it from pic:namespaces. If none of them exists, a run ends "
-        "with exit code 5.",
+        "Correct the name, or remove it from pic:namespaces. If none of the listed namespaces"
+        " exists, pic exits with code 5.",
     )
     NOT_IN_FILES = _normal(
         "NotInFiles",
-        "An Ingress names an object that is not in the files of an offline plan. The files have "
-        "other objects of its kind, but it may exist all the same, so pic goes on without it.",
-        "Nothing, if the object exists in the cluster. Otherwise add it to the files. If the files "
-        "hold everything, pass --complete: what is missing is then an error of the Ingress. If "
-        "the files create its namespace, the Ingress also gets BackendNotFound or TunnelNotFound, "
-        "and its host is planned all the same.",
+        "An Ingress refers to an object that is not in the files of an offline plan, although the"
+        " files have other objects of that kind. The object may exist in the cluster, so pic"
+        " continues without it.",
+        "Nothing, if the object exists in the cluster. Otherwise add it to the files. If the"
+        " files hold everything, pass --complete, which makes a missing object an error of the"
+        " Ingress. If the files create the object's namespace, the Ingress also gets"
+        " BackendNotFound or TunnelNotFound, but its host is still planned.",
     )
     NOT_RENDERED = _warning(
         "NotRendered",
-        "The files have something that a tool turns into Ingresses, but not its output: a "
-        "kustomization, a HelmRelease, an Application of Argo CD, a values file or the like. Or a "
-        "variable has no value. If a branch changes such an object or file, --expect-no-changes "
-        "fails.",
+        "The files contain the input of a tool that generates Ingresses, but not its output."
+        " Examples are a kustomization, a HelmRelease, an Argo CD Application and a values file."
+        " A variable without a value also causes this notice. If a branch changes such an object"
+        " or file, --expect-no-changes fails.",
         "Render both branches, and pass the output. For a kustomization, pass its folder with "
         "--render kustomize. For Argo CD, Flux and others, see "
         "pic help reviewing#argo-cd-flux-and-other-tools.",
@@ -356,9 +367,10 @@ class Reason(StrEnum):
     )
     NO_LONGER_OURS = _warning(
         "NoLongerOurs",
-        "Someone gave an object that pic made other labels, and no Ingress asks for its host.",
-        "Nothing, if another stack has taken it. Otherwise delete the object with kubectl if "
-        "nothing needs it. Until then it keeps its host exposed.",
+        "Someone changed the labels of an object that pic created, and no Ingress asks for its"
+        " host.",
+        "Nothing, if another stack has taken over the object. Otherwise delete it with kubectl if"
+        " nothing needs it. Until then its host stays exposed.",
     )
     NO_PATHS = _warning(
         "NoPaths",
@@ -373,13 +385,13 @@ class Reason(StrEnum):
     )
     OBJECT_IGNORED = _normal(
         "ObjectIgnored",
-        "An object has pic's class or annotations, or is attached to a Gateway of pic:gateways, "
-        "but pic does not use it. This is a warning for a kind from which pic takes no hosts, such "
-        "as an IngressRoute or a TLSRoute. It is a remark where another stack may be meant, as for "
-        "an Ingress of another class.",
-        "Write an Ingress or an HTTPRoute for the hosts, and move the annotations there. For a TCP "
-        "or UDP port, annotate the Service. If pic is not meant, remove its annotations, or set "
-        "the annotation enabled to false.",
+        "An object has pic's class or annotations, or is attached to a Gateway of pic:gateways,"
+        " but pic does not use it. The notice is a warning if pic takes no hosts from that kind,"
+        " such as an IngressRoute or a TLSRoute. It is only a remark if the object may be meant"
+        " for another stack, such as an Ingress of another class.",
+        "Write an Ingress or an HTTPRoute for the hosts, and move the annotations there. For a"
+        " TCP or UDP port, annotate the Service. If the object is not meant for pic, remove pic's"
+        " annotations, or set the annotation enabled to false.",
     )
     ORGANIZATION_NOT_FOUND = _warning(
         "OrganizationNotFound",
@@ -398,13 +410,14 @@ class Reason(StrEnum):
         "PathKeyCollision",
         "Several long paths of the host begin alike. Pangolin names their routes by the first "
         "characters, and serves only one of them.",
-        "Make the paths differ earlier, or use the target pangolin-api, which tells them apart.",
+        "Make the paths differ nearer to their beginning, or use the target pangolin-api, which"
+        " tells them apart.",
     )
     PATH_PATTERN = _normal(
         "PathPattern",
-        "A path is written in the way of another controller. `/*` at the end of an "
-        "ImplementationSpecific path means all paths below it. Any other pattern is a warning, "
-        "because it matches only its own text.",
+        "A path uses the pattern syntax of another controller. `/*` at the end of an"
+        " ImplementationSpecific path matches all paths below it. Any other pattern matches only"
+        " its literal text, so pic warns about it.",
         'For a pattern, set the annotation path-regex to "true" and the path type to '
         "ImplementationSpecific.",
     )
@@ -417,8 +430,8 @@ class Reason(StrEnum):
     PIHOLE_UNREADABLE = _warning(
         "PiholeUnreadable",
         "pic could not read the records of Pi-hole, so it does not know what would change there.",
-        "Remove the cause that the message names. Meanwhile pic declares records from the "
-        "Ingresses and deletes none.",
+        "Fix the cause that the message names. Until then pic plans records from the Ingresses"
+        " alone, and deletes none.",
     )
     POLICIES_UNREAD = _normal(
         "PoliciesUnread",
@@ -435,35 +448,35 @@ class Reason(StrEnum):
     )
     PROTECTION_UNSUPPORTED = _warning(
         "ProtectionUnsupported",
-        "The Ingress asks for protection that the installed CRD or the target cannot express, or "
-        "that a port or a private host cannot have. Or a public host stays open, because its "
-        "protection cannot be set yet.",
-        "Do what the message says. With an operator: upgrade it, use the target pangolin-api, or "
-        "remove the annotation. pic does not expose a new host without its protection.",
+        "The Ingress asks for protection that the target does not support, or that a port or a"
+        " private host cannot have. The notice also appears while a public host stays open"
+        " because its protection cannot be set yet.",
+        "Do what the message says. pic does not expose a new host without its protection.",
         Fate.HELD,
     )
     RECORD_CONFLICT = _warning(
         "RecordConflict",
-        "Pi-hole has a record for the host with another address, which this stack did not make.",
-        "Remove that record in Pi-hole, or set pic:piholeTakeOver to let pic replace it. Until "
-        "then it stays unchanged.",
+        "Pi-hole has a record for the host with another address, which this stack did not create.",
+        "Remove that record in Pi-hole, or set pic:piholeTakeOver to let pic replace it. Until"
+        " then the record stays unchanged.",
     )
     RECORD_EXISTS = _normal(
         "RecordExists",
-        "Pi-hole already has the requested record, which this stack did not make.",
-        "Nothing. The record stays unchanged, also when the Ingress is deleted.",
+        "Pi-hole already has the requested record, which this stack did not create.",
+        "Nothing. The record stays unchanged, even when the Ingress is deleted.",
     )
     RECORD_LEFT = _warning(
         "RecordLeft",
-        "A DNS record has the marker of this stack, and no Ingress of it asks for the record. But "
-        "another stack with the same pic:stackId has it too, or may have made it. pic leaves it.",
-        "Nothing if another stack needs it. If that stack is gone, delete its register. Delete a "
-        "record that no stack has by hand. See docs/pihole.md.",
+        "A DNS record has the marker of this stack, and no Ingress of this stack asks for it."
+        " Another stack with the same pic:stackId also has the record, or may have created it, so"
+        " pic does not delete it.",
+        "Nothing, if another stack needs the record. If that stack no longer exists, delete its"
+        " register. If no stack has the record, delete it by hand. See docs/pihole.md.",
     )
     RECORD_LINE_EDITED = _warning(
         "RecordLineEdited",
-        "Someone added a name to a line that pic wrote. The line is now theirs: its records keep "
-        "their address, and stay when their Ingress goes.",
+        "Someone added a name to a line that pic wrote in Pi-hole. pic no longer changes that"
+        " line. Its records keep their address, and stay when their Ingress is deleted.",
         "Delete the line, put your own names on a line without the comment, and run pic up. pic "
         "doctor shows the line.",
     )
@@ -476,17 +489,18 @@ class Reason(StrEnum):
     )
     RECORD_TAKEN_OVER = _normal(
         "RecordTakenOver",
-        "pic:piholeTakeOver lets pic replace a record with another address, which pic did not "
-        "make.",
+        "pic:piholeTakeOver lets pic replace a record with another address, which pic did not"
+        " create.",
         "Nothing, if you want that. Otherwise remove the annotation pihole.io/register from the "
         "Ingress, or unset pic:piholeTakeOver.",
     )
     RECORDS_LOST = _warning(
         "RecordsLost",
-        "Pi-hole does not have records that pic made. Someone deleted them, an old backup was "
-        "restored, or Pi-hole could not save them.",
-        "Nothing the first time: pic makes them again. If it happens after each start of Pi-hole, "
-        "mount the folder /etc/pihole and not the file pihole.toml, which Pi-hole has to replace.",
+        "Pi-hole does not have records that pic created. Someone deleted them, an old backup was"
+        " restored, or Pi-hole could not save them.",
+        "Nothing, the first time. pic creates the records again. If this happens after each start"
+        " of Pi-hole, mount the folder /etc/pihole instead of the file pihole.toml, because"
+        " Pi-hole has to replace that file.",
     )
     REF_NOT_PERMITTED = _warning(
         "RefNotPermitted",
@@ -496,28 +510,30 @@ class Reason(StrEnum):
     )
     REGISTER_BEGUN = _normal(
         "RegisterBegun",
-        "The stack has no register yet, in which pic remembers who has which host.",
+        "The stack has no register yet. The register is pic's record of which namespace owns"
+        " which host.",
         "Nothing. The next pic up writes it.",
     )
     REGISTER_FULL = _warning(
         "RegisterFull",
-        "The part of the register that has to remember the host has no room for it, or for its "
-        "change. Namespaces that take the most room wait first.",
-        "Shorten the rules, roles and users of the hosts of the namespace, remove hosts, or divide "
-        "the namespaces among stacks. A removed host frees its room when pic forgets it.",
+        "The part of the register that stores this host has no room for the host, or for its"
+        " change. The namespaces that use the most room are the first to wait.",
+        "Shorten the lists of rules, roles and users in the namespace, remove hosts, or divide"
+        " the namespaces among several stacks. A removed host frees its room when pic forgets it.",
         Fate.HELD,
     )
     REGISTER_MISSING = _warning(
         "RegisterMissing",
-        "pic has no register, so it decides from the live objects alone who has a host.",
-        "Run pic init, grant pic the ConfigMaps that the message names, or find out who deleted "
-        "them.",
+        "pic has no register, so it decides who owns a host from the live hosts alone.",
+        "Run pic init, give pic access to the ConfigMaps that the message names, or find out who"
+        " deleted them.",
     )
     REGISTER_STALE = _warning(
         "RegisterStale",
         "A part of the register is older than the last deployment, or someone edited it.",
-        "Nothing, if you restored a backup: pic completes it, and the protecting value counts. "
-        "Otherwise find out who may write ConfigMaps in its namespace.",
+        "Nothing, if you restored a backup. pic completes the register, and keeps the stricter"
+        " protection where values differ. Otherwise find out who may write ConfigMaps in the"
+        " register's namespace.",
     )
     RESOURCE_BACKEND = _warning(
         "ResourceBackend",
@@ -527,23 +543,24 @@ class Reason(StrEnum):
     )
     RESOURCE_TAKEN_OVER = _normal(
         "ResourceTakenOver",
-        "pic:targets has both pangolin and pangolin-api, so pic takes over what an operator made "
-        "in Pangolin for the object of this host. Or pic:takeOver names the host.",
-        "Look at the changes of the host in the review. Once all hosts have moved, remove "
-        "pangolin from pic:targets (docs/migrating.md), or the host from pic:takeOver.",
+        "pic takes over a resource that already exists in Pangolin. Either pic:takeOver names the"
+        " host, or pic:targets has both pangolin and pangolin-api while you migrate.",
+        "Check the changes of the host in the review. Afterwards, remove the host from"
+        " pic:takeOver. If you are migrating, remove pangolin from pic:targets once all hosts"
+        " have moved (docs/migrating.md).",
     )
     ROUTE_NOT_ATTACHED = _warning(
         "RouteNotAttached",
         "The route names a Gateway of pic:gateways, but no listener serves its host now.",
-        "The message names the rule that keeps the route out: see docs/gateway-api.md.",
+        "The message says why the Gateway does not admit the route. See docs/gateway-api.md.",
         Fate.HELD,
     )
     ROUTE_UNSUPPORTED = _warning(
         "RouteUnsupported",
-        "Pangolin cannot express a rule of the route. pic never exposes a host without one of its "
-        "rules, because that rule may protect a path.",
-        "Change the field that the message names. Or set target: gateway in pic:gateways, so that "
-        "the Gateway follows the rules.",
+        "Pangolin does not support a rule of the route. pic never exposes a host without one of"
+        " its rules, because that rule may protect a path.",
+        "Change the field that the message names. Or set target: gateway in pic:gateways, so that"
+        " the Gateway applies the rules.",
         Fate.HELD,
     )
     SCHEME_GUESS = _normal(
@@ -555,17 +572,20 @@ class Reason(StrEnum):
     )
     SECRET_UNREAD = _normal(
         "SecretUnread",
-        "A review reads no Secret, or may not. It shows a new lock as if its Secret were usable.",
-        "Nothing. The deployment reads the Secret, and exposes no host without its lock.",
+        "A review does not read Secrets, or is not allowed to. It shows a new password, PIN or"
+        " basic authentication as if its Secret were usable.",
+        "Nothing. The deployment reads the Secret, and never exposes a new host without its"
+        " authentication method.",
     )
     SECRET_UNUSABLE = _warning(
         "SecretUnusable",
-        "The Secret of a password, a PIN or a basic login is missing, lacks pic's label or its "
-        "key, or has a value that Pangolin refuses. Or pic may not read it. A plan from files "
-        "also warns if they have the Secret under another name, as after kustomize has added a "
-        "hash, and then plans as if it were usable.",
-        "Correct what the message names. Until then a new host is not exposed, and a live one "
-        "keeps the login that it has: one without a login stays open.",
+        "The Secret for a password, a PIN or basic authentication cannot be used. It is missing,"
+        " lacks pic's label or the expected key, has a value that Pangolin refuses, or pic may"
+        " not read it. A plan from files also warns if the files have the Secret under another"
+        " name, such as after kustomize has added a hash. That plan assumes that the Secret is"
+        " usable.",
+        "Correct what the message names. Until then a new host is not exposed, and an existing"
+        " host keeps its current login. An existing host without a login stays open.",
         Fate.HELD,
     )
     SETTING_DIFFERS = _warning(
@@ -586,51 +606,53 @@ class Reason(StrEnum):
     )
     SOURCES_DIFFER = _warning(
         "SourcesDiffer",
-        "An Ingress and an HTTPRoute lead one path of a host to different backends.",
-        "Make them agree, or delete one. Until then the older one decides about this path.",
+        "An Ingress and an HTTPRoute route the same path of a host to different backends.",
+        "Make them agree, or delete one. Until then the older object decides where the path leads.",
     )
     STACK_ID_MISSING = _warning(
         "StackIdMissing",
-        "The stack has no id, so pic cannot tell its objects from those of another stack with the "
-        "same name.",
+        "The stack has no id, so pic cannot tell its hosts from those of another stack with the"
+        " same name.",
         "Run pic init, which writes pic:stackId into the stack file.",
     )
     TARGET_CANNOT = _warning(
         "TargetCannot",
         "The Ingress asks for something that the target cannot do, or does only in part.",
-        "Remove the annotation, or use the target pangolin-api. The host goes without it. A host "
-        "that needs a TLS server name to reach its Gateway is kept as it is.",
+        "Do what the message says, or remove the annotation. pic exposes the host without the"
+        " feature. A host that needs a TLS server name to reach its Gateway is kept as it is.",
     )
     TOO_MANY_HOSTS = _warning(
         "TooManyHosts",
-        "The cluster has more PangolinResources than the Pangolin operator finds again: it reads "
-        "one page of Pangolin's list, which has 20 resources. Beyond that, it cannot change a "
-        "resource, for example to require a login.",
+        "The cluster has more PangolinResources than the Pangolin operator can find. The operator"
+        " reads only the first page of Pangolin's list, which has 20 resources. It cannot change"
+        " any other resource, for example to require a login.",
         "Check with pic status whether all hosts are ready. If your operator reads the whole list, "
         "set pic:operatorLimit to 0.",
     )
     TUNNEL_NOT_FOUND = _warning(
         "TunnelNotFound",
-        "The tunnel, or one of its sites, does not exist, its name is ambiguous, or the namespace "
-        "of the Ingress may not use it. Or the kind of a site does not suit the host: WireGuard "
-        "never does, and a private host needs newt.",
-        "Create the PangolinTunnel, correct its name, or set pic:tunnelNamespace with pic init, or "
-        "pic:tunnelNamespaces. With pangolin-api, name a site of the kind newt.",
+        "The tunnel or site does not exist, its name is ambiguous, or the namespace of the"
+        " Ingress may not use it. The notice also appears if the kind of a site does not suit the"
+        " host. WireGuard sites never work, and a private host needs a newt site.",
+        "Correct the name. With the target pangolin-api, name a site of the kind newt. With the"
+        " target pangolin, create the tunnel, or set pic:tunnelNamespace with pic init, or"
+        " pic:tunnelNamespaces.",
         Fate.HELD,
     )
     TUNNEL_NOT_READY = _normal(
         "TunnelNotReady",
-        "The tunnel exists, but its status is not Ready.",
-        "Nothing, if the tunnel is still starting. Otherwise look at its status. Its hosts are "
-        "declared all the same.",
+        "The tunnel exists, but it is not ready, or its site is offline.",
+        "Nothing, if the tunnel is still starting. Otherwise look at its status. pic still"
+        " deploys its hosts.",
     )
     UNKNOWN_ANNOTATION = _warning(
         "UnknownAnnotation",
-        "pic does not know the annotation, although it has a prefix of pic or looks like one of "
-        "its annotations. Or one of its annotations is a label. If it asks for sso or "
-        "block-access, it protects all the same. If it looks like `enabled` and is not true, or "
-        "names who may pass, live hosts stay unchanged and new hosts are not exposed.",
-        "Correct its name. The message suggests the right one.",
+        "An annotation has pic's prefix, or looks like one of pic's annotations, but pic does not"
+        " know it. The notice also appears if one of pic's annotations is written as a label. If"
+        " you misspell sso or block-access, pic still applies the protection. If you misspell an"
+        " annotation that says who gets in, or misspell `enabled` with a value other than true,"
+        " existing hosts stay unchanged and new hosts are not exposed.",
+        "Correct the name of the annotation. The message suggests the right one.",
     )
     UNSUPPORTED_PROTOCOL = _warning(
         "UnsupportedProtocol",
@@ -641,7 +663,7 @@ class Reason(StrEnum):
     )
     UNTRACKED_ORPHAN = _warning(
         "UntrackedOrphan",
-        "A run was killed before it saved its state. No Ingress asks any more for an object that "
-        "it made, and the engine does not know the object.",
+        "A run was killed before it saved its state. It created an object that no Ingress asks"
+        " for any more, and that Pulumi does not know.",
         "Run pic up, which deletes the object. pulumi up does not.",
     )

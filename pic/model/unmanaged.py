@@ -12,7 +12,7 @@ from pic.model.policy import OPEN, SECRETS, AccessPolicy, Part
 
 # Longer lists count as unknown, so that nobody can fill the register from the dashboard.
 MOST = 20
-UNREAD = "pic could not read or keep them; the key needs List Resource Rules to read them"
+UNREAD = "pic could not read or keep them. The API key needs List Resource Rules to read them"
 
 
 def of(found: AccessPolicy, own: AccessPolicy) -> AccessPolicy:

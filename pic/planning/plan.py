@@ -34,7 +34,7 @@ def build(request: PlanRequest, planners: Sequence[Planner], trail: Trail | None
         # The guard speaks of the namespace of the register.
         if not namespace.exists and namespace.name in request.settings.namespaces:
             about = Ref("Namespace", "", namespace.name)
-            message = "pic:namespaces lists it, but the cluster does not have it"
+            message = "pic:namespaces lists this namespace, but the cluster does not have it"
             notices.put(Notice(Reason.NAMESPACE_NOT_FOUND, about, message))
     for notice in (*files.notices(request.snapshot.files), *api_host.notices(request)):
         notices.put(notice)

@@ -24,8 +24,8 @@ MOST_OF_A_SERVICE = 10
 # One Service can list thousands of ports, and a report has a row for each that it accounts for.
 MOST_PORTS = 50
 _MORE_PORTS = (
-    f"more than {MOST_OF_A_SERVICE} of its ports have this problem. Correct those that are named"
-    " to see the others"
+    f"more than {MOST_OF_A_SERVICE} ports of this Service have this problem. Correct the ports"
+    " that are named to see the others"
 )
 
 

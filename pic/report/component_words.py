@@ -24,7 +24,7 @@ _PHRASES = (
     (r"(pic:stackId is not set|another with its name): run pic init", r"\1: set stack_id"),
     (r"run pic init, or | with pic init", ""),
     (r"Run pic init, which writes pic:stackId into the stack file", "Set stack_id"),
-    (r"Run pic init, grant", "Set register_namespace, grant"),
+    (r"Run pic init, give", "Set register_namespace, give"),
     (r"Run pic up, which deletes the object\. pulumi up does not", "Delete it with kubectl"),
     (r"set it, or PIHOLE_URL|set it, or DEFAULT_TARGET_IP,", "set it"),
     (r"set pic:adoptFrom(?: to \S+ \(docs/state\.md\))?", "destroy that stack first"),

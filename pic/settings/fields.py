@@ -122,9 +122,11 @@ _STACK_ID = readers.matching(re.compile(r"[0-9a-f]{8,32}"), longest=32)
 _NAMESPACE_PATTERN = readers.matching(re.compile(r"[a-z0-9*?-]+"), longest=63)
 _ORG = readers.matching(re.compile(r"[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?"), longest=64)
 
-_NO_WATCHER = "a component has no watcher: remove it, or use pic watch with a stack of pic"
+_NO_WATCHER = (
+    "a component has no watcher. Remove this setting, or use pic watch with a stack of pic"
+)
 _OF_PROVIDER = (
-    "the cluster is that of the Kubernetes provider: set it there, and pass"
+    "the cluster is that of the Kubernetes provider. Set it there, and pass"
     " opts=pulumi.ResourceOptions(providers=[provider])"
 )
 
@@ -183,21 +185,22 @@ class Settings:
             "one or more class name patterns, where * and ? match, as a list or separated by"
             " commas",
         ),
-        'The classes of the Ingresses that pic exposes. "" in the list adds Ingresses without a'
-        " class, if the cluster's default class matches a pattern.",
+        'The classes of the Ingresses that pic exposes. Add "" to the list to include Ingresses'
+        " without a class, provided that the cluster's default class matches a pattern.",
     )
     namespaces: tuple[str, ...] = setting(
         (),
         Values(readers.list_of(readers.namespace), _NAMESPACES),
         "The namespaces in which pic reads Ingresses and Services. Empty means all namespaces."
-        " Objects of other namespaces do not count in manifest files either.",
+        " pic also ignores objects of other namespaces in manifest files.",
         environment=("PIC_WATCH_NAMESPACES", "WATCH_NAMESPACE"),
     )
     default_tunnel: str = setting(
         "default",
         Values(
             readers.tunnel,
-            "the name of a PangolinTunnel, or the niceId or name of a site, or a list of sites",
+            "the niceId or name of a site, a list of sites, or with the operator the name of a"
+            " tunnel",
         ),
         "The tunnel for class pangolin, and for every class that does not start with pangolin-.",
         environment=("PIC_DEFAULT_TUNNEL_NAME",),
@@ -209,16 +212,16 @@ class Settings:
             "a map from class suffix to tunnel name, or suffix=tunnel pairs, one per line or"
             " separated by commas",
         ),
-        "The tunnel for class pangolin-<suffix>. Without an entry, pic takes the tunnel that is"
-        " named like the suffix.",
+        "The tunnel for class pangolin-<suffix>. Without an entry, pic uses the suffix as the"
+        " name of the tunnel.",
         environment=("PIC_TUNNEL_CLASS_MAPPING",),
     )
     tunnel_namespace: str | None = setting(
         None,
         Values(readers.unless_empty(readers.namespace, None), "a namespace name"),
-        "The namespace of the tunnels, in which only the platform team should create any. If it is"
-        " not set, live hosts keep their tunnels, and a new host needs a tunnel in"
-        " pic:tunnelNamespaces. pic init sets it.",
+        "The namespace of the operator's tunnels. Only the platform team should create tunnels"
+        " there. If it is not set, existing hosts keep their tunnels, and a new host needs a"
+        " tunnel in pic:tunnelNamespaces. pic init sets it.",
     )
     tunnel_namespaces: tuple[str, ...] = setting(
         (),
@@ -226,9 +229,9 @@ class Settings:
             readers.list_of(_tunnel_namespace),
             f'{_NAMESPACES}; "." is the namespace of the Ingress',
         ),
-        "More namespaces of tunnels. pic looks for a name in pic:tunnelNamespace first, then in"
-        ' these in their order, and last in the namespace of the Ingress if "." is among them. An'
-        " annotation may select a tunnel in any of them as namespace/name.",
+        "More namespaces that contain tunnels. pic looks for a tunnel in pic:tunnelNamespace"
+        " first, then in these namespaces in order, and last in the namespace of the Ingress if"
+        ' the list has ".". An annotation can select a tunnel in any of them as namespace/name.',
     )
     backend_scheme: str = setting(
         "http",
@@ -240,7 +243,7 @@ class Settings:
     cluster_domain: str = setting(
         "cluster.local",
         Values(readers.domain, "a DNS name such as cluster.local"),
-        "The DNS domain of the cluster: Service addresses end with it.",
+        "The DNS domain of the cluster, which is the last part of each Service address.",
     )
     domains: tuple[str, ...] = setting(
         (),
@@ -279,9 +282,9 @@ class Settings:
     foreign_protection: ForeignProtection = setting(
         ForeignProtection.WARN,
         Values(readers.one_of(ForeignProtection), "warn, hold or ignore"),
-        "What to do about a host that annotations of another controller would protect, but none of"
-        " pic: warn, hold it back if it is new, or ignore it: see"
-        " moving-from-another-controller.md.",
+        "What pic does with a host that only another controller's annotations protect. warn"
+        " exposes the host with a warning, hold does not expose a new host, and ignore exposes it"
+        " silently. See moving-from-another-controller.md.",
     )
     operator_limit: int = setting(
         20,
@@ -292,31 +295,34 @@ class Settings:
     tenants: Tenants = setting(
         Tenants.MANY,
         Values(readers.one_of(Tenants), "many or one"),
-        "many protects the hosts of each namespace from the people of the others. one is for a"
-        " cluster with one team, such as a home lab: hosts move between namespaces freely.",
+        "With many, one namespace cannot take a host from another without approval. With one,"
+        " hosts move freely between namespaces, which suits a cluster with a single team, such as"
+        " a home lab.",
     )
     register_namespace: str = setting(
         "",
         Values(readers.unless_empty(readers.namespace, ""), "a namespace name"),
-        "The namespace of the register, in which pic remembers who has which host. Only the"
-        " platform team may write there. Empty means pic:tunnelNamespace.",
+        "The namespace of the register, which is pic's record of which namespace owns which host."
+        " Only the platform team may write there. Empty means pic:tunnelNamespace.",
     )
     stack_id: str = setting(
         "",
         Values(readers.unless_empty(_STACK_ID, ""), "8 to 32 hexadecimal digits, in quotes"),
-        "Tells this stack from others with the same name. pic init sets it.",
+        "An id that distinguishes this stack from other stacks with the same name. pic init sets"
+        " it.",
     )
     max_removals: int = setting(
         5,
         _WHOLE_NUMBER,
-        "The number of hosts that pic may always remove within pic:removalWindow, in each"
-        " namespace and in all. The larger of this and pic:maxRemovalRatio is the limit.",
+        "The number of hosts that pic may remove without approval within pic:removalWindow, both"
+        " per namespace and in total. The limit is the larger of this number and"
+        " pic:maxRemovalRatio.",
     )
     max_removal_ratio: float = setting(
         0.2,
         Values(readers.ratio, "a number from 0 to 1"),
-        "The share of the hosts in the register that pic may remove within pic:removalWindow. The"
-        " larger of this and pic:maxRemovals is the limit.",
+        "The share of the hosts in the register that pic may remove without approval within"
+        " pic:removalWindow. The limit is the larger of this share and pic:maxRemovals.",
     )
     removal_window: timedelta = setting(
         timedelta(hours=24), _DURATION, "The time over which pic counts the hosts that it removes."
@@ -327,41 +333,44 @@ class Settings:
             readers.list_of(_NAMESPACE_PATTERN),
             "namespace name patterns, where * and ? match, as a list or separated by commas",
         ),
-        "The namespaces of preview environments. No limit counts the hosts that pic removes there,"
-        " and pic does not remember their protection.",
+        "The namespaces of preview environments. Hosts that pic removes there count towards no"
+        " limit, and pic does not remember their protection.",
     )
     max_weakened: int | None = setting(
         None,
         _OPTIONAL_NUMBER,
-        "The number of hosts that may let more visitors in with one run. If it is not set: 0, or"
-        " with pic:tenants one the limit of removals.",
+        "The number of hosts whose protection one run may weaken without approval. The default is"
+        " 0. If pic:tenants is one, the default is the limit for removals.",
     )
     max_moves: int | None = setting(
         None,
         _OPTIONAL_NUMBER,
-        "The number of hosts that may move to another namespace in one run where pic:hostPolicy"
-        " does not permit it. If it is not set: 0, or with pic:tenants one no limit.",
+        "The number of hosts that one run may move to another namespace without approval, unless"
+        " pic:hostPolicy permits the move. The default is 0. If pic:tenants is one, there is no"
+        " limit by default.",
     )
     move_after: timedelta | None = setting(
         None,
         Values(readers.unless_empty(readers.pause, None), f"0, or {_DURATION.allowed}"),
-        "How long a host that is gone stays reserved for its namespace. If it is not set: 24h, or"
-        " with pic:tenants one 0. Its protection is remembered for 30 days in any case.",
+        "How long the name of a removed host stays reserved for its namespace. The default is"
+        " 24h, or 0 if pic:tenants is one. pic remembers the host's protection for 30 days in"
+        " either case.",
     )
     max_retargeted: int = setting(
         10,
         _WHOLE_NUMBER,
-        "The number of hosts that one run may always lead to another tunnel, address or port. The"
-        " larger of this and 30 percent of the hosts in the register is the limit.",
+        "The number of hosts whose tunnel, address or port one run may change without approval."
+        " The limit is the larger of this number and 30 percent of the hosts in the register.",
     )
     # In quotes, because YAML reads digests such as 123456789012 and 1234567890e1 as numbers.
     acknowledge: str = setting(
         "",
         Values(
             _digests,
-            "a digest that an earlier run printed: hexadecimal, in quotes; or a list of them",
+            "a hexadecimal digest that an earlier run printed, in quotes, or a list of such"
+            " digests",
         ),
-        "Allows exactly the changes that an earlier run held or refused.",
+        "Approves exactly the changes that an earlier run held or refused.",
         environment=("PIC_ACKNOWLEDGE",),
     )
     cluster_id: str = setting(
@@ -372,15 +381,15 @@ class Settings:
     adopt: bool = setting(
         False,
         _BOOLEAN,
-        "Take over the objects of the earlier controller, which was written in Go: see"
+        "Take over the objects of the earlier controller, which was written in Go. See"
         " migrating.md.",
     )
     adopt_from: str = setting(
         "",
         Values(readers.unless_empty(_STACK, ""), "a stack name"),
-        "An earlier stack of this project. pic takes over its objects: see state.md.",
+        "An earlier stack of this project. pic takes over its hosts. See state.md.",
         not_in_component=(
-            "a component cannot take over a stack of pic: keep that stack, or destroy it first"
+            "a component cannot take over a stack of pic. Keep that stack, or destroy it first"
         ),
     )
     context: str = setting(
@@ -404,8 +413,8 @@ class Settings:
     ingress_status: str = setting(
         "",
         Values(_ingress_status, "off, a DNS name or an IP address"),
-        "Write this name or address of Pangolin to the status of each Ingress that is exposed, so"
-        " that Argo CD and others take it for healthy: see deploying.md.",
+        "The name or address of Pangolin. pic writes it to the status of each exposed Ingress, so"
+        " that Argo CD and similar tools consider the Ingress healthy. See deploying.md.",
     )
     targets: tuple[TargetName, ...] = setting(
         (TargetName.PANGOLIN,),
@@ -414,8 +423,9 @@ class Settings:
             "pangolin, pangolin-api and pihole, as a list or separated by commas; only one of the"
             " first two",
         ),
-        "The systems in which pic declares hosts: pangolin declares objects for the operator of"
-        " Pangolin, and pangolin-api uses its Integration API: see pangolin-api.md.",
+        "The systems that pic deploys to. pangolin-api uses Pangolin's Integration API, pangolin"
+        " creates objects for the Pangolin operator, and pihole creates DNS records. See"
+        " pangolin-api.md.",
     )
     resync_period: timedelta = setting(
         timedelta(minutes=5),
@@ -430,48 +440,54 @@ class Settings:
         "How much pic logs.",
         environment=("PIC_LOG_LEVEL", "LOG_LEVEL"),
         not_in_component=(
-            "a component logs through Pulumi: remove it, and run pulumi with --debug"
+            "a component logs through Pulumi. Remove this setting, and run pulumi with --debug"
         ),
     )
     owner_references: bool = setting(
         True,
         _BOOLEAN,
-        "Let Kubernetes delete our objects together with their Ingress. With false, pic deletes"
+        "Let Kubernetes delete pic's objects together with their Ingress. With false, pic deletes"
         " them itself, and its removal limits apply.",
     )
     unpublish: Unpublish = setting(
         Unpublish.OFF,
         Values(_unpublish, "off or block"),
-        "block sets blockAccess on an object before pic deletes it, and waits for the operator, so"
-        " that a host which is no longer declared is not public. It needs pic:ownerReferences"
-        " false. For operators that leave the route of a deleted object in Pangolin: see"
-        " operator.md.",
+        "With block, pic sets blockAccess on an object and waits for the operator before it"
+        " deletes the object, so that a removed host does not stay public. Use it with operators"
+        " that leave the route of a deleted object in Pangolin. It needs pic:ownerReferences"
+        " false. See operator.md.",
         not_in_component=(
-            "a component cannot block a host before its deletion: remove it, and use the target"
-            " pangolin-api, which deletes the host itself, or a stack of pic"
+            "a component cannot block a host before its deletion. Remove this setting, and use"
+            " the target pangolin-api, which deletes the host itself, or a stack of pic"
         ),
     )
     # pic cannot see the processes of another machine, so it judges their locks by age alone.
     lock_timeout: timedelta = setting(
         timedelta(minutes=30),
         _DURATION,
-        "The age at which pic treats a state lock as left behind whose run left no record here.",
+        "The age at which pic treats a state lock as stale, if the run that took the lock left no"
+        " record here.",
         not_in_component=(
-            "the lock is your stack's: remove it, and end a stale lock with pulumi cancel"
+            "the state lock belongs to your own stack. Remove this setting, and release a stale"
+            " lock with pulumi cancel"
         ),
     )
     keep_history: int = setting(
         50,
         _WHOLE_NUMBER,
         "The number of entries that pic keeps in the stack's history.",
-        not_in_component=("the history is your stack's, and pic does not prune it: remove it"),
+        not_in_component=(
+            "the history belongs to your own stack, and pic does not prune it. Remove this setting"
+        ),
     )
     full_hours: int = setting(
         24,
         _WHOLE_NUMBER,
-        "In a large stack, pic up gives the engine only what differs. So many hours later, a full"
-        " pass checks that. 0 makes every pass a full one.",
-        not_in_component=("a component gives the engine every host in every run: remove it"),
+        "In a large stack, pic up passes only the changed hosts to Pulumi. After this many hours,"
+        " the next run passes all hosts, as a check. 0 passes all hosts in every run.",
+        not_in_component=(
+            "a component passes every host to Pulumi in every run. Remove this setting"
+        ),
     )
     quiet_ms: int = setting(
         100,
@@ -483,7 +499,8 @@ class Settings:
     quiet_max_ms: int = setting(
         2000,
         _WHOLE_NUMBER,
-        "The longest such time in milliseconds. A removal always waits this long.",
+        "The longest time that pic watch waits after a change, in milliseconds. A removal always"
+        " waits this long.",
         not_in_component=_NO_WATCHER,
     )
     sources: tuple[SourceName, ...] = setting(
@@ -492,7 +509,8 @@ class Settings:
             readers.list_of(readers.one_of(SourceName), at_least=1),
             "one or more of ingress and httproute, as a list or separated by commas",
         ),
-        "The kinds that ask for hosts. httproute needs pic:gateways: see gateway-api.md.",
+        "The kinds of object that pic takes hosts from. httproute needs pic:gateways. See"
+        " gateway-api.md.",
     )
     gateways: tuple[GatewayEntry, ...] = setting(
         (),
@@ -502,7 +520,7 @@ class Settings:
             " target (routes or gateway), service (name:port, only with target gateway), scheme"
             " (http or https) and status (require or ignore)",
         ),
-        "The Gateways whose HTTPRoutes pic exposes. The first entry that matches counts.",
+        "The Gateways whose HTTPRoutes pic exposes. The first entry that matches applies.",
     )
     pangolin_url: str = setting(
         "",
@@ -527,15 +545,16 @@ class Settings:
     deep_read_hours: int = setting(
         24,
         _WHOLE_NUMBER,
-        "After so many hours, the next run reads each resource in Pangolin on its own, since the"
-        " list shows neither paths nor blocks, and reads sites and base domains again. 0 does so"
-        " in every run.",
+        "After this many hours, the next run reads every resource in Pangolin individually, and"
+        " reads the sites and base domains again. This finds changed paths and blocks, which"
+        " Pangolin's list does not show. 0 reads everything in every run.",
     )
     read_secrets: bool = setting(
         False,
         _BOOLEAN,
-        "Read passwords, PINs and basic logins from the labelled Secrets that annotations name,"
-        " for the target pangolin-api. It needs the permission to get Secrets: see access.md.",
+        "Read passwords, PINs and credentials for basic authentication from the labelled Secrets"
+        " that annotations name, for the target pangolin-api. pic then needs the permission to"
+        " get Secrets. See access.md.",
     )
     port_policy: Mapping[str, tuple[str, ...]] = setting(
         {},
@@ -545,7 +564,7 @@ class Settings:
             " or to ranges with the lower port first, such as udp:5000-5010",
         ),
         "The public ports that the Services of each namespace may take, for the target"
-        " pangolin-api. A namespace that it does not list may take none: see ports.md.",
+        " pangolin-api. A namespace that it does not list may take none. See ports.md.",
     )
     take_over: tuple[str, ...] = setting(
         (),
@@ -554,14 +573,14 @@ class Settings:
             "hosts without wildcards, and single ports such as tcp:15432, as a list or separated"
             " by commas",
         ),
-        "The hosts and ports whose resources in Pangolin pic takes over although others made them,"
-        " for the target pangolin-api: see pangolin-api.md.",
+        "The hosts and ports whose existing resources in Pangolin pic takes over, although it did"
+        " not create them, for the target pangolin-api. See pangolin-api.md.",
     )
     default_login: bool = setting(
         False,
         _BOOLEAN,
-        "Give Pangolin's login to each new host that has no annotation for a login. Hosts that are"
-        ' public stay so, and the annotation sso with "false" opts out.',
+        "Require Pangolin's login on each new host that has no annotation for a login. Hosts that"
+        ' are already public stay public. To opt out, set the annotation sso to "false".',
     )
     pihole_url: str = setting("", _URL, "The URL of Pi-hole.", environment=("PIHOLE_URL",))
     pihole_target_ip: str = setting(
@@ -576,8 +595,8 @@ class Settings:
             readers.list_of(readers.network),
             "IP addresses and networks, as a list or separated by commas",
         ),
-        "Addresses that DNS records may have although they lead nowhere on another host: loopback,"
-        " link-local, multicast and unspecified ones.",
+        "Loopback, link-local, multicast and unspecified addresses that DNS records may use. pic"
+        " refuses such addresses unless they are listed here.",
     )
     pihole_api: PiholeApi = setting(
         PiholeApi.V6,
@@ -590,9 +609,9 @@ class Settings:
             readers.boolean_or({"pic": "pic", "all": "true", "none": "false"}, TakeOver),
             "pic, all or none; true is all, false is none",
         ),
-        "Take over existing records of our hosts that this stack did not create: pic takes those"
-        " that pic made in another cluster or for another stack, all takes those that no other"
-        " stack of this cluster made.",
+        "Take over existing DNS records that this stack did not create. The value pic takes over"
+        " records that pic created in another cluster or for another stack. The value all takes"
+        " over every record that no other stack of this cluster created.",
     )
     pihole_annotate: bool = setting(
         True, _BOOLEAN, "Annotate each Ingress with the hosts that pic registered in Pi-hole."

@@ -22,7 +22,7 @@ def problems(content: Mapping[str, object]) -> Iterator[tuple[KeyPath, str]]:
     yield from lost(content)
     if content.get("environment"):
         unread = "Pulumi takes settings from the ESC environments here, and pic cannot open them"
-        yield ("environment",), f"environment: {unread}: write the settings below config:"
+        yield ("environment",), f"environment: {unread}. Write the settings below config:"
     for key, value in _config(content).items():
         if problem := _only_for_pulumi(key, value):
             yield (_CONFIG, key), problem
@@ -69,19 +69,19 @@ def _nested(top: KeyPath, value: object) -> Iterator[tuple[KeyPath, str]]:
         if isinstance(part, str):
             found += filter(setting_named, _IN_TEXT.findall(part))
         if found:
-            yield path, f"{_spelling(found[0])} is inside {top[-1]}: put it directly below config:"
+            yield path, f"{_spelling(found[0])} is inside {top[-1]}. Put it directly below config:"
 
 
 def _outside(key: str, value: object) -> str:
     if space := odd_space(key):
-        return f"{space}: replace it by a plain space"
+        return f"{space}. Replace it with a plain space"
     if key == "environment":
         return ""
     holds_ours = isinstance(value, dict) and any(_OURS.match(str(name)) for name in value)
     if holds_ours or difflib.get_close_matches(key.lower(), [_CONFIG], cutoff=0.8):
         return f"{key} is not read; did you mean config?"
     if _OURS.match(key) or setting_named(key):
-        return f"{key} is outside of config: indent it below config:, as {_spelling(key)}"
+        return f"{key} is outside of config. Indent it below config, as {_spelling(key)}"
     return ""
 
 
@@ -89,22 +89,22 @@ def _only_for_pulumi(key: str, value: object) -> str:
     if _inside(key):
         return ""
     if ":" not in key:
-        return f"{key} lacks its prefix: write {PREFIX}{key}"
+        return f"{key} lacks its prefix. Write {PREFIX}{key}"
     # pic reads the file without Pulumi, so it cannot decrypt anything.
     if key.startswith(PREFIX) and any(_is_secret(part) for _, part in _parts((), value)):
-        return f"{key} is encrypted, but pic settings cannot be secrets: set it as plain text"
+        return f"{key} is encrypted, but pic settings cannot be secrets. Set it as plain text"
     return ""
 
 
 def _inside(key: str) -> str:
     if space := odd_space(key):
-        return f"{space}: replace it by a plain space"
+        return f"{space}. Replace it with a plain space"
     # Pulumi gives a key without a prefix to the project.
     if key.startswith(PREFIX) or (":" not in key and not _OURS.match(key)):
         return unknown_key(key.removeprefix(PREFIX))
     name = key.rpartition(":")[2]
     if _OURS.match(key) or (setting_named(name) and not key.startswith(_KUBERNETES)):
-        return f"{key} is not read: write each setting as one key, {_spelling(key)}"
+        return f"{key} is not read. Write each setting as one key, {_spelling(key)}"
     return ""
 
 

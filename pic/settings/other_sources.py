@@ -37,7 +37,7 @@ def in_project(root: Path, stack_file: str) -> Iterator[str]:
     if name != _OWN_FILE:
         yield (
             f"{name} makes Pulumi read stack files that end in {Path(name).suffix}, and pic reads"
-            f" {stack_file}: keep the project in {_OWN_FILE} alone"
+            f" {stack_file}. Keep the project in {_OWN_FILE} alone"
         )
     config = project.get("config")
     # A text in `config` is the older form of `stackConfigDir`.
@@ -46,7 +46,7 @@ def in_project(root: Path, stack_file: str) -> Iterator[str]:
         if isinstance(folder, str) and (root / folder).resolve() != (root / FOLDER).resolve():
             yield (
                 f"{name}:{lines.get((key,), 1)}: {key} makes Pulumi read other stack files than"
-                f" pic: write stackConfigDir: {FOLDER}, and move them to {FOLDER}/"
+                f" pic. Write stackConfigDir: {FOLDER}, and move them to {FOLDER}/"
             )
     paths = [("config", str(key)) for key in config] if isinstance(config, dict) else []
     ours: list[tuple[str, ...]] = [
@@ -55,8 +55,8 @@ def in_project(root: Path, stack_file: str) -> Iterator[str]:
     ours += [(str(key),) for key in project if str(key).lower().startswith(PREFIX)]
     for path in ours:
         yield (
-            f"{name}:{lines.get(path, 1)}: pic takes no setting from this file: move {path[-1]} to"
-            f" {stack_file}"
+            f"{name}:{lines.get(path, 1)}: pic reads no settings from this file. Move {path[-1]}"
+            f" to {stack_file}"
         )
 
 
@@ -74,8 +74,8 @@ def in_other_files(root: Path, stack: str) -> Iterator[str]:
             for path in sorted(folder.glob(f"Pulumi.{stack}{ending}")):
                 if _has_settings(path):
                     yield (
-                        f"{path.relative_to(root).as_posix()} has settings that pic does not read:"
-                        f" move them to {FOLDER}/{path.stem}.yaml, with stackConfigDir: {FOLDER}"
+                        f"{path.relative_to(root).as_posix()} has settings that pic does not read."
+                        f" Move them to {FOLDER}/{path.stem}.yaml, with stackConfigDir: {FOLDER}"
                         f" in {_OWN_FILE}"
                     )
 
@@ -98,14 +98,14 @@ def in_environment(environment: Mapping[str, str], known: Collection[str]) -> It
     keys = _keys(environment.get("PULUMI_CONFIG", ""))
     if unread := sorted(keys.difference(known)):
         names = ", ".join(f"{PREFIX}{key}" for key in unread)
-        yield f"PULUMI_CONFIG sets {names}, and pic does not read it: use the stack file"
+        yield f"PULUMI_CONFIG sets {names}, and pic does not read it. Use the stack file"
     elif keys:
         # This is how the engine hands a program its settings, those of its flags included.
         return
     for name in _FLAGS:
         if environment.get(name):
             yield (
-                f"{name} gives Pulumi other settings than pic reads: unset it, and use the stack"
+                f"{name} gives Pulumi other settings than pic reads. Unset it, and use the stack"
                 " file"
             )
 

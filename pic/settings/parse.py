@@ -132,8 +132,9 @@ class _Parsing:
         }
         for key, names in tunnels.items():
             self.problems.extend(
-                f"pic:{key} is {describe(self._values.get(key) or name)}; allowed: the name of a"
-                " PangolinTunnel, in lower case. The name of a site needs pic:targets pangolin-api"
+                f"pic:{key} is {describe(self._values.get(key) or name)}, but must be the name of"
+                " a PangolinTunnel, in lower case. The name of a site needs pic:targets"
+                " pangolin-api"
                 for name in names
                 if name and not readers.is_object_name(name)
             )
@@ -148,7 +149,8 @@ class _Parsing:
         except InvalidValueError as error:
             detail = f" ({error})" if str(error) else ""
             self.problems.append(
-                f"pic:{row.key}{origin} is {describe(value)}{detail}; allowed: {row.allowed}"
+                f"pic:{row.key}{origin} is {describe(value)}{detail}."
+                f" The value must be {row.allowed}"
             )
             return False
         return True
@@ -158,13 +160,13 @@ class _Parsing:
         try:
             differs = row.reader(text) != self.parsed[row.attribute]
             problem = (
-                f"is {describe(text)} and pic:{row.key} is {describe(value)}: pic uses"
+                f"is {describe(text)} and pic:{row.key} is {describe(value)}. pic uses"
                 f" pic:{row.key}"
             )
         except InvalidValueError:
             # The value is not repeated: it may be a password in the wrong variable.
             differs = True
-            problem = f"has an invalid value: pic ignores it and uses pic:{row.key}"
+            problem = f"has an invalid value, so pic ignores it and uses pic:{row.key}"
         if differs:
             setting = Ref("Setting", "", row.key)
             self.notices.append(Notice(Reason.SETTING_DIFFERS, setting, f"{variable} {problem}"))
@@ -182,8 +184,9 @@ def unknown_key(key: str) -> str:
     if variable := _CREDENTIALS.get(_simplified(key)):
         # The value is not repeated.
         return (
-            f"pic:{key} is no setting, since the stack file would show the secret to everyone:"
-            f" remove it, create another secret, and set {variable} in the environment"
+            f"pic:{key} is not a setting, because the stack file would show the secret to"
+            f" everyone. Remove it, replace the secret with a new one, and set {variable} in the"
+            " environment"
         )
     near = difflib.get_close_matches(_simplified(key), _SPELLINGS, n=1, cutoff=_CLOSE_ENOUGH)
     hint = f"; did you mean pic:{_SPELLINGS[near[0]]}?" if near else ""

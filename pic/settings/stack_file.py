@@ -51,7 +51,7 @@ class StackFile:
         if not _STACK_NAME.fullmatch(self.stack):
             raise SettingsError(
                 [
-                    f"{self.stack!r} is not a valid stack name: use up to 100 letters, digits,"
+                    f"{self.stack!r} is not a valid stack name. Use up to 100 letters, digits,"
                     f" hyphens, underscores and dots, alone or after ORG/ or ORG/{PROJECT}/"
                 ]
             )

@@ -175,7 +175,7 @@ class _RuleReader:
         if (kind := kind_of(body, SERVICE, group="")) != SERVICE:
             self.unsupported.append(f"{where}.kind ({kind[:80]})")
         if body.get("port") is not None and integer(body["port"]) is None:
-            allowed = "a number without quotes: a route takes no name of a port"
+            allowed = "a number without quotes, because a route cannot refer to a port by name"
             self.mistake(Reason.BACKEND_INVALID, f"{where}.port", body["port"], allowed)
         namespace = text(body.get("namespace")) or self.namespace
         return ServiceBackend(text(body.get("name")), integer(body.get("port")), namespace)

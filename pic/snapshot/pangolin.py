@@ -194,7 +194,7 @@ def crd_schema(crd: Raw) -> Schema:
         if version.get("name") == VERSION and version.get("served") is True:
             return _schema(version)
     raise ClusterError(
-        f"the installed CRD of PangolinResource does not serve {VERSION}: install the CRDs of a"
+        f"the installed CRD of PangolinResource does not serve {VERSION}. Install the CRDs of a"
         " Pangolin operator that does"
     )
 

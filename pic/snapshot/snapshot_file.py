@@ -160,7 +160,7 @@ def read(path: str, settings: Settings, stdin: BinaryIO) -> RawSnapshot:
     _check_settings(where, content, settings)
     cluster_id = content.get("clusterId")
     if not isinstance(cluster_id, str):
-        _refuse(where, "clusterId is not text")
+        _refuse(where, "clusterId is not a string")
     # As in a run on the cluster, pic:resourceSchema wins over the CRD.
     fixed = pangolin.fixed_schema(settings.resource_schema)
     fixed = pangolin.SCHEMA_API if settings.capabilities.direct else fixed
@@ -228,7 +228,7 @@ def _with_register(content: Raw, settings: Settings) -> Raw:
 def _check_settings(where: str, content: Raw, settings: Settings) -> None:
     listings = content.get("listings")
     if not isinstance(listings, list) or not all(isinstance(name, str) for name in listings):
-        _refuse(where, "listings is not a list of texts")
+        _refuse(where, "listings is not a list of strings")
     # A snapshot with more than a run reads is refused too: objects of other namespaces could claim
     # hosts.
     written, needed = set(listings), set(listing_names(settings))
@@ -271,7 +271,7 @@ def _shadows(where: str, value: object) -> Mapping[str, str]:
     if value is None:
         return {}
     if not isinstance(value, dict) or not all(isinstance(item, str) for item in value.values()):
-        _refuse(where, "shadows is not a map of texts")
+        _refuse(where, "shadows is not a map of strings")
     return value
 
 

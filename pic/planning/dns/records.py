@@ -24,9 +24,9 @@ from pic.settings.field import TakeOver
 from pic.settings.parse import Settings
 
 _MADE = {
-    Maker.UNKNOWN: "which pic did not make",
-    Maker.OTHER_STACK: "which pic made for another stack of this cluster",
-    Maker.OTHER_CLUSTER: "which pic made in another cluster",
+    Maker.UNKNOWN: "which pic did not create",
+    Maker.OTHER_STACK: "which pic created for another stack of this cluster",
+    Maker.OTHER_CLUSTER: "which pic created in another cluster",
 }
 
 
@@ -86,7 +86,7 @@ def foreign_problem(
     elif mode is TakeOver.NONE and maker is Maker.UNKNOWN:
         effect = "remove the other record, or set pic:piholeTakeOver"
     elif mode is TakeOver.NONE:
-        effect = "remove it there, or set pic:piholeTakeOver to pic"
+        effect = "remove the record in that stack, or set pic:piholeTakeOver to pic"
     else:
         effect = (
             f"the other record stays, because pic:piholeTakeOver {mode.name.lower()} does not cover"
@@ -169,7 +169,10 @@ def _incumbents_first(requests: Sequence[DnsRequest], memory: Memory | None) -> 
 
 
 def _unanswered(url: str, problem: str) -> Notice:
-    message = f"its records are unknown, so pic neither compares nor holds them: {problem}"
+    message = (
+        "pic could not read the records of Pi-hole, so it neither compares nor holds them:"
+        f" {problem}"
+    )
     return Notice(Reason.PIHOLE_UNREADABLE, Ref("Pi-hole", "", url), message)
 
 
@@ -224,7 +227,7 @@ def _records(requests: Sequence[DnsRequest], context: _Context) -> Iterator[Reco
             problem = _conflict(request, first.ingress)
             context.notices.refuse_record(request.ingress, request.host, problem)
     if shadow := context.shadows.get(first.host):
-        message = f"Pi-hole answers {first.host} with {shadow}, so its record has no effect"
+        message = f"Pi-hole answers {first.host} with {shadow}, so pic's record has no effect"
         problem = Problem(Reason.RECORD_SHADOWED, message, first.host)
         context.notices.add(first.ingress, problem)
     for address in addresses:
@@ -243,7 +246,7 @@ def _present(requests: Iterable[DnsRequest], context: _Context) -> Iterator[DnsR
     """Yield the requests of Ingresses that Kubernetes is not deleting, and report the others."""
     for request in requests:
         if going := request.ingress.going:
-            effect = f"no DNS record is made for {request.host}"
+            effect = f"pic creates no DNS record for {request.host}"
             notice = deletions.source_notice(request.ingress, going, request.host, effect, "")
             context.notices.put(notice)
             problem = Problem(notice.reason, notice.message)
@@ -306,7 +309,7 @@ def report_lost(request: PlanRequest, planned: Iterable[Record], notices: Notice
     lost = sorted(name for name in remembered if name not in live and not entries[name].gone)
     if lost:
         shown = ", ".join(lost[:3]) + (", …" if len(lost) > 3 else "")
-        message = f"it lacks {len(lost)} of the records that pic made: {shown}"
+        message = f"Pi-hole lacks {len(lost)} of the records that pic created: {shown}"
         about = Ref("Pi-hole", "", request.settings.pihole_url)
         notices.put(Notice(Reason.RECORDS_LOST, about, message))
 
@@ -318,8 +321,8 @@ def _report_edited(request: PlanRequest, live: Sequence[LiveRecord], notices: No
     shared = (it for it in live if not it.alone and it.maker is Maker.UNKNOWN)
     if edited := {record_id(it) for it in shared if (record_id(it), it.ip) in made} - ours:
         message = (
-            f"the line of {twins.listed(edited)} was edited, so pic neither changes nor deletes it"
-            " any more: delete the line, give your own names another one, and run pic up"
+            f"the line of {twins.listed(edited)} was edited in Pi-hole, so pic no longer changes"
+            " or deletes it. Delete the line, put your own names on another line, and run pic up"
         )
         about = Ref("Pi-hole", "", request.settings.pihole_url)
         notices.put(Notice(Reason.RECORD_LINE_EDITED, about, message))

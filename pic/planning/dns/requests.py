@@ -32,7 +32,7 @@ from pic.settings.parse import Settings
 PREFIX = names.DNS_PREFIX
 NAMES = ("register", "hosts", "target-ip", "managed-hosts")
 # What happens to the records of an Ingress whose annotations cannot be read.
-HELD = "live records stay unchanged, new ones are not made"
+HELD = "existing records stay unchanged, and new records are not created"
 
 _LOOK_ALIKES = LookAlikes(PREFIX, NAMES, ("pi.hole", "pihole.ingress.k8s.io"))
 _HIDING = frozenset({"hosts", "target-ip"})
@@ -81,7 +81,9 @@ def report_look_alikes(ingress: Ingress, notices: NoticeLog, *, registered: bool
         message = f"{key[:MOST_SHOWN]} is not a known annotation; {_hint(name)}{effect}"
         _report(ingress, notices, message)
     for key, name in _named(ingress.labels, label_meant):
-        message = f"label {key[:MOST_SHOWN]} is not read: write the annotation {PREFIX}{name}"
+        message = (
+            f"label {key[:MOST_SHOWN]} has no effect. Write it as the annotation {PREFIX}{name}"
+        )
         _report(ingress, notices, message)
     return frozenset(hidden)
 
@@ -90,7 +92,7 @@ def report_misplaced(parent: Ingress, notices: NoticeLog) -> None:
     """Report our annotations on a Gateway or a ListenerSet: its routes do not inherit them."""
     for key in sorted(parent.annotations):
         if key.startswith(PREFIX):
-            message = f"{key[:MOST_SHOWN]} has no effect on a {parent.kind}: put it on each route"
+            message = f"{key[:MOST_SHOWN]} has no effect on a {parent.kind}. Put it on each route"
             _report(parent, notices, message)
 
 
@@ -108,7 +110,7 @@ def _named(
 
 
 def _hint(name: str) -> str:
-    return f"did you mean {PREFIX}{name}?" if name else f"known are {', '.join(NAMES)}"
+    return f"did you mean {PREFIX}{name}?" if name else f"the known ones are {', '.join(NAMES)}"
 
 
 def _nearest(name: str) -> str:
@@ -128,7 +130,9 @@ TARGET_IP = f"{PREFIX}target-ip"
 MANAGED_HOSTS = names.DNS_MANAGED_HOSTS
 
 # The notice about the annotation that reads like one of ours says which.
-_HIDDEN = Problem(Reason.UNKNOWN_ANNOTATION, "an unknown annotation hides what it requests")
+_HIDDEN = Problem(
+    Reason.UNKNOWN_ANNOTATION, "an unknown annotation hides which records it requests"
+)
 
 # The annotations below the prefix, as the documentation shows them.
 KEYS = (
@@ -220,7 +224,9 @@ def _requests_of(ingress: Ingress, settings: Settings, notices: NoticeLog) -> It
     register, unreadable = annotations.switch(ingress.annotations, REGISTER), _HIDDEN
     if register is Switch.UNREADABLE:
         shown = str(ingress.annotations[REGISTER])[:80]
-        message = f"{REGISTER} is {shown!r}, but must be true or false: {HELD}"
+        message = (
+            f"{REGISTER} is {shown!r}, but must be true or false. Until it is corrected, {HELD}"
+        )
         unreadable = Problem(Reason.INVALID_ANNOTATION, message, annotation=REGISTER)
         notices.add(ingress, unreadable)
     if selection.ignored(ingress):
@@ -261,7 +267,8 @@ def _usable(ingress: Ingress, settings: Settings, notices: NoticeLog) -> dict[st
     usable = dict.fromkeys(_hosts(ingress, settings, notices))
     if not usable:
         message = (
-            f"it requests DNS records but has no usable host: set the host of a rule, or {HOSTS}"
+            "DNS records are requested, but there is no usable host. Set the host of a rule, or"
+            f" {HOSTS}"
         )
         notices.refuse_record(ingress, "", Problem(Reason.NO_HOSTS, message))
     return usable
@@ -313,7 +320,7 @@ def _addresses(
     for address in addresses:
         if reason := address_problem(address, settings):
             message = (
-                f"{source} is {text[:80]!r}, but {address} {reason}: if you mean it, add it to"
+                f"{source} is {text[:80]!r}, but {address} {reason}. If you mean it, add it to"
                 " pic:piholeAllowAddresses"
             )
             problem = Problem(Reason.INVALID_TARGET_IP, message, annotation=TARGET_IP)
@@ -356,8 +363,8 @@ def address_problem(
     # ::ffff:127.0.0.1 is 127.0.0.1 to a client.
     plain = getattr(address, "ipv4_mapped", None) or address
     for applies, kind in (
-        (plain.is_unspecified, "stands for no machine"),
-        (plain.is_loopback, "leads each machine to itself"),
+        (plain.is_unspecified, "is not the address of any machine"),
+        (plain.is_loopback, "is a loopback address"),
         (plain.is_multicast, "is a multicast address"),
         (plain.is_link_local, "is a link-local address, which leads nowhere from another network"),
         (plain == ipaddress.IPv4Address("255.255.255.255"), "is the broadcast address"),

@@ -31,8 +31,8 @@ def problem(
     if any(owner.namespace == holder.entry.namespace for owner in record.owners):
         return None
     message = (
-        f"stack {holder.stack} has the DNS record of {record.host}, by its register: remove it"
-        " there, or use another host"
+        f"stack {holder.stack} owns the DNS record of {record.host}. Remove the record from that"
+        " stack, or use another host"
     )
     return Problem(Reason.HOST_CONFLICT, message, record.host)
 
@@ -47,8 +47,8 @@ def _created_twice(name: str, foreign: Sequence[LiveRecord], memory: Memory) -> 
         return None
     own, rival = conflict.own, conflict.rival
     message = (
-        f"this stack has created the DNS record of {own.host} with {own.ip}, and stack"
-        f" {rival.stack} with {rival.entry.ip}: {conflict.resolution}"
+        f"this stack created the DNS record of {own.host} with {own.ip}, and stack {rival.stack}"
+        f" created it with {rival.entry.ip}. {conflict.resolution}"
     )
     reason = Reason.HOST_CONFLICT if conflict.is_lost else Reason.CREATED_TWICE
     return Problem(reason, message, own.host)

@@ -38,7 +38,7 @@ from pic.settings.ports import allows
 
 _REMOVALS = (Verdict.REMOVED, Verdict.OUTSIDE)
 _SETTING = Ref("Setting", "", "acknowledge")
-_WITHHELD = "; pic cannot keep the old protection, so the host is {} until then"
+_WITHHELD = ". pic cannot keep the old protection, so the host is {} until you approve"
 
 
 def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
@@ -172,11 +172,11 @@ class _Verdicts:
             if claim := subject.claim():
                 if self._request.settings.host_policy is None or subject.port:
                     places, named, reason = claim
-                    reason = reason if subject.live else f"it is gone, and {reason}"
+                    reason = reason if subject.live else f"the name is still reserved, and {reason}"
                     vacates = self._subjects.may_vacate(subject.id)
                     yield Change(Verdict.MOVED, subject, places, reason, vacates, named)
             elif tunnels := subject.other_tunnel():
-                reason = "its new tunnel is in another namespace"
+                reason = "the new tunnel is in another namespace"
                 yield Change(Verdict.MOVED, subject, tunnels, reason)
 
     def _weakened(self) -> list[Change]:
@@ -274,7 +274,10 @@ def _passing(
         run = between(request.snapshot, plan, request.stack, request.memory)
         of_all = given & {digest_of_all(set(digests)), digest_of_all(set(earlier)), run.digest}
     for digest in sorted(given.difference(digests, earlier, of_all)):
-        message = f"{digest} fits nothing that waits: it was used, or something has changed"
+        message = (
+            f"{digest} matches no held change. The digest was already used, or the change is now a"
+            " different one"
+        )
         notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, _SETTING, message))
     return [
         it
@@ -344,7 +347,8 @@ def _unmoved(
     for host in sorted(taken.keys() - resources.keys()):
         why = notices.trail.stop_of(host).message
         message = (
-            f"{taken[host]} does not move {host}, which its new namespace cannot expose: {why}"
+            f"{taken[host]} does not move {host}, because the new namespace cannot expose the"
+            f" host: {why}"
         )
         notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, _SETTING, message))
         if lives := inventory.ours_for(host):
@@ -385,7 +389,9 @@ def _registrar(
 
 def _notice(change: Change) -> Notice:
     name, old = change.subject.id, change.difference[0]
-    message = f"{name} {_kept(change)} {old}: {change.reason}. This waits for an acknowledgement"
+    message = (
+        f"{name} {_kept(change)} {old}: {change.reason}. The change is held until you approve it"
+    )
     reason = Reason.LEFT_OUTSIDE if change.verdict is Verdict.OUTSIDE else Reason.HELD
     return Notice(reason, change.subject.about, message, name)
 

@@ -33,7 +33,10 @@ _STAYS = {
     Part.SHARED: "shared policy",
 }
 _PARTS = {LOGIN: LOGINS, BLOCK: frozenset({Part.BLOCKED})}
-_NOT_OURS = "it had protection that pic did not set, and a new resource would not have it"
+_NOT_OURS = (
+    "The host had protection that was set outside pic, and a new resource would not have that"
+    " protection"
+)
 
 
 def weakened(request: PlanRequest, hosts: Hosts, moving: Collection[str]) -> Iterator[Change]:
@@ -83,7 +86,7 @@ class _Judged:
         whole = {it.is_loss: it.token for it in self._changes(before)}
         is_unmanaged = self._loses_unmanaged(before)
         for change in self._changes(restrict(before, self.wanted)):
-            reason = f"{change.reason}; {_NOT_OURS}" if is_unmanaged else change.reason
+            reason = f"{change.reason}. {_NOT_OURS}" if is_unmanaged else change.reason
             earlier = whole.get(change.is_loss)
             yield replace(change, reason=reason, earlier=earlier, ignores_limit=is_unmanaged)
 
@@ -117,11 +120,13 @@ class _Judged:
             locks = [SECRET_REFS[it] for it in LOCKS if it in host.entry.access.locks]
             names += [*locks, *([departures.SSO] if host.entry.sso or not locks else [])]
         why = departures.unasked(self.resource, self.ingresses, names).text
-        reason = f"no Ingress asks for its {what} any more{why and ': '}{why}"
+        reason = departures.dropped(self.resource, self.ingresses, names, host.entry) or (
+            f"no Ingress asks for the {what} any more{why and ': '}{why}"
+        )
         reason = departures.of_login(reason, host.entry, host.live) if LOGIN in lost else reason
         if self.resource.held and lost == [LOGIN] and host.live and host.live.published:
             # A kept host is planned as it is, so its Ingress may well ask for the login.
-            reason = "its login is gone from Pangolin, and without one it would be public"
+            reason = "the login was removed in Pangolin, and the host would be public without it"
         difference = what, protections.shown(self.wanted)
         token = what, protections.token(self.resource.spec.policy)
         return Change(
@@ -137,7 +142,9 @@ class _Judged:
         difference, token = ((stays, f"{_difference(found)[1]} ({place}{it})") for it in labels)
         change = self._opening(difference, token, found, frozenset(Part))
         is_unblocked = BLOCK in lost
-        return replace(change, reason=change.reason + f"; its {BLOCK} would end" * is_unblocked)
+        return replace(
+            change, reason=change.reason + f". The {BLOCK} would also end" * is_unblocked
+        )
 
     def _opening(
         self,
@@ -147,7 +154,7 @@ class _Judged:
         parts: frozenset[Part],
     ) -> Change:
         remarks = dict.fromkeys(it.remark for it in found if it.remark)
-        reason = "; ".join((f"more visitors would pass: {difference[1]}", *remarks))
+        reason = "; ".join((f"more visitors would get in: {difference[1]}", *remarks))
         return Change(Verdict.WEAKENED, self.host, difference, reason, named=token, parts=parts)
 
 
@@ -171,7 +178,7 @@ def expressed(
         if entry and entry.namespace == resource.namespace and (entry.sso or entry.block_access):
             message = (
                 f"{host} has lost its {protections.shown(entry.declared)}, because the CRD has no"
-                " sso and no blockAccess any more: restore the CRD and run pic up, or remove the"
+                " sso and no blockAccess any more. Restore the CRD and run pic up, or remove the"
                 " host"
             )
             about = resource.owners[0].about if resource.owners else Ref(KIND, *resource.key)

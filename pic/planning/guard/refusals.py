@@ -96,9 +96,9 @@ def message(
     lines = [refusal.message for refusal in refusals]
     if all(refusal.acknowledgeable for refusal in refusals):
         if settings.acknowledge:
-            lines.append(f"The acknowledgement {settings.acknowledge} is for other changes.")
+            lines.append(f"The digest {settings.acknowledge} approves other changes.")
         lines.append(
-            "Nothing was changed. If this is intended, acknowledge exactly these changes:"
+            "Nothing was changed. If this is intended, approve exactly these changes:"
             f" {command.format(changes.digest)}"
         )
     else:
@@ -133,7 +133,7 @@ def _identity(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
     # (docs/commands.md).
     if settings.cluster_id and settings.cluster_id != cluster_id:
         yield Refusal(
-            f"This is cluster {cluster_id or '(unknown)'}, and the stack belongs to"
+            f"This is cluster {cluster_id or '(unknown)'}, but the stack belongs to"
             f" {settings.cluster_id} (pic:clusterId). Check pic:context and KUBECONFIG. If you"
             " moved the stack to a new cluster, set pic:clusterId to its id.",
             acknowledgeable=False,
@@ -143,9 +143,9 @@ def _identity(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
 def _stack(changes: Changes) -> Iterator[Refusal]:
     if changes.other_stack_id:
         yield Refusal(
-            f"The register of this stack was written by a stack with the same name and the id"
-            f" {changes.other_stack_id}. If that is this stack, set pic:stackId to this id. If it"
-            " is another one, rename this stack or set another pic:registerNamespace.",
+            "The register of this stack was written by a stack with the same name and the id"
+            f" {changes.other_stack_id}. If both are the same stack, set pic:stackId to that id."
+            " Otherwise rename this stack, or set another pic:registerNamespace.",
             acknowledgeable=False,
         )
     if namespace := changes.missing_namespace:
@@ -158,7 +158,7 @@ def _stack(changes: Changes) -> Iterator[Refusal]:
         yield Refusal(
             f"Stack {changes.namesake} has the same pic:stackId and nearly the same name, so"
             " Pangolin cannot tell their resources apart. If this stack is new, remove its"
-            " pic:stackId and run pic init. If it replaces that one, set pic:adoptFrom.",
+            " pic:stackId and run pic init. If it replaces the other stack, set pic:adoptFrom.",
             acknowledgeable=False,
         )
 

@@ -193,6 +193,7 @@ def _as_protected(held: Resource, wanted: Resource) -> Resource:
 
 def _message(entry: Entry) -> str:
     return (
-        f"the register has no room for {entry.host} as it is asked for, so it is not exposed, or"
-        f" stays as it is: shorten the access rules in namespace {entry.namespace}, or remove hosts"
+        f"the register has no room for {entry.host}. A new host is not exposed, and an existing"
+        f" host stays as it is. Shorten the access rules in namespace {entry.namespace}, or remove"
+        " hosts"
     )

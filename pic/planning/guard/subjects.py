@@ -95,6 +95,8 @@ class Host:
         planned, live = self.planned, self.live
         if owners := (planned.owners if planned else ()) or (live.owners if live else ()):
             return owners[0].about
+        if live and live.published:
+            return live.about
         return Ref(KIND, self.entry.namespace, live.name if live else self.id)
 
     def claim(self) -> tuple[Difference, Difference, str] | None:
@@ -106,7 +108,8 @@ class Host:
         after = protections.shown(weakening.after(planned, self.current))
         places = f"{old} ({protections.shown(self.approved)})", f"{new} ({after})"
         named = _named(old, entry.declared), _named(new, planned.spec.policy)
-        return places, named, f"{planned.owners[0].about.title} of another namespace claims it"
+        asking = planned.owners[0].about.title
+        return places, named, f"{asking} asks for the host from another namespace"
 
     def other_tunnel(self) -> Difference | None:
         """Return both tunnels if the new one is in another namespace. An unknown one is not."""
@@ -194,7 +197,7 @@ class DnsRecord:
             return None
         old = _within(entry.namespace, self.stack)
         places = (f"{old} ({entry.ip})", f"{owner.namespace} ({planned.ip})")
-        return places, places, f"{owner.about.title} requests it"
+        return places, places, f"{owner.about.title} asks for the record from another namespace"
 
     def other_tunnel(self) -> Difference | None:
         """Return None: a record has no tunnel."""
@@ -251,8 +254,10 @@ class Hosts:
         count: Of how many hosts a limit allows a share.
     """
 
-    RETARGETED = "too many hosts would lead elsewhere in one run (pic:maxRetargeted)"
-    REMOVED = "pic has removed as many hosts as it may (pic:maxRemovals, pic:removalWindow)"
+    RETARGETED = (
+        "too many hosts would change their backend or tunnel in one run (pic:maxRetargeted)"
+    )
+    REMOVED = "the removals would exceed the limit for hosts (pic:maxRemovals, pic:removalWindow)"
 
     def __init__(
         self, request: PlanRequest, inventory: Inventory, planned: Mapping[str, Resource]
@@ -383,7 +388,7 @@ class Records:
     """The DNS records of a plan, by their id. Its members are those of `Hosts`."""
 
     RETARGETED = "too many records would change in one run (pic:maxRetargeted)"
-    REMOVED = "pic has removed as many records as it may (pic:maxRemovals)"
+    REMOVED = "the removals would exceed the limit for records (pic:maxRemovals)"
 
     def __init__(
         self, request: PlanRequest, planned: Mapping[str, Record], perhaps_wanted: Collection[str]

@@ -22,8 +22,8 @@ _PATHS = {
 }
 _NO_NEWT = Problem(
     Reason.TUNNEL_NOT_FOUND,
-    "a private host needs sites of the kind newt, and Pangolin refuses it on any other: name only"
-    " such sites",
+    "a private host needs sites of the kind newt, and Pangolin refuses other kinds. Name only"
+    " newt sites",
 )
 
 
@@ -35,8 +35,9 @@ def unsupported(claims: Sequence[Claim], schema: Schema) -> Iterator[tuple[Claim
             names = [name for part, name in PASSING.items() if getattr(access, part) is not None]
             yield (
                 claim,
-                f"an operator of Pangolin cannot express {', '.join(names)}, so others could open"
-                " the host: use the target pangolin-api, or remove the annotation",
+                f"the Pangolin operator does not support {', '.join(names)}, so the host would not"
+                " be protected as you asked. Use the target pangolin-api, or remove the"
+                " annotation",
             )
 
 
@@ -62,23 +63,23 @@ class Can:
         cannot: list[Option | str] = [it for it in _PATHS if getattr(claim.options, it) is not None]
         if options := claim.options.access.pass_through:
             cannot = [*options, *cannot]
-        who = "an operator of Pangolin"
+        who = "the Pangolin operator"
         if self.schema.access and is_private:
             # What a filter or a Gateway needs cannot be left out: `private.beyond` refuses it.
             who, cannot = "a private host", [it for it in cannot if _written(claim, it)]
         elif self.schema.access:
-            who = "a site that is no newt"
+            who = "a site that is not of the kind newt"
             cannot = [] if self._checks(claim) else [it for it in cannot if it == "health"]
         if self.schema.access and (rule := _spares_private(claim.options.access.rules or ())):
             message = (
-                f"{rule} does not refuse private addresses, such as that of a proxy before"
-                " Pangolin: to refuse everyone else, end the rules with deny path /*"
+                f"{rule} does not refuse private addresses, such as that of a proxy in front of"
+                " Pangolin. To refuse everyone else, end the rules with deny path /*"
             )
             self.notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
         if not cannot:
             return claim
         names = ", ".join(name for part in cannot for name in _written(claim, part))
-        message = f"{who} cannot do {names}: the host goes without it"
+        message = f"{who} does not support {names}, so pic leaves that out for this host"
         self.notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
         return replace(claim, options=_without(claim.options, cannot))
 

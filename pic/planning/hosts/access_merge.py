@@ -21,13 +21,16 @@ from pic.planning.sources.keys import SECRET_REFS, VISIBILITY
 T = TypeVar("T")
 _HEALTH = attrgetter("health")
 # The annotation of each part, and what happens where Ingresses disagree on it.
-_SHARED = "only what all of them name counts"
-_COMMON = "only a method that each login has counts"
+_SHARED = "only the entries that all of them list apply"
+_COMMON = "only the authentication methods that all of them have apply"
 _STRICTER = {
     "roles": ("sso-roles", _SHARED),
     "users": ("sso-users", _SHARED),
     "emails": ("whitelist-emails", _SHARED),
-    "rules": ("rules", "every deny of them counts, and else only what all of them name"),
+    "rules": (
+        "rules",
+        "every deny rule applies, and any other rule applies only if all of them have it",
+    ),
     **{lock: (name, _COMMON) for lock, name in SECRET_REFS.items()},
 }
 

@@ -42,8 +42,8 @@ def notices(request: PlanRequest) -> Iterator[Notice]:
     lives = (it for it in request.snapshot.live if it.host == host)
     if any(memory.kind_of(live) in _OURS for live in lives):
         step = (
-            "pic up deletes the resource. Check in the dashboard of Pangolin that it is gone, or"
-            " delete it there. Then replace the key"
+            "pic up deletes the resource. Check in Pangolin's dashboard that the resource was"
+            " deleted, or delete it there. Then replace the key"
         )
     elif entry and (not entry.gone or memory.is_recent(entry.gone)):
         step = (
@@ -81,6 +81,6 @@ def blamed(error: TargetError, snapshot: Snapshot, settings: Settings) -> Target
 
 def _published(host: str) -> str:
     return (
-        f"an earlier run has published {host}, the host of Pangolin's API, so the backend of that"
-        " host may have received the API key"
+        f"an earlier run published {host}, the host of Pangolin's API, so the backend of that host"
+        " may have received the API key"
     )

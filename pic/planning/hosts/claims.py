@@ -197,7 +197,9 @@ class Claims:
 
     def _with_one_tunnel(self, selected: Selected) -> Selected:
         first = selected.tunnel.strip(", ").partition(",")[0].strip()
-        message = f"an operator of Pangolin cannot do several tunnels: the host gets only {first}"
+        message = (
+            f"the Pangolin operator does not support several tunnels, so the host uses only {first}"
+        )
         self._notices.add(selected.ingress, Problem(Reason.TARGET_CANNOT, message))
         return replace(selected, options=replace(selected.options, tunnel=first))
 
@@ -254,7 +256,7 @@ class Claims:
         """Return the normalised host of a rule; None if it cannot be exposed."""
         # `_` is how nginx configurations write "any host".
         if rule.host in ("", "_"):
-            message = "a rule without a host is skipped: set its host"
+            message = "a rule without a host is skipped. Set the host of the rule"
             self._notices.refuse(ingress, "", Problem(Reason.EMPTY_HOST, message))
             return None
         try:
@@ -373,14 +375,17 @@ def _not_exposed(host: str, error: names.UnusableHostError) -> Problem:
 
 def _no_rules(ingress: Ingress) -> Problem:
     if ingress.default_backend is None:
-        return Problem(Reason.NO_RULES, "the Ingress has no rules: add a rule with a host")
-    message = "the Ingress has a default backend but no host: add a rule with a host"
+        return Problem(Reason.NO_RULES, "the Ingress has no rules. Add a rule with a host")
+    message = "the Ingress has a default backend but no host. Add a rule with a host"
     return Problem(Reason.EMPTY_HOST, message)
 
 
 def _needs_one_host(count: int) -> Problem:
     key = f"{annotations.PREFIX}subdomain"
-    message = f"{key} needs an Ingress with one host, but this one has {count}: {annotations.HOLDS}"
+    message = (
+        f"{key} needs an Ingress with one host, but this Ingress has {count}. Until this is"
+        f" corrected, {annotations.HOLDS}"
+    )
     return Problem(Reason.INVALID_ANNOTATION, message, annotation=key)
 
 
@@ -391,8 +396,8 @@ def _uncertain(host: str, tunnel: ResolvedTunnel | Problem, *, unverified: bool)
     if unverified:
         return Problem(
             Reason.DOMAIN_NOT_VERIFIED,
-            f"no verified domain of the tunnel's organisation covers {host}: the live hosts of the"
-            " Ingress stay unchanged",
+            f"no verified domain of the tunnel's organisation covers {host}, so the existing hosts"
+            " of the Ingress stay unchanged",
             host,
         )
     return None

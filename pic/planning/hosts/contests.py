@@ -25,7 +25,7 @@ from pic.planning.trail import NoticeLog, Problem
 # changes nothing and lets no run end with 8, and a tenant gains nothing by it (docs/safety.md).
 
 # In place of an offer to move it back, which would read like a change that waits.
-FINISH = "It has moved there from this namespace: remove the host here to finish the move"
+FINISH = "The host has moved there from this namespace. Remove the host here to finish the move"
 # Digests are made of it.
 _MOVE = "from {} ({}) to {} ({})"
 
@@ -155,7 +155,9 @@ def _without_intruders(claims: Sequence[Claim], notices: NoticeLog) -> Iterator[
     for claim in claims:
         source, host = claim.ingress, claim.host
         if source.home != source.namespace and (owner := direct.get(source.home)):
-            message = f"{host} goes to {owner.about.title}, because the Gateway is in its namespace"
+            message = (
+                f"{host} belongs to {owner.about.title}, because the Gateway is in that namespace"
+            )
             _refuse(claim, message, notices)
         else:
             yield claim
@@ -172,8 +174,8 @@ def _hand_over(
     notices: NoticeLog,
 ) -> Contest:
     winner = next(it.ingress for it in claims if it.ingress.home == offer.namespace)
-    why = f"its move is acknowledged with {offer.digest}"
-    message = f"{claims[0].host} goes to {winner.about.title}, because {why}"
+    why = f"the move was approved with {offer.digest}"
+    message = f"{claims[0].host} belongs to {winner.about.title}, because {why}"
     for claim in claims:
         if claim.ingress.home != winner.home:
             _refuse(claim, message, notices)
@@ -212,11 +214,11 @@ def _decide(
     ranked = sorted(claims, key=rank)
     winner = ranked[0].ingress
     # Ingresses in files have no age.
-    precedes = "it is older" if winner.created else "it is the first by name"
-    why = "its namespace already has it" if owns(ranked[0]) else precedes
+    precedes = "it is older" if winner.created else "its name sorts first"
+    why = "its namespace already owns the host" if owns(ranked[0]) else precedes
     if not owns(ranked[0]) and winner.age > min(claim.ingress.age for claim in claims):
         why = "the older Ingress is being deleted"
-    message = f"{claims[0].host} goes to {winner.about.title}, because {why}"
+    message = f"{claims[0].host} belongs to {winner.about.title}, because {why}"
     advised = {namespace: f"{message}. {step}" for namespace, step in advice.items()}
     for claim in claims:
         if claim.ingress.home != winner.home:

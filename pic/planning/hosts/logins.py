@@ -63,7 +63,7 @@ class Logins:
         for cause, problem in (*flaws, *unread)[:1]:
             for at, claim in enumerate(claims):
                 if not claim.blocked and all(it.ingress != claim.ingress for it, _ in flaws):
-                    message = f"it waits for the protection of {cause.ingress.about.title}"
+                    message = f"the host waits for the protection of {cause.ingress.about.title}"
                     flaws.append((claim, Problem(problem.reason, message)))
                 own = (why for it, why in flaws if it.ingress == claim.ingress)
                 claims[at] = replace(claim, blocked=claim.blocked or next(own))
@@ -93,8 +93,8 @@ def _conflicts(contest: Contest) -> Iterator[Flaw]:
     shared = declared(access_merge.merged(claims), sso=access_merge.has_sso(options), blocked=False)
     if not shared.has_login:
         message = (
-            "the sources of the host, their Gateway included, share no login method: name the same"
-            " Secret, or the same other method, in each"
+            "the sources of the host, including their Gateway, have no authentication method in"
+            " common. Name the same Secret, or the same other method, in each of them"
         )
         yield from (
             (it, Problem(Reason.ANNOTATION_CONFLICT, message, urgent=True)) for it in claims
@@ -116,7 +116,10 @@ def report(
         message = f"{problem.message}. Until then {host} {fate}"
         notices.add(claim.ingress, replace(problem, message=message, host=host))
     for claim in filter(_closes, contest.claims) if still and not flaws else ():
-        message = f"its protection is not in force: until its problems are mended, {host} {still}"
+        message = (
+            f"the protection is not in force yet. Until the other problems are fixed, {host}"
+            f" {still}"
+        )
         notices.add(claim.ingress, Problem(Reason.PROTECTION_UNSUPPORTED, message, host))
     for problem in _assumed(resource) if resource and resource.spec.access.locks else ():
         notices.add(contest.claims[0].ingress, problem)
@@ -126,7 +129,7 @@ def _assumed(resource: Resource) -> Iterator[Problem]:
     """Yield that a review has taken a Secret for usable which no run has read."""
     for stamp in map(Stamp.of, resource.spec.access.locks.values()):
         if not stamp.uid:
-            message = f"pic has not read {stamp.title}, and assumes that it is usable"
+            message = f"pic has not read {stamp.title}, and assumes that the Secret is usable"
             yield Problem(Reason.SECRET_UNREAD, message, resource.host)
 
 
@@ -155,6 +158,6 @@ def _still(contest: Contest, resource: Resource, inventory: Inventory) -> str:
         entry = inventory.remembered(resource.host, resource.namespace)
         if entry and entry.declared.has_login:
             return "is still without the login that it had"  # the guard may block it
-        return f"is still open to everyone; {PREFIX}block-access closes it at once"
+        return f"is still open to everyone. To block the host at once, set {PREFIX}block-access"
     is_asked = any(claim.options.access.private for claim in contest.claims)
     return "is still on the internet, with a login" if is_asked and not spec.access.private else ""

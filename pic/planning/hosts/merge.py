@@ -279,8 +279,8 @@ class Merger:
         if contest.live is None and (reserved := self.rules.reserved(host)):
             return reserved
         if other := self.inventory.blocking(host, contest.live):
-            kind = self.inventory.owner_kinds[other.key]
-            in_target = self.rules.taken(host, other, kind, self._renamed(other.key))
+            kind, way_out = self.inventory.owner_kinds[other.key], self._renamed(other.key)
+            in_target = self.rules.taken(host, head.ingress.home, other, kind, way_out)
             return in_target or self._taken(f"already exposes {host}", other.key, host)
         key = (head.ingress.home, name)
         named = self.inventory.owner_kinds.get(key, OwnerKind.OURS)
@@ -290,10 +290,13 @@ class Merger:
 
     def _taken(self, what: str, key: tuple[str, str], host: str) -> Problem:
         kind = self.inventory.owner_kinds[key]
-        way_out = _WAYS_OUT.get(kind, "pic did not make it: delete it, or use another host")
+        way_out = _WAYS_OUT.get(kind, "pic did not create it. Delete it, or use another host")
         way_out = self._renamed(key) or way_out.format(self.inventory.stack_of(key))
         if kind is OwnerKind.PREDECESSOR and self.inventory.adopt:
-            way_out = "the Go controller made it for another Ingress: remove the host there"
+            way_out = (
+                "the Go controller created it for another Ingress. Remove the host from that"
+                " Ingress"
+            )
         message = f"PangolinResource {'/'.join(key)} {what}, and {way_out}"
         return Problem(Reason.HOST_CONFLICT, message, host)
 
@@ -301,9 +304,9 @@ class Merger:
         """Return the way out if an object may be of this stack by its old name; else nothing."""
         name = self.inventory.earlier_name(key)
         return name and (
-            f"it belongs to stack {name}, which has the id of this one: if this stack was renamed"
-            f" or replaces it, set pic:adoptFrom to {name} (docs/state.md); if not, remove"
-            " the host there"
+            f"it belongs to stack {name}, which has the same id as this stack. If this stack was"
+            f" renamed or replaces that stack, set pic:adoptFrom to {name} (docs/state.md)."
+            " Otherwise remove the host from that stack"
         )
 
     def _unverified(self, contest: Contest, head: Claim) -> Problem | None:
@@ -321,7 +324,7 @@ class Merger:
         if head.subdomain is not None or self.schema.subdomain_optional:
             return None
         message = (
-            f"{head.host} is its own base domain, and {self._crd} requires a subdomain: use a"
+            f"{head.host} is its own base domain, and {self._crd} requires a subdomain. Use a"
             " subdomain, name a parent domain in the annotation domain-name or in pic:domains, or"
             " upgrade the Pangolin operator"
         )
@@ -332,10 +335,10 @@ class Merger:
         for claim in contest.claims:
             ingress = claim.ingress
             if going := ingress.going:
-                effect, now = f"nothing new is made for {contest.host}", ""
+                effect, now = f"pic creates nothing new for {contest.host}", ""
                 if contest.live:
                     kind = contest.claims[0].ingress.kind
-                    effect, now = f"{contest.host} stays until the {kind} is gone", self.now
+                    effect, now = f"{contest.host} stays until the {kind} is deleted", self.now
                 notice = deletions.source_notice(ingress, going, contest.host, effect, now)
                 self.notices.put(notice)
                 if _waits(claim, contest.live):
@@ -347,7 +350,7 @@ class Merger:
         if not self.schema.protection:
             message = (
                 f"{self._crd} has no sso and no blockAccess, so the host would be open to the"
-                " public: upgrade the Pangolin operator, or remove the annotation"
+                " public. Upgrade the Pangolin operator, or remove the annotation"
             )
             options = ((claim, claim.options) for claim in contest.claims)
             asking += [(claim, message) for claim, it in options if it.sso or it.block_access]
@@ -363,7 +366,7 @@ class Merger:
             message = f"the Ingresses of {host} disagree on {option}: {rule}"
             for claim in claims:
                 self.notices.add(claim.ingress, Problem(Reason.ANNOTATION_CONFLICT, message, host))
-        message = "block-access blocks all access, for logged-in users as well"
+        message = "block-access blocks all access, even for users who are logged in"
         for claim in claims:
             if claim.options.block_access:
                 self.notices.add(claim.ingress, Problem(Reason.BLOCK_ACCESS, message))
@@ -441,8 +444,9 @@ class Merger:
         backends = {(target.ip, target.port, target.method) for target in targets}
         if len(backends) > 1 and self.settings.path_routing is PathRouting.WARN:
             message = (
-                f"{head.host} has {len(backends)} backends on different paths, which operators that"
-                " ignore paths would mix: if yours routes by path, set pic:pathRouting to trusted"
+                f"{head.host} has {len(backends)} backends on different paths, and an operator"
+                " that ignores paths would mix them up. If your operator routes by path, set"
+                " pic:pathRouting to trusted"
             )
             self.notices.add(head.ingress, Problem(Reason.PATHS_MAY_MIX, message, head.host))
         return targets
@@ -451,7 +455,7 @@ class Merger:
         """Return the target of the root or of the shortest path, and report the other paths."""
         best, *others = sorted(routing.routes, key=_single_order)
         for route in others:
-            message = f"{self._crd} allows one target per host: {route.written} is left out"
+            message = f"{self._crd} allows one target per host, so {route.written} is left out"
             self.notices.add(
                 route.ingress, Problem(Reason.SINGLE_TARGET_ONLY, message, routing.host)
             )
@@ -467,12 +471,12 @@ def _decisive(routing: Routes) -> Problem:
 
 # What to do about an object that blocks a host.
 _WAYS_OUT = {
-    OwnerKind.OTHER_STACK: "it belongs to {}: remove the host there",
-    OwnerKind.EARLIER: "it belongs to the stack in pic:adoptFrom: remove the host there",
+    OwnerKind.OTHER_STACK: "it belongs to {}. Remove the host from that stack",
+    OwnerKind.EARLIER: "it belongs to the stack in pic:adoptFrom. Remove the host from that stack",
     OwnerKind.PREDECESSOR: (
-        "it belongs to the Go controller: scale that controller to 0 replicas, then set pic:adopt"
+        "it belongs to the Go controller. Scale that controller to 0 replicas, then set pic:adopt"
     ),
-    OwnerKind.STRANGER: "it has the labels of this stack, but pic did not make it: delete it",
+    OwnerKind.STRANGER: "it has the labels of this stack, but pic did not create it. Delete it",
 }
 
 

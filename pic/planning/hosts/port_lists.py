@@ -15,7 +15,7 @@ from pic.model.ports import Port
 from pic.planning.sources.annotations import LONGEST_VALUE, PREFIX
 from pic.planning.trail import Problem
 
-_HOLDS = "a live port that it may mean stays as it is"
+_HOLDS = "any open port that the entry may refer to stays as it is"
 _HIGHEST = 65535
 # Each port is a resource in Pangolin, and an entry point of its Traefik.
 MOST_IN_RANGES = 1000
@@ -47,7 +47,10 @@ def read(annotations: Mapping[str, str | None]) -> list[Entry]:
             if not entry.host:
                 unknown.append(entry)
             elif (first := ports.setdefault(entry.host, entry)) != entry and not first.problem:
-                what = f"lists {entry.host} twice, with different ports of the Service: remove one"
+                what = (
+                    f"lists {entry.host} twice, with different ports of the Service. Remove one of"
+                    " the entries"
+                )
                 ports[entry.host] = first._replace(problem=_invalid(key, what, entry.host))
     return [*ports.values(), *unknown]
 
@@ -83,7 +86,7 @@ def _of_word(key: str, protocol: str, word: str, room: int) -> list[Entry]:
     match, shown = _ENTRY.fullmatch(word), f"has the entry {word[:80]!r}"
     if match is None:
         what = (
-            f"{shown}, but each must be a public port and a port of the Service, with commas"
+            f"{shown}, but each entry must be a public port and a port of the Service, with commas"
             " between entries, such as 15432:5432, 2222:ssh, 2456-2458"
         )
         return [Entry(protocol, problem=_invalid(key, what))]

@@ -35,7 +35,7 @@ _READ = ("enabled", "tunnel-name")
 _OPEN = HttpConfig(sso=False, block_access=False)
 _OPERATOR = Problem(
     Reason.TARGET_CANNOT,
-    "pic opens no TCP or UDP port through an operator of Pangolin: use the target pangolin-api",
+    "pic cannot open a TCP or UDP port through the Pangolin operator. Use the target pangolin-api",
 )
 
 
@@ -137,8 +137,8 @@ class PortMerger(Merger):
         verb, them = ("is", "it") if len(ports) == 1 else ("are", "them")
         policy = ", ".join(self.settings.port_policy.get(namespace, ())) or "no ports"
         message = (
-            f"{', '.join(ports[:MOST_HOSTS])}{more} {verb} not allowed in namespace {namespace}:"
-            f" pic:portPolicy allows {policy} there. A port has no login, so the platform team has"
+            f"{', '.join(ports[:MOST_HOSTS])}{more} {verb} not allowed in namespace {namespace},"
+            f" where pic:portPolicy allows {policy}. A port has no login, so the platform team has"
             f" to list {them}"
         )
         return Problem(Reason.PORT_NOT_ALLOWED, message, ports[0])
@@ -156,8 +156,8 @@ class PortMerger(Merger):
             key=lambda it: (it.ingress.going is not None, it.ingress.about not in having),
         )
         about, host = winner.ingress.about, contest.host
-        why = "already has it" if about in having else f"is {winner.ingress.precedence}"
-        message = f"{host} goes to {about.title}, which {why}: use another public port"
+        why = "already owns the port" if about in having else f"is {winner.ingress.precedence}"
+        message = f"{host} belongs to {about.title}, which {why}. Use another public port"
         for claim in contest.claims:
             if claim is not winner:
                 problem = Problem(Reason.HOST_CONFLICT, message, host)
@@ -205,7 +205,9 @@ def options_of(service: Ingress, settings: Settings) -> IngressOptions:
         options = replace(options, unguarded=reading.unguarded(service, options, others))
     if not idle:
         return options
-    cannot = Problem(Reason.TARGET_CANNOT, f"a port cannot do {', '.join(idle)}: it goes without")
+    cannot = Problem(
+        Reason.TARGET_CANNOT, f"a port does not support {', '.join(idle)}, so pic leaves that out"
+    )
     return replace(options, problems=(*options.problems, cannot))
 
 
@@ -219,8 +221,8 @@ def _protected(service: Ingress) -> Problem | None:
     if not keys:
         return None
     message = (
-        f"a port has no login, so {', '.join(keys[: annotations.MOST_KEYS])} cannot protect it,"
-        " and pic opens no port of this Service: remove the annotation if everyone may connect"
+        f"a port has no login, so {', '.join(keys[: annotations.MOST_KEYS])} cannot protect it. pic"
+        " opens no port of this Service. Remove the annotation if everyone may connect"
     )
     return Problem(Reason.PROTECTION_UNSUPPORTED, message)
 

@@ -31,14 +31,14 @@ def beyond(access: Access, targets: Sequence[Backend]) -> Problem | None:
     if len(targets) > 1 or target.path is not None:
         return _problem("has one backend and no paths", "give it only the Prefix /")
     if target.method == "h2c":
-        return _problem("cannot speak h2c", "set backend-scheme to http or https")
+        return _problem("cannot use h2c", "set backend-scheme to http or https")
     headers = access.pass_through.get(HOST_HEADER), access.headers, access.response_headers
     if target.rewrite or any(headers):
-        what = "cannot rewrite, set headers or lead through a Gateway"
+        what = "cannot rewrite paths, set headers or be routed through a Gateway"
         return _problem(what, "use a route without filters, with target: routes")
     return None
 
 
 def _problem(what: str, remedy: str) -> Problem:
-    message = f"a private host {what}: {remedy}, or set {VISIBILITY} to public"
+    message = f"a private host {what}. To fix this, {remedy}, or set {VISIBILITY} to public"
     return Problem(Reason.PROTECTION_UNSUPPORTED, message)

@@ -44,8 +44,7 @@ def remaining(
     if own and conflicts.was_first(own, holder, memory):
         allowed.add(own.namespace)
     message = (
-        f"stack {holder.stack} exposes {host}, by its register: remove it there, or use another"
-        " host"
+        f"stack {holder.stack} owns {host}. Remove the host from that stack, or use another host"
     )
     _refuse([it for it in claims if it.ingress.home not in allowed], message, notices)
     return [it for it in claims if it.ingress.home in allowed]
@@ -93,14 +92,14 @@ def _created_twice(conflict: Conflict[HostEntry]) -> str:
     own, theirs = conflict.own, conflict.rival.entry
     stays, goes = (theirs, own) if conflict.is_lost else (own, theirs)
     message = (
-        f"this stack has created {own.host} for {own.namespace} ({shown(own.policy)}), and"
-        f" stack {conflict.rival.stack} for {theirs.namespace} ({shown(theirs.policy)}):"
+        f"this stack created {own.host} for {own.namespace} ({shown(own.policy)}), and stack"
+        f" {conflict.rival.stack} created it for {theirs.namespace} ({shown(theirs.policy)})."
         f" {conflict.resolution}"
     )
     if any(it.token in (LOGIN, BLOCK) for it in widenings(goes.policy, stays.policy)):
         message += (
-            f". The host is without the {shown(goes.policy)} that {goes.namespace} asks for: if"
-            f" that is wrong, remove it from {stays.namespace}"
+            f". The host does not have the {shown(goes.policy)} that {goes.namespace} asks for. If"
+            f" that is wrong, remove the host from {stays.namespace}"
         )
     return message
 

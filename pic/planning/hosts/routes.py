@@ -134,7 +134,7 @@ class Resolver:
             raise BackendError(
                 Reason.BACKEND_INVALID,
                 f"port {backend.port or ''!r} of Service {backend.service} cannot be resolved,"
-                f" because {why}: add the Service, or use its port number",
+                f" because {why}. Add the Service, or use its port number",
             )
         number = _legal(backend.port, backend.service)
         address = self._address(backend.service, namespace)
@@ -151,8 +151,8 @@ class Resolver:
         if not self.settings.allow_external_name:
             raise BackendError(
                 Reason.EXTERNAL_NAME_REFUSED,
-                f"Service {service.name} has type ExternalName, which could expose any address:"
-                " use another type, or set pic:allowExternalName",
+                f"Service {service.name} has type ExternalName, which could expose any address."
+                " Use another type, or set pic:allowExternalName",
             )
         try:
             address = names.normalise(service.external_name)
@@ -216,8 +216,8 @@ def _usable(backend: IngressBackend | None) -> ServiceBackend:
     if port.strip().isdigit():
         raise BackendError(
             Reason.BACKEND_INVALID,
-            f"port {port[:20]!r} of Service {backend.service} is text, and no name of a port has"
-            " only digits: remove the quotes",
+            f"port {port[:20]!r} of Service {backend.service} is a string, but a port name cannot"
+            " consist of digits only. Remove the quotes",
         )
     return backend
 
@@ -249,7 +249,7 @@ def _find(service: Service, wanted: int | str | None, protocol: str) -> ServiceP
     ports = ", ".join(map(_shown, service.ports)) or "none"
     raise BackendError(
         Reason.BACKEND_INVALID,
-        f"Service {service.name} has no port {wanted!r}; its ports are: {ports}",
+        f"Service {service.name} has no port {wanted!r}. Its ports are: {ports}",
     )
 
 
@@ -277,7 +277,7 @@ def _scheme_of(service: str, port: ServicePort) -> tuple[str | None, Problem | N
         raise BackendError(
             Reason.UNSUPPORTED_PROTOCOL,
             f"port {port.port} of Service {service} speaks HTTP/2 without TLS (appProtocol"
-            f" {word}), which the operator cannot forward: offer HTTP or HTTPS, or set the"
+            f" {word}), which the operator cannot forward. Offer HTTP or HTTPS, or set the"
             " annotation backend-scheme",
         )
     if not word or word in _SCHEMES:
@@ -285,8 +285,8 @@ def _scheme_of(service: str, port: ServicePort) -> tuple[str | None, Problem | N
     # Kubernetes allows any other name here, and it does not say whether TLS is used.
     message = (
         f"appProtocol {port.app_protocol[:40]} of port {port.port} of Service {service} names"
-        " neither http nor https, so pic ignores it: set the annotation backend-scheme if the port"
-        " speaks HTTPS"
+        " neither http nor https, so pic ignores it. Set the annotation backend-scheme if the"
+        " port speaks HTTPS"
     )
     return None, Problem(Reason.APP_PROTOCOL_IGNORED, message)
 
@@ -297,9 +297,9 @@ def _guess(service: str, port: ServicePort) -> Problem | None:
         return None
     return Problem(
         Reason.SCHEME_GUESS,
-        f"port {port.port} of Service {service} looks like HTTPS, but pic uses http: if it speaks"
-        " HTTPS, set the annotation pangolin.ingress.k8s.io/backend-scheme, or appProtocol of the"
-        " port, to https",
+        f"port {port.port} of Service {service} looks like HTTPS, but pic uses http. If the port"
+        " speaks HTTPS, set the annotation pangolin.ingress.k8s.io/backend-scheme, or appProtocol"
+        " of the port, to https",
     )
 
 
@@ -355,7 +355,9 @@ class Routes:
         for path in claim.paths:
             self._add_path(path, claim)
         if not claim.paths and claim.ingress.default_backend is None:
-            message = f"{self.host} has no paths and no default backend: add one of them"
+            message = (
+                f"{self.host} has no paths and no default backend. Add a path or a default backend"
+            )
             self._flaw(claim, Problem(Reason.NO_PATHS, message, self.host))
 
     def add_default(self, claim: Claim) -> None:
@@ -411,15 +413,17 @@ class Routes:
     ) -> None:
         written, reason = paths.shown(path), Reason.DUPLICATE_PATH
         message = (
-            f"{written}, {path.kind}, appears more than once for this host: the first one of"
-            f" the oldest {first.kind} wins"
+            f"{written}, {path.kind}, appears more than once for this host. The first occurrence"
+            f" in the oldest {first.kind} wins"
         )
         # During a migration, two sources say the same.
         if (first.route or claim.ingress.route) and self._says_the_same(path, match, claim):
             return
         if first.kind != claim.ingress.kind:
             reason = Reason.SOURCES_DIFFER
-            message = f"{written} leads elsewhere in {first.about.title}, which is older and wins"
+            message = (
+                f"{written} has another backend in {first.about.title}, which is older and wins"
+            )
         self.notices.add(claim.ingress, Problem(reason, message, self.host))
 
     def _says_the_same(self, path: IngressPath, match: PathMatch, claim: Claim) -> bool:
@@ -470,7 +474,7 @@ class Routes:
 
 def _variable_problem(written: str, host: str) -> Problem | None:
     if variable := not_filled_in(written):
-        message = f"{written} matches only this very text: {variable}"
+        message = f"{written} matches only this literal text: {variable}"
         return Problem(Reason.PATH_PATTERN, message, host, urgent=True)
     return None
 
@@ -480,12 +484,12 @@ def _dialect_problem(match: PathMatch, written: str, host: str) -> Problem | Non
         case Dialect.PLAIN:
             return None
         case Dialect.BELOW:
-            message = f"{written} means every path below it, as a Prefix without /* does"
+            message = f"{written} matches every path below it, like a Prefix path without the /*"
             return Problem(Reason.PATH_PATTERN, message, host)
         case Dialect.PATTERN:
             message = (
-                f"{written} reads like a pattern, but matches only this very text: for a regular"
-                f" expression, set {PREFIX}path-regex to true and its pathType to"
+                f"{written} looks like a pattern, but matches only this literal text. For a"
+                f" regular expression, set {PREFIX}path-regex to true and its pathType to"
                 f" {PathType.IMPLEMENTATION_SPECIFIC}"
             )
             return Problem(Reason.PATH_PATTERN, message, host, urgent=True)
@@ -518,8 +522,9 @@ def _report_tcp_checks(routes: Routes) -> None:
         check = route.target.health
         if check and check.path != "/" and check.port is None and route.target.method == "h2c":
             message = (
-                f"the tunnel cannot ask a backend of h2c for {check.path}, and checks only that its"
-                f" port is open: set {PREFIX}health-check-port to one that speaks HTTP/1.1"
+                f"the tunnel cannot request {check.path} from an h2c backend, so it checks only"
+                f" that the port is open. Set {PREFIX}health-check-port to a port that speaks"
+                " HTTP/1.1"
             )
             routes.notices.add(route.ingress, Problem(Reason.TARGET_CANNOT, message, routes.host))
 
@@ -533,7 +538,7 @@ def _report_ties(routes: Routes) -> None:
     for route in tied:
         message = (
             f"{len(tied)} paths have the highest priority, so the proxy may match them in any"
-            f" order: shorten {route.written}"
+            f" order. Shorten {route.written}"
         )
         routes.notices.add(route.ingress, Problem(Reason.PATH_TOO_LONG, message, routes.host))
 
@@ -551,8 +556,8 @@ def _report_collisions(routes: Routes) -> None:
             named = [it for it in first if it != written[route.target.path]][:_MOST_NAMED]
             others = ", ".join(named) + (f" and {more} more" if more > 0 else "")
             message = (
-                f"Pangolin may confuse {route.written} with {others}, and serve"
-                " only one of them: make them differ earlier"
+                f"Pangolin may confuse {route.written} with {others}, and serve only one of them."
+                " Make the paths differ nearer to their beginning"
             )
             routes.notices.add(
                 route.ingress, Problem(Reason.PATH_KEY_COLLISION, message, routes.host)

@@ -108,17 +108,18 @@ class HostRules(ABC):
         return None
 
     def taken(
-        self, host: str, other: LiveResource, kind: OwnerKind, way_out: str
+        self, host: str, namespace: str, other: LiveResource, kind: OwnerKind, way_out: str
     ) -> Problem | None:
         """Return that another's resource has a host; None for an object, which planning words.
 
         Args:
             host: The host that an Ingress asks for.
-            other: The resource that has it.
+            namespace: The namespace of that Ingress.
+            other: The resource that has the host.
             kind: Whose that is.
             way_out: What to do about it; empty to say what is usual for the kind.
         """
-        del host, other, kind, way_out
+        del host, namespace, other, kind, way_out
         return None
 
     # Roles and users

@@ -18,9 +18,9 @@ from pic.planning.ownership.neighbours import Entry, Theirs, has_yielded
 class Resolution(StrEnum):
     """How a conflict ends for this stack, in the words of its notice."""
 
-    LOST = "that one was first and keeps it, so this stack removes its own"
-    WON = "this one was first and keeps it, and that one removes its own in its next run"
-    OVER = "this one keeps it, and that one has removed its own"
+    LOST = "The other stack was first and keeps it, so this stack removes its own copy"
+    WON = "This stack was first and keeps it. The other stack removes its own copy in its next run"
+    OVER = "This stack keeps it, and the other stack has removed its own copy"
 
 
 @frozen

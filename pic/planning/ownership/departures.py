@@ -89,13 +89,13 @@ class _Departures:
         owners = [owner.about for owner in live.sources]
         reasons = [self._reason(it, partial(self._change, it.key, live)) for it in owners]
         kind = names.SERVICE if live.port else names.INGRESS
-        return join(reasons) if reasons else Why(f"no {kind} asks for it")
+        return join(reasons) if reasons else Why(f"no {kind} asks for the host")
 
     def record_reason(self, host: str, entry: RecordEntry | None) -> Why:
         """Return why a DNS record is not planned, of which the register may know the Ingress."""
         kind, _, name = entry.source.partition("/") if entry else ("", "", "")
         if entry is None or kind not in names.SOURCE_KINDS:
-            return Why("no Ingress requests it")
+            return Why("no Ingress requests the record")
         about = Ref(kind, entry.namespace, name)
         return self._outside(entry.namespace) or self._reason(
             about, partial(self._record_change, about.key, host)
@@ -109,24 +109,30 @@ class _Departures:
     def _reason(self, about: Ref, change: Callable[[], str]) -> Why:
         name, ingress = about.title, self._ingresses.get(about.key)
         if about.kind == names.GATEWAY:
-            return Why(f"no route asks for it through {name} any more")
+            return Why(f"no route asks for the host through {name} any more")
         if not self._reads(about.kind):
             return Why(f"pic:sources does not list the kind of {name}")
-        gone = "is gone, or lists no ports any more" if about.kind == names.SERVICE else "is gone"
+        gone = (
+            "was deleted, or no longer lists any ports"
+            if about.kind == names.SERVICE
+            else "was deleted"
+        )
         return Why(f"{name} {change()}", ingress.origin) if ingress else Why(f"{name} {gone}")
 
     def _change(self, key: Key, live: LiveResource) -> str:
         """Say what an Ingress has to do with a host that is not planned."""
         if stop := self._trail.ignored.get(key):
             before = OLD_CLASS if stop.reason in _BY_CLASS else ""
-            return f"does not count: {stop.message}{before}"
+            return f"is ignored: {stop.message}{before}"
         stop = self._trail.against(key, live.host)
-        lacks = "does not list it" if live.port else "has no rule for it"
-        return f"does not get it: {stop.message}" if stop else f"{lacks} any more"
+        lacks = "no longer lists the port" if live.port else "no longer has a rule for the host"
+        return f"cannot have the host: {stop.message}" if stop else lacks
 
     def _record_change(self, key: Key, host: str) -> str:
         stop = self._trail.refused_records.get(key, {}).get(host)
-        return f"does not get it: {stop.message}" if stop else "does not request it any more"
+        return (
+            f"cannot have the record: {stop.message}" if stop else "no longer requests the record"
+        )
 
 
 def unasked(resource: Resource, ingresses: Mapping[Key, Ingress], names_: Collection[str]) -> Why:
@@ -154,13 +160,33 @@ def unasked(resource: Resource, ingresses: Mapping[Key, Ingress], names_: Collec
     return Why(f"{said.text}{inherited}", said.origin)
 
 
+def dropped(
+    resource: Resource, ingresses: Mapping[Key, Ingress], names_: Sequence[str], entry: HostEntry
+) -> str:
+    """Return that the only Ingress of a host has lost the annotations; empty if that is not sure.
+
+    A route may have inherited them, and roles or users require a login without the annotation.
+    """
+    owner, *others = resource.owners or (None,)
+    if owner is None or others or (owner.namespace, owner.entry) != (entry.namespace, entry.source):
+        return ""
+    ingress, access = ingresses.get(owner.about.key), entry.access
+    had = {SSO: entry.sso and not (access.roles or access.users), BLOCK: entry.block_access}
+    if ingress is None or ingress.route or not all(had.get(it, True) for it in names_):
+        return ""
+    if any(f"{annotations.PREFIX}{it}" in ingress.annotations for it in names_):
+        return ""
+    noun = "annotation" if len(names_) == 1 else "annotations"
+    return f"{ingress.about.title} no longer has the {noun} {' and '.join(names_)}"
+
+
 def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
     """Return why a host would lose its login, where that may be none that pic has set."""
     if live is None or not live.published or not serialise.is_unconfirmed(entry.form):
         return reason
     return (
-        f"{reason}. If none ever did, this is the login that Pangolin gives each new host, which an"
-        " earlier pic left on by mistake"
+        f"{reason}. If no Ingress ever asked for a login, this is Pangolin's default login for new"
+        " hosts, which an earlier version of pic left on by mistake"
     )
 
 

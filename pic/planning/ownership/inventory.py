@@ -284,7 +284,7 @@ def repaired_label_notices(inventory: Inventory, plan: Sequence[Resource]) -> li
         Notice(
             Reason.LABELS_REPAIRED,
             Ref("PangolinResource", resource.namespace, resource.name),
-            "another client removed its labels: pic sets them again",
+            "another client removed the labels of this object, so pic sets them again",
             resource.host,
         )
         for resource in plan
@@ -298,9 +298,9 @@ def left_behind_notices(inventory: Inventory, plan: Sequence[Resource]) -> list[
     return [
         Notice(
             Reason.LEFT_BEHIND,
-            Ref("PangolinResource", live.namespace, live.name),
-            "it belongs to the stack in pic:adoptFrom, and no Ingress of this stack asks for it:"
-            " pic leaves it unchanged",
+            live.about,
+            "this host belongs to the stack in pic:adoptFrom, and no Ingress of this stack asks"
+            " for it. pic leaves it unchanged",
             live.host or None,
         )
         for live in inventory.earlier

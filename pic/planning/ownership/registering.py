@@ -423,29 +423,31 @@ def _missing(request: PlanRequest) -> Iterator[Notice]:
         case RegisterStatus.UNSET:
             yield _notice(
                 Reason.REGISTER_MISSING,
-                "no setting names its namespace, so pic remembers nothing: run pic init, or set"
-                " pic:registerNamespace",
+                "no setting names a namespace for the register, so pic cannot remember who owns a"
+                " host. To fix this, run pic init, or set pic:registerNamespace",
             )
         case RegisterStatus.FORBIDDEN:
             yield _notice(
                 Reason.REGISTER_MISSING,
-                f"pic may not list ConfigMaps in namespace {namespace}, so it remembers nothing:"
-                " grant it (docs/permissions.md)",
+                f"pic may not list ConfigMaps in namespace {namespace}, so it cannot remember who"
+                " owns a host. Grant that permission (docs/permissions.md)",
             )
         case RegisterStatus.ABSENT if request.snapshot.state and request.snapshot.state.moving:
-            yield _notice(Reason.REGISTER_BEGUN, f"it moves to namespace {namespace}")
+            yield _notice(Reason.REGISTER_BEGUN, f"the register moves to namespace {namespace}")
         case RegisterStatus.ABSENT if memory.strict:
             yield _notice(
                 Reason.REGISTER_MISSING,
-                f"it is gone from namespace {namespace}: pic up writes it again from the state and"
-                " from what is live",
+                f"the register is missing from namespace {namespace}. pic up writes it again from"
+                " the state and the live hosts",
             )
         # A new stack begins its register with its first host, which is worth no notice.
         case RegisterStatus.ABSENT if any(
             memory.kind_of(live) is OwnerKind.OURS for live in request.snapshot.live
         ):
             yield _notice(
-                Reason.REGISTER_BEGUN, f"pic up writes it for the first time, in {namespace}"
+                Reason.REGISTER_BEGUN,
+                "pic up creates the register, its record of who owns which host, in namespace"
+                f" {namespace}",
             )
         case _:
             return
@@ -462,8 +464,8 @@ def _stale(request: PlanRequest) -> Iterator[Notice]:
     for digit in sorted(stale | set(stored.unreadable)):
         yield _notice(
             Reason.REGISTER_STALE,
-            f"bucket {digit} is not the one that pic wrote last: pic completes it from the state"
-            " and from what is live",
+            f"part {digit} of the register is not what pic last wrote. pic completes it from the"
+            " state and the live hosts",
         )
 
 
@@ -471,7 +473,7 @@ def _without_id(request: PlanRequest) -> Iterator[Notice]:
     if not request.settings.stack_id and request.memory.stored.status is not RegisterStatus.UNSET:
         setting = Ref("Setting", "", "stackId")
         message = (
-            "it is not set, so pic cannot tell this stack from another with its name: run pic init"
+            "the stack has no id, so pic cannot tell it from another with its name: run pic init"
         )
         yield Notice(Reason.STACK_ID_MISSING, setting, message)
 

@@ -79,7 +79,9 @@ def notices(live: Iterable[LiveRecord], planned: Iterable[Record], url: str) -> 
             by_doubt.setdefault(record.doubt, set()).add(record_id(record))
     for doubt, names in sorted(by_doubt.items()):
         unless = ", unless the state has them" if doubt == UNPROVEN else ""
-        message = f"pic leaves the records with its marker that {doubt}{unless}: {listed(names)}"
+        message = (
+            f"pic does not delete the records with its marker that {doubt}{unless}: {listed(names)}"
+        )
         yield Notice(Reason.RECORD_LEFT, Ref("Pi-hole", "", url), message)
 
 

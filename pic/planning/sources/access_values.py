@@ -78,9 +78,11 @@ def emails(text: str) -> tuple[str, ...]:
     found = tuple(sorted({name.lower() for name in names(text)}))
     for email in found:
         if len(email) > _LONGEST_EMAIL or not _EMAIL.fullmatch(email):
-            raise UnusableError(f"email addresses, but {email[:_MOST_SHOWN]!r} is none")
+            raise UnusableError(
+                f"email addresses, but {email[:_MOST_SHOWN]!r} is not an email address"
+            )
     if len(found) > MOST_EMAILS:
-        raise UnusableError(f"at most {MOST_EMAILS} email addresses, and not {len(found)}")
+        raise UnusableError(f"at most {MOST_EMAILS} email addresses, not {len(found)}")
     return found
 
 
@@ -96,7 +98,7 @@ def rules(text: str) -> tuple[AccessRule, ...]:
     if not isinstance(listed, list):
         raise UnusableError(_LIST)
     if len(listed) > MOST_RULES:
-        raise UnusableError(f"at most {MOST_RULES} rules, and not {len(listed)}")
+        raise UnusableError(f"at most {MOST_RULES} rules, not {len(listed)}")
     return tuple(dict.fromkeys(_rule(at, item) for at, item in enumerate(listed, 1)))
 
 
@@ -118,19 +120,19 @@ def _check_size(text: str) -> None:
 def _rule(at: int, item: object) -> AccessRule:
     if isinstance(item, dict):
         raise UnusableError(
-            f"a list of rules, but rule {at} is a map: write its action, match and value as"
-            " three words, such as '- allow cidr 10.0.0.0/8'"
+            f"a list of rules, but rule {at} is a map. Write its action, match and value as three"
+            " words, such as '- allow cidr 10.0.0.0/8'"
         )
     words = item.split() if isinstance(item, str) else item
     if not isinstance(words, list) or not all(isinstance(word, str) for word in words):
-        raise UnusableError(f"a list of rules, but rule {at} is no text")
+        raise UnusableError(f"a list of rules, but rule {at} is not a string")
     try:
         action, match, value = words
     except ValueError:
         shown = " ".join(words)[:_MOST_SHOWN]
         raise UnusableError(
-            f"a list of rules, but rule {at}, {shown!r}, is not three words: an action, what it"
-            " looks at, and a value"
+            f"a list of rules, but rule {at}, {shown!r}, is not three words (an action, what to"
+            " match, and a value)"
         ) from None
     return _checked(at, action.lower(), match.lower(), value)
 
@@ -142,7 +144,7 @@ def _checked(at: int, action: str, match: str, value: str) -> AccessRule:
     if match not in _VALUES:
         raise UnusableError(f"{where}, {match[:_MOST_SHOWN]!r} is not {_either(tuple(_VALUES))}")
     if match in ("ip", "cidr") and "%" in value:
-        raise UnusableError(f"{where}, {value[:_MOST_SHOWN]!r} has a zone: leave it out")
+        raise UnusableError(f"{where}, {value[:_MOST_SHOWN]!r} has an IPv6 zone. Remove the zone")
     try:
         return AccessRule(action, match, _VALUES[match](value))
     except ValueError as error:
@@ -155,7 +157,7 @@ def _either(words: tuple[str, ...]) -> str:
 
 def _cidr(value: str) -> str:
     if "/" not in value:
-        raise ValueError("no range of addresses: use ip, or write its length, such as /32")
+        raise ValueError("not an address range. Use ip, or add a prefix length such as /32")
     try:
         return str(ip_network(value))
     except ValueError:
@@ -163,28 +165,29 @@ def _cidr(value: str) -> str:
     try:
         right = ip_network(value, strict=False)
     except ValueError:
-        raise ValueError("no range of addresses") from None
-    raise ValueError(f"an address inside of a range: write {right}")
+        raise ValueError("not an address range") from None
+    raise ValueError(f"an address inside a range. Write {right}")
 
 
 def _ip(value: str) -> str:
     try:
         return str(ip_address(value))
     except ValueError:
-        raise ValueError("no IP address") from None
+        raise ValueError("not an IP address") from None
 
 
 def _glob(value: str) -> str:
     if not _GLOB.fullmatch(value):
         raise ValueError(
-            "no path: it begins with /, may have * as a wildcard, and has no ? and no //"
+            "not a valid path. A path begins with /, may have * as a wildcard, and contains"
+            " neither ? nor //"
         )
     return value
 
 
 def _country(value: str) -> str:
     if value.upper() not in COUNTRIES:
-        raise ValueError("no country: write its code of ISO 3166, such as DE or GB, or ALL")
+        raise ValueError("not a country code. Write an ISO 3166 code such as DE or GB, or ALL")
     return value.upper()
 
 
@@ -193,7 +196,7 @@ def _asn(value: str) -> str:
         return "ALL"
     found = _ASN.fullmatch(value.upper())
     if not found or not 0 < int(found[1]) < 2**32:
-        raise ValueError("no number of an autonomous system: write one such as AS64500, or ALL")
+        raise ValueError("not an autonomous system number. Write a number such as AS64500, or ALL")
     return f"AS{int(found[1])}"
 
 

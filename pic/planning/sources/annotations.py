@@ -194,7 +194,7 @@ def is_guard(key: str, value: str | None) -> bool:
 def with_misplaced(options: IngressOptions, keys: Sequence[str], place: str) -> IngressOptions:
     """Hold the hosts of a source whose protection is not written in its right place."""
     message = (
-        f"pic does not read {', '.join(keys[:MOST_KEYS])}: write it {place}. Until then {HOLDS}"
+        f"pic does not read {', '.join(keys[:MOST_KEYS])}. Write it {place}. Until then {HOLDS}"
     )
     problem = Problem(Reason.UNKNOWN_ANNOTATION, message)
     problems = (*options.problems, problem)
@@ -213,14 +213,18 @@ def slips(ingress: Ingress) -> Iterator[Problem]:
     """Yield what is wrong with the way in which a file writes the annotations of an Ingress."""
     if not_text := ingress.slips.not_text:
         keys = ", ".join(key[:MOST_SHOWN] for key in not_text[:MOST_KEYS])
-        message = f"the API server takes only text: put the value of {keys} in quotes"
+        message = (
+            f"the API server accepts only strings in annotations. Put the value of {keys} in quotes"
+        )
         yield Problem(Reason.ANNOTATION_NOT_TEXT, message)
     for key in ingress.slips.repeated:
         if key == "annotations":
-            message = "annotations occurs twice: all annotations of the first one are lost"
+            message = (
+                "the key annotations occurs twice, so all annotations under the first key are lost"
+            )
             yield Problem(Reason.DUPLICATE_KEY, message)
         elif LOOK_ALIKES.labelled(key) in SENSITIVE:
-            message = f"{key} occurs twice: the last value counts"
+            message = f"{key} occurs twice, and only the last value applies"
             yield Problem(Reason.DUPLICATE_KEY, message)
 
 
@@ -273,11 +277,18 @@ class _Reader:
         others = self.values.keys() - set(NAMES) - alike_keys
         unknown = sorted(name for name in others if f"{PREFIX}{name}" not in peers.KEYS)
         if len(unknown) > MOST_KEYS:
-            message = f"{len(unknown) - MOST_KEYS} more annotations below {PREFIX} are not known"
+            message = (
+                f"{len(unknown) - MOST_KEYS} more annotations with the prefix {PREFIX} are not"
+                " known"
+            )
             self.problems.append(Problem(Reason.UNKNOWN_ANNOTATION, message))
         for name in (it[:MOST_SHOWN] for it in unknown[:MOST_KEYS]):
             near = get_close_matches(name, NAMES, n=1)
-            hint = f"did you mean {PREFIX}{near[0]}?" if near else f"known are {', '.join(NAMES)}"
+            hint = (
+                f"did you mean {PREFIX}{near[0]}?"
+                if near
+                else (f"the known ones are {', '.join(NAMES)}")
+            )
             message = f"{PREFIX}{name} is not a known annotation; {hint}"
             self.problems.append(Problem(Reason.UNKNOWN_ANNOTATION, message))
 
@@ -292,7 +303,9 @@ class _Reader:
             shown = "another text"
         if variable := not_filled_in((value or "")[:1024]):
             shown = f"{shown} ({variable})"
-        message = f"{PREFIX}{name} is {shown}, but must be {allowed}: {effect}"
+        message = (
+            f"{PREFIX}{name} is {shown}, but must be {allowed}. Until it is corrected, {effect}"
+        )
         problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=f"{PREFIX}{name}")
         self.problems.append(problem)
         if holds:
@@ -317,7 +330,7 @@ class _Reader:
         asked = self.protection("sso", "pic requires a login")
         members = [name for name in MEMBERS if name in self.values]
         if members and switch(self.values, "sso") is Switch.OFF:
-            allowed = f"true or absent beside {members[0]}"
+            allowed = f"true or absent when {members[0]} is set"
             self.report("sso", allowed, "pic requires a login")
         is_private = (self.values.get(VISIBILITY) or "").strip().lower() == "private"
         return (
@@ -363,7 +376,7 @@ class _Reader:
         status = self.parsed("health-check-status", access_values.status)
         if mode == "tcp" and (path or status):
             self.report(
-                "health-check-mode", f"http beside health-check-{'path' if path else 'status'}"
+                "health-check-mode", f"http when health-check-{'path' if path else 'status'} is set"
             )
             return None
         if not (path or interval or port or mode or status):
@@ -437,13 +450,13 @@ def _alike_message(alike: LookAlike) -> str:
     key, right = alike.key[:MOST_SHOWN], f"{PREFIX}{alike.name}"
     message = f"{key} is not a known annotation; did you mean {right}?"
     if alike.is_label:
-        message = f"label {key} is not read: write the annotation {right}."
+        message = f"label {key} has no effect. Write it as the annotation {right}."
     if _holds(alike):
         return f"{message} Until then {HOLDS}"
     if alike.name not in _PROTECTING or not _asks(alike):
         return message
     effect = "a login is required" if alike.name == "sso" else "all access is blocked"
-    return f"{message} Until then it counts, and {effect}"
+    return f"{message} Until then pic applies it anyway, and {effect}"
 
 
 def _labels(value: str) -> str:

@@ -71,10 +71,13 @@ def object_notices(
         # Without a finalizer, Kubernetes is about to remove the object.
         if live.going and live.going.finalizers:
             next_step = (
-                f"pic exposes {live.host} again" if live.host in wanted else "pic forgets it"
+                f"pic exposes {live.host} again"
+                if live.host in wanted
+                else "pic forgets the object"
             )
             message = (
-                f"Kubernetes is deleting it{description(live.going)}: {next_step} once it is gone"
+                f"Kubernetes is deleting this object{description(live.going)}. {next_step} once"
+                " the deletion is complete"
             )
             about = Ref(KIND, live.namespace, live.name)
             urgent = is_overdue(live.going, now)

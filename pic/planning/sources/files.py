@@ -14,9 +14,9 @@ from pic.settings.kinds import INGRESS_CLASS, ORGANIZATION, SERVICE, TUNNEL
 
 # What pic does where it cannot look at an object.
 _ASSUMED: Mapping[str, str] = {
-    INGRESS_CLASS: "so Ingresses without a class count as those of pic",
-    SERVICE: "so pic takes their port numbers as they are",
-    TUNNEL: "so pic takes their names as they are",
+    INGRESS_CLASS: "so pic assumes that Ingresses without a class are its own",
+    SERVICE: "so pic does not check their port numbers",
+    TUNNEL: "so pic does not check their names",
     ORGANIZATION: "so pic does not know which domains are verified",
 }
 # The name in a notice about a class that no Ingress names.
@@ -57,8 +57,8 @@ class Absences:
             return None
         return Problem(
             reason,
-            f"the files create namespace {namespace}, but no {kind} {name} in it: pic plans as if"
-            " it exists, unless you pass --complete",
+            f"the files create namespace {namespace}, but no {kind} {name} in it. pic assumes that"
+            f" the {kind} exists, unless you pass --complete",
         )
 
     def notices(self) -> Iterator[Notice]:
@@ -67,7 +67,7 @@ class Absences:
             names = sorted(absent)
             message = (
                 f"{_many(kind, names)} not in the files, which have others of this kind,"
-                f" {_ASSUMED[kind]}: pass --complete if the files hold everything"
+                f" {_ASSUMED[kind]}. Pass --complete if the files hold everything"
             )
             yield Notice(Reason.NOT_IN_FILES, names[0], message)
 
@@ -105,13 +105,15 @@ def _of_variables(files: FilesRead) -> Iterator[Notice]:
     for about, key in files.unquoted:
         message = (
             f"Flux drops the quotes around the variable in {key[:_LONGEST]}, and the API server"
-            ' takes only text: write ${quote}${NAME}${quote}, and set the variable quote to "'
+            f" accepts only strings. Write ${{quote}}${{NAME}}${{quote}}, and set the variable"
+            ' quote to "'
         )
         yield Notice(Reason.ANNOTATION_NOT_TEXT, about, message)
     for variable in files.unfilled:
         message = (
-            f"variable not filled in: {variable}, so this report does not show what the files make"
-            " of the objects that use it: pass --substitute NAME=VALUE or --substitute-from FILE"
+            f"variable not filled in: {variable}. This report does not show the objects that use"
+            " the variable as they would be deployed. Pass --substitute NAME=VALUE or"
+            " --substitute-from FILE"
         )
         yield Notice(Reason.NOT_RENDERED, Ref("Variable", "", variable), message)
 
@@ -122,17 +124,20 @@ def _unrendered(found: Sequence[Unrendered]) -> Iterator[Notice]:
             yield Notice(Reason.NOT_RENDERED, it.about, f"{_what(it)}: {_RECIPE}")
     # One notice for these, or those that a branch changes would be lost among them.
     if names := [it.about.title for it in found if it.change is Change.UNCHANGED]:
-        message = f"not rendered, and left as they are by the branch: {_listed(names)}; {_RECIPE}"
+        message = (
+            f"these are not rendered, and the branch does not change them: {_listed(names)};"
+            f" {_RECIPE}"
+        )
         yield Notice(Reason.NOT_RENDERED, Ref("Flag", "", "--base"), message)
 
 
 def _what(it: Unrendered) -> str:
     if it.change is Change.UNKNOWN:
-        return "it is not rendered, so this report does not show its hosts"
+        return "this source is not rendered, so this report does not show its hosts"
     what = f"its input {_listed(it.through)}" if it.through else "it"
     return (
         f"the branch {_DEEDS[it.change]} {what}, but it is not rendered, so this report does not"
-        " show whether hosts come, go or lose their login"
+        " show whether hosts are added, are removed or lose their login"
     )
 
 
@@ -144,23 +149,23 @@ def _listed(names: Sequence[str]) -> str:
 def _assumed(count: int) -> Notice:
     objects = "1 object in the files names" if count == 1 else f"{count} objects in the files name"
     message = (
-        f"{objects} no namespace, so pic takes this one: pass --namespace NAME, as to kubectl, or"
-        " write metadata.namespace"
+        f"{objects} no namespace, so pic uses this namespace. Pass --namespace NAME, as to"
+        " kubectl, or write metadata.namespace"
     )
     return Notice(Reason.NAMESPACE_ASSUMED, Ref("Namespace", "", "default"), message)
 
 
 def _excluded(count: int) -> Notice:
     what = "1 file is left out" if count == 1 else f"{count} files are left out"
-    message = f"{what}: this report does not show what kubectl would apply from there"
+    message = f"{what}, so this report does not show what kubectl would apply from there"
     return Notice(Reason.FILES_EXCLUDED, Ref("Flag", "", "--exclude"), message)
 
 
 def _not_rendered(first: str, *others: str) -> Notice:
     also = f" (and {len(others)} more)" if others else ""
     message = (
-        "the files of a kustomization are read as they are, so its namespace, its prefixes and its"
-        f" patches are missing{also}: pass --render kustomize with its folder, or run"
+        "the files of a kustomization are read as they are, so its namespace, its prefixes and"
+        f" its patches are missing{also}. Pass --render kustomize with its folder, or run"
         f" {kustomize_command(first)}"
     )
     return Notice(Reason.NOT_RENDERED, Ref("Kustomization", "", first), message)

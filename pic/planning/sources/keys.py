@@ -9,7 +9,7 @@ from pic.planning.sources.look_alikes import LookAlikes, is_one_edit, simplified
 
 PREFIX = "pangolin.ingress.k8s.io/"
 # What an unreadable value does to the hosts of its Ingress, as messages and documentation say it.
-HOLDS = "live hosts stay unchanged, new hosts are not exposed"
+HOLDS = "existing hosts stay unchanged, and new hosts are not exposed"
 
 
 @frozen
@@ -30,37 +30,40 @@ class Key:
 
 
 _ACCESS_KEYS = (
-    Key("sso-roles", "names of roles", "requires a login, which these roles pass", HOLDS),
-    Key("sso-users", "names of users", "requires a login, which these users pass", HOLDS),
+    Key("sso-roles", "names of roles", "requires a login, and lets in these roles", HOLDS),
+    Key("sso-users", "names of users", "requires a login, and lets in these users", HOLDS),
     Key(
         "whitelist-emails",
         "email addresses",
-        "lets these addresses pass with a code that Pangolin sends",
+        "lets in these email addresses, with a one-time code that Pangolin sends",
         HOLDS,
     ),
-    Key("rules", "a list in YAML", "opens, refuses or passes on before the login", HOLDS),
+    Key(
+        "rules", "a list in YAML", "allows a request, denies it, or sends it on to the login", HOLDS
+    ),
     Key(
         "password-secret-ref",
         "a Secret with the key password",
-        "lets those pass who know the password",
+        "lets in visitors who know the password",
         HOLDS,
     ),
     Key(
         "pincode-secret-ref",
         "a Secret with the key pincode",
-        "lets those pass who know the PIN",
+        "lets in visitors who know the PIN",
         HOLDS,
     ),
     Key(
         "basic-auth-secret-ref",
         "a Secret with the keys username and password",
-        "lets those pass who send this basic login",
+        "requires basic authentication with this username and password",
         HOLDS,
     ),
     Key(
         "visibility",
         "public, private",
-        "private publishes only to Pangolin's clients, for administrators, sso-roles and sso-users",
+        "private makes the host reachable only through Pangolin's clients, for administrators,"
+        " sso-roles and sso-users",
         HOLDS,
     ),
     *(
@@ -72,13 +75,20 @@ _ACCESS_KEYS = (
         )
         for it in OPTIONS
     ),
-    Key("health-check-path", "a path", "checks the backends there", HOLDS),
-    Key("health-check-interval", "seconds", "sets the time between two checks", HOLDS),
-    Key("health-check-port", "a port", "checks another port", HOLDS),
+    Key(
+        "health-check-path", "a path", "turns on a health check of the backends at this path", HOLDS
+    ),
+    Key("health-check-interval", "seconds", "sets the time between two health checks", HOLDS),
+    Key("health-check-port", "a port", "sends the health check to another port", HOLDS),
     Key("health-check-mode", "http, tcp", "tcp checks only that the port is open", HOLDS),
     Key("health-check-status", "an HTTP status", "sets the only healthy status", HOLDS),
     Key("rewrite-path", "a path", "replaces the path of an Ingress path", HOLDS),
-    Key("rewrite-type", ", ".join(access_values.REWRITES), "says what it replaces", HOLDS),
+    Key(
+        "rewrite-type",
+        ", ".join(access_values.REWRITES),
+        "sets which part of the path rewrite-path replaces",
+        HOLDS,
+    ),
 )
 KEYS = (
     Key("enabled", "true, false", "false makes pic ignore the Ingress", HOLDS),
@@ -91,7 +101,7 @@ KEYS = (
     Key(
         "domain-name",
         "a domain",
-        "sets the base domain; a host outside of it moves below it",
+        "sets the base domain; a host outside that domain is moved below it",
         HOLDS,
     ),
     Key("subdomain", "DNS labels", "replaces the subdomain of the only host", HOLDS),
@@ -110,7 +120,7 @@ KEYS = (
             f"{protocol}-ports",
             "public port:port of the Service, …",
             f"on a Service, publishes these {protocol.upper()} ports without a login",
-            "live ports stay unchanged, new ports are not published",
+            "open ports stay unchanged, and new ports are not opened",
         )
         for protocol in (TCP, UDP)
     ),

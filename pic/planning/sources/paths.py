@@ -182,7 +182,8 @@ def whole_expression(text: str, rank: int) -> PathMatch:
         _check_syntax(expression)
     if rank >= len(_EXPRESSIONS):
         raise UnusablePathError(
-            f"a host can have {len(_EXPRESSIONS)} regular expressions: join some with |"
+            f"a host can have at most {len(_EXPRESSIONS)} regular expressions. Join some of them"
+            " with |"
         )
     return PathMatch(whole, "regex", _EXPRESSIONS[rank], len(text))
 

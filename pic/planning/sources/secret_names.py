@@ -30,7 +30,10 @@ def notices(snapshot: Snapshot, plan: Plan) -> Iterator[Notice]:
     for resource, stamp in locks:
         why = _flaw(stamp, files.secrets, spare)
         if not why and is_complete and (stamp.namespace, stamp.name) not in files.secrets:
-            why = f"the files have Secrets, but not {stamp.secret}: add it, or correct the name"
+            why = (
+                f"the files have Secrets, but not {stamp.secret}. Add that Secret, or correct the"
+                " name"
+            )
         for owner in resource.owners[:1] if why else ():
             yield Notice(Reason.SECRET_UNUSABLE, owner.about, why, resource.host)
 
@@ -38,15 +41,15 @@ def notices(snapshot: Snapshot, plan: Plan) -> Iterator[Notice]:
 def _flaw(stamp: Stamp, secrets: _Secrets, spare: _Secrets) -> str:
     key = stamp.namespace, stamp.name
     if key in secrets:
-        lacking = f"Secret {stamp.secret} in the files lacks pic's label: add {LABEL}=true"
+        lacking = f"Secret {stamp.secret} in the files lacks pic's label. Add {LABEL}=true"
         return lacking if secrets[key] is False else ""
     for (namespace, name), is_labelled in sorted(spare.items()):
         stem = _HASH.sub("", name)
         is_affixed = is_labelled and f"-{stamp.name}-" in f"-{stem}-"
         if namespace == stamp.namespace and (stem == stamp.name or is_affixed):
-            remedy = "set disableNameSuffixHash: true" if stem == stamp.name else "name that one"
+            remedy = "set disableNameSuffixHash: true" if stem == stamp.name else "use that name"
             return (
                 f"the files have no Secret {stamp.secret}, but {name}. kustomize does not rename a"
-                f" Secret in pic's annotations: {remedy}"
+                f" Secret in pic's annotations. To fix this, {remedy}"
             )
     return ""

@@ -50,7 +50,7 @@ class ForeignClasses:
         """Return why Ingresses of a class do not count; an empty name stands for no class."""
         ours = ", ".join(filter(None, self._settings.ingress_classes)) or "none"
         if not name:
-            message = f"it has no class, and pic exposes only the classes {ours}"
+            message = f"the Ingress has no class, and pic exposes only the classes {ours}"
             return Stop(Ignored.NO_CLASS, message)
         if near := self.near(name):
             return Stop(Ignored.MISSPELT_CLASS, f"class {name}: did you mean {near}?")
@@ -86,7 +86,7 @@ SOLVER_LABEL = "acme.cert-manager.io/http01-solver"
 SOLVER_SERVICE = "cm-acme-http-solver-"
 CHALLENGE = "/.well-known/acme-challenge/"
 
-DISABLED = Stop(Ignored.DISABLED, f"its annotation {annotations.PREFIX}enabled is false")
+DISABLED = Stop(Ignored.DISABLED, f"the annotation {annotations.PREFIX}enabled is false")
 
 _TUNNEL = f"{annotations.PREFIX}tunnel-name"
 _PORTS = tuple(f"{annotations.PREFIX}{name}" for name in annotations.PORTS)
@@ -203,7 +203,7 @@ def options_of(
 def _stray_ports(source: Ingress) -> Iterator[Problem]:
     for key in _PORTS if source.kind != names.SERVICE else ():
         if key in source.annotations:
-            message = f"{key} has no effect on an {source.kind}: write it on the Service"
+            message = f"{key} has no effect on an {source.kind}. Write it on the Service"
             yield Problem(Reason.UNKNOWN_ANNOTATION, message, annotation=key)
 
 
@@ -264,8 +264,12 @@ def _class_tunnel(name: str, settings: Settings) -> tuple[str, str]:
 
 
 WHY_IGNORED = {
-    Reason.SOLVER_IGNORED: "it serves an HTTP-01 challenge of cert-manager, so pic ignores it",
-    Reason.CANARY_IGNORED: "it is a canary of ingress-nginx, so pic exposes only the main Ingress",
+    Reason.SOLVER_IGNORED: (
+        "the Ingress serves an HTTP-01 challenge of cert-manager, so pic ignores it"
+    ),
+    Reason.CANARY_IGNORED: (
+        "the Ingress is a canary of ingress-nginx, so pic exposes only the main Ingress"
+    ),
 }
 
 
@@ -309,7 +313,7 @@ def policy_refusal(host: str, namespace: str, settings: Settings) -> Problem | N
     if any(fnmatchcase(host, pattern) for pattern in patterns):
         return None
     message = (
-        f"{host} is not allowed in namespace {namespace}: pic:hostPolicy allows"
-        f" {', '.join(patterns) or 'no hosts'} there"
+        f"{host} is not allowed in namespace {namespace}, where pic:hostPolicy allows"
+        f" {', '.join(patterns) or 'no hosts'}"
     )
     return Problem(Reason.HOST_NOT_ALLOWED, message, host)

@@ -9,8 +9,9 @@ from pic.settings.kinds import HTTP_ROUTE, POLICY
 from pic.settings.parse import ForeignProtection, Settings
 
 _POLICIES = (
-    "pic may not list SecurityPolicies, so it cannot warn of a route that only a policy protects:"
-    " grant list on securitypolicies.gateway.envoyproxy.io, or apply the roles of pic again"
+    "pic may not list SecurityPolicies, so it cannot warn about a route that only a policy"
+    " protects. Grant list on securitypolicies.gateway.envoyproxy.io, or apply the roles of pic"
+    " again"
 )
 
 

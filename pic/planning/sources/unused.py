@@ -58,7 +58,9 @@ def notices(
         stop = trail.ignored.get(source.key)
         if stop and stop.reason in _OTHER_STACK and source.about not in explained and _asks(source):
             way = _OTHER_STACK[Ignored(stop.reason)]
-            message = f"it has annotations of pic, but this stack ignores it: {way}"
+            message = (
+                f"this object has pic's annotations, but this stack ignores it. To expose it, {way}"
+            )
             yield Notice(Reason.OBJECT_IGNORED, source.about, message)
     yield from _without_target(sources, settings)
 
@@ -88,12 +90,14 @@ def _asked(it: Unused, settings: Settings) -> str:
         return ""
     if it.keys:
         more = f" and {len(it.keys) - _MOST_KEYS} more" if len(it.keys) > _MOST_KEYS else ""
-        return f"it has {', '.join(key[:MOST_SHOWN] for key in it.keys[:_MOST_KEYS])}{more}"
+        return (
+            f"this object has {', '.join(key[:MOST_SHOWN] for key in it.keys[:_MOST_KEYS])}{more}"
+        )
     if it.class_name and selection.is_ours(it.class_name, settings):
-        return f"it has the class {it.class_name[:MOST_SHOWN]}"
+        return f"this object has the class {it.class_name[:MOST_SHOWN]}"
     gateways = (f"{ref.namespace}/{ref.name}" for ref in it.parents if ref.kind == GATEWAY)
     listed = next((name for name in gateways if _is_listed(name, settings)), "")
-    return listed and f"it is attached to Gateway {listed}"
+    return listed and f"this route is attached to Gateway {listed}"
 
 
 def _is_listed(gateway: str, settings: Settings) -> bool:
@@ -105,22 +109,22 @@ def _way(it: Unused, settings: Settings) -> str:
     """Say why pic does not use an object, and what to write in its place."""
     kind = it.about.kind
     if kind in (INGRESS, HTTP_ROUTE):
-        return f"this stack reads no {kind}: add {kind.lower()} to pic:sources"
+        return f"this stack reads no {kind}. Add {kind.lower()} to pic:sources"
     if kind == GATEWAY:
         also = "" if settings.reads(HTTP_ROUTE) else ", and httproute to pic:sources"
-        return f"this stack does not use the Gateway: add it to pic:gateways{also}"
+        return f"this stack does not use the Gateway. Add it to pic:gateways{also}"
     ports = f"write {PREFIX}tcp-ports or udp-ports on"
     if kind == SERVICE:
         if all(key.startswith(_DNS) for key in it.keys) and it.keys:
             return (
-                "pic makes no DNS record for a Service: put the annotations on an Ingress or an"
+                "pic creates no DNS record for a Service. Put the annotations on an Ingress or an"
                 f" HTTPRoute, with the names in {_DNS}hosts and the address in {_DNS}target-ip"
             )
-        return f"a Service gets no host: write an Ingress for it, or for a port {ports} it"
+        return f"a Service gets no host. Write an Ingress for it, or for a port {ports} it"
     if kind in _OF_PORTS or any(map(is_port_list, it.keys)):
         return f"pic opens no port for the kind {kind[:MOST_SHOWN]}: {ports} the Service"
     return (
-        f"pic takes no hosts from the kind {kind[:MOST_SHOWN]}: write an Ingress or an HTTPRoute,"
+        f"pic takes no hosts from the kind {kind[:MOST_SHOWN]}. Write an Ingress or an HTTPRoute,"
         " and put pic's annotations there"
     )
 
@@ -147,6 +151,6 @@ def _without_target(sources: Sequence[Ingress], settings: Settings) -> Iterator[
         ]
     for wish, asking in wishes.items():
         if asking:
-            who = "it asks" if len(asking) == 1 else f"it and {len(asking) - 1:,} more ask"
-            message = f"{who} for {wish}: add the target, unless another stack has it"
+            who = "it asks" if len(asking) == 1 else f"this object and {len(asking) - 1:,} more ask"
+            message = f"{who} for {wish}. Add the target, unless another stack has it"
             yield Notice(Reason.OBJECT_IGNORED, min(it.about for it in asking), message)

@@ -9,15 +9,15 @@ from pic.model.reasons import Advice
 IGNORED_ADVICE: Mapping[Ignored, Advice] = {
     Ignored.OTHER_CLASS: Advice(
         "The class of the Ingress is not one of pic:ingressClasses.",
-        "To expose it with pic, set spec.ingressClassName to a class of pic.",
+        "To expose it with pic, set spec.ingressClassName to one of pic:ingressClasses.",
     ),
     Ignored.MISSPELT_CLASS: Advice(
-        "The class of the Ingress is almost one of pic:ingressClasses.",
+        "The class of the Ingress looks like a misspelling of one in pic:ingressClasses.",
         "Correct spec.ingressClassName.",
     ),
     Ignored.NO_CLASS: Advice(
-        "The Ingress has no class, and no class of pic is the default one.",
-        "Set spec.ingressClassName to a class of pic.",
+        "The Ingress has no class, and the cluster's default class is not one of pic's.",
+        "Set spec.ingressClassName to one of pic:ingressClasses.",
     ),
     Ignored.OTHER_GATEWAY: Advice(
         "The route names no Gateway of pic:gateways.",
@@ -25,15 +25,15 @@ IGNORED_ADVICE: Mapping[Ignored, Advice] = {
     ),
     Ignored.REDIRECTS: Advice(
         "The route only redirects to HTTPS.",
-        "Nothing: Pangolin does that for every host.",
+        "Nothing. Pangolin redirects every host to HTTPS.",
     ),
     Ignored.DISABLED: Advice(
         "The annotation enabled of the Ingress is false.",
         "Remove the annotation, or set it to true.",
     ),
     Ignored.NO_RECORDS: Advice(
-        "The stack has DNS records only, and the Ingress requests none.",
-        "To get DNS records, set the annotation register to true.",
+        "The stack manages only DNS records, and the Ingress requests none.",
+        "To get DNS records, set the annotation pihole.io/register to true.",
     ),
 }
 

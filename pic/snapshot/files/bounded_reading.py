@@ -20,7 +20,7 @@ def read_file(path: str, limit: int) -> bytes:
     """
     # Opening a pipe waits for its writer, so look at the type of the file first.
     if not stat.S_ISREG(Path(path).stat().st_mode):
-        raise OSError(errno.EINVAL, "it is not a regular file; pass the content as standard input")
+        raise OSError(errno.EINVAL, "it is not a regular file. Pass the content as standard input")
     with Path(path).open("rb") as file:
         content = file.read(limit + 1)
     if len(content) > limit:

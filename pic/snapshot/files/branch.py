@@ -141,7 +141,7 @@ def check_stdin(*groups: Sequence[str]) -> None:
         SettingsError: Two of the paths are `-`.
     """
     if [path for paths in groups for path in paths].count(STDIN) > 1:
-        raise SettingsError(["use - only once: standard input can be read only once"])
+        raise SettingsError(["use - only once. Standard input can be read only once"])
 
 
 def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
@@ -155,14 +155,14 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
     if branch.options.skip_broken and branch.deletes:
         raise SettingsError(
             [
-                "--skip-broken cannot be used with --base or --removed: an object in a skipped file"
-                " would count as deleted, or its deletion would be missed"
+                "--skip-broken cannot be used with --base or --removed. An object in a skipped"
+                " file would count as deleted, or its deletion would be missed"
             ]
         )
     if branch.base and not branch.manifests:
         raise SettingsError(
             [
-                "--base needs --manifests: name the same paths on the branch, even if the branch"
+                "--base needs --manifests. Name the same paths on the branch, even if the branch"
                 " has deleted them"
             ]
         )
@@ -207,7 +207,9 @@ def _refuse_empty(paths: Sequence[str]) -> None:
         ManifestError: They are.
     """
     if paths and all(it.is_file() and not it.stat().st_size for it in map(Path, paths)):
-        problem = "the files of both branches are empty: what wrote them may have failed"
+        problem = (
+            "the files of both branches are empty. The command that wrote them may have failed"
+        )
         raise ManifestError(paths[0], problem)
 
 
@@ -239,7 +241,7 @@ def _refuse_nameless_release(new: RawSnapshot, live: RawSnapshot) -> None:
                 raise ManifestError(
                     new.origins.get(id(body), kind),
                     f"Helm has named {kind} {name} without the name of its release, so pic cannot"
-                    " compare it with the live one: pass --render helm=RELEASE, or run helm"
+                    " compare it with the live one. Pass --render helm=RELEASE, or run helm"
                     " template RELEASE CHART",
                 )
 
@@ -291,8 +293,8 @@ def _refuse_changed(
         if may_be_live and not is_foreign and it.body not in before:
             raise ManifestError(
                 new.origins.get(id(it.body), it.kind),
-                f"variable not filled in: {it.variable}, so pic cannot say what this {it.kind}"
-                " changes: pass --substitute NAME=VALUE or --substitute-from FILE",
+                f"variable not filled in: {it.variable}. pic cannot tell what this {it.kind}"
+                " changes. Pass --substitute NAME=VALUE or --substitute-from FILE",
             )
 
 

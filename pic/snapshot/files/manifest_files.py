@@ -190,7 +190,7 @@ def _stdin(reading: _Reading) -> Iterator[_Source]:
     source = _Source(STDIN_NAME, "", partial(read_stream, reading.stdin, reading.limits.file))
     content = _content(source)
     if _is_empty(content):
-        problem = "standard input is empty: the command before the pipe may have failed"
+        problem = "standard input is empty. The command before the pipe may have failed"
         raise ManifestError(STDIN_NAME, problem)
     yield _Source(STDIN_NAME, "", lambda: content)
 
@@ -224,7 +224,7 @@ def _members(path: str, root: str, reading: _Reading) -> Iterator[_Source]:
         raise ManifestError(path, "--exclude leaves out all its files" if excluded else without)
     for name in names:
         try:
-            real = _inside(name, root, "copy the file that it leads to into the folder")
+            real = _inside(name, root, "copy the linked file into the folder")
         except ManifestError as error:
             reading.files.refuse(error)
         else:
@@ -259,7 +259,7 @@ def _real(path: str) -> str:
     """
     for part in (*reversed(Path(path).parents), Path(path)):
         if part.is_symlink():
-            _inside(str(part), os.path.realpath(part.parent), "name the path that it leads to")
+            _inside(str(part), os.path.realpath(part.parent), "name the linked path directly")
     return os.path.realpath(path)
 
 

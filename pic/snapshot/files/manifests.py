@@ -413,8 +413,8 @@ def _twice(identity: tuple[str, str, str] | None, document: Document, first: Doc
     difference = "" if version == other else f", as {version} and as {other}"
     object_ = f"{namespace}/{name}" if namespace else name
     return (
-        f"{kind} {object_} occurs twice and differs{difference}; the first is at {first.where}:"
-        " read only one of the two"
+        f"{kind} {object_} occurs twice and differs{difference}; the first is at {first.where}."
+        " Read only one of the two"
     )
 
 

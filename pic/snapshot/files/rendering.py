@@ -87,7 +87,7 @@ class Rendering:
         names = " or ".join(command[0] for command in _COMMANDS[self.tool])
         raise ManifestError(
             path,
-            f"--render {self.tool} needs {names} on PATH: install it, or render the folder"
+            f"--render {self.tool} needs {names} on PATH. Install it, or render the folder"
             " elsewhere and pass the result with --manifests -",
         )
 
@@ -113,7 +113,7 @@ def _output(argv: Sequence[str], where: str, limit: int, seconds: float) -> byte
     if len(output) > limit:
         raise ManifestError(where, f"its output is larger than {limit // MIB} MiB")
     if late.is_set():
-        raise ManifestError(where, f"it did not end within {seconds:.0f} s")
+        raise ManifestError(where, f"it did not finish within {seconds:.0f} s")
     if code:
         said = errors.text()
         lacks_helm = _ENABLE_HELM in said and _ENABLE_HELM not in argv
@@ -158,4 +158,4 @@ class _Tail:
     def text(self) -> str:
         """Return the end of what the tool wrote, in one line."""
         self._thread.join(_LAST_WORDS_SECONDS)
-        return blanked(self._kept.decode("utf-8", "replace")).strip() or "it says nothing"
+        return blanked(self._kept.decode("utf-8", "replace")).strip() or "it printed no message"

@@ -81,7 +81,9 @@ class Substitution:
             value = _expanded(value, operation)
         self._filled += len(value or "")
         if self._filled > MOST_FILLED:
-            raise ManifestError(self._where, f"the variables fill in over {MOST_FILLED // MIB} MiB")
+            raise ManifestError(
+                self._where, f"the substituted variables exceed {MOST_FILLED // MIB} MiB"
+            )
         return match[0] if value is None else value
 
 

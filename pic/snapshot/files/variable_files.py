@@ -61,7 +61,7 @@ def _of_file(named: str) -> list[tuple[str, str]]:
     numbered = ((number, line.strip()) for number, line in enumerate(text.split("\n"), 1))
     lines = [(number, line) for number, line in numbered if line and not line.startswith("#")]
     if not lines:
-        raise ManifestError(path, "is empty: if it is a pipe, its command may have failed")
+        raise ManifestError(path, "is empty. If it is a pipe, its command may have failed")
     if _ASSIGNMENT.fullmatch(lines[0][1]):
         found = [_assignment(line, f"{path}:{number}") for number, line in lines]
     else:
@@ -69,9 +69,9 @@ def _of_file(named: str) -> list[tuple[str, str]]:
     if plain := [(name, value) for name, value in found if not value.startswith(_ENCRYPTED)]:
         return plain
     if found:
-        raise ManifestError(path, "its values are encrypted: pass what sops --decrypt makes of it")
+        raise ManifestError(path, "its values are encrypted. Pass the output of sops --decrypt")
     raise ManifestError(
-        path, "has no variables: write NAME=VALUE lines, a ConfigMap, a Secret or a Kustomization"
+        path, "has no variables. Write NAME=VALUE lines, a ConfigMap, a Secret or a Kustomization"
     )
 
 
@@ -99,7 +99,7 @@ def _decoded(value: str, where: str) -> str:
     try:
         return base64.b64decode(value.strip(), validate=True).decode()
     except ValueError:
-        raise ManifestError(where, "a value in data is not the base64 of a text") from None
+        raise ManifestError(where, "a value in data is not base64-encoded text") from None
 
 
 def _pairs(value: object, *path: str) -> Iterator[tuple[str, str]]:

@@ -37,8 +37,8 @@ MOST_ALIASED = 1_000_000
 _TAG = "tag:yaml.org,2002:"
 _TEXT_TAGS = frozenset({"!", f"{_TAG}str", f"{_TAG}timestamp"})
 # Neither names its word, which may be a password without quotes.
-_UNKNOWN_TAG = "unknown tag: if a value begins with !, put it in quotes"
-_NO_ANCHOR = "an alias has no anchor: if a value begins with *, put it in quotes"
+_UNKNOWN_TAG = "unknown tag. If a value begins with !, put it in quotes"
+_NO_ANCHOR = "an alias has no anchor. If a value begins with *, put it in quotes"
 _PLAIN_TAGS = frozenset(f"{_TAG}{name}" for name in ("bool", "float", "int", "null"))
 _COLLECTION_TAGS = frozenset({None, "!", f"{_TAG}map", f"{_TAG}seq"})
 
@@ -262,7 +262,7 @@ class _Builder:
             return _MERGE
         # Pasted from a web page as indentation, it moves the key to another map.
         if not event.value.isascii() and (space := yaml_text.odd_space(event.value[0])):
-            self._record_problem(event, f"{space} before a key: replace it by a plain space")
+            self._record_problem(event, f"{space} before a key. Replace it with a plain space")
         # The same keys occur in every object of a file: keep each text in memory once.
         return self._keys.setdefault(event.value, event.value)
 
@@ -333,7 +333,7 @@ class _Builder:
         self._aliased += weight
         if self._aliased > MOST_ALIASED:
             raise TextError(
-                _line(event), f"the aliases stand for more than {MOST_ALIASED:,} values"
+                _line(event), f"the aliases expand to more than {MOST_ALIASED:,} values"
             )
         self._put(self._annotation(value, self._written.get(name)), event)
 

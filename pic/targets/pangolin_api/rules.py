@@ -7,7 +7,7 @@ domain of any organisation, so only those count that the organisation itself lis
 from collections.abc import Mapping, Sequence
 
 from pic.model.access import Access
-from pic.model.notices import Notice, Reason, Ref
+from pic.model.notices import Notice, Reason
 from pic.model.operators import Organization
 from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef, listed_sites
 from pic.model.ports import Port
@@ -22,9 +22,9 @@ from pic.targets.pangolin_api.live import is_usual
 
 OFFLINE = "offline"
 _MOST_NAMES = 10
-_OF_EARLIER = "it belongs to the stack in pic:adoptFrom: remove the host there"
-_WAY_OUT = "pic did not make it: delete it in the dashboard of Pangolin, or use another {}"
-_TAKE_OVER = ". To keep it{}, the platform team adds {} to pic:takeOver"
+_OF_EARLIER = "it belongs to the stack in pic:adoptFrom. Remove the host from that stack"
+_WAY_OUT = "pic did not create it. Delete it in Pangolin's dashboard, or use another {}"
+_TAKE_OVER = ". To keep it{}, ask the platform team to add {} to pic:takeOver"
 
 
 class ApiRules(HostRules):
@@ -68,11 +68,11 @@ class ApiRules(HostRules):
         names = (reference,) if is_one else listed
         if any("/" in it and not (published and published.site_named(it)) for it in names):
             return _problem(
-                f"tunnel {reference} names a namespace, but the sites of Pangolin are in none: name"
+                f"tunnel {reference} names a namespace, but Pangolin's sites have none. Name"
                 " the site alone"
             )
         if not is_one and not all(names):
-            return _problem(f"the list of sites {reference[:80]!r} has an empty name: remove it")
+            return _problem(f"the list of sites {reference[:80]!r} has an empty name. Remove it")
         # A plan from files knows no site, so every name counts as correct.
         if published is None:
             return ResolvedTunnel(TunnelRef.of_sites(names))
@@ -93,9 +93,9 @@ class ApiRules(HostRules):
         sites = self._sites(tunnel.ref)
         offline = [site.nice_id for site in sites if not site.online]
         if online := [site.nice_id for site in sites if site.online]:
-            return f"of its sites, only {', '.join(online)} can answer: {_are_offline(offline)}"
+            return f"only {', '.join(online)} can answer, because {_are_offline(offline)}"
         return (
-            f"{_are_offline(offline)}: its hosts are published, but do not answer until"
+            f"{_are_offline(offline)}. The hosts are published, but do not answer until"
             f" {'it' if len(offline) == 1 else 'one'} is online"
         )
 
@@ -112,11 +112,11 @@ class ApiRules(HostRules):
         if not placement.unverified and placement.domain in org.verified:
             return None
         verified = ", ".join(org.verified) or "none"
-        fate = "it stays as it is" if placement.is_live else "it is not published"
+        fate = "the host stays as it is" if placement.is_live else "the host is not published"
         message = (
             f"no verified base domain of organisation {org.name} covers {host}"
-            f" (verified: {verified}), so {fate}: add or verify its base domain in the dashboard of"
-            " Pangolin under Domains"
+            f" (verified: {verified}), so {fate}. Add or verify the base domain under Domains in"
+            " Pangolin's dashboard"
         )
         return Problem(Reason.DOMAIN_NOT_VERIFIED, message, host)
 
@@ -126,8 +126,8 @@ class ApiRules(HostRules):
         if live is None:
             return self._maybe_private(host)
         message = (
-            f"PangolinResource {'/'.join(live.key)} of this stack still exposes {host} by an"
-            " operator: list pangolin as well in pic:targets, so that pic takes the host over"
+            f"PangolinResource {'/'.join(live.key)} of this stack still exposes {host} through"
+            " the operator. List pangolin as well in pic:targets, so that pic takes the host over"
         )
         return Problem(Reason.HOST_CONFLICT, message, host)
 
@@ -142,14 +142,14 @@ class ApiRules(HostRules):
         return Problem(Reason.ACCESS_NOT_MANAGED, message, host)
 
     def taken(
-        self, host: str, other: LiveResource, kind: OwnerKind, way_out: str
+        self, host: str, namespace: str, other: LiveResource, kind: OwnerKind, way_out: str
     ) -> Problem | None:
         """Return that a resource in Pangolin has a host, which this stack did not make."""
         if not other.published:
             return None
         is_private = other.published.private
         if kind is OwnerKind.OTHER_STACK:
-            usual = self._of_stack(host, other)
+            usual = self._of_stack(host, namespace, other)
         else:
             usual = _OF_EARLIER if kind is OwnerKind.EARLIER else self._of_stranger(host, other)
         way_out = way_out or self._untaken.get(other.published) or usual
@@ -159,12 +159,19 @@ class ApiRules(HostRules):
         )
         return Problem(Reason.HOST_CONFLICT, message, host)
 
-    def _of_stack(self, host: str, other: LiveResource) -> str:
+    def _of_stack(self, host: str, namespace: str, other: LiveResource) -> str:
         """Return what to do about a resource of another stack, which may be abandoned."""
         others = self._memory.others(host) if self._memory else ()
         stack = next((it.stack for it in others if it.alike and not it.entry.gone), "")
         maker = f"stack {stack}" if stack else "another stack of pic"
-        way_out = f"{maker} made it: remove the host there"
+        way_out = f"{maker} created it. Remove the host from that stack"
+        last = self._memory.last(host) if self._memory else None
+        if last and last.namespace != namespace:
+            # A stack adopts a host only within its namespace.
+            return (
+                f"{way_out}. If that stack will never run again, destroy it (see pic help"
+                " safety#an-abandoned-stack)"
+            )
         name = stack.partition(".")[2] or naming.stack_of(other.name)
         if not name or (other.published.private and not stack):
             return way_out
@@ -199,7 +206,7 @@ def unusable(site: Site) -> str:
         return ""
     return (
         f"site {site.nice_id} is of the kind WireGuard. Pangolin takes only addresses of its subnet"
-        " as targets, and not the name of a Service: use a site of the kind newt"
+        " as targets, and not the name of a Service. Use a site of the kind newt"
     )
 
 
@@ -246,13 +253,13 @@ def taking_over(host: str, row: PublicResource) -> str:
 
 def unmanaged(resource: Resource, live: LiveResource) -> Notice:
     """Return that a shared policy decides who passes at a host, or that pic cannot tell."""
-    message = f"pic does not know who passes at {resource.host}: {live.unread or live.twin}"
+    message = f"pic does not know who has access to {resource.host}: {live.unread or live.twin}"
     if not (live.unread or live.twin):
         message = (
-            f"{shared_policy(live)}, so pic sets no access there but a block: to let the"
+            f"{shared_policy(live)}, so pic can only block the host. To let the"
             " annotations decide, detach the policy in the dashboard of Pangolin"
         )
-    about = resource.owners[0].about if resource.owners else Ref("Resource", *resource.key)
+    about = resource.owners[0].about if resource.owners else live.about
     return Notice(Reason.ACCESS_NOT_MANAGED, about, message, resource.host)
 
 
@@ -260,7 +267,7 @@ def shared_policy(live: LiveResource) -> str:
     """Return which shared policy decides at a host."""
     has = "with" if live.spec.http.sso else "without"
     number = live.policy.shared
-    return f"shared policy {number} of Pangolin, {has} sso, decides who passes at {live.host}"
+    return f"shared policy {number} of Pangolin, {has} sso, controls access to {live.host}"
 
 
 def _problem(message: str) -> Problem:
@@ -272,10 +279,10 @@ def _missing(reference: str, matches: tuple[Site, ...], published: Published) ->
     listed = ", ".join(names[:_MOST_NAMES]) or "none"
     if matches:
         return (
-            f"several sites of organisation {published.org} are named {reference[:80]!r}: use one"
-            f" of their niceIds, {listed}"
+            f"several sites of organisation {published.org} are named {reference[:80]!r}. Use one"
+            f" of their niceIds: {listed}"
         )
     return (
-        f"organisation {published.org} has no site {reference[:80]!r}: create it in the dashboard"
-        f" of Pangolin, or correct the name; the niceIds of its sites are {listed}"
+        f"organisation {published.org} has no site {reference[:80]!r}. Create it in Pangolin's"
+        f" dashboard, or correct the name. The niceIds of its sites are {listed}"
     )

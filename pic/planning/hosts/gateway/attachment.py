@@ -145,7 +145,10 @@ class Parents:
                 namespace, _, name = entry.gateway.partition("/")
                 both = ref.key in self._parents and (GATEWAY, namespace, name) in self._parents
                 if not both and is_one_edit(f"{ref.namespace}/{ref.name}", entry.gateway):
-                    return f"it names {ref}, but pic:gateways lists {entry.gateway}: correct a typo"
+                    return (
+                        f"the route names {ref}, but pic:gateways lists {entry.gateway}. Check"
+                        " both for a typo"
+                    )
         return ""
 
     def _find_doors(self, ref: ParentRef, namespace: str) -> tuple[list[Door], list[Exclusion]]:
@@ -254,12 +257,15 @@ def _unaccepted(route: HttpRoute, parent: ParentRef, door: Door) -> str:
     entries = [entry for entry in route.status if entry.parent == parent]
     if not entries:
         return (
-            f"its status has no entry for {parent}: wait for the controller, or set status: ignore"
-            " in pic:gateways"
+            f"the route's status has no entry for {parent}. Wait for the Gateway's controller, or"
+            " set status: ignore in pic:gateways"
         )
     # A controller that is gone leaves its entry behind.
     current = [entry.refusal for entry in entries if not entry.stale]
     if not current:
-        return f"its status for {parent} is of an earlier generation: wait for the controller"
+        return (
+            f"the route's status for {parent} is from an earlier generation. Wait for the"
+            " Gateway's controller"
+        )
     refusal = max(current)
-    return refusal and f"its status for {parent} has {refusal}"
+    return refusal and f"the route's status for {parent} has {refusal}"

@@ -70,7 +70,10 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
         unmet=own.unmet or inherited.unmet,
         unclear=own.unclear or inherited.unclear,
     )
-    message = "its annotations would let more visitors pass than those of its Gateway, which win"
+    message = (
+        "the route's annotations would let in more visitors than those of its Gateway, so the"
+        " Gateway's annotations apply"
+    )
     conflict = [Problem(Reason.ANNOTATION_CONFLICT, message)] if strict != own else []
     return replace(strict, problems=(*own.problems, *inherited.problems, *conflict))
 
@@ -91,10 +94,12 @@ def passing_by(
     return replace(own, unguarded=(*own.unguarded, *sorted(lost))) if lost else own
 
 
-_REDIRECTS = Stop(Ignored.REDIRECTS, "it only redirects to HTTPS, which Pangolin does anyway")
+_REDIRECTS = Stop(
+    Ignored.REDIRECTS, "the route only redirects to HTTPS, which Pangolin does anyway"
+)
 _ASSUMED = (
-    "it is not in the files, so pic plans as if it admits its routes and has no annotations: add"
-    " it, or pass --complete if the files hold everything"
+    "the Gateway is not in the files, so pic assumes that it admits its routes and has no"
+    " annotations. Add the Gateway, or pass --complete if the files hold everything"
 )
 _MOVING = frozenset(f"{annotations.PREFIX}{name}" for name in ("domain-name", "subdomain"))
 ByHost = Mapping[str, Sequence[Attachment]]
@@ -226,7 +231,7 @@ class RouteClaims:
         if door.entry.target is Lead.ROUTES:
             return source.annotations
         for key in through.RESERVED & source.annotations.keys():
-            message = f"{key} has no effect with target: gateway: use a filter or spec.hostnames"
+            message = f"{key} has no effect with target: gateway. Use a filter or spec.hostnames"
             self._notices.add(source, Problem(Reason.TARGET_CANNOT, message))
         return {key: it for key, it in source.annotations.items() if key not in through.RESERVED}
 
@@ -357,7 +362,9 @@ def _may_be(exclusion: Exclusion, owner: Owner) -> bool:
 def _ignored(route: _Route) -> Stop | None:
     if not route.excluded:
         parents = ", ".join(dict.fromkeys(map(str, route.spec.parents)))
-        message = f"pic:gateways does not list {parents}" if parents else "it has no parentRefs"
+        message = (
+            f"pic:gateways does not list {parents}" if parents else ("the route has no parentRefs")
+        )
         if parents and all(it.kind not in (GATEWAY, LISTENER_SET) for it in route.spec.parents):
             message = f"pic reads Gateways and ListenerSets, but not {parents}"
         return Stop(Ignored.OTHER_GATEWAY, message)
@@ -422,7 +429,9 @@ def _counts(claim: Claim, home: str, snapshot: Snapshot) -> bool:
 
 def _veto(claims: Sequence[Claim]) -> Problem:
     return next(
-        Problem(it.blocked.reason, f"it waits for {it.ingress.about.title}: {it.blocked.message}")
+        Problem(
+            it.blocked.reason, f"the host waits for {it.ingress.about.title}: {it.blocked.message}"
+        )
         for it in sorted(claims, key=lambda it: it.ingress.age)
         if it.blocked
     )
@@ -439,7 +448,7 @@ def _differing_headers(contest: Contest) -> Problem | None:
         return None
     first, second, *_ = places.values()
     what = f"{first} and {second} set different headers, but Pangolin sets them for a whole host"
-    return direct.unsupported(what, "give all rules the same")
+    return direct.unsupported(what, "give all rules the same headers")
 
 
 def _headers(claim: Claim) -> Iterator[tuple[object, str]]:

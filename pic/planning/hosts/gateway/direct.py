@@ -22,15 +22,18 @@ def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | N
     if mistakes := [it for rule in route.rules for it in rule.mistakes]:
         return Problem(*mistakes[0])
     if fields := [field for rule in route.rules for field in rule.unsupported]:
-        return unsupported(f"Pangolin cannot express {_listed(fields)}")
+        return unsupported(f"Pangolin does not support {_listed(fields)}")
     if beyond := _beyond_operator(route, snapshot.schema):
-        what = f"an operator of Pangolin cannot express {_listed(beyond)}"
+        what = f"the Pangolin operator does not support {_listed(beyond)}"
         return unsupported(what, "use the target pangolin-api")
     # A review may not have asked Pangolin, and must not hide a host.
     is_unable = snapshot.published is not None and snapshot.published.response_headers is False
     if is_unable and (places := [rule.where for rule in route.rules if rule.response_headers]):
-        what = f"this Pangolin cannot express the ResponseHeaderModifier of {_listed(places)}"
-        return unsupported(what, "upgrade it to 1.24 or later")
+        what = (
+            "this version of Pangolin does not support the ResponseHeaderModifier of"
+            f" {_listed(places)}"
+        )
+        return unsupported(what, "upgrade Pangolin to 1.24 or later")
     for where, backend in backends(route):
         if not is_granted(backend, namespace, snapshot.grants):
             message = (
@@ -43,7 +46,7 @@ def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | N
 
 def unsupported(what: str, remedy: str = "change the route") -> Problem:
     """Return the problem of a route that cannot be expressed, with both ways out."""
-    return Problem(Reason.ROUTE_UNSUPPORTED, f"{what}: {remedy}, or {_WAY_OUT}")
+    return Problem(Reason.ROUTE_UNSUPPORTED, f"{what}. To fix this, {remedy}, or {_WAY_OUT}")
 
 
 def options(
@@ -59,7 +62,9 @@ def options(
         if variables := tuple(header_variables.problems(route)):
             result = replace(result, problems=(*result.problems, *variables))
     if fields := [field for rule in route.rules for field in rule.ignored]:
-        message = f"Pangolin cannot do {_listed(fields)}: the host goes without it"
+        message = (
+            f"Pangolin does not support {_listed(fields)}, so pic leaves that out for this host"
+        )
         result = replace(
             result, problems=(*result.problems, Problem(Reason.TARGET_CANNOT, message))
         )

@@ -91,14 +91,14 @@ class Through:
         name = door.gateway.head.about.title
         if backend is None:
             message = (
-                f"pic cannot tell which Service has port {door.listener.port} of {name}: set"
+                f"pic cannot tell which Service has port {door.listener.port} of {name}. Set"
                 " service in pic:gateways"
             )
             return Problem(Reason.BACKEND_NOT_FOUND, message)
         if scheme == "https" and not self._can_name:
             message = (
-                f"an operator of Pangolin cannot send the TLS server name that {name} needs: use"
-                " the target pangolin-api, or attach the route to a listener for HTTP"
+                f"the Pangolin operator cannot send the TLS server name that {name} needs. Use the"
+                " target pangolin-api, or attach the route to a listener for HTTP"
             )
             return Problem(Reason.TARGET_CANNOT, message)
         return None
@@ -133,8 +133,9 @@ def _other_listener(best: Door, doors: Sequence[Door]) -> str:
         return ""
     return (
         f"service {best.entry.service} in pic:gateways leads to listener {named[0].name} of"
-        f" {best.gateway.head.about.title}, to which the route is not attached, so visitors may get"
-        f" 404 or endless redirects: attach it there, or name the port of {best.listener.name}"
+        f" {best.gateway.head.about.title}, to which the route is not attached, so visitors may"
+        " get 404 or endless redirects. Attach the route to that listener, or name the port of"
+        f" {best.listener.name}"
     )
 
 

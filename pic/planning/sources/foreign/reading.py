@@ -60,8 +60,8 @@ _PROTECTING = re.compile(
 _OF_PANGOLIN = re.compile(r"(?<!disable-)\b(sso|roles?|users?|rules?|pin(code)?|policy)\b")
 # Tools that write blueprints take any prefix, but these names are theirs alone.
 _OF_BLUEPRINTS = re.compile(r"auth-(sso(-roles|-users|-idp)?|whitelist-users)")
-_GUESSED = "its name says that it limits who may enter"
-_BY_DEFAULT = "a host has a login there unless {} is false"
+_GUESSED = "its name suggests that it restricts access"
+_BY_DEFAULT = "that controller gives each host a login unless {} is false"
 
 
 @frozen
@@ -223,8 +223,8 @@ def _everywhere(controller: Controller) -> Iterator[Word]:
 MOST_KEYS = 10
 _SSO = f"{PREFIX}sso"
 _FOR_PORTS = (
-    f"pic cannot limit who connects to a port. Take it off the list, or set {_SSO} to false on the"
-    " Service if everyone may connect"
+    f"pic cannot limit who connects to a port. Take the port off the list, or set {_SSO} to false"
+    " on the Service if everyone may connect"
 )
 
 
@@ -295,17 +295,22 @@ def unprotected(host: str, options: IngressOptions, *, hold: bool) -> Problem:
     if Port.named(host):
         effect = "is not opened" if hold else "is open to everyone"
         way_out = f"remove {_listed(shared)} if everyone may connect" if shared else _FOR_PORTS
-        return Problem(Reason.FOREIGN_PROTECTION, f"{lost}, so {host} {effect}: {way_out}", host)
+        return Problem(
+            Reason.FOREIGN_PROTECTION, f"{lost}, so {host} {effect}. To fix this, {way_out}", host
+        )
     public = f"remove {_listed(shared)}" if shared else "to false"
     message = (
-        f"{lost}, so the host is {'not exposed' if hold else 'public'}: set {_SSO} to true to"
+        f"{lost}, so the host is {'not exposed' if hold else 'public'}. Set {_SSO} to true to"
         f" require a login, or {public} if it should be public"
     )
     words = filter(None, (find(key.partition(" ")[0]) for key in keys))
     for closest in filter(None, dict.fromkeys(word.closest for _, word in words)):
         message += f". Alternatively, {closest}"
     if options.access.rules:
-        message += ". Its rules count if they open no path, and end with deny path /*"
+        message += (
+            ". Access rules count as protection only if they open no path, and end with deny path"
+            " /*"
+        )
     return Problem(Reason.FOREIGN_PROTECTION, message, host)
 
 
@@ -321,7 +326,10 @@ def without_effect(others: Sequence[Found], reported: Sequence[str]) -> Problem 
         return None
     parts = [f"{found.key} ({_here(found)})" for found in lost[:MOST_KEYS]]
     rest = f"; and {len(lost) - MOST_KEYS} more" if len(lost) > MOST_KEYS else ""
-    return Problem(Reason.FOREIGN_ANNOTATION, f"no effect here: {'; '.join(parts)}{rest}")
+    return Problem(
+        Reason.FOREIGN_ANNOTATION,
+        f"these annotations have no effect with pic: {'; '.join(parts)}{rest}",
+    )
 
 
 def _here(found: Found) -> str:

@@ -96,7 +96,7 @@ class Remedy:
 
 
 def _protection(closest: str) -> Remedy:
-    return Remedy(Effect.PROTECTS, f"{closest}; else {_SSO}", closest)
+    return Remedy(Effect.PROTECTS, f"{closest}; otherwise {_SSO}", closest)
 
 
 REMEDIES: Mapping[Topic, Remedy] = {
@@ -110,15 +110,19 @@ REMEDIES: Mapping[Topic, Remedy] = {
         " name a Secret each"
     ),
     Topic.MEMBERS: _protection(f"{_API}, `{_OURS}sso-roles` and `sso-users` name who may log in"),
-    Topic.EMAILS: _protection(f"{_API}, `{_OURS}whitelist-emails` lets addresses pass with a code"),
+    Topic.EMAILS: _protection(
+        f"{_API}, `{_OURS}whitelist-emails` lets in email addresses with a one-time code"
+    ),
     Topic.OPT_OUT: _protection(f'`{_OURS}enabled: "false"` keeps pic from exposing it'),
     Topic.GATEWAY: _protection("`target: gateway` in `pic:gateways` leads through the Gateway"),
     Topic.ALLOWED: _protection(
         f"{_API}, `{_OURS}rules` that end with `deny path /*` allow only some addresses"
     ),
     Topic.DENIED: _protection(f"{_API}, `{_OURS}rules` can deny addresses"),
-    Topic.CERTIFICATE: Remedy(Effect.PROTECTS, f"no client certificates; {_SSO}"),
-    Topic.FIREWALL: Remedy(Effect.PROTECTS, f"no request is filtered; {_SSO}"),
+    Topic.CERTIFICATE: Remedy(
+        Effect.PROTECTS, f"Pangolin does not check client certificates; {_SSO}"
+    ),
+    Topic.FIREWALL: Remedy(Effect.PROTECTS, f"Pangolin does not filter requests; {_SSO}"),
     Topic.PLUGINS: Remedy(Effect.PROTECTS, f"none of them runs; if one checks visitors, {_SSO}"),
     Topic.INTERNAL: _protection(
         f"{_API}, `{_OURS}visibility: private` keeps a host off the internet"
@@ -137,12 +141,12 @@ REMEDIES: Mapping[Topic, Remedy] = {
         " `pangolin.ingress.k8s.io/rewrite-path`",
     ),
     Topic.HOST: Remedy(Effect.LOST, "write each host as a rule of its own"),
-    Topic.REDIRECT: Remedy(Effect.LOST, "no redirect; let the application do it"),
+    Topic.REDIRECT: Remedy(Effect.LOST, "Pangolin does not redirect; let the application redirect"),
     Topic.PASSTHROUGH: Remedy(
         Effect.LOST,
-        'Pangolin ends TLS; with `pangolin.ingress.k8s.io/backend-scheme: "https"` the way to the'
-        f" backend is encrypted again; {_API}, `tcp-ports` on the Service passes TLS on, at a port"
-        " of its own",
+        'Pangolin terminates TLS; with `pangolin.ingress.k8s.io/backend-scheme: "https"` the'
+        f" connection to the backend is encrypted again; {_API}, `tcp-ports` on the Service passes"
+        " TLS on, at a port of its own",
     ),
     Topic.HEADERS: Remedy(
         Effect.LOST,
@@ -173,19 +177,19 @@ REMEDIES: Mapping[Topic, Remedy] = {
     ),
     Topic.NAME: Remedy(Effect.LOST, "a resource is named by its host"),
     Topic.RECORD: Remedy(Effect.NONE, "pic keeps its own records"),
-    Topic.LIMITS: Remedy(Effect.LOST, "no limit on requests"),
+    Topic.LIMITS: Remedy(Effect.LOST, "Pangolin does not limit requests"),
     Topic.ROUTING: Remedy(Effect.LOST, "requests are routed by host and path only"),
-    Topic.TUNING: Remedy(Effect.LOST, "Pangolin's own limits and timeouts"),
+    Topic.TUNING: Remedy(Effect.LOST, "Pangolin's own limits and timeouts apply"),
     Topic.STICKY: Remedy(
         Effect.LOST,
         "no sticky sessions; with pangolin-api, set `pangolin.ingress.k8s.io/sticky-session`",
     ),
     Topic.CANARY: Remedy(Effect.LOST, "pic ignores a canary, and exposes the main Ingress"),
     Topic.UNKNOWN: Remedy(Effect.LOST, "pic does not read it"),
-    Topic.TLS: Remedy(Effect.NONE, "Pangolin has the certificates and ends TLS"),
+    Topic.TLS: Remedy(Effect.NONE, "Pangolin has the certificates and terminates TLS"),
     Topic.HTTPS: Remedy(Effect.NONE, "Pangolin always sends visitors to HTTPS"),
     Topic.WEBSOCKET: Remedy(Effect.NONE, "WebSockets always work"),
-    Topic.DETAIL: Remedy(Effect.NONE, "it only adds to another annotation"),
+    Topic.DETAIL: Remedy(Effect.NONE, "it only configures another annotation"),
     Topic.SETUP: Remedy(Effect.NONE, "there is no such proxy or load balancer to set up"),
     Topic.CLASS: Remedy(Effect.NONE, "set `spec.ingressClassName` to pangolin"),
 }

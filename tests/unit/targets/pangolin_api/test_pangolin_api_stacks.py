@@ -24,7 +24,7 @@ def publisher(tmp_path):
 
 def as_theirs(publisher, ours, host=HOST, org="home", **changes):
     """Store a copy of a register as that of the stack `shop`, whose namespace has a login."""
-    entry = replace(ours.hosts[host], namespace="shop", sso=True, **changes)
+    entry = replace(ours.hosts[host], **{"namespace": "shop", "sso": True, **changes})
     buckets = {digit: replace(it, stack_id=OTHER_ID) for digit, it in ours.buckets.items()}
     known = replace(ours.known, stack_id=OTHER_ID, org=org)
     theirs = replace(ours, hosts={host: entry}, buckets=buckets, known=known)
@@ -59,7 +59,7 @@ def test_a_host_or_a_port_is_reserved_in_its_own_organisation(publisher, host, o
 
 
 def test_a_conflict_names_the_stack_and_other_resources_of_it_are_not_converted(publisher):
-    as_theirs(publisher, publisher.deploy().plan.register)
+    as_theirs(publisher, publisher.deploy().plan.register, namespace="prod")
     give_away(publisher)
     publisher.remember(None)
 
@@ -69,6 +69,18 @@ def test_a_conflict_names_the_stack_and_other_resources_of_it_are_not_converted(
     assert plan.resources == ()
     assert says(said(plan, Reason.HOST_CONFLICT), "pic.shop", "pic:adoptFrom")
     assert publisher.situation().snapshot.live == ()
+
+
+def test_another_namespace_is_not_told_to_adopt_the_host_of_an_abandoned_stack(publisher):
+    as_theirs(publisher, publisher.deploy().plan.register)
+    give_away(publisher)
+    publisher.remember(None)
+
+    message = said(publisher.situation().plan, Reason.HOST_CONFLICT)
+
+    assert says(message, "pic.shop", "safety#an-abandoned-stack")
+    assert "pic:adoptFrom" not in message
+    assert "pic:takeOver" not in message
 
 
 @pytest.mark.parametrize(("year", "keeps"), [(2000, False), (3000, True)])
