@@ -84,15 +84,15 @@ def foreign_problem(
     ):
         reason = Reason.RECORD_TAKEN_OVER
     elif mode is TakeOver.NONE and maker is Maker.UNKNOWN:
-        effect = "remove the other record, or set pic:piholeTakeOver"
+        effect = "Remove the other record, or set pic:piholeTakeOver"
     elif mode is TakeOver.NONE:
-        effect = "remove the record in that stack, or set pic:piholeTakeOver to pic"
+        effect = "Remove the record in that stack, or set pic:piholeTakeOver to pic"
     else:
         effect = (
-            f"the other record stays, because pic:piholeTakeOver {mode.name.lower()} does not cover"
+            f"The other record stays, because pic:piholeTakeOver {mode.name.lower()} does not cover"
             " it, or its line has more names"
         )
-    return Problem(reason, f"{message}: {effect}", record.host)
+    return Problem(reason, f"{message}. {effect}", record.host)
 
 
 HostFamily = tuple[str, Family]

@@ -402,7 +402,7 @@ def _kept(change: Change) -> str:
     if change.verdict is Verdict.SHADOWING:
         return "stays"
     if change.vacates or change.subject.live is None:
-        return "is kept for"
+        return "is reserved for"
     is_address = isinstance(change.subject, DnsRecord) and change.verdict is not Verdict.MOVED
     return "stays at" if is_address or change.verdict is Verdict.RETARGETED else "stays in"
 

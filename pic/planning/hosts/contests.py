@@ -214,7 +214,7 @@ def _decide(
     ranked = sorted(claims, key=rank)
     winner = ranked[0].ingress
     # Ingresses in files have no age.
-    precedes = "it is older" if winner.created else "its name sorts first"
+    precedes = f"that {winner.kind} is older" if winner.created else "its name sorts first"
     why = "its namespace already owns the host" if owns(ranked[0]) else precedes
     if not owns(ranked[0]) and winner.age > min(claim.ingress.age for claim in claims):
         why = "the older Ingress is being deleted"

@@ -21,7 +21,7 @@ def flaws(claims: Sequence[Claim]) -> Iterator[tuple[Claim, Problem]]:
         return
     access = access_merge.merged(claims)
     if named := [PASSING[it] for it in _PUBLIC_ONLY if getattr(access, it) is not None]:
-        problem = _problem(f"cannot have {', '.join(named)}", "remove that")
+        problem = _problem(f"cannot have {', '.join(named)}", "remove what is not supported")
         yield from ((claim, problem) for claim in asking)
 
 

@@ -300,7 +300,7 @@ class _Reader:
         shown = "null" if value is None else repr(value[:80])[:80]
         if value and allowed == access_values.SECRET_NAME:
             # Its author may have written the password itself.
-            shown = "another text"
+            shown = "a value that pic does not show"
         if variable := not_filled_in((value or "")[:1024]):
             shown = f"{shown} ({variable})"
         message = (

@@ -151,6 +151,7 @@ def _without_target(sources: Sequence[Ingress], settings: Settings) -> Iterator[
         ]
     for wish, asking in wishes.items():
         if asking:
-            who = "it asks" if len(asking) == 1 else f"this object and {len(asking) - 1:,} more ask"
+            others = len(asking) - 1
+            who = f"this object and {others:,} more ask" if others else "this object asks"
             message = f"{who} for {wish}. Add the target, unless another stack has it"
             yield Notice(Reason.OBJECT_IGNORED, min(it.about for it in asking), message)

@@ -71,6 +71,18 @@ def test_the_ingress_says_why_a_login_is_lost(options: dict[str, str]) -> None:
     assert says(held.reason, "prod/web", "sso", *options.values())
 
 
+@pytest.mark.parametrize(
+    ("names", "is_sure"), [(["web"], True), (["other"], False), (["web", "other"], False)]
+)
+def test_only_the_ingress_that_had_the_annotation_is_said_to_have_lost_it(names, is_sure) -> None:
+    ingresses = [replace(ingress(A), name=name, uid=f"uid-{name}") for name in names]
+
+    (held,) = planned(*ingresses, sso=True).held
+
+    assert ("no longer has" in held.reason) == is_sure
+    assert all(f"prod/{name}" in held.reason for name in names)
+
+
 RECORD = LiveRecord("nas.lan", "192.0.2.1", ours=True)
 REMEMBERED = RecordEntry("nas.lan/A", "192.0.2.1", "prod", "Ingress/web")
 
