@@ -22,7 +22,7 @@ from pic.snapshot.parse import identity
 VERSION = 1
 # Characters of a message in a table row.
 LONGEST_MESSAGE = 160
-NONE_LIVE = "No object of this stack is live."
+NONE_LIVE = "This stack has no live host."
 
 _OURS = (OwnerKind.OURS, OwnerKind.STRIPPED)
 
@@ -44,6 +44,7 @@ class StatusRow(HostOrPort):
         probe: What a request over HTTPS has found; empty without `--probe`.
         ruled: Whether rules decide by address or path, so that a visitor may be refused.
         sites: Each site of a host that has several, with its state, such as `offline`.
+        is_direct: Whether the host is in Pangolin itself, so that no object has `name`.
     """
 
     host: str
@@ -59,6 +60,7 @@ class StatusRow(HostOrPort):
     probe: str = ""
     ruled: bool = False
     sites: tuple[tuple[str, str], ...] = ()
+    is_direct: bool = False
 
     @property
     def key(self) -> tuple[str, str]:
@@ -118,7 +120,7 @@ def select_rows(report: StatusReport, keys: Iterable[tuple[str, str]]) -> Status
 
 def _missing(key: tuple[str, str]) -> StatusRow:
     return StatusRow(
-        "", *key, ReadyState.PENDING, message="the object does not exist or is not ours"
+        "", *key, ReadyState.PENDING, message="the host does not exist, or belongs to another owner"
     )
 
 
@@ -170,9 +172,12 @@ def as_text(
         return none
     has_probes = any(row.probe for row in report.rows)
     has_sites = any(row.sites for row in report.rows)
-    cells = [
+    is_direct = any(row.is_direct for row in report.rows)
+    absent = ("OBJECT", "BINDING") if is_direct else ("NAMESPACE",)
+    every = (
         _cells(row, has_probes=has_probes, has_sites=has_sites, whole=whole) for row in report.rows
-    ]
+    )
+    cells = [{title: it for title, it in row.items() if title not in absent} for row in every]
     return f"{table(cells, width)}\n\n{counts_line(report)}"
 
 
@@ -186,6 +191,7 @@ def _cells(row: StatusRow, *, has_probes: bool, has_sites: bool, whole: bool) ->
         "ACCESS": row.access or "-",
         **probe,
         **({"SITES": sites} if has_sites else {}),
+        "NAMESPACE": row.namespace,
         "OBJECT": "/".join(row.key),
         "PHASE": row.phase or "-",
         "BINDING": short_line(row.binding) or "-",

@@ -25,7 +25,7 @@ from pic.targets.registry import active
 
 NOTHING_PUBLISHED = Published()
 IN_FORCE = "access in force"
-UNTRACKED = "belongs to this stack, but the last deployment did not declare it"
+UNTRACKED = "belongs to this stack, but was not part of the last deployment"
 
 
 class Kind(StrEnum):
@@ -208,10 +208,18 @@ def _untracked(
             yield DriftedObject(live.host, live.key, Kind.UNTRACKED)
 
 
-def as_text(drift: Drift) -> str:
-    """Return the drift as text, one line for each object and record."""
-    lines = [*map(_object_line, drift.objects), *map(_record_line, drift.records)]
-    lines += [f"? {target} was not compared: it did not answer" for target in drift.unread_targets]
+def as_text(drift: Drift, *, is_direct: bool = False) -> str:
+    """Return the drift as text, one line for each host and record.
+
+    Args:
+        drift: The drift.
+        is_direct: Whether the hosts are in Pangolin itself, so that they have no object to name.
+    """
+    lines = [_object_line(it, is_direct=is_direct) for it in drift.objects]
+    lines += map(_record_line, drift.records)
+    lines += [
+        f"? {target} was not compared, because it did not answer" for target in drift.unread_targets
+    ]
     return "\n".join(lines) or "Nothing differs from the last deployment."
 
 
@@ -221,11 +229,12 @@ def _record_line(drifted: DriftedRecord) -> str:
         return f"- DNS record {drifted.host} {drifted.declared} is missing"
     if drifted.kind is Kind.UNTRACKED:
         return f"? DNS record {drifted.host} {live} {UNTRACKED}"
-    return f"~ DNS record {drifted.host}: declared {drifted.declared}, live {live}"
+    return f"~ DNS record {drifted.host} was deployed as {drifted.declared}, and is now {live}"
 
 
-def _object_line(drifted: DriftedObject) -> str:
-    name = f"{drifted.host} ({'/'.join(drifted.key)})"
+def _object_line(drifted: DriftedObject, *, is_direct: bool) -> str:
+    place = f"namespace {drifted.key[0]}" if is_direct else "/".join(drifted.key)
+    name = f"{drifted.host} ({place})"
     if drifted.kind is Kind.MISSING:
         return f"- {name} is missing"
     if drifted.kind is Kind.GOING:
@@ -237,7 +246,7 @@ def _object_line(drifted: DriftedObject) -> str:
 
 def _field(field: FieldChange) -> str:
     declared, live = shown_value(field.new), shown_value(field.old)
-    return f"{field.path}: declared {declared}, live {live}"
+    return f"{field.path} was deployed as {declared}, and is now {live}"
 
 
 def as_json(drift: Drift) -> dict[str, object]:

@@ -62,8 +62,9 @@ def read(backend_url: str, project: str, stack: str, most: int) -> Reading:
         with stores.open_store(backend_url) as store:
             if isinstance(store, stores.NoStore):
                 reading.remarks.append(
-                    "the backend is a service that keeps the deployments itself: only the register"
-                    f" is shown; pulumi stack history --stack {stack} lists them"
+                    "the state backend is a service that keeps the deployments itself, so pic"
+                    " shows only the register. To list the deployments, run pulumi stack history"
+                    f" --stack {stack}"
                 )
                 return reading
             folder = f"history/{layout.place(store, project, stack)}"
@@ -72,8 +73,8 @@ def read(backend_url: str, project: str, stack: str, most: int) -> Reading:
             _read(store, folder, dict(entries[-most:]), reading)
     except EngineError as error:
         reading.remarks.append(
-            f"the history of the stack cannot be read: {error}. pulumi stack history --stack"
-            f" {stack} lists its deployments"
+            f"the history of the stack cannot be read: {error}. To list its deployments, run"
+            f" pulumi stack history --stack {stack}"
         )
     return reading
 
@@ -120,13 +121,13 @@ def _unread(entries: list[Mapping[str, str]], *, is_newest: bool) -> str:
     effect = (
         "the newest is among them, so the latest changes are missing"
         if is_newest
-        else "the next readable one shows what they did"
+        else "the next readable one includes those changes"
     )
     remark = f"{len(entries)} {noun} cannot be read; {effect}"
     if any(name.endswith(".zst") for names in entries for name in names.values()):
         return (
-            f"{remark}. pic does not read zstd: set PULUMI_DIY_BACKEND_GZIP in place of"
-            " PULUMI_DIY_BACKEND_ZSTD. pulumi stack history lists them"
+            f"{remark}. pic cannot read zstd. Set PULUMI_DIY_BACKEND_GZIP in place of"
+            " PULUMI_DIY_BACKEND_ZSTD. To list these deployments, run pulumi stack history"
         )
     return remark
 

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 MOST_NAMED = 10
 FOREIGN = " (not set by pic)"
 # What neither the list of Pangolin nor the register shows.
-_UNLISTED = "rules, members, share links and all else that others may have set"
+_UNLISTED = "rules, members, share links or anything else that others may have set"
 _SUBJECTS = {"cidr": "from", "ip": "from", "path": "for", "country": "from country"}
 _WORDS = {**WORDS, Part.BLOCKED: "block"}
 
@@ -68,32 +68,44 @@ class Ways:
     def _closed(self) -> str:
         """Return what makes rules and logins irrelevant; empty for nothing."""
         if not self.policy.enabled:
-            return "nobody gets in: it is disabled in Pangolin"
+            return "nobody gets in, because the host is disabled in Pangolin"
         if self.live.is_bare:
-            return "nobody gets in: it has no target"
+            return "nobody gets in, because the host has no backend"
         if port := self.live.port:
-            return f"anyone gets in: {port.protocol.upper()} port {port.number} has no login"
+            return (
+                f"anyone gets in, because {port.protocol.upper()} port {port.number} has no login"
+            )
         if self.policy.blocked:
             mark = self._mark(is_own=self.own.blocked)
-            return f"nobody gets in: it is blocked{mark}"
+            return f"nobody gets in, because the host is blocked{mark}"
         return ""
 
     def _open(self) -> str:
         if self.policy.private:
-            text = f"only Pangolin's clients get in: those of {_joined([*self._members()])}"
+            text = (
+                "the host is private, and admits only the Pangolin clients of"
+                f" {_joined([*self._members()])}"
+            )
         else:
             text = self._by_rules()
         if self.policy.certificate:
             text = f"of those who have a client certificate{FOREIGN}, {text}"
         if self.policy.shared:
-            text = f"by shared policy {self.policy.shared}{FOREIGN}, {text}"
+            text = f"under shared policy {self.policy.shared}{FOREIGN}, {text}"
         if not self.is_read:
-            return f"by Pangolin's list and what pic has set, {text}; not read: {_UNLISTED}"
+            return (
+                f"judging by Pangolin's list and by what pic has set, {text}. pic has not read"
+                f" {_UNLISTED}"
+            )
         parts: dict[str, list[str]] = {}
         for part, why in sorted(self._unread.items()):
             parts.setdefault(why, []).append(part)
         unread = [f"{_joined(words)} ({why})" for why, words in parts.items()]
-        return f"as far as pic has read, {text}; not read: {'; '.join(unread)}" if unread else text
+        return (
+            f"as far as pic has read, {text}. pic could not read the {'; '.join(unread)}"
+            if unread
+            else text
+        )
 
     def _by_rules(self) -> str:
         methods = list(self._methods())
@@ -114,7 +126,7 @@ class Ways:
         if not is_total:
             told.append(f"all others {'must log in' if methods else 'get in'}")
         asks = not is_total or any(it.action not in (ALLOW, DENY) for it in rules)
-        return f"the first rule that fits decides: {', '.join(told)}" + (
+        return f"the first rule that matches decides: {', '.join(told)}" + (
             f"; {login}" if login and asks else ""
         )
 

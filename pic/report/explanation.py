@@ -17,6 +17,7 @@ from pic.planning.explain.explanation import (
     PathFact,
     RecordFact,
 )
+from pic.planning.explain.past import REASONS
 from pic.report import accounts, tables
 from pic.report.advice.reasons import advice_on
 from pic.report.entrance import Ways
@@ -111,21 +112,25 @@ def _headline(explained: Explanation) -> str:
 def _unasked(explained: Explanation) -> str:
     """Say that no Ingress asks for a host, as far as this stack reads the cluster."""
     if not explained.namespaces:
-        return "asked for by no Ingress"
+        return "not requested by any Ingress"
     entry = explained.entry
     if entry and entry.namespace not in explained.namespaces:
-        return f"not part of this stack: pic:namespaces does not list {entry.namespace}"
-    return "asked for by no Ingress in pic:namespaces"
+        return f"not part of this stack, because pic:namespaces does not list {entry.namespace}"
+    return "not requested by any Ingress in pic:namespaces"
 
 
 def _without_object(explained: Explanation) -> str:
     if explained.is_unknown:
-        return "is unknown: Pi-hole was not read"
+        return "may or may not have a DNS record, because pic has not read Pi-hole"
     if not explained.resource and any(it.change != CREATED for it in explained.records):
         return "is exposed"
     if not explained.failure:
         return "is not exposed yet"
-    return "is not exposed: its deployment failed" if explained.resource else "has no DNS record"
+    return (
+        "is not exposed, because its deployment failed"
+        if explained.resource
+        else "has no DNS record"
+    )
 
 
 def _live_access(explained: Explanation) -> str:
@@ -148,11 +153,11 @@ def _plan(explained: Explanation) -> Iterator[Entry]:
         yield "failed", " ".join(explained.failure.split())
     now, resource = _live_access(explained), explained.resource
     if resource is None and now:
-        yield "plan", explained.change.text or "pic does not expose it"
+        yield "plan", explained.change.text or "pic does not expose this host"
     elif resource and explained.observed and explained.change.word:
         after = access_after(explained, resource)
         if after != now:
-            yield "plan", f"{after}, which is not deployed yet"
+            yield "plan", f"the next deployment sets the access to {after}"
 
 
 def _stop(explained: Explanation | Source) -> Iterator[Entry]:
@@ -190,22 +195,29 @@ def _record(record: RecordFact) -> str:
 
 def _guard(explained: Explanation) -> Iterator[Entry]:
     for held in explained.held:
-        yield "guard", f"{held.verdict}: {held.reason} (acknowledge {held.digest})"
+        approval = f"To approve the change, run pic up --acknowledge {held.digest}"
+        yield "guard", f"{held.reason} (held as {held.verdict}). {approval}"
     if explained.judged and explained.resource and not explained.held:
-        yield "guard", "lets it through"
+        yield "guard", "no change is held"
 
 
 def _object(explained: Explanation) -> Iterator[Entry]:
-    if live := explained.live:
-        yield "object", f"{tables.place(live)}, {explained.change.text or 'as planned'}"
+    live, change = explained.live, explained.change.text
+    if live and live.published:
+        yield "resource", f"exists in Pangolin, {f'and {change}' if change else 'as planned'}"
+    elif live:
+        yield "object", f"{tables.place(live)}, {change or 'as planned'}"
+    elif explained.resource and explained.is_direct:
+        yield "resource", f"is not in Pangolin yet: {change}"
     elif resource := explained.resource:
-        yield "object", f"{tables.place(resource)} is not live: {explained.change.text}"
+        yield "object", f"{tables.place(resource)} is not live: {change}"
 
 
 def _since(entry: HostEntry) -> str:
     if entry.gone:
-        return f"gone at {entry.gone} by {entry.gone_by}, it was with {entry.namespace}"
-    return f"{entry.since or 'an unknown time'}, by the register"
+        why = f", because {REASONS[entry.gone_by]}" if entry.gone_by else ""
+        return f"removed at {entry.gone}{why}. The host belonged to namespace {entry.namespace}"
+    return f"{entry.since or 'an unknown time'}, according to the register"
 
 
 def as_json(explained: Explanation, operator: Mapping[str, object] | None = None) -> Json:

@@ -2,7 +2,9 @@
 
 import csv
 import io
+import re
 from collections.abc import Sequence
+from dataclasses import replace
 
 from pic.core.text import table, visible
 from pic.model.register import GoneBy
@@ -28,6 +30,11 @@ def render(past: Past, width: int = 0) -> str:
     return "\n\n".join(visible_lines(part) for part in parts if part)
 
 
+def without_object(happening: Happening) -> Happening:
+    """Return a happening of the Integration API, where a host has a namespace but no object."""
+    return replace(happening, place=re.sub(r"([\w-]+)/[\w.-]+", r"namespace \1", happening.place))
+
+
 def visible_lines(block: str) -> str:
     """Return a text of several lines without other control characters."""
     return "\n".join(map(visible, block.split("\n")))
@@ -37,18 +44,21 @@ def horizon(past: Past) -> str:
     """Say how far back the past goes."""
     if not past.deployments and past.older:
         return (
-            f"No deployment was read, although the backend has {past.older}: what is shown is what"
-            " the register remembers."
+            f"The state backend has {past.older} deployments, but pic has read none of them. This"
+            " history comes from the register alone."
         )
     if not past.deployments:
-        return "No deployment is known: what is shown is what the register remembers."
+        return "pic found no deployment. This history comes from the register alone."
     made = past.deployments - past.failed
     runs = f"{made} {'deployment' if made == 1 else 'deployments'}"
     if past.failed:
         runs += f" and {past.failed} failed {'run' if past.failed == 1 else 'runs'}"
     since = f" since {past.since}" if past.since else ""
     older = f"{past.older} more, which pic has not read" if past.older else "no older ones"
-    return f"{runs}{since}. The backend has {older}; what is older is known by the register only."
+    return (
+        f"This history covers {runs}{since}. The state backend has {older}. Earlier entries come"
+        " from the register."
+    )
 
 
 def row(happening: Happening) -> dict[str, str]:
@@ -68,7 +78,7 @@ def _by(happening: Happening) -> str:
     if made is None:
         return happening.remark
     commit = f"commit {made.commit[:COMMIT_LENGTH]}" if made.commit else ""
-    acknowledged = f"acknowledged {made.acknowledged}" if made.acknowledged else ""
+    acknowledged = f"approved {made.acknowledged}" if made.acknowledged else ""
     failed = f"the run {made.result}" if made.has_failed else ""
     actor = f"perhaps {made.actor} (the last committer)" if made.inferred else made.actor
     run = ", ".join(filter(None, (actor, commit, made.pipeline, acknowledged, failed)))

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 
 from pic.core.text import visible
 from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
-from pic.planning.explain.moving import Move, Moves
+from pic.planning.explain.moving import Move, Moves, is_pattern
 from pic.planning.sources.foreign.reading import Found
 from pic.planning.sources.foreign.words import Effect
 from pic.report.markdown import code
@@ -15,8 +15,8 @@ _PLURALS = {INGRESS: "Ingresses", HTTP_ROUTE: "HTTPRoutes", SERVICE: "Services"}
 _UNCHANGED = {INGRESS: "nothing but its class changes"}
 _NOTHING_LOST = "nothing in its annotations is lost"
 _LABELS = {
-    Effect.PROTECTS: "protected there, not here",
-    Effect.LOST: "no effect here",
+    Effect.PROTECTS: "this protection is lost",
+    Effect.LOST: "no effect with pic",
     Effect.NONE: "nothing to do",
 }
 
@@ -52,7 +52,7 @@ def _lines(move: Move) -> Iterator[str]:
         yield f"  {sign} {found.key}{there}"
         yield f"      {_said(move, found)}"
     for pattern in move.patterns:
-        yield f"  - {pattern} reads like a pattern, but matches only this very text"
+        yield f"  - {pattern} looks like a regular expression, but pic matches it as plain text"
     for doubt in move.doubts:
         yield f"  ! {doubt}"
     if not (move.found or move.patterns or move.doubts):
@@ -63,7 +63,7 @@ def _said(move: Move, found: Found) -> str:
     if found.effect is Effect.PROTECTS and move.safeguard:
         return move.safeguard
     if found.effect is Effect.NONE and found.word.effect is not Effect.NONE:
-        return "nothing to do: its value asks for nothing"
+        return "nothing to do, because this value has no effect"
     return f"{_LABELS[found.effect]}: {found.word.here_in_text}"
 
 
@@ -76,7 +76,7 @@ def _bullets(move: Move) -> Iterator[str]:
     for found in move.found:
         yield f"- {code(found.key)}: {_said(move, found)}"
     for pattern in move.patterns:
-        yield f"- {code(pattern)} reads like a pattern, but matches only this very text"
+        yield f"- {code(pattern)} looks like a regular expression, but pic matches it as plain text"
     for doubt in move.doubts:
         yield f"- {code(doubt)}"
     if not (move.found or move.patterns or move.doubts):
@@ -88,15 +88,16 @@ def _summary(moves: Moves) -> Iterator[str]:
     exposed = [move for move in moves.moves if move.exposes]
     losing = [move for move in moves.moves if any(it.effect is Effect.LOST for it in move.found)]
     count = _many(moves.moves) or f"0 {_PLURALS[controller.kinds[0]]}"
-    yield f"{count} of {controller.title}, {moves.others} others"
+    yield f"Found {count} of {controller.title}, and {moves.others} of other controllers"
     if exposed:
         tools = {it.controller for move in exposed for it in move.found if _protects(it)}
         tool = controller.title if tools == {controller} else "another tool"
         yield f"{_many(exposed)} would make hosts public that {tool} protects"
     if losing:
-        yield f"{_many(losing)} with annotations that have no effect here"
+        yield f"{_many(losing)} with annotations that have no effect with pic"
+    matching = "a class that matches " if is_pattern(moves.own_class) else ""
     steps = {
-        INGRESS: "set spec.ingressClassName to pangolin",
+        INGRESS: f"set spec.ingressClassName to {matching}{moves.own_class}",
         HTTP_ROUTE: "list httproute in pic:sources and the Gateways of the routes in pic:gateways",
     }
     how = ", and ".join(step for kind, step in steps.items() if kind in kinds)

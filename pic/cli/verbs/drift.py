@@ -15,18 +15,17 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "drift",
-        "Compare the live objects and DNS records with the last deployment, and show what was"
-        " changed, deleted or added by hand. This changes nothing. It ignores what the Ingresses"
-        " want now: pic diff shows that.\n\n"
-        "If a target such as Pi-hole does not answer, the exit code is 5: its records could not be"
-        " compared. If a host is open to everyone although it was deployed with a protection that"
-        " is still there, for example by a rule from the dashboard, the exit code is 7.",
-        "  pic drift --stack prod\n"
-        "  pic drift --stack prod --expect-no-changes   exit with 7 if anything differs",
+        "Compare the live hosts and DNS records with the last deployment, and show what was"
+        " changed, deleted or added by hand. This command changes nothing. To compare the live"
+        " hosts with your Ingresses instead, run pic diff.\n\nThe command exits with code 5 if a"
+        " target such as Pi-hole does not answer. It exits with code 7 if something that pic did"
+        " not set, such as a rule from the dashboard, opens a protected host to everyone.",
+        "  pic drift --stack prod\n  pic drift --stack prod --expect-no-changes   exit with code 7"
+        " if anything differs",
     )
     common.add_output(verb)
     verb.add_argument(
-        "--expect-no-changes", action="store_true", help="exit with 7 if anything differs"
+        "--expect-no-changes", action="store_true", help="exit with code 7 if anything differs"
     )
     verb.set_defaults(run=run)
 
@@ -40,7 +39,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if options.output == "json":
         print(json.dumps(drift.as_json(drifted), indent=2, ensure_ascii=False))
     elif drifted or drifted.unread_targets or not situation.partly_unread:
-        print(drift.as_text(drifted))
+        print(drift.as_text(drifted, is_direct=situation.settings.capabilities.direct))
     for error in (*situation.unread_targets.values(), *situation.partly_unread.values()):
         # A job that raises an alarm must not report "nothing differs" without having looked.
         raise error

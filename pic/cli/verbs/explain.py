@@ -38,11 +38,10 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "explain",
-        "Show who gets into a host, and what decides about it: the Ingress, its rule and class,"
-        " each setting and where it came from, the tunnel, the domain, each path and its backend,"
-        " login and block, the verdict of the guard, the live object, what the operator says, and"
-        " since when. For a host that is not exposed, show the first rule that stopped it, and"
-        " what would change that. This changes nothing.",
+        "Show who can open a host, and why. The answer names the Ingress, each setting and where"
+        " it comes from, each path and its backend, any held change, and the live state of the"
+        " host. If the host is not exposed, the answer says what stopped it and how to fix that."
+        " This command changes nothing.",
         "  pic explain --stack prod app.example.com\n"
         "  pic explain --stack prod ingress apps/web\n"
         "  pic explain --stack prod httproute apps/web\n"
@@ -54,7 +53,9 @@ def add(verbs: common.Verbs) -> None:
         "what",
         nargs="+",
         metavar="HOST",
-        help="a host, a port, or the word ingress, httproute or service and NAMESPACE/NAME",
+        help=(
+            "a host or a port, or one of ingress, httproute and service followed by NAMESPACE/NAME"
+        ),
     )
     file_flags.add_manifests(verb)
     reporting.add_offline(verb)
@@ -81,7 +82,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     explanations = [explainer.explain(it.host) for it in explanations]
     as_json = options.output == "json"
     text = _text(explanations, source, world, explainer, as_json=as_json)
-    sys.stdout.write(text if as_json else exits.worded(text, options))
+    sys.stdout.write(text if as_json else exits.worded(exits.with_stack(text, options), options))
     if options.verbose and not as_json:
         sys.stdout.writelines(f"{line}\n" for line in _pages(explanations))
     reporting.end_if_unread(explainer.plan.unread, is_shown=not as_json)
@@ -92,11 +93,11 @@ def _not_given(about: Ref, given: frozenset[Ref], component: str) -> SettingsErr
     wanted = str(about)
     names = [str(it) for it in given if it.kind == about.kind]
     near = get_close_matches(wanted, names, n=MOST_NEAR)
-    hint = f"; the nearest are {', '.join(near)}" if near else ""
+    hint = f" (did you mean {' or '.join(near)}?)" if near else ""
     return SettingsError(
         [
             f"{about.kind} {visible(wanted[:LONGEST_SHOWN])} is not among the ingresses of"
-            f" pic.Exposure {component}{hint}: to expose it, add it to ingresses=[…] and run"
+            f" pic.Exposure {component}{hint}. To expose it, add it to ingresses=[…] and run"
             " pulumi up"
         ]
     )
@@ -128,7 +129,7 @@ def _named(words: Sequence[str]) -> Ref | None:
     kind = KINDS.get(words[0].lower())
     if kind is None:
         if len(words) > 1:
-            raise SettingsError(["pic explain takes one host, or: ingress NAMESPACE/NAME"])
+            raise SettingsError(["pic explain takes either one host or ingress NAMESPACE/NAME"])
         return None
     namespace, slash, name = words[1].partition("/") if len(words) == 2 else ("", "", "")
     if not (namespace and slash and name) or "/" in name:
@@ -149,10 +150,10 @@ def _host(explainer: Explainer, text: str, whose: str) -> str:
     shown = visible(text[:LONGEST_SHOWN])
     if "/" in text:
         kind, _, rest = shown.partition("/")
-        problem = f"{shown} is not a host: for an Ingress, write pic explain ingress {shown}"
+        problem = f"{shown} is not a host. For an Ingress, run pic explain ingress {shown}"
         if kind.lower() in KINDS:
             name = rest if "/" in rest else f"NAMESPACE/{rest}"
-            problem = f"{shown} is not a host: write pic explain {kind.lower()} {name}"
+            problem = f"{shown} is not a host. Run pic explain {kind.lower()} {name}"
         raise SettingsError([problem])
     known = explainer.hosts
     if text in known:
@@ -164,11 +165,11 @@ def _host(explainer: Explainer, text: str, whose: str) -> str:
     if host not in known:
         kind = SERVICE if port else INGRESS
         near = get_close_matches(host, sorted(known), n=MOST_NEAR)
-        hint = f"; the nearest are {', '.join(map(visible, near))}" if near else ""
+        hint = f" (did you mean {' or '.join(map(visible, near))}?)" if near else ""
         raise SettingsError(
             [
-                f"no {kind}{whose} asks for {shown}, and pic does not remember it{hint}:"
-                f" pic plan --all shows every {kind} and its hosts"
+                f"no {kind}{whose} asks for {shown}, and pic has no record of that host{hint}. Run"
+                f" pic plan --all to see every {kind} and its hosts"
             ]
         )
     return host
@@ -179,16 +180,18 @@ def _source(explainer: Explainer, about: Ref) -> Source:
         return source
     if about.kind != SERVICE and not explainer.settings.reads(about.kind):
         kind = about.kind.lower()
-        raise SettingsError([f"pic reads no {about.kind}: add {kind} to pic:sources"])
+        raise SettingsError(
+            [f"this stack does not read any {about.kind}. Add {kind} to pic:sources"]
+        )
     names = [str(it.about) for it in explainer.plan.sources if it.about.kind == about.kind]
     wanted = str(about)
     near = get_close_matches(wanted, names, n=MOST_NEAR)
-    hint = f"; the nearest are {', '.join(near)}" if near else ""
+    hint = f" (did you mean {' or '.join(near)}?)" if near else ""
     which = " with tcp-ports or udp-ports" if about.kind == SERVICE else ""
     raise SettingsError(
         [
-            f"there is no {about.kind} {visible(wanted[:LONGEST_SHOWN])}{which}{hint}:"
-            f" pic plan --all shows every {about.kind}"
+            f"there is no {about.kind} {visible(wanted[:LONGEST_SHOWN])}{which}{hint}. Run pic"
+            f" plan --all to see every {about.kind}"
         ]
     )
 

@@ -38,16 +38,16 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "history",
-        "Show when each host and DNS record was exposed, changed, moved and removed, by which"
-        " deployment, by whom, with which commit and job, and what was acknowledged. This reads"
-        " the history of the stack in the backend and the register in the cluster, and says how far"
-        " back both go. It changes nothing.",
+        "Show when each host and DNS record was exposed, changed, moved or removed. Each line"
+        " says who deployed the change, from which commit and job, and which held changes they"
+        " approved. pic reads this from the state backend and from its register in the cluster."
+        " This command changes nothing.",
         "  pic history --stack prod\n"
         "  pic history --stack prod shop.example.com\n"
         "  pic history --stack prod --since 2026-01-31\n"
         "  pic history --stack prod --output csv > history.csv",
     )
-    verb.add_argument("host", nargs="?", default="", metavar="HOST", help="only this host")
+    verb.add_argument("host", nargs="?", default="", metavar="HOST", help="show only this host")
     verb.add_argument(
         "--last",
         type=count,
@@ -60,7 +60,7 @@ def add(verbs: common.Verbs) -> None:
         type=_day,
         default="",
         metavar="DAY",
-        help="only what happened on this day (UTC) or later, such as 2026-01-31",
+        help="show only what happened on this day (UTC) or later, such as 2026-01-31",
     )
     verb.add_argument(
         "--output", choices=tuple(FORMATS), default="text", help="output format (default: text)"
@@ -77,7 +77,7 @@ def _day(value: str) -> str:
     try:
         return value and date.fromisoformat(value).isoformat()
     except ValueError as error:
-        raise argparse.ArgumentTypeError(f"{value!r} is not a day, such as 2026-01-31") from error
+        raise argparse.ArgumentTypeError(f"{value!r} is not a date such as 2026-01-31") from error
 
 
 def count(value: str) -> int:
@@ -103,6 +103,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if options.host:
         known = _only(known, options.host)
     recent = tuple(it for it in known.happenings if it.time >= options.since)
+    if options.output == "text" and config.settings.capabilities.direct:
+        recent = tuple(map(report.without_object, recent))
     sys.stdout.write(FORMATS[options.output](replace(known, happenings=recent)))
     return 0
 
@@ -158,6 +160,6 @@ def _only(known: Past, host: str) -> Past:
         return found
     shown = visible(host[:LONGEST_SHOWN])
     near = get_close_matches(host[:LONGEST_SHOWN], sorted(known.hosts), n=MOST_NEAR)
-    hint = f"; the nearest are {', '.join(map(visible, near))}" if near else ""
-    unknown = f"nothing is known about {shown}{hint}. {report.horizon(known)}"
+    hint = f" (did you mean {' or '.join(map(visible, near))}?)" if near else ""
+    unknown = f"the history has no entry for {shown}{hint}. {report.horizon(known)}"
     raise SettingsError([unknown, *map(visible, known.remarks)])

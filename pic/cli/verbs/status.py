@@ -31,32 +31,34 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "status",
-        "Show the live hosts of the stack with their state and the access that is in force:"
-        " errors first, then pending hosts, then ready ones. Then show which changes wait for an"
-        " acknowledgement, and which hosts Ingresses ask for that are refused, held, kept or not"
-        " deployed yet. This changes nothing.\n\n"
-        "Exit codes: 0 if all objects are ready; 5 if a target cannot be read; 6 if some are"
-        " pending or in error, if a change has failed, or if hosts are asked for and none is"
-        " exposed.",
-        "  pic status --stack prod\n"
-        "  pic status --stack prod --wait 300    wait at most five minutes until all are ready\n"
-        "  pic status --stack prod --namespace shop --access public    what is public there\n"
-        "  pic status --stack prod --probe               ask each host what it answers\n"
-        "  pic status --stack prod --output json",
+        "Show each live host of the stack, whether it is ready, and who can open it. Hosts with"
+        " errors come first. Below them are the hosts that are not exposed as their Ingress asks,"
+        " and the held changes that need your approval. This command changes nothing.\n\nThe"
+        " command exits with code 0 if all hosts are ready, and with code 5 if a target cannot be"
+        " read. It exits with code 6 if a host is pending or has an error, if a change has"
+        " failed, or if Ingresses ask for hosts and none is exposed.",
+        "  pic status --stack prod\n  pic status --stack prod --wait 300    wait up to five"
+        " minutes for all hosts\n  pic status --stack prod --namespace shop --access public   "
+        " list its public hosts\n  pic status --stack prod --probe               send a request to"
+        " each host\n  pic status --stack prod --output json",
     )
     common.add_output(verb)
     reporting.add_all(verb)
     verb.add_argument(
-        "--namespace", type=common.namespace, default="", metavar="NAME", help="only this namespace"
+        "--namespace",
+        type=common.namespace,
+        default="",
+        metavar="NAME",
+        help="show only this namespace",
     )
     verb.add_argument(
         "--access",
         choices=tuple(map(str, AccessLevel)),
         default="",
         metavar="ACCESS",
-        help=f"only the hosts with this access, by their live objects: {', '.join(AccessLevel)}",
+        help=f"show only the live hosts with this access: {', '.join(AccessLevel)}",
     )
-    common.add_wait(verb, "wait at most this long until all objects are ready (default: 0)")
+    common.add_wait(verb, "wait at most this long until all hosts are ready (default: 0)")
     common.add_probe(verb)
     verb.set_defaults(run=run)
 
@@ -208,7 +210,7 @@ def _print(options: argparse.Namespace, shown: _Shown, command: str) -> None:
         print(status.as_json(shown.report, [held_json(change) for change in shown.held], extra))
     else:
         is_part = options.namespace or options.access
-        none = "No live object of this stack is so." if is_part else status.NONE_LIVE
+        none = "No live host of this stack matches the filter." if is_part else status.NONE_LIVE
         worded = partial(exits.worded, options=options)
         print(shown.as_text(command, none, reporting.view(options), worded))
 
@@ -238,7 +240,5 @@ def _asked(hosts: Sequence[Json], sources: Sequence[Source], width: int) -> str:
         for host in hosts
     ]
     return (
-        f"Hosts that Ingresses ask for, but that are not as asked:\n{table(rows, width)}"
-        if rows
-        else ""
+        f"Hosts that are not exposed as their Ingress asks:\n{table(rows, width)}" if rows else ""
     )

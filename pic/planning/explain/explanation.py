@@ -48,9 +48,9 @@ class Change(NamedTuple):
 
 
 NO_CHANGE = Change()
-CREATED = Change("new", "a deployment creates it")
-MOVED = Change("moved", "a deployment moves it")
-REMOVED = Change("removed", "a deployment removes it")
+CREATED = Change("new", "the next deployment creates it")
+MOVED = Change("moved", "the next deployment moves it")
+REMOVED = Change("removed", "the next deployment removes it")
 UNREAD = Change("", "Pi-hole was not read")
 
 
@@ -135,7 +135,7 @@ def _changes(changes: Changes) -> Iterator[tuple[str, Change]]:
     """Yield what a deployment does to the object of each host; the last one counts."""
     for update in changes.updated:
         fields = ", ".join(field.path for field in update.fields)
-        yield update.resource.host, Change("changed", f"a deployment changes {fields}")
+        yield update.resource.host, Change("changed", f"the next deployment changes {fields}")
     for move in changes.moved:
         yield move.resource.host, MOVED
     for live in changes.removed:
@@ -147,7 +147,7 @@ def _changes(changes: Changes) -> Iterator[tuple[str, Change]]:
 def _records(plan: Plan, changes: Changes) -> Iterator[tuple[str, RecordFact]]:
     changed = {it.key: CREATED for it in changes.records.created}
     for update in changes.records.updated:
-        text = f"a deployment changes it from {update.live.ip}"
+        text = f"the next deployment changes it from {update.live.ip}"
         changed[update.record.key] = Change("changed", text)
     rest = NO_CHANGE if changes.records.compared else UNREAD
     for record in plan.records:
@@ -222,6 +222,7 @@ class Explanation(HostOrPort):
         observed: Whether pic has looked at a cluster, and not only at files.
         is_read: Whether pic has asked Pangolin for every way into its resource.
         namespaces: Those in which pic has looked for its Ingresses; empty for all.
+        is_direct: Whether the stack publishes in Pangolin itself, and so has no objects.
     """
 
     host: str
@@ -242,6 +243,7 @@ class Explanation(HostOrPort):
     observed: bool = True
     is_read: bool = False
     namespaces: tuple[str, ...] = ()
+    is_direct: bool = False
 
     @property
     def is_kept(self) -> bool:
@@ -320,6 +322,7 @@ class Explainer:
             bool(self.snapshot.cluster_id),
             live is not None and live.published in entrances,
             self.settings.namespaces,
+            self.settings.capabilities.direct,
         )
 
     def _claimants(self, host: str) -> Iterator[Claimant]:

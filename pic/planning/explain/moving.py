@@ -27,7 +27,7 @@ from pic.settings.parse import ForeignProtection, Settings
 
 _ANY_GATEWAY = GatewayEntry("*/*")
 _NO_SOURCE = (
-    "pic exposes no Service by itself: write an Ingress for its host, or list its ports in"
+    "pic does not expose a Service by itself. Write an Ingress for its host, or list its ports in"
     f" {annotations.PREFIX}tcp-ports or udp-ports"
 )
 
@@ -67,11 +67,13 @@ class Moves:
 
     Attributes:
         others: How many sources belong to another controller.
+        own_class: A class that makes an Ingress one of this stack, or else the pattern of one.
     """
 
     controller: Controller
     moves: tuple[Move, ...]
     others: int
+    own_class: str = selection.OWN_CLASS
 
 
 def controller_named(name: str) -> Controller:
@@ -107,7 +109,19 @@ def moves(snapshot: Snapshot, controller: Controller, settings: Settings) -> Mov
     found += _of_services(snapshot, controller)
     ordered = sorted(found, key=lambda it: (it.namespace, it.name, it.kind))
     others = [it for it in every if it.kind != names.SERVICE and not _belongs(it, controller)]
-    return Moves(controller, tuple(ordered), len(others))
+    return Moves(controller, tuple(ordered), len(others), _own_class(settings))
+
+
+def _own_class(settings: Settings) -> str:
+    if selection.is_ours(selection.OWN_CLASS, settings):
+        return selection.OWN_CLASS
+    classes = filter(None, settings.ingress_classes)
+    return min(classes, key=is_pattern, default="*")
+
+
+def is_pattern(class_name: str) -> bool:
+    """Say whether an entry of pic:ingressClasses stands for several classes."""
+    return "*" in class_name or "?" in class_name
 
 
 def _belongs(source: Ingress, controller: Controller) -> bool:
@@ -189,7 +203,10 @@ class _Mover:
             _ordered(found),
             safeguard=self._safeguard(asked, found, closed),
             patterns=() if options.path_regex else tuple(_patterns(source)),
-            doubts=(*filter(None, map(_doubt, hosts)), *dict.fromkeys(said)),
+            doubts=(
+                *filter(None, (_doubt(it, self._settings) for it in hosts)),
+                *dict.fromkeys(said),
+            ),
         )
 
     def _safeguard(
@@ -199,9 +216,9 @@ class _Mover:
         if not reading.unguarded(source, options, found):
             return "an annotation of pic decides who may open the hosts"
         if options.enabled is Switch.OFF or options.holds:
-            return "pic does not expose the hosts, because of an annotation of its own"
+            return "one of pic's annotations keeps the hosts from being exposed"
         if source.hosts and all((source.namespace, host) in closed for host in source.hosts):
-            return "another source of the same hosts says who may open them"
+            return "another Ingress or route for these hosts decides who may open them"
         has_default = self._settings.default_login and source.kind != names.SERVICE
         return "pic:defaultLogin requires a login" if has_default and not options.no_sso else ""
 
@@ -223,7 +240,10 @@ def _of_services(snapshot: Snapshot, controller: Controller) -> Iterator[Move]:
         written = dict(it.foreign)
         if (it.namespace, it.name) not in listing and _has_words(written, controller):
             found = _ordered(reading.read(written))
-            why = "whatever exposes it under pic has to say who may open it"
+            why = (
+                "set the protection again on the Ingress or the port that exposes this Service"
+                " with pic"
+            )
             yield Move(names.SERVICE, it.namespace, it.name, "", (), found, why, (), (_NO_SOURCE,))
 
 
@@ -231,14 +251,17 @@ def _ordered(found: Iterable[Found]) -> tuple[Found, ...]:
     return tuple(sorted(found, key=lambda it: (_ORDER[it.effect], it.key)))
 
 
-def _doubt(written: str) -> str:
+def _doubt(written: str, settings: Settings) -> str:
     try:
         host = names.public(written)
     except names.UnusableHostError as error:
         return f"host {written[:253]} is refused: {error}"
-    if names.registrable(host) != host:
+    if settings.capabilities.direct or names.registrable(host) != host:
         return ""
-    return f"host {host} has no subdomain, which an operator may refuse; pangolin-api takes it"
+    return (
+        f"host {host} has no subdomain, which an operator may refuse. The target pangolin-api"
+        " supports such hosts"
+    )
 
 
 def _patterns(ingress: Ingress) -> Iterable[str]:

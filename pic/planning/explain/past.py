@@ -109,14 +109,14 @@ class Past:
 
 
 # The remark on what no deployment shows.
-REGISTER = "by the register"
-ADOPTED = "it was live before, and was adopted"
+REGISTER = "according to the register"
+ADOPTED = "it was already live, and pic adopted it"
 AFTER_GAP = "this deployment or an unread one before it"
 REASONS = {
     GoneBy.PIC: "no Ingress asked for it any more",
     GoneBy.KUBERNETES: "Kubernetes deleted it together with its Ingress",
-    GoneBy.OWNER: "its owner gave it up",
-    GoneBy.ACKNOWLEDGED: "its removal was acknowledged",
+    GoneBy.OWNER: "its Ingress was disabled, or belonged to a preview environment",
+    GoneBy.ACKNOWLEDGED: "its removal was approved",
 }
 
 
@@ -153,7 +153,10 @@ def tell(
 
 def never_made(host: str) -> str:
     """Return the remark on a host whose creation failed, or was skipped."""
-    return f"{host} was asked for, but none of these deployments created it: see pic explain {host}"
+    return (
+        f"{host} was requested, but none of these deployments created it. To see why, run pic"
+        f" explain {host}"
+    )
 
 
 def of_host(past: Past, host: str) -> Past:
@@ -190,6 +193,6 @@ def _clocks(deployments: Sequence[Deployment]) -> Iterator[str]:
     times = [it.time for it in deployments if it.time]
     if times != sorted(times):
         yield (
-            "the clocks of the machines that deployed differ: a later deployment has an earlier"
-            " time, so the order of the lines may be wrong"
+            "the clocks of the machines that deployed differ, so the lines may be in the wrong"
+            " order"
         )

@@ -34,7 +34,7 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
     for live in Inventory(request.snapshot.live, request.memory).ours:
         if live.published == UNLISTED:
             message = f"pic cannot list the private resources: {live.unread}"
-            yield StatusRow(live.host, *live.key, ReadyState.ERROR, message=message)
+            yield StatusRow(live.host, *live.key, ReadyState.ERROR, message=message, is_direct=True)
         elif live.published:
             planned = specs.get(live.key, Spec())
             row = _row(live, listed[live.published], published, planned)
@@ -80,6 +80,7 @@ def _row(live: LiveResource, row: PublicResource, published: Published, planned:
         path=served_path((planned if live.shallow else live.spec).targets),
         ruled=bool(live.policy.rules or live.policy.shared),
         sites=tuple(sorted(sites.items())) if len(sites) > 1 else (),
+        is_direct=True,
     )
 
 

@@ -124,3 +124,9 @@ def test_drift_as_json_has_a_version() -> None:
             },
         ],
     }
+
+
+def test_a_host_of_the_integration_api_has_a_namespace_and_no_object() -> None:
+    text = drift.as_text(Drift((MISSING, CHANGED, UNTRACKED)), is_direct=True)
+
+    assert (text.count("(namespace prod)"), "pic-" in text) == (3, False)

@@ -1,11 +1,15 @@
 """Tests what a move from another controller changes for each Ingress, and how it is printed."""
 
+from dataclasses import replace
+
+import pytest
+
 from pic.model.ingress import Ingress, IngressPath, PathType, Rule
 from pic.model.plan import Snapshot
 from pic.planning.explain import moving
 from pic.planning.explain.moving import Moves
 from pic.report import move_report
-from pic.settings.parse import Settings
+from pic.settings.parse import Settings, TargetName
 from tests.support.wording import says
 
 NGINX = "nginx.ingress.kubernetes.io/"
@@ -119,3 +123,28 @@ def test_path_regex_makes_a_pattern_right() -> None:
     with_regex = ingress("web", path="/a+", **{f"{OURS}path-regex": "true"})
 
     assert moves(with_regex).moves[0].patterns == ()
+
+
+@pytest.mark.parametrize(
+    ("classes", "advised"),
+    [
+        (("api",), "api"),
+        (("", "edge-*", "api"), "api"),
+        (("api", "pangolin*"), "pangolin"),
+        (("edge-*",), "a class that matches edge-*"),
+    ],
+)
+def test_the_advised_class_is_one_that_the_stack_exposes(classes, advised) -> None:
+    settings = Settings(ingress_classes=classes)
+    found = moving.moves(Snapshot(ingresses=WORLD), moving.controller_named("nginx"), settings)
+
+    assert f"spec.ingressClassName to {advised}." in move_report.render_text(found)
+
+
+@pytest.mark.parametrize(("target", "doubts"), [("pangolin", 1), ("pangolin-api", 0)])
+def test_only_an_operator_may_refuse_a_host_without_a_subdomain(target, doubts) -> None:
+    apex = replace(WORLD[1], rules=(Rule("example.com", ()),))
+    settings = Settings(targets=(TargetName(target),))
+    found = moving.moves(Snapshot(ingresses=(apex,)), moving.controller_named("nginx"), settings)
+
+    assert len(found.moves[0].doubts) == doubts

@@ -114,3 +114,11 @@ def test_a_lock_is_shown_by_its_secret_and_never_as_written(publisher, pic, valu
 
     assert says(lines_with(out, "password-secret-ref"), "password-secret-ref", *facts)
     assert "pass word" not in out
+
+
+@pytest.mark.parametrize("words", [("status",), ("explain", HOST), ("history",)])
+def test_no_verb_names_an_object_or_an_operator(pic, words):
+    out = pic(*words)
+
+    assert HOST in out
+    assert not re.search("pic-prod-|object|operator|binding", out, re.IGNORECASE)
