@@ -60,8 +60,9 @@ def _declaration(
     # Planning holds what would not fit. It cannot hold what is live and not yet registered.
     if sum(map(len, data.values())) > bucket_data.MOST_BYTES:
         raise RefusedError(
-            f"the register would pass the 1 MiB of ConfigMap {namespace}/{name}: shorten the access"
-            " rules of hosts, or divide the namespaces among stacks with pic:namespaces"
+            f"the register would exceed the 1 MiB limit of ConfigMap {namespace}/{name}. Shorten"
+            " the access rules of hosts, or divide the namespaces among stacks with"
+            " pic:namespaces"
         )
     inputs = {
         "apiVersion": "v1",

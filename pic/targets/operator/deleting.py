@@ -30,15 +30,15 @@ async def delete(transport: Transport, body: Raw, in_thread: InThread, seconds: 
     except StatusError as error:
         if error.status != 404:
             raise RuntimeError(
-                f"the host stays where it is, since {title} could not be deleted: {error}"
+                f"the host was not moved, because {title} could not be deleted: {error}"
             ) from error
     loop = asyncio.get_running_loop()
     end = loop.time() + seconds
     while left := await in_thread(partial(current, transport, old)):
         if loop.time() >= end:
             raise RuntimeError(
-                f"{Reason.HELD_BY_FINALIZER}: pic has begun to delete {title}"
-                f"{description(left.going or Deletion())}, and the host may be down until its new"
-                " object exists: run pic up again once the old one is gone"
+                f"{Reason.HELD_BY_FINALIZER}: pic has begun to delete"
+                f" {title}{description(left.going or Deletion())}, and the host may be down until"
+                " its new object exists. Run pic up again once the old object is gone"
             )
         await asyncio.sleep(PAUSE_SECONDS)

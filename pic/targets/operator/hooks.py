@@ -28,7 +28,7 @@ ATTEMPTS = 3
 LONGEST_SECONDS = 60.0
 PAUSE_SECONDS = 0.5
 _BLOCK = {"spec": {"httpConfig": {"blockAccess": True}}}
-_WAY_OUT = "pic:unpublish off deletes it without"
+_WAY_OUT = "To delete the object without blocking its host, set pic:unpublish to off"
 
 RunInThread = Callable[[Callable[[], Raw | None]], Awaitable[Raw | None]]
 
@@ -69,7 +69,7 @@ class Unpublisher:
             if current and not _asks_for_block(current):
                 raise RuntimeError(
                     f"PangolinResource {self.name} is not deleted: the installed CRD has no"
-                    f" blockAccess, so its host cannot be blocked first; {_WAY_OUT}"
+                    f" blockAccess, so its host cannot be blocked first. {_WAY_OUT}"
                 )
         await self._wait(current)
 
@@ -83,7 +83,7 @@ class Unpublisher:
                 raise RuntimeError(
                     f"PangolinResource {self.name} is not deleted: blockAccess is set, but the"
                     f" operator has not confirmed it within {self.seconds:g} s, so the host may"
-                    " still be public: check that the operator runs, then run pic again;"
+                    " still be public. Check that the operator is running, then run pic again."
                     f" {_WAY_OUT}"
                 )
             await asyncio.sleep(PAUSE_SECONDS)
@@ -190,8 +190,8 @@ def _check(context: RunContext, namespace: str, name: str) -> Raw | None:
         raise
     if owner not in (OwnerKind.OURS, OwnerKind.STRIPPED):
         raise RuntimeError(
-            f"PangolinResource {namespace}/{name} is no longer ours ({owner}): not deleted. Run"
-            " `pulumi state delete` on its URN to forget it"
+            f"PangolinResource {namespace}/{name} is no longer ours ({owner}), so pic did not"
+            " delete it. To remove it from the state, run `pulumi state delete` on its URN"
         )
     return live
 
@@ -201,8 +201,8 @@ def _take_over(context: RunContext, namespace: str, name: str) -> None:
         live, owner = _live(context, namespace, name)
         if owner not in (OwnerKind.PREDECESSOR, OwnerKind.OURS, OwnerKind.STRIPPED):
             raise RuntimeError(
-                f"PangolinResource {namespace}/{name} belongs to another owner ({owner}): not"
-                " taken over"
+                f"PangolinResource {namespace}/{name} belongs to another owner ({owner}), so pic"
+                " did not take it over"
             )
         patch = managed_fields.takeover_patch(live)
         if patch is None:
@@ -216,8 +216,8 @@ def _take_over(context: RunContext, namespace: str, name: str) -> None:
         else:
             return
     raise RuntimeError(
-        f"PangolinResource {namespace}/{name} keeps changing: not taken over. Scale the Go"
-        " controller to 0, then run pic again"
+        f"PangolinResource {namespace}/{name} keeps changing, so pic did not take it over. Scale"
+        " the Go controller to 0, then run pic again"
     )
 
 

@@ -84,8 +84,8 @@ class OperatorRules(HostRules):
     def not_ready(self, tunnel: ResolvedTunnel) -> str:
         """Return the status of a tunnel that is not ready."""
         return (
-            f"tunnel {tunnel.ref.name} is not ready (status: {tunnel.waiting}); its hosts are"
-            " declared all the same"
+            f"tunnel {tunnel.ref.name} is not ready (status: {tunnel.waiting}). pic deploys its"
+            " hosts anyway"
         )
 
     def uncovered(self, placement: Placement) -> Problem | None:
@@ -95,7 +95,7 @@ class OperatorRules(HostRules):
         fate = f"pic uses base domain {placement.domain}"
         # The status of a domain can change back. Until then a live host keeps its base domain.
         if placement.is_live:
-            fate = "it stays unchanged until a domain is verified"
+            fate = "the host stays unchanged until a domain is verified"
         message = f"no verified domain of the tunnel's organisation covers {placement.host}: {fate}"
         return Problem(Reason.DOMAIN_NOT_VERIFIED, message, placement.host)
 
@@ -131,8 +131,8 @@ class OperatorRules(HostRules):
         if self._on_cluster:
             raise TunnelError(
                 Reason.TUNNEL_NOT_FOUND,
-                f"PangolinTunnel {name} is not looked for, because pic:tunnelNamespace is not set:"
-                f" run pic init --tunnel-namespace NAMESPACE{_OWN}",
+                f"pic does not know where to look for PangolinTunnel {name}, because"
+                f" pic:tunnelNamespace is not set: run pic init --tunnel-namespace NAMESPACE{_OWN}",
             )
         return self._by_key.get((namespace, name)) or self._only(name, namespace)
 
@@ -210,9 +210,9 @@ def too_many(snapshot: Snapshot, planned: Sequence[Resource], limit: int) -> Seq
     if not limit or count <= limit:
         return ()
     message = (
-        f"there are {count} PangolinResources, but the operators that pic knows find only {limit}"
-        " in Pangolin: the others may never be ready, and may not get a login or a block that is"
-        " added later"
+        f"there are {count} PangolinResources, but the known operators find only {limit} resources"
+        " in Pangolin. The other hosts may never become ready, and may not get a login or a block"
+        " that is added later"
     )
     return (Notice(Reason.TOO_MANY_HOSTS, Ref("Setting", "", "operatorLimit"), message),)
 
@@ -230,7 +230,7 @@ def _permit(tunnel_namespace: str, reference: str, search: Sequence[str]) -> Non
     if tunnel_namespace not in search:
         raise TunnelError(
             Reason.TUNNEL_NOT_FOUND,
-            f"tunnel {reference} is not allowed: pic:tunnelNamespaces does not list"
+            f"tunnel {reference} is not allowed, because pic:tunnelNamespaces does not list"
             f" {tunnel_namespace}",
         )
 
@@ -270,13 +270,13 @@ def _changes(live: LiveResource, resource: Resource) -> Iterator[str]:
             # A held object is declared as it is.
             if value is None and not resource.held:
                 yield (
-                    f"{manager} wrote spec.{path}, which pic does not declare and its next update"
-                    " removes"
+                    f"{manager} wrote spec.{path}, which pic does not set and will remove with its"
+                    " next update"
                 )
             elif value is not None and (present := _dig(old, path)) != value:
                 yield (
-                    f"{manager} set spec.{path} to {serialise.as_text(present)}: pic sets it to"
-                    f" {serialise.as_text(value)} again"
+                    f"{manager} set spec.{path} to {serialise.as_text(present)}, and pic sets it"
+                    f" back to {serialise.as_text(value)}"
                 )
 
 

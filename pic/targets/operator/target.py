@@ -50,7 +50,7 @@ class Pangolin(Target):
         for notice in rules.too_many(snapshot, planned, settings.operator_limit):
             notices.put(notice)
         if settings.take_over:
-            message = "an operator takes over nothing by this setting: use the target pangolin-api"
+            message = "this setting has no effect with an operator. Use the target pangolin-api"
             notices.put(Notice(Reason.TARGET_CANNOT, Ref("Setting", "", "takeOver"), message))
         return Plan(resources=planned)
 
@@ -84,9 +84,11 @@ class Pangolin(Target):
         if settings.unpublish is Unpublish.OFF or not settings.owner_references:
             return ()
         return (
-            "pic:unpublish is block, but with pic:ownerReferences Kubernetes deletes our objects"
-            " together with their Ingress, before pic can block them: set pic:ownerReferences to"
-            " false, or pic:unpublish to off",
+            (
+                "pic:unpublish is block, but with pic:ownerReferences Kubernetes deletes each"
+                " PangolinResource together with its Ingress, before pic can block the host. Set"
+                " pic:ownerReferences to false, or pic:unpublish to off"
+            ),
         )
 
     def permissions(self, settings: Settings) -> Iterator[Permission]:

@@ -117,8 +117,8 @@ def _declaration(
     if unread == "":
         # Its paths are unknown, so declaring it could open more than is open now.
         raise PangolinError(
-            f"host {resource.host} has to stay as it is, but pic has not read all of it: run pic"
-            " again",
+            f"host {resource.host} has to stay unchanged, but pic could not read all of its"
+            " settings. Run pic again",
             kind=FailureClass.TEMPORARY,
         )
     wanted = _wanted(resource, rows, live)
@@ -172,7 +172,7 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
     if not (domain or port) or placed is None:
         missing = "site" if domain or port else "base domain"
         raise PangolinError(
-            f"host {host}: its {missing} is not in the organisation any more: run pic again",
+            f"host {host}: its {missing} is no longer in the organisation. Run pic again",
             kind=FailureClass.INVALID,
         )
     return Wanted(

@@ -30,12 +30,18 @@ def _problems(access: Access, members: Members, org: str) -> Iterator[str]:
     roles = [ADMIN, *sorted(role.name for role in members.roles if not role.admin)]
     for name in access.roles or ():
         if name in admins:
-            yield f"sso-roles names {name}, the role of administrators, which pic calls {ADMIN}"
+            yield (
+                f"sso-roles names {name}, the role of administrators, which you must write as"
+                f" {ADMIN}"
+            )
         elif role_id(members, name) is None:
             yield _missing("sso-roles", name, f"organisation {org} has no such role", roles)
     for name in access.users or ():
         if user_id(members, name) is None:
-            yield f"sso-users names {name}, but organisation {org} has no such user, or several"
+            yield (
+                f"sso-users names {name}, but organisation {org} has either no user or several"
+                " users with that name"
+            )
 
 
 def _missing(annotation: str, name: str, why: str, known: Sequence[str]) -> str:

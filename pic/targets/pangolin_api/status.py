@@ -39,7 +39,9 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
             planned = specs.get(live.key, Spec())
             row = _row(live, listed[live.published], published, planned)
             unmet = next((it for it in notices.get(live.host, ()) if _is_unmet(it, live)), None)
-            problem = unmet and f"it lacks a protection that its source asks for ({unmet.reason})"
+            problem = (
+                unmet and f"it lacks a protection that its annotations ask for ({unmet.reason})"
+            )
             if (live.namespace, live.host) in request.closed_ports and live.key not in specs:
                 problem = "it is still open, although its Service asks to close it: run pic up"
             if problem:
@@ -89,18 +91,24 @@ def _of_access(
 ) -> Iterator[tuple[ReadyState, str]]:
     has, asked = live.policy, planned.policy
     if why := live.unread or live.twin:
-        yield ReadyState.ERROR, f"pic does not know who passes: {why}"
+        yield ReadyState.ERROR, f"pic does not know who gets in: {why}"
     elif why := has.unread(Part.RULES):
         yield ReadyState.READY, f"it has rules that pic cannot read: {why}"
     if has.shared:
         is_short = planned.access.kept.protects or (asked.sso and not has.sso)
         yield ReadyState.ERROR if is_short else ReadyState.READY, rules.shared_policy(live)
     elif lacking := _lacking(has, asked):
-        yield ReadyState.ERROR, f"it lacks the {lacking} that is asked for: run pic up"
+        yield ReadyState.ERROR, f"it lacks the {lacking} that its annotations ask for. Run pic up"
     if is_bypassed(has, asked) and (has.shared or not _lacking(has, asked)):
-        yield ReadyState.ERROR, f"what pic did not set lets anyone in: see pic explain {live.host}"
+        yield (
+            ReadyState.ERROR,
+            f"a setting that pic did not make lets anyone in. Run pic explain {live.host}",
+        )
     if "" in has.locks.values():
-        yield ReadyState.READY, "it has a password, a PIN or a basic login that pic did not set"
+        yield (
+            ReadyState.READY,
+            "it has a password, a PIN or basic authentication that pic did not set",
+        )
     if not row.ssl and not row.private and not row.port:
         yield ReadyState.ERROR, "HTTPS is switched off in Pangolin: switch it on in the dashboard"
 
@@ -122,19 +130,17 @@ def _severity(state: ReadyState) -> int:
 
 def _problems(live: LiveResource, row: PublicResource) -> Iterator[tuple[ReadyState, str]]:
     if not row.enabled:
-        step = (
-            "pic up enables it again" if live.suspended else "enabling it needs an acknowledgement"
-        )
+        step = "pic up enables it again" if live.suspended else "enabling it needs your approval"
         yield ReadyState.ERROR, f"it is disabled in Pangolin: {step}"
     if live.renamed:
         yield ReadyState.ERROR, f"someone has moved it to {live.renamed}: pic up moves it back"
     targets = [target for target in row.targets if target.enabled]
     if not targets:
-        yield ReadyState.PENDING, "it has no target yet, so it is not public"
+        yield ReadyState.PENDING, "it has no backend yet, so it is not public"
     unhealthy = sorted(f"{it.ip}:{it.port}" for it in targets if it.health == _UNHEALTHY)
     if unhealthy:
         state = ReadyState.ERROR if len(unhealthy) == len(targets) else ReadyState.PENDING
-        yield state, f"unhealthy by the check of Pangolin: {', '.join(dict.fromkeys(unhealthy))}"
+        yield state, f"Pangolin's health check fails for {', '.join(dict.fromkeys(unhealthy))}"
 
 
 def _sites(row: PublicResource, published: Published) -> Mapping[str, str]:

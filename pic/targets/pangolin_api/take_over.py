@@ -95,9 +95,9 @@ def _guard_holds(memory: Memory) -> bool:
 
 def ways_out(snapshot: Snapshot, memory: Memory, settings: Settings) -> Mapping[ResourceId, str]:
     """Return why each resource that the setting names is not taken, by its id."""
-    waits = "pic takes it only for a public host that has no other problem"
+    waits = "pic takes a resource over only for a public host that has no other problem"
     if not _guard_holds(memory):
-        waits += ", and that lets in nobody whom the resource keeps out"
+        waits += ", and only if that gives nobody new access"
     offers = {it.published for it in snapshot.live if it.offered}
     return {
         row.id: f"pic:takeOver names it, but {rules.hindrance(row, snapshot) or waits}"
@@ -119,13 +119,14 @@ def notices(request: PlanRequest, plan: Plan, told: Sequence[Notice]) -> Iterato
             kept, lost = forwarding.fates(snapshot.published or Published(), row.id, resource)
             stays = ", ".join(("its id", *kept, *_staying(resource, live)))
             message = (
-                f"pic takes over {title}: it gets a niceId and a name of pic and the targets of"
-                f" its source, and is deleted with that source. It keeps {stays}"
+                f"pic takes over {title}. The resource gets a new niceId and name, and the"
+                " backends of the Ingress, route or Service that asks for it. Deleting that"
+                f" object will delete the resource. The resource keeps {stays}"
             )
             message += f". It loses {', '.join(lost)}" if lost else ""
             yield Notice(Reason.RESOURCE_TAKEN_OVER, resource.owners[0].about, message, row.host)
         elif row.host not in conflicts:
-            message = f"no source gets {row.host}, so pic leaves {title} unchanged"
+            message = f"this stack does not expose {row.host}, so pic leaves {title} unchanged"
             yield Notice(Reason.LEFT_BEHIND, _SETTING, message, row.host)
 
 
@@ -140,12 +141,12 @@ def _staying(resource: Resource, live: LiveResource) -> Iterator[str]:
         yield "its block" if live.spec.enabled else "a block in place of being disabled"
     yield from (LOCKS[it] for it in has.locks if it not in asked.managed)
     if has.certificate:
-        yield "its demand for a client certificate"
+        yield "its requirement of a client certificate"
     for part, word in WORDS.items():
         if (values := getattr(has, part)) and part not in asked.managed:
             yield f"{word} ({values if isinstance(values, int) else len(values)})"
     if unread := sorted(word for part, word in WORDS.items() if part in _unknown(has)):
-        yield f"and what pic has not read and no annotation names ({', '.join(unread)})"
+        yield f"and the settings that pic has not read and no annotation sets ({', '.join(unread)})"
 
 
 def _unknown(policy: AccessPolicy) -> set[Part]:

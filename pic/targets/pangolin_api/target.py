@@ -163,8 +163,10 @@ class PangolinApi(Target):
             (settings.stack_id, "pic:stackId is not set: run pic init"),
             (
                 register_namespace(settings),
-                "pic:registerNamespace is not set, so pic could not remember whose a host is: set"
-                " it to a namespace in which only the platform team may write",
+                (
+                    "pic:registerNamespace is not set, so pic cannot record which namespace owns a"
+                    " host. Set it to a namespace that only the platform team can write to"
+                ),
             ),
         )
         missing = [problem for value, problem in needed if not value]

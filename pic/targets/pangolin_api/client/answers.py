@@ -62,14 +62,19 @@ def wordless(answer: Answer) -> Answer:
     if answer.body is None:
         return replace(answer, text="")
     lacks_action = answer.status == 403 and _LACKS_ACTION in _message(answer)
-    message = _LACKS_ACTION if lacks_action else "pic leaves out its words, which may have a secret"
+    message = (
+        _LACKS_ACTION
+        if lacks_action
+        else "pic does not show the answer, because it may contain a secret"
+    )
     return replace(answer, body={"message": message, "data": {}})
 
 
 def broken(request: str, problem: str) -> PangolinError:
     """Return the error for an answer with a form that pic does not know."""
     return RejectedError(
-        f"the answer to {request} is not as pic knows it: {problem}. Check the version of Pangolin",
+        f"the answer to {request} has a form that pic does not know: {problem}. Check the version"
+        " of Pangolin",
         kind=FailureClass.INVALID,
     )
 
@@ -77,14 +82,14 @@ def broken(request: str, problem: str) -> PangolinError:
 def _error(answer: Answer, request: str, action: str) -> PangolinError:
     if answer.body is None and answer.status == 404:
         return NoRouteError(
-            f"{request} is no route of this server (404, not JSON). Check that pic:pangolinUrl is"
-            " the URL of the Integration API, and the version of Pangolin",
+            f"this server does not know {request} (404, not JSON). Check that pic:pangolinUrl is"
+            " the URL of the Integration API, and check the version of Pangolin",
             kind=FailureClass.INVALID,
         )
     message = _message(answer)
     if answer.status == 401:
         return PangolinError(
-            f"Pangolin does not accept the key in {KEY} ({message}): create another one {_WHERE}",
+            f"Pangolin does not accept the key in {KEY} ({message}). Create a new key {_WHERE}",
             kind=FailureClass.AUTH,
         )
     if answer.status == 403:
@@ -111,7 +116,10 @@ def label(action: str) -> str:
 
 def lacks(action: str) -> PangolinError:
     """Return the error for a key without an action."""
-    remedy = f'the key in {KEY} may not {action}: tick "{label(action)}" for it {_WHERE}'
+    remedy = (
+        f'the key in {KEY} lacks the permission {action}. Tick "{label(action)}" for the key'
+        f" {_WHERE}"
+    )
     return RejectedError(remedy, kind=FailureClass.AUTH)
 
 
@@ -120,8 +128,8 @@ def _forbidden(message: str, action: str) -> PangolinError:
         return lacks(action)
     if "organization" in message or "root access" in message:
         remedy = (
-            f"the key in {KEY} has no access here ({message}): set pic:pangolinOrg to the"
-            " organisation of the key, or use a key of that organisation"
+            f"the key in {KEY} has no access to this organisation ({message}). Set pic:pangolinOrg"
+            " to the organisation of the key, or use another key"
         )
         return PangolinError(remedy, kind=FailureClass.AUTH)
     return RejectedError(f"Pangolin refuses {action}: {message}", kind=FailureClass.INVALID)

@@ -45,10 +45,7 @@ from pic.targets.pangolin_api.client.reading import Reader
 from pic.targets.pangolin_api.client.updating import ATTEMPTS, Update, backoff
 
 # Only the plan knows whose the resource is. To delete that of an operator ends a live route.
-_WAYS_OUT = (
-    "pic leaves it as it is. Run pic diff, which says whose it is and what to do: pic takes over"
-    " what an operator made for this stack while pic:targets has both pangolin and pangolin-api"
-)
+_WAYS_OUT = "pic leaves that resource unchanged. Run pic diff to see who owns it and what to do"
 
 
 @frozen
@@ -188,8 +185,8 @@ class Client:
         rows = self.reader.at(wanted.host)
         if not rows and is_taken:
             raise ConflictError(
-                f"host {wanted.host}: {error}. No resource of this organisation has it, so another"
-                " organisation, a wildcard or the dashboard has it",
+                f"host {wanted.host}: {error}. No resource of this organisation uses the host, so"
+                " it belongs to another organisation, a wildcard or the dashboard",
                 kind=FailureClass.INVALID,
             ) from error
         if not rows and attempt == ATTEMPTS:
@@ -264,8 +261,8 @@ class Client:
             if "Raw resources are not allowed" not in str(error):
                 raise
             raise RejectedError(
-                f"this Pangolin has no TCP and UDP ports, so {wanted.host} is not published: set"
-                " flags.allow_raw_resources in its config.yml",
+                f"this Pangolin does not allow TCP and UDP ports, so {wanted.host} is not"
+                " published. Set flags.allow_raw_resources in its config.yml",
                 kind=FailureClass.INVALID,
             ) from error
         try:
@@ -276,7 +273,7 @@ class Client:
             # Nothing is public yet, so it can go without a trace.
             self.delete(live.id)
             raise PangolinError(
-                f"Pangolin made {live.host} of the host {wanted.host}: check the base domain",
+                f"Pangolin created {live.host} instead of {wanted.host}. Check the base domain",
                 kind=FailureClass.INVALID,
             )
         return live
@@ -297,7 +294,7 @@ class Client:
         first = min(ours, key=lambda row: (row.nice_id != wanted.nice_id, row.id))
         live = self.reader.live(first.id, wanted)
         if live is None:
-            raise PangolinError(f"host {wanted.host}: its resource was deleted meanwhile")
+            raise PangolinError(f"the resource of {wanted.host} was deleted during this run")
         self._finish(live, wanted)
         for row in ours:
             if row.id != first.id:
@@ -343,7 +340,7 @@ def _refuse_others(others: Sequence[PublicResource], wanted: Wanted) -> None:
     if others:
         names = ", ".join(sorted(f"{row.nice_id} ({row.name})" for row in others))
         raise ConflictError(
-            f"host {wanted.host}: another resource of Pangolin has it, {names}. {_WAYS_OUT}",
+            f"another resource in Pangolin already uses {wanted.host}: {names}. {_WAYS_OUT}",
             kind=FailureClass.INVALID,
         )
 

@@ -110,8 +110,8 @@ def api_key(environment: Mapping[str, str]) -> str:
     # Pangolin answers a key without a dot with 500, which looks like a fault of the server.
     if not (name and dot and secret) or not key.isascii() or not key.isprintable() or " " in key:
         raise PangolinError(
-            f"{KEY} is not a key of Pangolin: a key has the form <id>.<secret>. Copy it whole, or"
-            f" create another one {where}",
+            f"{KEY} does not have the form <id>.<secret> of a Pangolin API key. Copy the whole"
+            f" key, or create a new one {where}",
             kind=FailureClass.AUTH,
         )
     return key
@@ -159,7 +159,7 @@ class Connection:
         with self._patience.turn():
             answer = self._send(method, f"{path}{parameters}", body)
             if answer.status in _DOWN:
-                problem = f"its proxy says {answer.status}. Check that Pangolin runs"
+                problem = f"its proxy answers with {answer.status}. Check that Pangolin is running"
                 self._failed(method, f"no answer from {self.url}: {problem}")
             else:
                 self._patience.answered()
@@ -200,8 +200,8 @@ class Connection:
         cause = error.root
         if isinstance(cause, ssl.SSLCertVerificationError):
             return PangolinError(
-                f"pic does not accept the certificate of {self.url}: {cause.verify_message}. Let"
-                " the server have a certificate of a public authority, or set pic:pangolinCa to a"
+                f"pic does not accept the certificate of {self.url}: {cause.verify_message}. Give"
+                " the server a certificate from a public authority, or set pic:pangolinCa to a"
                 " file with the certificate of its issuer",
                 kind=FailureClass.AUTH,
             )
@@ -229,7 +229,7 @@ def open_connection(url: str, key: str, timeouts: Timeouts, ca: str = "") -> Con
         context = http.tls(ca_file=ca) if urlsplit(base).scheme == "https" else None
     except OSError as error:
         raise PangolinError(
-            f"pic:pangolinCa is {ca!r}: {error.strerror or error}; set it to a PEM file of"
+            f"pic:pangolinCa is {ca!r}: {error.strerror or error}. Set it to a PEM file of"
             " certificates",
             kind=FailureClass.INVALID,
         ) from error
@@ -242,4 +242,4 @@ def _described(error: http.NoAnswerError) -> str:
         return str(error)
     if error.unconnected:
         return "the connection was refused or timed out"
-    return "it is silent for too long" if error.name == "ReadTimeoutError" else error.name
+    return "the request timed out" if error.name == "ReadTimeoutError" else error.name

@@ -66,13 +66,13 @@ def read(document: object, url: str) -> Dialect:
             )
     else:
         raise PangolinError(
-            f"{url} is not the Integration API of Pangolin: its openapi.json has no resources."
-            " Check pic:pangolinUrl",
+            f"{url} is not the Integration API of Pangolin, because its openapi.json lists no"
+            " resources. Check pic:pangolinUrl",
             kind=FailureClass.INVALID,
         )
     raise PangolinError(
-        f"the Pangolin at {url} is older than {OLDEST}, which pic needs: update Pangolin, or list"
-        " pangolin instead of pangolin-api in pic:targets",
+        f"the Pangolin at {url} is older than {OLDEST}, the oldest version that pic supports."
+        " Update Pangolin, or list pangolin instead of pangolin-api in pic:targets",
         kind=FailureClass.INVALID,
     )
 

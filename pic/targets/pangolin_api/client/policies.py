@@ -151,7 +151,7 @@ def _of_private(reader: Reader, row: PublicResource, members: Members | None) ->
     asked = Access(roles=(), users=())
     live = private.live(reader, row.id, asked)
     if live is None:
-        raise GoneError(f"the private resource of {row.host} was deleted meanwhile")
+        raise GoneError(f"the private resource of {row.host} was deleted during this run")
     policy = completed(reader, live, row, members, asked)
     try:
         clients = private.clients(reader, row.id)

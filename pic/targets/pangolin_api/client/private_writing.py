@@ -36,8 +36,9 @@ def create(reader: Reader, wanted: Wanted) -> ResourceId:
     rows = [row for row in private.resources(reader) if row.host == wanted.host]
     if others := sorted(row.nice_id for row in rows if row.nice_id != wanted.nice_id):
         raise ConflictError(
-            f"host {wanted.host}: another private resource of Pangolin has it, {', '.join(others)}."
-            " pic leaves it as it is: run pic diff, which says what to do",
+            f"another private resource in Pangolin already uses {wanted.host}:"
+            f" {', '.join(others)}. pic leaves that resource unchanged. Run pic diff to see what"
+            " to do",
             kind=FailureClass.INVALID,
         )
     number = min(rows, key=lambda row: row.id.number).id if rows else _create(reader, body)
@@ -130,8 +131,8 @@ def delete(reader: Reader, number: ResourceId) -> None:
         reader.request("DELETE", private.path(number), private.DELETE)
     if live := private.live(reader, number):
         raise PangolinError(
-            f"Pangolin still has private resource {live.id.number}, although it has accepted its"
-            " deletion: run pic again"
+            f"Pangolin still has private resource {live.id.number}, although it accepted the"
+            " request to delete it. Run pic again"
         )
 
 
@@ -139,7 +140,7 @@ def _live(reader: Reader, number: ResourceId, wanted: Wanted) -> Live:
     live = private.live(reader, number, wanted)
     if live is None:
         raise GoneError(
-            f"host {wanted.host}: its private resource was deleted meanwhile: run pic again",
+            f"the private resource of {wanted.host} was deleted during this run. Run pic again",
             kind=FailureClass.TEMPORARY,
         )
     return live
@@ -155,7 +156,7 @@ def _body(wanted: Wanted) -> Raw:
     backends = {(it.ip, it.port, it.method) for it in wanted.targets}
     if len(backends) != 1 or any(it.path for it in wanted.targets):
         raise PangolinError(
-            f"host {wanted.host}: a private resource has one backend, and no paths",
+            f"{wanted.host} is private, so it must have exactly one backend and no paths",
             kind=FailureClass.INVALID,
         )
     ip, port, scheme = backends.pop()

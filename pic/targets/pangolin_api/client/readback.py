@@ -17,7 +17,10 @@ _NOUNS = {
     ENABLED: "the host",
 }
 _MOST_SHOWN = 3
-_OLD_GRANTS = "Pangolin cannot revoke what was granted before 1.19: delete the resource there"
+_OLD_GRANTS = (
+    "Pangolin cannot revoke what was granted before version 1.19, so delete the resource in its"
+    " dashboard"
+)
 
 
 @frozen
@@ -42,8 +45,8 @@ def unknown(live: Live, wanted: Asked) -> str:
     if not silent:
         return ""
     return (
-        f"Pangolin does not say whether {_NOUNS[silent[0]]} is on ({silent[0]}): run pic doctor"
-        " --self-test, and update pic if Pangolin is newer than it"
+        f"Pangolin does not say whether {_NOUNS[silent[0]]} is on ({silent[0]}). Run pic doctor"
+        " --self-test, and update pic if it is older than your Pangolin"
     )
 
 
@@ -61,8 +64,8 @@ def beyond_policy(live: Live, wanted: Wanted) -> str:
     if live.policy is None or not asked:
         return ""
     return (
-        f"shared policy {live.policy} decides who passes, so pic cannot set the"
-        f" {' and '.join(asked)} of this host: detach the policy in the dashboard of Pangolin, or"
+        f"shared policy {live.policy} decides who gets in, so pic cannot set the"
+        f" {' and '.join(asked)} of this host. Detach the policy in the dashboard of Pangolin, or"
         " set the access there and remove the annotations"
     )
 

@@ -257,8 +257,8 @@ class Reader:
             if len(rows) == len(distinct) == total:
                 return rows
         raise PangolinError(
-            f"GET {path} returned {len(distinct)} of {total} rows: the list changes while pic reads"
-            " it. Run pic again"
+            f"GET {path} returned {len(distinct)} of {total} rows, because the list changed while"
+            " pic was reading it. Run pic again"
         )
 
     def _listing(

@@ -78,6 +78,6 @@ class Removals:
 
 def _still_there(resource: ResourceId) -> PangolinError:
     return PangolinError(
-        f"Pangolin still has resource {resource}, although it has accepted its deletion: run pic"
-        " again"
+        f"Pangolin still has resource {resource}, although it accepted the request to delete it."
+        " Run pic again"
     )

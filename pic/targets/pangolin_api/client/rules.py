@@ -57,8 +57,8 @@ def check(rules: Sequence[Rule], matches: frozenset[str]) -> None:
     unknown = sorted({rule.match for rule in rules} - matches) if matches else []
     if unknown:
         raise PangolinError(
-            f"this Pangolin does not have rules by {', '.join(unknown).lower()}: update Pangolin,"
-            " or remove these rules",
+            f"this Pangolin does not support rules by {', '.join(unknown).lower()}. Update"
+            " Pangolin, or remove these rules",
             kind=FailureClass.INVALID,
         )
 

@@ -134,7 +134,7 @@ def _domain(client: Client) -> BaseDomain:
     domains = [it for it in client.reader.domains() if it.verified and not it.exact]
     if not domains:
         raise PangolinError(
-            "the organisation has no verified base domain that can have a host below it",
+            "the organisation has no verified base domain that allows subdomains",
             kind=FailureClass.INVALID,
         )
     return min(domains, key=lambda it: it.base)
@@ -286,7 +286,7 @@ class _Subject(ABC):
             raise _differs(", ".join(filter(None, problems)))
         if live.hides_users:
             raise RejectedError(
-                "pic cannot read back which users pass: tick"
+                "pic cannot read back which users get in. Tick"
                 f' "{answers.label(reading.POLICY_ACTION)}" for the key',
                 kind=FailureClass.AUTH,
             )
@@ -378,8 +378,8 @@ class _Port(_Subject):
             if "allow_raw_resources" not in str(error):
                 raise
             raise _LackingError(
-                "this Pangolin has no TCP and UDP ports: set flags.allow_raw_resources in its"
-                " config.yml"
+                "this Pangolin does not allow TCP and UDP ports. Set flags.allow_raw_resources in"
+                " its config.yml"
             ) from error
 
     def _rows(self) -> list[PublicResource]:
@@ -419,7 +419,9 @@ class _Private(_Subject):
         try:
             return private_writing.create(self._reader, self._wanted)
         except NoRouteError as error:
-            raise _LackingError("this Pangolin has no private resources: update it") from error
+            raise _LackingError(
+                "this Pangolin does not support private resources. Update Pangolin"
+            ) from error
         except RejectedError as error:
             # A Pangolin that is older than the mode refuses it as a wrong value.
             if "licence" not in str(error) and 'at "mode"' not in str(error):

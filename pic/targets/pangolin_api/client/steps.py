@@ -119,11 +119,11 @@ def _target_problems(target: Backend) -> Iterator[str]:
     if target.method not in METHODS:
         yield f"{where}: the method is {target.method!r}; use one of {', '.join(METHODS)}"
     if (target.path is None) != (target.match is None):
-        yield f"{where}: a path and its match type belong together"
+        yield f"{where}: a path needs a match type, and a match type needs a path"
     if target.rewrite_type and not target.rewrite:
         yield f"{where}: a rewrite type has no effect without a rewrite path"
     if target.priority is not None and not 1 <= target.priority <= _LAST_PRIORITY:
-        yield f"{where}: the priority {target.priority} is not from 1 to {_LAST_PRIORITY}"
+        yield f"{where}: the priority {target.priority} is not between 1 and {_LAST_PRIORITY}"
 
 
 def _is_ipv6(text: str) -> bool:
@@ -269,7 +269,7 @@ def _check(body: Raw, fields: frozenset[str], what: str) -> None:
     unknown = sorted(body.keys() - fields)
     if unknown:
         raise PangolinError(
-            f"this Pangolin does not have {', '.join(unknown)} of {what}: update Pangolin, or"
+            f"this Pangolin does not support {', '.join(unknown)} of {what}. Update Pangolin, or"
             " remove the annotation that needs it",
             kind=FailureClass.INVALID,
         )

@@ -305,7 +305,7 @@ class Update:
         fate = "It is not published"
         if self._live.targets:
             is_open = any(gap.opens for gap in gaps)
-            fate = self._switch_off() if is_open else "It is no more open than asked"
+            fate = self._switch_off() if is_open else "The host is not more open than you asked for"
         texts = ", ".join(gap.text for gap in gaps)
         return NotInForceError(
             f"Pangolin has accepted the access of {self._wanted.host}, but {texts}. {fate}. Run pic"
@@ -323,8 +323,13 @@ class Update:
                 mark = {"name": naming.suspended(self._wanted.host)} if name == ENABLED else {}
                 self._update({name: value, **mark})
                 if self._reader.resource(self._live.id).flag(name) is value:
-                    return f"pic has {done} the host, since it would be more open than asked"
-        return "The host is MORE OPEN than asked, and pic cannot close it: do that in the dashboard"
+                    return (
+                        f"pic has {done} the host, because it would be more open than you asked for"
+                    )
+        return (
+            "The host is MORE OPEN than you asked for, and pic cannot close it. Disable the host"
+            " in the dashboard"
+        )
 
     def _protect(self) -> str:
         """Send the block and the login by themselves, and say how that went; empty for none."""
@@ -371,8 +376,8 @@ class Update:
                 return
             if waited >= self._reader.connection.timeouts.health:
                 raise PangolinError(
-                    f"a new target is not healthy after {waited:g} s, so the old one stays; check"
-                    " the path of its health check",
+                    f"a new backend is not healthy after {waited:g} s, so the old backend stays."
+                    " Check the path of its health check",
                     kind=FailureClass.INVALID,
                 )
             self._sleep(_POLL)
@@ -380,7 +385,7 @@ class Update:
 
     def _gone(self) -> GoneError:
         return GoneError(
-            f"host {self._wanted.host}: its resource {self._live.id} was deleted meanwhile",
+            f"resource {self._live.id} of {self._wanted.host} was deleted during this run",
             kind=FailureClass.TEMPORARY,
         )
 

@@ -30,7 +30,7 @@ def encode(wanted: Wanted) -> dict[str, object]:
     )
     # What is lost on the way could be a restriction.
     if decode(properties) != wanted:
-        raise ValueError(f"host {wanted.host}: the engine cannot carry all that is asked for")
+        raise ValueError(f"pic cannot pass all settings of {wanted.host} to the Pulumi engine")
     return properties
 
 

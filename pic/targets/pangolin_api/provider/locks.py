@@ -33,7 +33,7 @@ def problems(value: object) -> Iterator[str]:
         return
     for lock, stamp in rows.items():
         if lock not in LOCKS or not isinstance(stamp, str):
-            yield f"{lock} is no lock with the stamp of a Secret"
+            yield f"{lock} is not an authentication method that refers to a version of a Secret"
 
 
 def _ids(state: Raw) -> dict[str, int | None]:

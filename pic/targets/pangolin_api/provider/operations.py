@@ -83,8 +83,8 @@ class Link:
 
 def _no_secrets(lock: str, stamp: str) -> Credentials:
     raise PangolinError(
-        f"the {LOCKS[lock]} has to be written from the Secret {Stamp.of(stamp).secret}, and"
-        " pic:readSecrets is off: set it to true",
+        f"the {LOCKS[lock]} comes from the Secret {Stamp.of(stamp).secret}, but pic:readSecrets is"
+        " off. Set it to true",
         kind=FailureClass.INVALID,
     )
 
@@ -128,9 +128,9 @@ def _remove_twins(link: Link, wanted: Wanted) -> None:
     for row in reader.at(wanted.host):
         if not naming.is_ours(row, wanted.nice_id):
             raise ConflictError(
-                f"host {wanted.host} would stay public, by the resource {row.nice_id} ({row.name}),"
-                " which is not of this stack: delete that in the dashboard of Pangolin, or deploy"
-                " the host once as a public one with a login",
+                f"host {wanted.host} would stay public through the resource {row.nice_id}"
+                f" ({row.name}), which does not belong to this stack. Delete that resource in the"
+                " dashboard of Pangolin, or deploy the host once as a public one with a login",
                 kind=FailureClass.INVALID,
             )
         try:
@@ -151,7 +151,9 @@ def _disable(link: Link, number: ResourceId, host: str) -> str:
             reader.request("POST", reader.path(number), "updateResource", body)
         if reader.resource(number).flag(ENABLED) is False:
             return "pic has disabled its public resource"
-    return "It may STILL BE PUBLIC, and pic cannot close it: do that in the dashboard"
+    return (
+        "The host may STILL BE PUBLIC, and pic cannot close it. Disable the host in the dashboard"
+    )
 
 
 def update(link: Link, number: ResourceId, state: Raw, properties: Raw) -> Raw:
@@ -229,7 +231,7 @@ def _from_live(
         return _protect(client, number, state, wanted, error)
     if live is None:
         raise GoneError(
-            f"host {wanted.host}: its resource {number} was deleted in Pangolin: run pic again",
+            f"resource {number} of {wanted.host} was deleted in Pangolin. Run pic again",
             kind=FailureClass.TEMPORARY,
         )
     return send(live)
@@ -298,8 +300,8 @@ def remove(link: Link, number: ResourceId, state: Raw) -> None:
 def _refuse_another(number: ResourceId, host: str, nice_id: str, state: Raw) -> None:
     if not resource.is_same(host, nice_id, state):
         raise PangolinError(
-            f"resource {number} of this Pangolin is not that of {text(state.get(resource.HOST))},"
-            f" but of {host} ({nice_id}), so pic leaves it. Check pic:pangolinUrl and"
-            " pic:pangolinOrg, or let pulumi refresh forget the resource",
+            f"resource {number} of this Pangolin belongs to {host} ({nice_id}) and not to"
+            f" {text(state.get(resource.HOST))}, so pic leaves it unchanged. Check pic:pangolinUrl"
+            " and pic:pangolinOrg, or run pulumi refresh to remove the resource from the state",
             kind=FailureClass.INVALID,
         )

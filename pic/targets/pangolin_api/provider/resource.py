@@ -134,7 +134,7 @@ def _host_problems(host: str) -> Iterator[str]:
         yield f"{host[:80]!r} cannot be a host name: {error}"
         return
     if normal != host:
-        yield f"{host[:80]!r} has another normal form: write {normal}"
+        yield f"{host[:80]!r} is not in its normal form. Write {normal}"
 
 
 def _targets_problems(properties: Raw) -> Iterator[str]:
@@ -158,7 +158,7 @@ def _fields_problems(row: Raw) -> Iterator[str]:
     for name in ("siteId", "port"):
         number = integer(row.get(name))
         if number is None or number < 1 or (name == "port" and number > 65535):
-            yield f"{where}: {name} is missing or not a possible number"
+            yield f"{where}: {name} is missing or is not a valid number"
     if not row.get("ip"):
         yield f"{where}: ip is missing"
     for name in sorted(row.keys() & PROPERTIES.keys() - {"siteId", "port"}):

@@ -70,7 +70,7 @@ def problem(text: str, *, utf8: bool = False) -> str:
     bad = next(
         (it for it, read in zip(names, as_read, strict=True) if not _is_accepted(read)), None
     )
-    return "" if bad is None else f"{bad!r} is no host name"
+    return "" if bad is None else f"{bad!r} is not a host name"
 
 
 def _is_accepted(name: str) -> bool:

@@ -245,12 +245,12 @@ def _overrun(merged: Merged, lost: Sequence[str]) -> Failures:
     """
     if lost:
         raise PiholeError(
-            "Pi-hole lost foreign lines while pic wrote, and does not accept them again:"
-            f" {', '.join(map(repr, lost))}. Another program writes its records too: let only one"
-            " program do so"
+            "Pi-hole lost lines of other owners while pic was writing, and does not accept them"
+            f" again: {', '.join(map(repr, lost))}. Another program writes its records too: let"
+            " only one program do so"
         )
     error = PiholeError(
-        f"Pi-hole did not keep what pic wrote {MAX_WRITES} times: another program writes its local"
+        f"Pi-hole lost pic's changes {MAX_WRITES} times, because another program writes its local"
         " DNS records at the same time. Let only one program do so"
     )
     return {change.edit: error for change in merged.changes}
