@@ -56,7 +56,7 @@ class CommandResult:
         """The last line of the error, without its prefix."""
         # Standard error also has warnings and progress. The CLI prints the error last.
         lines = [line for line in self.stderr.splitlines() if line.strip()]
-        return lines[-1].removeprefix("error: ") if lines else f"it ended with {self.code}"
+        return lines[-1].removeprefix("error: ") if lines else f"it exited with code {self.code}"
 
 
 class Command:
@@ -128,7 +128,7 @@ class Command:
         if has_hung and self.code:
             raise EngineError(
                 f"pulumi {args[0]} printed nothing for {SILENCE_SECONDS:g} s, so pic stopped it."
-                " It may have changed hosts: run pic doctor, and then run again"
+                " Hosts may have changed. Run pic doctor, and then run again"
             )
         return CommandResult(self.code, out, err)
 

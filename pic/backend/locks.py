@@ -115,9 +115,10 @@ def conflict(stack: str, message: str) -> str:
     if not _CONFLICT.search(message):
         return ""
     return (
-        f"stack {stack} is locked by another update, says the Pulumi service: wait for it to end."
-        " --steal-locks does not work there, since pic cannot see whether that run lives. If it is"
-        f" gone, run pulumi cancel --stack {stack}, which would also stop a live one"
+        f"stack {stack} is locked by another update in the Pulumi service. Wait for that update to"
+        " finish. --steal-locks does not work there, because pic cannot see whether the update is"
+        f" still running. If it has ended, run pulumi cancel --stack {stack}. That command also"
+        " stops an update that is still running"
     )
 
 

@@ -80,10 +80,10 @@ class Obstacles:
             more = [f"and {len(foreign) - MOST_NAMED} more"] if foreign[MOST_NAMED:] else []
             listed = "".join(f"\n  {it}" for it in (*foreign[:MOST_NAMED], *more))
             raise RefusedError(
-                f"The state of stack {stack} has what pic does not declare:{listed}\npic runs its"
-                " own program in place of __main__.py, so the engine would delete that. Nothing"
-                f" was changed. Deploy such a stack with pulumi up --stack {stack}, or move what"
-                " is yours to another project (docs/commands.md)."
+                f"The state of stack {stack} has resources that pic does not declare:{listed}\npic"
+                " runs its own program in place of __main__.py, so the engine would delete those"
+                " resources. Nothing was changed. Deploy such a stack with pulumi up --stack"
+                f" {stack}, or move your own resources to another project (docs/commands.md)."
             )
         if self.damage:
             raise EngineError(": ".join(damaged(stack, self.damage)))
@@ -122,7 +122,7 @@ def renamed(stack: str, label: str) -> tuple[str, str]:
     """Return what is wrong with a stack whose state has an earlier stack label, and the remedy."""
     earlier = label.partition(".")[2]
     return (
-        f"stack {stack} was renamed from {earlier}, and its hosts still bear that name",
+        f"stack {stack} was renamed from {earlier}, and its hosts still carry the old name",
         f"run pulumi config set --stack {stack} pic:adoptFrom {earlier}, and then deploy again"
         " (docs/state.md)",
     )
@@ -133,7 +133,7 @@ def diagnosis(stack: str, complaint: str) -> tuple[str, str] | None:
     stack = stack.rpartition("/")[2]
     if "incorrect passphrase" in complaint:
         return (
-            "the passphrase is wrong: it is not the one of this stack",
+            "the passphrase is wrong for this stack",
             f"set {KEY_VARIABLES} to the passphrase that the stack was made with. If nobody has it"
             " any more, remove the line encryptionsalt from the stack file, and deploy with a new"
             " one (docs/state.md)",
@@ -141,17 +141,21 @@ def diagnosis(stack: str, complaint: str) -> tuple[str, str] | None:
     if missing := re.search(r"unable to open state directory.*no such file.*", complaint):
         return (
             f"the folder of the state does not exist ({missing[0].strip()})",
-            "check the backend in Pulumi.yaml or PULUMI_BACKEND_URL. If the state is lost, make the"
-            " folder again (mkdir state, by default), and run pic up, which finds what is live"
-            " (docs/state.md)",
+            (
+                "check the state backend in Pulumi.yaml or PULUMI_BACKEND_URL. If the state is"
+                " lost, create the folder again (mkdir state, by default), and run pic up, which"
+                " finds the live hosts (docs/state.md)"
+            ),
         )
     if _DAMAGED in complaint:
         return damaged(stack, "it fails the integrity check of Pulumi")
     if _UNREADABLE in complaint and _NOT_WHOLE.search(complaint):
         return (
-            f"the state of stack {stack} is damaged (its file is not whole)",
-            f"move .pulumi/stacks/pic/{stack}.json out of the backend, and run pic up, which finds"
-            " what is live again (docs/state.md)",
+            f"the state of stack {stack} is damaged (its file is incomplete)",
+            (
+                f"move .pulumi/stacks/pic/{stack}.json out of the state backend, and run pic up,"
+                " which finds the live hosts again (docs/state.md)"
+            ),
         )
     return None
 

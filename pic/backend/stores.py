@@ -75,8 +75,8 @@ def open_store(
             yield NoStore()
         case other:
             raise EngineError(
-                f"pic does not prune {other}:// backends; give the bucket a lifecycle rule for"
-                " .pulumi/history/ and .pulumi/backups/"
+                f"pic does not prune {other}:// state backends. Give the bucket a lifecycle rule"
+                " for .pulumi/history/ and .pulumi/backups/"
             )
 
 
@@ -305,7 +305,7 @@ def split(url: str) -> SplitResult:
     try:
         return urlsplit(url)
     except ValueError:
-        raise EngineError("the URL of the backend cannot be read") from None
+        raise EngineError("the URL of the state backend cannot be read") from None
 
 
 def _import(package: str, requirement: str, load: Load) -> Any:
@@ -340,8 +340,8 @@ def bucket_options(parts: SplitResult, query: Query) -> dict[str, Any]:
     for name in ("profile", "role"):
         if name in query:
             raise EngineError(
-                f"pic prunes with credentials from the environment, not with {name}=… in the URL of"
-                " the backend"
+                f"pic prunes with credentials from the environment, not with {name}=… in the URL"
+                " of the state backend"
             )
     timeout = timedelta(seconds=TIMEOUT_SECONDS)
     endpoint = _endpoint(query)
@@ -380,7 +380,7 @@ def table_options(
     try:
         port = parts.port
     except ValueError:
-        raise EngineError("the URL of the backend cannot be read") from None
+        raise EngineError("the URL of the state backend cannot be read") from None
     address = {
         "host": parts.hostname or environment.get("PGHOST") or "localhost",
         "port": port,

@@ -67,8 +67,8 @@ class ClusterAccess:
         if now.pinned.cluster != self.pinned.cluster:
             raise ClusterError(
                 f"the kubeconfig led to {self.pinned.server} when this run began, and now leads to"
-                f" {now.pinned.server}: this run stops and deletes nothing. Set pic:context, or use"
-                " pic up, which keeps to one cluster"
+                f" {now.pinned.server}. This run stops and deletes nothing. Set pic:context, or"
+                " use pic up, which keeps to one cluster"
             )
 
 

@@ -283,7 +283,8 @@ def _network_errors(server: str) -> Iterator[None]:
 def _result(answer: http.Response, url: str) -> object:
     if answer.redirect:
         raise ClusterError(
-            f"{url} redirects to {answer.redirect}: let the kubeconfig name the API server itself"
+            f"{url} redirects to {answer.redirect}. Put the URL of the API server itself into the"
+            " kubeconfig"
         )
     return _decode(answer.status, answer.content, url)
 

@@ -375,8 +375,8 @@ def read_schema(transport: Transport, settings: Settings) -> Schema:
         crd = mapping(transport.get(CRD), "CRD")
         if pangolin.is_terminating(crd):
             raise ClusterError(
-                "Kubernetes is deleting the CRD of PangolinResource, and every object of it: wait"
-                f" until it is gone, then {INSTALL_HINT}"
+                "Kubernetes is deleting the CRD of PangolinResource, and with it every"
+                f" PangolinResource. Wait until the CRD is gone, then {INSTALL_HINT}"
             )
         return pangolin.crd_schema(crd)
     except StatusError as error:
@@ -460,8 +460,8 @@ def _pages(transport: Transport, listing: Listing) -> list["ListPage"]:
             if error.status != 410:  # 410 Gone: the continue token has expired.
                 raise listing_error(listing, "list", error) from error
     raise ClusterError(
-        f"listing {listing} expired {LISTING_ATTEMPTS} times before its end: the API server is"
-        " overloaded; try again later"
+        f"listing {listing} expired {LISTING_ATTEMPTS} times before it was complete. The API"
+        " server is overloaded, so try again later"
     )
 
 

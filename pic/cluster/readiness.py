@@ -101,7 +101,7 @@ def _miscounted(live: LiveResource, count: int) -> str:
     if count > len(targets):
         surplus = f"Pangolin has {count} targets, not {len(targets)}"
         return (
-            f"the operator says Ready, but {surplus}: earlier backends still get requests until"
+            f"the operator says Ready, but {surplus}. Earlier backends still get requests until"
             " they are removed in the dashboard of Pangolin"
         )
     return ""

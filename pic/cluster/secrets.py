@@ -71,7 +71,7 @@ def login(transport: Transport, stamp: Stamp, lock: str) -> Login:
         raise SecretError(secret.problem)
     if (secret.uid, secret.version) != (stamp.uid, stamp.version):
         raise SecretError(
-            f"the Secret {stamp.secret} has changed since this run planned: run pic again"
+            f"the Secret {stamp.secret} changed after this run made its plan. Run pic again"
         )
     if flaw := secret.flaws.get(lock):
         raise SecretError(flaw)
@@ -94,8 +94,9 @@ def _fetched(transport: Transport, namespace: str, name: str) -> tuple[Secret, R
         problem = (
             f'{what} does not exist, or lacks the label {LABEL}: "true". Create it if it is'
             f" missing, and label it: kubectl label secret {name} --namespace {namespace}"
-            f" {LABEL}=true. An ExternalSecret has the label in"
-            " spec.target.template.metadata.labels, a SealedSecret in spec.template.metadata.labels"
+            f" {LABEL}=true. For an ExternalSecret, put the label in"
+            " spec.target.template.metadata.labels. For a SealedSecret, put it in"
+            " spec.template.metadata.labels"
         )
         return Secret(problem=problem), {}
     data = _map(body.get("data"))
@@ -125,13 +126,16 @@ def _refused(what: str, namespace: str, status: int) -> Secret:
     if status != 403:
         return Secret(problem=_unread(what, f"status {status}"))
     problem = (
-        f"pic may not get {what}: ask the platform team to grant it get on secrets in {namespace}"
+        f"pic may not read {what}. Ask the platform team to grant pic the verb get on secrets in"
+        f" {namespace}"
     )
     return Secret(problem=problem, is_forbidden=True)
 
 
 def _unread(what: str, answer: str) -> str:
-    return f"{what} could not be read, since the API server gave {answer}: the next run tries again"
+    return (
+        f"{what} could not be read, because the API server gave {answer}. The next run tries again"
+    )
 
 
 def _flaws(data: Raw, keys: Sequence[str]) -> Iterator[str]:
@@ -152,22 +156,24 @@ def _flaws(data: Raw, keys: Sequence[str]) -> Iterator[str]:
 
 def _flaw(key: str, value: str | None) -> str:
     if value is None:
-        return "is no text in UTF-8, so write it again as text"
+        return "is not UTF-8 text, so write it again as text"
     return secret_values.flaw(value) or _text_flaw(key, value)
 
 
 def _text_flaw(key: str, value: str) -> str:
     if value.endswith(("\n", "\r")):
         return (
-            "ends with a line end, which no visitor can type, so write it again with printf %s"
-            " or --from-literal"
+            "ends with a newline, which no visitor can type, so write it again with printf %s or"
+            " --from-literal"
         )
     if key == "pincode":
         return "" if re.fullmatch("[0-9]{6}", value) else "must be six digits from 0 to 9"
     if re.search(r"[\x00-\x1f\x7f]", value):
         return "has a control character, which no visitor can type, so remove that"
     if key == "username" and ":" in value:
-        return "has a colon, which ends the name in a basic login, so choose another name"
+        return (
+            "has a colon, which ends the user name in basic authentication, so choose another name"
+        )
     # Pangolin counts as JavaScript does, in units of UTF-16.
     fits = _SHORTEST <= len(value.encode("utf-16-le")) // 2 <= _LONGEST
     return "" if fits else f"must have {_SHORTEST} to {_LONGEST} characters"

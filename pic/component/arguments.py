@@ -81,7 +81,10 @@ def settings(values: Mapping[str, object]) -> dict[str, object]:
 
 def _name_problems(name: object) -> Iterator[str]:
     if not isinstance(name, str) or not name.strip() or SEPARATOR in name or "::" in name:
-        yield f'the name must be a text that is not empty and has no "{SEPARATOR}" and no "::"'
+        yield (
+            f'the name must be a string that is not empty and contains neither "{SEPARATOR}" nor'
+            ' "::"'
+        )
 
 
 def _ingress_problems(ingresses: object) -> Iterator[str]:
@@ -100,11 +103,14 @@ def _other_problem(name: str) -> str:
     """Say what is wrong with an argument, and never its value: that may be a secret."""
     simple = name.lower().replace("_", "")
     if reason := next((it for key, it in REFUSED.items() if key.replace("_", "") == simple), ""):
-        return f"{name} is no argument, since {reason}"
+        return f"{name} is not an argument, because {reason}"
     if simple.endswith(("key", "token", "password")):
         is_pihole = "pihole" in simple or simple == "password"
         variable = "PIHOLE_PASSWORD" if is_pihole else "PANGOLIN_API_KEY"
-        return f"{name} is no argument, so that no state has it: set {variable} in the environment"
+        return (
+            f"{name} is not an argument, because it must stay out of the state. Set {variable} in"
+            " the environment"
+        )
     if name in _OPTIONS:
         return f"{name} is an option of Pulumi: pass opts=pulumi.ResourceOptions({name}=…)"
     names = {it.replace("_", ""): it for it in (*_KEYS, "ingresses", "opts")}

@@ -33,8 +33,8 @@ def claim(name: str, opts: pulumi.ResourceOptions | None) -> None:
     names = programs.running().names
     if name in names:
         raise pulumi.RunError(
-            f"pic.Exposure({name!r}): another component of this stack has this name: give each"
-            " its own"
+            f"pic.Exposure({name!r}): another component of this stack has this name. Give each"
+            " component its own name"
         )
     aliases = (opts and opts.aliases) or ()
     earlier = (it.name if isinstance(it, pulumi.Alias) else it for it in aliases)
@@ -161,9 +161,13 @@ def _is_known(cluster: Cluster) -> bool:
 def _left_open(children: Children, outputs: Raw, what: str) -> Raw:
     """Return the outputs of a run that could not plan all hosts."""
     if not pulumi.runtime.is_dry_run():
-        children.warn(f"this run has not made {what}, so the hosts of that stay as they are")
+        children.warn(
+            f"this run has not created {what}, so the hosts that depend on it stay unchanged"
+        )
         return outputs
-    children.info(f"only the deployment will know {what}, so this preview may lack changes")
+    children.info(
+        f"pic will know {what} only during the deployment, so this preview may be incomplete"
+    )
     return {**outputs, HOSTS: UNKNOWN}
 
 
@@ -172,8 +176,10 @@ async def _resolved(values: Mapping[str, object]) -> dict[str, object]:
     if secret := [key for key, it in outputs.items() if await it.is_secret()]:
         raise SettingsError(
             [
-                f"pic:{key} is a secret, and the state has pic's settings in the clear: pass"
-                " pulumi.Output.unsecret(…) if it may be shown there"
+                (
+                    f"pic:{key} is a secret, but the state stores pic's settings in clear text."
+                    " If the value may be stored there, pass pulumi.Output.unsecret(…)"
+                )
                 for key in secret
             ]
         )

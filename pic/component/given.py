@@ -190,7 +190,7 @@ async def _add_group(given: Given, urn: str, group: pulumi.Resource, *, is_stric
     elif is_strict and ids and not typed and not routes:
         raise SettingsError(
             [
-                f"ingresses has {name}, in which pic finds no Ingress, HTTPRoute or Service: if it"
+                f"ingresses has {name}, in which pic finds no Ingress, HTTPRoute or Service. If it"
                 " has only routes, remove its resource_prefix, or else pass it in depends_on"
             ]
         )
@@ -256,7 +256,7 @@ async def cluster_of(provider: str) -> Cluster:
     if named := [key for key, value in zip(keys[2:], others, strict=True) if value]:
         raise SettingsError(
             [
-                f"the Kubernetes provider has {named[0]}, which pic cannot follow: give the"
+                f"the Kubernetes provider has {named[0]}, which pic does not support. Give the"
                 " component a provider with only kubeconfig and context"
             ]
         )
@@ -281,7 +281,9 @@ async def looked_up(urn: str) -> Raw:
         answer = None
     if answer is None or answer.failures:
         name = urn.rpartition("::")[2]
-        raise EngineError(f"{name} has failed, so pic changes no host: correct it, and run again")
+        raise EngineError(
+            f"{name} has failed, so pic changes no host. Fix that resource, and run again"
+        )
     return MessageToDict(getattr(answer, "return"))
 
 

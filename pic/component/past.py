@@ -80,8 +80,8 @@ def of(urn: str, outputs: Raw, export: Raw | None) -> Past:
         raise unreadable(str(error)) from error
     if export is None or (record and not own):
         raise unreadable(
-            "the backend that this program finds does not have it. Set PULUMI_BACKEND_URL to that"
-            " of the engine"
+            "the state backend that this program finds does not have the stack. Set"
+            " PULUMI_BACKEND_URL to the state backend that pulumi uses"
         )
     return Past(urn, outputs, record, children, state, entries, [*found.values()])
 
@@ -105,10 +105,10 @@ def check_cluster(past: Past, cluster_id: str) -> None:
     """
     if past.cluster_id not in ("", cluster_id):
         raise RefusedError(
-            f"This is cluster {cluster_id}, and its hosts belong to cluster {past.cluster_id}."
-            " Nothing was changed. Check the kubeconfig and context of the Kubernetes provider. If"
-            " that cluster is gone for good, let the stack forget what pic made there: pulumi"
-            f" state delete --force --target-dependents '{past.urn}'"
+            f"This is cluster {cluster_id}, but the hosts of this component belong to cluster"
+            f" {past.cluster_id}. Nothing was changed. Check the kubeconfig and context of the"
+            " Kubernetes provider. If the old cluster is gone for good, remove its resources from"
+            f" the state: pulumi state delete --force --target-dependents '{past.urn}'"
         )
 
 

@@ -154,8 +154,8 @@ class Reader:
         if not strays:
             return situation
         self.warn(
-            f"an interrupted run left {', '.join(strays.hosts)}, which the state does not have:"
-            " this run imports it, and the next pulumi up deletes it"
+            f"an interrupted run left {', '.join(strays.hosts)}, which the state does not have."
+            " This run imports it, and the next pulumi up deletes it"
         )
         return replace(situation, plan=strays.imported_by(situation.plan, past.state))
 
@@ -201,6 +201,6 @@ def _unused(objects: Sequence[Object], situation: Situation) -> Iterator[str]:
             if not selection.is_ours(name, settings):
                 has = f"class {name}" if name else "no class"
                 yield (
-                    f"{ref.title} is not exposed, since it has {has}: give it the class pangolin,"
-                    " or add its class to pic:ingressClasses"
+                    f"{ref.title} is not exposed, because it has {has}. Give it the class"
+                    " pangolin, or add its class to pic:ingressClasses"
                 )

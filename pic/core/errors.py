@@ -41,14 +41,14 @@ class FailureClass(Enum):
 # so the meaning of a code never changes.
 EXIT_CODES = {
     0: "done",
-    1: "unexpected error, or a signal or a missing yes stopped up, destroy or a running engine",
+    1: "unexpected error; or up or destroy was not confirmed, or a signal stopped the deployment",
     2: "settings or command line are wrong",
     3: "a guard refused",
     4: "another run holds the lock of the stack",
-    5: "cluster, target, engine or backend unreachable or incomplete",
+    5: "the cluster, a target, the engine or the state backend is unreachable or incomplete",
     6: "some resources failed",
     7: "there are changes with --expect-no-changes, or drift finds a protection without effect",
-    8: "done, but some changes wait for an acknowledgement",
+    8: "done, but some changes are held until you approve them",
     # Shells return 128 and the number of the signal for a program that SIGINT has ended.
     130: "Ctrl-C stopped any other verb",
 }

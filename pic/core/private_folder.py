@@ -36,7 +36,7 @@ def prepare(folder: Path) -> Path:
     Raises:
         SettingsError: Others can write to it, or it cannot be created.
     """
-    problem = "other users have access to it, or it is no folder"
+    problem = "other users have access to it, or it is not a folder"
     try:
         folder.mkdir(_MODE, parents=True, exist_ok=True)
     except OSError as error:

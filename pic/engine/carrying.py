@@ -74,8 +74,9 @@ def _former(situation: Situation, state: StackState) -> Iterator[Raw]:
     if namespaces and situation.memory.stored.status is RegisterStatus.FORBIDDEN:
         raise RefusedError(
             f"The register is in namespace {namespaces[0]}, and cannot move to"
-            f" {register_namespace(settings)}, since pic may not list ConfigMaps there. Nothing was"
-            " changed. Grant that (docs/permissions.md), or restore pic:registerNamespace."
+            f" {register_namespace(settings)}, since pic may not list ConfigMaps there. Nothing"
+            " was changed. Grant that permission (docs/permissions.md), or restore"
+            " pic:registerNamespace."
         )
     for namespace in namespaces:
         there = replace(settings, register_namespace=namespace)

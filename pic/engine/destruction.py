@@ -96,16 +96,23 @@ class Destruction:
         for name in self.given_up:
             if urns := unread.urns(state, [name]):
                 warning = (
-                    f"the state has forgotten {counted(len(urns))} of {name}, and nothing was"
-                    " deleted there. If it comes back, it still has what pic made"
+                    f"pic removed {counted(len(urns))} of {name} from the state, and deleted"
+                    f" nothing there. If {name} comes back, it still has everything that pic"
+                    " created"
                 )
                 yield warning, urns
         if urns := withholding.untaken(self.situation, state):
-            yield f"not deleted: {counted(len(urns))} of others that pic had not taken over", urns
+            yield (
+                (
+                    f"pic did not delete {counted(len(urns))} of other owners, which it had not"
+                    " taken over"
+                ),
+                urns,
+            )
         if urns := withholding.adopted(self.situation, state):
-            yield f"not deleted: {counted(len(urns))} that another stack has taken", urns
+            yield f"pic did not delete {counted(len(urns))} that another stack has taken over", urns
         if shared := withholding.shared_records(self.situation, state):
-            warning = f"not deleted: the records that {shared[min(shared)].doubt}"
+            warning = f"pic did not delete the records that {shared[min(shared)].doubt}"
             yield f"{warning}: {twins.listed(shared)}", [state.records[it].urn for it in shared]
 
     def _register(self, state: StackState) -> Register | None:

@@ -99,7 +99,10 @@ def _drop_pending(engine: Engine, tell: Tell) -> None:
         # An import of a state leaves out its pending operations.
         engine.forget(())
     except EngineError as error:
-        tell(f"the state keeps the pending creations of a killed run until the next one: {error}")
+        tell(
+            "pic could not clear the pending creations of a killed run from the state, and tries"
+            f" again in the next run: {error}"
+        )
 
 
 def _remembering(

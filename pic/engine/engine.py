@@ -215,8 +215,8 @@ class Engine:
             if not try_lock(file.fileno()):
                 owner = file.read().strip() or "unknown"
                 raise LockedError(
-                    f"another pic on this host (pid {owner}) is deploying stack {self.stack}: wait"
-                    " for it to end"
+                    f"another pic on this machine (pid {owner}) is deploying stack {self.stack}."
+                    " Wait for that run to finish"
                 )
             file.truncate(0)
             print(os.getpid(), file=file, flush=True)

@@ -140,7 +140,7 @@ class Hooks:
     async def _check(self, target: str, moment: str, args: ResourceHookArgs) -> None:
         context, is_deletion = self._context, moment == BEFORE_DELETE
         if context and is_deletion and (reason := context.unread_reasons.get(target)):
-            raise RuntimeError(f"not deleted: this run could not read {target}: {reason}")
+            raise RuntimeError(f"not deleted, because this run could not read {target}: {reason}")
         hooks = _hooks_of(target)
         check, what = {
             BEFORE_DELETE: (hooks.before_delete, "deleted"),

@@ -94,7 +94,7 @@ class Runner:
         self.engine.check_interrupted()
         if self.engine.command.code == 0 and not outcome.is_understood:
             raise EngineError(
-                "pic could not read the events of the engine, which may have changed hosts: run"
+                "pic could not read the events of the engine, which may have changed hosts. Run"
                 " pic status to see what is live, and pic doctor to check the Pulumi CLI"
             )
         if self.engine.command.code == 0 or outcome.failures or outcome.pardoned:
@@ -173,11 +173,11 @@ def _each_second(action: Callable[[], None]) -> Iterator[None]:
 
 
 def _lock_message(stack: str, owners: Sequence[locks.Lock], judge: locks.Judge) -> str:
-    names = ", ".join(map(str, owners)) or "an owner that it does not name"
+    names = ", ".join(map(str, owners)) or "an unknown owner"
     if owners and all(judge.owner(lock) is locks.Owner.RUNNING for lock in owners):
-        return f"stack {stack} is locked by a live run of {names}: wait for it to end"
+        return f"stack {stack} is locked by a live run of {names}. Wait for that run to finish"
     return (
-        f"stack {stack} is locked by {names}. pic cannot see from here whether that run lives: if"
-        " it is gone, run pic up --steal-locks once the lock is older than pic:lockTimeout, or"
-        f" pulumi cancel --stack {stack}"
+        f"stack {stack} is locked by {names}. pic cannot see from here whether that run is still"
+        " active. If it has ended, run pic up --steal-locks once the lock is older than"
+        f" pic:lockTimeout, or pulumi cancel --stack {stack}"
     )

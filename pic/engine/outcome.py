@@ -244,7 +244,7 @@ class Outcome:
         ]
         # The Kubernetes plugin names neither the object nor its finalizers when it gives up.
         if (wait := self.wait_of(host)) and any(_TIMED_OUT in it for it in messages):
-            return f"gave up {wait}. The object goes once its finalizers are removed"
+            return f"gave up {wait}. Kubernetes deletes the object once its finalizers are removed"
         return "\n".join(messages) or "the engine gave no reason"
 
     def wait_of(self, host: str) -> str:

@@ -187,8 +187,8 @@ def preview(engine: Engine, situation: Situation) -> Outcome:
 
 
 def counted(count: int) -> str:
-    """Return a number of objects in words."""
-    return "1 object" if count == 1 else f"{count} objects"
+    """Return a number of resources in words."""
+    return "1 resource" if count == 1 else f"{count} resources"
 
 
 def declaring(situation: Situation, only: scope.Scope | None = None) -> "Program":

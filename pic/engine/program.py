@@ -57,8 +57,8 @@ from pic.targets.base import kubernetes
 
 RELEASE = "PIC_RELEASE"
 ONLY_DESTROY = (
-    f"{RELEASE}=1 is only for pulumi destroy: with it, an update would remove every host. Nothing"
-    f" was changed. Unset {RELEASE}, and run again"
+    f"{RELEASE}=1 is only for pulumi destroy. With that variable, an update would remove every"
+    f" host. Nothing was changed. Unset {RELEASE}, and run again"
 )
 NewEngine: TypeAlias = Callable[[Path, str, Mapping[str, str]], Engine]
 
@@ -145,7 +145,7 @@ def _engine(new_engine: NewEngine) -> Engine:
 def _find_state(new_engine: NewEngine) -> StackState | None:
     """Return the state of the stack; None, with a log message, if it cannot be read."""
     stack = f"{pulumi.get_organization()}/{PROJECT}/{pulumi.get_stack()}"
-    reason = f"the backend has no stack {stack}"
+    reason = f"the state backend has no stack {stack}"
     try:
         state = _engine(new_engine).find_state()
     except EngineError as error:
@@ -168,7 +168,7 @@ def _refuse_shared(config: StackConfig, transport: Transport) -> None:
     theirs = twins.records_of_twins(registers, config.ownership, settings)
     if shared := theirs.keys() & registers.get(config.label, Register()).records.keys():
         raise RefusedError(
-            f"Stack {theirs[min(shared)]} has the same pic:stackId, and these records too:"
+            f"Stack {theirs[min(shared)]} has the same pic:stackId, and also has these records:"
             f" {twins.listed(shared)}. Nothing was changed. Run pic destroy, which leaves them."
         )
 

@@ -202,8 +202,8 @@ def _unknown_records(changes: Changes, state: StackState) -> tuple[Record, ...]:
 
 def _orphan(about: Ref, host: str) -> Notice:
     message = (
-        "an interrupted run left it and no Ingress asks for it; the state does not have it, so this"
-        " run leaves it: pic up deletes it"
+        "an interrupted run left it behind, and no Ingress asks for it. It is not in the state,"
+        " so this run leaves it: pic up deletes it"
     )
     return Notice(Reason.UNTRACKED_ORPHAN, about, message, host or None)
 

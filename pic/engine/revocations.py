@@ -37,7 +37,7 @@ def undone(situation: Situation) -> str:
     if not lines:
         return ""
     cause = f"pic has not read all of Pangolin: {'; '.join(dict.fromkeys(lists))}"
-    return "\n".join([*(f"{line}." for line in lines), f"{cause}. Correct that, and run again."])
+    return "\n".join([*(f"{line}." for line in lines), f"{cause}. Fix that, and run pic again."])
 
 
 def _kept_open(kept: Spec, asked: Spec | None) -> Iterator[str]:

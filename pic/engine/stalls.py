@@ -36,7 +36,7 @@ def call(register: Callable[[Any], Any], request: Any, patience: float) -> Any:
         return answer
     pending.cancel()
     raise pulumi.RunError(
-        f"the engine has not finished {request.name}, nor any other step, for {patience:g} s."
-        " With --continue-on-error, it hangs if it cannot delete what it replaces: mend the cause"
-        " in its error, and run again"
+        f"the engine has not finished {request.name}, nor any other step, for {patience:g} s. With"
+        " --continue-on-error, Pulumi hangs if it cannot delete a resource that it replaces. Fix"
+        " the cause that its error names, and run again"
     )

@@ -11,8 +11,8 @@ from pic.settings.parse import Settings
 from pic.targets import registry as targets
 
 NOT_IN_TARGETS = (
-    "pic:targets does not have {0}. Put it back; to give it up, deploy once with it and with no"
-    " Ingress that asks for it"
+    "pic:targets no longer lists {0}. Add it again. To stop using that target, first deploy once"
+    " while it is listed and no Ingress asks for it"
 )
 
 
@@ -59,7 +59,7 @@ def refuse_private(situation: Situation) -> None:
 
 def unlisted(settings: Settings, state: StackState) -> dict[str, TargetError]:
     """Return the targets of which the state has resources, and that `pic:targets` lacks."""
-    message = "the state has resources there, and pic:targets does not have it"
+    message = "the state has resources of this target, but pic:targets does not list it"
     error = TargetError(message, kind=FailureClass.INVALID)
     return {name: error for name in targets.inactive(settings) if urns(state, [name])}
 
@@ -84,7 +84,8 @@ def refuse(errors: Mapping[str, TargetError], given_up: Collection[str] = ()) ->
     first = next(iter(left.values()))
     raise type(first)(
         f"{causes}Nothing was deleted. Correct that, and run again. If {' or '.join(left)} is gone"
-        f" for good, forget what pic made there and delete the rest: {command}",
+        " for good, this command drops its resources from the state and deletes the rest:"
+        f" {command}",
         kind=first.kind,
         retry_after=first.retry_after,
     )
@@ -101,7 +102,10 @@ def check_given_up(
     if answering := sorted({*given_up} - {*errors, *targets.inactive(settings)}):
         raise SettingsError(
             [
-                f"{name} answers, so pic can delete what it made there: leave out --give-up {name}"
+                (
+                    f"{name} answers, so pic can delete its resources there. Leave out --give-up"
+                    f" {name}"
+                )
                 for name in answering
             ]
         )

@@ -143,18 +143,18 @@ def adopted(situation: Situation, state: StackState) -> list[str]:
 
 def _disowned_notice(live: LiveResource) -> Notice:
     if STACK_LABEL in live.labels:
-        message = "another stack has taken it, so this stack neither changes nor deletes it"
+        message = "another stack has taken it over, so this stack neither changes nor deletes it"
         about = Ref("Resource" if live.published else KIND, live.namespace, live.name)
         return Notice(Reason.NO_LONGER_OURS, about, message, live.host or None)
     if live.published:
         message = (
             "someone gave its resource in Pangolin another niceId, so pic neither changes nor"
-            " deletes it: delete it in the dashboard of Pangolin"
+            " deletes it. Delete it in the dashboard of Pangolin"
         )
         return Notice(Reason.NO_LONGER_OURS, Ref("Resource", "", live.name), message, live.host)
     message = (
-        "someone gave it other labels, so pic neither changes nor deletes it, and no Ingress asks"
-        " for its host: delete it with kubectl"
+        "someone changed its labels, so pic neither changes nor deletes it. No Ingress asks for"
+        " its host, so delete it with kubectl"
     )
     about = Ref(KIND, live.namespace, live.name)
     return Notice(Reason.NO_LONGER_OURS, about, message, live.host or None)
@@ -200,6 +200,6 @@ def failures(withheld: Mapping[str, LiveResource]) -> tuple[Failure, ...]:
 def _message(live: LiveResource) -> str:
     return (
         f"{Reason.HELD_BY_FINALIZER}: Kubernetes is still deleting PangolinResource"
-        f" {'/'.join(live.key)}{description(live.going or Deletion())}, which has this host: run"
-        " pic up again once it is gone"
+        f" {'/'.join(live.key)}{description(live.going or Deletion())}, which has this host. Run"
+        " pic up again once that object is gone"
     )

@@ -17,8 +17,8 @@ from pic.forge.interface import LONGEST_REPORT, REPORT, Act, Comment, PullReques
 
 NO_SNAPSHOT = "On Gitea and Forgejo, a review cannot read a snapshot."
 NO_ACKNOWLEDGEMENT = (
-    "On Gitea and Forgejo, no label or comment acknowledges a change, because pic cannot verify who"
-    " has write access. Start the job up by hand, with the digest in its input acknowledge."
+    "On Gitea and Forgejo, no label or comment can approve a change, because pic cannot verify"
+    ' who has write access. Start the job "up" by hand, with the digest in its input acknowledge.'
 )
 NO_ENVIRONMENTS = (
     "Gitea and Forgejo ignore the environment of a job, so whoever may push can read all secrets."

@@ -47,14 +47,17 @@ class Snapshots:
         # The package is of the default branch. Another branch may deploy to another cluster.
         if ref == quote(self._variable("CI_DEFAULT_BRANCH"), safe=""):
             paths.append(self._package)
-        why = "GitLab gave this job none. See the log of the scheduled snapshot job."
+        why = "GitLab gave this job no snapshot. See the log of the scheduled snapshot job."
         for path in paths:
             try:
                 content = api.send("GET", path)
             except MissingError:
                 continue
             except DeniedError:
-                why = "This job may not read it. A member can push the branch to the project."
+                why = (
+                    "This job may not read the snapshot. A member can push the branch to the"
+                    " project."
+                )
                 continue
             written = snapshot_file.written_at(content)
             if written is None or now - written <= VALID_FOR:

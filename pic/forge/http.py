@@ -33,7 +33,7 @@ class RateLimitError(ForgeError):
 
     def __init__(self, request: str, seconds: int | None) -> None:
         when = "later" if seconds is None else f"in {seconds:,} seconds"
-        super().__init__(f"{request}: the rate limit of the forge is reached. Run the job {when}")
+        super().__init__(f"{request}: the rate limit of the API is reached. Run the job {when}")
         self.seconds = seconds
 
 

@@ -28,7 +28,7 @@ def forge_of(environment: Mapping[str, str]) -> Forge:
     if environment.get("GITLAB_CI"):
         return GitLab(environment)
     forges = "GitHub Actions or GitLab CI, or of Gitea or Forgejo"
-    raise SettingsError([f"this needs a job of {forges}: see docs/pipelines.md"])
+    raise SettingsError([f"this command runs only in a job of {forges}. See docs/pipelines.md"])
 
 
 def post(forge: Forge, stack: str) -> Iterator[str]:

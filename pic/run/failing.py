@@ -209,7 +209,10 @@ def _stored(
     try:
         _store(situation, reasons, writes)
     except (StatusError, ClusterError) as error:
-        warn(f"cannot note what is written and what failed, so pic status may be wrong: {error}")
+        warn(
+            "cannot record which changes succeeded and which failed, so pic status may be wrong:"
+            f" {error}"
+        )
         return situation
     noted = {**snapshot.failures, label: reasons}
     snapshot = replace(snapshot, failures=noted, writes={**snapshot.writes, label: writes})
@@ -225,7 +228,7 @@ def post_events(situation: Situation, failed: Mapping[str, str], warn: Warn = LO
         for warning in event_texts.warnings(notices, situation.snapshot.ingresses):
             events.warn(situation.transport, warning)
     except (StatusError, ClusterError) as error:
-        warn(f"cannot create the Events for what failed: {error}")
+        warn(f"cannot create the Events for the failed changes: {error}")
 
 
 def _store(situation: Situation, failed: Mapping[str, str], writes: Writes) -> None:

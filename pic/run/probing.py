@@ -174,12 +174,12 @@ def _judged(row: StatusRow, found: Found) -> StatusRow:
 def _problem(row: StatusRow, found: Found) -> str:
     if row.access in (AccessLevel.LOGIN, AccessLevel.LOGIN_OR_RULE) and found.kind is Kind.BACKEND:
         return (
-            f"the backend answers a request without a login ({found.detail}): its rules let this"
-            " machine pass, or the login does not work"
+            f"the backend answers a request without a login ({found.detail}). Either the rules of"
+            " the host let this machine in, or the login does not work"
         )
     if row.access == AccessLevel.PRIVATE:
         return (
-            f"it is private, but a request over HTTPS finds {found}: this machine is a client of"
-            " Pangolin, or something else serves the host"
+            f"it is private, but a request over HTTPS finds {found}. Either this machine is a"
+            " client of Pangolin, or something else serves the host"
         )
     return f"a request over HTTPS finds {found}"

@@ -65,7 +65,7 @@ def only_stack(root: Path, environment: Mapping[str, str] = os.environ) -> str:
         raise SettingsError([f"there is no stack file here: {above}"])
     elsewhere = list(other_sources.in_other_files(root, "*"))
     raise SettingsError(
-        elsewhere or ["there is no stack file yet: pic init --stack NAME writes one"]
+        elsewhere or ["there is no stack file yet. To create one, run pic init --stack NAME"]
     )
 
 
@@ -166,8 +166,8 @@ def _ownership(label: str, settings: Settings) -> Ownership:
 
 def _unbound(stack: str) -> str:
     return (
-        "pic:clusterId is not set, so a wrong kubeconfig could take everything down: run"
-        f" pic init --stack {stack}"
+        "pic:clusterId is not set, so a wrong kubeconfig could remove every host: run pic init"
+        f" --stack {stack}"
     )
 
 

@@ -257,7 +257,8 @@ class Loop:
             if held.digest not in self._reported_held:
                 command = f"{self.up} --acknowledge {held.digest}"
                 self.log(
-                    logs.WARN, f"{held.host} waits ({held.verdict}): {command} lets it through"
+                    logs.WARN,
+                    f"{held.host} is held ({held.verdict}). To approve the change, run {command}",
                 )
         self._reported_held = frozenset(held.digest for held in plan.held)
         self.health.evaluated(plan, notices, removals)

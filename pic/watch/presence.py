@@ -73,9 +73,9 @@ class Presence:
         if renewed and not expired(renewed, self.transport.now(), VALID):
             raise RefusedError(
                 f"A watcher deploys this stack ({text(data.get('watcher'))}, last seen at"
-                f" {renewed}), and would expose every host again. Nothing was deleted.\n"
-                "Stop the watcher, and run pic destroy again. A watcher that was killed counts"
-                f" for {VALID.seconds} s after it was last seen."
+                f" {renewed}), and would expose every host again. Nothing was deleted.\nStop the"
+                " watcher, and run pic destroy again. If the watcher was killed, wait until"
+                f" {VALID.seconds} s after it was last seen."
             )
 
     @property

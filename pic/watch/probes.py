@@ -126,7 +126,9 @@ def check_age(name: str, last: float | None, now: float, max_age: float) -> Chec
     age = max(0.0, now - last)
     if age <= max_age:
         return Check(name, ok=True)
-    return Check(name, ok=False, reason=f"the last one was {age:.0f} s ago, limit {max_age:.0f} s")
+    return Check(
+        name, ok=False, reason=f"the last one was {age:.0f} s ago, and the limit is {max_age:.0f} s"
+    )
 
 
 def failing_targets(report: Mapping[str, object], targets: Sequence[str]) -> dict[str, str]:

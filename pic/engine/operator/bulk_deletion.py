@@ -25,8 +25,8 @@ from pic.settings.parse import Unpublish
 
 WORKERS = 4
 FINALIZERS = (
-    "the objects stay until their operator has removed its finalizers, and pic does not wait for"
-    " so many: check with kubectl get pangolinresources --all-namespaces"
+    "the objects stay until their operator has removed its finalizers, and pic does not wait when"
+    " it deletes so many objects. To check, run kubectl get pangolinresources --all-namespaces"
 )
 
 

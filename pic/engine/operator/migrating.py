@@ -17,8 +17,8 @@ from pic.settings.parse import Settings
 from pic.targets import registry as targets
 
 _FORBIDDEN = (
-    "pic may not list Deployments, so it cannot see that the operator is scaled to 0: allow it"
-    " (docs/migrating.md), and run pic again"
+    "pic may not list Deployments, so it cannot see that the operator is scaled to 0. Grant that"
+    " permission (docs/migrating.md), and run pic again"
 )
 _ONLY_UP = (
     "pic:targets has both pangolin and pangolin-api, and only pic up moves the hosts: see the"
@@ -72,6 +72,7 @@ def _check_operator(transport: Transport) -> None:
         for it in active
     )
     raise RefusedError(
-        f"the operator still runs ({names}), and would change what pic takes over. Nothing was"
-        f" changed. Scale it to 0, wait until its pods are gone, and run pic again:\n{commands}"
+        f"the operator still runs ({names}), and would change the resources that pic takes over."
+        " Nothing was changed. Scale it to 0, wait until its pods are gone, and run pic"
+        f" again:\n{commands}"
     )
