@@ -44,15 +44,15 @@ def add(verbs: Verbs, name: str, description: str, examples: str) -> argparse.Ar
     verb.add_argument(
         "--stack",
         metavar="NAME",
-        help="the stack, with its settings in stacks/Pulumi.NAME.yaml; ORG/NAME in Pulumi Cloud"
-        " (default: the only one; with --offline, none)",
+        help="the stack whose settings are in stacks/Pulumi.NAME.yaml. In Pulumi Cloud, write"
+        " ORG/NAME (default: the only stack)",
     )
     if name in FOR_COMPONENT:
         verb.add_argument(
             "--exposure",
             metavar="NAME",
-            help="in a Pulumi project of your own: which pic.Exposure of the stack (default: the"
-            " only one, in the stack that Pulumi has selected)",
+            help="the pic.Exposure to use, in a Pulumi project of your own (default: the only one"
+            " in the stack that Pulumi has selected)",
         )
     verb.add_argument(
         "--config",
@@ -67,12 +67,12 @@ def add(verbs: Verbs, name: str, description: str, examples: str) -> argparse.Ar
     verb.add_argument(
         "--verbose",
         action="store_true",
-        help="show each notice, also where there are many, and which pages explain them",
+        help="show every notice and more details, and name the pages that explain them",
     )
     verb.add_argument(
         "--log-format",
         choices=tuple(map(str, LogFormat)),
-        help="print a log for programs on standard error, one line for each action",
+        help="write a log to standard error, with one line for each action",
     )
     return verb
 
@@ -103,7 +103,7 @@ def add_output(verb: argparse.ArgumentParser) -> None:
 
 
 def add_wait(verb: argparse.ArgumentParser, summary: str) -> None:
-    """Add the flag that waits for the Pangolin operator."""
+    """Add the flag that waits until the hosts are ready."""
     verb.add_argument("--wait", type=seconds, default=0.0, metavar="SECONDS", help=summary)
 
 
@@ -112,8 +112,8 @@ def add_probe(verb: argparse.ArgumentParser) -> None:
     verb.add_argument(
         "--probe",
         action="store_true",
-        help="ask each host over HTTPS what a visitor without a login finds: the login page, the"
-        " backend, or nothing. At most 100 hosts, one request each; no redirect is followed",
+        help="send each host one HTTPS request, and show whether a visitor reaches the backend or"
+        " a login page. pic asks at most 100 hosts, and follows no redirect",
     )
 
 
@@ -154,7 +154,7 @@ def load(
         if not offline and not getattr(options, "snapshot", ""):
             chosen.check_access(environment)
         if getattr(options, "manifests", ()) and chosen.config.sources is not None:
-            say(options, f"of the files, only the ingresses of pic.Exposure {chosen.name} count")
+            say(options, f"pic uses only the Ingresses that pic.Exposure {chosen.name} lists")
         return chosen.stack, with_log_level(chosen.config)
     stack = options.stack or (None if offline else stack_config.only_stack(Path.cwd()))
     config = stack_config.load(Path.cwd(), stack, options.config, environment)
@@ -170,7 +170,9 @@ def _component(
     project = foreign.project(Path.cwd())
     if project is None:
         if options.exposure:
-            raise SettingsError(["--exposure needs the folder of the Pulumi project that has it"])
+            raise SettingsError(
+                ["--exposure works only in the folder of a Pulumi project of your own"]
+            )
         return None
     has_file = bool(project.stack_files(options.stack)) and not options.exposure
     needs_none = offline and not options.stack and not options.exposure
@@ -209,7 +211,7 @@ def deployable(
         settings["acknowledge"] = options.acknowledge
     if not Path("Pulumi.yaml").is_file():
         raise SettingsError(
-            ["Pulumi.yaml is not in this folder: run pic in the folder of the project"]
+            ["Pulumi.yaml is not in this folder. Run pic in the folder of the project"]
         )
     return stack, with_log_level(stack_config.deployable(settings, stack, environment))
 
@@ -238,7 +240,7 @@ def namespace(value: str) -> str:
         argparse.ArgumentTypeError: It is not a legal name.
     """
     if value and not names.is_label_name(value):
-        raise argparse.ArgumentTypeError(f"{value!r} is not a legal name of a namespace")
+        raise argparse.ArgumentTypeError(f"{value!r} is not a valid name for a namespace")
     return value
 
 

@@ -5,6 +5,7 @@ import codecs
 import io
 import os
 import re
+import shlex
 import sys
 import textwrap
 import traceback
@@ -13,7 +14,7 @@ from difflib import get_close_matches
 from importlib import import_module
 from itertools import pairwise
 from types import ModuleType
-from typing import NoReturn
+from typing import Any, NoReturn
 
 from pic.cli import abbreviations, exits, naming
 from pic.cli.verbs import GROUPS, SUMMARIES
@@ -26,15 +27,16 @@ from pic.report.advice import pages
 DESCRIPTION = """\
 Expose Kubernetes Ingresses through Pangolin, and in the local DNS of Pi-hole.
 
-pic reads the Ingresses of a cluster and plans one PangolinResource for each
-public host. It shows the difference from what is live, refuses dangerous
-changes, and deploys the rest with Pulumi."""
+pic reads the Ingresses of a cluster and works out which hosts Pangolin should
+serve. It shows what would change, holds risky changes until you approve them,
+and deploys the rest with Pulumi. pic talks to Pangolin through the Integration
+API, or through a Pangolin operator in the cluster."""
 FIRST_STEPS = """\
 first steps:
-  pic init --stack prod      bind a new stack to the current cluster
+  pic init --stack prod      create a stack for the current cluster
   pic doctor --stack prod    check that everything is in place
   pic diff --stack prod      show what a deployment would change
-  pic up --stack prod        deploy it
+  pic up --stack prod        deploy the changes
 
 Run pic VERB --help for the flags and examples of a verb, and pic help for guides."""
 EPILOG = "\n".join(
@@ -49,6 +51,17 @@ EPILOG = "\n".join(
 UNIX_VERBS = ("init", "doctor", "preview", "up", "history", "drift", "watch", "destroy")
 # What these print is for other programs.
 _DATA_VERBS = ("admission", "completion", "page", "snapshot")
+# As in kubectl and Pulumi. Every verb that has the long flag has the short one too.
+SHORT_FLAGS = {"--stack": "-s", "--namespace": "-n", "--output": "-o", "--yes": "-y"}
+# Verbs of other tools, and what to run instead.
+_HABITS = {
+    **dict.fromkeys(("apply", "deploy"), "To deploy, run pic up. To look first, run pic diff"),
+    **dict.fromkeys(("get", "list", "ls"), "To list the hosts, run pic status"),
+    "describe": "To see the details of a host, run pic explain HOST",
+    "delete": "To remove a host, delete its Ingress and run pic up",
+}
+_DRY_RUN = "To see what pic up would change, run pic diff"
+_DRY_DESTROY = "pic destroy lists what it would delete, and waits for your approval"
 
 
 class UsageError(Exception):
@@ -68,6 +81,12 @@ class Parser(argparse.ArgumentParser):
     """Raises an error for invalid usage, where argparse would print it and exit."""
 
     verb: argparse.ArgumentParser | None = None
+    words: Sequence[str] = ()
+
+    def add_argument(self, *names: str, **details: Any) -> argparse.Action:
+        """Add an argument, with its short flag if there is one."""
+        short = [SHORT_FLAGS[it] for it in names if it in SHORT_FLAGS]
+        return super().add_argument(*dict.fromkeys([*short, *names]), **details)
 
     def error(self, message: str) -> NoReturn:
         """Raise the message of argparse.
@@ -79,16 +98,30 @@ class Parser(argparse.ArgumentParser):
 
     def _with_nearest(self, message: str) -> str:
         if verb := re.match(r"argument VERB: invalid choice: '(.*?)'", message):
-            advice = _nearest(verb[1], SUMMARIES) or ": pic --help lists them"
-            return f"there is no verb {verb[1]}{advice}"
+            return self._without_verb(verb[1])
         if self.verb and (flag := re.match(r"unrecognized arguments: .*?(--[\w-]+)", message)):
-            return message + _nearest(flag[1], re.findall(r"--[\w-]+", self.verb.format_usage()))
+            if flag[1] == "--dry-run":
+                hint = _DRY_DESTROY if self.verb.prog.endswith(" destroy") else _DRY_RUN
+                return f"there is no flag --dry-run. {hint}"
+            known = re.findall(r"^  (?:-\w.*?, )?(--[\w-]+)", self.verb.format_help(), re.MULTILINE)
+            return message + _nearest(flag[1], known)
         return message
+
+    def _without_verb(self, word: str) -> str:
+        later = [it for it in self.words if it in SUMMARIES]
+        if later and self.words[0].startswith("-"):
+            rest = list(self.words)
+            rest.remove(later[0])
+            return f"the verb comes before the flags. Run pic {shlex.join([later[0], *rest])}"
+        if word in _HABITS:
+            return f"there is no verb {word}. {_HABITS[word]}"
+        advice = _nearest(word, SUMMARIES) or ". Run pic --help for a list of the verbs"
+        return f"there is no verb {word}{advice}"
 
 
 def _nearest(word: str, known: Iterable[str]) -> str:
     near = get_close_matches(word, known, n=1, cutoff=0.7)
-    return f": did you mean {near[0]}?" if near else ""
+    return f". Did you mean {near[0]}?" if near else ""
 
 
 class _Version(argparse.Action):
@@ -135,7 +168,7 @@ def parser(words: Sequence[str]) -> Parser:
             verbs.add_parser(name, help=summary)
     top.add_argument("--version", action=_Version, nargs=0, help="print the version of pic")
     top.set_defaults(parser=top)
-    top.verb = verbs.choices.get(chosen)
+    top.verb, top.words = verbs.choices.get(chosen), words
     return top
 
 

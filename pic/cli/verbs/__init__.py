@@ -6,32 +6,33 @@ from collections.abc import Mapping
 # name.
 GROUPS: Mapping[str, Mapping[str, str]] = {
     "daily work": {
-        "diff": "show what a deployment would change; read-only, needs no Pulumi",
-        "up": "deploy: create, change and delete what differs; asks only at a terminal",
-        "status": "show what the Pangolin operator reports on each host; read-only",
-        "explain": "say why a host or an Ingress is exposed, or why not; read-only",
-        "plan": "print what should exist for the Ingresses; read-only, needs no Pulumi",
-        "preview": "like diff, and let Pulumi confirm it; read-only, needs the state",
+        "diff": "show what a deployment would change",
+        "up": "deploy the changes; at a terminal, ask first",
+        "status": "list the hosts, and show whether each is ready",
+        "explain": "say why a host or an Ingress is exposed, or why not",
+        "plan": "show the desired state that follows from the Ingresses",
+        "preview": "show the changes as diff does, and let Pulumi confirm them",
     },
     "setting up": {
-        "init": "write a project, and bind a stack to the current cluster",
-        "doctor": "check everything that a run needs: tools, cluster, Pi-hole, backend",
-        "admission": "print an admission policy that refuses bad Ingresses at the API server",
-        "completion": "print the script that completes verbs and flags in a shell",
-        "help": "show a page of the documentation, or list the pages",
+        "init": "create a project, and a stack for the current cluster",
+        "doctor": "check the tools, the cluster, the targets and the state backend",
+        "admission": "print an admission policy that rejects invalid Ingresses",
+        "completion": "print the completion script for a shell",
+        "help": "show a page of the manual, or list the pages",
+        "version": "print the version of pic",
     },
     "inspecting a stack": {
-        "history": "say who exposed, changed and removed hosts, and when; read-only",
-        "drift": "show what was changed by hand since the last deployment; read-only",
-        "page": "write one HTML page about every host, to share; read-only",
+        "history": "show who exposed, changed and removed hosts, and when",
+        "drift": "show what was changed by hand since the last deployment",
+        "page": "write an HTML page that lists every host",
     },
     "automation": {
-        "watch": "stay running, and deploy every change; for a pod in the cluster",
-        "snapshot": "save what the cluster contains, for plan and diff without credentials",
-        "comment": "post the report of pic diff on its pull request; for a pipeline",
+        "watch": "keep running, and deploy every change",
+        "snapshot": "save the cluster to a file, for reviews without credentials",
+        "comment": "post the report of pic diff on a pull request",
     },
     "removing a stack": {
-        "destroy": "delete everything that the stack owns, after an acknowledgement",
+        "destroy": "delete everything that the stack owns, after your approval",
     },
 }
 SUMMARIES: Mapping[str, str] = {

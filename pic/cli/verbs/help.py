@@ -8,13 +8,13 @@ from collections.abc import Mapping
 from difflib import get_close_matches
 from pathlib import Path
 
-from pic.cli import common, shipped
+from pic.cli import common, help_tables, shipped
 from pic.cli.verbs import SUMMARIES
 from pic.core.errors import SettingsError
 from pic.core.origin import REPOSITORY
 
 _MARKUP = re.compile(r'<a id="[^"]*"></a>|^<!--.*-->\n', re.MULTILINE)
-_LINK = re.compile(r"\[([^]]+)\]\(([\w./-]+)(#[^)]*)?\)")
+_LINK = re.compile(r"!?\[([^]]+)\]\(([\w./-]+)(#[^)]*)?\)")
 # Earlier releases print these topics, and runbooks quote them.
 _ALIASES: Mapping[str, str] = {
     "admission": "safety#admission",
@@ -45,30 +45,35 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add_plain(
         verbs,
         "help",
-        "Show a page of the documentation of this version of pic, in your pager. Without a topic,"
-        " list the topics.",
+        "Show a page of the manual in your pager. The manual is installed with pic, so it"
+        " describes this version. Without a topic, list the pages.",
         "  pic help annotations\n  pic help safety#held-changes\n  pic help",
     )
     verb.add_argument(
-        "topic", nargs="?", metavar="TOPIC", help="the name of a page, or PAGE#PLACE to begin there"
+        "topic", nargs="?", metavar="TOPIC", help="a page, or PAGE#SECTION to begin at a section"
     )
     verb.set_defaults(run=run)
 
 
 def run(options: argparse.Namespace, _environment: Mapping[str, str]) -> int:
     """Show the page, or the list of pages."""
-    pages = {path.stem: path for path in shipped.ROOT.glob("docs/*.md")}
+    known = pages()
     if options.topic is None:
-        lines = [f"{name:<31} {_title(pages[name])}" for name in sorted(pages)]
+        lines = [f"{name:<31} {_title(known[name])}" for name in sorted(known)]
         print(*lines, sep="\n")
         if REPOSITORY:
             print(f"\nThe newest pages are at {REPOSITORY}/blob/main/docs")
         return 0
     topic, anchor = _place(options.topic)
-    if topic not in pages:
-        raise SettingsError([f"there is no page {topic}: {_advice(topic, pages)}"])
-    pydoc.pager(_text(pages[topic], anchor))
+    if topic not in known:
+        raise SettingsError([f"there is no page {topic}. {_advice(topic, known)}"])
+    pydoc.pager(_text(known[topic], anchor))
     return 0
+
+
+def pages() -> dict[str, Path]:
+    """Return the file of each page, by its topic."""
+    return {path.stem: path for path in shipped.ROOT.glob("docs/*.md")}
 
 
 def _place(asked: str) -> tuple[str, str]:
@@ -82,7 +87,13 @@ def _text(page: Path, anchor: str = "") -> str:
     """Return a page from the line of an anchor on; all of it if it has no such anchor."""
     lines = page.read_text(encoding="utf-8").splitlines(keepends=True)
     start = next((number for number, line in enumerate(lines) if anchor in _anchors(line)), 0)
-    return _LINK.sub(lambda link: _reference(page, link), _MARKUP.sub("", "".join(lines[start:])))
+
+    def plain(text: str) -> str:
+        return _LINK.sub(lambda link: _reference(page, link), _MARKUP.sub("", text))
+
+    # The cells of a table need their final width first. In prose, a link may span two lines.
+    shown = list(help_tables.laid_out([plain(it) if it.startswith("|") else it for it in lines]))
+    return plain("".join(shown[start:]))
 
 
 def _topic(path: str) -> str:
@@ -105,11 +116,11 @@ def _anchors(line: str) -> list[str]:
 
 
 def _title(page: Path) -> str:
-    return _text(page).partition("# ")[2].partition("\n")[0]
+    return _MARKUP.sub("", page.read_text(encoding="utf-8")).partition("# ")[2].partition("\n")[0]
 
 
-def _advice(topic: str, pages: Mapping[str, Path]) -> str:
+def _advice(topic: str, known: Mapping[str, Path]) -> str:
     if topic in SUMMARIES:
-        return f"run pic {topic} --help"
-    near = get_close_matches(topic, pages, n=1)
-    return f"did you mean {near[0]}?" if near else "pic help lists the pages"
+        return f"Run pic {topic} --help"
+    near = get_close_matches(topic, known, n=1)
+    return f"Did you mean {near[0]}?" if near else "Run pic help for a list of the pages"

@@ -66,6 +66,7 @@ VERBS = (
     "destroy",
     "help",
     "completion",
+    "version",
 )
 
 
@@ -110,7 +111,7 @@ def test_the_help_shows_the_daily_verbs_first_and_all_in_groups(capsys: Capture)
 
     assert [re.findall(r"^  (\w+)", lines, re.MULTILINE) for _, lines in groups] == [
         ["diff", "up", "status", "explain", "plan", "preview"],
-        ["init", "doctor", "admission", "completion", "help"],
+        ["init", "doctor", "admission", "completion", "help", "version"],
         ["history", "drift", "page"],
         ["watch", "snapshot", "comment"],
         ["destroy"],

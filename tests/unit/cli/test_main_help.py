@@ -1,10 +1,13 @@
 """Tests how the command line helps: version, typos, pages and completion."""
 
+import re
 import subprocess
+from pathlib import Path
 
 import pytest
 
-from pic.cli import main
+from pic.cli import help_tables, main
+from pic.cli.verbs import SUMMARIES
 from pic.core.version import installed_version
 from tests.support.deploying import Capture
 from tests.support.fakes import run_pic
@@ -12,6 +15,7 @@ from tests.support.wording import says
 
 
 def test_the_version_is_printed(capsys: Capture) -> None:
+    assert run_pic(capsys, "version") == (0, f"pic {installed_version()}\n", "")
     with pytest.raises(SystemExit, match="0"):
         main.main(["--version"])
 
@@ -24,6 +28,10 @@ def test_the_version_is_printed(capsys: Capture) -> None:
         ("stauts", ["stauts", "status"]),
         ("fly", ["fly", "pic --help"]),
         ("up --stakc=prod", ["--stakc=prod", "--stack"]),
+        ("apply -f web.yaml", ["apply", "pic up", "pic diff"]),
+        ("up --dry-run=client", ["--dry-run", "pic diff"]),
+        ("destroy --dry-run", ["--dry-run", "pic destroy"]),
+        ("-s prod status -o json", ["pic status -s prod -o json"]),
         ("help setings", ["setings", "settings"]),
         ("help up", ["pic up --help"]),
         ("help ../README", ["../README", "pic help"]),
@@ -53,7 +61,7 @@ def test_each_listed_page_is_shown_with_its_title(capsys: Capture) -> None:
     ("topic", "start"),
     [
         ("safety#held-changes", "## Held changes"),
-        ("troubleshooting#picabsent", "| `PicAbsent`"),
+        ("troubleshooting#picabsent", "`PicAbsent`"),
         ("pipelines#gone", "# Pipelines"),
     ],
 )
@@ -61,12 +69,74 @@ def test_a_page_begins_at_the_named_place(capsys: Capture, topic: str, start: st
     assert run_pic(capsys, "help", topic)[1].startswith(start)
 
 
-@pytest.mark.parametrize(("typed", "offered"), [("sta", "status"), ("up --ack", "--acknowledge")])
-def test_bash_completes_verbs_and_flags(capsys: Capture, typed: str, offered: str) -> None:
+@pytest.mark.parametrize("verb", SUMMARIES)
+def test_a_verb_with_a_long_flag_has_the_short_one(verb: str) -> None:
+    parser = main.parser([verb]).verb
+    assert parser
+    flags = re.findall(r"^  (?:(-\w)[^\n]*?, )?(--[\w-]+)", parser.format_help(), re.MULTILINE)
+
+    short = {long: it for it, long in flags if long in main.SHORT_FLAGS}
+
+    assert short == {long: main.SHORT_FLAGS[long] for long in short}
+
+
+@pytest.mark.parametrize("line", ["-s prod -n shop -ojson", "--st prod --names shop --outp json"])
+def test_short_flags_and_abbreviations_mean_the_long_ones(line: str) -> None:
+    words = ["status", *line.split()]
+
+    options = main.parser(words).parse_args(words)
+
+    assert (options.stack, options.namespace, options.output) == ("prod", "shop", "json")
+
+
+def test_the_settings_are_shown_without_the_bars_of_a_table(capsys: Capture) -> None:
+    page = run_pic(capsys, "help", "settings")[1]
+
+    assert "pic:targets" in page
+    assert [line for line in page.splitlines() if line.startswith("|")] == []
+
+
+@pytest.mark.parametrize(
+    ("page", "shown"),
+    [
+        ("| a | b |\n|---|---|\n| one | x \\| y |\n", "a    b\n---  -----\none  x | y\n"),
+        (
+            f"| a | b | c |\n| - | - | - |\n| one | | {'x' * 70} y z |\n| two | 2 | |\n",
+            f"one\n    c: {'x' * 70} y\n      z\n\ntwo\n    b: 2\n",
+        ),
+        ("```\n| a |\n|---|\n```\n", "```\n| a |\n|---|\n```\n"),
+    ],
+    ids=["narrow", "wide", "code"],
+)
+def test_a_table_becomes_columns_or_paragraphs(page: str, shown: str) -> None:
+    assert "".join(help_tables.laid_out(page.splitlines(keepends=True))) == shown
+
+
+@pytest.mark.parametrize(
+    ("typed", "offered"),
+    [
+        ("sta", "status"),
+        ("up --ack", "--acknowledge"),
+        ("up --stack p", "prod"),
+        ("up -s ''", "prod"),
+        ("help annot", "annotations"),
+        ("diff --manifests sta", "stacks"),
+        ("diff --manifests stacks --sna", "--snapshot"),
+    ],
+)
+def test_bash_completes_verbs_flags_stacks_pages_and_files(
+    capsys: Capture, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, typed: str, offered: str
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "stacks").mkdir()
+    for name in ("prod", "example", "$(echo odd)"):
+        (tmp_path / "stacks" / f"Pulumi.{name}.yaml").touch()
     script = run_pic(capsys, "completion", "bash")[1]
     asking = f"COMP_WORDS=(pic {typed}); COMP_CWORD={len(typed.split())}; _shtab_pic"
 
-    answer = subprocess.check_output("bash", input=f"{script}{asking}; echo $COMPREPLY", text=True)
+    answer = subprocess.check_output(
+        "bash", input=f"{script}{asking}; echo ${{COMPREPLY[*]}}", text=True
+    )
 
     assert answer == f"{offered}\n"
 
