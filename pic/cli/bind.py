@@ -5,6 +5,7 @@ the guard refuses any other cluster.
 """
 
 import secrets
+import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
@@ -34,12 +35,14 @@ class BindResult:
     exit_code: int
 
 
-def bind_stack(
+def bind_stack(  # noqa: PLR0913 - the last two are optional
     root: Path,
     stack: str,
     overrides: Mapping[str, object],
     environment: Mapping[str, str],
     ask: Ask = lambda _: "",
+    *,
+    is_asked: bool = False,
 ) -> BindResult:
     """Write the stack file of a stack, and check its cluster.
 
@@ -49,6 +52,7 @@ def bind_stack(
         overrides: Settings from the command line, which go into the file.
         environment: Selects the cluster, with KUBECONFIG.
         ask: Asks the user a question; an empty answer leaves it open.
+        is_asked: A user answers the questions. Then no new stack is written that exposes nothing.
 
     Raises:
         SettingsError: The settings are invalid, or the stack belongs to another cluster.
@@ -65,17 +69,31 @@ def bind_stack(
     if "targets" not in given:
         overrides = {**overrides, **_target(given, settings, transport, ask)}
         settings, _ = parse({**stored, **overrides}, environment)
-    has_site = _SITE in given
+    examine = partial(_review, file, environment, ask, has_site=_SITE in given)
+    review = examine(settings)
+    while review.is_unread and "pangolinUrl" not in given:
+        if not (answers := target.corrected(settings, review.problems, ask)):
+            break
+        overrides = {**overrides, **answers}
+        settings, _ = parse({**stored, **overrides}, environment)
+        review = examine(settings)
+    if review.site:
+        overrides = {**overrides, _SITE: review.site}
+        settings, _ = parse({**stored, **overrides}, environment)
+    result = write_stack_file(
+        file, overrides, settings, transport, ask, review=review, is_asked=is_asked
+    )
+    return replace(result, text="\n".join([result.text, *target.advice(settings)]))
+
+
+def _review(
+    file: StackFile, environment: Mapping[str, str], ask: Ask, settings: Settings, *, has_site: bool
+) -> Review:
     reviews = (
         it.review(file, settings, environment, partial(setting, ask, key=_SITE), has_site=has_site)
         for it in registry.active(settings)
     )
-    review = next(filter(None, reviews), Review())
-    if review.site:
-        overrides = {**overrides, _SITE: review.site}
-        settings, _ = parse({**stored, **overrides}, environment)
-    result = write_stack_file(file, overrides, settings, transport, ask, review=review)
-    return replace(result, text="\n".join([result.text, *target.advice(settings)]))
+    return next(filter(None, reviews), Review())
 
 
 def _target(
@@ -88,7 +106,7 @@ def _target(
     return target.offer(given, ask, has_operator=has_operator)
 
 
-def write_stack_file(  # noqa: PLR0913 - the last two are optional
+def write_stack_file(  # noqa: PLR0913 - the last three are optional
     file: StackFile,
     overrides: Mapping[str, object],
     settings: Settings,
@@ -96,6 +114,7 @@ def write_stack_file(  # noqa: PLR0913 - the last two are optional
     ask: Ask = lambda _: "",
     *,
     review: Review | None = None,
+    is_asked: bool = False,
 ) -> BindResult:
     """Write the stack file for a connected cluster, and check that cluster.
 
@@ -108,19 +127,30 @@ def write_stack_file(  # noqa: PLR0913 - the last two are optional
         raise SettingsError(
             [
                 f"stack {file.stack} belongs to cluster {settings.cluster_id}, but this is cluster"
-                f" {cluster_id}: check pic:context and KUBECONFIG, or use another stack"
+                f" {cluster_id}. Check pic:context and KUBECONFIG, or use another stack"
             ]
         )
     found = tunnels.read(transport, settings)
-    chosen = _chosen(found or {}, settings, ask)
+    chosen, review = tunnels.choose(found or {}, settings, ask), review or Review()
+    crds = [] if settings.capabilities.direct else list(_missing_crds(transport))
+    with_tunnels = _with_chosen(settings, chosen)
+    needed = () if found is None else tunnels.still_needed(found, with_tunnels, file.stack)
+    # A stack for Pi-hole alone needs no operator.
+    lacks_target = bool(crds) and settings.capabilities.objects
+    is_asked = is_asked and not file.path.exists()
+    if is_asked and (lacks_target or needed or review.is_open):
+        why = _no_target(file.stack) if lacks_target else needed or review.problems or review.notes
+        return _unwritten(file.stack, {**overrides, **chosen}, why)
+    chosen.update(_register(with_tunnels, ask, is_asked=is_asked))
     values: dict[str, object] = {**overrides, "clusterId": cluster_id}
     if not settings.stack_id:
         values["stackId"] = secrets.token_hex(8)
     values.update(chosen)
     settings = _with_chosen(settings, chosen)
-    crds = [] if settings.capabilities.direct else list(_missing_crds(transport))
     if crds:
-        crds.append(f"or do without an operator: pic init --stack {file.stack} {target.FLAGS}")
+        crds.append(
+            f"To use the Integration API instead, run pic init --stack {file.stack} {target.FLAGS}"
+        )
     missing = [
         *crds,
         *_missing_permissions(transport, settings),
@@ -130,20 +160,34 @@ def write_stack_file(  # noqa: PLR0913 - the last two are optional
     file.merge(values)
     advice = _register_advice(file.stack)
     advice = advice if chosen.get("registerNamespace") == register.DEFAULT else ()
-    needed = () if found is None else tunnels.still_needed(found, settings, file.stack)
     written = [f"  pic:{key}: {value}" for key, value in values.items()]
     lines = [f"wrote {file.display_path}", *written, *advice]
-    return _result(file.stack, lines, missing, needed, review or Review())
+    return _result(file.stack, lines, missing, needed, review)
 
 
-def _chosen(found: tunnels.Tunnels, settings: Settings, ask: Ask) -> Mapping[str, str]:
-    """Return the settings for the tunnels and the register that the stack does not have yet."""
-    chosen = tunnels.choose(found, settings, ask)
-    if not settings.register_namespace:
-        suggested = settings.tunnel_namespace or chosen.get("tunnelNamespace")
-        if namespace := suggested or register.choose(settings, ask):
-            chosen["registerNamespace"] = namespace
-    return chosen
+def _register(settings: Settings, ask: Ask, *, is_asked: bool) -> Mapping[str, str]:
+    """Return the setting for the register, unless the stack has it or it stays open."""
+    if settings.register_namespace:
+        return {}
+    namespace = settings.tunnel_namespace or register.choose(settings, ask, is_asked=is_asked)
+    return {"registerNamespace": namespace} if namespace else {}
+
+
+def _no_target(stack: str) -> Sequence[str]:
+    return (
+        "pic needs the URL of Pangolin's Integration API, or an operator in the cluster.",
+        "To turn the API on, see pic help pangolin-api. Then run:",
+        f"  pic init --stack {stack} {target.FLAGS}",
+    )
+
+
+def _unwritten(stack: str, answers: Mapping[str, object], why: Sequence[str]) -> BindResult:
+    """Say why there is no stack. Each command in the text carries the answers so far."""
+    init = f"pic init --stack {stack}"
+    values = {key: ",".join(it) if isinstance(it, list) else it for key, it in answers.items()}
+    flags = "".join(f" --config {shlex.quote(f'{key}={it}')}" for key, it in values.items())
+    lines = ["", "pic wrote no stack, because the stack would not expose your hosts.", *why]
+    return BindResult("\n".join(lines).replace(init, init + flags), ClusterError.exit_code)
 
 
 def _with_chosen(settings: Settings, chosen: Mapping[str, str]) -> Settings:
@@ -166,14 +210,14 @@ def _missing_crds(transport: Transport) -> Iterator[str]:
 def _missing_permissions(transport: Transport, settings: Settings) -> Iterator[str]:
     for permission in permissions_for_up(settings):
         if not permission.optional and not is_allowed(transport, permission):
-            yield f"not allowed: {permission} ({permission.why})"
+            yield f"the permission to {permission} ({permission.why})"
 
 
 def _missing_register(transport: Transport, settings: Settings, stack: str) -> Iterator[str]:
     if not (namespace := register_namespace(settings)):
         yield (
-            "no namespace for the register, in which pic remembers who has which host. Name one"
-            f" that only the platform team may write: pic init --stack {stack}"
+            "a namespace for the register, which records who owns which host. Choose one in"
+            f" which only the platform team can write: pic init --stack {stack}"
             f" --register-namespace {register.DEFAULT}"
         )
     elif (finding := register.examine(transport, namespace, stack)).is_failure:
@@ -183,9 +227,8 @@ def _missing_register(transport: Transport, settings: Settings, stack: str) -> I
 def _register_advice(stack: str) -> Sequence[str]:
     return (
         "",
-        f"pic remembers who has which host in ConfigMaps in {register.DEFAULT}, where no tenant"
-        " should be able to write.",
-        "For another namespace, run this before the first pic up:",
+        f"pic records who owns which host in ConfigMaps in {register.DEFAULT}.",
+        "To use another namespace, run this before the first pic up:",
         f"  pic init --stack {stack} --register-namespace NAMESPACE",
     )
 
@@ -204,6 +247,6 @@ def _result(
         # Last, and in place of the next steps, which would deploy nothing.
         lines += ["", "The stack is not ready.", *needed]
     elif not (missing or review.problems):
-        lines += ["", "The cluster has all CRDs and permissions that pic needs. Next:"]
+        lines += ["", "The cluster has everything that pic needs. Next:"]
         lines += [f"  pic diff --stack {stack}", f"  pic up --stack {stack}"]
     return BindResult("\n".join(lines), ClusterError.exit_code if missing or review.problems else 0)

@@ -127,7 +127,7 @@ def _exported(project: Project, stack: str, environment: Mapping[str, str]) -> R
     exported = Engine(project.root, name, environment, command=Command(environment)).exported()
     if exported is None:
         raise AbsentError(
-            [f"project {project.name} has no stack {stack}: pulumi stack ls lists its stacks"]
+            [f"project {project.name} has no stack {stack}. pulumi stack ls lists the stacks"]
         )
     return exported
 
@@ -149,8 +149,8 @@ def _record(component: Component, stack: str) -> Record:
     if component.record is None:
         raise SettingsError(
             [
-                f"no deployment of pic.Exposure {component.name} has come to its end, so the state"
-                f" lacks its settings: run pulumi up --stack {stack}"
+                f"no deployment of pic.Exposure {component.name} has finished, so the state"
+                f" lacks its settings. Run pulumi up --stack {stack}"
             ]
         )
     return component.record

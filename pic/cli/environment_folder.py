@@ -5,6 +5,7 @@ It is a real folder, because `pulumi install` runs `python -m venv` on it, which
 
 import os
 import shutil
+import subprocess
 import sys
 import sysconfig
 import venv
@@ -13,8 +14,11 @@ from importlib.util import find_spec
 from pathlib import Path
 
 from pic.cli import naming
+from pic.core.version import installed_version
 
 NAME = ".venv"
+_SECONDS = 30
+_WHERE = "import importlib.util as it; print(it.find_spec('pic').submodule_search_locations[0])"
 
 
 def create(root: Path) -> Iterator[str]:
@@ -23,7 +27,7 @@ def create(root: Path) -> Iterator[str]:
     # folder, Pulumi builds its own from requirements.txt.
     if sys.prefix != sys.base_prefix and find_spec("pip") and not os.path.lexists(root / NAME):
         _make(root / NAME)
-        yield f"made {NAME} with the packages of pic, for a plain pulumi up"
+        yield f"created {NAME}, so that a plain pulumi up finds pic"
 
 
 def repair(root: Path) -> Iterator[str]:
@@ -34,11 +38,34 @@ def repair(root: Path) -> Iterator[str]:
     # A process that was started through the link still imports through it.
     is_in_use = Path(sys.prefix).parent.resolve() == root.resolve()
     if link.resolve() != Path(sys.prefix).resolve() or is_in_use:
-        yield f"{NAME} is a link, which pulumi install refuses. Remove it before that command"
+        yield f"{NAME} is a symbolic link. Remove the link before you run pulumi install"
         return
     link.unlink()
     _make(link)
-    yield f"replaced the link {NAME}, which pulumi install refuses, by a folder"
+    yield f"replaced the link {NAME} by a folder, because pulumi install refuses a link"
+
+
+def other_pic(folder: Path) -> str:
+    """Say that an environment has another pic; empty if it has this one, or does not tell."""
+    try:
+        answer = subprocess.run(  # noqa: S603 - the Python of the project, without a shell
+            [folder / "bin" / "python", "-I", "-c", _WHERE],
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=_SECONDS,
+            check=True,
+        )
+        package = answer.stdout.strip()
+        theirs = installed_version(Path(package)) if package else ""
+    except (OSError, subprocess.SubprocessError):
+        return ""
+    if theirs in ("", installed_version()):
+        return ""
+    return (
+        f"{folder.name} has pic {theirs}, but this is pic {installed_version()}."
+        f" A plain pulumi up runs the pic in {folder.name}"
+    )
 
 
 def _make(folder: Path) -> None:

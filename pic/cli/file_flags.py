@@ -24,7 +24,7 @@ def add_manifests(verb: argparse.ArgumentParser) -> None:
         type=common.namespace,
         default="",
         metavar="NAME",
-        help="the namespace of the objects in files that name none, as for kubectl",
+        help="the namespace for manifests that have none, as in kubectl",
     )
     verb.add_argument(
         "--exclude",
@@ -32,7 +32,7 @@ def add_manifests(verb: argparse.ArgumentParser) -> None:
         action="extend",
         default=[],
         metavar="GLOB",
-        help="leave out these files of a folder, relative to it; * spans subfolders; repeatable",
+        help="skip files whose path within a folder matches; * also matches /; repeatable",
     )
     verb.add_argument(
         "--skip-broken",
@@ -59,8 +59,8 @@ def add_manifests(verb: argparse.ArgumentParser) -> None:
         action="append",
         default=[],
         metavar="FILE",
-        help="take such values from NAME=VALUE lines, a ConfigMap or a Secret, in a file, a pipe or"
-        " - for standard input; repeatable",
+        help="read such values from a file with NAME=VALUE lines, a ConfigMap or a Secret;"
+        " - is standard input; repeatable",
     )
 
 

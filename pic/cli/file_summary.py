@@ -36,7 +36,8 @@ def say_unselected(
     if files and files.routes and not has_gateways and not (plan.resources or plan.records):
         flags = "--config sources=ingress,httproute --config 'gateways=*/*'"
         common.say(
-            options, f"the files have {_many(files.routes, HTTP_ROUTE)}: to try, add {flags}"
+            options,
+            f"the files have {_many(files.routes, HTTP_ROUTE)}. To include them, add {flags}",
         )
     if files is None or not files.ingresses or _counts(snapshot, files, plan, settings):
         return
@@ -48,8 +49,8 @@ def say_unselected(
         common.say(options, f"{read}; none is in a namespace of pic:namespaces")
     elif not _any_ours(snapshot, files, settings):
         tally = visible(", ".join(_tally(files.classes)))
-        common.say(options, f"{read}; of our classes none ({tally})")
-        common.say(options, f"to try them, add {_flag(files.classes)}")
+        common.say(options, f"{read}; none has a class in pic:ingressClasses ({tally})")
+        common.say(options, f"to include them, add {_flag(files.classes)}")
 
 
 def _counts(snapshot: Snapshot, files: FilesRead, plan: Plan, settings: Settings) -> bool:

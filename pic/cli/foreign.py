@@ -82,6 +82,6 @@ def unsupported(found: Project, verb: str) -> str:
     """Return why a verb does not work in a project, and what takes its place."""
     instead = f"For a pic.Exposure in its program, {INSTEAD[verb]}. Or " if found.is_python else ""
     return (
-        f"This Pulumi project is not pic's but {found.name}, so pic {verb} does not work here."
+        f"pic {verb} works only in a project that pic init wrote, and this is project {found.name}."
         f" Nothing was changed. {instead or 'Instead, '}{OWN_FOLDER}."
     )

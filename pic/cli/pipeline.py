@@ -24,13 +24,13 @@ from pic.settings.stack_file import StackFile
 REVIEWED = "reviewed"
 ENGINE_VERBS = ("preview", "up", "drift")
 NO_SNAPSHOT = (
-    "> [!WARNING]\n> This review has no snapshot of the cluster, so it is from the files alone."
-    " It lacks what is live: removals, lost logins, held changes, conflicts and the verdict of the"
+    "> [!WARNING]\n> This review has no snapshot of the cluster, so it uses only the files."
+    " It cannot show removals, lost logins, held changes, conflicts and the verdict of the"
     " guard."
 )
 NO_KUBECONFIG = (
-    "No preview ran, because this job has no kubeconfig. The report is from the files alone."
-    " Store the secret that the input kubeconfig names: see pic help pipelines#secrets"
+    "No preview ran, because this job has no kubeconfig. The report uses only the files."
+    " Store the secret that the input kubeconfig names. See pic help pipelines#secrets"
 )
 # A forge turns a secret that nobody has stored into an empty text.
 _OPTIONAL = ("PULUMI_", "AWS_", "PG", "PANGOLIN_", "PIHOLE_")
@@ -90,7 +90,7 @@ def run(environment: MutableMapping[str, str]) -> int:
 
 def _chosen(job: Job) -> Callable[[Job], int]:
     if job.environment.get("GITHUB_EVENT_NAME") == "pull_request_target":
-        raise SettingsError(["pull_request_target gives secrets to forks: use pull_request"])
+        raise SettingsError(["pull_request_target gives secrets to forks. Use pull_request"])
     if job.input("verb") not in VERBS:
         raise SettingsError([f"the input verb must be one of {', '.join(VERBS)}"])
     if gitea.runs(job.environment):
@@ -106,7 +106,7 @@ def _git(*words: str) -> bytes:
     result = subprocess.run(["git", *words], capture_output=True, check=False)  # noqa: S603, S607 - the runner's git, without a shell
     if result.returncode:
         problem = result.stderr.decode(errors="replace").strip()
-        raise SettingsError([f"{problem}: check the inputs stack and base, and the fetch depth"])
+        raise SettingsError([f"{problem}. Check the inputs stack and base, and the fetch depth"])
     return result.stdout
 
 
@@ -224,7 +224,9 @@ def _preview(job: Job) -> int:
     # The target's settings count: a branch could name a kubeconfig that runs a program.
     with _in_base(job) as files:
         if not _stack_file(job).exists():
-            print(f"The target branch has no stack {job.stack} yet: there is nothing to preview.")
+            print(
+                f"The target branch has no stack {job.stack} yet, so there is nothing to preview."
+            )
             return 0
         if not _names_cluster(job):
             # GitHub shows this line next to the green check.
@@ -261,7 +263,9 @@ def _reviewed(job: Job) -> dict[str, str]:
         forge = reviews.forge_of(job.environment)
         return reviews.acknowledged(forge, job.stack, held, datetime.now(UTC))
     except PicError as error:
-        print(f"pic: no review counts in this run: {error}", file=sys.stderr)
+        print(
+            f"pic cannot use the approvals of pull requests in this run: {error}", file=sys.stderr
+        )
         return {}
 
 
@@ -319,7 +323,7 @@ def _assignments(text: str) -> Iterator[tuple[str, str]]:
             continue
         if not (match := _ASSIGNMENT.fullmatch(line.lstrip().removesuffix("\r"))):
             problem = f"line {number} of the input secrets is not NAME=VALUE"
-            raise SettingsError([f"{problem}: pass a secret of several lines with env"])
+            raise SettingsError([f"{problem}. Pass a secret of several lines with env"])
         # An empty one must not hide what an earlier step has set, such as the keys of a role.
         if match[2]:
             yield match[1], match[2]

@@ -56,11 +56,14 @@ def _write(root: Path, stack: str, forge: str) -> Iterator[str]:
     if is_new:
         yield from _source(root, forge, pin)
     yield _secrets(forge, name if is_second else "")
-    yield "pic help pipelines has the steps, and pic help pipelines#secrets the secrets"
+    yield "For the next steps, see pic help pipelines and pic help pipelines#secrets"
 
 
 def _secrets(forge: str, second: str) -> str:
-    others = "those of the backend, and PANGOLIN_API_KEY or PIHOLE_PASSWORD if a target needs it"
+    others = (
+        "the credentials of the state backend, and PANGOLIN_API_KEY or PIHOLE_PASSWORD if a target"
+        " needs it"
+    )
     if forge == "github":
         own = f". For this stack, all their names end with {_ending(second)}" if second else ""
         names = "KUBECONFIG_READ and KUBECONFIG_WRITE"
@@ -151,8 +154,8 @@ def _source(root: Path, forge: str, pin: tuple[str, str] | None) -> Iterator[str
     """Give the jobs a way to install pic, and say which."""
     if pin:
         yield (
-            f"The jobs run commit {pin[1][:12]} of github.com/{pin[0]}: it must be pushed, and the"
-            " forge must be able to read it"
+            f"The jobs run commit {pin[1][:12]} of github.com/{pin[0]}. Push that commit, and"
+            " make sure that the jobs can read it"
         )
         return
     folder, names = _COPIES[forge]
@@ -165,8 +168,8 @@ def _source(root: Path, forge: str, pin: tuple[str, str] | None) -> Iterator[str
         yield "The jobs install the pic that requirements.txt names"
     else:
         yield (
-            "The jobs cannot install pic yet: requirements.txt must name it by an address that they"
-            f" reach, with the line `{origin.DISTRIBUTION} @ git+https://HOST/PATH@COMMIT`"
+            "The jobs cannot install pic yet. Give requirements.txt an address that they can"
+            f" reach, in the line `{origin.DISTRIBUTION} @ git+https://HOST/PATH@COMMIT`"
         )
 
 

@@ -45,13 +45,15 @@ def source_of(origin: Origin) -> Source:
         # Wheels of one release have one name, so the folder tells them apart.
         folder = installed_version().replace("+", "-")
         return Source(f"./vendor/pic-{folder}/{name}", is_wheel=True)
-    return Source("", f"This pic is not installed as a package: add its git URL to {FILE}")
+    return Source("", f"This pic is not installed as a package. Add its git URL to {FILE}")
 
 
 def text(root: Path, source: Source) -> str:
     """Return the file for a project that already has the wheel, if the source is one."""
     lock = (shipped.ROOT / FILE).read_text(encoding="utf-8")
-    head = "# To name another pic: install it, delete this file, and run pic init again.\n"
+    head = (
+        "# To upgrade: install the new pic, delete this file and .venv, and run pic init again.\n"
+    )
     if source.is_wheel:
         digest = hashlib.sha256((root / source.line).read_bytes()).hexdigest()
         return f"{head}{source.line} --hash=sha256:{digest}\n{lock}"
@@ -61,9 +63,9 @@ def text(root: Path, source: Source) -> str:
 
 def problem(written: str, source: Source, commit: str) -> str:
     """Say why an existing file does not give a clone the running pic; empty if it does."""
-    remedy = "To have it written anew, delete it and run pic init again"
+    remedy = f"To use this pic, delete {FILE} and .venv, and run pic init again"
     if not NAMES_PIC.search(written):
-        return f"{FILE} lacks pic, so a clone cannot run a plain pulumi up. {remedy}"
+        return f"{FILE} does not list pic, so a plain pulumi up fails in a clone. {remedy}"
     # By the commit alone, because one colleague uses ssh and another https.
     if (commit or source.line) not in written:
         return f"{FILE} names another installation of pic than this one. {remedy}"
@@ -71,4 +73,4 @@ def problem(written: str, source: Source, commit: str) -> str:
 
 
 def _local(line: str, url: str) -> Source:
-    return Source(line, f"Only this machine has {url}: for others, put a shared URL into {FILE}")
+    return Source(line, f"Only this machine has {url}. Put a URL that others can reach into {FILE}")

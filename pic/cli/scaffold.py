@@ -30,7 +30,7 @@ def write(root: Path) -> Iterator[str]:
         # A checkout of pic is a project too, and its program imports the folder next to it.
         elif (root / _PROGRAM).exists() and not (root / "pic" / "__init__.py").exists():
             yield from _requirements(root)
-            yield from environment_folder.repair(root)
+            yield from _environment(root)
     except OSError as error:
         problem = f"{error.filename}: {error.strerror}. Correct that, and run pic init again"
         raise SettingsError([problem]) from error
@@ -44,12 +44,28 @@ def _project(root: Path) -> Iterator[str]:
     yield from environment_folder.create(root)
 
 
-def _requirements(root: Path) -> Iterator[str]:
+def _environment(root: Path) -> Iterator[str]:
+    """Bring the environment of an existing project in line with its requirements."""
+    yield from environment_folder.repair(root)
+    # If they name another pic, then that one belongs into the environment.
+    if _problem(root):
+        return
+    name = environment_folder.NAME
+    if other := environment_folder.other_pic(root / name):
+        yield f"{other}. To update it, remove {name} and run pic init again"
+    yield from environment_folder.create(root)
+
+
+def _problem(root: Path) -> str:
     installed = origin()
-    source, path = requirements.source_of(installed), root / requirements.FILE
+    written = (root / requirements.FILE).read_text(encoding="utf-8", errors="replace")
+    return requirements.problem(written, requirements.source_of(installed), installed.commit)
+
+
+def _requirements(root: Path) -> Iterator[str]:
+    source, path = requirements.source_of(origin()), root / requirements.FILE
     if os.path.lexists(path):
-        written = path.read_text(encoding="utf-8", errors="replace")
-        if problem := requirements.problem(written, source, installed.commit):
+        if problem := _problem(root):
             yield problem
         return
     if source.is_wheel:

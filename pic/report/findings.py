@@ -1,6 +1,7 @@
 """Holds what the checks of `pic doctor` find, and shows it as text or JSON. No I/O."""
 
 import json
+import textwrap
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from enum import StrEnum
@@ -12,6 +13,11 @@ from pic.core.frozen import frozen
 VERSION = 1
 USAGE = SettingsError.exit_code
 UNREACHABLE = EngineError.exit_code
+WARN = "warn"
+# Why the checks of an operator are skipped, in words that fit a stack without one.
+NOT_NEEDED = "needed only with pangolin in pic:targets"
+# A narrower column of messages is harder to read than lines that the terminal breaks.
+_NARROWEST = 40
 
 
 class CheckStatus(StrEnum):
@@ -29,6 +35,8 @@ class Finding:
     Attributes:
         remedy: What to do if the check failed; advice if it passed.
         exit_code: The exit code of a run that fails for this reason; 0 if the check did not fail.
+        is_warning: The check passed, but found a risk. Its verdict stays `pass`, on which readers
+            of the JSON rely.
     """
 
     name: str
@@ -36,6 +44,12 @@ class Finding:
     message: str
     remedy: str = ""
     exit_code: int = 0
+    is_warning: bool = False
+
+    @property
+    def level(self) -> str:
+        """The word that the user sees: `warn`, or else the verdict."""
+        return WARN if self.is_warning else self.verdict.value
 
     @property
     def is_failure(self) -> bool:
@@ -46,6 +60,11 @@ class Finding:
 def passed(name: str, message: str, advice: str = "") -> Finding:
     """Return the finding of a check that passed."""
     return Finding(name, CheckStatus.PASS, message, advice)
+
+
+def warned(name: str, message: str, advice: str = "") -> Finding:
+    """Return the finding of a check that found a risk, but nothing that stops a run."""
+    return Finding(name, CheckStatus.PASS, message, advice, is_warning=True)
 
 
 def failed(name: str, message: str, remedy: str = "", exit_code: int = UNREACHABLE) -> Finding:
@@ -67,7 +86,7 @@ def run_check(name: str, check: Callable[[], Iterable[Finding]]) -> list[Finding
     except PicError as error:
         findings.append(failed(name, str(error), exit_code=error.exit_code))
     except Exception as error:  # noqa: BLE001 - one broken check must not stop the others
-        findings.append(failed(name, f"unexpected: {type(error).__name__}: {error}"))
+        findings.append(failed(name, f"unexpected {type(error).__name__}: {error}"))
     return findings
 
 
@@ -78,22 +97,35 @@ def exit_code(findings: Sequence[Finding]) -> int:
     return USAGE if USAGE in codes else UNREACHABLE if codes else 0
 
 
-def as_text(findings: Sequence[Finding]) -> str:
-    """Return a line for each finding, and a last line with their counts."""
+def as_text(findings: Sequence[Finding], columns: int = 0) -> str:
+    """Return each finding, and a last line with their counts.
+
+    Args:
+        findings: What the checks found.
+        columns: The width of the terminal. With 0, each finding is one line, as grep needs it.
+    """
     width = max((len(finding.name) for finding in findings), default=0)
-    return "\n".join([*(_line(finding, width) for finding in findings), "", _counts(findings)])
+    return "\n".join([*(_entry(it, width, columns) for it in findings), "", _counts(findings)])
 
 
-def _line(finding: Finding, width: int) -> str:
-    arrow = f" → {finding.remedy}" if finding.remedy else ""
-    message = "; ".join(finding.message.splitlines())
-    return f"{finding.verdict.value:<7}  {finding.name:<{width}}  {message}{arrow}"
+def _entry(finding: Finding, width: int, columns: int) -> str:
+    head = f"{finding.level:<7}  {finding.name:<{width}}  "
+    message = finding.message.splitlines()
+    remedy = [f"→ {finding.remedy}"] if finding.remedy else []
+    if not columns:
+        return head + " ".join(["; ".join(message), *remedy])
+    room = max(columns - len(head), _NARROWEST)
+    wrap = textwrap.TextWrapper(room, break_long_words=False, break_on_hyphens=False).wrap
+    lines = (line for part in (*message, *remedy) for line in wrap(part))
+    return head + f"\n{' ' * len(head)}".join(lines)
 
 
 def _counts(findings: Sequence[Finding]) -> str:
-    counts = Counter(finding.verdict for finding in findings)
-    words = {CheckStatus.PASS: "passed", CheckStatus.FAIL: "failed", CheckStatus.SKIPPED: "skipped"}
-    return ", ".join(f"{counts[verdict]} {word}" for verdict, word in words.items())
+    counts = Counter(finding.level for finding in findings)
+    warnings = f"{counts[WARN]} warning{'' if counts[WARN] == 1 else 's'}, " if counts[WARN] else ""
+    return (
+        f"{counts['pass']} passed, {warnings}{counts['fail']} failed, {counts['skipped']} skipped"
+    )
 
 
 def as_json(findings: Sequence[Finding]) -> str:
@@ -103,6 +135,7 @@ def as_json(findings: Sequence[Finding]) -> str:
         {
             "name": finding.name,
             "verdict": finding.verdict.value,
+            "level": finding.level,
             "message": finding.message,
             "remedy": finding.remedy,
         }

@@ -39,7 +39,7 @@ def _examine(context: DoctorContext) -> Iterator[Finding]:
             if not target.cluster_check:
                 yield from target.examine(context, stack.settings)
     if context.self_test and not (stack.settings and stack.settings.capabilities.self_test):
-        remedy = "run it for a stack that has pangolin-api in pic:targets"
-        yield failed("self-test", "it tests Pangolin's Integration API", remedy, USAGE)
+        remedy = "run the self-test for a stack that has pangolin-api in pic:targets"
+        yield failed("self-test", "the self-test needs Pangolin's Integration API", remedy, USAGE)
     has_project = not any(it.is_failure for it in of_project if it.name == project.NAME)
     yield from backend.examine(context, stack, has_project=has_project)

@@ -16,7 +16,7 @@ from pic.backend.stores import FolderStore
 from pic.cli.doctor.project import PROJECT_FILE, Stack
 from pic.core import private_folder
 from pic.core.json_values import mapping, sequence, text
-from pic.report.findings import USAGE, Finding, failed, passed, run_check, skipped
+from pic.report.findings import USAGE, Finding, failed, passed, run_check, skipped, warned
 from pic.run import stack_config
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT, StackFile, short_name
@@ -36,16 +36,16 @@ def examine(context: DoctorContext, stack: Stack, *, has_project: bool) -> Itera
         stack: The stack, as far as it could be read.
         has_project: Whether the project can be read. The CLI reads no backend without one.
     """
-    reason = "" if has_project else f"the CLI needs {PROJECT_FILE}"
+    reason = "" if has_project else f"Pulumi needs {PROJECT_FILE}"
     if not context.pulumi:
-        reason = "there is no pulumi on PATH to read the backend with"
+        reason = "there is no pulumi on PATH"
     if reason:
         yield from (skipped(name, reason) for name in ("backend", *CHECKS))
         return
     findings = run_check("backend", lambda: _backend(context, stack))
     yield from findings
     if any(finding.is_failure for finding in findings):
-        yield from (skipped(name, "the backend does not answer") for name in CHECKS)
+        yield from (skipped(name, "the state backend does not answer") for name in CHECKS)
         return
     yield from run_check("passphrase", lambda: _passphrase(context, stack))
     yield from run_check("locks", lambda: _locks(context, stack))
@@ -69,7 +69,7 @@ def _backend(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
     # The URL of a PostgreSQL backend may contain a password.
     url = _USER_INFO.sub("//…@", _url(context))
     if stack.name and short_name(stack.name) not in names:
-        advice = f"pic up creates it, or run pulumi stack init {stack.name}"
+        advice = f"pic up creates the stack, or run pulumi stack init {stack.name}"
         yield passed("backend", f"{url} has no stack {stack.name} yet", advice)
     else:
         yield passed("backend", url)
@@ -90,10 +90,10 @@ def _state(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
         return
     result = context.run_pulumi("stack", "export", "--stack", stack.name)
     if result.code == NO_STACK:
-        yield skipped(name, "the backend does not have the stack yet")
+        yield skipped(name, "the state backend does not have the stack yet")
         return
     if result.code != 0:
-        other = result.reason, "check your access to the backend"
+        other = result.reason, "check your access to the state backend"
         yield failed(name, *(obstacles.diagnosis(stack.name, result.stderr) or other))
         return
     stored = state.read(mapping(json.loads(result.stdout), "state"))
@@ -106,13 +106,15 @@ def _state(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
         yield failed(name, *obstacles.renamed(stack.name, former), USAGE)
     elif foreign := found.foreign:
         more = f" and {len(foreign) - 1} more" if foreign[1:] else ""
-        advice = "deploy this stack with pulumi up: pic up, preview, watch and destroy refuse it"
-        yield passed(name, f"it has what pic does not declare: {foreign[0]}{more}", advice)
+        advice = (
+            "deploy this stack with pulumi up, because pic up, preview, watch and destroy refuse it"
+        )
+        yield warned(name, f"the state has more than pic declares: {foreign[0]}{more}", advice)
     elif stored.pending:
-        advice = f"pic up --full --stack {stack.name} adopts what that run made, and drops them"
-        yield passed(name, "it has pending operations of a run that was killed", advice)
+        advice = f"run pic up --full --stack {stack.name} to adopt what that run made"
+        yield warned(name, "the state has pending operations of a run that was killed", advice)
     else:
-        yield passed(name, "it has only what pic declares")
+        yield passed(name, "the state has only what pic declares")
 
 
 def _passphrase(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
@@ -134,11 +136,11 @@ def _passphrase(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
         if result.code == NO_STACK and file.exists() and b"encryptionsalt:" in copy.read_bytes():
             result = _first_run(context, copy)
     if result.code == NO_STACK:
-        yield skipped(name, "the backend does not have the stack yet")
+        yield skipped(name, "the state backend does not have the stack yet")
     elif result.code != 0:
         yield failed(name, *_unusable(context, stack.name, result.reason), USAGE)
     else:
-        yield passed(name, "it can encrypt secrets of the stack")
+        yield passed(name, "Pulumi can encrypt the secrets of the stack")
 
 
 def _first_run(context: DoctorContext, copy: Path) -> CommandResult:
@@ -171,7 +173,7 @@ def _locks(context: DoctorContext, stack: Stack) -> Iterator[Finding]:
     if not stack.name:
         yield skipped(name, UNKNOWN_STACK)
     elif not url:
-        yield skipped(name, "the backend does not answer")
+        yield skipped(name, "the state backend does not answer")
     elif (store := stores.folder(url, context.root)) is None:
         yield skipped(name, "pic can read locks only in a file:// backend")
     else:
@@ -203,11 +205,11 @@ def _lock(file: Path, context: DoctorContext, judge: Judge, stack: Stack) -> Fin
         return failed(name, f"{file.name} cannot be read: {error}", remedy)
     match judge.owner(lock):
         case Owner.RUNNING:
-            message = f"held by {lock}; that process is running"
+            message = f"{lock} has the lock, and that process is running"
             return passed(name, message, "wait until that run ends")
         case Owner.ENDED:
-            message = f"held by {lock}; that process has ended"
-            return failed(name, message, f"pic up removes it, or run {remedy}")
+            message = f"{lock} has the lock, but that process has ended"
+            return failed(name, message, f"pic up removes the lock, or run {remedy}")
         case Owner.UNKNOWN:
             return _lock_of_unknown_run(lock, context, stack.settings or Settings(), remedy)
         case owner:
@@ -218,8 +220,8 @@ def _lock_of_unknown_run(
     lock: Lock, context: DoctorContext, settings: Settings, remedy: str
 ) -> Finding:
     """Judge a lock by its age, since this machine has no record of its run."""
-    message = f"held by {lock}; pic cannot see from this host whether that process is running"
+    message = f"{lock} has the lock. pic cannot see from this machine whether that process runs"
     if context.now - lock.since > settings.lock_timeout:
-        way_out = f"if no run is active on {lock.host}: pic up --steal-locks, or {remedy}"
+        way_out = f"if no run is active on {lock.host}, run pic up --steal-locks or {remedy}"
         return failed("locks", message, way_out)
-    return passed("locks", message, f"check on {lock.host} whether that run is active")
+    return warned("locks", message, f"check on {lock.host} whether that run is active")

@@ -11,7 +11,16 @@ from pic.cluster import listing, review_access
 from pic.cluster.listing import StatusError, Timeouts, Transport
 from pic.core.errors import ClusterError
 from pic.core.json_values import mapping, text
-from pic.report.findings import USAGE, CheckStatus, Finding, failed, passed, run_check, skipped
+from pic.report.findings import (
+    NOT_NEEDED,
+    USAGE,
+    CheckStatus,
+    Finding,
+    failed,
+    passed,
+    run_check,
+    skipped,
+)
 from pic.run import stack_config
 from pic.settings.kinds import PANGOLIN, register_namespace
 from pic.settings.parse import ResourceSchema, Settings
@@ -104,9 +113,11 @@ def _version(transport: Transport) -> Finding:
         version = text(mapping(transport.get("/version"), "version").get("gitVersion"))
     except StatusError as error:
         if error.status == 401:
-            raise ClusterError("the API server rejects the credentials: renew them") from error
+            raise ClusterError("the API server rejects the credentials. Renew them") from error
         # Some clusters do not let every user read the version. A run does not need it.
-        return passed("cluster", f"it answers, but hides its version (HTTP {error.status})")
+        return passed(
+            "cluster", f"the cluster answers, but hides its version (HTTP {error.status})"
+        )
     return passed("cluster", f"Kubernetes {version}")
 
 
@@ -126,7 +137,7 @@ def _cluster_id(transport: Transport, stack: Stack, place: str) -> Iterator[Find
 def _crds(transport: Transport, settings: Settings) -> Iterator[Finding]:
     name = "CRDs"
     if not settings.capabilities.objects:
-        yield skipped(name, "pic:targets does not contain pangolin")
+        yield skipped(name, NOT_NEEDED)
         return
     served = review_access.served_kinds(transport)
     missing = [plural for plural in review_access.CRDS if plural not in served]
@@ -139,14 +150,16 @@ def _crds(transport: Transport, settings: Settings) -> Iterator[Finding]:
 def _generation(transport: Transport, settings: Settings) -> str:
     """Describe the version of the CRD, and the features that it does not have."""
     schema = listing.read_schema(transport, settings)
-    generation = "older generation, one target" if schema.single_target else "current generation"
+    generation = (
+        "older version, with one backend for each host" if schema.single_target else "current"
+    )
     features = {
-        "hosts without a subdomain": schema.subdomain_optional,
-        "tunnels of other namespaces": schema.tunnel_namespace,
-        "login and block": schema.protection,
+        "apex domains": schema.subdomain_optional,
+        "tunnels in other namespaces": schema.tunnel_namespace,
+        "sso and block-access": schema.protection,
     }
     lacking = ", ".join(feature for feature, supported in features.items() if not supported)
-    without = f", without {lacking}" if lacking else ""
+    without = f"; no support for {lacking}" if lacking else ""
     is_set = settings.resource_schema is not ResourceSchema.AUTO
     return f"{generation}{without}{' (set in pic:resourceSchema)' if is_set else ''}"
 
@@ -159,10 +172,10 @@ def _permissions(transport: Transport, settings: Settings) -> Iterator[Finding]:
         if not review_access.is_allowed(transport, permission)
     ]
     for permission in denied:
-        message = f"not allowed: {permission} ({permission.why})"
+        message = f"pic is not allowed to {permission} ({permission.why})"
         if permission.optional:
             yield skipped(name, message)
         else:
-            yield failed(name, message, "grant it, see docs/permissions.md")
+            yield failed(name, message, "grant the permission (pic help permissions)")
     if not denied:
         yield passed(name, f"all {len(permissions)} are granted")

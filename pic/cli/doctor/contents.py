@@ -14,7 +14,7 @@ from pic.model.operators import Organization, Tunnel
 from pic.model.plan import Plan, Snapshot
 from pic.planning.trail import FullTrail
 from pic.report import groups
-from pic.report.findings import Finding, failed, passed, run_check, skipped
+from pic.report.findings import NOT_NEEDED, Finding, failed, passed, run_check, skipped, warned
 from pic.run.reading import Reading, assembled
 from pic.run.situation import gather
 from pic.run.stack_config import StackConfig
@@ -22,9 +22,9 @@ from pic.settings.fields import GatewayEntry
 
 INGRESSES, TUNNELS, DOMAINS = CHECKS = ("ingresses", "tunnels", "domains")
 GATEWAYS = "gateways"
-NO_GATEWAY = "kubectl get gateways -A lists them: name one in pic:gateways (docs/gateway-api.md)"
+NO_GATEWAY = "add a Gateway from kubectl get gateways -A to pic:gateways (pic help gateway-api)"
 NO_TUNNEL = (
-    "create a PangolinTunnel, or set pic:tunnelNamespace to its namespace (docs/operator.md)"
+    "create a PangolinTunnel, or set pic:tunnelNamespace to its namespace (pic help operator)"
 )
 NO_DOMAIN = "add and verify a base domain in the dashboard of Pangolin under Domains"
 _TUNNEL_REASONS = (Reason.TUNNEL_NOT_FOUND, Reason.TUNNEL_NOT_READY, Reason.ORGANIZATION_NOT_FOUND)
@@ -56,8 +56,7 @@ def _examine(transport: Transport, config: StackConfig) -> Iterator[Finding]:
     if config.settings.capabilities.hosts and config.settings.reads(HTTP_ROUTE):
         yield from _gateways(snapshot, plan, config.settings.gateways)
     if not config.settings.capabilities.objects:
-        reason = "pic:targets does not contain pangolin"
-        yield from (skipped(name, reason) for name in (TUNNELS, DOMAINS))
+        yield from (skipped(name, NOT_NEEDED) for name in (TUNNELS, DOMAINS))
         return
     yield from _tunnels(snapshot, plan)
     yield from _domains(snapshot, plan)
@@ -67,15 +66,16 @@ def _ingresses(plan: Plan) -> Finding:
     sources = [source for source in plan.sources if source.about.kind in SOURCE_KINDS]
     ours = sum(source.ending is not Ending.IGNORED for source in sources)
     count = f"{len(sources)} in the cluster, {ours} of them for this stack"
-    is_odd = sources and not ours
-    advice = "pic plan --all shows why none counts: usually its class is not in pic:ingressClasses"
-    return passed(INGRESSES, count, advice if is_odd else "")
+    if sources and not ours:
+        advice = "check that pic:ingressClasses has their class, or run pic plan --all to see why"
+        return warned(INGRESSES, count, advice)
+    return passed(INGRESSES, count)
 
 
 def _gateways(snapshot: Snapshot, plan: Plan, entries: Sequence[GatewayEntry]) -> Iterator[Finding]:
     names = [str(it.head.about) for it in snapshot.gateways if it.parent is None]
     if not entries:
-        yield failed(GATEWAYS, "pic:gateways is empty, so no route counts", NO_GATEWAY)
+        yield failed(GATEWAYS, "pic:gateways is empty, so pic ignores every HTTPRoute", NO_GATEWAY)
     for entry in entries:
         if matching := [name for name in names if fnmatchcase(name, entry.gateway)]:
             yield passed(GATEWAYS, f"{groups.listed(matching)} (target: {entry.target})")
@@ -88,7 +88,7 @@ def _tunnels(snapshot: Snapshot, plan: Plan) -> Iterator[Finding]:
     tunnels: Sequence[Tunnel] = snapshot.tunnels or ()
     problems = list(_problems(TUNNELS, plan, _TUNNEL_REASONS))
     if not tunnels:
-        yield failed(TUNNELS, "there is no PangolinTunnel where pic looks for one", NO_TUNNEL)
+        yield failed(TUNNELS, "the namespaces that pic reads have no PangolinTunnel", NO_TUNNEL)
     elif problems:
         yield from problems
     else:
@@ -99,7 +99,7 @@ def _tunnels(snapshot: Snapshot, plan: Plan) -> Iterator[Finding]:
 def _domains(snapshot: Snapshot, plan: Plan) -> Iterator[Finding]:
     organizations: Sequence[Organization] = snapshot.organizations or ()
     if not organizations:
-        yield skipped(DOMAINS, "there is no PangolinOrganization where pic looks for one")
+        yield skipped(DOMAINS, "the namespaces that pic reads have no PangolinOrganization")
         return
     verified = sorted({domain for it in organizations for domain in it.verified})
     problems = list(_problems(DOMAINS, plan, _DOMAIN_REASONS))

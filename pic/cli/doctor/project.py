@@ -6,7 +6,7 @@ import subprocess
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from pic.cli import foreign
+from pic.cli import environment_folder, foreign
 from pic.cli.requirements import NAMES_PIC
 from pic.core import yaml_text
 from pic.core.frozen import frozen
@@ -14,7 +14,7 @@ from pic.core.json_values import Raw, mapping
 from pic.core.yaml_text import YamlError
 from pic.engine import loopback, selection
 from pic.model.notices import Notice
-from pic.report.findings import USAGE, Finding, failed, passed, run_check
+from pic.report.findings import USAGE, Finding, failed, passed, run_check, warned
 from pic.run import stack_config
 from pic.settings import project_file
 from pic.settings.parse import Settings, parse
@@ -50,8 +50,8 @@ def examine(context: DoctorContext) -> Iterator[Finding]:
     if objection := selection.objection(context.environment):
         yield failed("options", *objection, USAGE)
     if variable := loopback.proxy(context.environment):
-        advice = f"for plain pulumi, add {loopback.ADDRESS} to no_proxy: its program needs that"
-        yield passed("proxy", f"{variable} is set: pic reaches the engine without it", advice)
+        advice = f"before you run a plain pulumi up, add {loopback.ADDRESS} to no_proxy"
+        yield passed("proxy", f"{variable} is set, and pic bypasses it to reach Pulumi", advice)
 
 
 def _project(context: DoctorContext) -> Iterator[Finding]:
@@ -63,7 +63,7 @@ def _project(context: DoctorContext) -> Iterator[Finding]:
         yield failed(name, message, "run pic in the folder of the project", USAGE)
         return
     except YamlError as error:
-        yield failed(name, f"{PROJECT_FILE} cannot be read: {error}", "repair it", USAGE)
+        yield failed(name, f"{PROJECT_FILE} cannot be read: {error}", "correct the file", USAGE)
         return
     project = mapping(content, PROJECT_FILE)
     if reason := project_file.foreign(project):
@@ -73,7 +73,7 @@ def _project(context: DoctorContext) -> Iterator[Finding]:
         yield failed(name, f"{PROJECT_FILE} has {reason}", remedy, USAGE)
     elif mapping(project.get("options"), "options").get("refresh") != "always":
         advice = "set it, so that a plain pulumi up repairs objects that were changed by hand"
-        yield passed(name, f"{PROJECT_FILE} does not have options.refresh: always", advice)
+        yield warned(name, f"{PROJECT_FILE} does not have options.refresh: always", advice)
     elif platform.system() != "Linux" and not context.flag("PULUMI_RUN_PROGRAM"):
         # Only Linux shows the program the command line of the CLI, and so its operation.
         advice = "outside Linux, a plain pulumi up needs --run-program or PULUMI_RUN_PROGRAM=true"
@@ -95,9 +95,9 @@ def _experiments(context: DoctorContext) -> Iterator[Finding]:
 def _checkpoints(context: DoctorContext) -> Iterator[Finding]:
     name, variable = "checkpoints", "PULUMI_SKIP_CHECKPOINTS"
     if context.flag(variable):
-        yield passed(name, f"{variable} is set: the engine writes the state once for each run")
+        yield passed(name, f"{variable} is set, so Pulumi writes the state once for each run")
     else:
-        advice = f"for a plain pulumi up, set {variable}=true: it is much faster with many hosts"
+        advice = f"set {variable}=true to make a plain pulumi up faster with many hosts"
         yield passed(name, f"{variable} is not set", advice)
 
 
@@ -117,7 +117,8 @@ def read_stack(context: DoctorContext) -> tuple[Stack, list[Finding]]:
         )
         stack = Stack(name, settings)
         noun = "setting" if len(stored) == 1 else "settings"
-        yield passed("stack", f"{file.display_path} has {len(stored)} {noun}", _advice(remarks))
+        found = warned if remarks else passed
+        yield found("stack", f"{file.display_path} has {len(stored)} {noun}", _advice(remarks))
 
     findings = run_check("stack", check)
     return stack, findings
@@ -139,25 +140,33 @@ def examine_plain_pulumi(context: DoctorContext, project: Raw) -> Iterator[Findi
     if not (name := options.get("virtualenv")):
         return
     folder, brings_pic = context.root / str(name), _brings_pic(context.root)
-    anew = f"delete {REQUIREMENTS}, and run pic init, which writes it with pic"
+    anew = f"delete {REQUIREMENTS}, and run pic init to write a new one"
     if not os.path.lexists(folder):
         # The CLI makes a missing environment from the requirements.
         if not brings_pic:
-            message = f"it cannot run: there is no {name}, and {REQUIREMENTS} lacks pic"
+            message = f"there is no {name}, and {REQUIREMENTS} does not list pic"
             yield failed(PLAIN_PULUMI, message, anew, USAGE)
         return
     if problem := _problem(folder / "bin" / "python", context):
         remedy = f"remove {name}, and run pulumi install"
         remedy = remedy if brings_pic else f"{anew}; then {remedy}"
-        yield failed(PLAIN_PULUMI, f"it cannot run: {name} {problem}", remedy, USAGE)
+        yield failed(PLAIN_PULUMI, f"pulumi up cannot run, because {name} {problem}", remedy, USAGE)
     elif not brings_pic:
-        yield passed(PLAIN_PULUMI, f"it runs here, but in no clone: {REQUIREMENTS} lacks pic", anew)
+        message = f"{REQUIREMENTS} does not list pic, so pulumi up fails in a clone"
+        yield warned(PLAIN_PULUMI, message, anew)
+    elif not _is_checkout(context.root) and (other := environment_folder.other_pic(folder)):
+        remedy = f"to use this pic there, delete {name} and {REQUIREMENTS}, and run pic init"
+        yield warned(PLAIN_PULUMI, other, remedy)
+
+
+def _is_checkout(root: Path) -> bool:
+    return (root / "pic" / "__init__.py").is_file()
 
 
 def _brings_pic(root: Path) -> bool:
     file = root / REQUIREMENTS
     lines = file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
-    return (root / "pic" / "__init__.py").is_file() or bool(NAMES_PIC.search(lines))
+    return _is_checkout(root) or bool(NAMES_PIC.search(lines))
 
 
 def _problem(python: Path, context: DoctorContext) -> str:
@@ -174,5 +183,5 @@ def _problem(python: Path, context: DoctorContext) -> str:
             check=True,
         )
     except (OSError, subprocess.SubprocessError):
-        return "has no Python that starts"
+        return "has no working Python"
     return f"lacks {', '.join(answer.stdout.split())}" if answer.stdout.strip() else ""

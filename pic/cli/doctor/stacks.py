@@ -1,6 +1,6 @@
 """Checks how the stacks of a project divide a cluster: gaps, overlaps and separate registers.
 
-Each may be meant, as during a move or with another project, so it gets advice and fails nothing.
+Each may be meant, as during a move or with another project, so it is a warning and fails nothing.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -16,7 +16,7 @@ from pic.model.notices import Ending, Ref
 from pic.model.register import Register
 from pic.planning.trail import FullTrail
 from pic.report import groups
-from pic.report.findings import Finding, passed, skipped
+from pic.report.findings import Finding, passed, skipped, warned
 from pic.run import stack_config
 from pic.run.reading import Reading, assembled
 from pic.run.situation import gather
@@ -26,10 +26,12 @@ from pic.settings.parse import Settings
 from pic.targets.base.doctor_context import DoctorContext
 
 NAME = "stacks"
-COVER = "add each to pic:namespaces of one stack"
-SEPARATE = "put each namespace into pic:namespaces of one stack, or give them other classes"
-SHARE = "give them one pic:registerNamespace: only a shared one protects hosts across stacks"
-CANNOT_TELL = "cannot tell whether each namespace has a stack"
+COVER = "add each namespace to pic:namespaces of one stack"
+SEPARATE = (
+    "put each namespace into pic:namespaces of one stack, or give the stacks different classes"
+)
+SHARE = "give the stacks one pic:registerNamespace, so that none takes a host of another"
+CANNOT_TELL = "pic cannot tell whether each namespace has a stack"
 
 Stacks = Mapping[str, Settings]
 
@@ -79,7 +81,7 @@ def _overlaps(stacks: Stacks) -> Iterator[Finding]:
         common = [it for it in listed if _reads(first, it) and _reads(second, it)]
         if (common or not listed) and (shared := _shared(first, second)):
             where = groups.listed(common) if common else "all namespaces"
-            yield passed(NAME, f"{one} and {other} both take {shared} in {where}", SEPARATE)
+            yield warned(NAME, f"{one} and {other} both use {shared} in {where}", SEPARATE)
 
 
 def _reads(settings: Settings, namespace: str) -> bool:
@@ -109,7 +111,7 @@ def _registers(stacks: Stacks) -> Iterator[Finding]:
         places.setdefault(register_namespace(settings), []).append(name)
     if len(stacks) > 1 and (len(places) > 1 or "" in places):
         each = (f"{place or 'none'} for {groups.listed(names)}" for place, names in places.items())
-        yield passed(NAME, f"they share no namespace of the register: {'; '.join(each)}", SHARE)
+        yield warned(NAME, f"the stacks have different registers: {'; '.join(each)}", SHARE)
 
 
 def _gaps(transport: Transport, stacks: Stacks) -> Iterator[Finding]:
@@ -134,10 +136,12 @@ def _gaps(transport: Transport, stacks: Stacks) -> Iterator[Finding]:
         if theirs := left & {place for it in entries for place in (it.namespace, *it.tenants)}:
             left -= theirs
             names = groups.listed(sorted(theirs))
-            yield passed(NAME, f"the register has hosts of {names} under another stack, {label}")
+            yield passed(NAME, f"another stack, {label}, owns the hosts of {names}")
     if left:
         names = ", ".join(sorted(left))
-        yield passed(NAME, f"no stack covers these namespaces, which ask for hosts: {names}", COVER)
+        yield warned(
+            NAME, f"these namespaces ask for hosts, but no stack reads them: {names}", COVER
+        )
 
 
 def _everywhere(

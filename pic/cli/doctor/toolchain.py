@@ -7,7 +7,7 @@ from importlib import metadata
 from pathlib import Path
 
 from pic.backend.installation import PLUGIN_SDK, cached_plugins, home, parse_version
-from pic.report.findings import Finding, failed, passed, run_check, skipped
+from pic.report.findings import Finding, failed, passed, run_check, skipped, warned
 from pic.targets.base.doctor_context import DoctorContext
 
 # The first with an exit code for a stack that does not exist. Pulumi.yaml demands the same.
@@ -62,7 +62,7 @@ def _plugin(context: DoctorContext) -> Iterator[Finding]:
         # The engine needs exactly the version of the Python package.
         yield failed(
             name,
-            f"kubernetes {sdk} is missing: {home(context.environment)}/plugins has {versions}",
+            f"kubernetes {sdk} is missing. {home(context.environment)}/plugins has {versions}",
             f"pulumi plugin install resource kubernetes {sdk}",
         )
 
@@ -80,12 +80,14 @@ def _packages(file: Path) -> Iterator[Finding]:
     )
     if (missing or different) and not _runs_in(file.parent):
         # pipx and uv tool choose the versions themselves, and pip does not reach them.
-        yield passed(name, f"pic has its own; {REQUIREMENTS} pins those of a clone and of CI")
+        yield passed(name, f"pic brings its own packages. {REQUIREMENTS} is for clones and CI")
     elif missing:
         yield failed(name, f"missing: {', '.join(missing)}", remedy)
     elif different:
-        message = f"{len(pins)} installed, but not in the pinned version: {', '.join(different)}"
-        yield passed(name, message, remedy)
+        message = (
+            f"of {len(pins)} packages, these are not in the pinned version: {', '.join(different)}"
+        )
+        yield warned(name, message, remedy)
     else:
         yield passed(name, f"{len(pins)} installed in their pinned versions")
 

@@ -12,11 +12,11 @@ from pic.targets.base.setup import Ask, checked
 
 IN_FOLDER = "file://state"
 SCHEMES = ("file", "s3", "gs", "azblob", "postgres", "https", "http")
-TEAM = "a shared backend, such as a bucket: pic help state"
-QUESTION = f"""Pulumi has no backend for its state. A state in this folder serves one person.
+TEAM = "a shared backend, such as a bucket (pic help state)."
+QUESTION = f"""Pulumi needs a place for its state. This folder is enough for one person.
 A team needs {TEAM}
 Keep the state in this folder? """
-URL_QUESTION = "URL of the backend, such as s3://my-states/pic (empty: decide later): "
+URL_QUESTION = "URL of the state backend, such as s3://my-states/pic (Enter to decide later): "
 IGNORED = """\
 # The checkpoints are committed, so that a clone has the stacks. History, backups and locks are not.
 !/.pulumi/
@@ -44,9 +44,9 @@ def choose(root: Path, named: str | None, environment: Mapping[str, str], ask: A
     if problem := _url_problem(url):
         raise SettingsError([problem])
     if (recorded := project_file.backend(root)) not in ("", url):
-        problem = "Pulumi.yaml names another backend, which may have the state"
+        problem = "Pulumi.yaml names another state backend, which may have the state"
         raise SettingsError(
-            [f"{problem}: change backend.url there (pic help state#moving-a-stack)"]
+            [f"{problem}. Change backend.url there (pic help state#moving-a-stack)"]
         )
     return "" if recorded else url
 
@@ -55,10 +55,10 @@ def _url_problem(url: str) -> str:
     scheme, _, place = url.partition("://")
     if scheme not in SCHEMES or not place:
         schemes = ", ".join(f"{it}://" for it in SCHEMES)
-        return f"the URL of a backend is a place after one of {schemes}"
+        return f"the URL of a state backend needs a path, and starts with one of {schemes}"
     if _CREDENTIAL.search(url):
-        problem = "the URL of the backend has a credential, and Pulumi.yaml is committed"
-        return f"{problem}: put it into the environment (pic help state)"
+        problem = "the URL has a credential, which would be committed with Pulumi.yaml"
+        return f"{problem}. Put the credential into the environment (pic help state)"
     return ""
 
 
@@ -95,9 +95,9 @@ def record(root: Path, url: str) -> Iterator[str]:
     except OSError as error:
         problem = f"{error.filename}: {error.strerror}. Correct that, and repeat this command"
         raise SettingsError([f"{problem} with --backend {url}"]) from error
-    yield f"recorded the backend {url} in {project_file.NAME}"
+    yield f"recorded the state backend {url} in {project_file.NAME}"
     if url == IN_FOLDER:
-        yield "  The state is in this folder, and has no secret: commit it with the project."
+        yield "  The state is in this folder, and has no secrets. Commit it with the project."
         yield f"  A team needs {TEAM}"
 
 
@@ -105,14 +105,14 @@ def advice(root: Path, environment: Mapping[str, str], *, has_pipeline: bool) ->
     """Yield what the user must know about the backend that is now in force."""
     if not _is_configured(root, environment):
         yield (
-            f"pic up needs a backend: set PULUMI_BACKEND_URL, or run pic init --backend {IN_FOLDER}"
-            " for a state in this folder"
+            f"pic up needs a state backend. Set PULUMI_BACKEND_URL, or run pic init"
+            f" --backend {IN_FOLDER} to keep the state in this folder"
         )
     recorded = project_file.backend(root)
     if recorded and environment.get("PULUMI_BACKEND_URL", "") not in ("", recorded):
-        yield f"PULUMI_BACKEND_URL is set, and wins over the backend in {project_file.NAME}"
+        yield f"PULUMI_BACKEND_URL is set, and overrides the state backend in {project_file.NAME}"
     if has_pipeline and location.backend_url(root, environment).startswith(stores.FILE):
         yield (
-            "A state in a folder cannot serve a pipeline: a job would lose what it writes, and"
-            f" share no lock. Give the jobs, and yourself, a PULUMI_BACKEND_URL of {TEAM}"
+            "A pipeline cannot use a state in a folder, because each job would lose its changes."
+            f" For the jobs and for yourself, set PULUMI_BACKEND_URL to {TEAM}"
         )

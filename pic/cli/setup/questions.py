@@ -8,11 +8,16 @@ from pic.targets.base.setup import Ask, checked
 _YES, _NO = ("y", "yes"), ("n", "no")
 
 
-def ask(options: argparse.Namespace, question: str) -> str:
-    """Return the answer of a user at a terminal; empty without a terminal."""
+def can_ask(options: argparse.Namespace) -> bool:
+    """Say whether a user at a terminal answers the questions."""
     # A process may have no standard input at all.
     at_terminal = sys.stdin and sys.stdin.isatty() and sys.stderr.isatty()
-    if options.quiet or options.log_format or not at_terminal:
+    return bool(at_terminal) and not (options.quiet or options.log_format)
+
+
+def ask(options: argparse.Namespace, question: str) -> str:
+    """Return the answer of a user at a terminal; empty without a terminal."""
+    if not can_ask(options):
         return ""
     sys.stderr.write(question)
     sys.stderr.flush()

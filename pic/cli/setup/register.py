@@ -10,13 +10,14 @@ from pic.targets.base.setup import Ask, setting
 NAME = "register"
 # Every cluster has it, and who may write there controls the cluster anyway.
 DEFAULT = "kube-system"
-QUESTION = """pic remembers who has which host, in a namespace where only the platform team
-may write ConfigMaps. Which namespace? """
+QUESTION = """pic records which namespace owns which host in ConfigMaps, called the register.
+Only the platform team should be able to write them.
+Namespace for the register: """
 
 
-def choose(settings: Settings, ask: Ask) -> str:
+def choose(settings: Settings, ask: Ask, *, is_asked: bool = False) -> str:
     """Return the namespace for a stack that names none, nor one of tunnels; empty if it is open."""
-    if settings.capabilities.objects:
+    if settings.capabilities.objects and not is_asked:
         # It follows the tunnels, once their namespace is known.
         return setting(ask, QUESTION, "registerNamespace")
     return setting(ask, f"{QUESTION}[{DEFAULT}] ", "registerNamespace") or DEFAULT
@@ -33,15 +34,15 @@ def examine(transport: Transport, namespace: str, stack: str | None) -> Finding:
     except StatusError as error:
         if error.status != 403:
             raise ClusterError(f"cannot read namespace {namespace}: {error}") from error
-        return skipped(NAME, f"pic may not look whether namespace {namespace} exists")
+        return skipped(NAME, f"pic is not allowed to check whether namespace {namespace} exists")
     init = f"pic init --stack {stack}" if stack else "pic init"
     other = f"{init} --register-namespace NAMESPACE"
-    subject = f"namespace {namespace}, which is to hold the register,"
+    subject = f"namespace {namespace}, which should hold the register,"
     if found is None:
-        remedy = f"kubectl create namespace {namespace}, or name another: {other}"
+        remedy = f"run kubectl create namespace {namespace}, or choose another with {other}"
         return failed(NAME, f"{subject} does not exist", remedy)
     if mapping(mapping(found, "namespace").get("metadata"), "metadata").get("deletionTimestamp"):
-        remedy = f"create it again when it is gone, or name another: {other}"
+        remedy = f"create the namespace again afterwards, or choose another with {other}"
         return failed(NAME, f"{subject} is being deleted", remedy)
     return passed(NAME, f"namespace {namespace} exists")
 

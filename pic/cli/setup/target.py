@@ -1,16 +1,21 @@
 """Chooses the target of a new stack: the operator of the cluster, or Pangolin itself."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 
 from pic.cli.setup.questions import confirm
 from pic.settings.parse import Settings
-from pic.targets.base.setup import Ask, setting
+from pic.targets.base.setup import NEEDED, Ask, setting
 
 PANGOLIN_API = {"targets": ["pangolin-api"]}
-OPERATOR_QUESTION = "The cluster has the CRDs of Pangolin's operator. Use the operator? [Y/n] "
-NO_OPERATOR = "The cluster has no Pangolin operator, but pic can use the Integration API.\n"
-URL_QUESTION = "URL of Pangolin's Integration API, such as https://api.example.com (empty: none): "
-ORG_QUESTION = "Id of the organisation, as in the URL of the dashboard: "
+API_QUESTION = """pic can use Pangolin's Integration API, or the operator in this cluster.
+The Integration API is recommended. Only it supports passwords, roles, rules and
+ports, and only it deletes a removed host from Pangolin.
+Use the Integration API? [Y/n] """
+NO_OPERATOR = "pic exposes hosts through Pangolin's Integration API.\n"
+URL_QUESTION = "URL of the Integration API, such as https://api.example.com: "
+OR_OPERATOR = "To use the operator after all, leave the URL empty.\n"
+ORG_QUESTION = "Id of your organisation, as in the URL of Pangolin's dashboard: "
+_AGAIN = "Correct the answer, or press Enter to keep it."
 FLAGS = "--pangolin-url URL --pangolin-org ID"
 
 
@@ -24,18 +29,26 @@ def offer(given: Mapping[str, object], ask: Ask, *, has_operator: bool) -> dict[
     """
     url = given.get("pangolinUrl")
     if not url:
-        if has_operator and confirm(ask, OPERATOR_QUESTION, default=True):
+        if has_operator and not confirm(ask, API_QUESTION, default=True):
             return {}
-        question = URL_QUESTION if has_operator else NO_OPERATOR + URL_QUESTION
-        url = setting(ask, question, "pangolinUrl")
+        question = (OR_OPERATOR if has_operator else NO_OPERATOR) + URL_QUESTION
+        url = setting(ask, question, "pangolinUrl", needed="" if has_operator else NEEDED)
     if not url:
         return {}
-    org = "" if "pangolinOrg" in given else setting(ask, ORG_QUESTION, "pangolinOrg")
+    org = "" if "pangolinOrg" in given else setting(ask, ORG_QUESTION, "pangolinOrg", needed=NEEDED)
     return {**PANGOLIN_API, "pangolinUrl": url, **({"pangolinOrg": org} if org else {})}
+
+
+def corrected(settings: Settings, problems: Sequence[str], ask: Ask) -> dict[str, object]:
+    """Show why Pangolin cannot be read, and return the answers that the user changes."""
+    said = "\n".join(["pic cannot read Pangolin:", f"  {problems[0]}", _AGAIN])
+    url = setting(ask, f"{said}\nURL [{settings.pangolin_url}]: ", "pangolinUrl")
+    org = setting(ask, f"Organisation [{settings.pangolin_org}]: ", "pangolinOrg")
+    return {key: it for key, it in (("pangolinUrl", url), ("pangolinOrg", org)) if it}
 
 
 def advice(settings: Settings) -> Iterator[str]:
     """Yield what the user must know about settings of a target that is not in force."""
     if settings.pangolin_url and not settings.capabilities.direct:
-        yield "pic sends nothing to pic:pangolinUrl until pic:targets has pangolin-api:"
+        yield "pic sends nothing to pic:pangolinUrl until pic:targets has pangolin-api. See"
         yield "  pic help migrating#from-the-operator-to-the-integration-api"

@@ -19,14 +19,14 @@ def provide(environment: Mapping[str, str], ask: Ask, *, agreed: bool) -> Iterat
     if not missing:
         return
     folder = installation.home(environment)
-    question = f"pic up needs {missing}.\nLet Pulumi's installer download that to {folder}? [y/N] "
+    question = f"pic up needs {missing}.\nDownload to {folder} with Pulumi's installer? [y/N] "
     if not (agreed or confirm(ask, question)):
-        yield f"pic up needs {missing}: pic init --install-pulumi downloads that"
+        yield f"pic up needs {missing}. To install, run pic init --install-pulumi"
         return
     if not cli:
         yield "downloading the Pulumi CLI"
         cli = installation.install_cli(environment)
-        yield f"installed {cli}: pic finds it there without PATH"
+        yield f"installed {cli}. pic finds it there, even if it is not on PATH"
     if not has_plugin:
         yield "downloading Pulumi's Kubernetes plugin"
         installation.install_plugin(cli, environment)

@@ -9,15 +9,15 @@ from pic.core.errors import ClusterError
 from pic.settings.kinds import BY_NAME, TUNNEL
 from pic.settings.parse import Settings, Tenants
 from pic.snapshot.parse import identity
-from pic.targets.base.setup import Ask, checked
+from pic.targets.base.setup import NEEDED, Ask, checked
 
-TRUST_QUESTION = """All tunnels are in namespace {}. Every host may use them.
-Can only the platform team create tunnels there? [y/n] """
-NAMESPACE_QUESTION = """The namespaces with tunnels are {}. Every host may use those of one of them.
-In which can only the platform team create tunnels? """
+TRUST_QUESTION = """All tunnels are in namespace {}, and every host would use them.
+Is the platform team the only one that can create tunnels there? [y/n] """
+NAMESPACE_QUESTION = """These namespaces have tunnels: {}.
+Choose one in which only the platform team can create tunnels.
+Which namespace should all hosts use? """
 NAME_QUESTION = """The tunnels of namespace {} are {}.
-Which is for the hosts that name no tunnel? """
-_NEEDED = "This question has no default. Without an answer, pic exposes no host."
+Which tunnel should a host use by default? """
 
 # The names of the tunnels in each namespace.
 Tunnels = Mapping[str, Sequence[str]]
@@ -58,14 +58,14 @@ def _namespace(namespaces: Sequence[str], settings: Settings, ask: Ask) -> str:
         return _one_of(namespaces, NAMESPACE_QUESTION.format(", ".join(namespaces)), ask)
     # A tenant who made the only tunnel would otherwise get the hosts of all, and the register.
     is_trusted = settings.tenants is Tenants.ONE or confirm(
-        ask, TRUST_QUESTION.format(namespaces[0]), needed=_NEEDED
+        ask, TRUST_QUESTION.format(namespaces[0]), needed=NEEDED
     )
     return namespaces[0] if is_trusted else ""
 
 
 def _one_of(names: Sequence[str], question: str, ask: Ask) -> str:
     problem = f"Answer one of {', '.join(names)}."
-    return checked(ask, question, lambda it: "" if it in names else problem, needed=_NEEDED)
+    return checked(ask, question, lambda it: "" if it in names else problem, needed=NEEDED)
 
 
 def still_needed(tunnels: Tunnels, settings: Settings, stack: str) -> Sequence[str]:
@@ -76,17 +76,18 @@ def still_needed(tunnels: Tunnels, settings: Settings, stack: str) -> Sequence[s
         return ()
     if namespace:
         return (
-            f"Namespace {namespace} has no tunnel {default}, but {', '.join(tunnels[namespace])}.",
-            "Until you choose one, pic exposes no host that names no tunnel:",
+            f"Namespace {namespace} has no tunnel {default}."
+            f" It has {', '.join(tunnels[namespace])}.",
+            "pic exposes only hosts that name their tunnel, until you choose a default:",
             f"  pic init --stack {stack} --config defaultTunnel=NAME",
         )
     example = next(iter(tunnels)) if len(tunnels) == 1 else "NAMESPACE"
     where = ", ".join(tunnels) or "none yet"
     return (
         f"pic:tunnelNamespace is not set. Namespaces with tunnels: {where}.",
-        "Until you set it, pic exposes no new host. If only the platform team can create tunnels"
-        " there:",
+        "pic exposes no new host until you choose where the tunnels are.",
+        "To use a namespace in which only the platform team can create tunnels:",
         f"  pic init --stack {stack} --tunnel-namespace {example}",
-        "or, to use the tunnels in the namespace of each Ingress:",
+        "To use the tunnels in the namespace of each Ingress:",
         f"  pic init --stack {stack} --config tunnelNamespaces=.",
     )

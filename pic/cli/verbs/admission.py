@@ -16,13 +16,13 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "admission",
-        "Print a ValidatingAdmissionPolicy and its binding, made from pic:hostPolicy and from the"
-        " grammar of the annotations. With them, kubectl apply fails at once for an Ingress whose"
-        " host its namespace may not use, or whose annotation pic cannot read. With"
-        " pic:portPolicy, it also fails for a Service with a port outside that.\n\n"
-        "The policy is a help for the people who write Ingresses. pic judges each of them itself in"
-        " every run, with the policy and without it. Print it again after a change of the settings."
-        " The cluster needs Kubernetes 1.30 or later.",
+        "Print a ValidatingAdmissionPolicy and its binding. With them, kubectl apply rejects an"
+        " Ingress that has an invalid annotation of pic, or a host that pic:hostPolicy does not"
+        " allow in its namespace. It also rejects a Service with a port that pic:portPolicy does"
+        " not allow.\n\n"
+        "The policy gives early feedback to the people who write Ingresses. pic checks every"
+        " Ingress itself, with or without the policy. Apply the policy again after you change the"
+        " settings. The cluster needs Kubernetes 1.30 or later.",
         "  pic admission --stack prod --action warn | kubectl apply -f -   # at first\n"
         "  pic admission --stack prod | kubectl apply -f -",
     )

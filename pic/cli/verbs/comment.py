@@ -19,7 +19,7 @@ def add(verbs: common.Verbs) -> None:
         " stack. Run it in a trusted job of GitHub Actions or GitLab CI, with a token in"
         " PIC_COMMENT_TOKEN. On Gitea and Forgejo it also runs in the job of the pull request, and"
         " then posts the file comment.md.\n\n"
-        "pic takes the report from the artifacts of the pull request, and only as text. It needs"
+        "pic reads the report as plain text from the artifacts of the pull request. It needs"
         " neither the cluster nor a checkout. If the review failed, the comment says so.",
         "  pic comment --stack prod",
     )

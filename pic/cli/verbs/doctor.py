@@ -2,8 +2,10 @@
 
 import argparse
 import contextlib
+import shutil
 import signal
 import socket
+import sys
 from collections.abc import Iterator, Mapping
 from datetime import UTC, datetime
 from pathlib import Path
@@ -16,11 +18,13 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "doctor",
-        "Check the Pulumi CLI, the project, the stack, the cluster, Pi-hole and the state backend."
-        " This asks no questions, and changes nothing without --self-test. Each failed check comes"
-        " with its remedy, and does not stop the others.\n\n"
-        "Exit codes: 0 if nothing failed; 2 if you have to change settings or the environment;"
-        " 5 for any other failure.",
+        "Check the Pulumi CLI, the project, the stack, the cluster, Pangolin, Pi-hole and the state"
+        " backend. pic asks no questions, and changes nothing unless you pass --self-test.\n\n"
+        "A check is marked fail if it found something that stops a run, and warn if it found a"
+        " risk. An arrow points to what you can do about it.\n\n"
+        "pic exits with code 0 if no check failed, even if there are warnings. It exits with code 2"
+        " if you have to change a setting or the environment, and with code 5 after any other"
+        " failure.",
         "  pic doctor --stack prod\n"
         "  pic doctor --stack prod --self-test    after an update of Pangolin\n"
         "  pic doctor --output json | jq '.checks[] | select(.verdict == \"fail\")'",
@@ -29,8 +33,8 @@ def add(verbs: common.Verbs) -> None:
     verb.add_argument(
         "--self-test",
         action="store_true",
-        help="with the target pangolin-api: create resources that lead nowhere, set and remove each"
-        " kind of access, read each back, and delete the resources",
+        help="test the Integration API. pic creates temporary resources without a backend, tries"
+        " each kind of protection on them, and deletes them",
     )
     verb.set_defaults(run=run)
 
@@ -47,12 +51,17 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         self_test=options.self_test,
     )
     findings = []
+    if not options.log_format:
+        common.progress(options, "running the checks")
     # The self-test cleans up after an interrupt, so SIGTERM has to be one too.
     with _terminable() if options.self_test else contextlib.nullcontext():
         for finding in doctor.examine(context):
-            common.progress(options, f"checked {finding.name}")
+            if options.log_format:
+                common.progress(options, f"checked {finding.name}")
             findings.append(finding)
-    print(doctor.as_json(findings) if options.output == "json" else doctor.as_text(findings))
+    columns = shutil.get_terminal_size().columns if sys.stdout.isatty() else 0
+    is_json = options.output == "json"
+    print(doctor.as_json(findings) if is_json else doctor.as_text(findings, columns))
     return doctor.exit_code(findings)
 
 

@@ -35,62 +35,58 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "init",
-        "Write stacks/Pulumi.NAME.yaml with the id of the current cluster. From then on pic works"
-        " with this cluster only, so a wrong kubeconfig cannot remove hosts. The settings of"
-        " --config go into the file too, and an existing file keeps its other settings."
-        f" The first stack is {DEFAULT_STACK}, unless --stack names another.\n\n"
-        "In a folder without Pulumi.yaml, also write the files of a project. No file that exists"
-        " is overwritten. pic refuses a subfolder of a project of pic, and a project or a stack"
-        " that has other resources than its own. In a Python project of your own, it prints the"
-        " lines that add pic.Exposure to the program, and changes nothing.\n\n"
-        "At a terminal, ask for the backend and the target, and offer to install Pulumi if it is"
-        " missing. A question is repeated after a bad answer. Without a terminal the flags answer:"
-        " a new project without a backend keeps its state in the folder, and nothing is"
-        " downloaded.\n\n"
-        "Then list what the cluster lacks: CRDs, permissions, the namespace of the register. With"
-        " PANGOLIN_API_KEY, also check Pangolin itself if it is the target. The exit code is 5 if"
-        " anything is missing. Nothing changes in the cluster or in Pangolin.",
-        "  pic init          asks what it cannot find out\n"
+        "Create a stack for the current cluster, in the file stacks/Pulumi.NAME.yaml. The file"
+        " records the id of the cluster, so that a wrong kubeconfig cannot remove your hosts. pic"
+        " adds the settings of --config to the file, and keeps those that the file already has."
+        f" The stack is called {DEFAULT_STACK}, unless you pass --stack.\n\n"
+        "In a folder without Pulumi.yaml, pic also writes the files of a project. It overwrites"
+        " no file. In a Python project of your own, pic changes nothing, and prints the lines that"
+        " add pic.Exposure to your program.\n\n"
+        "At a terminal, pic asks for what it cannot find out, and asks again after a bad answer."
+        " It writes no new stack while an answer is missing that the stack needs to expose a host."
+        " Without a terminal, pic uses only the flags. Pangolin's Integration API is the"
+        " recommended target. Choose it with --pangolin-url and --pangolin-org.\n\n"
+        "Finally, pic checks the cluster. If PANGOLIN_API_KEY is set, pic checks Pangolin too. It"
+        " lists what is missing, and then exits with code 5. Nothing changes in the cluster or in"
+        " Pangolin.",
+        "  pic init          asks for what it cannot find out\n"
         "  pic init --pangolin-url https://api.example.com --pangolin-org home --install-pulumi\n"
         "  pic init --stack prod --tunnel-namespace pangolin --config context=prod-cluster",
     )
     verb.add_argument(
         "--tunnel-namespace",
         metavar="NAMESPACE",
-        help="the namespace of the PangolinTunnels, where only the platform team may create any"
-        " (default: theirs if all are in one, which a user at a terminal has to confirm)",
+        help="for an operator, the namespace of the PangolinTunnels. Only the platform team should"
+        " be able to create tunnels there (default: pic asks)",
     )
     verb.add_argument(
         "--register-namespace",
         metavar="NAMESPACE",
-        help="the namespace of the register, where only the platform team may write (default: that"
-        " of the tunnels; without an operator, kube-system)",
+        help="the namespace in which pic records who owns which host. Only the platform team should"
+        " be able to write there (default: kube-system, or the namespace of an operator's tunnels)",
     )
     verb.add_argument(
         "--tenants",
         choices=tuple(map(str, Tenants)),
-        help="one: one team has the cluster, such as in a home lab, and its hosts move between"
-        " namespaces freely. many: the hosts of each namespace are protected from the people of"
-        " the others (default: asked for on a terminal, else many)",
+        help="how many teams use the cluster. With many, no namespace can take a host from another."
+        " With one, hosts move between namespaces without approval (default: many)",
     )
     verb.add_argument(
         "--pangolin-url",
         metavar="URL",
-        help="the URL of Pangolin's Integration API, to use it instead of an operator. The key"
-        " comes from PANGOLIN_API_KEY",
+        help="use Pangolin's Integration API at this URL. pic reads the key from PANGOLIN_API_KEY",
     )
     verb.add_argument("--pangolin-org", metavar="ID", help="the id of the organisation in Pangolin")
     verb.add_argument(
         "--site",
         metavar="NAME",
-        help="the site of Pangolin for hosts that name no tunnel"
-        " (default: the only one; asked for on a terminal if there are several)",
+        help="the site in Pangolin that reaches this cluster (default: the only site)",
     )
     verb.add_argument(
         "--backend",
         metavar="URL",
         help="record this state backend in Pulumi.yaml, such as s3://my-states/pic (default: the"
-        " one that Pulumi has; without one, file://state in a new project)",
+        " one that Pulumi is logged in to, or else file://state)",
     )
     verb.add_argument(
         "--install-pulumi",
@@ -105,8 +101,8 @@ def add(verbs: common.Verbs) -> None:
     verb.add_argument(
         "--plugins",
         action="store_true",
-        help="only install pic's two providers for the engine: on a new machine, pulumi destroy"
-        " and pulumi refresh need them for a pic.Exposure",
+        help="only install pic's two Pulumi providers. On a new machine, pulumi destroy and"
+        " pulumi refresh need them for a pic.Exposure",
     )
     verb.set_defaults(run=run)
 
@@ -127,12 +123,13 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     overrides = _overrides(options, file)
     url = backend.choose(root, options.backend, environment, ask)
     common.progress(options, "checking the cluster")
-    result = bind.bind_stack(root, stack, overrides, environment, ask)
+    is_asked = questions.can_ask(options)
+    result = bind.bind_stack(root, stack, overrides, environment, ask, is_asked=is_asked)
     say = partial(_print, root, stack)
     say(scaffold.write(root))
     if url:
         say(backend.record(root, url))
-    if options.ci:
+    if options.ci and file.path.exists():
         say(pipeline_files.write(root, stack, options.ci))
     say(backend.advice(root, environment, has_pipeline=bool(options.ci)))
     try:
@@ -146,11 +143,11 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 def _install_plugins(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     flags = (*SETTINGS, "tenants", "backend", "install_pulumi", "ci", "config")
     if given := [f"--{it.replace('_', '-')}" for it in flags if getattr(options, it)]:
-        raise SettingsError([f"--plugins only installs the providers: leave out {given[0]}"])
+        raise SettingsError([f"--plugins only installs the providers. Leave out {given[0]}"])
     from pic.backend import plugins  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
 
     plugins.install(PLUGINS, environment)
-    print(f"The engine has pic's providers {' and '.join(PLUGINS)}.")
+    print(f"Installed pic's Pulumi providers {' and '.join(PLUGINS)}.")
     return 0
 
 
@@ -164,9 +161,10 @@ def _offer_component(root: Path) -> None:
     if project and project.is_python:
         print(foreign.LINES, flush=True)
         raise RefusedError(
-            f"This Pulumi project is not pic's but {project.name}, so nothing was changed. Install"
-            " pic in its environment, add these lines to its program, with your Ingress as shop"
-            " and your Kubernetes provider as cluster, and run pulumi up: see pic help component."
+            f"This folder has your own Pulumi project, {project.name}, so pic changed nothing. To"
+            " use pic here, install it in the project's environment, and add the lines above to"
+            " your program. Replace shop with your Ingress and cluster with your Kubernetes"
+            " provider. Then run pulumi up (pic help component)."
             f" Or {project_file.OWN_FOLDER}."
         )
 
@@ -205,5 +203,5 @@ def _refuse_foreign(file: StackFile, environment: Mapping[str, str]) -> None:
 
 
 TENANTS_QUESTION = """Who uses this cluster?
-  many  several teams: pic protects the hosts of each namespace from the people of the others
-  one   one team, such as in a home lab: hosts move between namespaces without an acknowledgement"""
+  many  Several teams. No namespace can take a host from another.
+  one   One team, as in a home lab. Hosts move freely between namespaces."""

@@ -22,12 +22,12 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "snapshot",
-        "Write everything that planning reads from the cluster to a file. pic plan and pic diff use"
+        "Write everything that pic reads from the cluster to a file. pic plan and pic diff use"
         " the file with --snapshot, for example for a pull request from a fork, whose job must not"
         " have credentials of the cluster.\n\n"
-        "The file contains no Secrets, and no annotations but those that pic reads. If pic cannot"
-        " read the whole cluster, it writes nothing. If it cannot read a target, the file says so,"
-        " and the exit code is 5, here and in each run on that file.",
+        "The file contains no Secrets, and only the annotations that pic reads. If pic cannot"
+        " read the whole cluster, it writes nothing. If pic cannot read a target, it notes that in"
+        " the file and exits with code 5. So does every run that uses the file.",
         "  pic snapshot --stack prod --out prod.json\n"
         "  pic diff --stack prod --snapshot prod.json --manifests deploy/",
     )

@@ -43,14 +43,13 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "watch",
-        "Watch Ingresses and every other object that planning reads. 0.1 s after a single change,"
-        " or 2 s after a burst or a removal,"
-        " plan in memory, and start pic up if that has work to do. Also do so"
-        " every pic:resyncPeriod. There is one run at a time.\n\n"
-        "A failed run is retried after 30 s, doubling to 5 min, and after at least 60 s if a target"
-        " limits its requests. What the guard refused, or what is invalid, is not retried before"
-        " something changes.\n\n"
-        "On SIGTERM the run stops cleanly, then the watcher, with exit code 0. When the stack file"
+        "Watch the cluster, and run pic up whenever there is something to deploy. pic checks 0.1 s"
+        " after a single change, 2 s after a burst of changes or a removal, and every"
+        " pic:resyncPeriod. Only one run is active at a time.\n\n"
+        "pic retries a failed run after 30 s, and doubles the delay up to 5 min. If a target limits"
+        " its requests, pic waits at least 60 s. A run that was refused, or that had invalid"
+        " settings, is retried only after a change.\n\n"
+        "On SIGTERM, the watcher stops its run cleanly and exits with code 0. When the stack file"
         " changes, the watcher restarts with the new settings.",
         "  pic watch --stack prod\n"
         "  pic watch --stack prod --listen 127.0.0.1:9090 --log-format json\n"
@@ -61,12 +60,13 @@ def add(verbs: common.Verbs) -> None:
         type=_address,
         default=("", 8080),
         metavar="ADDR",
-        help="serve /healthz, /readyz and /metrics at HOST:PORT; empty to serve nothing (:8080)",
+        help="serve /healthz, /readyz and /metrics at HOST:PORT, or nothing if empty"
+        " (default: :8080)",
     )
     verb.add_argument(
         "--page",
         action="store_true",
-        help="also serve the exposure page of pic page at /; whoever can connect can read it",
+        help="also serve the exposure page at /. Everyone who can connect can read the page",
     )
     verb.add_argument(
         "--page-listen",
@@ -85,15 +85,15 @@ def _add_times(verb: argparse.ArgumentParser) -> None:
         type=common.seconds,
         default=25.0,
         metavar="SECONDS",
-        help="how long a run may take to stop; less than the pod's terminationGracePeriodSeconds"
-        " (25)",
+        help="how long a run may take to stop. Keep it below the pod's"
+        " terminationGracePeriodSeconds (default: 25)",
     )
     verb.add_argument(
         "--run-timeout",
         type=common.seconds,
         default=900.0,
         metavar="SECONDS",
-        help="how long a run may take before pic stops it (900)",
+        help="how long a run may take before pic stops it (default: 900)",
     )
 
 

@@ -7,6 +7,7 @@ from pic.settings.parse import TargetName, value_problems
 
 # Asks the user a question; the answer is empty without a terminal.
 Ask = Callable[[str], str]
+NEEDED = "This question has no default. Without an answer, pic cannot expose a host."
 
 
 def checked(ask: Ask, question: str, problem: Callable[[str], str], *, needed: str = "") -> str:
@@ -43,8 +44,12 @@ class Review:
         site: The site that was chosen; empty if the settings stay as they are.
         problems: What would stop a run, with the remedies.
         notes: What was checked, or what was not.
+        is_open: A question has no answer, without which the stack exposes no host.
+        is_unread: The target could not be read with these settings.
     """
 
     site: str = ""
     problems: Sequence[str] = ()
     notes: Sequence[str] = ()
+    is_open: bool = False
+    is_unread: bool = False

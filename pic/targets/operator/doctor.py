@@ -7,17 +7,17 @@ from pic.cluster.listing import Transport
 from pic.core.json_values import Raw, mapping, sequence, text
 from pic.model import operators
 from pic.model.operators import Schema
-from pic.report.findings import Finding, failed, passed, skipped
+from pic.report.findings import NOT_NEEDED, Finding, failed, passed, skipped, warned
 from pic.settings.parse import Settings, Unpublish
 
 NAME = "operator"
 _UNPUBLISH = (
-    "set pic:ownerReferences to false and pic:unpublish to block, so that a host which is no longer"
-    " declared is not public (docs/operator.md)"
+    "a removed host stays public. To block such hosts, set pic:ownerReferences to false and"
+    " pic:unpublish to block (pic help operator)"
 )
 _BY_HAND = (
-    "remove the resource in the dashboard of Pangolin when a host is no longer declared"
-    " (docs/operator.md)"
+    "a removed host stays public until you delete its resource in the dashboard of Pangolin"
+    " (pic help operator)"
 )
 
 
@@ -28,13 +28,13 @@ def examine(transport: Transport, settings: Settings) -> Iterator[Finding]:
         ClusterError: The API server did not return the CRD or the Deployments.
     """
     if not settings.capabilities.objects:
-        yield skipped(NAME, "pic:targets does not contain pangolin")
+        yield skipped(NAME, NOT_NEEDED)
         return
     schema = listing.read_schema(transport, settings)
     by_crd = operators.of_crd(single_target=schema.single_target)
     deployments = operator.deployments(transport)
     if deployments is None:
-        where = "by its CRD, since pic may not list Deployments"
+        where = "recognised by its CRD, because pic may not list Deployments"
         yield _finding(by_crd, where, schema, settings)
     for deployment in deployments or ():
         known = operators.of_image(_image(deployment)) or by_crd
@@ -44,18 +44,18 @@ def examine(transport: Transport, settings: Settings) -> Iterator[Finding]:
         else:
             yield _finding(known, where, schema, settings)
     if deployments == []:
-        where = "by its CRD, since no Deployment has the usual label"
+        where = "recognised by its CRD, because no Deployment has the usual label"
         yield _finding(by_crd, where, schema, settings)
 
 
 def _problem(deployment: Raw) -> tuple[str, str] | None:
     """Return why a Deployment does nothing, and the remedy; None if it works."""
     if mapping(deployment.get("spec"), "spec").get("replicas") == 0:
-        return "has 0 replicas", "scale it up: without it nothing changes in Pangolin"
+        return "has 0 replicas", "scale the operator up, or nothing changes in Pangolin"
     status = mapping(deployment.get("status"), "status")
     # The API server leaves the number out if it is 0. Without any status nothing is known.
     if status and not status.get("readyReplicas"):
-        return "has no ready pod", "look at its pods and their log: nothing changes in Pangolin"
+        return "has no ready pod", "check the operator's pods and their logs"
     return None
 
 
@@ -64,7 +64,11 @@ def _finding(
 ) -> Finding:
     unpublishes = settings.unpublish is Unpublish.BLOCK
     advice = "" if unpublishes else _UNPUBLISH if schema.protection else _BY_HAND
-    return passed(NAME, f"{known.name} ({where}): {', '.join(known.limits)}", advice)
+    # That operator writes the API key to its log.
+    is_safe = unpublishes and schema.protection and known is not operators.NIKI
+    return (passed if is_safe else warned)(
+        NAME, f"{known.name} ({where}): {', '.join(known.limits)}", advice
+    )
 
 
 def _name(deployment: Raw) -> str:

@@ -17,7 +17,16 @@ from pic.planning.hosts import api_host
 from pic.planning.hosts import resources as planning
 from pic.planning.ownership.memory import Limits, Memory, Ownership, PlanRequest
 from pic.planning.trail import NoticeLog
-from pic.report.findings import UNREACHABLE, USAGE, Finding, failed, passed, run_check, skipped
+from pic.report.findings import (
+    UNREACHABLE,
+    USAGE,
+    Finding,
+    failed,
+    passed,
+    run_check,
+    skipped,
+    warned,
+)
 from pic.settings.parse import Settings
 from pic.settings.ports import allows
 from pic.snapshot import assemble
@@ -89,11 +98,13 @@ def _self_test(connected: Client, settings: Settings, raw: RawSnapshot) -> Itera
         if result.error:
             yield _failed(name, result.error)
         elif result.is_lacking and result.feature in used:
-            yield failed(name, f"this stack uses it, but {result.untried}", exit_code=USAGE)
+            yield failed(
+                name, f"this stack uses the feature, but {result.untried}", exit_code=USAGE
+            )
         elif result.untried:
             yield skipped(name, f"not tried, because {result.untried}")
         else:
-            yield passed(name, "works, as read back")
+            yield passed(name, "pic set it, and read it back")
 
 
 def _failed(name: str, error: TargetError) -> Finding:
@@ -105,8 +116,8 @@ def _failed(name: str, error: TargetError) -> Finding:
 def _tls(settings: Settings) -> Finding:
     if settings.pangolin_url.startswith("https://"):
         return passed(TLS, "pic accepts the certificate")
-    advice = "do this only in a network that you trust; otherwise set an https URL"
-    return passed(TLS, "without TLS, pic sends the key as plain text", advice)
+    advice = "set an https URL, unless you trust the network"
+    return warned(TLS, "without TLS, pic sends the key as plain text", advice)
 
 
 def _organisation(reader: Reader, settings: Settings, raw: RawSnapshot) -> Iterator[Finding]:
@@ -114,10 +125,10 @@ def _organisation(reader: Reader, settings: Settings, raw: RawSnapshot) -> Itera
         resources, sites, domains = reader.resources(), reader.sites(), reader.domains()
     except PangolinError as error:
         yield _failed(KEY, error)
-        yield from (skipped(name, "the key does not suffice") for name in AFTER[1:])
+        yield from (skipped(name, "the check of the key failed") for name in AFTER[1:])
         return
     if not (resources or sites or domains):
-        message = f"organisation {settings.pangolin_org} has nothing: check pic:pangolinOrg"
+        message = f"organisation {settings.pangolin_org} is empty. Check pic:pangolinOrg"
         yield failed(KEY, message, exit_code=USAGE)
     else:
         yield from run_check(KEY, lambda: _rights(reader, resources, settings))
@@ -159,7 +170,7 @@ def _rights(
         yield failed(KEY, problem, exit_code=USAGE)
     if not problems:
         rest = "deleteResource, updateTarget, deleteTarget" if ours else _NOT_TRIED
-        advice = f"only a change shows whether it may {rest}"
+        advice = f"only a deployment shows whether the key may {rest}"
         yield passed(KEY, f"the key may {', '.join(tries)} and list everything", advice)
 
 
@@ -184,14 +195,16 @@ def _sites(sites: Sequence[Site], settings: Settings) -> Finding:
     if settings.default_tunnel not in names and not listed <= names:
         known = ", ".join(sorted(it.nice_id for it in sites)[:_MOST_NAMES])
         remedy = f"set pic:defaultTunnel to one of {known}"
-        message = f"pic:defaultTunnel is {settings.default_tunnel}, which is no site"
+        message = f"pic:defaultTunnel is {settings.default_tunnel}, but there is no such site"
         return failed(SITES, message, remedy, USAGE)
     named = Published(sites=tuple(sites)).site_named
     defaults = named(settings.default_tunnel) or [site for it in listed for site in named(it)]
     if why := min(filter(None, map(rules.unusable, defaults)), default=""):
-        return failed(SITES, f"pic:defaultTunnel cannot be used, since {why}", exit_code=USAGE)
+        return failed(SITES, f"pic:defaultTunnel cannot be used, because {why}", exit_code=USAGE)
+    message = f"{len(sites) - len(offline)} of {len(sites)} sites are online"
     advice = f"offline: {', '.join(offline[:_MOST_NAMES])}" if offline else ""
-    return passed(SITES, f"{len(sites) - len(offline)} of {len(sites)} are online", advice)
+    # Sites of other clusters may be offline without harm to this stack.
+    return (passed if all(it.online for it in defaults) else warned)(SITES, message, advice)
 
 
 def _hosts(published: Published, raw: RawSnapshot, settings: Settings) -> Iterator[Finding]:

@@ -14,7 +14,7 @@ from pic.model.access import NAMES
 from pic.model.ports import Port
 from pic.model.published import PublicResource
 from pic.planning.sources.annotations import PREFIX
-from pic.report.findings import USAGE, Finding, failed, passed, skipped
+from pic.report.findings import USAGE, Finding, failed, passed, skipped, warned
 from pic.settings.kinds import CONFIG_MAP, GATEWAY, HTTP_ROUTE, INGRESS
 from pic.settings.parse import Settings
 from pic.settings.ports import allows
@@ -113,7 +113,7 @@ def _locks(
     actions = ", ".join(route.action for route in routes)
     row = next((it for it in ours if it.http), None)
     if row is None:
-        yield skipped(LOCKS, f"only a host of this stack shows whether the key may {actions}")
+        yield skipped(LOCKS, f"pic needs a deployed host to check whether the key may {actions}")
         return
     tries = ((it.action, ("POST", f"{reader.path(row.id)}{it.path}")) for it in routes)
     problems = [why for it in tries if (why := forbidden(reader, *it, _REFUSED))]
@@ -129,8 +129,10 @@ def _private(reader: Reader) -> Finding:
         return failed(PRIVATE, str(error), exit_code=USAGE)
     if problem := forbidden(reader, private.CREATE, ("PUT", f"{reader.org_path}/site-resource")):
         return failed(PRIVATE, problem, exit_code=USAGE)
-    advice = f"only a change shows whether it may {private.UPDATE}, {private.DELETE}"
-    return passed(PRIVATE, f"the key may {private.CREATE}, and lists {count} of them", advice)
+    advice = f"only a deployment shows whether the key may {private.UPDATE}, {private.DELETE}"
+    return passed(
+        PRIVATE, f"the key may {private.CREATE}, and sees {count} private resources", advice
+    )
 
 
 def _private_names(reader: Reader) -> Iterator[Finding]:
@@ -145,7 +147,7 @@ def _private_names(reader: Reader) -> Iterator[Finding]:
             yield skipped(PRIVATE, f"{blind}. {error}")
             return
         advice = f'tick "{answers.label(private.LIST)}" for the key in the dashboard of Pangolin'
-        yield passed(PRIVATE, f"{blind}, because the key may not {private.LIST}", advice)
+        yield warned(PRIVATE, f"{blind}, because the key may not {private.LIST}", advice)
 
 
 def _asked_ports(raw: RawSnapshot, settings: Settings) -> set[Port]:
@@ -166,5 +168,5 @@ def _ports(raw: RawSnapshot, settings: Settings) -> Iterator[Finding]:
     yield skipped(
         PORTS,
         "pic cannot see whether Pangolin has flags.allow_raw_resources: true, and whether Traefik's"
-        f" static configuration has the entry points {points} (docs/ports.md)",
+        f" static configuration has the entry points {points} (pic help ports)",
     )

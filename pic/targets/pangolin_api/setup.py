@@ -11,12 +11,12 @@ from pic.model.published import Site
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from pic.targets.base.doctor_context import DoctorContext
-from pic.targets.base.setup import Ask, Review, checked
+from pic.targets.base.setup import NEEDED, Ask, Review, checked
 from pic.targets.pangolin_api import doctor
 from pic.targets.pangolin_api.client import client
 from pic.targets.pangolin_api.client.connection import KEY, Timeouts
 
-SITE_QUESTION = "Name or niceId of the site that reaches this cluster: "
+SITE_QUESTION = "Name of the site in Pangolin that reaches this cluster: "
 
 
 def review(
@@ -25,12 +25,13 @@ def review(
     """Choose a site unless the user has named one, and run the doctor's checks. Nothing changes."""
     init = f"pic init --stack {file.stack}"
     if unset := list(_unset(settings, init)):
-        return Review(problems=unset)
+        return Review(problems=unset, is_open=True)
     # In a migration, the setting also names the tunnel of the operator's hosts.
     chooses = not has_site and not settings.capabilities.objects
     if not environment.get(KEY):
-        site = ask(SITE_QUESTION) if chooses else ""
-        return Review(site, notes=list(_unchecked(init, lacks_site=chooses and not site)))
+        site = checked(ask, SITE_QUESTION, lambda _: "", needed=NEEDED) if chooses else ""
+        is_open = chooses and not site
+        return Review(site, notes=list(_unchecked(init, lacks_site=is_open)), is_open=is_open)
     context = DoctorContext(
         file.root, file.stack, (), environment, socket.gethostname(), datetime.now(UTC)
     )
@@ -43,32 +44,34 @@ def review(
         if not finding.is_failure or finding.name in (doctor.PLUGIN, doctor.HOSTS):
             continue
         if finding.name == doctor.SITES and sites and not _exists(sites, settings.default_tunnel):
-            named = f"there is no site {settings.default_tunnel}"
-            problem = named if has_site or site else "no site is chosen"
-            problems.append(f"{problem}. The sites are {_listed(sites)}: {init} --site NAME")
+            named = f"There is no site {settings.default_tunnel}"
+            problem = named if has_site or site else "No site is chosen"
+            problems.append(f"{problem}. The sites are {_listed(sites)}. Run {init} --site NAME")
         else:
             problems.append(": ".join(filter(None, (finding.message, finding.remedy))))
     if problems and not sites:
         problems.append(
-            f"correct that, and run {init} again; --pangolin-url and --pangolin-org change the"
-            f" settings, and the key comes from {KEY}"
+            f"Correct that, and run {init} again. To change the settings, add --pangolin-url or"
+            f" --pangolin-org. pic reads the key from {KEY}"
         )
     accepted = f"Pangolin accepts the key, and has the site {settings.default_tunnel}."
-    return Review(site, problems, () if problems else (accepted,))
+    is_open = bool(sites) and not _exists(sites, settings.default_tunnel)
+    is_unread = bool(problems) and not sites
+    return Review(site, problems, () if problems else (accepted,), is_open, is_unread)
 
 
 def _unset(settings: Settings, init: str) -> Iterator[str]:
     if not settings.pangolin_url:
-        yield f"the URL of its Integration API is not set: {init} --pangolin-url URL"
+        yield f"The URL of the Integration API is not set. Run {init} --pangolin-url URL"
     if not settings.pangolin_org:
-        yield f"the id of the organisation is not set: {init} --pangolin-org ID"
+        yield f"The id of the organisation is not set. Run {init} --pangolin-org ID"
 
 
 def _unchecked(init: str, *, lacks_site: bool) -> Iterator[str]:
-    yield "Pangolin is not checked: neither its URL, the organisation, the site nor its domains."
+    yield f"pic has not checked Pangolin, because {KEY} is not set."
     if lacks_site:
-        yield "No site is chosen either. With the key, pic takes the only one, or lists them."
-    yield f"That needs the key of its API in {KEY}, as pic diff and pic up do:"
+        yield "No site is chosen yet. With the key, pic can list the sites."
+    yield "pic diff and pic up need the API key too. Set it, and run the check:"
     yield f"  read -rs {KEY} && export {KEY}"
     yield f"  {init}"
 
@@ -95,7 +98,8 @@ def _choose(sites: Sequence[Site], settings: Settings, ask: Ask) -> str:
     if len(sites) == 1:
         return sites[0].nice_id
     question = f"The sites of the organisation are {_listed(sites)}.\n{SITE_QUESTION}"
-    return checked(ask, question, lambda it: "" if _exists(sites, it) else "There is no such site.")
+    problem = "There is no such site."
+    return checked(ask, question, lambda it: "" if _exists(sites, it) else problem, needed=NEEDED)
 
 
 def _listed(sites: Sequence[Site]) -> str:

@@ -14,7 +14,16 @@ from pic.core.frozen import frozen
 from pic.core.json_values import mapping, sequence
 from pic.model.plan import LiveRecord, record_id
 from pic.model.register import Register
-from pic.report.findings import UNREACHABLE, USAGE, Finding, failed, passed, run_check, skipped
+from pic.report.findings import (
+    UNREACHABLE,
+    USAGE,
+    Finding,
+    failed,
+    passed,
+    run_check,
+    skipped,
+    warned,
+)
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import PiholeApi, Settings
 from pic.snapshot import register
@@ -112,8 +121,8 @@ def _interface(connection: _Connection) -> Finding:
     answer = client.send("GET", AUTH if is_v6 else dns_local.RECORDS_PATH)
     if answer.status not in _STATUS_BEFORE_LOGIN or (is_v6 and "session" not in answer.data):
         raise PiholeError(
-            f"{client.url} answers, but without the interface {api.value} (HTTP {answer.status}):"
-            " check pic:piholeUrl and pic:piholeApi",
+            f"{client.url} answers, but without the interface {api.value} (HTTP {answer.status})."
+            " Check pic:piholeUrl and pic:piholeApi",
             kind=FailureClass.INVALID if answer.status < 500 else FailureClass.TEMPORARY,
         )
     return passed(REACHED, f"{client.url} answers with the interface {api.value}")
@@ -121,11 +130,11 @@ def _interface(connection: _Connection) -> Finding:
 
 def _tls(connection: _Connection) -> Finding:
     if not connection.client.url.startswith("https://"):
-        advice = "do this only in a network that you trust; otherwise set an https URL"
-        return passed(TLS, "without TLS, pic sends the password as plain text", advice)
+        advice = "set an https URL, unless you trust the network"
+        return warned(TLS, "without TLS, pic sends the password as plain text", advice)
     if connection.settings.pihole_insecure:
         advice = "set pic:piholeCa and pic:piholeServerName instead"
-        return passed(TLS, "pic accepts any certificate, because of pic:piholeInsecure", advice)
+        return warned(TLS, "pic accepts any certificate, because of pic:piholeInsecure", advice)
     return passed(TLS, "pic accepts the certificate")
 
 
@@ -150,7 +159,7 @@ def _session(
     entries = [mapping(entry, "session") for entry in sequence(content.get("sessions"), "sessions")]
     own = next((entry for entry in entries if entry.get("current_session") is True), None)
     password = _password_kind(own)
-    yield passed(LOGIN, f"it accepts {password}")
+    yield passed(LOGIN, f"Pi-hole accepts {password}")
     yield from run_check(RIGHTS, lambda: _rights(session, password))
     yield from run_check(SEATS, lambda: _seats(session, len(entries) - (own is not None)))
     yield from run_check(RECORDS, lambda: _records(session, settings, environment))
@@ -184,12 +193,12 @@ def _rights(session: Session, password: str) -> Iterator[Finding]:
 def _seats(session: Session, used: int) -> Iterator[Finding]:
     """Judge the sessions of others: the one of the doctor ends at once."""
     limit = _setting(session, "max_sessions")
-    message, advice = f"{used} of {limit} sessions are in use, without this one", ""
+    message, advice = f"{used} of {limit} sessions are in use, not counting this check", ""
     if limit == 1:
-        advice = "raise webserver.api.max_sessions: pic needs a session next to the web interface"
+        advice = "raise webserver.api.max_sessions, so that pic and a browser can both log in"
     elif used and limit == used + 1:
         advice = "log out of some sessions in Settings, Web interface / API"
-    yield passed(SEATS, message, advice)
+    yield (warned if advice else passed)(SEATS, message, advice)
 
 
 def _setting(session: Session, name: str, *detail: str) -> object:
@@ -210,7 +219,7 @@ def _records(
         return
     records = hosts_lines.records(lines, rules)
     if not settings.cluster_id:
-        message = f"{len(records)}; without pic:clusterId, pic cannot say which ones are its own"
+        message = f"{len(records)} records. Without pic:clusterId, pic cannot tell its own"
         yield skipped(RECORDS, message)
         return
     made = remembered_records(settings, environment)
@@ -221,21 +230,23 @@ def _records(
     message = f"{counts[_OURS]} belong to this {whose}, {counts[_OTHERS]} do not"
     if counts[_LEGACY]:
         message += f", {counts[_LEGACY]} have the marker that all stacks of the cluster share"
-    advice = ["pic does not change the records that do not"] if counts[_OTHERS] else []
     shadows = pihole.shadows()
     shadowed = sorted({it.host for it in records if it.ours and it.host in shadows})
-    advice += [f"{host} has no effect: Pi-hole answers with {shadows[host]}" for host in shadowed]
+    advice = [
+        f"{host} has no effect, because Pi-hole answers with {shadows[host]}" for host in shadowed
+    ]
     advice += [*_fullness(lines, rules), *_lost(sorted(made - set(map(record_id, records))))]
     advice += _doubtful(lines, rules)
-    yield passed(RECORDS, message, "; ".join(advice))
+    others = ["pic does not change the records of others"] if counts[_OTHERS] else []
+    yield (warned if advice else passed)(RECORDS, message, "; ".join([*others, *advice]))
 
 
 def _lost(names: Sequence[str]) -> Iterator[str]:
     """Yield advice on records that Pi-hole has lost, as one does that cannot save them."""
     if names:
         yield (
-            f"{len(names)} that the register has are missing, such as {names[0]}: run pic up, and"
-            " if they are missing again after each start of Pi-hole, mount the folder /etc/pihole"
+            f"{len(names)} of pic's records are missing, such as {names[0]}. Run pic up."
+            " If they disappear at each start of Pi-hole, mount the folder /etc/pihole"
             " and not the file pihole.toml"
         )
 
@@ -258,24 +269,24 @@ def _doubtful(lines: Sequence[str], rules: Rules) -> Iterator[str]:
         if line and 0 < hosts_line.written_names(line, rules.marker) < len(line.names):
             yield (
                 f"dns.hosts[{index}], with {line.names[0]}, has more names than pic wrote, so pic"
-                " leaves it: delete it, give your own names another line, and run pic up"
+                " leaves it alone. Delete the line, put your own names on another, and run pic up"
             )
         elif hosts_line.problem(text):
             yield (
-                f"dns.hosts[{index}] has a name beyond ASCII: FTL 6.7 refuses every change because"
-                " of it, so write it in punycode if pic up fails"
+                f"dns.hosts[{index}] has a name that is not ASCII. FTL 6.7 refuses every"
+                " change because of it, so write it in punycode if pic up fails"
             )
 
 
 def _fullness(lines: Sequence[str], rules: Rules) -> Iterator[str]:
     """Yield advice on a list that soon does not fit into one request."""
     if requests.list_size(lines) > requests.LARGEST_FOR_WEB:
-        yield 'the list is too long for the page "All settings" to save: edit pihole.toml instead'
+        yield 'the list is too long for the page "All settings" to save. Edit pihole.toml instead'
     share = requests.list_size(hosts_line.compact(lines, rules.marker)) / requests.LARGEST_BODY
     if share > _NEARLY_FULL:
         yield (
-            f"the list takes {share:.0%} of what fits into one request: beyond that, pic changes it"
-            " line by line, so use fewer lines or another Pi-hole for other stacks"
+            f"the list takes {share:.0%} of what fits into one request. pic changes a longer"
+            " list line by line, so use fewer lines or another Pi-hole for other stacks"
         )
 
 
@@ -300,11 +311,11 @@ def _dns_local(connection: _Connection) -> Iterator[Finding]:
         yield _failed(LOGIN, error)
         yield from (skipped(name, "the login failed") for name in AFTER_LOGIN)
         return
-    yield passed(LOGIN, "it accepts the token")
-    yield skipped(RIGHTS, "this interface does not show them before a write")
+    yield passed(LOGIN, "Pi-hole accepts the token")
+    yield skipped(RIGHTS, "this interface shows the rights only at a write")
     yield skipped(SEATS, "this interface has no sessions")
     message = (
-        f"{len(reading.records)}; only the register and the state show which ones belong to pic"
+        f"{len(reading.records)} records. Only the register and the state show which are pic's"
     )
     yield passed(RECORDS, message)
 

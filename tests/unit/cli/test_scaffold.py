@@ -1,6 +1,7 @@
 """Tests the files that `pic init` writes."""
 
 import os
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -110,6 +111,29 @@ def test_the_environment_is_a_folder_with_the_packages_of_pic(tmp_path: Path) ->
     list(scaffold.write(tmp_path))
 
     assert ((tmp_path / ".venv").is_symlink(), runs_pic(tmp_path)) == (False, True)
+
+
+def test_a_deleted_environment_is_made_again(tmp_path: Path) -> None:
+    list(scaffold.write(tmp_path))
+    shutil.rmtree(tmp_path / ".venv")
+    (tmp_path / "requirements.txt").unlink()
+
+    list(scaffold.write(tmp_path))
+
+    assert runs_pic(tmp_path)
+
+
+def test_an_environment_with_an_earlier_pic_is_named_after_an_upgrade(tmp_path: Path) -> None:
+    list(scaffold.write(tmp_path))
+    (link,) = (tmp_path / ".venv").glob("lib/*/site-packages/pic-init.pth")
+    link.unlink()
+    (link.parent / "pic").mkdir()
+    (link.parent / "pic" / "__init__.py").touch()
+    (tmp_path / "requirements.txt").unlink()
+
+    *_, line = scaffold.write(tmp_path)
+
+    assert says(line, ".venv", "pic init", varying={r"\+[0-9a-f]{8}": "+<hash>"})
 
 
 def earlier_project(root: Path, target: str) -> Path:

@@ -15,6 +15,7 @@ from pic.report.findings import (
     passed,
     run_check,
     skipped,
+    warned,
 )
 from tests.support.wording import says
 
@@ -33,8 +34,30 @@ def test_each_finding_is_one_line_with_its_remedy() -> None:
     assert ("some advice" in first, "a remedy" in second) == (True, True)
 
 
+def test_a_warning_has_its_own_level_and_fails_nothing() -> None:
+    findings = [warned("operator", "a risk", "some advice")]
+
+    document = json.loads(as_json(findings))
+
+    assert (as_text(findings).split()[0], exit_code(findings)) == ("warn", 0)
+    assert says(as_text(findings).splitlines()[-1], 1, 0)
+    assert [(it["verdict"], it["level"]) for it in document["checks"]] == [("pass", "warn")]
+    assert document["counts"] == {"pass": 1, "fail": 0, "skipped": 0}
+
+
+def test_at_a_terminal_a_finding_wraps_between_words_below_its_message() -> None:
+    *lines, remedy = as_text([failed("x", "word " * 30, "a remedy")], 60).splitlines()[:-2]
+
+    assert max(map(len, lines)) <= 60
+    assert {it.index("word") for it in lines} == {remedy.index("→")}
+    assert "".join(lines).count("word") == 30
+
+
 def test_the_json_has_each_finding_and_the_counts() -> None:
-    assert json.loads(as_json(FINDINGS)) == {
+    document = json.loads(as_json(FINDINGS))
+
+    assert [it.pop("level") for it in document["checks"]] == ["pass", "fail", "skipped"]
+    assert document == {
         "version": 1,
         "counts": {"pass": 1, "fail": 1, "skipped": 1},
         "checks": [

@@ -7,6 +7,7 @@ import pytest
 
 from pic.cli.doctor import project
 from pic.core.origin import DISTRIBUTION
+from pic.core.version import installed_version
 from pic.targets.base.doctor_context import DoctorContext
 from tests.support.pulumi_machine import script
 from tests.support.wording import says
@@ -23,7 +24,7 @@ WITH_PIC = f"{DISTRIBUTION} @ git+https://example.com/pic@0a0a0a0\n"
         (WITH_PIC, "echo pip", [("fail", ".venv", "pip")]),
         (WITH_PIC, "exit 1", [("fail", ".venv", "Python")]),
         (f"# {WITH_PIC}", None, [("fail", ".venv", "requirements.txt")]),
-        ("pulumi\n", "echo", [("pass", "requirements.txt")]),
+        ("pulumi\n", "echo", [("warn", "requirements.txt")]),
     ],
     ids=["clone", "complete", "no pip", "no Python", "neither", "only environment"],
 )
@@ -38,5 +39,18 @@ def test_the_environment_and_the_requirements_must_bring_pic(
     found = project.examine_plain_pulumi(context, PROJECT)
 
     for finding, (verdict, *facts) in zip(found, expected, strict=True):
-        assert finding.verdict == verdict
+        assert finding.level == verdict
         assert says(finding.message, *facts)
+
+
+def test_another_pic_in_the_environment_is_a_warning(tmp_path: Path) -> None:
+    (tmp_path / "requirements.txt").write_text(WITH_PIC)
+    (old := tmp_path / "old").mkdir()
+    script(tmp_path / ".venv" / "bin" / "python", f'[ "$1" != -I ] || echo {old}')
+    context = DoctorContext(tmp_path, None, (), {}, "here", datetime.now(UTC))
+
+    (finding,) = project.examine_plain_pulumi(context, PROJECT)
+
+    assert finding.level == "warn"
+    assert installed_version(old) in finding.message
+    assert installed_version() in finding.message

@@ -12,7 +12,7 @@ import pytest
 
 from pic.settings.stack_file import StackFile
 from tests.support.doctor_contexts import FakeCheckout
-from tests.support.fakes import run_pic
+from tests.support.fakes import Terminal, run_pic
 from tests.support.wording import says
 
 Capture = pytest.CaptureFixture[str]
@@ -47,7 +47,17 @@ def test_every_check_has_its_line_although_the_first_ones_fail(
     assert (code, err) == (5, "")
     lines = out.splitlines()
     assert [name for name, line in zip(CHECKS, lines[:-2], strict=True) if name not in line] == []
-    assert says(lines[-2:], 9, 2, 8)
+    assert says(lines[-2:], 8, 1, 2)
+
+
+def test_a_terminal_shows_each_check_once(
+    checkout: FakeCheckout, capsys: Capture, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("sys.stderr", terminal := Terminal())
+
+    _, out, _ = doctor(capsys, checkout)
+
+    assert (terminal.getvalue() + out).count("experiments") == 1
 
 
 def test_wrong_settings_are_exit_code_2(checkout: FakeCheckout, capsys: Capture) -> None:

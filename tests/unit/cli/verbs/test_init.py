@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from pic.cli import main
-from pic.cli.setup.target import FLAGS, OPERATOR_QUESTION
+from pic.cli.setup.target import API_QUESTION, FLAGS
 from pic.cluster.listing import PANGOLIN
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.settings.stack_file import StackFile
@@ -108,10 +108,10 @@ def test_init_asks_a_user_at_a_terminal(
 ) -> None:
     is_ready(api)
 
-    code, text = init_at_terminal(monkeypatch, Keyboard("one\n\n pic \n"))
+    code, text = init_at_terminal(monkeypatch, Keyboard("one\nn\n pic \n"))
 
     assert code == 0
-    assert says(text, "many", "one", OPERATOR_QUESTION, "ConfigMaps")
+    assert says(text, "many", "one", API_QUESTION, "ConfigMaps")
     settings = StackFile(root, "prod").settings()
     assert (settings["tenants"], settings["registerNamespace"]) == ("one", "pic")
     # What the file says is not asked again.
@@ -130,10 +130,10 @@ def test_init_does_not_ask_what_a_flag_says(
 ) -> None:
     is_ready(api)
 
-    code, text = init_at_terminal(monkeypatch, Keyboard("\n"), *words)
+    code, text = init_at_terminal(monkeypatch, Keyboard("n\n"), *words)
 
-    assert text.endswith(OPERATOR_QUESTION)
-    assert asks_nothing((code, text.removesuffix(OPERATOR_QUESTION)), 0)
+    assert text.endswith(API_QUESTION)
+    assert asks_nothing((code, text.removesuffix(API_QUESTION)), 0)
     assert StackFile(root, "prod").settings()["tenants"] == "many"
 
 
@@ -142,11 +142,37 @@ def test_init_takes_an_empty_answer_as_the_default(
 ) -> None:
     is_ready(api)
 
-    # Without a namespace for its register, a stack is not ready.
     code, _ = init_at_terminal(monkeypatch, Keyboard("\n"))
 
-    assert code == 5
-    assert StackFile(root, "prod").settings().keys() == {"tunnelNamespaces", "clusterId", "stackId"}
+    settings = StackFile(root, "prod").settings()
+    assert (code, settings.pop("registerNamespace")) == (0, "kube-system")
+    assert settings.keys() == {"tunnelNamespaces", "clusterId", "stackId"}
+
+
+@pytest.mark.parametrize(
+    ("typed", "remedy"),
+    [
+        ("", "--tunnel-namespace"),
+        ("", "--pangolin-url"),
+        ("https://api.example.com", "--pangolin-org"),
+        ("https://api.example.com\nhome", "pangolinOrg=home"),
+    ],
+    ids=["no tunnel", "no URL", "no organisation", "no site"],
+)
+@pytest.mark.usefixtures("root")
+def test_at_a_terminal_no_stack_is_written_that_exposes_nothing(
+    monkeypatch: pytest.MonkeyPatch, api: Api, capsys: Capture, typed: str, remedy: str
+) -> None:
+    is_ready(api)
+    if remedy != "--tunnel-namespace":
+        api.set_answers(PANGOLIN, Answer({"resources": []}))
+    monkeypatch.setattr("sys.stdin", Keyboard(f"one\n\n{typed}"))
+    monkeypatch.setattr("sys.stderr", Terminal())
+
+    code, out, _ = run_pic(capsys, "init", HOME=str(Path.cwd()), PATH="")
+
+    assert (code, StackFile(Path.cwd(), "prod").path.exists()) == (5, False)
+    assert says(out.rpartition("\n\n")[2], remedy, "pic init --config tenants=one")
 
 
 def test_a_bad_answer_is_asked_again_and_loses_no_other(
@@ -154,7 +180,7 @@ def test_a_bad_answer_is_asked_again_and_loses_no_other(
 ) -> None:
     is_ready(api)
     url = "https://api.example.com"
-    answers = ("me", "one", "nope", "n", "api", url, "my org", "home", "a/b", "Lab", "A b", "pic")
+    answers = ("me", "one", "nope", "y", "api", url, "my org", "home", "a/b", "Lab", "A b", "pic")
 
     code, text = init_at_terminal(monkeypatch, Keyboard("\n".join(answers)))
 

@@ -8,6 +8,7 @@ import pytest
 from dev.pangolin_api import Pangolin
 from dev.pangolin_api.server import ORG
 from pic.cli import bind
+from pic.cluster.listing import PANGOLIN
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.settings.stack_file import StackFile
 from tests.support.api import Answer, Api, serving
@@ -116,3 +117,19 @@ def test_a_missing_namespace_is_named_and_each_remedy_has_the_stack(
     assert says(lines_with(out, "kubectl"), "kubectl create namespace pic")
     assert "pic init --stack prod --install-pulumi" in out
     assert out.count("pic init") == out.count("pic init --stack prod")
+
+
+def test_a_wrong_organisation_is_asked_again_and_the_url_stays(
+    api: Api, pangolin: Pangolin, tmp_path: Path
+) -> None:
+    api.set_answers(PANGOLIN, Answer({"resources": []}))
+    answers = iter([pangolin.url, "other", "", ORG])
+    environment = {**ENVIRONMENT, "PANGOLIN_API_KEY": pangolin.key}
+
+    result = bind.bind_stack(
+        tmp_path, "prod", {}, environment, lambda _: next(answers, ""), is_asked=True
+    )
+
+    settings = StackFile(tmp_path, "prod").settings()
+    assert (result.exit_code, settings["pangolinOrg"]) == (0, ORG)
+    assert (settings["pangolinUrl"], settings["defaultTunnel"]) == (pangolin.url, "home")

@@ -1,5 +1,6 @@
 """Tests that the doctor names the Pangolin operator of a cluster, and its limits."""
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -126,3 +127,17 @@ def test_a_stack_without_pangolin_needs_no_operator() -> None:
 
     assert verdicts(results) == [("operator", "skipped", 0)]
     assert says(words(*results), "pic:targets")
+
+
+@pytest.mark.parametrize(
+    ("owner", "unpublishes", "level"),
+    [("stefb69", False, "warn"), ("stefb69", True, "pass"), ("niki-on-github", True, "warn")],
+)
+def test_an_operator_that_leaves_hosts_public_or_logs_the_key_is_a_warning(
+    owner: str, level: str, *, unpublishes: bool
+) -> None:
+    settings = replace(CURRENT, unpublish=Unpublish.BLOCK) if unpublishes else CURRENT
+
+    (finding,) = findings({"items": [deployment(f"ghcr.io/{owner}/op:1")]}, settings)
+
+    assert finding.level == level
