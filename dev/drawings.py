@@ -12,8 +12,12 @@ _INK, _QUIET, _REQUEST, _PIC = "#1b1f24", "#57606a", "#0a4fa8", "#6d28d9"
 _CELL, _LINE, _MARGIN = 8.4, 20, 20
 _DARK, _LIGHT = "#14181d", "#e6e9ee"
 _COLOURS = {
-    **{"31": "#ff8a80", "32": "#7ee2a0", "33": "#ffd166"},
-    **{"34": "#8fbcff", "35": "#d2b3ff", "36": "#7fdbe8"},
+    "31": "#ff8a80",
+    "32": "#7ee2a0",
+    "33": "#ffd166",
+    "34": "#8fbcff",
+    "35": "#d2b3ff",
+    "36": "#7fdbe8",
 }
 _STYLE = re.compile(r"\x1b\[([0-9;]*)m")
 

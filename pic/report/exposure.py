@@ -17,8 +17,8 @@ from pic.model.plan import Gap, LiveResource, Resource, hosts_unread
 from pic.model.policy import AccessLevel
 from pic.model.register import moment
 from pic.planning.explain.explanation import CREATED, UNREAD, Claimant, Explainer, Explanation
-from pic.planning.explain.past import Past
-from pic.report import explanation, summary, tables
+from pic.planning.explain.past import Past, What
+from pic.report import commands, explanation, groups, summary, tables
 from pic.report.entrance import Ways
 from pic.report.explanation import Entry, access_after
 
@@ -67,6 +67,18 @@ ASIDE = frozenset({State.IGNORED, State.GONE})
 
 
 @frozen
+class Concern:
+    """A reason why a host needs attention.
+
+    Attributes:
+        digest: Approves the change, if the concern is a held change.
+    """
+
+    text: str
+    digest: str = ""
+
+
+@frozen
 class HostRow:
     """One host of the page; an empty text stands for nothing.
 
@@ -82,6 +94,7 @@ class HostRow:
         is_new: Whether it has no object yet.
         after: Who can open it after a deployment, where `access` is what is live and differs.
         who: Who gets in, as a sentence; empty unless it is in Pangolin itself.
+        concerns: Why the host needs attention.
     """
 
     host: str
@@ -100,6 +113,7 @@ class HostRow:
     is_new: bool = field(default=False, compare=False)
     after: str = ""
     who: str = ""
+    concerns: tuple[Concern, ...] = ()
 
 
 @frozen
@@ -117,6 +131,7 @@ class Exposure:
         cut: Whether an older deployment of this week may be missing from the past.
         unread: The targets that were not read.
         absent: The planned hosts that are not live, each with the word for it.
+        stack: The stack to name in a command; empty for files alone.
     """
 
     title: str
@@ -129,6 +144,7 @@ class Exposure:
     cut: bool = False
     unread: tuple[Gap, ...] = ()
     absent: Mapping[str, str] = field(default_factory=dict)
+    stack: str = ""
 
 
 # Returns what pic concludes from the status of an object, and what the operator says about it.
@@ -174,7 +190,9 @@ def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
     readiness, operator = says(explained)
     shown = explained.resource or explained.live
     namespace = _namespace(explained, shown)
-    reasons = dict.fromkeys(notice.reason.value for notice in explained.notices)
+    # The state says that a change is held.
+    notices = groups.besides(explained.held, explained.notices)
+    reasons = dict.fromkeys(notice.reason.value for notice in notices)
     return HostRow(
         _clipped(explained.host),
         _state(explained, readiness),
@@ -191,7 +209,68 @@ def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
         tuple(_story(explained, operator)),
         explained.change == CREATED,
         who=_clipped(ways.sentence, LONGEST_SENTENCE) if (ways := Ways.of(explained)) else "",
+        concerns=tuple(_concerns(explained, operator if readiness == State.ERROR else ())),
     )
+
+
+def _concerns(explained: Explanation, errors: Sequence[str]) -> Iterator[Concern]:
+    for held in explained.held:
+        text = f"{_sentence(held.reason)} For now, {held.host} {held.outcome}."
+        yield Concern(_clipped(text, LONGEST_SENTENCE), held.digest)
+    texts = [f"The last deployment failed. {explained.failure}"] if explained.failure else []
+    texts += errors
+    if explained.ending is Ending.REFUSED:
+        texts.append(explained.stop.message)
+    texts += (
+        notice.message
+        for notice in groups.besides(explained.held, explained.notices)
+        if notice.level is Level.WARNING
+    )
+    for text in dict.fromkeys(filter(None, texts)):
+        yield Concern(_clipped(_sentence(" ".join(text.split())), LONGEST_SENTENCE))
+
+
+def _sentence(text: str) -> str:
+    """Return a text with a full stop, unless it ends with a command that a reader copies."""
+    first, space, rest = text.partition(" ")
+    # A name, such as that of a host or a setting, keeps its small letter.
+    start = first.capitalize() if first.isalpha() and first.islower() and first != "pic" else first
+    end = "" if text.endswith(".") or commands.offered(text) else "."
+    return f"{start}{space}{rest}{end}"
+
+
+@frozen
+class Attention:
+    """A host at the top of the page.
+
+    Attributes:
+        label: Its state, or `public` if it is there because it becomes public.
+    """
+
+    host: str
+    label: str
+    concerns: tuple[Concern, ...]
+
+
+_TROUBLED = (State.HELD, State.FAILED, State.ERROR, State.REFUSED, State.KEPT)
+_URGENCY = (State.HELD, AccessLevel.PUBLIC, *_TROUBLED[1:], "warning")
+
+
+def attention(shown: Iterable[HostRow]) -> list[Attention]:
+    """Return the hosts that need attention: held ones, those that become public, then the rest."""
+    found = filter(None, (_attention(it) for it in shown if it.state not in ASIDE))
+    return sorted(found, key=lambda it: _URGENCY.index(it.label))
+
+
+def _attention(shown: HostRow) -> Attention | None:
+    concerns = shown.concerns
+    label = shown.state.value if shown.state in _TROUBLED else "warning" if concerns else ""
+    if shown.after == AccessLevel.PUBLIC:
+        concerns = (Concern("The next deployment makes this host public."), *concerns)
+        label = AccessLevel.PUBLIC
+    if any(it.digest for it in concerns):
+        label = State.HELD
+    return Attention(shown.host, label, concerns) if label else None
 
 
 def _state(explained: Explanation, readiness: str) -> State:
@@ -300,8 +379,9 @@ def counts(exposure: Exposure) -> str:
     told = (State.FAILED, State.UNKNOWN, State.HELD, State.KEPT, State.REFUSED, State.ERROR)
     parts += [f"{states[it]:,} {_WORDS.get(it, it)}" for it in told if states[it]]
     aside = len(exposure.rows) - len(rows)
-    more = f"; {aside:,} {'other' if aside == 1 else 'others'} ignored or gone" if aside else ""
-    return ", ".join([*parts, *_lately(exposure)]) + more
+    others = "1 other host is" if aside == 1 else f"{aside:,} other hosts are"
+    more = [f"{others} ignored or no longer exposed"] if aside else []
+    return ". ".join([", ".join(parts), *more, *_lately(exposure, {it.host for it in rows})])
 
 
 _WORDS = {State.ERROR: "in error"}
@@ -321,12 +401,16 @@ def _sizes(shown: Sequence[HostRow], gaps: Sequence[Gap]) -> Iterator[str]:
         yield f"{kinds[AccessLevel.RULES_ONLY]:,} {AccessLevel.RULES_ONLY}"
 
 
-def _lately(exposure: Exposure) -> Iterator[str]:
-    """Yield how many hosts changed within a week, if anything says so."""
+def _lately(exposure: Exposure, hosts: set[str]) -> Iterator[str]:
+    """Yield how many of the hosts changed within a week, and how many others were removed."""
     past, now = exposure.past, exposure.now
     if past is None or not now or not (past.deployments or past.happenings):
         return
     first = moment(now) - LATELY
-    recent = {it.host for it in past.happenings if it.time and moment(it.time) >= first}
+    recent = [it for it in past.happenings if it.time and moment(it.time) >= first]
+    changed = len({it.host for it in recent} & hosts)
+    removed = len({it.host for it in recent if it.what is What.REMOVED} - hosts)
     at_least = "at least " if exposure.cut and moment(past.since) > first else ""
-    yield f"{at_least}{len(recent):,} changed this week"
+    others = "1 other host was" if removed == 1 else f"{removed:,} other hosts were"
+    end = f", and {at_least}{others} removed" if removed else ""
+    yield f"In the last week, {at_least}{changed:,} of the listed hosts changed{end}"

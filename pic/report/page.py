@@ -24,6 +24,10 @@ from pic.report.sections import Section
 
 ASSETS = "assets"
 MOST_HAPPENINGS = 50
+# More hosts that need attention are folded, so that the table stays within reach.
+MOST_ON_TOP = 10
+# A longer name would leave too little of 1,280 pixels for the other columns.
+LONGEST_UNBROKEN = 48
 
 
 class Column(NamedTuple):
@@ -43,15 +47,14 @@ _COLUMNS = (
     Column("host", "Host"),
     Column("access", "Access", filtered=True),
     Column("state", "State", filtered=True),
-    Column("tunnel", "Tunnel", filtered=True),
     Column("backends", "Backends"),
     Column("sources", "Ingress"),
     Column("namespace", "Namespace", filtered=True),
+    Column("tunnel", "Tunnel", filtered=True),
     Column("since", "Since"),
-    Column("notices", "Notices"),
 )
 _CHANGE = Column("change", "Change", filtered=True)
-_WHO = Column("who", "Who gets in")
+_WHO = Column("access", "Who gets in", filtered=True)
 
 
 def render(shown: Exposure, review: Review | None = None) -> str:
@@ -64,7 +67,7 @@ def render(shown: Exposure, review: Review | None = None) -> str:
     columns = _COLUMNS if review is None else (*_COLUMNS[:1], _CHANGE, *_COLUMNS[1:])
     has_who = review is None and any(row.who for row in shown.rows)
     if has_who:
-        columns = (*columns[:2], _WHO, *columns[2:])
+        columns = (columns[0], _WHO, *columns[2:])
     style, script = asset("page.css"), asset("page.js")
     return _template().render(
         policy=_policy(style, script),
@@ -75,6 +78,9 @@ def render(shown: Exposure, review: Review | None = None) -> str:
         counts=summary.counts(review) if review else exposure.counts(shown),
         columns=columns,
         has_who=has_who,
+        attention=[] if review else exposure.attention(shown.rows),
+        most_on_top=MOST_ON_TOP,
+        longest_unbroken=LONGEST_UNBROKEN,
         filters=list(_filters(columns, shown.rows)),
         sections=_sections(shown, review),
         accounts=accounts.line(shown.sources, shown.absent),
@@ -155,7 +161,7 @@ def _filters(columns: Sequence[Column], rows: Sequence[HostRow]) -> Iterator[Fil
 def _sections(shown: Exposure, review: Review | None) -> Sequence[Section]:
     """Return the tables around that of the hosts, the most important first."""
     if review is None:
-        return tables.notice_sections("Notices about no single host", shown.notices)
+        return tables.notice_sections("Other notices", shown.notices)
     every = (
         [tables.folding(accounts.section(review.sources))]
         if review.all_sources and review.sources

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -47,6 +48,11 @@ while (texts.nextNode()) {
   }
 }
 return broken;
+"""
+LINES_OF_HOST = """
+const range = new Range();
+range.selectNodeContents(document.querySelector("#table tbody th button"));
+return new Set([...range.getClientRects()].map((it) => it.top)).size;
 """
 AXE = "return axe.run().then((it) => it.violations.map((one) => [one.id, one.nodes[0].html]))"
 
@@ -239,3 +245,27 @@ def test_a_long_name_breaks_between_its_words(window: Browser, tmp_path: Path) -
     window.open(written(tmp_path, page.render(Exposure("Hosts", (row,)))))
 
     assert (window.run(BROKEN_WORDS), hosts(window)) == ([], [row.host])
+
+
+def test_a_laptop_shows_each_host_name_on_one_line(window: Browser, tmp_path: Path) -> None:
+    host = "handbook-staging.engineering.company.example.com"
+    row = replace(
+        exposures.host_row(0, State.HELD, "login-or-rule"),
+        host=host,
+        who="Everyone who logs in to Pangolin and has the role Engineering.",
+        notices=("ForeignProtection",),
+    )
+    window.size(1280)
+    window.open(written(tmp_path, page.render(Exposure("Hosts", (row,)))))
+
+    assert len(host) == page.LONGEST_UNBROKEN
+    assert (window.run(LINES_OF_HOST), window.run(OVERFLOW)) == (1, 0)
+
+
+@pytest.mark.parametrize("scheme", ["light", "dark"])
+def test_public_and_held_have_different_colours(window: Browser, few: Path, scheme: str) -> None:
+    colour = "return getComputedStyle(document.querySelector(arguments[0])).backgroundColor"
+    window.colours(scheme)
+    window.open(few)
+
+    assert window.run(colour, ".pill.public") != window.run(colour, ".pill.held")

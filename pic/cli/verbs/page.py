@@ -26,13 +26,12 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "page",
-        "Write a page for a browser: who can open each host, its tunnel, backends and Ingress,"
-        " since when, its state, and what is wrong with it. Search, filter and sort the table."
-        " Press a host to see why it is as it is: the same as pic explain. The page shows held,"
-        " kept and refused hosts, and what changed lately.\n\n"
-        "The page is one file. It loads nothing from a network, so you can open it anywhere, attach"
-        " it to a ticket, or print it. It names hosts, namespaces and backends: share it with"
-        " people who may know them. This changes nothing.",
+        "Write an HTML page that lists every host, with who can open it, its backends, its Ingress"
+        " and its state. Held changes and warnings come first. You can search, filter and sort the"
+        " table. Click a host to see what pic explain says about that host.\n\n"
+        "The page is one file and loads nothing from the network, so you can attach it to a ticket"
+        " or print it. The page names hosts, namespaces and backends, so share it only with people"
+        " who may know them. This command changes nothing.",
         "  pic page --stack prod --out exposure.html\n"
         "  pic page --stack prod --all --out exposure.html   ignored and past hosts as well\n"
         "  pic page --stack prod --snapshot prod.json --out exposure.html\n"
@@ -45,12 +44,12 @@ def add(verbs: common.Verbs) -> None:
     verb.add_argument(
         "--all",
         action="store_true",
-        help="show also hosts of Ingresses that pic ignores, and hosts that are gone",
+        help="also show the hosts of ignored Ingresses, and hosts that were removed",
     )
     verb.add_argument(
         "--quick",
         action="store_true",
-        help="do not ask Pangolin about each host: what others have set there may be missing",
+        help="do not ask Pangolin about each host; settings made by hand may then be missing",
     )
     verb.add_argument(
         "--last",
@@ -70,7 +69,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         SettingsError: It would go to a terminal, or the file cannot be written.
     """
     if options.out == reporting.STDOUT and sys.stdout.isatty():
-        raise SettingsError(["the page is for a browser: write it to a file with --out page.html"])
+        raise SettingsError(["The page is for a browser. Write it to a file with --out page.html"])
     reporting.check_sources(options)
     stack, config = common.load(options, environment, offline=options.offline)
     world = explaining.read(config, reporting.sources(options, environment))
@@ -93,6 +92,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         known is not None and known.deployments >= options.last,
         explainer.plan.unread,
         {} if options.offline else accounts.absent_hosts(explainer.plan, explainer.changes),
+        stack,
     )
     reporting.write(page.render(shown), options.out)
     require_read(explainer.plan.unread)

@@ -116,7 +116,7 @@
   function explained(host) {
     const list = document.createElement("dl");
     for (const [name, text] of story(host)) list.append(element("dt", name), element("dd", text));
-    if (!list.firstChild) list.append(element("dt", "explanation"), element("dd", "nothing is known"));
+    if (!list.firstChild) list.append(element("dt", "explanation"), element("dd", "pic knows nothing more about this host."));
     const row = document.createElement("tr");
     row.className = "why";
     row.id = `why-${host.index}`;

@@ -13,12 +13,13 @@ from pic.planning.dns.requests import REGISTER
 from pic.planning.explain.past import Deployment, Happening, Past, What
 from pic.planning.trail import FullTrail
 from pic.report import exposure
-from pic.report.exposure import Exposure, HostRow, State
+from pic.report.exposure import Concern, Exposure, HostRow, State
 from pic.run import explaining
 from pic.run.reading import Reading
 from pic.run.situation import gather
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
+from tests.support.facts import numbers
 from tests.support.memories import NOW, OURS, entry
 from tests.support.tenants import PIHOLE, STACK, cluster, ingress, live, settled
 from tests.support.wording import says
@@ -95,7 +96,7 @@ def test_a_host_that_would_lose_its_login_is_held() -> None:
     (row,) = shown(snapshot).values()
 
     assert (row.state, row.access, row.change) == (State.HELD, "login", "held")
-    assert (row.notices, row.warns) == (("Held",), True)
+    assert (row.notices, row.warns) == ((), True)
 
 
 def test_a_host_that_is_gone_shows_when_it_went() -> None:
@@ -251,3 +252,39 @@ def test_the_summary_counts_what_changed_this_week(
     plain = exposure.counts(Exposure("x", ROWS[:1]))
     added = exposure.counts(known).replace(plain, "")
     assert added == "" if count is None else says(added, count)
+
+
+def test_removed_hosts_are_not_counted_among_the_listed_ones() -> None:
+    happenings = (
+        *(Happening(WEEK, host, What.REMOVED) for host in (A, B, C)),
+        Happening(WEEK, A, What.EXPOSED),
+    )
+    known = Exposure("x", ROWS[:1], past=Past(happenings, 1, OLD), now=NOW)
+
+    _, _, lately = exposure.counts(known).partition(". ")
+
+    assert numbers(lately) == [1, 2]
+
+
+def test_held_hosts_need_attention_first_and_then_those_that_become_public() -> None:
+    warned, waits = (Concern("why"),), (Concern("why", "0123456789abcdef"),)
+    rows = (
+        HostRow("calm", State.READY, "public"),
+        HostRow("ignored", State.IGNORED, concerns=warned),
+        HostRow("warned", State.READY, concerns=warned),
+        HostRow("broken", State.ERROR),
+        HostRow("opens", State.PLANNED, after="public"),
+        HostRow("waits", State.LEAVING, concerns=waits),
+    )
+
+    assert [(it.host, it.label) for it in exposure.attention(rows)] == [
+        *(("waits", "held"), ("opens", "public"), ("broken", "error"), ("warned", "warning"))
+    ]
+
+
+def test_a_dropped_login_is_one_concern_with_its_digest() -> None:
+    (row,) = shown(cluster([ingress(A)], [live(A, sso=True)], [])).values()
+
+    (concern,) = row.concerns
+    assert len(concern.digest) == 16
+    assert says(concern.text, A, "login")

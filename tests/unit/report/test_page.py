@@ -15,7 +15,7 @@ from pic.planning.changes import Changes
 from pic.planning.explain.past import Happening, Past, What
 from pic.planning.guard.refusals import Refusal
 from pic.report import page
-from pic.report.exposure import Exposure, HostRow, State
+from pic.report.exposure import Concern, Exposure, HostRow, State
 from pic.report.review import StackRef, build
 from tests.support.outline import Outline
 from tests.support.wording import says
@@ -139,5 +139,19 @@ def test_the_filters_have_the_values_of_the_rows_with_their_counts() -> None:
     shown = Outline(page.render(Exposure("x", rows)))
 
     options = [dict(pairs)["value"] for name, pairs in shown.tags if name == "option"]
-    assert options == ["", "public", "", "ready", "", "", "<prod>", "team"]
+    assert options == ["", "public", "", "ready", "", "<prod>", "team", ""]
     assert "team (2)" in shown.text
+
+
+@pytest.mark.parametrize("text", HOSTILE)
+def test_what_needs_attention_is_text_above_the_table_with_its_command(text: str) -> None:
+    def of(words: str) -> Outline:
+        row = HostRow(words, State.HELD, concerns=(Concern(words, "0123456789abcdef"),))
+        return Outline(page.render(Exposure("x", (row,) * 12, stack="prod")))
+
+    shown = of(text)
+
+    assert shown.names == of("x").names
+    assert shown.names[: shown.names.index("details")].count("li") == page.MOST_ON_TOP
+    assert shown.names[: shown.names.index("table")].count("li") == 12
+    assert shown.text.count("pic up --stack prod --acknowledge 0123456789abcdef") == 12
