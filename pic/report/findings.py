@@ -14,7 +14,7 @@ VERSION = 1
 USAGE = SettingsError.exit_code
 UNREACHABLE = EngineError.exit_code
 WARN = "warn"
-# Why the checks of an operator are skipped, in words that fit a stack without one.
+# Why the checks of an operator are skipped for a stack without one.
 NOT_NEEDED = "needed only with pangolin in pic:targets"
 # A narrower column of messages is harder to read than lines that the terminal breaks.
 _NARROWEST = 40
@@ -104,6 +104,8 @@ def as_text(findings: Sequence[Finding], columns: int = 0) -> str:
         findings: What the checks found.
         columns: The width of the terminal. With 0, each finding is one line, as grep needs it.
     """
+    # These checks are of an operator, which the stack does not use. The JSON keeps them.
+    findings = [it for it in findings if it.message != NOT_NEEDED]
     width = max((len(finding.name) for finding in findings), default=0)
     return "\n".join([*(_entry(it, width, columns) for it in findings), "", _counts(findings)])
 

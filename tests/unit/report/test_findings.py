@@ -7,6 +7,7 @@ import pytest
 
 from pic.core.errors import ClusterError, SettingsError
 from pic.report.findings import (
+    NOT_NEEDED,
     Finding,
     as_json,
     as_text,
@@ -51,6 +52,13 @@ def test_at_a_terminal_a_finding_wraps_between_words_below_its_message() -> None
     assert max(map(len, lines)) <= 60
     assert {it.index("word") for it in lines} == {remedy.index("→")}
     assert "".join(lines).count("word") == 30
+
+
+def test_only_the_json_has_the_checks_of_an_operator_that_the_stack_does_not_use() -> None:
+    findings = [*FINDINGS, skipped("operator", NOT_NEEDED)]
+
+    assert as_text(findings) == as_text(FINDINGS)
+    assert json.loads(as_json(findings))["checks"][-1]["name"] == "operator"
 
 
 def test_the_json_has_each_finding_and_the_counts() -> None:
