@@ -32,8 +32,8 @@ PLACES = {
     "promises#the-register": "## The register",
     "troubleshooting#locked": "## Locked",
     "troubleshooting#nothing-is-exposed-at-all": "## Nothing is exposed at all",
-    **{f"operating#exit-code-{code}": f"| {code} |" for code in EXIT_CODES},
-    **{f"troubleshooting#pic{name.lower()}": f"| `Pic{name}` |" for name in ALERTS.split()},
+    **{f"operating#exit-code-{code}": f"{code}\n" for code in EXIT_CODES},
+    **{f"troubleshooting#pic{name.lower()}": f"`Pic{name}`\n" for name in ALERTS.split()},
 }
 
 

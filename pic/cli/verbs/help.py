@@ -14,7 +14,7 @@ from pic.core.errors import SettingsError
 from pic.core.origin import REPOSITORY
 
 _MARKUP = re.compile(r'<a id="[^"]*"></a>|^<!--.*-->\n', re.MULTILINE)
-_LINK = re.compile(r"!?\[([^]]+)\]\(([\w./-]+)(#[^)]*)?\)")
+_LINK = re.compile(r"!?\[([^]]+)\]\(([\w./-]*)(#[^)]*)?\)")
 # Earlier releases print these topics, and runbooks quote them.
 _ALIASES: Mapping[str, str] = {
     "admission": "safety#admission",
@@ -103,7 +103,8 @@ def _topic(path: str) -> str:
 
 
 def _reference(page: Path, link: re.Match[str]) -> str:
-    path = posixpath.normpath(f"{page.parent.relative_to(shipped.ROOT).as_posix()}/{link[2]}")
+    folder = page.parent.relative_to(shipped.ROOT).as_posix()
+    path = posixpath.normpath(f"{folder}/{link[2] or page.name}")
     topic = _topic(path)
     place = f"pic help {topic}{link[3] or ''}" if topic else f"{path} in pic's repository"
     return f"{link[1]} ({place})"

@@ -54,7 +54,7 @@ def test_each_listed_page_is_shown_with_its_title(capsys: Capture) -> None:
     assert titles["pipelines"] == "Pipelines"
     assert "safety (pic help safety)" in pages["concepts"]
     assert "locks (pic help state#locks)" in pages["safety"]
-    assert [name for name, page in pages.items() if "](../" in page] == []
+    assert [name for name, page in pages.items() if re.search(r"\]\((\.\./|#)", page)] == []
 
 
 @pytest.mark.parametrize(

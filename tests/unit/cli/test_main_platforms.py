@@ -21,6 +21,7 @@ REFUSED = ("init", "doctor", "preview", "up", "history", "drift", "watch", "dest
 # Command lines, each with a word of its output.
 RUNNING = {
     "--version": "pic ",
+    "version": "pic ",
     "up --help": "--acknowledge",
     "help": "limits",
     "completion bash": "destroy",
