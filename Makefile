@@ -20,7 +20,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel tutorial docs-site pictures lock toolchain servers cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-pangolin record-pangolin cases histories histories-engine kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel tutorial docs-site pictures lock toolchain servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-pangolin record-pangolin cases histories histories-engine kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
 
 help: ## Lists the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  \033[1m%-13s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -60,7 +60,7 @@ wheel: $(PUBLISHING)/.ready ## Builds the wheel and the source archive into dist
 	@$(PUBLISHING)/bin/python -m build --no-isolation
 	@$(PUBLISHING)/bin/twine check --strict dist/*
 
-tutorial: toolchain ## Types what docs/tutorial.md says: installs the wheel outside the checkout, and deploys with it; then runs examples/component
+tutorial: toolchain ## Types both tutorials with the installed wheel, then runs examples/component; PIC_TUTORIAL_GUIDES=1 adds the guides
 	@$(PY) -m pytest -q tests/installed
 
 docs-site: setup $(PUBLISHING)/.ready ## Builds the documentation into site/, where search needs a web server; a broken link or a page outside the navigation fails it
@@ -77,6 +77,9 @@ servers: setup ## Installs helm, actionlint, flux, promtool, Garage, Gitea and d
 	@dev/packages.sh
 	@$(PY) -m dev.programs
 	@$(PY) -m dev.pihole fetch
+
+practice: toolchain ## Runs a cluster and a simulated Pangolin for the tutorials and guides, in the foreground
+	@$(PY) -m dev.practice
 
 cluster: toolchain ## Runs a control plane in the foreground, and prints its KUBECONFIG; ARGS="--gateway-api"
 	@$(PY) -m dev.controlplane $(ARGS)
