@@ -1,42 +1,132 @@
-"""Asks before a deployment, but only at a terminal."""
+"""Shows what a run would do and asks before it, but only at a terminal.
+
+An answer never bypasses the guard. A yes becomes the digest that `--acknowledge` would pass, and
+the run reads and plans again with it, so it approves nothing that has changed meanwhile.
+"""
 
 import argparse
 import sys
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
 
-from pic.cli import screen
-from pic.core.errors import InterruptedRunError
+from pic.cli import deploying, exits, screen
+from pic.core import logs
+from pic.core.errors import InterruptedRunError, RefusedError
+from pic.core.text import visible
+from pic.model.notices import Held, acknowledging
+from pic.model.plan import Plan
+from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
-from pic.report import text
+from pic.report import blocks, notice_blocks, text
+from pic.report import review as reviews
+from pic.report.text import View
+from pic.run import situation as situations
 from pic.run.situation import Situation
+from pic.settings.stack_file import PROJECT
 
 _YES = frozenset({"y", "yes"})
 
 
-def ask(situation: Situation, options: argparse.Namespace, environment: Mapping[str, str]) -> None:
-    """Show what a deployment changes, and ask whether to do it.
+@dataclass
+class Dialogue:
+    """The questions of one run.
 
-    Raises:
-        InterruptedRunError: The user does not say yes. Nothing was changed.
+    Attributes:
+        has_shown: Whether the user has seen the held changes, the warnings and the changes.
     """
+
+    options: argparse.Namespace
+    environment: Mapping[str, str]
+    stack: str
+    has_shown: bool = False
+
+    def before_up(self, situation: Situation) -> Situation:
+        """Offer each held change, ask whether to deploy, and return what to deploy.
+
+        Raises:
+            InterruptedRunError: The user does not say yes to the deployment. Nothing was changed.
+        """
+        if not (self._is_user() and _is_open_question(situation)):
+            return situation
+        self._show(situation, situation.plan, situation.changes)
+        if digests := self._approved(situation.changes.held):
+            situation = self._acknowledged(situation, digests)
+            self.has_shown = False
+            if not _is_open_question(situation):
+                return situation
+            self._show(situation, situation.plan, situation.changes)
+        if situation.changes and not self._agrees("Deploy?"):
+            raise InterruptedRunError(
+                "Nothing was deployed. To deploy without this question, run pic up --yes"
+            )
+        return situation
+
+    def before_destroy(self, situation: Situation, removal: Changes) -> Situation:
+        """Ask whether to delete everything, and return a situation that acknowledges a yes.
+
+        Raises:
+            RefusedError: The user does not say yes. Nothing was deleted.
+        """
+        refusals = guard.refusals_of(removal, situation.settings)
+        is_possible = refusals and all(it.acknowledgeable for it in refusals)
+        is_unread = situation.unread_targets.keys() - set(self.options.give_up)
+        if not (self._is_user() and is_possible) or is_unread or self.options.acknowledge:
+            return situation
+        self._show(situation, Plan(), removal)
+        if not self._agrees(f"Delete all of this from stack {self.stack}?"):
+            raise RefusedError("Nothing was deleted.", digest=removal.digest)
+        return self._acknowledged(situation, [removal.digest])
+
+    def _approved(self, held: Sequence[Held]) -> list[str]:
+        """Return the digests of the held changes that the user approves."""
+        if len(held) > blocks.MANY:
+            is_approved = self._agrees(f"Approve all {len(held):,} held changes?")
+            return [acknowledging(held)] if is_approved else []
+        return [
+            it.digest
+            for it in held
+            if self._agrees(f"{visible(it.host)} {notice_blocks.would(it)}. Approve?")
+        ]
+
+    def _acknowledged(self, situation: Situation, digests: Sequence[str]) -> Situation:
+        """Read and plan as a run does that gets some more digests with `--acknowledge`."""
+        given = ",".join(filter(None, (situation.settings.acknowledge, *digests)))
+        config = replace(situation.config, settings=replace(situation.settings, acknowledge=given))
+        deploying.progress_reporter(self.options)("reading the cluster again")
+        everything = getattr(self.options, "full", False)
+        return situations.read_and_plan(
+            config, situation.transport, self.environment, everything=everything
+        )
+
+    def _show(self, situation: Situation, plan: Plan, changes: Changes) -> None:
+        review = reviews.build(reviews.StackRef(PROJECT, self.stack), plan, changes)
+        review = reviews.of_stack(review, situation.settings)
+        width = screen.width(sys.stderr)
+        view = View(verbose=self.options.verbose, width=width, direct=review.direct)
+        proposal = text.render_proposal(review, view, guard.UP_AGAIN)
+        self._write(exits.with_stack(f"\n{proposal}\n", self.options))
+        self.has_shown = True
+
+    def _agrees(self, question: str) -> bool:
+        self._write(f"{question} [y/N] ")
+        answer = sys.stdin.readline()
+        # At the end of the input, the terminal has echoed no line break.
+        self._write("" if answer else "\n")
+        return answer.strip().lower() in _YES
+
+    def _write(self, lines: str) -> None:
+        logs.end_progress()
+        sys.stderr.write(screen.fitted(lines, sys.stderr, self.environment))
+        sys.stderr.flush()
+
+    def _is_user(self) -> bool:
+        """Say whether a person can answer: at a terminal, in no pipeline, and without `--yes`."""
+        flags = (getattr(self.options, it, None) for it in ("yes", "report", "log_format"))
+        is_unattended = any(flags) or self.environment.get("CI")
+        return not is_unattended and all(map(screen.is_terminal, (sys.stdin, sys.stderr)))
+
+
+def _is_open_question(situation: Situation) -> bool:
+    """Say whether there is something to decide. What the guard refuses as a whole is not."""
     changes = situation.changes
-    # What the guard refuses as a whole is refused without a question.
-    refused = guard.refusals_of(changes, situation.settings)
-    if not changes or refused or not _is_user(options, environment):
-        return
-    shown = [text.render_changes(changes), *_held(situation)]
-    question = "\n\n".join([*shown, "Deploy this? [y/N] "])
-    print(screen.painted(question, sys.stderr, environment), end="", file=sys.stderr, flush=True)
-    if sys.stdin.readline().strip().lower() not in _YES:
-        raise InterruptedRunError("not deployed: nothing was changed. pic up --yes does not ask")
-
-
-def _held(situation: Situation) -> Sequence[str]:
-    count = len(situation.changes.held)
-    return [f"{count} held: pic diff shows what waits for an acknowledgement"] if count else []
-
-
-def _is_user(options: argparse.Namespace, environment: Mapping[str, str]) -> bool:
-    """Say whether a person can answer: at a terminal, in no pipeline, and not asked to be quiet."""
-    unattended = options.yes or options.report or options.log_format or environment.get("CI")
-    return not unattended and all(map(screen.is_terminal, (sys.stdin, sys.stderr)))
+    return bool(changes or changes.held) and not guard.refusals_of(changes, situation.settings)

@@ -1,10 +1,12 @@
 """Logs and prints what a deployment or a destroy has done."""
 
 import argparse
-from collections.abc import Collection, Iterable, Sequence
-from dataclasses import replace
+import sys
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import TextIO
 
-from pic.cli import counting, exits, run_log
+from pic.cli import counting, exits, run_log, screen
 from pic.cli.deploying import NOTHING_TO_DO
 from pic.cli.run_log import LogContext, LogLine
 from pic.core import logs
@@ -13,12 +15,14 @@ from pic.core.errors import (
     TargetError,
 )
 from pic.engine.outcome import UNREGISTERED, DeployResult, Failure, Outcome, counts_as_text
-from pic.model.notices import Level, Reason
+from pic.model.notices import Held, Level, Reason, acknowledging
 from pic.model.plan import LiveResource, Plan, record_id
 from pic.planning.changes import Changes
+from pic.planning.guard.refusals import UP_AGAIN
 from pic.planning.trail import FullTrail
-from pic.report import accounts, groups
+from pic.report import accounts, blocks, groups
 from pic.report import text as text_report
+from pic.report.text import View
 from pic.run import failing, planning, published_status
 from pic.run.situation import Situation
 from pic.settings.parse import Unpublish
@@ -30,13 +34,47 @@ _REPORT_IT = "set pic:fullHours to 0, and report this as a defect of pic"
 _MOST_NAMES = 5  # of what failed for one cause
 
 
+@dataclass
+class Output:
+    """Where the result of a run is printed.
+
+    Attributes:
+        was_shown: Whether the user has seen the plan above a question.
+    """
+
+    options: argparse.Namespace
+    environment: Mapping[str, str]
+    was_shown: bool = False
+
+    @property
+    def is_on_screen(self) -> bool:
+        """Whether standard output would repeat what the question has shown."""
+        return self.was_shown and screen.is_terminal(sys.stdout)
+
+    def view(self, situation: Situation) -> View:
+        """Return how much of a report to show."""
+        direct = situation.settings.capabilities.direct
+        return View(verbose=self.options.verbose, width=screen.width(sys.stdout), direct=direct)
+
+    def section(self, text: str, stream: TextIO | None = None) -> None:
+        """Print a section of the report and an empty line, unless the section is empty."""
+        stream = stream or sys.stdout
+        if text:
+            text = exits.with_stack(text, self.options)
+            print(
+                screen.fitted(text, stream, self.environment), end="\n\n", file=stream, flush=True
+            )
+
+
 def log_start(situation: Situation) -> None:
     """Log the Ingresses that the run changes something for."""
     context = LogContext(situation.plan, situation.changes, situation.snapshot.ingresses)
     _log(run_log.start_lines(context))
 
 
-def conclude(options: argparse.Namespace, situation: Situation, result: DeployResult) -> None:
+def conclude(
+    output: Output, situation: Situation, result: DeployResult, *, is_destroy: bool = False
+) -> None:
     """Log and print what the run did.
 
     Raises:
@@ -45,26 +83,35 @@ def conclude(options: argparse.Namespace, situation: Situation, result: DeployRe
         TargetError: No resource failed, but a target did not answer.
     """
     failing.post_events(situation, result.reasons)
+    logs.end_progress()
     if result.outcome is None:
         _raise_unread(result)
-        _log_untaken(options, situation)
+        _print_held(output, result.changes.held)
+        _log_untaken(output, situation)
         print(NOTHING_TO_DO)
-        _print_held(options, result)
         _print_going(situation)
         return
+    # First, so that a run with an error shows it too.
+    _print_held(output, result.changes.held)
     context = LogContext(situation.plan, result.changes, situation.snapshot.ingresses)
-    _log_outcome(options, result.outcome, context)
+    _log_outcome(output, result.outcome, context)
     if result.outcome.is_unregistered:
         raise FailedError("\n".join([f"{UNREGISTERED}:", *_causes(result.outcome.failures)]))
     if result.unexpected:
         names = _listed(result.unexpected)
         logs.log(logs.ERROR, f"only a full pass found that {names} differed: {_REPORT_IT}")
-    left = _print_changes(situation, result)
+    left = _print_changes(output, situation, result)
+    _end(output, result, left, is_destroy=is_destroy)
+
+
+def _end(output: Output, result: DeployResult, left: Sequence[str], *, is_destroy: bool) -> None:
+    """Print the counts of a run, and raise what has failed."""
     changed, bookkeeping = counting.of_result(result)
-    if options.verbose and (counts := counts_as_text(bookkeeping)):
+    if is_destroy:
+        # A destroy imports what the state lacks only in order to delete it.
+        changed = {word: count for word, count in changed.items() if word == "delete"}
+    if output.options.verbose and (counts := counts_as_text(bookkeeping)):
         print(f"Of the register, the providers and the stack itself: {counts}.")
-    # Before the result, so that a run with an error shows it too.
-    _print_held(options, result)
     if result.error:
         print(f"Done before the error: {counts_as_text(changed)}.")
         raise result.error
@@ -75,7 +122,8 @@ def conclude(options: argparse.Namespace, situation: Situation, result: DeployRe
             f"Pangolin still has {_listed(left)}, although no Ingress asks for it. Run pic up"
             " again, or delete it in the dashboard of Pangolin."
         )
-    print(f"Done: {counts_as_text(changed) or 'nothing changed'}.")
+    held = f", {len(result.changes.held):,} held" if result.changes.held else ""
+    print(f"Done: {counts_as_text(changed) or 'nothing changed'}{held}.")
     _raise_unread(result)
 
 
@@ -89,27 +137,29 @@ def say_if_none_exposed(situation: Situation) -> None:
         logs.log(logs.WARN, f"{line}: pic status says why")
 
 
-def _print_changes(situation: Situation, result: DeployResult) -> Sequence[str]:
+def _print_changes(output: Output, situation: Situation, result: DeployResult) -> Sequence[str]:
     """Print the changes that the engine has made, and return the removed hosts that are left."""
     failed = {failure.host for failure in result.failures}
     taken = result.outcome.taken if result.outcome else frozenset[str]()
     changes = _without(result.changes, failed | (result.changes.names - taken))
-    if changes or changes.collected:
-        print(text_report.render_changes(changes))
     # Without a register, only the engine knows what Kubernetes has deleted.
     deleted = set(result.outcome.hosts("delete") if result.outcome else ()) & taken
     deleted -= {*result.changes.names, *(it.host for it in changes.collected)}
     deleted -= {it.host for it in result.failures} | {it.host for it in situation.plan.resources}
     settings = situation.settings
     is_direct = settings.capabilities.direct
+    is_left = deleted or changes.collected
+    is_left = is_left or (changes.removed and settings.unpublish is Unpublish.OFF)
+    is_known = output.is_on_screen and changes.names == situation.changes.names and not deleted
+    if not is_known:
+        output.section(
+            text_report.render_warnings((), still_served=bool(is_left) and not is_direct)
+        )
+        output.section(text_report.render_changes(changes, view=output.view(situation)))
     for host in sorted(deleted):
         why = "Pangolin had no resource for it" if is_direct else "its object was deleted"
-        print(f"- {host} is gone: {why} before this run")
-    if is_direct:
-        return _unpublished(situation, _without(result.changes, failed).removed)
-    if deleted or changes.collected or (changes.removed and settings.unpublish is Unpublish.OFF):
-        print(STILL_SERVED)
-    return ()
+        print(f"{host} was already deleted: {why} before this run.")
+    return _unpublished(situation, _without(result.changes, failed).removed) if is_direct else ()
 
 
 def _without(changes: Changes, failed: Collection[str]) -> Changes:
@@ -138,7 +188,7 @@ def _unpublished(situation: Situation, lives: Sequence[LiveResource]) -> Sequenc
     try:
         left = published_status.still_published(situation, lives)
     except TargetError as error:
-        print(f"pic could not look whether Pangolin still has them: {error}")
+        print(f"pic could not check whether Pangolin still has the removed hosts: {error}")
         return ()
     # Hosts whose removal has failed are not among them.
     removed = "the removed host" if len(lives) == 1 else f"the {len(lives)} removed hosts"
@@ -150,10 +200,12 @@ def _unpublished(situation: Situation, lives: Sequence[LiveResource]) -> Sequenc
     return left
 
 
-def _print_held(options: argparse.Namespace, result: DeployResult) -> None:
-    if result.changes.held:
-        text = text_report.render_held(result.changes.held, "pic up --acknowledge {}")
-        print(exits.with_stack(text, options))
+def _print_held(output: Output, held: Sequence[Held]) -> None:
+    if held and output.is_on_screen:
+        command = UP_AGAIN.format(acknowledging(held))
+        output.section(f"Still held: {blocks.counted(len(held), 'change')}\nTo approve: {command}")
+    else:
+        output.section(text_report.render_held(held, UP_AGAIN))
 
 
 def _print_going(situation: Situation) -> None:
@@ -168,12 +220,13 @@ def _raise_unread(result: DeployResult) -> None:
         raise error
 
 
-def _log_outcome(options: argparse.Namespace, outcome: Outcome, context: LogContext) -> None:
+def _log_outcome(output: Output, outcome: Outcome, context: LogContext) -> None:
     """Log what the run did. Without `--log-format`, the printed changes already show most of it."""
+    options = output.options
     if options.log_format:
         _log(run_log.notice_lines(context))
     else:
-        _log_warnings(options, context.plan)
+        _log_warnings(output, context.plan)
     # The program passes the notices to the engine as warnings, so they come back here.
     notices = context.plan.notices
     known = {text_report.notice_text(notice) for notice in notices}
@@ -185,18 +238,22 @@ def _log_outcome(options: argparse.Namespace, outcome: Outcome, context: LogCont
         _log(run_log.outcome_lines(outcome, context))
 
 
-def _log_untaken(options: argparse.Namespace, situation: Situation) -> None:
+def _log_untaken(output: Output, situation: Situation) -> None:
     """Say why a run takes no host, although its settings ask for that."""
     if situation.settings.take_over or situation.settings.adopt_from:
-        _log_warnings(options, situation.plan)
+        _log_warnings(output, situation.plan)
 
 
-def _log_warnings(options: argparse.Namespace, plan: Plan) -> None:
-    """Log the warnings of the plan, without what is printed as held."""
+def _log_warnings(output: Output, plan: Plan) -> None:
+    """Show the warnings of the plan, without what is held. A log gets one line for each."""
     notices = groups.besides(plan.held, plan.notices)
     warnings = [it for it in notices if it.level is Level.WARNING]
-    for line in text_report.notice_lines(warnings, verbose=options.verbose):
-        logs.log(logs.WARN, line)
+    verbose = output.options.verbose
+    if output.options.log_format or not screen.is_terminal(sys.stderr):
+        for line in text_report.notice_lines(warnings, verbose=verbose):
+            logs.log(logs.WARN, line)
+    elif not output.was_shown:
+        output.section(text_report.render_notices(warnings, View(verbose=verbose)), sys.stderr)
 
 
 def _log(lines: Iterable[LogLine]) -> None:

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from pic.cli import common, counting
 from pic.cluster import listing
+from pic.core import logs
 from pic.core.errors import (
     FailedError,
     InterruptedRunError,
@@ -44,7 +45,7 @@ def add_acknowledge(verb: argparse.ArgumentParser) -> None:
     verb.add_argument(
         "--acknowledge",
         metavar="DIGEST",
-        help="allow exactly the changes that the guard held or refused with this digest; several"
+        help="approve the held or refused changes that have this digest; separate several digests"
         " with commas",
     )
 
@@ -79,7 +80,7 @@ def read_and_plan(
     access = listing.resolve(settings, environment)
     engine = engine_for(stack, environment, access.pinned, steal_after=steal_after)
     engine.prefetch_outputs()
-    common.progress(options, "reading the cluster")
+    progress_reporter(options)("reading the cluster")
     transport = listing.connect_to(access)
     situation = situations.read_and_plan(
         run_config, transport, environment, everything=everything, deploys=deploys
@@ -90,8 +91,15 @@ def read_and_plan(
 
 
 def progress_reporter(options: argparse.Namespace) -> Callable[[str], None]:
-    """Return a function that prints what pic does now, as `common.progress` does."""
-    return lambda action: common.progress(options, action)
+    """Return a function that says what pic does now: in the progress line, or in the log."""
+
+    def tell(action: str) -> None:
+        # An activity, such as "deleting", passes. A problem has to stay on the screen.
+        is_activity = action.partition(" ")[0].endswith("ing")
+        if not (is_activity and not options.quiet and logs.progress(action)):
+            common.progress(options, action)
+
+    return tell
 
 
 @contextlib.contextmanager
@@ -109,9 +117,11 @@ def stoppable() -> Iterator[None]:
         yield
     except KeyboardInterrupt as error:
         raise InterruptedRunError(
-            "interrupted between two steps: pic has saved what it did. Run again to finish"
+            "The run was interrupted between two steps. pic has saved what it did. Run the"
+            " command again to finish"
         ) from error
     finally:
+        logs.end_progress()
         if in_main_thread:
             signal.signal(signal.SIGTERM, before)
 

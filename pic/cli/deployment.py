@@ -29,13 +29,13 @@ def deploy(
     record: Record,
 ) -> int:
     """Deploy what a run has planned, and return the exit code."""
-    prepare(engine, situation, options, environment)
-
     # If a host needs an object to be gone, wait a moment, and read and plan again.
     situation = settling.settle(situation, environment, Clock(partial(common.say, options)))
 
     # Guard. The plan has left out what waits for an acknowledgement; this refuses a whole run.
-    asking.ask(situation, options, environment)
+    dialogue = asking.Dialogue(options, environment, engine.stack)
+    situation = dialogue.before_up(situation)
+    prepare(engine, situation, options, environment)
     conclusion.log_start(situation)
     guard.check(situation.changes, situation.settings, guard.UP_AGAIN)
 
@@ -46,7 +46,9 @@ def deploy(
     result = replace(result, unread_targets={**situation.partly_unread, **result.unread_targets})
     record.situation, record.result = situation, result
     conclusion.say_if_none_exposed(situation)
-    conclusion.conclude(options, situation, result)
+    conclusion.conclude(
+        conclusion.Output(options, environment, dialogue.has_shown), situation, result
+    )
     if options.wait:
         _wait(situation, options)
     return HELD if result.changes.held and not options.allow_held else 0

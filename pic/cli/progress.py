@@ -1,11 +1,12 @@
-"""Prints how far the engine is, and what it waits for."""
+"""Says how far the engine is, and what it waits for: in one line on a terminal, else in a log."""
 
 import argparse
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 
 from pic.cli import common
+from pic.core import logs
 from pic.engine.outcome import WAITING, Outcome, host_of, owner_of
 from pic.model.names import BUCKET_TYPE
 from pic.model.plan import RECORD_TYPE, is_host
@@ -14,22 +15,27 @@ from pic.planning.changes import Changes
 SECONDS = 1.0
 # For this long no step may begin or end before pic names those that are running.
 SILENCE_SECONDS = 8.0
+# A pipe gets the count this often at most.
+PIPE_SECONDS = 10.0
 MOST_NAMED = 5
 _VERBS = {"import": "read", "refresh": "read"}
 
 
 @dataclass
 class Progress:
-    """Prints how many of the changes the engine has made, at most once a second.
+    """Says how many of the changes the engine has made, at most once a second.
 
     Attributes:
         total: How many hosts and records change, as far as pic knows.
+        ended: The word for a change that the engine has dealt with.
     """
 
     options: argparse.Namespace
     last: float = field(default_factory=time.monotonic)
     total: int = 0
     now: Callable[[], float] = time.monotonic
+    ended: str = "done"
+    _counted: float | None = None
     _count: str = ""
     _running: Mapping[str, str] = field(default_factory=dict)
     _since: float = 0.0
@@ -43,15 +49,33 @@ class Progress:
         self.last = now
         done = len(outcome.done)
         # The engine may find more to repair than the plan says.
-        if (count := f"{done} of {max(done, self.total)} changes done") != self._count:
-            self._count = count
-            common.progress(self.options, count)
+        total = max(done, self.total)
+        count = f"{done:,} of {total:,} {'change' if total == 1 else 'changes'} {self.ended}"
+        unexplained = {
+            urn: it for urn, it in outcome.running.items() if not outcome.wait_of(host_of(urn))
+        }
+        self._say_once(outcome.waits)
+        waits = _waits(unexplained, most=1) or outcome.waits[-1:] * bool(outcome.running)
+        line = ", ".join([*[count] * bool(total), *(waits[:1] or [f"{WAITING}Pulumi"])])
+        if self.options.quiet or logs.progress(line):
+            return
+        if total:
+            self._log_count(count, now)
         if outcome.running != self._running:
             self._running, self._since = dict(outcome.running), now
-        is_silent = now - self._since >= SILENCE_SECONDS
-        running = self._running.items() if is_silent else ()
-        unexplained = {urn: it for urn, it in running if not outcome.wait_of(host_of(urn))}
-        for line in (*outcome.waits, *_waits(unexplained)):
+        if now - self._since >= SILENCE_SECONDS:
+            self._say_once(_waits(unexplained))
+
+    def _log_count(self, count: str, now: float) -> None:
+        if self._counted is None:
+            self._counted = now
+        is_due = self.options.log_format or now - self._counted >= PIPE_SECONDS
+        if is_due and count != self._count:
+            self._count, self._counted = count, now
+            common.say(self.options, count)
+
+    def _say_once(self, lines: Iterable[str]) -> None:
+        for line in lines:
             if line not in self._said:
                 self._said.add(line)
                 common.say(self.options, line)
@@ -63,7 +87,7 @@ class Progress:
         self.total = sum(map(len, (*hosts, *records)))
 
 
-def _waits(running: Mapping[str, str]) -> list[str]:
+def _waits(running: Mapping[str, str], most: int = MOST_NAMED) -> list[str]:
     """Return one line for each system and operation, with the hosts that wait for it."""
     names: dict[str, list[str]] = {}
     for urn, operation in sorted(running.items()):
@@ -72,7 +96,7 @@ def _waits(running: Mapping[str, str]) -> list[str]:
             names[f"the cluster to {verb}"] = ["the register"]
         elif is_host(urn) or RECORD_TYPE in urn:
             names.setdefault(f"{_system(urn)} to {verb.partition('-')[0]}", []).append(host_of(urn))
-    return [f"{WAITING}{what} {_listed(hosts)}" for what, hosts in names.items()]
+    return [f"{WAITING}{what} {_listed(hosts, most)}" for what, hosts in names.items()]
 
 
 def _system(urn: str) -> str:
@@ -81,6 +105,6 @@ def _system(urn: str) -> str:
     return f"the {system}" if system.islower() else system
 
 
-def _listed(names: list[str]) -> str:
-    rest = f" and {len(names) - MOST_NAMED} more" if len(names) > MOST_NAMED else ""
-    return ", ".join(names[:MOST_NAMED]) + rest
+def _listed(names: list[str], most: int) -> str:
+    rest = f" and {len(names) - most} more" if len(names) > most else ""
+    return ", ".join(names[:most]) + rest

@@ -9,6 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from pic.cli import common, exits, file_flags, file_summary, screen
+from pic.core import logs
 from pic.core.errors import RefusedError, SettingsError, TargetError
 from pic.core.text import visible
 from pic.model.plan import Gap, require_read
@@ -84,7 +85,7 @@ def add(verb: argparse.ArgumentParser) -> None:
     add_out(verb)
     add_all(verb)
     verb.add_argument(
-        "--expect-no-changes", action="store_true", help="exit with 7 if there are changes"
+        "--expect-no-changes", action="store_true", help="exit with code 7 if there are changes"
     )
 
 
@@ -152,11 +153,12 @@ def compare(options: argparse.Namespace, environment: Mapping[str, str]) -> Comp
     """
     check_stdin(options.manifests, options.base, options.removed, [options.snapshot])
     stack, config = common.load(options, environment)
-    if not options.snapshot:
+    if not (options.snapshot or options.quiet or logs.progress("reading the cluster")):
         common.progress(options, "reading the cluster")
     read = file_flags.file_options(options)
     branch = Branch(options.manifests, options.base, options.removed, read)
     result = comparison.compare(stack, config, Sources(environment, branch, options.snapshot))
+    logs.end_progress()
     situation = result.situation
     common.check_snapshot(options, situation.snapshot.cluster_id)
     file_summary.say(options, situation.snapshot.files)
@@ -171,18 +173,18 @@ def deliver(review: Review, options: argparse.Namespace, environment: Mapping[st
         SettingsError: A file cannot be written.
         TargetError: A target was not read. The report says so as well.
     """
+    logs.end_progress()
     review = replace(review, all_sources=options.all)
     is_shown = options.out == STDOUT
-    text = FORMATS[options.output](
-        review, view(options) if is_shown else View(options.all, options.verbose)
-    )
+    shown = view(options) if is_shown else View(options.all, options.verbose)
+    text = FORMATS[options.output](review, replace(shown, direct=review.direct))
     if options.output == "html" and options.component:
         # Only between tags: the new words have quotes, which would end an attribute.
         text = re.sub(r"(?<=>)[^<]+", lambda it: exits.worded(it[0], options), text)
     elif options.output != "json":
         text = exits.worded(text, options)
     if is_shown and options.output == "text":
-        text = screen.painted(text, sys.stdout, environment)
+        text = screen.fitted(text, sys.stdout, environment)
     write(text, options.out)
     if path := environment.get(SUMMARY):
         _write(exits.worded(markdown.render_review(review), options), path, "a")
@@ -236,6 +238,6 @@ def _conclude(review: Review, options: argparse.Namespace) -> int:
         exits.fail(options, f"the guard refuses these changes: {reasons}", code, digest)
         return code
     if options.expect_no_changes and review.has_changes:
-        exits.fail(options, f"there are changes: {summary.counts(review)}", DIFFERENT)
+        exits.fail(options, f"there are changes: {summary.totals(review)}", DIFFERENT)
         return DIFFERENT
     return 0

@@ -1,14 +1,18 @@
-"""Says how wide the screen of a user is, and colours what is printed there, but nowhere else."""
+"""Says how wide the screen of a user is, and wraps and colours what is printed there."""
 
 import re
 import shutil
 from collections.abc import Mapping
 from typing import TextIO
 
-# The sign that begins a line of a report, and the code of its colour.
-_COLOURS = {"-": "31", "!": "1;31", "+": "32", "~": "36", "=": "33"}
-_SIGNED = re.compile(r"^([-!+~=]) .*$|^(Warning): .*$", re.MULTILINE)
-_WARNING, _END = "33", "\x1b[0m"
+from pic.report import wrapping
+
+# The sign that begins a block of a report, and the code of its colour.
+_COLOURS = {"-": "31", "!": "1;33", "+": "32", "~": "36", "=": "33"}
+_SIGNED = re.compile(r"  ([-!+~=]) ")
+_HEADING = re.compile(r"(Held|Refused): .*|Warnings|Changes|Notes|Hosts|Kept as they are")
+_OPEN = re.compile(r"\b(PUBLIC|RULES-ONLY)\b")
+_BOLD, _ALARM, _INVERSE = "1", "1;31", "1;7;31"
 
 
 def width(stream: TextIO) -> int:
@@ -24,16 +28,30 @@ def is_terminal(stream: TextIO) -> bool:
         return False
 
 
-def painted(text: str, stream: TextIO, environment: Mapping[str, str]) -> str:
-    """Return a report with colours if a stream shows them and the user wants them.
+def fitted(text: str, stream: TextIO, environment: Mapping[str, str]) -> str:
+    """Return a report wrapped and coloured for a terminal, and unchanged for any other stream.
 
     The texts of users in a report have no control characters, so no other colour can come in.
     `NO_COLOR` is the variable of https://no-color.org.
     """
-    wanted = not environment.get("NO_COLOR") and environment.get("TERM") != "dumb"
-    return _SIGNED.sub(_paint, text) if wanted and is_terminal(stream) else text
+    if not is_terminal(stream):
+        return text
+    columns = width(stream)
+    has_colours = not environment.get("NO_COLOR") and environment.get("TERM") != "dumb"
+    return "\n".join(
+        _painted(row, _colour(line)) if has_colours else row
+        for line in text.split("\n")
+        for row in wrapping.wrapped(line, columns)
+    )
 
 
-def _paint(match: re.Match[str]) -> str:
-    colour = _COLOURS.get(match[1] or "", _WARNING)
-    return f"\x1b[{colour}m{match[0]}{_END}"
+def _colour(line: str) -> str:
+    if signed := _SIGNED.match(line):
+        return _ALARM if _OPEN.search(line) else _COLOURS[signed[1]]
+    return _BOLD if _HEADING.fullmatch(line) else ""
+
+
+def _painted(row: str, colour: str) -> str:
+    # Splitting leaves the words that stand out at the odd places.
+    parts = ((it, _INVERSE if at % 2 else colour) for at, it in enumerate(_OPEN.split(row)))
+    return "".join(f"\x1b[{code}m{it}\x1b[0m" if code and it else it for it, code in parts)

@@ -4,8 +4,10 @@ The forms are plain lines for a user (`pic: …`), text with time and level, and
 not pass secrets, because nothing here removes them. docs/monitoring.md describes the forms.
 """
 
+import contextlib
 import json
 import logging
+import os
 import sys
 from collections.abc import Callable, Mapping
 from datetime import UTC, datetime
@@ -18,6 +20,7 @@ DEBUG, INFO, WARN, ERROR = logging.DEBUG, logging.INFO, logging.WARNING, logging
 
 # The names of levels that log collectors know. Python names them WARNING and CRITICAL.
 _NAMES = {logging.WARNING: "WARN", logging.CRITICAL: "ERROR"}
+_USUAL_COLUMNS = 80
 _LOGGER = logging.getLogger("pic")
 # urllib3 warns about each retry. pic itself reports the result of the last one.
 _URLLIB3 = logging.getLogger("urllib3")
@@ -71,13 +74,64 @@ def log(level: int, message: str, /, **fields: Field) -> None:
     _LOGGER.log(level, "%s", message, extra={"fields": fields})
 
 
+def progress(text: str) -> bool:
+    """Show what pic does now in place of the last such line, and say whether a terminal got it.
+
+    The next log line replaces the line. Call `end_progress` before printing anything else.
+    """
+    handlers = [it for it in logging.getLogger().handlers if isinstance(it, _Handler)]
+    return _LOGGER.isEnabledFor(INFO) and any(it.show(text) for it in handlers)
+
+
+def end_progress() -> None:
+    """Remove the progress line from the terminal."""
+    progress("")
+
+
 class _Handler(logging.StreamHandler[TextIO]):
     """Writes lines; a closed stream does not end the run."""
 
     # A pipe such as `pic up 2>&1 | head` closes the stream in the middle of a deployment.
 
+    _shown = ""
+
+    def show(self, text: str) -> bool:
+        """Replace the progress line, and say whether the stream is a terminal of a user."""
+        self.acquire()  # the events of the engine arrive in another thread
+        try:
+            if not (isinstance(self.formatter, _Plain) and self.stream.isatty()):
+                return False
+            line = text and _shortened(f"{visible(text)} …", _columns(self.stream) - 1)
+            if line != self._shown:
+                # Spaces erase the old line also on a terminal that knows no escape sequences.
+                self.stream.write(f"\r{' ' * len(self._shown)}\r" * bool(self._shown) + line)
+                self.stream.flush()
+                self._shown = line
+        except (OSError, ValueError):
+            return False
+        finally:
+            self.release()
+        return True
+
+    def emit(self, record: logging.LogRecord) -> None:
+        """Write a line where the progress line was."""
+        if self._shown:
+            self.show("")
+        super().emit(record)
+
     def handleError(self, record: logging.LogRecord) -> None:  # noqa: N802 - the name in logging
         """Drop the line instead of printing a traceback."""
+
+
+def _columns(stream: TextIO) -> int:
+    with contextlib.suppress(OSError, ValueError):
+        return os.get_terminal_size(stream.fileno()).columns or _USUAL_COLUMNS
+    return _USUAL_COLUMNS
+
+
+def _shortened(line: str, width: int) -> str:
+    """Return a line that fits one row, since a carriage return only reaches the last row."""
+    return line if len(line) <= width else f"{line[: width - 1].rpartition(' ')[0]} …"
 
 
 class _Json(logging.Formatter):

@@ -29,6 +29,7 @@ from pic.model.serialise import Json, held_json
 from pic.planning.changes import Changes, Move, RecordChanges, Update
 from pic.planning.guard.refusals import Refusal
 from pic.report import groups
+from pic.settings.parse import Settings, Unpublish
 
 if TYPE_CHECKING:
     from pic.planning.explain.explanation import Explainer
@@ -103,6 +104,8 @@ class Review:
         explainer: Explains every host, for the page; None if it is not known.
         partial: Whether files were left out, or not rendered, so that they may change more.
         unrendered: What the branch changes, or may change, and whose output is not among the files.
+        direct: Whether the stack uses the Integration API, where hosts have no objects.
+        unpublishes: Whether a host that pic removes is known to leave Pangolin.
     """
 
     project: str
@@ -121,6 +124,16 @@ class Review:
     explainer: "Explainer | None" = field(default=None, repr=False, compare=False)
     partial: bool = False
     unrendered: tuple[Unrendered, ...] = ()
+    direct: bool = False
+    unpublishes: bool = True
+
+    @property
+    def is_still_served(self) -> bool:
+        """Whether Pangolin may keep serving a host that is removed."""
+        changes = self.changes
+        return not self.direct and bool(
+            changes.collected or (changes.removed and not self.unpublishes)
+        )
 
     @property
     def has_changes(self) -> bool:
@@ -191,6 +204,12 @@ def build(
         sources=plan.sources,
         partial=any(notice.reason in _PARTIAL for notice in plan.notices),
     )
+
+
+def of_stack(review: Review, settings: Settings) -> Review:
+    """Return a review that knows how the stack reaches Pangolin."""
+    unpublishes = settings.unpublish is not Unpublish.OFF
+    return replace(review, direct=settings.capabilities.direct, unpublishes=unpublishes)
 
 
 def _unresolved(plan: Plan) -> Iterator[Record]:

@@ -10,7 +10,10 @@ from pic.model.files import Change
 from pic.model.notices import Level
 from pic.model.plan import Gap, hosts_unread
 from pic.model.policy import AccessLevel
+from pic.report.blocks import sentence
 from pic.report.review import Review
+
+_RECORDS_UNREAD = "the DNS records were not compared"
 
 
 def counts(review: Review) -> str:
@@ -44,6 +47,48 @@ def counts(review: Review) -> str:
     if not (review.has_changes or changes.unread or changes.collected):
         shown.insert(0, no_changes(review))
     return f"{', '.join(shown)} ({_sizes(review)})"
+
+
+def totals(review: Review) -> str:
+    """Return the last line of a review, such as `1 to add, 1 held`, and what opens."""
+    changes, records = review.changes, review.changes.records
+    new = "" if review.hidden_notices is None else "new "
+    warnings = sum(it.level is Level.WARNING for it in review.notices) + review.is_still_served
+    work = [
+        *incomplete(changes.unread),
+        *_unrendered(review),
+        _many(len(changes.created), "to add"),
+        _many(len(changes.updated), "to change"),
+        _many(len(changes.moved), "to move"),
+        _many(len(changes.removed), "to remove"),
+        _many(len(changes.collected), "already deleted"),
+        _many(len(records.created), "DNS record to add", "DNS records to add"),
+        _many(len(records.updated), "DNS record to change", "DNS records to change"),
+        _many(len(records.removed), "DNS record to remove", "DNS records to remove"),
+        _many(len(review.outside), "change outside pic", "changes outside pic"),
+    ]
+    if not any(work):
+        work = [no_changes(review).replace("changes", "changes to deploy", bool(changes.held))]
+    parts = [
+        *work,
+        _many(len(changes.held), "held"),
+        _many(warnings, f"{new}warning", f"{new}warnings"),
+    ]
+    is_blind = review.has_records and not records.compared
+    sentences = [", ".join(filter(None, parts)), *_risks(review), is_blind * _RECORDS_UNREAD]
+    return " ".join(map(sentence, filter(None, sentences)))
+
+
+def _risks(review: Review) -> Iterator[str]:
+    """Yield the counts that a reader must see, even if the blocks have left the screen."""
+    opened = Counter(it.after for it in review.openings if not it.is_port)
+    weakened = {it.host for it in review.losses} - {it.resource.host for it in review.openings}
+    yield _many(len(review.openings) - opened.total(), "port becomes PUBLIC", "ports become PUBLIC")
+    yield _many(opened[AccessLevel.PUBLIC], "host becomes PUBLIC", "hosts become PUBLIC")
+    yield _many(
+        opened[AccessLevel.RULES_ONLY], "host becomes RULES-ONLY", "hosts become RULES-ONLY"
+    )
+    yield _many(len(weakened), "host loses protection", "hosts lose protection")
 
 
 def no_changes(review: Review) -> str:
@@ -91,16 +136,18 @@ def footer(review: Review) -> str:
     parts = [f"digest {changes.digest}"] if is_telling or review.refusals else []
     if review.changes.cluster_id:
         parts.append(f"cluster {review.changes.cluster_id}")
-    if review.hidden_notices:
-        hidden = _many(
-            review.hidden_notices,
-            "notice is not shown: it exists without the branch too",
-            "notices are not shown: they exist without the branch too",
-        )
-        parts.append(hidden)
-    return " · ".join(parts)
+    return " · ".join(filter(None, (*parts, hidden(review))))
 
 
-def _many(count: int, one: str, many: str) -> str:
+def hidden(review: Review) -> str:
+    """Return how many notices a review of a branch leaves out; empty for none."""
+    return _many(
+        review.hidden_notices or 0,
+        "notice is not shown: it exists without the branch too",
+        "notices are not shown: they exist without the branch too",
+    )
+
+
+def _many(count: int, one: str, many: str = "") -> str:
     """Return the count with its words; empty if it is zero."""
-    return f"{count:,} {one if count == 1 else many}" if count else ""
+    return f"{count:,} {one if count == 1 else many or one}" if count else ""

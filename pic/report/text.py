@@ -1,33 +1,48 @@
 """Prints plans, changes and reviews as plain text for a terminal."""
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from pic.core.frozen import frozen
 from pic.core.text import table, visible
-from pic.model.notices import Held, Level, Notice, Source, Verdict, acknowledging
-from pic.model.plan import Gap, LiveResource, OutsideChange, OutsideExposure, Plan, Record, Resource
-from pic.planning.changes import Changes, FieldChange, RecordChanges, Update
-from pic.report import accounts, commands, groups, summary, tables
+from pic.model.notices import Held, Level, Notice, Reason, Source, acknowledging
+from pic.model.plan import Gap, OutsideExposure, Plan, Record, Resource
+from pic.model.policy import AccessLevel
+from pic.planning.changes import Changes
+from pic.report import (
+    accounts,
+    blocks,
+    change_blocks,
+    groups,
+    ingress_words,
+    notice_blocks,
+    summary,
+    tables,
+)
 from pic.report.advice import pages
+from pic.report.blocks import Block
 from pic.report.groups import Group
-from pic.report.review import Review, openings
+from pic.report.ingress_words import field as field  # noqa: PLC0414 - part of the text form
+from pic.report.ingress_words import shown_value as shown_value  # noqa: PLC0414 - as `field`
+from pic.report.review import Review
 
-# An update is one line here. The other forms show all of its fields.
+# How many fields of an update fit into one line of the history.
 MAX_FIELDS = 6
 # The engine shows each notice as a warning of its own, so its log has so many of them at most.
 SHOWN_NOTICES = 50
-ABSENT = "(absent)"
-STILL_SERVED = (
-    "Pangolin may still serve the hosts that are no longer declared: see docs/operator.md"
-)
+STILL_SERVED = "Pangolin may still serve the removed hosts"
+HELD, REFUSED = "Held: needs your approval", "Refused: nothing is deployed"
+WARNINGS, CHANGES, NOTES = "Warnings", "Changes", "Notes"
 
 _FIRST = "  the first: "
-_CHANGED = OutsideChange.CHANGED
-_WEAKENINGS = {
-    "sso": "no longer requires login (sso)",
-    "blockAccess": "no longer blocks access (blockAccess)",
-}
+_STILL_SERVED = Block(
+    "!",
+    STILL_SERVED,
+    details=(
+        "Some operators leave a host in Pangolin when its PangolinResource is deleted.",
+        "Check the Pangolin dashboard, and see docs/operator.md.",
+    ),
+)
 
 
 @frozen
@@ -36,18 +51,20 @@ class View:
 
     Attributes:
         sources: Whether to show what became of each Ingress.
-        verbose: Whether to show each notice, also where there are many, and the pages on them.
+        verbose: Whether to show object names, raw fields, each of many notices, and their pages.
         width: How many columns the screen has; 0 if the text goes elsewhere.
+        direct: Whether the stack uses the Integration API, where hosts have no objects to name.
     """
 
     sources: bool = False
     verbose: bool = False
     width: int = 0
+    direct: bool = False
 
-    def clip(self, line: str) -> str:
-        """Return a line that fits the screen."""
-        fits = not self.width or len(line) <= commands.room(line, self.width)
-        return line if fits else f"{line[: self.width - 1]}…"
+    @property
+    def objects(self) -> bool:
+        """Whether to name the PangolinResource of each host."""
+        return self.verbose and not self.direct
 
 
 USUAL = View()
@@ -57,10 +74,10 @@ def render_plan(plan: Plan, view: View = USUAL) -> str:
     """Return a plan as tables, then its notices, then its counts."""
     # A terminal shows the end of a long text, so what needs attention comes last.
     parts = [
-        table(list(_resources(plan)), view.width),
+        _hosts(plan, view),
         table(list(_records(plan)), view.width),
         sources(plan.sources, view),
-        _notices(plan.notices, view),
+        render_notices(plan.notices, view),
         unread(plan.unread),
         "\n".join(filter(None, (accounts.line(plan.sources), counts(plan)))),
     ]
@@ -82,12 +99,12 @@ def sources(rows: Sequence[Source], view: View) -> str:
 def counts(plan: Plan) -> str:
     """Return the counts of a plan in one line."""
     levels = Counter(notice.level for notice in plan.notices)
-    parts = [*summary.incomplete(plan.unread), _many(len(plan.resources), "resource")]
+    parts = [*summary.incomplete(plan.unread), blocks.counted(len(plan.resources), "resource")]
     parts += _held_count(plan.resources, plan)
     if plan.records:
-        parts += [_many(len(plan.records), "DNS record"), *_held_count(plan.records, plan)]
-    parts.append(_many(levels[Level.WARNING], "warning"))
-    parts.append(_many(levels[Level.NORMAL], "remark"))
+        parts += [blocks.counted(len(plan.records), "DNS record"), *_held_count(plan.records, plan)]
+    parts.append(blocks.counted(levels[Level.WARNING], "warning"))
+    parts.append(blocks.counted(levels[Level.NORMAL], "remark"))
     return ", ".join(parts)
 
 
@@ -97,20 +114,30 @@ def _held_count(items: Sequence[Resource | Record], plan: Plan) -> list[str]:
     return [f"{count} of them {word}" for word, count in sorted(tally.items())]
 
 
-def _many(count: int, noun: str) -> str:
-    return f"{count} {noun}" if count == 1 else f"{count} {noun}s"
-
-
-def _resources(plan: Plan) -> Iterator[dict[str, str]]:
+def _hosts(plan: Plan, view: View) -> str:
+    """Return the hosts of a plan as a table, or as blocks if a table would break its words."""
     waits = tables.waiting(plan)
-    for resource in plan.resources:
-        yield {
+    rows = [
+        {
             "HOST": resource.host,
-            "OBJECT": tables.place(resource),
+            "SOURCE": ingress_words.source(resource),
+            **({"OBJECT": tables.place(resource)} if view.objects else {}),
             "TUNNEL": tables.tunnel(resource),
             "ACCESS": tables.access_of(resource, waits),
-            "BACKENDS": "\n".join(tables.backends(resource)),
+            "BACKENDS": "\n".join(ingress_words.routes(resource)),
         }
+        for resource in plan.resources
+    ]
+    text = table(rows)
+    if not view.width or all(len(line) <= view.width for line in text.splitlines()):
+        return text
+    return blocks.section("Hosts", list(map(_row_as_block, rows)), whole=True)
+
+
+def _row_as_block(row: Mapping[str, str]) -> Block:
+    others = (f"{it.lower()}: {row[it]}" for it in ("TUNNEL", "OBJECT") if row.get(it))
+    details = (*row["BACKENDS"].splitlines(), *others)
+    return Block("*", row["HOST"], row["ACCESS"], row["SOURCE"], details)
 
 
 def _records(plan: Plan) -> Iterator[dict[str, str]]:
@@ -119,13 +146,9 @@ def _records(plan: Plan) -> Iterator[dict[str, str]]:
         yield {"HOST": record.host, "ADDRESS": tables.address(record, waits)}
 
 
-def _notices(notices: Sequence[Notice], view: View) -> str:
-    lines = notice_lines(notices, verbose=view.verbose)
-    # A notice of its own is long, because it says what to do: a terminal breaks it.
-    are_grouped = not view.verbose and len(notices) > groups.FEW
-    return "\n".join(
-        view.clip(it) if are_grouped and not it.startswith(_FIRST) else it for it in lines
-    )
+def render_notices(notices: Sequence[Notice], view: View) -> str:
+    """Return the sections of warnings and of notes; empty without notices."""
+    return _joined(render_warnings(notices, view), _notes(notices, view), _further(notices, view))
 
 
 def notice_lines(notices: Sequence[Notice], *, verbose: bool) -> list[str]:
@@ -168,195 +191,153 @@ def notice_text(notice: Notice) -> str:
     return visible(f"{notice.reason.value}: {about}: {notice.text}")
 
 
+def _joined(*parts: str) -> str:
+    return "\n\n".join(filter(None, parts))
+
+
+def _is_each_shown(notices: Sequence[Notice], view: View) -> bool:
+    return view.verbose or len(notices) <= groups.FEW
+
+
+def _of_level(
+    level: Level, notices: Sequence[Notice], view: View, opened: Collection[str] = ()
+) -> list[Block]:
+    chosen = [it for it in notices if it.level is level]
+    return notice_blocks.of_notices(chosen, opened, each=_is_each_shown(chosen, view))
+
+
+def render_warnings(
+    notices: Sequence[Notice],
+    view: View = USUAL,
+    opened: Collection[str] = (),
+    *,
+    still_served: bool = False,
+) -> str:
+    """Return the section of warnings; empty without any.
+
+    Args:
+        notices: The notices, of any level.
+        view: How much to show.
+        opened: The hosts that become public.
+        still_served: Whether Pangolin may keep serving hosts that are removed.
+    """
+    found = _of_level(Level.WARNING, notices, view, opened)
+    return blocks.section(WARNINGS, found + [_STILL_SERVED] * still_served, whole=True)
+
+
+def _notes(notices: Sequence[Notice], view: View) -> str:
+    return blocks.section(NOTES, _of_level(Level.NORMAL, notices, view), whole=True)
+
+
+def _further(notices: Sequence[Notice], view: View) -> str:
+    """Return where to read more: the page of each reason, or the flag that shows each notice."""
+    if view.verbose:
+        return "\n".join(pages.lines(it.reason.value for it in notices))
+    is_grouped = any(count > groups.FEW for count in Counter(it.level for it in notices).values())
+    return f"--verbose shows each of the {len(notices):,} notices." if is_grouped else ""
+
+
 def render_changes(
     changes: Changes,
     remarks: Mapping[str, str] | None = None,
     outside: Sequence[OutsideExposure] = (),
-    none: str = "no changes",
+    view: View = USUAL,
 ) -> str:
-    """Return the changes, one line each: what becomes public, what is removed, what changes.
-
-    Each line begins with a sign: `-` for no longer declared or moved, `!` for open to more
-    visitors, `+` for new, `~` for changed.
+    """Return the section of changes, one block for each host and DNS record; empty without any.
 
     Args:
         changes: What would change.
         remarks: What to say about hosts that become public.
         outside: What the branch exposes past pic.
-        none: What to say without changes.
+        view: How much to show. Only a screen gets a count in place of many harmless changes.
     """
-    lines = [
-        *_exposures(changes, remarks or {}),
-        *map(_outside, outside),
-        *_removals(changes),
-        *_additions(changes),
-        *_record_additions(changes.records),
-    ]
-    return "\n".join(lines) or ("" if changes.unread else f"{none.capitalize()}.")
+    listing = change_blocks.Listing(changes, remarks or {}, outside, view.verbose, view.objects)
+    most = groups.FEW if view.width and not view.verbose else 0
+    return blocks.section(CHANGES, listing.blocks(), most=most, whole=view.verbose)
 
 
 def render_review(review: Review, view: View = USUAL) -> str:
-    """Return a review: its counts, a refusal, what is held, the changes, then the notices."""
-    remarks = {it.resource.host: it.remark for it in review.openings if it.remark}
-    none = summary.no_changes(review)
-    if review.changes.held:
-        none = none.replace("no ", "no other ", 1)
-    parts = [
-        summary.counts(review),
+    """Return a review: a refusal, what is held, warnings, changes, notes, and the counts."""
+    return _joined(
         unread(review.changes.unread),
         _refusal(review) if review.refusals else "",
         render_held(review.changes.held, f"pic up --stack {review.stack} --acknowledge {{}}"),
-        _held(review.held_records),
-        render_changes(review.changes, remarks, review.outside, none),
-        STILL_SERVED if review.changes.collected else "",
+        _warnings_and_changes(review, view),
+        _kept(review.held_records),
+        _notes(review.notices, view),
+        _further(review.notices, view),
         sources(review.sources, view),
-        _notices(review.notices, view),
-        "\n".join(filter(None, (accounts.line(review.sources), summary.footer(review)))),
-    ]
-    return "\n\n".join(filter(None, parts))
+        "\n".join(
+            filter(
+                None,
+                (
+                    accounts.line(review.sources),
+                    summary.footer(review) if view.verbose else summary.hidden(review),
+                    summary.totals(review),
+                ),
+            )
+        ),
+    )
+
+
+def render_proposal(review: Review, view: View, command: str) -> str:
+    """Return what a user reads before a question: held changes, warnings, changes and counts.
+
+    Args:
+        review: What the run would do.
+        view: How much to show.
+        command: As for `render_held`.
+    """
+    return _joined(
+        render_held(review.changes.held, command),
+        _warnings_and_changes(review, view),
+        summary.totals(review),
+    )
+
+
+def _warnings_and_changes(review: Review, view: View) -> str:
+    warnings = [it for it in review.notices if it.level is Level.WARNING]
+    shown = warnings if _is_each_shown(warnings, view) else ()
+    warned = {it.host for it in shown if it.reason is Reason.FOREIGN_PROTECTION}
+    opened = {it.resource.host for it in review.openings if it.after is AccessLevel.PUBLIC}
+    remarks = {
+        it.resource.host: it.remark for it in review.openings if it.resource.host not in warned
+    }
+    return _joined(
+        render_warnings(warnings, view, opened, still_served=review.is_still_served),
+        render_changes(review.changes, remarks, review.outside, view),
+    )
 
 
 def render_held(held: Sequence[Held], command: str) -> str:
-    """Return what waits for an acknowledgement, one line each, and the commands that let it go.
+    """Return the section of held changes, with the commands that approve them.
 
     Args:
         held: What waits; the text is empty for nothing.
-        command: The command that lets it through, with `{}` for the digest.
+        command: The command that approves a change, with `{}` for the digest; empty for none.
     """
-    if not held:
-        return ""
-    lines = [f"{_many(len(held), 'change')} held. Everything else is not affected:"]
-    lines += [f"= {visible(_held_line(change))}" for change in held]
-    which = "it" if len(held) == 1 else "all of them"
-    lines.append(f"If you want {which}: {command.format(acknowledging(held))}")
-    return "\n".join(lines)
-
-
-def _held_line(held: Held) -> str:
-    # A host that loses its login may keep its block, so what comes instead says too little.
-    instead = f", not {held.new}" if held.new and held.verdict is not Verdict.WEAKENED else ""
-    if held.verdict is Verdict.SHADOWING:
-        instead = f", not in {held.new}"
-    return f"{held.host} {held.outcome}{instead}: {held.reason} ({held.verdict} {held.digest})"
-
-
-def _outside(exposure: OutsideExposure) -> str:
-    """Return one line about a PangolinResource that the branch itself writes."""
-    sign = "-" if exposure.change is OutsideChange.REMOVED else "!"
-    place = f"{exposure.namespace}/{exposure.name}"
-    facts = [
-        f"{sign} outside pic: PangolinResource {place} is {exposure.change}",
-        f"host: {exposure.host or ABSENT}",
-        f"access: {_access(exposure.resource)}",
-        *([f"was: {_access(exposure.before)}"] if exposure.change is _CHANGED else []),
-        *([exposure.remark] if exposure.remark else []),
-    ]
-    return visible(", ".join(facts))
-
-
-def _access(resource: LiveResource | None) -> str:
-    return resource.policy.level if resource else "unknown"
+    text = blocks.section(HELD, notice_blocks.of_held(held, command))
+    if len(held) <= 1 or not command:
+        return text
+    text += f"\n\n  To approve all {len(held):,}: {command.format(acknowledging(held))}"
+    if len(held) > blocks.MANY:
+        text += "\n  To approve one change, use the digest in its line instead."
+    return text
 
 
 def _refusal(review: Review) -> str:
-    lines = [f"The guard refuses these changes (digest {review.changes.digest}):"]
-    lines += [f"- {visible(refusal.message)}" for refusal in review.refusals]
+    lines = [REFUSED, "", *(f"  ! {visible(refusal.message)}" for refusal in review.refusals)]
     if review.stale_acknowledgement:
         stale = visible(review.stale_acknowledgement)
-        lines.append(f"The acknowledgement {stale} is for other changes.")
+        lines.append(f"      The acknowledgement {stale} is for other changes.")
     if review.acknowledgeable:
-        lines.append(
-            f"If this is intended, acknowledge exactly these changes: set {review.variable} in the"
-            f" environment of this check, and deploy with: {review.command}"
-        )
+        lines += [
+            f"      If this is intended, set {review.variable} in the environment of this check.",
+            f"      Then deploy with: {review.command}",
+        ]
     return "\n".join(lines)
 
 
-def _because(why: str | None) -> str:
-    return f": {visible(why)}" if why else ""
-
-
-def _removals(changes: Changes) -> Iterator[str]:
-    for live in changes.removed:
-        why = changes.departures.get(live.key)
-        yield f"- {live.host} ({tables.place(live)}) is no longer declared{_because(why)}"
-    for entry in changes.collected:
-        yield visible(f"- {entry.host} ({'/'.join(entry.key)}) is gone: {tables.collected(entry)}")
-    for move in changes.moved:
-        old, new = tables.place(move.live), tables.place(move.resource)
-        yield f"- {move.live.host} moves from {old} to {new}"
-    for record in changes.records.removed:
-        because = _because(changes.departures.get(record.key))
-        yield f"- DNS record {record.host} {record.ip} is removed{because}"
-
-
-def _exposures(changes: Changes, remarks: Mapping[str, str]) -> Iterator[str]:
-    for opening in openings(changes):
-        host, because = opening.resource.host, _because(remarks.get(opening.resource.host))
-        if opening.before:
-            yield f"! {host} becomes {opening.after} (was: {opening.before}){because}"
-        else:
-            yield f"{_creation(opening.resource)}{because}"
-    locks = {it.resource.host: it.live.spec.access.locks for it in changes.updated}
-    for weakening in changes.weakened:
-        why = changes.weakenings.get(weakening.host)
-        field = visible(weakening.field)
-        change = _WEAKENINGS.get(field, f"lets more visitors pass: {field}")
-        if field == "sso" and locks.get(weakening.host):
-            change = "no longer requires login"
-        yield f"! {weakening.host} {change}{_because(why)}"
-
-
-def _creation(resource: Resource) -> str:
-    now = tables.access_of(resource)
-    return f"+ {resource.host} ({tables.place(resource)}) is created, access: {now}"
-
-
-def _additions(changes: Changes) -> Iterator[str]:
-    public = {opening.resource.host for opening in openings(changes)}
-    yield from (_creation(it) for it in changes.created if it.host not in public)
-    for update in changes.updated:
-        if update.live.offered:
-            # Nothing else records how it was, so no field is left out.
-            number, changed = (
-                update.live.published,
-                "; ".join(map(field, tables.all_fields(update))),
-            )
-            yield f"~ {update.resource.host} is taken over with its id {number}: {changed}"
-        else:
-            yield f"~ {update.resource.host}: {_fields(update)}"
-
-
-def _record_additions(changes: RecordChanges) -> Iterator[str]:
-    for record in changes.created:
-        yield f"+ DNS record {record.host} {record.ip} is created"
-    for update in changes.updated:
-        yield f"~ DNS record {update.record.host}: {update.live.ip} → {update.record.ip}"
-
-
-def _held(records: Sequence[Record]) -> str:
-    return "\n".join(f"= DNS record {record.host} {record.ip} is kept" for record in records)
-
-
-def _fields(update: Update) -> str:
-    fields = tables.changed_fields(update)
-    shown = [f"source moves: {visible(update.source_move)}"] if update.source_move else []
-    shown += map(field, fields[:MAX_FIELDS])
-    rest = len(fields[MAX_FIELDS:])
-    if rest:
-        shown.append(f"and {_many(rest, 'more field')}")
-    return "; ".join(shown)
-
-
-def field(field: FieldChange) -> str:
-    """Return a field that changed with both of its values."""
-    if field == tables.UNREAD:
-        return "pic could not read who passes, so it cannot tell whether that differs"
-    name, old, new = tables.worded(field)
-    return f"{name}: {shown_value(old)} → {shown_value(new)}"
-
-
-def shown_value(field: object) -> str:
-    """Return the value of a field as one safe line."""
-    value = tables.value(field)
-    return ABSENT if value is None else visible(value)
+def _kept(records: Sequence[Record]) -> str:
+    kept = [Block("=", it.host, change_blocks.DNS, it.ip) for it in records]
+    return blocks.section("Kept as they are", kept)

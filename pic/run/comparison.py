@@ -44,6 +44,7 @@ class Comparison:
             refusals=guard.refusals_of(changes, settings),
             acknowledgement=settings.acknowledge,
         )
+        review = reviews.of_stack(review, settings)
         review = replace(review, explainer=explaining.explainer(self.situation))
         if self.notices_before is None:
             return review

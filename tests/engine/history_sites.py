@@ -16,6 +16,7 @@ from http.client import HTTPException
 
 from dev.controlplane.api import APPLY, RefusedError
 from dev.workspace import bare_workspace, workspace
+from pic.report.notice_blocks import OPENS, WOULD
 from pic.settings.fields import FIELDS
 from pic.settings.stack_file import StackFile
 from tests.engine.answers import answer
@@ -30,7 +31,8 @@ from tests.support.admin_api import api_of
 from tests.support.waiting import until
 
 _PATHS = APIS | {"Secret": "/api/v1/namespaces/{}/secrets"}
-_HELD = re.compile(r"^= (\S+) .* \((\w+) [0-9a-f]{16}\)$", re.MULTILINE)
+_VERDICTS = {words: it.value for it, words in WOULD.items()} | {OPENS: "weakened"}
+_HELD = re.compile(rf"^ +! (\S+) +({'|'.join(_VERDICTS)})", re.MULTILINE)
 # Among the errors, only a refusal offers a digest.
 _REFUSAL = re.compile(r'PIC_ACKNOWLEDGE=\w|acknowledge="\w')
 _PROGRAM = """import json
@@ -153,7 +155,7 @@ class PulumiUp(PicUp):
         failed = re.findall(
             r'"resOpFailedEvent":\{"metadata":\{"op":"[\w-]+","urn":"([^"]+)', run.out
         )
-        held = [{"host": host, "verdict": verdict} for host, verdict in _HELD.findall(said)]
+        held = [{"host": host, "verdict": _VERDICTS[it]} for host, it in _HELD.findall(said)]
         failures = [{"host": re.split("::|/", urn)[-1]} for urn in failed]
         result = Result(code, said, errors, hosts=self._hosts(stack))
         result.leaves_orphans = "UntrackedOrphan" in said

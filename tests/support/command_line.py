@@ -35,8 +35,9 @@ def complains(result: Result, code: int, *facts: object, varying: Varying = None
 
 
 def lines_with(text: str, fact: str) -> list[str]:
-    """Return the lines that contain a fact."""
-    return [line for line in text.splitlines() if fact in line]
+    """Return the lines that contain a fact. A block of a report counts as one line."""
+    lines = re.findall(r"^  [-+~!=*] .*(?:\n {6}.*)*|^.+", text, re.MULTILINE)
+    return [line for line in lines if fact in line]
 
 
 def digest_in(text: str) -> str:

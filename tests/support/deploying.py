@@ -13,7 +13,7 @@ from tests.support.fakes import HOST
 OLD = "old.example.com"
 NAME = "pic-prod-web-7144d925"
 # The facts of a run that creates HOST.
-CREATED = (HOST, f"prod/{NAME}", "public", 1)
+CREATED = (HOST, "Ingress prod/web", "PUBLIC", 1)
 CREATING = Outcome({"create": [urn(HOST)]})
 
 Capture: TypeAlias = pytest.CaptureFixture[str]

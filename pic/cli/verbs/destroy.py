@@ -16,15 +16,16 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "destroy",
-        "Delete every PangolinResource and every DNS record of the stack. Ingresses stay, and get"
-        " an Event for each deleted host.\n\n"
-        "The first call deletes nothing: it lists what it would delete, and ends with exit code 3"
-        " and a digest. A second call with that digest deletes exactly this.\n\n"
-        "If a target does not answer, nothing is deleted: exit code 5. If a deletion fails, the"
-        " register stays, and a second destroy finishes the work.\n\n"
-        "While a watcher of the stack runs, nothing is deleted: exit code 3. Stop it first.",
-        "  pic destroy --stack old                              list everything, and the digest\n"
-        "  pic destroy --stack old --acknowledge 3f1c9a5d0e77   delete it",
+        "Delete every host and every DNS record of the stack. The Ingresses stay.\n\n"
+        "At a terminal, pic shows what it would delete, and asks. Without a terminal, or with the"
+        " variable CI set, pic deletes nothing, prints a digest, and exits with code 3. Run it"
+        " again with --acknowledge and that digest to delete exactly what it listed.\n\n"
+        "If a target does not answer, pic deletes nothing and exits with code 5. If a deletion"
+        " fails, run pic destroy again to finish the work.\n\n"
+        "While a watcher of the stack runs, pic deletes nothing and exits with code 3. Stop the"
+        " watcher first.",
+        "  pic destroy --stack old                              show everything, and ask\n"
+        "  pic destroy --stack old --acknowledge 3f1c9a5d0e77   delete without asking",
     )
     deploying.add_acknowledge(verb)
     verb.add_argument(
@@ -33,8 +34,8 @@ def add(verbs: common.Verbs) -> None:
         default=[],
         choices=tuple(map(str, TargetName)),
         metavar="TARGET",
-        help="forget what pic made in a target that is gone for good, such as pihole, and delete"
-        " the rest; repeatable",
+        help="forget what pic created in a target that no longer exists, such as pihole, and"
+        " delete the rest; can be repeated",
     )
     verb.set_defaults(run=run)
 
@@ -42,20 +43,26 @@ def add(verbs: common.Verbs) -> None:
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Delete everything that the stack owns."""
     # These need Unix, and Windows loads this verb too.
-    from pic.cli import deployment  # noqa: PLC0415
+    from pic.cli import asking, deployment  # noqa: PLC0415
     from pic.engine import driver  # noqa: PLC0415
 
     with deploying.stoppable():
         engine, situation = deploying.read_and_plan(options, environment)
-        deployment.prepare(engine, situation, options, environment)
         presence = Presence(situation.transport, situation.config)
         presence.refuse_destroy()
+        dialogue = asking.Dialogue(options, environment, engine.stack)
+        situation = dialogue.before_destroy(situation, driver.full_removal(situation))
+        if dialogue.has_shown:
+            # A watcher may have started while the question was open.
+            presence.refuse_destroy()
         removal = replace(situation, plan=Plan(), changes=driver.full_removal(situation))
+        deployment.prepare(engine, removal, options, environment)
         conclusion.log_start(removal)
         tell = deploying.progress_reporter(options)
         result = driver.destroy(engine, situation, tell, given_up=options.give_up)
         try:
-            conclusion.conclude(options, removal, result)
+            output = conclusion.Output(options, environment, dialogue.has_shown)
+            conclusion.conclude(output, removal, result, is_destroy=True)
         except FailedError as error:
             raise FailedError(f"{error}\nCorrect that, and run pic destroy again.") from error
         # A watcher that was killed has left its note.

@@ -11,13 +11,13 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "diff",
-        "Show how the plan differs from what is live, most important changes first. This changes"
-        " nothing, and needs neither Pulumi nor a state.\n\n"
+        "Show what pic up would do: first the held changes and the warnings, then each host that"
+        " changes. This changes nothing, and needs neither Pulumi nor its state.\n\n"
         "With --manifests, the report shows what a branch would change once it is applied to the"
-        " cluster. If the guard would refuse these changes, the exit code is 3, so that a pipeline"
-        " can block the merge. With --snapshot, no access to the cluster is needed.",
+        " cluster. If pic up would refuse these changes, pic diff exits with code 3, so that a"
+        " pipeline can block the merge. With --snapshot, pic needs no access to the cluster.",
         "  pic diff --stack prod\n"
-        "  pic diff --stack prod --expect-no-changes        exit with 7 if there are changes\n"
+        "  pic diff --stack prod --expect-no-changes        exit with code 7 on changes\n"
         "  pic diff --stack prod --namespace apps --manifests deploy/ --base ../main/deploy/\n"
         "  pic diff --stack prod --snapshot prod.json --manifests deploy/ --out review.txt",
     )

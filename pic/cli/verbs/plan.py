@@ -7,6 +7,7 @@ import argparse
 import json
 import sys
 from collections.abc import Callable, Mapping
+from dataclasses import replace
 
 from pic.cli import common, exits, file_flags, file_summary, reporting, screen
 from pic.core.errors import SettingsError
@@ -35,14 +36,14 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "plan",
-        "Print the plan: one PangolinResource for each public host, the DNS records, and a notice"
-        " for each problem in an Ingress. This changes nothing, and needs neither Pulumi nor a"
-        " state. To see what differs from the cluster, run pic diff.",
+        "Print the desired state: each host with its backends and its access, the DNS records, and"
+        " a notice for each problem in an Ingress. This changes nothing, and needs neither Pulumi"
+        " nor its state. To see what a deployment would change, run pic diff.",
         "  pic plan --stack prod                         plan for the live cluster\n"
         "  pic plan --stack prod --manifests deploy/     plan as if a branch were applied\n"
         "  helm template . | pic plan --offline --namespace apps --manifests -\n"
         "  pic plan --offline --manifests . --skip-broken --exclude 'charts/**'\n"
-        "  pic plan --offline --manifests deploy/ --from nginx   what a move changes",
+        "  pic plan --offline --manifests deploy/ --from nginx   what a migration changes",
     )
     file_flags.add_manifests(verb)
     reporting.add_offline(verb)
@@ -58,7 +59,7 @@ def add(verbs: common.Verbs) -> None:
         choices=names,
         default="",
         metavar="CONTROLLER",
-        help="print in place of the plan what changes for Ingresses that come from another"
+        help="instead of the plan, show what changes for Ingresses that you migrate from another"
         f" controller: {', '.join(names)}",
     )
     verb.set_defaults(run=run)
@@ -76,11 +77,12 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     plan = gather(config, read, FullTrail).plan
     file_summary.say_unselected(options, snapshot, plan, config.settings)
     plan = stack_config.with_remarks(plan, config.remarks)
-    text = FORMATS[options.output](plan, reporting.view(options))
+    view = replace(reporting.view(options), direct=config.settings.capabilities.direct)
+    text = FORMATS[options.output](plan, view)
     if options.output != "json":
         text = exits.worded(text, options)
     is_text = options.output == "text"
-    sys.stdout.write(screen.painted(text, sys.stdout, environment) if is_text else text)
+    sys.stdout.write(screen.fitted(text, sys.stdout, environment) if is_text else text)
     reporting.end_if_unread(plan.unread, is_shown=is_text)
     return 0
 

@@ -4,7 +4,7 @@ import argparse
 from collections.abc import Mapping
 from dataclasses import replace
 
-from pic.cli import common, counting, reporting
+from pic.cli import common, counting, deploying, reporting
 from pic.cli.progress import Progress
 from pic.cluster import listing
 from pic.core import logs
@@ -19,8 +19,8 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "preview",
-        "Print the report of pic diff, and run a preview of Pulumi to confirm that the engine would"
-        " do the same. This changes nothing. It needs Pulumi, the state and its passphrase.",
+        "Print the report of pic diff, and run a preview of Pulumi to confirm that Pulumi would"
+        " make those changes. This changes nothing. It needs Pulumi, the state and its passphrase.",
         "  pic preview --stack prod\n"
         "  pic preview --stack prod --namespace apps --manifests deploy/ --base base/deploy/"
         " --out comment.md",
@@ -51,11 +51,11 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         return reporting.deliver(comparison.review, options, environment)
     access = listing.resolve(config.settings, environment)
     situation = replace(comparison.situation, config=config, transport=listing.connect_to(access))
-    progress = Progress(options)
+    progress = Progress(options, ended="previewed")
     progress.expect(situation.changes)
     engine = engine_for(stack, environment, access.pinned)
     engine.on_progress, engine.hosts = progress.step, situation.size
-    common.progress(options, "asking the engine for a preview")
+    deploying.progress_reporter(options)("asking Pulumi for a preview")
     state = engine.find_state()
     if state is None:
         # The engine previews only a stack that exists, and a preview must not create one.

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 
 from pic.cli import common, deploying
 from pic.cli.deploying import Record
+from pic.core import logs
 from pic.core.errors import PicError, SettingsError
 from pic.model.notices import Reason
 from pic.run import standby
@@ -17,22 +18,25 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add(
         verbs,
         "up",
-        "Read the cluster, plan, and let Pulumi create, change and delete what differs. If nothing"
-        " differs, the engine does not start.\n\n"
-        "A guard holds what would drop a login, move a host to another namespace, or remove too"
-        " many hosts: such a host stays as it is, all others are deployed, and the exit code is 8."
-        " Check what is held. If you want it, run pic up again with --acknowledge and the digest."
-        " A run that would remove every host is refused as a whole: exit code 3.\n\n"
-        "At a terminal, pic up shows the changes and asks; with --yes, with CI set and without a"
-        " terminal it never does. Run pic diff first to see what would change.",
+        "Deploy what the Ingresses ask for. pic reads the cluster, and lets Pulumi create, change"
+        " and delete what differs. If nothing differs, Pulumi does not start.\n\n"
+        "pic holds a change that would drop a login, move a host to another namespace, or remove"
+        " too many hosts. That host stays as it is, all other hosts are deployed, and pic exits"
+        " with code 8. To approve a held change, run pic up again with --acknowledge and its"
+        " digest. If a run would remove every host, pic deploys nothing and exits with code 3.\n\n"
+        "At a terminal, pic shows the changes, offers to approve each held change, and asks before"
+        " it deploys. It asks nothing with --yes, with the variable CI set, or without a terminal.",
         "  pic up --stack prod\n"
-        "  pic up --stack prod --acknowledge 3f1c9a5d0e77b2a4   allow what is held\n"
-        "  pic up --stack prod --wait 300                   wait until all hosts are ready\n"
-        "  pic up --stack prod --report run.json            tell a scheduler when to retry",
+        "  pic up --stack prod --acknowledge 3f1c9a5d0e77b2a4   approve a held change\n"
+        "  pic up --stack prod --wait 300                       wait until hosts are ready\n"
+        "  pic up --stack prod --report run.json                write the result as JSON",
     )
     deploying.add_acknowledge(verb)
     verb.add_argument(
-        "--yes", action="store_true", help="do not ask; without a terminal pic never asks"
+        "-y",
+        "--yes",
+        action="store_true",
+        help="deploy without asking; this approves no held change",
     )
     common.add_wait(
         verb, "after the run, wait at most this long until all hosts are ready (default: 0)"
@@ -41,8 +45,8 @@ def add(verbs: common.Verbs) -> None:
     verb.add_argument(
         "--steal-locks",
         action="store_true",
-        help="remove locks without a record on this machine that are older than pic:lockTimeout."
-        " Use it only if no other run can take that long, as for a watcher that holds the Lease",
+        help="remove state locks that are older than pic:lockTimeout, even if this machine has no"
+        " record of them. Use this only if no other run can take that long",
     )
     verb.add_argument(
         "--full",
@@ -53,7 +57,7 @@ def add(verbs: common.Verbs) -> None:
     verb.add_argument(
         "--allow-held",
         action="store_true",
-        help="exit with 0 and not with 8 if changes wait for an acknowledgement",
+        help="exit with code 0 instead of 8 if changes are held",
     )
     verb.add_argument("--report", metavar="FILE", help="write what happened to a file, as JSON")
     verb.set_defaults(run=run)
@@ -101,6 +105,7 @@ def up(options: argparse.Namespace, environment: Mapping[str, str], record: Reco
     tell = deploying.progress_reporter(options)
     if is_routine and (result := last_run.result_if_idle(engine, situation, tell)):
         record.situation, record.result = situation, result
+        logs.end_progress()
         print(deploying.NOTHING_TO_DO)
         return 0
 

@@ -1,13 +1,22 @@
-"""Tests that `pic up` shows the changes and asks at a terminal, and nowhere else."""
+"""Tests that `pic up` and `pic destroy` show the changes and ask, but only at a terminal."""
 
 import io
+import json
 import sys
+from collections.abc import Callable
+from functools import partial
 from pathlib import Path
+from typing import Any
 
 import pytest
 
+from pic.engine import driver
+from pic.engine.outcome import DeployResult, Outcome
+from pic.report import blocks
+from pic.run.situation import Situation
 from tests.support.api import Api, fill_cluster, ingress, live_object
-from tests.support.deploying import CREATED, CREATING, NAME, OLD, Capture, UseEngine
+from tests.support.deployed import urn
+from tests.support.deploying import CREATED, CREATING, OLD, Capture, UseEngine
 from tests.support.fakes import HOST, FakeEngine, Terminal, outputs_of, run_pic, unchanged_situation
 from tests.support.wording import says
 
@@ -42,7 +51,7 @@ def test_a_yes_deploys_what_was_shown(
 
     assert (code, is_asked()) == (0, True)
     assert says(out, *CREATED)
-    assert says(err.getvalue(), HOST, NAME)
+    assert says(err.getvalue(), HOST, "PUBLIC", "[y/N]")
 
 
 @pytest.mark.parametrize("answer", ["", "\n", "n\n", "yess\n"], ids=["end", "enter", "n", "yess"])
@@ -59,7 +68,7 @@ def test_everything_else_changes_nothing(
     code, out, _ = run_pic(capsys, "up", NO_COLOR="1")
 
     assert (code, out, engine.log) == (1, "", [])
-    assert says(err.getvalue(), HOST, NAME, "pic up --yes")
+    assert says(err.getvalue(), HOST, "pic up --yes")
 
 
 @pytest.mark.parametrize(
@@ -124,14 +133,159 @@ def test_what_the_guard_refuses_is_refused_without_a_question(
     assert not is_asked()
 
 
-def test_the_question_says_that_changes_are_held(
+def test_held_changes_and_warnings_are_above_the_questions(
     root: Path, capsys: Capture, engines: UseEngine, api: Api, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     live = live_object(HOST)
     live["spec"]["httpConfig"]["sso"] = True
-    fill_cluster(api, [ingress("web", HOST), ingress("new", "new.example.com")], live)
+    fill_cluster(api, [ingress("web", HOST), ingress("new", "new.example.com", x="y")], live)
     err = at_terminal(monkeypatch)
     engines(FakeEngine(root, None))
 
     assert run_pic(capsys, "up", NO_COLOR="1")[0] == 1
-    assert says(err.getvalue(), "new.example.com", 1, "pic diff")
+    order = [HOST, "--acknowledge", "UnknownAnnotation", "+ new.example.com", "Approve?", "Deploy?"]
+    assert says(err.getvalue(), *order)
+    assert sorted(order, key=err.getvalue().index) == order
+
+
+def with_login(*hosts: str) -> list[dict[str, Any]]:
+    """Return live objects that have a login, which no Ingress of these tests asks for."""
+    objects = [live_object(host) for host in hosts]
+    for it in objects:
+        it["spec"]["httpConfig"]["sso"] = True
+    return objects
+
+
+@pytest.fixture
+def deployed(monkeypatch: pytest.MonkeyPatch, root: Path, engines: UseEngine) -> list[Situation]:
+    """The situations that `pic up` has passed to the driver."""
+    situations: list[Situation] = []
+    up = driver.up
+
+    def spy(engine: FakeEngine, situation: Situation, *rest: Any, **flags: Any) -> DeployResult:
+        situations.append(situation)
+        return up(engine, situation, *rest, **flags)
+
+    engines(FakeEngine(root, None))
+    monkeypatch.setattr(driver, "up", spy)
+    return situations
+
+
+@pytest.mark.parametrize(
+    "case",
+    [
+        ("y\nn\ny\n", [], [OLD]),
+        ("y\ny\ny\n", [], []),
+        ("\n\ny\n", [], [HOST, OLD]),
+        ("y\ny\ny\n", ["--yes"], [HOST, OLD]),
+        ("y\ny\ny\n", ["-y"], [HOST, OLD]),
+    ],
+    ids=["one", "both", "enter", "--yes", "-y"],
+)
+def test_only_a_yes_to_its_own_question_approves_a_held_change(
+    capsys: Capture,
+    api: Api,
+    monkeypatch: pytest.MonkeyPatch,
+    deployed: list[Situation],
+    case: tuple[str, list[str], list[str]],
+) -> None:
+    typed, flags, still_held = case
+    fill_cluster(api, [ingress("web", HOST, OLD)], *with_login(HOST, OLD))
+    held = json.loads(run_pic(capsys, "diff", "--output", "json")[1])["held"]
+    at_terminal(monkeypatch, typed)
+
+    code, _, _ = run_pic(capsys, "up", *flags)
+
+    [situation] = deployed
+    assert [it.host for it in situation.changes.held] == still_held
+    approved = [it["digest"] for it in held if it["host"] not in still_held]
+    assert (code, situation.settings.acknowledge) == (8 * bool(still_held), ",".join(approved))
+
+
+def test_an_approval_deploys_nothing_without_a_yes_to_the_deployment(
+    capsys: Capture, api: Api, monkeypatch: pytest.MonkeyPatch, deployed: list[Situation]
+) -> None:
+    fill_cluster(api, [ingress("web", HOST)], *with_login(HOST))
+    err = at_terminal(monkeypatch, "y\n\n")
+
+    assert (run_pic(capsys, "up", NO_COLOR="1")[0], deployed) == (1, [])
+    assert says(err.getvalue(), "login → public")
+
+
+class Hesitant(Terminal):
+    """A user who says yes to everything, but only after something has happened."""
+
+    def __init__(self, meanwhile: Callable[[], object]) -> None:
+        super().__init__()
+        self.meanwhile = meanwhile
+
+    def readline(self, *_: Any) -> str:
+        self.meanwhile()
+        return "y\n"
+
+
+def test_an_approval_does_not_cover_what_changes_while_the_question_is_open(
+    capsys: Capture, api: Api, monkeypatch: pytest.MonkeyPatch, deployed: list[Situation]
+) -> None:
+    fill_cluster(api, [ingress("web", HOST)], *with_login(HOST))
+    at_terminal(monkeypatch)
+    more = partial(fill_cluster, api, [ingress("web", HOST, OLD)], *with_login(HOST, OLD))
+    monkeypatch.setattr("sys.stdin", Hesitant(more))
+
+    assert run_pic(capsys, "up")[0] == 8
+    assert [it.host for it in deployed[0].changes.held] == [OLD]
+
+
+def test_many_held_changes_are_one_question(
+    capsys: Capture, api: Api, monkeypatch: pytest.MonkeyPatch, deployed: list[Situation]
+) -> None:
+    hosts = [f"h{at}.example.com" for at in range(blocks.MANY + 1)]
+    fill_cluster(api, [ingress("web", *hosts)], *with_login(*hosts))
+    err = at_terminal(monkeypatch, "y\ny\n")
+
+    assert run_pic(capsys, "up")[0] == 0
+    assert (deployed[0].changes.held, err.getvalue().count("[y/N]")) == ((), 2)
+
+
+@pytest.mark.parametrize("typed", ["y\n", "\n", ""], ids=["yes", "enter", "end"])
+def test_destroy_shows_what_it_deletes_and_asks(
+    request: pytest.FixtureRequest, capsys: Capture, monkeypatch: pytest.MonkeyPatch, typed: str
+) -> None:
+    root, api, engines = map(request.getfixturevalue, ("root", "api", "engines"))
+    expected = 0 if typed == "y\n" else 3
+    fill_cluster(api, [ingress("web", HOST)], live_object(HOST))
+    imported = Outcome({"import": [urn(HOST)], "update": [urn(HOST)]})
+    engines(
+        engine := FakeEngine(
+            root, None, None, imported, Outcome({"delete": [urn(HOST)]}), Outcome()
+        )
+    )
+    err = at_terminal(monkeypatch, typed)
+
+    code, out, _ = run_pic(capsys, "destroy", NO_COLOR="1")
+
+    assert (code, bool(engine.log)) == (expected, not expected)
+    assert says(err.getvalue(), f"- {HOST}", "prod", "[y/N]")
+    assert out.splitlines()[-1:] == ["Done: 1 deleted."] * (not expected)
+
+
+def test_destroy_deletes_nothing_that_appears_while_the_question_is_open(
+    root: Path, capsys: Capture, engines: UseEngine, api: Api, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    fill_cluster(api, [], live_object(HOST))
+    engines(engine := FakeEngine(root, None))
+    at_terminal(monkeypatch)
+    more = partial(fill_cluster, api, [], live_object(HOST), live_object(OLD))
+    monkeypatch.setattr("sys.stdin", Hesitant(more))
+
+    assert (run_pic(capsys, "destroy")[0], engine.log) == (3, [])
+
+
+def test_destroy_does_not_ask_in_a_pipeline(
+    root: Path, capsys: Capture, engines: UseEngine, api: Api, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    fill_cluster(api, [], live_object(HOST))
+    engines(FakeEngine(root, None))
+    at_terminal(monkeypatch, "y\n")
+
+    assert (run_pic(capsys, "destroy", CI="true")[0], is_asked()) == (3, False)

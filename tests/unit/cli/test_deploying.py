@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from pic.cli import main
-from pic.cli.conclusion import STILL_SERVED, conclude
+from pic.cli.conclusion import STILL_SERVED, Output, conclude
 from pic.cli.progress import Progress
 from pic.core import logs
 from pic.core.errors import EngineError
@@ -169,7 +169,7 @@ def test_a_refusal_is_reported_and_its_digest_allows_the_changes(
         "held": [],
     }
     allowed = run_pic(capsys, "up", "--acknowledge", digest)
-    assert prints(allowed, 0, f"prod/pic-{OLD}", "prod/web", STILL_SERVED, 1)
+    assert prints(allowed, 0, OLD, "prod/web", STILL_SERVED, 1)
 
 
 def test_a_report_that_cannot_be_written_is_exit_code_2(
@@ -321,6 +321,6 @@ def test_what_only_a_full_pass_has_found_is_reported(capsys: Capture) -> None:
     result = DeployResult(situation.changes, CREATING, unexpected=(HOST,))
     logs.configure(None, logs.INFO)
 
-    conclude(argparse.Namespace(verbose=False, log_format=None), situation, result)
+    conclude(Output(argparse.Namespace(verbose=False, log_format=None), {}), situation, result)
 
     assert says(capsys.readouterr().err, HOST, "pic:fullHours", 0)

@@ -12,7 +12,7 @@ from pic.engine.outcome import Outcome
 from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
 from tests.support.command_line import complains, digest_in, lines_with, prints
 from tests.support.deployed import state_resource, urn, wanted
-from tests.support.deploying import CREATING, NAME, OLD, Capture, UseEngine
+from tests.support.deploying import CREATING, OLD, Capture, UseEngine
 from tests.support.fakes import HOST, FakeEngine, run_pic
 from tests.support.wording import says
 
@@ -29,7 +29,7 @@ def test_a_preview_prints_the_report_and_that_the_engine_agrees(
     code, out, err = run_pic(capsys, "preview", *flags)
 
     assert code == 0
-    assert says(lines_with(out, NAME), HOST, "public")
+    assert says(lines_with(out, HOST), "Ingress prod/web", "PUBLIC")
     assert err == "" if flags else says(err, 1)
     assert engine.log == ["state", ("preview", {HOST: ""})]
 
@@ -140,4 +140,4 @@ def test_a_destroy_is_refused_first_and_then_prints_what_it_deleted(
     assert complains(refused, 3, OLD, "pic destroy --acknowledge")
 
     allowed = run_pic(capsys, "destroy", "--acknowledge", digest_in(refused[2]))
-    assert prints(allowed, 0, f"prod/pic-{OLD}", STILL_SERVED, 1)
+    assert prints(allowed, 0, OLD, STILL_SERVED, 1)

@@ -115,16 +115,16 @@ def test_a_run_looks_whether_removed_hosts_are_gone(capsys: Capture, publisher: 
     result = DeployResult(situation.changes, Outcome(), {})
 
     with pytest.raises(FailedError) as raised:
-        conclusion.conclude(OPTIONS, situation, result)
+        conclusion.conclude(conclusion.Output(OPTIONS, {}), situation, result)
     assert says(raised.value, OTHER)
     assert says(capsys.readouterr().out)
 
     publisher.client.delete(publisher.id_of(OTHER))
-    conclusion.conclude(OPTIONS, situation, result)
+    conclusion.conclude(conclusion.Output(OPTIONS, {}), situation, result)
     assert says(capsys.readouterr().out)
 
     publisher.server.die("a test")
-    conclusion.conclude(OPTIONS, situation, result)
+    conclusion.conclude(conclusion.Output(OPTIONS, {}), situation, result)
     assert says(capsys.readouterr().out)
 
 
@@ -133,7 +133,9 @@ def test_only_a_step_of_the_engine_is_told_as_a_change(capsys, publisher, operat
     situation = publisher.situation()
     outcome = Outcome({operation: [f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::{HOST}"]})
 
-    conclusion.conclude(OPTIONS, situation, DeployResult(situation.changes, outcome))
+    conclusion.conclude(
+        conclusion.Output(OPTIONS, {}), situation, DeployResult(situation.changes, outcome)
+    )
 
     assert (HOST in capsys.readouterr().out) is is_told
 
@@ -145,7 +147,9 @@ def test_a_silent_pangolin_is_the_error_of_the_run(capsys: Capture, publisher: P
 
     with pytest.raises(PangolinError):
         conclusion.conclude(
-            OPTIONS, situation, DeployResult(situation.changes, None, situation.unread_targets)
+            conclusion.Output(OPTIONS, {}),
+            situation,
+            DeployResult(situation.changes, None, situation.unread_targets),
         )
     assert capsys.readouterr().out == ""
 
@@ -209,7 +213,7 @@ def test_a_run_with_nothing_to_do_says_why_it_takes_nothing(capsys, caplog, publ
     publisher.server.store.resource("home", **theirs)
     situation = publisher.situation(take_over=(HOST,))
 
-    conclusion.conclude(OPTIONS, situation, DeployResult(situation.changes))
+    conclusion.conclude(conclusion.Output(OPTIONS, {}), situation, DeployResult(situation.changes))
 
     assert says(capsys.readouterr().out)
     assert says([it for it in caplog.messages if "pic:adoptFrom" in it], "old")

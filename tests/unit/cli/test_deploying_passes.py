@@ -16,7 +16,7 @@ from tests.support.fakes import HOST, FailingEngine, FakeEngine, run_pic
 from tests.support.wording import says
 
 ADOPTED = Outcome({"import": [urn(OLD)], "create": [urn(HOST)]})
-CHANGES = (*CREATED, f"prod/pic-{OLD}", "prod/web", STILL_SERVED)
+CHANGES = (*CREATED, OLD, "prod/web", STILL_SERVED)
 
 
 @pytest.fixture(autouse=True)

@@ -23,7 +23,9 @@ def test_a_run_without_an_answer_of_pi_hole_does_the_rest_and_then_fails(
 
     with pytest.raises(PiholeError) as caught:
         conclusion.conclude(
-            OPTIONS, situation, DeployResult(situation.changes, outcome, {"pihole": UNREACHABLE})
+            conclusion.Output(OPTIONS, {}),
+            situation,
+            DeployResult(situation.changes, outcome, {"pihole": UNREACHABLE}),
         )
 
     out = capsys.readouterr().out

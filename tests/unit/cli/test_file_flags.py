@@ -113,14 +113,14 @@ def test_what_a_review_could_not_show_is_there_although_the_base_is_the_same(
 
     _, out, _ = diff(capsys, "--base", "deploy", "--exclude", "x.yaml")
 
-    assert says(lines_with(out, "NotRendered"), "Warning", "Kustomization", "deploy")
-    assert says(lines_with(out, "FilesExcluded"), "Normal", "--exclude")
+    assert says(lines_with(out, "NotRendered"), "  ! ", "Kustomization", "deploy")
+    assert says(lines_with(out, "FilesExcluded"), "  * ", "--exclude")
 
 
 def test_an_assumed_namespace_is_in_the_review_of_a_branch_without_a_base(capsys: Capture) -> None:
     write("deploy/web.yaml", ingress("web", namespace=None))
 
-    assert says(lines_with(diff(capsys)[1], "NamespaceAssumed"), "Normal", "default", 1)
+    assert says(lines_with(diff(capsys)[1], "NamespaceAssumed"), "  * ", "default", 1)
     assert "NamespaceAssumed" not in diff(capsys, "--namespace", "default")[1]
 
 

@@ -1,16 +1,19 @@
 """Tests what pic says while the engine waits."""
 
 import argparse
+import io
 
 import pytest
 
 from pic.cli import common
 from pic.cli.progress import Progress
+from pic.core import logs
 from pic.engine.outcome import WAITING, Outcome
 from pic.model.names import BUCKET_TYPE
 from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE
 from tests.support.deployed import URN, A, B, urn
 from tests.support.events import message_event
+from tests.support.fakes import Terminal
 from tests.support.wording import says
 
 
@@ -19,6 +22,7 @@ def said(monkeypatch):
     """Return a function that shows one outcome each second, and gives the lines by their second."""
 
     def said(*outcomes):
+        logs.configure(None, logs.INFO, io.StringIO())
         lines, now = {}, 0
         monkeypatch.setattr(common, "say", lambda _, it: lines.setdefault(now, []).append(it))
         options = argparse.Namespace(quiet=False, log_format=None)
@@ -59,3 +63,46 @@ def test_the_cause_that_the_program_names_is_shown_at_once(said):
         outcome.add_line(message_event("info", message))
 
     assert said(Outcome(), outcome, outcome) == {1: [cause]}
+
+
+def shown(stream, form, total, *outcomes):
+    """Return what a stream gets for one outcome each second."""
+    logs.configure(form, logs.INFO, stream)
+    now, options = 0, argparse.Namespace(quiet=False, log_format=form)
+    progress = Progress(options, last=-1, total=total, now=lambda: now)
+    for now, outcome in enumerate(outcomes):  # noqa: B007 - the clock reads it
+        progress.step(outcome)
+    return stream.getvalue()
+
+
+def test_a_terminal_gets_one_line_that_names_what_it_waits_for():
+    first = Outcome(running={f"{URN}{PUBLIC_TYPE}::{it}": "create" for it in (A, B)})
+    second = Outcome(running={f"{URN}{PUBLIC_TYPE}::{B}": "create"}, done=frozenset({A}))
+
+    text = shown(Terminal(), None, 2, first, first, second)
+
+    states = [it for it in text.split("\r") if it.strip()]
+    assert ("\n" in text, len(states)) == (False, 2)
+    assert says(states, "0 of 2", "1 of 2", "Pangolin", A, B)
+
+
+def test_a_log_line_replaces_the_progress_line_which_fits_one_row():
+    logs.configure(None, logs.INFO, terminal := Terminal())
+
+    logs.progress("word " * 30)
+    logs.log(logs.WARN, "a problem")
+
+    line, blank, last = terminal.getvalue().split("\r")
+    assert (len(line) < 80, blank, last) == (True, " " * len(line), "pic: a problem\n")
+
+
+@pytest.mark.parametrize("form", [None, logs.LogFormat.TEXT], ids=["pipe", "log"])
+@pytest.mark.parametrize("total", [0, 2])
+def test_logs_and_pipes_get_each_count_once_and_never_0_of_0(form, total):
+    text = shown(io.StringIO(), form, total, *[Outcome()] * 30)
+
+    assert (text.count("changes done"), "\r" in text) == (bool(total), False)
+
+
+def test_a_terminal_never_gets_0_of_0():
+    assert says(shown(Terminal(), None, 0, Outcome()), "Pulumi")

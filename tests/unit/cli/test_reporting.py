@@ -128,7 +128,7 @@ def test_a_digest_that_fits_nothing_is_reported(capsys: Capture) -> None:
     code, text, _ = diff(capsys, *words)
 
     assert code == 0
-    assert says(lines_with(text, "AcknowledgementUnused"), "Warning", "0123456789abcdef")
+    assert says(lines_with(text, "AcknowledgementUnused"), "  ! ", "0123456789abcdef")
 
 
 def test_text_is_the_default_format(capsys: Capture) -> None:

@@ -7,29 +7,30 @@ import pytest
 from pic.cli import screen
 from tests.support.fakes import Terminal
 
-REPORT = "1 new host\n\n- a\n! b\n+ c\n~ d\n= e\nWarning: f\nNormal: g\n---\n"
+REPORT = "Changes\n\n  - a\n  ! b\n  + c\n  ~ d\n  = e\n      - f\n  + g PUBLIC\n"
 PAINTED = (
-    "1 new host\n\n\x1b[31m- a\x1b[0m\n\x1b[1;31m! b\x1b[0m\n\x1b[32m+ c\x1b[0m\n"
-    "\x1b[36m~ d\x1b[0m\n\x1b[33m= e\x1b[0m\n\x1b[33mWarning: f\x1b[0m\nNormal: g\n---\n"
+    "\x1b[1mChanges\x1b[0m\n\n\x1b[31m  - a\x1b[0m\n\x1b[1;33m  ! b\x1b[0m\n\x1b[32m  + c\x1b[0m\n"
+    "\x1b[36m  ~ d\x1b[0m\n\x1b[33m  = e\x1b[0m\n      - f\n"
+    "\x1b[1;31m  + g \x1b[0m\x1b[1;7;31mPUBLIC\x1b[0m\n"
 )
 
 
 def test_a_terminal_gets_colours() -> None:
-    assert screen.painted(REPORT, Terminal(), {}) == PAINTED
-    assert screen.painted(REPORT, Terminal(), {"NO_COLOR": "", "TERM": "xterm"}) == PAINTED
+    assert screen.fitted(REPORT, Terminal(), {}) == PAINTED
+    assert screen.fitted(REPORT, Terminal(), {"NO_COLOR": "", "TERM": "xterm"}) == PAINTED
 
 
 @pytest.mark.parametrize("environment", [{"NO_COLOR": "1"}, {"TERM": "dumb"}])
 def test_a_user_can_turn_colours_off(environment: dict[str, str]) -> None:
-    assert screen.painted(REPORT, Terminal(), environment) == REPORT
+    assert screen.fitted(REPORT, Terminal(), environment) == REPORT
 
 
 def test_a_file_gets_no_colours_and_has_no_width() -> None:
     closed = io.StringIO()
     closed.close()
 
-    assert screen.painted(REPORT, io.StringIO(), {}) == REPORT
-    assert screen.painted(REPORT, closed, {}) == REPORT
+    assert screen.fitted(REPORT, io.StringIO(), {}) == REPORT
+    assert screen.fitted(REPORT, closed, {}) == REPORT
     assert (screen.width(io.StringIO()), screen.width(closed)) == (0, 0)
 
 

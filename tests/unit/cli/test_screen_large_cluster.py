@@ -8,6 +8,8 @@ from typing import Any
 import pytest
 
 from pic.engine.outcome import Outcome
+from pic.model.notices import Notice, Reason, Ref
+from pic.report.text import notice_text
 from tests.support.api import Api, fill_cluster, ingress, live_object
 from tests.support.command_line import lines_with
 from tests.support.deploying import Capture, UseEngine
@@ -16,6 +18,7 @@ from tests.support.wording import says
 
 COLUMNS, LINES = 80, 24
 HOSTS, STANDING = 500, 200
+OTHER = "b.example.com"
 
 
 def cluster_of(count: int, standing: int) -> list[dict[str, Any]]:
@@ -92,8 +95,9 @@ def test_one_change_among_500_hosts_with_200_standing_notices_fits_a_screen(
 def test_the_tables_of_a_verb_fit_the_terminal(
     api: Api, capsys: Capture, monkeypatch: pytest.MonkeyPatch, verb: str
 ) -> None:
-    fill_cluster(api, cluster_of(3, 0))
-    fill_cluster(api, cluster_of(3, 0), *deployed(capsys))
+    ingresses = [ingress("a-rather-long-name-of-an-ingress", "a-rather-long-name.example.com")]
+    fill_cluster(api, ingresses)
+    fill_cluster(api, ingresses, *deployed(capsys))
     _, wide, _ = run_pic(capsys, verb)
     monkeypatch.setenv("COLUMNS", str(COLUMNS))
     monkeypatch.setattr("sys.stdout", screen := Terminal())
@@ -133,11 +137,20 @@ def test_up_says_once_what_is_held_and_what_the_engine_repeats(
 ) -> None:
     live = live_object(HOST)
     live["spec"]["httpConfig"]["sso"] = True
-    fill_cluster(api, [ingress("web", HOST), ingress("odd", "b.example.com", x="y")], live)
-    _, plan, _ = run_pic(capsys, "plan")
+    fill_cluster(api, [ingress("web", HOST), ingress("odd", OTHER, x="y")], live)
+    notices = json.loads(run_pic(capsys, "plan", "--output", "json")[1])["notices"]
     # The program tells the engine each warning as a report shows it, but without the level.
-    reasons = ("UnknownAnnotation", "Held")
-    warnings = [line[line.index(it) :] for it in reasons for line in lines_with(plan, f"{it}: ")]
+    subjects = {"UnknownAnnotation": ("odd", None), "Held": ("web", HOST)}
+    warnings = [
+        notice_text(
+            Notice(
+                Reason(reason), Ref("Ingress", "prod", name), it["message"], host, hosts=(OTHER,)
+            )
+        )
+        for it in notices
+        for reason, (name, host) in subjects.items()
+        if it["reason"] == reason
+    ]
     engines(FakeEngine(root, None, None, Outcome(warnings=warnings)))
 
     code, out, err = run_pic(capsys, "up")

@@ -9,7 +9,7 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import HttpConfig, Plan, Resource, Spec
 from pic.planning.changes import Changes
 from pic.planning.hosts.contests import Offer
-from pic.report import markdown, review, summary, text
+from pic.report import markdown, review, summary, text, wrapping
 from tests.support.wording import says
 
 STACK = review.StackRef("pic", "prod")
@@ -48,7 +48,7 @@ def test_a_new_host_with_an_allow_list_is_not_called_public_but_a_gate_still_cou
 
     assert says(summary.counts(report), 1, "rules-only")
     for shown in (text.render_review(report), markdown.render_review(report)):
-        assert (summary.counts(report) in shown, "public" in shown) == (True, False)
+        assert ("rules-only" in shown.lower(), "public" in shown.lower()) == (True, False)
     document = review.as_json(report)
     assert (document["counts"]["public"], document["public"][0]["after"]) == (1, "rules-only")
 
@@ -59,8 +59,8 @@ def test_no_changes_is_said_only_of_what_was_read(reason):
     report = review.build(STACK, Plan(notices=(notice,)), Changes("s", "c"))
 
     for shown in (report, review.hide_notices(report, [notice])):
-        headline, _, body, *_ = text.render_review(shown).splitlines()
-        assert says([headline, body])
+        counts = text.render_review(shown).splitlines()[-1]
+        assert says(counts, "in what was read")
 
 
 @pytest.mark.parametrize("width", [0, 40])
@@ -76,7 +76,7 @@ def test_status_has_the_command_that_moves_a_host_in_one_piece(width):
 
 
 def test_no_report_cuts_a_digest():
-    assert text.View(width=80).clip(OFFER) == OFFER
+    assert f"pic up --acknowledge {DIGEST}" in wrapping.wrapped(OFFER, 80)[-1]
     assert DIGEST in markdown.code(OFFER)
     assert DIGEST in markdown.code(f"|{OFFER}")
 

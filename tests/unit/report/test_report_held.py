@@ -103,7 +103,9 @@ def test_a_report_shows_each_held_change_and_how_to_let_it_through(
 ) -> None:
     report = reviewed(*ALL)
 
-    facts = [fact for held in ALL for fact in (held.host, held.reason, held.digest)]
+    facts = [fact for held in ALL for fact in (held.host, held.digest)]
+    # As a sentence, a reason begins with a capital, and its cause is a sentence of its own.
+    facts += [part[1:] for held in ALL for part in held.reason.split(": ")]
     assert says(without_assets(render(report)), *facts, report.held_command)
 
 
@@ -148,8 +150,7 @@ def test_without_held_changes_a_report_does_not_mention_them(
 def test_hostile_text_stays_text() -> None:
     report = reviewed(replace(WEAKENED, host="a\u202eb|`<b>", old="<script>", reason="x\n# y"))
 
-    [line] = [it for it in text.render_review(report).splitlines() if "<script>" in it]
-    assert says(line, "a\\u202eb|`<b>", "x\\u000a# y")
+    assert says(text.render_review(report), "a\\u202eb|`<b>", "x\\u000a# y", "<script>")
     assert without_assets(page.render_review(report)).count("<script>") == 1
     [row] = [it for it in markdown.render_review(report).splitlines() if "<script>" in it]
     assert says(row, "<code>a&#92;u202eb&#124;&#96;&#60;b&#62;</code>", "`<script>`")

@@ -35,11 +35,11 @@ EXPOSURES = (
 )
 
 
-def test_the_text_has_one_safe_line_for_each() -> None:
+def test_the_text_has_one_safe_block_for_each() -> None:
     lines = text_report.render_review(reviewed(*EXPOSURES)).splitlines()
 
     assert len([line for line in lines if "prod/raw" in line]) == len(EXPOSURES)
-    assert says(lines, 4, "a.org", "public", "blocked", "a remark", "no \\u001b map")
+    assert says(lines, 4, "a.org", "public", "blocked", "A remark", "No \\u001b map")
 
 
 def test_the_table_has_the_access_before_and_after() -> None:

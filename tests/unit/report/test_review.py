@@ -17,6 +17,7 @@ from pic.report import markdown as markdown_report
 from pic.report import review
 from pic.report import text as text_report
 from pic.report.review import Loss, Opening, Review, StackRef
+from tests.support.command_line import lines_with
 from tests.support.wording import says
 
 PROD = StackRef("pic", "prod")
@@ -208,7 +209,7 @@ def test_a_host_that_only_another_controller_protects_is_public_with_that_remark
         {"host": "was", "before": "login", "remark": "auth-url has no effect"},
     ]
     for text in (text_report.render_review(built), markdown_report.render_review(built)):
-        remarked = [line for line in text.splitlines() if "auth-url has no effect" in line]
+        remarked = lines_with(text, "auth-url has no effect")
         assert says(remarked, "new", "was")
     markdown = markdown_report.render_review(built).splitlines()
     assert says([line for line in markdown if line.startswith("| `other`")], "other")

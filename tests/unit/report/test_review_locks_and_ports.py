@@ -59,7 +59,7 @@ def test_a_new_port_is_public_and_comes_before_public_hosts() -> None:
     headings = [it for it in markdown.render_review(shown).splitlines() if it.startswith("####")]
     assert says(summary.counts(shown), 1, 3)
     assert [it["host"] for it in review.as_json(shown)["public"]] == ["tcp:15432", HOST]
-    assert "tcp:15432" in text.render_changes(shown.changes).splitlines()[0]
+    assert "tcp:15432" in text.render_changes(shown.changes).splitlines()[2]
     assert says(headings, 1)
     assert tables.backends(PORT) == ["pg:5432"]
 
@@ -100,8 +100,8 @@ def test_a_take_over_shows_every_field_and_its_notice_also_with_a_branch() -> No
 
     shown = review.hide_notices(reviewed(updated=(update,), notices=(notice,)), [notice])
 
-    [line] = text.render_changes(shown.changes).splitlines()
-    assert says(line, HOST, 7, *(field.path for field in fields))
+    names = (field.path.removeprefix("spec.") for field in fields)
+    assert says(text.render_changes(shown.changes), HOST, 7, *names)
     assert shown.notices == (notice,)
     assert says(summary.counts(shown), 1)
     assert review.as_json(shown)["updated"][0]["takenOver"] == 7

@@ -40,13 +40,13 @@ def test_the_tables_of_a_plan_mark_held_records() -> None:
     assert says([section.title, marked], "192.0.2.7")
 
 
-def test_the_text_of_a_review_has_held_records_first_and_then_removals() -> None:
+def test_the_text_of_a_review_has_removals_first_and_kept_records_last() -> None:
     report = reviewed(ALL)
 
     text = text_report.render_review(report)
 
-    assert says(text, *CHANGES, "192.0.2.2", "192.0.2.3", report.changes.digest)
-    assert sorted(CHANGES, key=text.index) == list(CHANGES)
+    assert says(text, *CHANGES, "192.0.2.2", "192.0.2.3")
+    assert sorted(CHANGES, key=text.index) == [*CHANGES[2:], *CHANGES[:2]]
 
 
 def test_a_review_without_changes_counts_the_records() -> None:

@@ -58,13 +58,15 @@ def test_a_plan_shows_hosts_then_records_then_notices_then_counts() -> None:
 
     assert says(
         text_report.render_plan(plan),
-        *("a.org", "b.org", "c.org", "tunnels/home", "http://web:80", "https://web:8443"),
+        *("a.org", "b.org", "c.org", "tunnels/home", "/api → web:80", "https://web:8443"),
         *("10.0.0.1", "BlockAccess", "EmptyHost", "SettingDiffers", 3, 2),
     )
 
 
 def test_no_changes_are_one_line() -> None:
-    [line] = text_report.render_changes(Changes("s", "c")).splitlines()
+    review = build(StackRef("pic", "prod"), Plan(), Changes("s", "c"))
+
+    [line] = text_report.render_review(review).splitlines()
 
     assert says(line)
 
@@ -90,8 +92,8 @@ def test_changes_are_in_the_order_public_removed_changed() -> None:
 
     text = text_report.render_changes(changes)
 
-    order = ["new.org", "b.org", "role a\\u001b[2J added", "gone.org", "m.org", "safe.org", "spec."]
-    assert says(text, *order, "team/pic-m.org", "spec.name", "spec.f5", 2)
+    order = ["new.org", "b.org", "role a\\u001b[2J added", "gone.org", "m.org", "safe.org"]
+    assert says(text, *order, "prod → team", "name: ", "f7: 7 → 8")
     assert sorted(order, key=text.index) == order
 
 
@@ -100,7 +102,9 @@ def test_a_host_that_is_no_longer_protected_becomes_public() -> None:
     field = FieldChange("spec.httpConfig.sso", old=True, new=False)
     changes = Changes("s", "c", updated=(Update(resource("a.org"), current, (field,)),))
 
-    assert says(text_report.render_changes(changes), "a.org", "public", "login", field.path)
+    assert says(
+        text_report.render_changes(changes), "a.org", "PUBLIC", "login", "sso: true → false"
+    )
 
 
 def test_values_of_fields_are_one_line_without_control_characters() -> None:
@@ -110,14 +114,7 @@ def test_values_of_fields_are_one_line_without_control_characters() -> None:
     assert says(text_report.render_changes(changes), "a\\u001b[2J\\u000ab", '["c", null]')
 
 
-def test_one_field_above_the_limit_is_counted_in_the_singular() -> None:
-    fields = tuple(FieldChange(f"spec.f{number}", 0, 1) for number in range(7))
-    changes = Changes("s", "c", updated=(Update(resource("a.org"), live("a.org"), fields),))
-
-    assert says(text_report.render_changes(changes), "spec.f5")
-
-
-def test_a_review_starts_with_its_counts_and_ends_with_its_digest() -> None:
+def test_a_review_ends_with_its_counts_and_only_verbose_shows_its_digest() -> None:
     notice = Notice(Reason.NO_RULES, Ref("Ingress", "prod", "web"), "no \x1b[2J rules")
     changes = Changes("s", "c", live_count=1, removed=(live("a.org"),))
 
@@ -125,7 +122,9 @@ def test_a_review_starts_with_its_counts_and_ends_with_its_digest() -> None:
 
     text = text_report.render_review(review)
     assert says(text, "a.org", "NoRules", "no \\u001b[2J rules")
-    assert changes.digest in text.splitlines()[-1]
+    assert "1 to remove" in text.splitlines()[-1]
+    assert changes.digest not in text
+    assert changes.digest in text_report.render_review(review, text_report.View(verbose=True))
 
 
 def refused(*refusals: Refusal, acknowledgement: str = "") -> list[str]:
@@ -138,7 +137,7 @@ def refused(*refusals: Refusal, acknowledgement: str = "") -> list[str]:
         acknowledgement=acknowledgement,
     )
     text = text_report.render_review(review)
-    return text.replace(changes.digest, "DIGEST").splitlines()[2:-4]
+    return text.replace(changes.digest, "DIGEST").splitlines()[:-2]
 
 
 def test_a_refused_review_says_why_and_how_to_acknowledge_it() -> None:

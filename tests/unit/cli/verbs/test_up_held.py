@@ -18,7 +18,7 @@ from tests.support.wording import says
 pytestmark = pytest.mark.usefixtures("api")
 
 OTHER = "other.example.com"
-HELD = (1, HOST, "prod/web", "sso", "pic up --acknowledge")
+HELD = ("Held", HOST, "prod/web", "sso", "pic up --acknowledge")
 
 
 @pytest.fixture(autouse=True)
@@ -53,7 +53,7 @@ def test_everything_else_is_deployed_and_exit_code_8_says_that_something_waits(
     answer = run_pic(capsys, "up", "--report", "report.json", *flags)
 
     digest = digest_in(answer[1])
-    assert prints(answer, code, OTHER, "prod/pic-prod-other-dd5685f9", *HELD)
+    assert prints(answer, code, OTHER, "Ingress prod/other", *HELD)
     report = read_report(root / "report.json")
     del report["deployed"]
     assert says(report["held"][0].pop("reason"), "prod/web", "sso")

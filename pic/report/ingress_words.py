@@ -1,0 +1,163 @@
+"""Describes a host and its changes in the words of its Ingress, not in those of Pangolin."""
+
+import re
+from collections.abc import Iterator, Sequence
+
+from pic.core.text import visible
+from pic.model.backends import Backend
+from pic.model.ingress import Owner, services_at
+from pic.model.pass_through import OPTIONS
+from pic.model.plan import LiveResource, Resource
+from pic.planning.changes import FieldChange, Update
+from pic.report import groups, tables
+
+ABSENT = "(absent)"
+
+# The expressions into which `pic.planning.sources.paths` translates a Prefix.
+_PREFIX = re.compile(r"\^((?:\\\W|[^\\.+*?()|\[\]{}^$])+)(?:\(/\|\$\)|\(/\.\*\)\?\$)")
+_TARGET = re.compile(r"spec\.targets?(?:\[(\d+)\])?(?:\.(.+))?")
+_ROUTING = frozenset({"ip", "port", "method", "path", "pathMatchType", "priority"})
+_NAMES = {
+    "spec.httpConfig.blockAccess": "block-access",
+    "spec.httpConfig.domainName": "domain",
+    "spec.tunnelRef.name": "tunnel",
+    "spec.tunnelRef.namespace": "namespace of the tunnel",
+    "spec.access.emails": "whitelist",
+    "spec.access.responseHeaders": "response headers",
+    "spec.access.healthChecks": "health checks",
+    "madeBy": "managed by",
+    **{f"spec.access.{it.key}": it.annotation for it in OPTIONS},
+}
+_OF_BACKEND = {"rewritePath": "rewrite", "rewritePathType": "kind of rewrite"}
+
+
+def source(host: Resource | LiveResource) -> str:
+    """Return what a host comes from, such as `Ingress apps/shop`; else its namespace."""
+    owners = host.owners or Owner.of_labels(host.namespace, host.labels)
+    return sources(owners) or (host.namespace and f"namespace {host.namespace}")
+
+
+def sources(owners: Sequence[Owner]) -> str:
+    """Return the first owners, and how many more there are."""
+    return groups.listed([it.about.title for it in owners])
+
+
+def path(backend: Backend) -> str:
+    """Return the path of a backend as an Ingress writes it, with its type unless it is a Prefix."""
+    if backend.path is None:
+        return "/"
+    if backend.match == "regex" and (prefix := _PREFIX.fullmatch(backend.path)):
+        return re.sub(r"\\(.)", r"\1", prefix[1])
+    return (
+        backend.path if backend.match in (None, "prefix") else f"{backend.path} ({backend.match})"
+    )
+
+
+def address(backend: Backend, namespace: str) -> str:
+    """Return the Service and the port of a backend, as seen from a namespace."""
+    name = backend.ip
+    for it in services_at([name]):
+        name = it.service if it.namespace == namespace else f"{it.service}.{it.namespace}"
+    scheme = "" if backend.method == "http" else tables.scheme(backend)
+    return f"{scheme}{name}:{backend.port}"
+
+
+def routes(host: Resource) -> list[str]:
+    """Return each path of a host with its backend, such as `/ → shop:80`."""
+    return [_route(it, host) for it in host.spec.targets]
+
+
+def _route(backend: Backend, host: Resource) -> str:
+    line = f"{'' if host.port else f'{path(backend)} '}→ {address(backend, host.namespace)}"
+    if backend.rewrite or backend.rewrite_type:
+        line += f", rewritten to {(backend.rewrite or '/').removesuffix('$1') or '/'}"
+    if (check := backend.health) and check.enabled:
+        line += f", health check {check.path if check.mode == 'http' else check.mode}"
+    return line
+
+
+def differences(update: Update) -> list[str]:
+    """Return a line for each thing that changes about a host."""
+    fields = tables.all_fields(update)
+    of_backends = [it for it in fields if _TARGET.fullmatch(it.path)]
+    of_object = [it for it in fields if it.path.startswith("metadata.")]
+    others = [it for it in fields if it not in of_backends and it not in of_object]
+    return [
+        *([_new_source(update)] if of_object or update.source_move else []),
+        *map(_named, others),
+        # A difference that the short form hides, such as a priority, is shown as it is.
+        *(list(_backends(update, of_backends)) or map(field, of_backends)),
+    ]
+
+
+def _new_source(update: Update) -> str:
+    old, new = source(update.live), source(update.resource)
+    if update.source_move or old != new:
+        return f"source: {update.source_move or f'{old} → {new}'}"
+    return "The labels or owner references of its PangolinResource are updated."
+
+
+def _named(change: FieldChange) -> str:
+    short = re.sub(r"^spec\.(httpConfig\.|access\.)?", "", change.path)
+    return field(change).replace(change.path, _NAMES.get(change.path, short), 1)
+
+
+def _backends(update: Update, fields: Sequence[FieldChange]) -> Iterator[str]:
+    host, old, new = update.resource, update.live.spec.targets, update.resource.spec.targets
+    parts = [(found, it) for it in fields if (found := _TARGET.fullmatch(it.path))]
+    if not parts:
+        return
+    if update.live.shallow:
+        # The list of Pangolin shows only addresses, so the old paths are unknown.
+        before, after = (", ".join(_bare(it, host) for it in side) or ABSENT for side in (old, new))
+        yield f"backend: {before} → {after}"
+    elif len(old) != len(new) or any(found[2] is None for found, _ in parts):
+        yield from _replaced(host, old, new)
+    else:
+        for index in dict.fromkeys(int(found[1] or 0) for found, _ in parts):
+            yield from _rerouted(host, old[index], new[index])
+        for found, change in parts:
+            if found[2] not in _ROUTING:
+                name = _OF_BACKEND.get(found[2], found[2].replace("healthCheck", "health check"))
+                name = name.replace(".", " ") + _of(host, new[int(found[1] or 0)])
+                yield field(FieldChange(name, change.old, change.new))
+
+
+def _bare(backend: Backend, host: Resource) -> str:
+    return address(Backend(backend.ip, backend.port), host.namespace)
+
+
+def _of(host: Resource, backend: Backend) -> str:
+    return f" of {path(backend)}" if len(host.spec.targets) > 1 and not host.port else ""
+
+
+def _replaced(host: Resource, old: Sequence[Backend], new: Sequence[Backend]) -> Iterator[str]:
+    before, after = ([_route(it, host) for it in side] for side in (old, new))
+    yield from (f"removed: {it}" for it in before if it not in after)
+    yield from (f"added: {it}" for it in after if it not in before)
+
+
+def _rerouted(host: Resource, old: Backend, new: Backend) -> Iterator[str]:
+    before, after = address(old, host.namespace), address(new, host.namespace)
+    if path(old) != path(new) and before != after:
+        yield from _replaced(host, [old], [new])
+    elif path(old) != path(new):
+        yield f"path: {path(old)} → {path(new)}"
+    elif before != after:
+        yield f"backend{_of(host, new)}: {before} → {after}"
+    elif old.ip != new.ip:
+        yield f"backend{_of(host, new)}: {old.ip} → {new.ip}"
+
+
+def field(field: FieldChange) -> str:
+    """Return a field that changed with both of its values."""
+    if field == tables.UNREAD:
+        return "pic could not read who may open this host, so it cannot tell whether that changes"
+    name, old, new = tables.worded(field)
+    return f"{name}: {shown_value(old)} → {shown_value(new)}"
+
+
+def shown_value(field: object) -> str:
+    """Return the value of a field as one safe line."""
+    value = tables.value(field)
+    return ABSENT if value is None else visible(value)

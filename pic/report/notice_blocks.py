@@ -1,0 +1,97 @@
+"""Makes the blocks of held changes and of notices."""
+
+import re
+from collections.abc import Collection, Iterator, Sequence
+
+from pic.model.notices import Held, Level, Notice, Reason, Verdict
+from pic.model.policy import AccessLevel
+from pic.report import blocks, groups
+from pic.report.blocks import Block, sentence
+
+WOULD = {
+    Verdict.WEAKENED: "would let more visitors in",
+    Verdict.MOVED: "would move",
+    Verdict.REMOVED: "would be removed",
+    Verdict.OUTSIDE: "would leave this stack",
+    Verdict.RETARGETED: "would lead elsewhere",
+    Verdict.SHADOWING: "would take a server's name",
+}
+OPENS = "would become PUBLIC"
+# A reason may name its cause after a colon, which reads better as a sentence of its own.
+_CAUSE = re.compile(r": (?=(?:Ingress|HTTPRoute|Service) )")
+_FIX = "To fix: "
+
+
+def would(held: Held) -> str:
+    """Return what an approval would let happen, as the end of a sentence about the host."""
+    is_opened = held.verdict is Verdict.WEAKENED and held.new == AccessLevel.PUBLIC
+    return OPENS if is_opened else WOULD[held.verdict]
+
+
+def of_held(changes: Sequence[Held], command: str) -> list[Block]:
+    """Return the held changes, each with its command; of many, each with its digest alone.
+
+    Args:
+        changes: What waits.
+        command: The command that approves a change, with `{}` for the digest; empty for none.
+    """
+    if command and len(changes) > blocks.MANY:
+        return [Block("!", it.host, would(it), it.digest, (sentence(it.reason),)) for it in changes]
+    return [
+        Block("!", it.host, would(it), details=tuple(_held_details(it, command))) for it in changes
+    ]
+
+
+def _held_details(held: Held, command: str) -> Iterator[str]:
+    yield sentence(_CAUSE.sub(". ", held.reason))
+    noun = "DNS record" if "/" in held.host else "host"
+    # A host that loses its login may keep its block, so what comes instead says too little.
+    instead = f", not {held.new}" if held.new and held.verdict is not Verdict.WEAKENED else ""
+    if held.verdict is Verdict.SHADOWING:
+        instead = f", not in {held.new}"
+    yield f"For now, the {noun} {held.outcome}{instead}."
+    if command:
+        yield f"To approve: {command.format(held.digest)}"
+
+
+def of_notices(notices: Sequence[Notice], opened: Collection[str], *, each: bool) -> list[Block]:
+    """Return a block for each notice, or else for each reason with its first notice.
+
+    Args:
+        notices: The notices, in their order.
+        opened: The hosts that become public.
+        each: Whether each notice gets a block.
+    """
+    if each:
+        return [_notice(it, opened) for it in notices]
+    return [
+        _notice(it.notices[0], opened) if len(it.notices) == 1 else _group(it)
+        for it in groups.grouped(notices)
+    ]
+
+
+def _sign(level: Level) -> str:
+    return "!" if level is Level.WARNING else "*"
+
+
+def _notice(notice: Notice, opened: Collection[str]) -> Block:
+    sign, subject, reason = _sign(notice.level), groups.subject(notice), notice.reason.value
+    if not notice.host:
+        return Block(sign, subject, reason, details=_message(notice.text))
+    if notice.reason is Reason.FOREIGN_PROTECTION and notice.host in opened:
+        reason, subject = "will be PUBLIC", f"{subject} ({reason})"
+    return Block(sign, notice.host, reason, subject, _message(notice.message))
+
+
+def _group(group: groups.Group) -> Block:
+    first, *fix = _message(group.notices[0].text)
+    details = (group.objects, f"The first one says: {first}", *fix)
+    return Block(
+        _sign(group.level), f"{len(group.notices):,} notices", group.reason.value, "", details
+    )
+
+
+def _message(text: str) -> tuple[str, ...]:
+    """Return a message with its remedy on a line of its own. It may end with a command."""
+    what, fix, how = text.partition(f" {_FIX}")
+    return (what, _FIX + how) if fix else (text,)

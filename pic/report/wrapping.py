@@ -1,0 +1,31 @@
+"""Breaks a line of a report for a screen: between words, and never within a command."""
+
+import re
+
+# A command is copied, so it stays whole even if it is wider than the screen.
+_FLAG = r" --[\w-]+(?: (?!--)[^ ]+)?"
+_COMMAND = (
+    rf"(?:PIC_\w+=[^ ]+ )?\b(?:pic|pulumi) [a-z]+(?:{_FLAG})+"
+    r"|(?:PIC_\w+=[^ ]+ )?\b(?:pic|pulumi) (?:up|destroy|init|diff|plan|status|doctor|drift)\b"
+    r"|\bpic (?:help|explain) [^ ]+"
+    r"|\bkubectl (?:'[^']*'|[^ ]*[^ .,;] )*[^ ]*"
+)
+_WORD = re.compile(rf"( *)((?:{_COMMAND}|[^ ])+)")
+_HEAD = re.compile(r"  [-+~!=*] ")
+_BELOW_HEAD = 6
+
+
+def wrapped(line: str, width: int) -> list[str]:
+    """Return the rows of a line, indented like the line; one row if `width` is 0."""
+    if not width or len(line) <= width:
+        return [line]
+    indent = " " * (_BELOW_HEAD if _HEAD.match(line) else len(line) - len(line.lstrip(" ")))
+    first, *words = _WORD.findall(line) or [("", "")]
+    rows = ["".join(first)]
+    for space, word in words:
+        is_sign = len(rows[-1].strip()) == 1
+        if is_sign or len(rows[-1]) + len(space) + len(word) <= width:
+            rows[-1] += space + word
+        else:
+            rows.append(indent + word)
+    return rows

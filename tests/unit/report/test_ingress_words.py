@@ -1,0 +1,101 @@
+"""Tests that hosts and their changes are shown as an Ingress writes them."""
+
+from dataclasses import replace
+
+import pytest
+
+from pic.model.backends import Backend, HealthCheck
+from pic.model.ingress import Owner, PathType
+from pic.model.plan import HttpConfig, LiveResource, Resource, Spec
+from pic.planning.changes import FieldChange, Update, differences
+from pic.planning.sources.paths import translate
+from pic.report import ingress_words
+
+OWNERS = (Owner("apps", "wiki", "uid-1"),)
+
+
+def backend(path: str = "/", service: str = "wiki", kind: PathType = PathType.PREFIX) -> Backend:
+    match = translate(path, kind, regex=False)
+    address = f"{service}.apps.svc.cluster.local"
+    return Backend(address, 80, "http", match.path, match.match, match.priority)
+
+
+def host(*backends: Backend, sso: bool = False) -> Resource:
+    spec = Spec(http=HttpConfig(sso=sso), targets=backends)
+    return Resource("wiki.org", "apps", "pic-wiki", OWNERS, {}, spec)
+
+
+def changed(old: Resource, new: Resource) -> list[str]:
+    live = LiveResource("apps", "pic-wiki", "uid", "wiki.org", owners=old.owners, spec=old.spec)
+    return ingress_words.differences(Update(new, live, tuple(differences(new, live))))
+
+
+@pytest.mark.parametrize(
+    ("target", "line"),
+    [
+        (backend(), "/ → wiki:80"),
+        (backend("/v1.0/a-b"), "/v1.0/a-b → wiki:80"),
+        (backend("/a", kind=PathType.EXACT), "/a (exact) → wiki:80"),
+        (replace(backend(), path="^/a.*(/|$)", match="regex"), "^/a.*(/|$) (regex) → wiki:80"),
+        (Backend("db.other.svc.cluster.local", 443, "https"), "/ → https://db.other:443"),
+        (Backend("192.0.2.1", 80, "http"), "/ → 192.0.2.1:80"),
+        (replace(backend("/a"), rewrite="/b$1"), "/a → wiki:80, rewritten to /b"),
+        (replace(backend(), health=HealthCheck("/up")), "/ → wiki:80, health check /up"),
+    ],
+)
+def test_a_route_has_the_path_and_the_service_of_its_ingress(target: Backend, line: str) -> None:
+    assert ingress_words.routes(host(target)) == [line]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "lines"),
+    [
+        ([backend("/w")], [backend("/docs")], ["path: /w → /docs"]),
+        ([backend()], [backend(service="new")], ["backend: wiki:80 → new:80"]),
+        (
+            [backend("/a"), backend()],
+            [backend("/a", "new"), backend()],
+            ["backend of /a: wiki:80 → new:80"],
+        ),
+        ([backend()], [backend("/a", "api"), backend()], ["added: /a → api:80"]),
+        ([backend("/a")], [backend("/b", "api")], ["removed: /a → wiki:80", "added: /b → api:80"]),
+        ([backend()], [replace(backend(), rewrite="/b")], ["rewrite: (absent) → /b"]),
+        (
+            [backend()],
+            [replace(backend(), ip="wiki.apps.svc.lan")],
+            ["backend: wiki.apps.svc.cluster.local → wiki.apps.svc.lan"],
+        ),
+    ],
+)
+def test_a_changed_route_shows_no_expression_and_no_priority(
+    old: list[Backend], new: list[Backend], lines: list[str]
+) -> None:
+    assert changed(host(*old), host(*new)) == lines
+
+
+def test_a_difference_that_has_no_short_form_is_still_shown() -> None:
+    old = host(replace(backend("/a"), priority=1))
+
+    assert changed(old, host(backend("/a"))) == ["spec.targets[0].priority: 1 → 106"]
+
+
+def test_a_field_has_the_name_of_its_annotation() -> None:
+    assert changed(host(backend()), host(backend(), sso=True)) == ["sso: false → true"]
+
+
+def test_another_ingress_is_a_new_source_and_shows_no_uid() -> None:
+    new = host(backend())
+
+    renamed = changed(replace(new, owners=(Owner("apps", "old", "uid-0"),)), new)
+    [recreated] = changed(replace(new, owners=(Owner("apps", "wiki", "uid-0"),)), new)
+
+    assert renamed == ["source: Ingress apps/old → Ingress apps/wiki"]
+    assert "uid-" not in recreated
+
+
+def test_of_a_listed_resource_only_the_addresses_are_compared() -> None:
+    spec = Spec(targets=(Backend("old.apps.svc.cluster.local", 80),))
+    live = LiveResource("apps", "pic-wiki", "uid", "wiki.org", spec=spec, shallow=True)
+    update = Update(host(backend("/a")), live, (FieldChange("spec.targets[0].ip", "old", "new"),))
+
+    assert ingress_words.differences(update) == ["backend: old:80 → wiki:80"]
