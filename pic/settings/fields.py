@@ -199,8 +199,7 @@ class Settings:
         "default",
         Values(
             readers.tunnel,
-            "the niceId or name of a site, a list of sites, or with the operator the name of a"
-            " tunnel",
+            "the name of a tunnel, the niceId or name of a site, or a list of sites",
         ),
         "The tunnel for class pangolin, and for every class that does not start with pangolin-.",
         environment=("PIC_DEFAULT_TUNNEL_NAME",),

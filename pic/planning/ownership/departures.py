@@ -126,7 +126,8 @@ class _Departures:
             return f"is ignored: {stop.message}{before}"
         stop = self._trail.against(key, live.host)
         lacks = "no longer lists the port" if live.port else "no longer has a rule for the host"
-        return f"cannot have the host: {stop.message}" if stop else lacks
+        noun = "port" if live.port else "host"
+        return f"cannot have the {noun}: {stop.message}" if stop else lacks
 
     def _record_change(self, key: Key, host: str) -> str:
         stop = self._trail.refused_records.get(key, {}).get(host)
@@ -169,6 +170,9 @@ def dropped(
     """
     owner, *others = resource.owners or (None,)
     if owner is None or others or (owner.namespace, owner.entry) != (entry.namespace, entry.source):
+        return ""
+    if serialise.is_unconfirmed(entry.form):
+        # The login may be Pangolin's own (`of_login`).
         return ""
     ingress, access = ingresses.get(owner.about.key), entry.access
     had = {SSO: entry.sso and not (access.roles or access.users), BLOCK: entry.block_access}

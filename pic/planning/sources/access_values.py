@@ -79,7 +79,7 @@ def emails(text: str) -> tuple[str, ...]:
     for email in found:
         if len(email) > _LONGEST_EMAIL or not _EMAIL.fullmatch(email):
             raise UnusableError(
-                f"email addresses, but {email[:_MOST_SHOWN]!r} is not an email address"
+                f"email addresses, and {email[:_MOST_SHOWN]!r} is not an email address"
             )
     if len(found) > MOST_EMAILS:
         raise UnusableError(f"at most {MOST_EMAILS} email addresses, not {len(found)}")
@@ -120,25 +120,25 @@ def _check_size(text: str) -> None:
 def _rule(at: int, item: object) -> AccessRule:
     if isinstance(item, dict):
         raise UnusableError(
-            f"a list of rules, but rule {at} is a map. Write its action, match and value as three"
+            f"a list of rules. Rule {at} is a map. Write its action, match and value as three"
             " words, such as '- allow cidr 10.0.0.0/8'"
         )
     words = item.split() if isinstance(item, str) else item
     if not isinstance(words, list) or not all(isinstance(word, str) for word in words):
-        raise UnusableError(f"a list of rules, but rule {at} is not a string")
+        raise UnusableError(f"a list of rules. Rule {at} is not a string")
     try:
         action, match, value = words
     except ValueError:
         shown = " ".join(words)[:_MOST_SHOWN]
         raise UnusableError(
-            f"a list of rules, but rule {at}, {shown!r}, is not three words (an action, what to"
+            f"a list of rules. Rule {at}, {shown!r}, is not three words (an action, what to"
             " match, and a value)"
         ) from None
     return _checked(at, action.lower(), match.lower(), value)
 
 
 def _checked(at: int, action: str, match: str, value: str) -> AccessRule:
-    where = f"a list of rules, but in rule {at}"
+    where = f"a list of valid rules. In rule {at}"
     if action not in _ACTIONS:
         raise UnusableError(f"{where}, {action[:_MOST_SHOWN]!r} is not {_either(_ACTIONS)}")
     if match not in _VALUES:
