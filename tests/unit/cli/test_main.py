@@ -141,7 +141,7 @@ def test_wrong_usage_is_exit_code_2(capsys: Capture, words: list[str]) -> None:
 
 
 def test_a_plan_of_files_as_text(capsys: Capture) -> None:
-    backend = "http://web.prod.svc.cluster.local:80"
+    backend = "/ → web:80"
 
     assert prints(
         run_pic(capsys, *PLAN_FILES), 0, "app.example.com", "public", backend, "EmptyHost"
@@ -311,7 +311,7 @@ def test_arrows_are_escaped_where_the_encoding_lacks_them(
     monkeypatch.setattr("sys.stdout", io.TextIOWrapper(output, encoding=encoding))
 
     assert main.main(PLAN_FILES, ENVIRONMENT) == 0
-    assert b"/ " + arrow + b" http://web." in output.getvalue()
+    assert b"/ " + arrow + b" web:80" in output.getvalue()
 
 
 def test_standard_output_may_be_any_stream(monkeypatch: pytest.MonkeyPatch) -> None:
