@@ -26,9 +26,3 @@ def test_a_block_of_commands_has_no_label() -> None:
     blocks = "```console\n```\n```sh\n```\n"
 
     assert converted(f"{TESTED}{blocks}", PAGE, pages()) == blocks
-
-
-def test_only_the_pages_that_tests_type_have_the_mark() -> None:
-    marked = [name for page, name in pages().items() if TESTED in page.read_text(encoding="utf-8")]
-
-    assert marked == ["tutorial.md", "index.md"]

@@ -1,50 +1,58 @@
-"""Checks the README: its review prints what pic prints."""
+"""Checks the README: without its annotation, its Ingress gets the review that it shows."""
 
 import os
+import re
 import shlex
 import subprocess
 import sys
-from dataclasses import replace
 from pathlib import Path
 
-import pytest
-import yaml
-
 from dev.workspace import ROOT
-from pic.settings.parse import parse
 from pic.settings.stack_file import StackFile
-from pic.snapshot import assemble, snapshot_file
-from pic.snapshot.pangolin import SCHEMA_TARGETS
+from tests.support.api import CLUSTER, REGISTER_NAMESPACE, STACK_ID
+from tests.support.published_manifests import apply
+from tests.support.publishing import SITE, publishing
+from tests.support.typed_pages import comparable
 
 README = (ROOT / "README.md").read_text(encoding="utf-8")
-DATA = Path(__file__).parent / "data"
-SETTINGS = {"tunnelNamespace": "pangolin"}
+SERVICE = """
+apiVersion: v1
+kind: Service
+metadata: {name: web, namespace: apps}
+spec: {ports: [{port: 80}]}
+"""
+SETTINGS = {
+    "clusterId": CLUSTER,
+    "stackId": STACK_ID,
+    "registerNamespace": REGISTER_NAMESPACE,
+    "targets": "pangolin-api",
+    "pangolinOrg": "home",
+    "defaultTunnel": SITE,
+}
 
 
-@pytest.fixture
-def project(tmp_path: Path) -> Path:
-    """A project folder with the stack, the snapshot and the branch of the review."""
-    StackFile(tmp_path, "prod").merge({"clusterId": "cluster-1", **SETTINGS})
-    settings, _ = parse(SETTINGS, {})
-    documents = yaml.safe_load_all((DATA / "live.yaml").read_text(encoding="utf-8"))
-    raw = replace(assemble.from_documents(documents, SCHEMA_TARGETS), cluster_id="cluster-1")
-    (tmp_path / "prod.json").write_text(snapshot_file.render(raw, settings), encoding="utf-8")
-    (tmp_path / "deploy").mkdir()
-    (tmp_path / "deploy" / "apps.yaml").write_bytes((DATA / "branch.yaml").read_bytes())
-    return tmp_path
+def block(kind: str) -> str:
+    (text,) = re.findall(f"```{kind}\n(.*?)```", README, re.DOTALL)
+    return text
 
 
-def test_the_review_prints_what_pic_prints(project: Path) -> None:
-    command, _, expected = README.split("```console\n$ ")[2].partition("\n")
-    program, *arguments = shlex.split(command)
+def test_the_review_is_what_pic_prints_for_the_ingress_without_its_login(tmp_path: Path) -> None:
+    command, *shown = block("console").splitlines()
+    with publishing(tmp_path) as publisher:
+        StackFile(tmp_path, "prod").merge({**SETTINGS, "pangolinUrl": publisher.server.url})
+        apply(publisher, SERVICE, block("yaml"))
+        assert list(publisher.deploy().plan.notices) == []
+        assert publisher.server.reach("admin.example.com") == "login"
+        apply(publisher, SERVICE, re.sub(r"  annotations:\n.*\n", "", block("yaml")))
 
-    result = subprocess.run(
-        [sys.executable, "-m", program, *arguments],
-        cwd=project,
-        env={"PATH": os.environ["PATH"], "PYTHONPATH": str(ROOT)},
-        capture_output=True,
-        check=False,
-        encoding="utf-8",
-    )
+        result = subprocess.run(
+            [sys.executable, "-m", *shlex.split(command.removeprefix("$ "))],
+            cwd=tmp_path,
+            env={"PATH": os.environ["PATH"], "PYTHONPATH": str(ROOT), **publisher.environment},
+            capture_output=True,
+            check=False,
+            encoding="utf-8",
+        )
 
-    assert (result.returncode, result.stdout) == (0, expected.partition("```")[0])
+    assert result.returncode == 0, result.stderr
+    assert comparable("\n".join(shown)) in comparable(result.stdout), result.stdout

@@ -1,28 +1,39 @@
-"""Types the commands of the tutorial into one shell.
+"""Types the commands of tutorials and guides into one shell, in the practice environment.
 
 PIC_TUTORIAL_PYTHON names the Python to install into (default: `python3` on PATH).
 PIC_TUTORIAL_SOURCE is `wheel`, the default, or `git`: the last commit of this checkout, by its URL.
+PIC_TUTORIAL_GUIDES=1 types the seven guides too.
 """
 
 import os
-import re
 import shlex
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
+from dev import practice
 from dev.controlplane import ControlPlane
-from dev.docs_site import TESTED
+from dev.pangolin_api import Pangolin
 from dev.toolchain import Toolchain
 from dev.workspace import ROOT, workspace
+from tests.support.typed_pages import GUIDES, Command, File, steps
 
-PAGE = (ROOT / "docs" / "tutorial.md").read_text(encoding="utf-8")
-BLOCKS = "".join(re.findall(f"{TESTED}```console\n(.*?)```", PAGE, re.DOTALL))
-# Each is a command, and then lines of its output.
-STEPS = [step.splitlines() for step in f"\n{BLOCKS}".split("\n$ ")[1:]]
+CHECKOUT = Command(f"cd {shlex.quote(str(ROOT))}")
+PAGES = ("tutorial", *(GUIDES if os.environ.get("PIC_TUTORIAL_GUIDES") else ()))
+STEPS = [
+    CHECKOUT,
+    # The simulated Pangolin serves no visitors, so the pages tell its users to skip curl.
+    *(step for page in PAGES for step in steps(page) if not step.text.startswith("curl ")),
+    # The operator's tutorial starts in a cluster without Ingresses, and in the checkout.
+    Command("kubectl -n demo delete ingress --all"),
+    CHECKOUT,
+    *steps("tutorial-operator"),
+]
+COMMANDS = [step for step in STEPS if isinstance(step, Command)]
 NEXT = "the next command"
 SOURCES = {
     "wheel": {},
-    "git": {"make wheel": "true", '$(echo "$PWD"/dist/*.whl)': shlex.quote(f"git+{ROOT.as_uri()}")},
+    "git": {"make wheel": "true", "dist/*.whl": shlex.quote(f"git+{ROOT.as_uri()}")},
 }
 COMMITTER = {
     f"GIT_{role}_{key}": value
@@ -45,24 +56,34 @@ def as_chosen(command: str) -> str:
         **SOURCES[os.environ.get("PIC_TUTORIAL_SOURCE") or "wheel"],
         "python3": shlex.quote(os.environ.get("PIC_TUTORIAL_PYTHON") or "python3"),
         "pip install": "pip install --no-compile",
+        "DIGEST": "$(pic diff | sed -n 's/.*--acknowledge //p')",
     }
     for old, new in replacements.items():
         command = command.replace(old, new)
     return command
 
 
+def _lines() -> Iterator[str]:
+    for step in STEPS:
+        if isinstance(step, File):
+            yield f"printf %s {shlex.quote(step.text)} > {step.name} || exit"
+        else:
+            yield f"echo {NEXT}; {as_chosen(step.text)} || exit"
+
+
 def type_commands(plane: ControlPlane, tools: Toolchain, folder: Path) -> Typed:
     kubectl = shlex.join([*tools.controlplane.kubectl, f"--cache-dir={folder}"])
-    script = [f'kubectl() {{ command {kubectl} "$@"; }}', f"cd {shlex.quote(str(ROOT))}"]
+    script = [f'kubectl() {{ command {kubectl} "$@"; }}']
     script += ["unset PULUMI_BACKEND_URL PULUMI_CONFIG_PASSPHRASE"]
     # No login and no git settings of the user count.
     variables = {"PULUMI_CREDENTIALS_PATH": str(folder), "GIT_CONFIG_GLOBAL": os.devnull}
     variables |= {"TMPDIR": str(folder), "PYTHONPATH": "", **COMMITTER}
-    script += (f"echo {NEXT}; {as_chosen(command)} || exit" for command, *_ in STEPS)
-    script += ['ln -s "$VIRTUAL_ENV" "$TMPDIR/venv"']
-    with (
-        workspace(tools, plane.kubeconfig, **variables) as shell,
-        shell.start("bash", "-c", "\n".join(script)) as process,
-    ):
-        printed, _ = process.communicate(timeout=900)
+    with Pangolin() as pangolin:
+        script += [practice.functions(pangolin), *_lines(), 'ln -s "$VIRTUAL_ENV" "$TMPDIR/venv"']
+        variables |= practice.variables(pangolin)
+        with (
+            workspace(tools, plane.kubeconfig, **variables) as shell,
+            shell.start("bash", "-c", "\n".join(script)) as process,
+        ):
+            printed, _ = process.communicate(timeout=900)
     return Typed(process.returncode, printed, folder / "venv")
