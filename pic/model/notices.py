@@ -22,11 +22,16 @@ MOST_HOSTS = 5
 
 @dataclass(frozen=True, slots=True, order=True)
 class Ref:
-    """The name of an object; `namespace` is empty for an object that has none."""
+    """The name of an object; `namespace` is empty for an object that has none.
+
+    Attributes:
+        shown: What texts call it, if that is not its kind and name. JSON always has those.
+    """
 
     kind: str
     namespace: str
     name: str
+    shown: str = field(default="", compare=False, repr=False)
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name}" if self.namespace else self.name
@@ -39,7 +44,7 @@ class Ref:
     @property
     def title(self) -> str:
         """Kind, namespace and name, such as `Ingress apps/web`."""
-        return f"{self.kind} {self}"
+        return self.shown or f"{self.kind} {self}"
 
     @property
     def short(self) -> str:
@@ -72,7 +77,7 @@ class Notice:
     def text(self) -> str:
         """The message with the host or the hosts that it is about, unless it names them already."""
         if self.host:
-            known = self.host in self.message or self.host in self.about.name
+            known = self.host in self.message or self.host in (self.about.shown or self.about.name)
             return self.message if known else f"{self.host}: {self.message}"
         missing = [host for host in self.hosts if host not in self.message]
         if not missing:

@@ -329,7 +329,7 @@ class LiveResource(HostOrPort):
     @property
     def about(self) -> Ref:
         """What a notice about it names. A resource in Pangolin itself has no object."""
-        return Ref("Host", "", self.host) if self.published else Ref(KIND, *self.key)
+        return Ref(KIND, *self.key, shown=f"Host {self.host}" if self.published else "")
 
     @property
     def identity(self) -> ResourceId | tuple[str, str]:

@@ -5,6 +5,7 @@ domain of any organisation, so only those count that the organisation itself lis
 """
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 
 from pic.model.access import Access
 from pic.model.notices import Notice, Reason
@@ -259,7 +260,7 @@ def unmanaged(resource: Resource, live: LiveResource) -> Notice:
             f"{shared_policy(live)}, so pic can only block the host. To let the"
             " annotations decide, detach the policy in the dashboard of Pangolin"
         )
-    about = resource.owners[0].about if resource.owners else live.about
+    about = resource.owners[0].about if resource.owners else replace(live.about, kind="Resource")
     return Notice(Reason.ACCESS_NOT_MANAGED, about, message, resource.host)
 
 

@@ -1,8 +1,14 @@
 """The names that the values of a plan have in Pulumi."""
 
+from dataclasses import replace
+
 import pytest
 
+from pic.model import serialise
+from pic.model.notices import Notice, Reason
 from pic.model.plan import RECORD_TYPE, LiveRecord, Record, record_id
+from pic.model.resource_id import ResourceId
+from tests.support.tenants import live
 
 
 def test_the_type_of_a_record_is_the_one_that_existing_states_hold() -> None:
@@ -15,3 +21,16 @@ def test_a_planned_and_a_live_record_of_a_host_and_family_have_one_id(
 ) -> None:
     assert record_id(Record("a.lan", ip, ())) == identifier
     assert record_id(LiveRecord("a.lan", ip)) == identifier
+
+
+def test_a_text_names_the_host_of_a_resource_without_an_object_and_json_keeps_its_key():
+    resource = replace(live("a.example.com"), published=ResourceId(7))
+    notice = Notice(Reason.HELD, resource.about, "")
+
+    assert "a.example.com" in notice.about.title
+    assert resource.name not in notice.about.title
+    assert serialise.notice(notice)["object"] == {
+        "kind": "PangolinResource",
+        "namespace": "prod",
+        "name": resource.name,
+    }
