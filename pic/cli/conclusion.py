@@ -148,13 +148,11 @@ def _print_changes(output: Output, situation: Situation, result: DeployResult) -
     deleted -= {it.host for it in result.failures} | {it.host for it in situation.plan.resources}
     settings = situation.settings
     is_direct = settings.capabilities.direct
-    is_left = deleted or changes.collected
-    is_left = is_left or (changes.removed and settings.unpublish is Unpublish.OFF)
+    is_kept = bool(changes.removed) and settings.unpublish is Unpublish.OFF
+    is_left = not is_direct and bool(deleted or changes.collected or is_kept)
     is_known = output.is_on_screen and changes.names == situation.changes.names and not deleted
     if not is_known:
-        output.section(
-            text_report.render_warnings((), still_served=bool(is_left) and not is_direct)
-        )
+        output.section(text_report.render_warnings((), still_served=is_left))
         output.section(text_report.render_changes(changes, view=output.view(situation)))
     for host in sorted(deleted):
         why = "Pangolin had no resource for it" if is_direct else "its object was deleted"

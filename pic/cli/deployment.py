@@ -1,6 +1,7 @@
 """Does the second half of `pic up`: asks, guards, deploys, reports and waits."""
 
 import argparse
+import re
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
@@ -9,6 +10,7 @@ from pic.cli import asking, common, conclusion, deploying
 from pic.cli.deploying import Record
 from pic.cli.progress import Progress
 from pic.cluster import status, wait
+from pic.core import logs
 from pic.core.clock import Clock
 from pic.core.errors import HELD, FailedError
 from pic.engine import driver
@@ -19,6 +21,8 @@ from pic.run import probing, provenance, published_status, settling
 from pic.run.situation import Situation
 
 __all__ = ["deploy", "import_ahead", "prepare"]
+
+_COUNTS = re.compile(r"\d+ of \d+ ready")
 
 
 def deploy(
@@ -69,6 +73,13 @@ def prepare(
     )
 
 
+def _tell_wait(options: argparse.Namespace, line: str) -> None:
+    """Show the counts of a wait in the progress line, and each problem in a line that stays."""
+    is_count = _COUNTS.match(line) and not options.quiet
+    if not (is_count and logs.progress(f"waiting for the hosts: {line}")):
+        common.say(options, line)
+
+
 def _wait(situation: Situation, options: argparse.Namespace) -> None:
     """Wait until the operator, or Pangolin itself, reports every planned host as ready.
 
@@ -79,8 +90,8 @@ def _wait(situation: Situation, options: argparse.Namespace) -> None:
     read = partial(published_status.read_again, situation, in_force=options.probe)
     if options.probe:
         read = partial(probing.probed, read, probing.asking())
-    clock = Clock(lambda line: common.say(options, line))
-    report = wait.wait_for(read, keys, options.wait, clock)
+    report = wait.wait_for(read, keys, options.wait, Clock(partial(_tell_wait, options)))
+    logs.end_progress()
     if not report.is_ready:
         raise FailedError(
             f"not all hosts are ready after {options.wait:g} s:\n{status.as_text(report)}"

@@ -158,7 +158,7 @@ def plan_sections(plan: Plan) -> list[Section]:
     """Return the tables of a plan that have rows."""
     waits = waiting(plan)
     sections = (
-        folding(_resources("Resources", plan.resources, waits)),
+        folding(_resources("Hosts", plan.resources, waits)),
         folding(_addresses("DNS records", [(it, address(it, waits)) for it in plan.records])),
         *_notices("Notices", plan.notices),
     )
@@ -385,13 +385,13 @@ def address(record: Record, waits: Collection[str] = ()) -> str:
 def _resources(title: str, resources: Sequence[Resource], waits: Collection[str] = ()) -> Section:
     return _section(
         title,
-        (_HOST, _OBJECT, _TUNNEL, _ACCESS, _BACKENDS),
+        (_HOST, Column("Source"), _TUNNEL, _ACCESS, _BACKENDS),
         (
             (
                 resource.namespace,
                 (
                     resource.host,
-                    place(resource),
+                    groups.listed([it.about.title for it in resource.owners]) or None,
                     tunnel(resource) or None,
                     access_of(resource, waits),
                     ", ".join(backends(resource)) or None,

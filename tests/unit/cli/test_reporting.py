@@ -139,7 +139,7 @@ def test_without_changes_the_report_says_so(capsys: Capture) -> None:
     code, text, _ = diff(capsys, "--expect-no-changes")
 
     assert code == 0
-    assert says(text.splitlines()[:3], 1, 5)
+    assert says(text.splitlines()[-2:], "No changes", 1, 5)
 
 
 def test_removed_files_give_the_same_report_as_a_base(root: Path, capsys: Capture) -> None:
@@ -178,7 +178,7 @@ def test_an_acknowledged_refusal_is_exit_code_0(capsys: Capture) -> None:
     code, text, _ = diff(capsys, *EMPTY, "--config", f"acknowledge={DIGEST}")
 
     assert code == 0
-    assert says(text.splitlines()[0], 5, 0)
+    assert says(text.splitlines()[-1], "5 to remove")
 
 
 def test_another_cluster_is_refused_and_still_reported(capsys: Capture) -> None:
@@ -194,14 +194,14 @@ def test_a_branch_that_deletes_every_file_is_refused(capsys: Capture) -> None:
     code, text, _ = diff(capsys, *EMPTY)
 
     assert code == 3
-    assert says(text.splitlines()[0], 5, 0)
+    assert says(text.splitlines()[-1], "5 to remove")
 
 
 def test_unexpected_changes_are_exit_code_7(capsys: Capture) -> None:
     code, out, err = diff(capsys, *WHOLE, "--expect-no-changes")
 
     assert (code, out) == (7, diff(capsys, *WHOLE)[1])
-    assert says(err, out.splitlines()[0])
+    assert says(err, out.splitlines()[-1])
 
 
 def test_a_report_goes_to_a_file_and_the_summary_of_a_job_gets_the_markdown(

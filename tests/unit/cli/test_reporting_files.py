@@ -46,7 +46,7 @@ def test_15_an_exposure_outside_pic_is_a_change(root: Path, capsys: Capture) -> 
     code, out, err = diff(capsys, "--manifests", path, "--expect-no-changes")
 
     assert code == 7
-    assert says(err, out.splitlines()[0], 1, 0)
+    assert says(err, out.splitlines()[-1], 1)
 
 
 def test_15_an_object_without_a_namespace_needs_the_flag_with_removed_files(

@@ -66,7 +66,9 @@ def test_too_many_removals_are_held(capsys: Capture) -> None:
     code, out = diff(capsys, raw, "--expect-no-changes")
 
     assert code == 0
-    assert says([out.splitlines()[0], *lines_with(out, "h0.lan")], 6, 7, "h0.lan/A", "192.0.2.1")
+    assert says(
+        [out.splitlines()[-1], *lines_with(out, "h0.lan")], "6 held", "h0.lan/A", "192.0.2.1"
+    )
 
 
 def test_a_review_in_which_no_record_survives_is_refused_after_the_report(capsys: Capture) -> None:

@@ -84,7 +84,7 @@ def test_the_most_important_table_comes_first_and_empty_ones_are_left_out() -> N
         (("a", "new", backends),),
         ((None, "prod/pic-"),),
         (("m", "prod/pic-m", "team/pic-m"),),
-        (("a", "prod/pic-a", "home", "public", backends),),
+        (("a", None, "home", "public", backends),),
         (("u", "x", None, '["y"]'), ("u", "z", '""', "w")),
         (("Warning", "NoRules", "Ingress prod/web", "no rules"),),
     ]
@@ -97,15 +97,15 @@ def test_with_a_branch_the_title_of_the_notices_says_new() -> None:
 
 
 def test_a_plan_has_resources_records_and_notices() -> None:
-    bare = replace(wanted("b"), held=True, spec=Spec())
     owner = Owner("prod", "web", "uid")
+    bare = replace(wanted("b"), held=True, spec=Spec(), owners=(owner,))
     plan = Plan((bare,), (Record("a", "10.0.0.1", (owner,)),), (REMARK,))
 
     sections = list(tables.plan_sections(plan))
 
     assert says([*titles(sections), tables.access_of(bare)], "public")
     assert [section.rows for section in sections] == [
-        (("b", "prod/pic-b", None, tables.access_of(bare), None),),
+        (("b", "Ingress prod/web", None, tables.access_of(bare), None),),
         (("a", "10.0.0.1"),),
         (("Normal", "BlockAccess", "Ingress prod/web", "shut"),),
     ]

@@ -90,7 +90,7 @@ def weakening(api: Api, tmp_path: Path) -> None:
 def test_what_is_held_is_shown_with_the_command_that_lets_it_through(capsys: Capture) -> None:
     command = "pic up --stack prod --acknowledge"
 
-    assert prints(run_pic(capsys, "status"), 0, 1, HOST, "prod/web", "sso", "weakened", command)
+    assert prints(run_pic(capsys, "status"), 0, 1, HOST, "prod/web", "sso", "PUBLIC", command)
 
 
 def test_a_host_without_its_service_is_kept_in_text_and_held_in_json(
