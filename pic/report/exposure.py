@@ -18,7 +18,16 @@ from pic.model.policy import AccessLevel
 from pic.model.register import moment
 from pic.planning.explain.explanation import CREATED, UNREAD, Claimant, Explainer, Explanation
 from pic.planning.explain.past import Past, What
-from pic.report import commands, explanation, groups, summary, tables
+from pic.report import (
+    blocks,
+    commands,
+    explanation,
+    groups,
+    ingress_words,
+    notice_blocks,
+    summary,
+    tables,
+)
 from pic.report.entrance import Ways
 from pic.report.explanation import Entry, access_after
 
@@ -200,7 +209,7 @@ def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
         _before(explained),
         _change(explained),
         _clipped(_tunnel(explained, shown)),
-        _some(tables.backends(shown) if shown else ()),
+        _some(_backends(shown)),
         _some(_source(claimant, namespace) for claimant in explained.claimants),
         namespace,
         _since(explained),
@@ -215,7 +224,10 @@ def row(explained: Explanation, says: Says = lambda _: SILENT) -> HostRow:
 
 def _concerns(explained: Explanation, errors: Sequence[str]) -> Iterator[Concern]:
     for held in explained.held:
-        text = f"{_sentence(held.reason)} For now, {held.host} {held.outcome}."
+        [block] = notice_blocks.of_held([held], "")
+        text = " ".join(
+            (f"This {'DNS record' if '/' in held.host else 'host'} {block.label}.", *block.details)
+        )
         yield Concern(_clipped(text, LONGEST_SENTENCE), held.digest)
     texts = [f"The last deployment failed. {explained.failure}"] if explained.failure else []
     texts += errors
@@ -232,11 +244,7 @@ def _concerns(explained: Explanation, errors: Sequence[str]) -> Iterator[Concern
 
 def _sentence(text: str) -> str:
     """Return a text with a full stop, unless it ends with a command that a reader copies."""
-    first, space, rest = text.partition(" ")
-    # A name, such as that of a host or a setting, keeps its small letter.
-    start = first.capitalize() if first.isalpha() and first.islower() and first != "pic" else first
-    end = "" if text.endswith(".") or commands.offered(text) else "."
-    return f"{start}{space}{rest}{end}"
+    return text if commands.offered(text) else blocks.sentence(text)
 
 
 @frozen
@@ -323,6 +331,12 @@ def _before(explained: Explanation) -> str:
 def _change(explained: Explanation) -> str:
     held = "held" if explained.held else ""
     return explained.change.word or held or _record_change(explained)
+
+
+def _backends(shown: Resource | LiveResource | None) -> Sequence[str]:
+    if isinstance(shown, Resource):
+        return ingress_words.routes(shown)
+    return tables.backends(shown) if shown else ()
 
 
 def _tunnel(explained: Explanation, shown: Resource | LiveResource | None) -> str:

@@ -6,15 +6,18 @@ code, where it is neither markup nor a mention, and nothing in it can end the co
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import replace
 from itertools import accumulate
 from operator import itemgetter
 
 from pic.core.frozen import frozen
 from pic.core.text import visible
-from pic.model.notices import Source
+from pic.model.notices import Held, Source
 from pic.model.plan import Gap, Plan
-from pic.report import accounts, commands, shares, summary, tables
+from pic.report import accounts, commands, comment_lists, notice_blocks, shares, summary, tables
 from pic.report import text as text_report
+from pic.report.blocks import MANY, Block
+from pic.report.comment_lists import BlockList
 from pic.report.review import Review
 from pic.report.sections import Section
 from pic.settings.stack_file import short_name
@@ -24,11 +27,17 @@ LIMIT = 64_000
 # An annotation may be 256 KiB long. A refusal names up to ten hosts.
 MAX_TEXT = 400
 MAX_REFUSAL = 4_000
+# One host with very many paths must not fill the comment.
+MAX_DETAILS = 4_000
 ABSENT = "—"
 
 # Matches text that is safe between backticks, in a table as well.
 _TAME = re.compile(r"[^\s`|\\]([^`|\\]*[^\s`|\\])?")
 _PLAIN = re.compile(r"[A-Za-z0-9 ]")
+# Matches the labels that pic itself writes, such as a reason or `will be PUBLIC`.
+_LABEL = re.compile(r"[A-Za-z][A-Za-z' -]*")
+_LOUD = re.compile(r"\b(PUBLIC|RULES-ONLY)\b")
+_VERBS = {"+": "Add", "~": "Change", "-": "Remove", "!": "**Risk**"}
 
 
 def render_review(review: Review) -> str:
@@ -36,18 +45,20 @@ def render_review(review: Review) -> str:
     head = [
         f"<!-- pic:review:{review.project}.{short_name(review.stack)} -->",
         f"### Changes to stack {code(review.stack)}{': refused' if review.refusals else ''}",
-        "",
-        f"**{summary.counts(review)}**",
         *_unread(review.changes.unread),
+        *(["", *_refusal(review)] if review.refusals else []),
     ]
-    if review.refusals:
-        head += ["", *_refusal(review)]
-    if review.changes.held:
-        head += ["", *_held(review)]
-    sections = [*tables.review_sections(review), *_sources(review.sources, review.all_sources)]
-    footer = summary.footer(review)
-    foot = ["", *_line_of(review.sources), *([code(footer)] if footer else [])]
-    return _document(head, sections, foot)
+    parts = [
+        *([_held(review)] if review.changes.held else []),
+        *map(_list, comment_lists.lists(review)),
+        *map(_table, _sources(review.sources, review.all_sources)),
+    ]
+    totals = ["", f"**{summary.totals(review)}**"]
+    if sum(len(part.rows) for part in parts) > MANY:
+        # The end of a long comment is out of sight, and a pipeline may cut it off.
+        head += totals
+    about = filter(None, (accounts.line(review.sources), summary.footer(review)))
+    return _document(head, parts, [*totals, *(line for it in about for line in ("", code(it)))])
 
 
 def render_plan(plan: Plan, *, everything: bool = False) -> str:
@@ -61,16 +72,12 @@ def render_plan(plan: Plan, *, everything: bool = False) -> str:
     if plan.sources:
         head += ["", code(accounts.line(plan.sources))]
     sections = [*tables.plan_sections(plan), *_sources(plan.sources, everything)]
-    return _document(head, sections, [])
+    return _document(head, list(map(_table, sections)), [])
 
 
 def _unread(gaps: Sequence[Gap]) -> list[str]:
     lines = [f"> - {code(str(gap), MAX_REFUSAL)}" for gap in gaps]
     return ["", "> [!CAUTION]", "> This report is incomplete:", ">", *lines] if gaps else []
-
-
-def _line_of(sources: Sequence[Source]) -> list[str]:
-    return [code(accounts.line(sources)), ""] if sources else []
 
 
 def _sources(sources: Sequence[Source], everything: bool) -> list[Section]:  # noqa: FBT001 - one use
@@ -79,16 +86,16 @@ def _sources(sources: Sequence[Source], everything: bool) -> list[Section]:  # n
 
 def _refusal(review: Review) -> Iterator[str]:
     yield "> [!CAUTION]"
-    yield f"> The guard refuses these changes (digest {code(review.changes.digest)}):"
+    yield f"> The guard refuses these changes, which have the digest {code(review.changes.digest)}:"
     yield ">"
     for refusal in review.refusals:
         yield f"> - {code(refusal.message, MAX_REFUSAL)}"
     yield ">"
     if review.stale_acknowledgement:
-        yield f"> The acknowledgement {code(review.stale_acknowledgement)} is for other changes."
+        yield f"> The digest {code(review.stale_acknowledgement)} approves other changes."
         yield ">"
     if review.acknowledgeable:
-        yield "> If this is intended, acknowledge exactly these changes: set"
+        yield "> To approve exactly these changes, set"
         yield f"> {code(review.variable)} in the environment of this check, and deploy with:"
         yield ">"
         # The command needs no escaping: a stack name has only letters, digits, "-", "_" and ".".
@@ -96,16 +103,7 @@ def _refusal(review: Review) -> Iterator[str]:
         yield f"> {review.command}"
         yield "> ```"
     else:
-        yield "> An acknowledgement does not help here."
-
-
-def _held(review: Review) -> Iterator[str]:
-    yield "> [!WARNING]"
-    yield "> Some changes are held. Everything else is not affected. To let them through:"
-    yield ">"
-    yield "> ```sh"
-    yield f"> {review.held_command}"
-    yield "> ```"
+        yield "> These changes cannot be approved."
 
 
 def code(text: str, limit: int = MAX_TEXT) -> str:
@@ -143,12 +141,13 @@ def _length(text: str) -> int:
 
 
 @frozen
-class _Block:
+class _Part:
     """A section as lines of Markdown.
 
     Attributes:
         title: How many lines of the head stay without rows.
         tail: What ends it.
+        folded: Whether a reader opens it. Its rows are the first to be left out.
     """
 
     head: tuple[str, ...]
@@ -156,6 +155,7 @@ class _Block:
     namespaces: tuple[str, ...]
     title: int = 2
     tail: tuple[str, ...] = ()
+    folded: bool = False
 
     def lines(self, shown: Collection[int]) -> Iterator[str]:
         """Yield the lines of the section with only these rows, which are given by their index."""
@@ -168,20 +168,19 @@ class _Block:
         yield from self.tail
 
 
-def _document(head: Sequence[str], sections: Iterable[Section], foot: Sequence[str]) -> str:
+def _document(head: Sequence[str], parts: Sequence[_Part], foot: Sequence[str]) -> str:
     """Return the whole text. If it is too long, leave out the last rows and say so."""
-    blocks = [_block(section) for section in sections]
-    whole = _text(head, blocks, [range(len(block.rows)) for block in blocks], foot)
+    whole = _text(head, parts, [range(len(part.rows)) for part in parts], foot)
     if _length(whole) < LIMIT:
         return whole
-    total = sum(len(block.rows) for block in blocks)
+    total = sum(len(part.rows) for part in parts)
     # The longest possible text around the rows: each section says that rows are left out.
     trimmed_head = [*head, "", _trimmed(total, total)]
-    around = _length(_text(trimmed_head, blocks, [()] * len(blocks), foot))
-    around += sum(_length("\n".join(block.head)) for block in blocks)
-    shown = _fitting(blocks, LIMIT - 1 - around)
+    around = _length(_text(trimmed_head, parts, [()] * len(parts), foot))
+    around += sum(_length("\n".join(part.head)) for part in parts)
+    shown = _fitting(parts, LIMIT - 1 - around)
     hidden = total - sum(map(len, shown))
-    return _text([*head, "", _trimmed(hidden, total)], blocks, shown, foot)
+    return _text([*head, "", _trimmed(hidden, total)], parts, shown, foot)
 
 
 def _trimmed(hidden: int, total: int) -> str:
@@ -191,21 +190,21 @@ def _trimmed(hidden: int, total: int) -> str:
     )
 
 
-def _fitting(blocks: Sequence[_Block], room: int) -> list[set[int]]:
-    """Return which rows of each block fit, up to the first that does not.
+def _fitting(parts: Sequence[_Part], room: int) -> list[set[int]]:
+    """Return which rows of each part fit, up to the first that does not.
 
     The namespaces take turns, so that the rows of one do not push out those of another.
     """
     rows = [
-        (block.namespaces[index], number, index)
-        for number, block in enumerate(blocks)
-        for index in range(len(block.rows))
+        (part.namespaces[index], number, index)
+        for number, part in sorted(enumerate(parts), key=lambda it: it[1].folded)
+        for index in range(len(part.rows))
     ]
     turns = list(shares.in_turns(rows, itemgetter(0)))
     # Every row also takes a line break.
-    sizes = accumulate(_length(blocks[number].rows[index]) + 1 for _, number, index in turns)
+    sizes = accumulate(_length(parts[number].rows[index]) + 1 for _, number, index in turns)
     fitting = turns[: sum(size <= room for size in sizes)]
-    shown: list[set[int]] = [set() for _ in blocks]
+    shown: list[set[int]] = [set() for _ in parts]
     for _, number, index in fitting:
         shown[number].add(index)
     return shown
@@ -213,37 +212,97 @@ def _fitting(blocks: Sequence[_Block], room: int) -> list[set[int]]:
 
 def _text(
     head: Sequence[str],
-    blocks: Sequence[_Block],
+    parts: Sequence[_Part],
     shown: Sequence[Collection[int]],
     foot: Sequence[str],
 ) -> str:
     lines = list(head)
-    for block, rows in zip(blocks, shown, strict=True):
-        lines += block.lines(rows)
+    for part, rows in zip(parts, shown, strict=True):
+        lines += part.lines(rows)
     return "\n".join([*lines, *foot, ""])
 
 
-def _block(section: Section) -> _Block:
-    titles = [column.title for column in section.columns]
-    title = f"{section.title} ({len(section.rows):,})"
+def _part(
+    title: str, header: Sequence[str], rows: Iterable[tuple[str, str]], *, folded: bool = False
+) -> _Part:
+    """Return a section of rows, each of which is given with its namespace."""
+    pairs = list(rows)
+    title = f"{title} ({len(pairs):,})"
     # Between the tags, Markdown begins after an empty line.
-    folded = ("", "<details>", f"<summary>{title}</summary>")
-    head = folded if section.folded else ("", f"#### {title}")
-    return _Block(
-        (*head, "", _line(titles), _line(["---"] * len(titles))),
-        tuple(
-            _line(
-                [
-                    ABSENT if cell is None else code(cell) if column.literal else cell
-                    for cell, column in zip(row, section.columns, strict=True)
-                ]
-            )
-            for row in section.rows
-        ),
-        section.namespaces,
+    head = ("", "<details>", f"<summary>{title}</summary>") if folded else ("", f"#### {title}")
+    return _Part(
+        (*head, "", *header),
+        tuple(row for _, row in pairs),
+        tuple(namespace for namespace, _ in pairs),
         len(head),
-        ("", "</details>") if section.folded else (),
+        ("", "</details>") if folded else (),
+        folded,
     )
+
+
+def _table(section: Section) -> _Part:
+    rows = (
+        _line(
+            [
+                ABSENT if cell is None else code(cell) if column.literal else cell
+                for cell, column in zip(row, section.columns, strict=True)
+            ]
+        )
+        for row in section.rows
+    )
+    header = _header([column.title for column in section.columns])
+    placed = zip(section.namespaces, rows, strict=True)
+    return _part(section.title, header, placed, folded=section.folded)
+
+
+def _held(review: Review) -> _Part:
+    """Return the held changes as a table, whose rows `pic.forge.offer` reads."""
+    header = _header(("Host", "Verdict", "Now", "If approved", "Why", "Digest"))
+    rows = ((it.namespace, _held_row(it)) for it in review.changes.held)
+    tail = (
+        "",
+        "> [!WARNING]",
+        "> A deployment leaves out what is held, and makes all other changes. To approve:",
+        ">",
+        "> ```sh",
+        f"> {review.held_command}",
+        "> ```",
+    )
+    return replace(_part(text_report.HELD, header, rows), tail=tail)
+
+
+def _held_row(held: Held) -> str:
+    [block] = notice_blocks.of_held([held], "")
+    why = f"{_label(block.label)} — {code(' '.join(block.details))}"
+    cells = (code(held.host), held.verdict, code(held.old), code(held.new), why, code(held.digest))
+    return _line(cells)
+
+
+def _list(listed: BlockList) -> _Part:
+    rows = ((namespace, item(it, signed=listed.signed)) for namespace, it in listed.items)
+    return _part(listed.title, (), rows, folded=listed.folded)
+
+
+def item(block: Block, *, signed: bool) -> str:
+    """Return a block as an item of a list, with its details as a list below it."""
+    name = f"{_VERBS[block.sign]} {code(block.name)}" if signed else code(block.name)
+    cells = (name, _label(block.label), block.source and code(block.source))
+    details = [f"  - {code(it)}" for it in block.details]
+    shown = max(1, sum(size <= MAX_DETAILS for size in accumulate(map(len, details))))
+    if details[shown:]:
+        details[shown:] = [f"  - and {len(details) - shown:,} more, which `--output json` shows"]
+    return "\n".join([f"- {' — '.join(filter(None, cells))}", *details])
+
+
+def _label(label: str) -> str:
+    """Return a label as words, in bold if it says that a host needs no login any more."""
+    if label and not _LABEL.fullmatch(label):
+        return code(label)
+    return f"**{label}**" if _LOUD.search(label) else label
+
+
+def _header(titles: Sequence[str]) -> tuple[str, str]:
+    return _line(titles), _line(["---"] * len(titles))
 
 
 def _line(cells: Sequence[str]) -> str:

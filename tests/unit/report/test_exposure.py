@@ -58,7 +58,7 @@ def test_a_host_shows_who_can_open_it_where_it_leads_and_whose_it_is() -> None:
 
     assert replace(row, story=()) == HostRow(
         *(A, State.PLANNED, "login", "", "new", "default"),
-        backends=("/ → http://web.prod.svc.cluster.local:80",),
+        backends=("/ → web:80",),
         sources=("web",),
         namespace="prod",
     )
@@ -287,4 +287,4 @@ def test_a_dropped_login_is_one_concern_with_its_digest() -> None:
 
     (concern,) = row.concerns
     assert len(concern.digest) == 16
-    assert says(concern.text, A, "login")
+    assert says(concern.text, "PUBLIC", "prod/web", "login")

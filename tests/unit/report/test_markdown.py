@@ -11,12 +11,18 @@ from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
 from pic.core.text import visible
+from pic.forge import inert, offer
+from pic.model.backends import Backend
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Plan, Resource, Spec
 from pic.planning.changes import Changes, FieldChange, Update
 from pic.planning.guard.refusals import Refusal
 from pic.report import markdown
+from pic.report import text as text_report
+from pic.report.blocks import Block
 from pic.report.review import Review, StackRef, build
+from tests.support import exposures
+from tests.support.deployed import wanted
 from tests.support.wording import says
 
 PROD = StackRef("pic", "prod")
@@ -67,7 +73,7 @@ def test_notices_and_refusals_cannot_change_the_outline(messages: list[str], rea
     def outline(text: str) -> list[str]:
         return [token.type for token in parsed(text)]
 
-    rows = [line for line in text.splitlines() if line.startswith("| Warning")]
+    rows = [line for line in text.splitlines() if line.startswith("- ")]
     assert len(rows) == len(messages)
     if len(tame) == len(messages):
         assert outline(text) == outline(plain)
@@ -86,7 +92,7 @@ def test_a_long_text_is_cut_and_followed_by_its_length() -> None:
     assert markdown.code("x" * 400) == f"`{'x' * 400}`"
 
 
-def test_a_review_without_changes_is_one_line() -> None:
+def test_a_review_without_changes_names_its_stack_and_cluster() -> None:
     text = markdown.render_review(reviewed())
 
     assert text.startswith("<!-- pic:review:pic.prod -->\n")
@@ -123,7 +129,7 @@ def large(count: int) -> Review:
 
 
 def table_rows(text: str) -> list[str]:
-    return [line for line in text.splitlines() if re.match(r"\| (`h|Warning)", line)]
+    return [line for line in text.splitlines() if line.startswith("- ")]
 
 
 def numbers(line: str) -> list[int]:
@@ -135,14 +141,14 @@ def test_a_text_that_fits_is_not_trimmed() -> None:
 
     assert len(text) < markdown.LIMIT
     # One row more counts the notices of the only reason.
-    assert len(table_rows(text)) == 5 * 100 + 1
+    assert len(table_rows(text)) == 4 * 100 + 1
     assert "--output" not in text
 
 
-@pytest.mark.parametrize("count", [250, 300, 500, 1000, 5000])
+@pytest.mark.parametrize("count", [400, 500, 1000, 5000])
 def test_a_text_that_does_not_fit_loses_its_least_important_rows_and_says_so(count: int) -> None:
     text = markdown.render_review(large(count))
-    whole = 5 * count + 1
+    whole = 4 * count + 1
     hidden = [min(numbers(line)) for line in text.splitlines() if line.startswith("_")]
     [trimmed] = [line for line in text.splitlines() if "--output" in line]
     left, total = sorted(numbers(trimmed))
@@ -151,14 +157,14 @@ def test_a_text_that_does_not_fit_loses_its_least_important_rows_and_says_so(cou
     assert total == whole
     assert left == sum(hidden) == whole - len(table_rows(text))
     assert says(re.findall(r"^(?:#### |<summary>).*", text, re.MULTILINE), count)
-    assert text.count("<details>") == text.count("</details>") == 3
+    assert text.count("<details>") == text.count("</details>") == 1
 
 
 def test_a_trimmed_text_says_at_its_top_that_it_is_trimmed() -> None:
     text = markdown.render_review(large(1000))
 
     lines = text.splitlines()
-    assert says(lines[3:10], 1000, 5001, 5001 - len(table_rows(text)), "--output html")
+    assert says(lines[3:10], 1000, 4001, 4001 - len(table_rows(text)), "--output html")
     assert says(lines[-8:], 1000, large(1000).changes.digest, "cluster-1")
 
 
@@ -192,3 +198,59 @@ def test_a_plan_starts_with_its_counts() -> None:
         *("`h1.example.com`", "`prod/pic-h1.example.com`", "public"),
         *("NoRules", "prod/web", "`no rules`"),
     )
+
+
+def of_everything() -> Review:
+    """Return a review with a held change, a warning, a public host and a removal."""
+    return replace(exposures.review(), notices=(Notice(Reason.NO_RULES, WEB, "no rules"),))
+
+
+def test_a_comment_has_the_sections_of_the_terminal_in_their_order() -> None:
+    text = markdown.render_review(of_everything())
+
+    titles = re.findall(r"^#### (.*) \(", text, re.MULTILINE)
+    assert titles == [text_report.HELD, text_report.WARNINGS, text_report.CHANGES]
+    assert text.index("1 to add") > text.index("old.example.com")
+
+
+def test_only_a_host_that_becomes_public_is_bold() -> None:
+    created = (wanted("a.example.com", sso=True), wanted("b.example.com"))
+
+    text = markdown.render_review(build(PROD, Plan(), replace(NONE, created=created)))
+
+    public, protected = table_rows(text)
+    assert says(public, "b.example.com", "**PUBLIC**")
+    assert "**" not in protected
+
+
+def test_a_pipeline_keeps_the_markup_and_offers_the_held_change() -> None:
+    review = of_everything()
+    text = markdown.render_review(review)
+    report = text.removeprefix(offer.marker("prod"))
+
+    assert "\n".join(inert.pieces(report)) == report.removesuffix("\n")
+    assert offer.shows(offer.comment("prod", "abc", text), "prod", "abc", review.changes.held[0])
+
+
+def test_many_warnings_do_not_push_out_a_public_host() -> None:
+    notices = tuple(Notice(Reason.NO_RULES, WEB, f"message {number}") for number in range(3000))
+    changes = replace(NONE, created=(resource(1),))
+
+    assert "h1.example.com" in markdown.render_review(build(PROD, Plan(notices=notices), changes))
+
+
+def test_a_host_with_very_many_paths_hides_no_other_host() -> None:
+    paths = tuple(Backend("web", 80, path=f"/{number}") for number in range(5000))
+    created = (replace(resource(1), spec=Spec(targets=paths)), resource(2))
+
+    text = markdown.render_review(build(PROD, Plan(), replace(NONE, created=created)))
+
+    [more] = [line for line in text.splitlines() if "--output json" in line]
+    assert numbers(more) == [5000 - text.count("web:80")]
+    assert "h2.example.com" in text
+
+
+def test_a_label_that_is_not_words_is_code() -> None:
+    block = Block("+", "a.example.com", "@team")
+
+    assert "`@team`" in markdown.item(block, signed=True)
