@@ -5,7 +5,7 @@ use_directory_urls: false
 theme:
   name: material
   font: false
-  features: [content.code.copy, navigation.tabs, navigation.sections, navigation.footer, search.highlight]
+  features: [content.code.copy, navigation.tabs, navigation.sections, navigation.footer, search.highlight, toc.integrate]
   palette:
     - {media: "(prefers-color-scheme: light)", scheme: default}
     - {media: "(prefers-color-scheme: dark)", scheme: slate}

@@ -37,7 +37,8 @@ def _svg(width: float, height: float, title: str, background: str, *parts: str) 
 
 def terminal(printed: str, columns: int, title: str) -> str:
     """Return a terminal that shows a text with its colours, and wraps long lines."""
-    parts, row, column = [], 0, 0
+    parts: list[str] = []
+    row, column = 0, 0
     for text, codes in _styled(printed):
         for number, line in enumerate(text.split("\n")):
             if number:
