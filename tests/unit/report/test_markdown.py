@@ -195,7 +195,7 @@ def test_a_plan_starts_with_its_counts() -> None:
 
     assert says(
         markdown.render_plan(plan),
-        *("`h1.example.com`", "`prod/pic-h1.example.com`", "public"),
+        *("`h1.example.com`", "Source", "public"),
         *("NoRules", "prod/web", "`no rules`"),
     )
 

@@ -81,7 +81,7 @@ ORDER = (
     *("removed.org", "moved.org", "lost.lan", "new.org", "changed.org", "born.lan", "set.lan"),
     "told.org",
 )
-# A terminal has warnings above the changes, and what is kept below them.
+# A terminal and a comment have warnings above the changes, and what is kept below them.
 TEXT_ORDER = (*ORDER[:2], ORDER[-1], *ORDER[3:-1], "kept.lan")
 
 
@@ -96,7 +96,7 @@ def as_json(review: Review) -> str:
     ("render", "order"),
     [
         (text_report.render_review, TEXT_ORDER),
-        (markdown.render_review, ORDER),
+        (markdown.render_review, TEXT_ORDER),
         (page.render_review, ORDER),
         (as_json, [name for name in ORDER if not name.endswith(".lan")]),
     ],
@@ -163,9 +163,9 @@ def test_markdown_and_html_fold_the_notices_below_their_reasons() -> None:
 
     title = folded.splitlines()[0]
     assert says(reasons, "NoRules", 20, "prod/i0", "prod/i1", "prod/i10", 17)
-    assert says(title, "<summary>", 21)
+    assert says(title, "<summary>", 20)
     assert folded.count("NoRules") == 20
-    assert f"<details>\n{title}" in page.render_review(noticed(20))
+    assert "<details>\n<summary>Notices (21)" in page.render_review(noticed(20))
 
 
 def test_json_counts_the_notices_of_each_reason_and_has_all_of_them() -> None:

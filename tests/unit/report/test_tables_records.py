@@ -84,19 +84,19 @@ def test_the_json_of_a_review_has_a_list_for_each_kind_of_change() -> None:
     }
 
 
-def test_the_markdown_of_a_review_has_a_table_for_each_kind_of_change() -> None:
+def test_the_markdown_of_a_review_lists_the_changes_and_what_is_kept() -> None:
     report = reviewed(ALL)
 
     text = markdown.render_review(report)
 
     assert says(text, *CHANGES, "192.0.2.2", "192.0.2.3", report.changes.digest)
-    assert text.count("\n#### ") == 4
+    assert text.count("\n#### ") == 2
 
 
-def test_the_html_of_a_review_has_the_same_tables_as_its_markdown() -> None:
+def test_the_html_of_a_review_has_a_table_for_each_kind_of_change() -> None:
     text = re.sub(r' data-title="[^"]*"', "", page.render_review(reviewed(ALL)))
 
-    titles = re.findall(r"^#### (.*)", markdown.render_review(reviewed(ALL)), re.MULTILINE)
+    titles = [f"{it.title} (1)" for it in tables.review_sections(reviewed(ALL))]
     assert re.findall(r"^<h2>(.*)</h2>", text, re.MULTILINE) == titles
     assert [line for line in text.splitlines() if line.startswith("<tr>")] == [
         "<tr><td><code>nas.lan</code></td><td><code>192.0.2.7</code></td></tr>",
