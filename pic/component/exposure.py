@@ -116,31 +116,31 @@ class Exposure(pulumi.ComponentResource):
             name: With project and stack, it says whose the hosts are. A new name needs an alias.
             ingresses: The Ingresses and HTTPRoutes to expose, or charts and groups that have them.
                 Without it, pic exposes all of its classes in the cluster.
-            ingress_classes: The classes of the Ingresses that pic exposes. "" in the list adds
-                Ingresses without a class, if the cluster's default class matches a pattern.
-                Allowed: one or more class name patterns, where * and ? match, as a list or
-                separated by commas.
+            ingress_classes: The classes of the Ingresses that pic exposes. Add "" to the list to
+                include Ingresses without a class, provided that the cluster's default class matches
+                a pattern. Allowed: one or more class name patterns, where * and ? match, as a list
+                or separated by commas.
             namespaces: The namespaces in which pic reads Ingresses and Services. Empty means all
-                namespaces. Objects of other namespaces do not count in manifest files either.
-                Allowed: namespace names, as a list or separated by commas.
+                namespaces. pic also ignores objects of other namespaces in manifest files. Allowed:
+                namespace names, as a list or separated by commas.
             default_tunnel: The tunnel for class pangolin, and for every class that does not start
-                with pangolin-. Allowed: the name of a PangolinTunnel, or the niceId or name of a
-                site, or a list of sites.
-            tunnel_class_mapping: The tunnel for class pangolin-<suffix>. Without an entry, pic
-                takes the tunnel that is named like the suffix. Allowed: a map from class suffix to
-                tunnel name, or suffix=tunnel pairs, one per line or separated by commas.
-            tunnel_namespace: The namespace of the tunnels, in which only the platform team should
-                create any. If it is not set, live hosts keep their tunnels, and a new host needs a
-                tunnel in tunnel_namespaces. Allowed: a namespace name.
-            tunnel_namespaces: More namespaces of tunnels. pic looks for a name in tunnel_namespace
-                first, then in these in their order, and last in the namespace of the Ingress if "."
-                is among them. An annotation may select a tunnel in any of them as namespace/name.
-                Allowed: namespace names, as a list or separated by commas; "." is the namespace of
-                the Ingress.
+                with pangolin-. Allowed: the name of a tunnel, the niceId or name of a site, or a
+                list of sites.
+            tunnel_class_mapping: The tunnel for class pangolin-<suffix>. Without an entry, pic uses
+                the suffix as the name of the tunnel. Allowed: a map from class suffix to tunnel
+                name, or suffix=tunnel pairs, one per line or separated by commas.
+            tunnel_namespace: The namespace of the operator's tunnels. Only the platform team should
+                create tunnels there. If it is not set, existing hosts keep their tunnels, and a new
+                host needs a tunnel in tunnel_namespaces. Allowed: a namespace name.
+            tunnel_namespaces: More namespaces that contain tunnels. pic looks for a tunnel in
+                tunnel_namespace first, then in these namespaces in order, and last in the namespace
+                of the Ingress if the list has ".". An annotation can select a tunnel in any of them
+                as namespace/name. Allowed: namespace names, as a list or separated by commas; "."
+                is the namespace of the Ingress.
             backend_scheme: The protocol that Pangolin speaks to backends, unless an annotation or
                 the Service says otherwise. Allowed: http or https.
-            cluster_domain: The DNS domain of the cluster: Service addresses end with it. Allowed: a
-                DNS name such as cluster.local.
+            cluster_domain: The DNS domain of the cluster, which is the last part of each Service
+                address. Allowed: a DNS name such as cluster.local.
             domains: Base domains at which pic splits a host into subdomain and domain, when no
                 verified domain of the organisation matches. Allowed: DNS names without wildcards
                 (Unicode names as xn--…), as a list or separated by commas.
@@ -152,60 +152,65 @@ class Exposure(pulumi.ComponentResource):
                 installed CRD. Allowed: auto, targets or target.
             path_routing: Set it to trusted if your operator can send the paths of one host to
                 different backends. pic then stops warning about them. Allowed: warn or trusted.
-            foreign_protection: What to do about a host that annotations of another controller would
-                protect, but none of pic: warn, hold it back if it is new, or ignore it: see
-                moving-from-another-controller.md. Allowed: warn, hold or ignore.
+            foreign_protection: What pic does with a host that only another controller's annotations
+                protect. warn exposes the host with a warning, hold does not expose a new host, and
+                ignore exposes it silently. See moving-from-another-controller.md. Allowed: warn,
+                hold or ignore.
             operator_limit: The number of PangolinResources beyond which pic warns that the Pangolin
                 operator does not find all of them in Pangolin. 0 means that there is no limit.
-            tenants: many protects the hosts of each namespace from the people of the others. one is
-                for a cluster with one team, such as a home lab: hosts move between namespaces
-                freely. Allowed: many or one.
-            register_namespace: The namespace of the register, in which pic remembers who has which
-                host. Only the platform team may write there. Empty means tunnel_namespace. Allowed:
-                a namespace name.
-            stack_id: Tells this stack from others with the same name. Allowed: 8 to 32 hexadecimal
-                digits, in quotes.
-            max_removals: The number of hosts that pic may always remove within removal_window, in
-                each namespace and in all. The larger of this and max_removal_ratio is the limit.
-            max_removal_ratio: The share of the hosts in the register that pic may remove within
-                removal_window. The larger of this and max_removals is the limit. Allowed: a number
-                from 0 to 1.
+            tenants: With many, one namespace cannot take a host from another without approval. With
+                one, hosts move freely between namespaces, which suits a cluster with a single team,
+                such as a home lab. Allowed: many or one.
+            register_namespace: The namespace of the register, which is pic's record of which
+                namespace owns which host. Only the platform team may write there. Empty means
+                tunnel_namespace. Allowed: a namespace name.
+            stack_id: An id that distinguishes this stack from other stacks with the same name.
+                Allowed: 8 to 32 hexadecimal digits, in quotes.
+            max_removals: The number of hosts that pic may remove without approval within
+                removal_window, both per namespace and in total. The limit is the larger of this
+                number and max_removal_ratio.
+            max_removal_ratio: The share of the hosts in the register that pic may remove without
+                approval within removal_window. The limit is the larger of this share and
+                max_removals. Allowed: a number from 0 to 1.
             removal_window: The time over which pic counts the hosts that it removes. Allowed: a
                 duration from 1s to 720h, such as 30s, 5m or 1h30m, or a number of seconds.
-            ephemeral: The namespaces of preview environments. No limit counts the hosts that pic
-                removes there, and pic does not remember their protection. Allowed: namespace name
-                patterns, where * and ? match, as a list or separated by commas.
-            max_weakened: The number of hosts that may let more visitors in with one run. If it is
-                not set: 0, or with tenants one the limit of removals.
-            max_moves: The number of hosts that may move to another namespace in one run where
-                host_policy does not permit it. If it is not set: 0, or with tenants one no limit.
-            move_after: How long a host that is gone stays reserved for its namespace. If it is not
-                set: 24h, or with tenants one 0. Its protection is remembered for 30 days in any
-                case. Allowed: 0, or a duration from 1s to 720h, such as 30s, 5m or 1h30m, or a
-                number of seconds.
-            max_retargeted: The number of hosts that one run may always lead to another tunnel,
-                address or port. The larger of this and 30 percent of the hosts in the register is
-                the limit.
-            acknowledge: Allows exactly the changes that an earlier run held or refused. Allowed: a
-                digest that an earlier run printed: hexadecimal, in quotes; or a list of them.
+            ephemeral: The namespaces of preview environments. Hosts that pic removes there count
+                towards no limit, and pic does not remember their protection. Allowed: namespace
+                name patterns, where * and ? match, as a list or separated by commas.
+            max_weakened: The number of hosts whose protection one run may weaken without approval.
+                The default is 0. If tenants is one, the default is the limit for removals.
+            max_moves: The number of hosts that one run may move to another namespace without
+                approval, unless host_policy permits the move. The default is 0. If tenants is one,
+                there is no limit by default.
+            move_after: How long the name of a removed host stays reserved for its namespace. The
+                default is 24h, or 0 if tenants is one. pic remembers the host's protection for 30
+                days in either case. Allowed: 0, or a duration from 1s to 720h, such as 30s, 5m or
+                1h30m, or a number of seconds.
+            max_retargeted: The number of hosts whose tunnel, address or port one run may change
+                without approval. The limit is the larger of this number and 30 percent of the hosts
+                in the register.
+            acknowledge: Approves exactly the changes that an earlier run held or refused. Allowed:
+                a hexadecimal digest that an earlier run printed, in quotes, or a list of such
+                digests.
             cluster_id: The only cluster that this stack may change. Allowed: the uid of the
                 namespace kube-system.
-            adopt: Take over the objects of the earlier controller, which was written in Go: see
+            adopt: Take over the objects of the earlier controller, which was written in Go. See
                 migrating.md.
             events: Write Kubernetes Events on the Ingresses, so that their owners see the result.
-            ingress_status: Write this name or address of Pangolin to the status of each Ingress
-                that is exposed, so that Argo CD and others take it for healthy: see deploying.md.
-                Allowed: off, a DNS name or an IP address.
-            targets: The systems in which pic declares hosts: pangolin declares objects for the
-                operator of Pangolin, and pangolin-api uses its Integration API: see
-                pangolin-api.md. Allowed: pangolin, pangolin-api and pihole, as a list or separated
-                by commas; only one of the first two.
-            owner_references: Let Kubernetes delete our objects together with their Ingress. With
+            ingress_status: The name or address of Pangolin. pic writes it to the status of each
+                exposed Ingress, so that Argo CD and similar tools consider the Ingress healthy. See
+                deploying.md. Allowed: off, a DNS name or an IP address.
+            targets: The systems that pic deploys to. pangolin-api uses Pangolin's Integration API,
+                pangolin creates objects for the Pangolin operator, and pihole creates DNS records.
+                See pangolin-api.md. Allowed: pangolin, pangolin-api and pihole, as a list or
+                separated by commas; only one of the first two.
+            owner_references: Let Kubernetes delete pic's objects together with their Ingress. With
                 false, pic deletes them itself, and its removal limits apply.
-            sources: The kinds that ask for hosts. httproute needs gateways: see gateway-api.md.
-                Allowed: one or more of ingress and httproute, as a list or separated by commas.
+            sources: The kinds of object that pic takes hosts from. httproute needs gateways. See
+                gateway-api.md. Allowed: one or more of ingress and httproute, as a list or
+                separated by commas.
             gateways: The Gateways whose HTTPRoutes pic exposes. The first entry that matches
-                counts. Allowed: a list of namespace/name patterns, or of maps with gateway (a
+                applies. Allowed: a list of namespace/name patterns, or of maps with gateway (a
                 pattern), tunnel, target (routes or gateway), service (name:port, only with target
                 gateway), scheme (http or https) and status (require or ignore).
             pangolin_url: The URL of Pangolin's Integration API, such as https://api.example.com,
@@ -215,34 +220,35 @@ class Exposure(pulumi.ComponentResource):
                 target pangolin-api. Allowed: the id of an organisation in Pangolin.
             pangolin_ca: A PEM file with certificates that pic trusts when it connects to Pangolin's
                 Integration API. Allowed: a path.
-            deep_read_hours: After so many hours, the next run reads each resource in Pangolin on
-                its own, since the list shows neither paths nor blocks, and reads sites and base
-                domains again. 0 does so in every run.
-            read_secrets: Read passwords, PINs and basic logins from the labelled Secrets that
-                annotations name, for the target pangolin-api. It needs the permission to get
-                Secrets: see access.md.
+            deep_read_hours: After this many hours, the next run reads every resource in Pangolin
+                individually, and reads the sites and base domains again. This finds changed paths
+                and blocks, which Pangolin's list does not show. 0 reads everything in every run.
+            read_secrets: Read passwords, PINs and credentials for basic authentication from the
+                labelled Secrets that annotations name, for the target pangolin-api. pic then needs
+                the permission to get Secrets. See access.md.
             port_policy: The public ports that the Services of each namespace may take, for the
-                target pangolin-api. A namespace that it does not list may take none: see ports.md.
+                target pangolin-api. A namespace that it does not list may take none. See ports.md.
                 Allowed: a map from namespace to ports from 1 to 65535 with their protocol, such as
                 tcp:15432, or to ranges with the lower port first, such as udp:5000-5010.
-            take_over: The hosts and ports whose resources in Pangolin pic takes over although
-                others made them, for the target pangolin-api: see pangolin-api.md. Allowed: hosts
-                without wildcards, and single ports such as tcp:15432, as a list or separated by
-                commas.
-            default_login: Give Pangolin's login to each new host that has no annotation for a
-                login. Hosts that are public stay so, and the annotation sso with "false" opts out.
+            take_over: The hosts and ports whose existing resources in Pangolin pic takes over,
+                although it did not create them, for the target pangolin-api. See pangolin-api.md.
+                Allowed: hosts without wildcards, and single ports such as tcp:15432, as a list or
+                separated by commas.
+            default_login: Require Pangolin's login on each new host that has no annotation for a
+                login. Hosts that are already public stay public. To opt out, set the annotation sso
+                to "false".
             pihole_url: The URL of Pi-hole. Allowed: an http or https URL without user, password and
                 query.
             pihole_target_ip: The address in DNS records, unless an annotation of the Ingress sets
                 another one. Allowed: an IPv4 address.
-            pihole_allow_addresses: Addresses that DNS records may have although they lead nowhere
-                on another host: loopback, link-local, multicast and unspecified ones. Allowed: IP
-                addresses and networks, as a list or separated by commas.
+            pihole_allow_addresses: Loopback, link-local, multicast and unspecified addresses that
+                DNS records may use. pic refuses such addresses unless they are listed here.
+                Allowed: IP addresses and networks, as a list or separated by commas.
             pihole_api: The Pi-hole API that pic uses. Allowed: v6 or dns-local.
-            pihole_take_over: Take over existing records of our hosts that this stack did not
-                create: pic takes those that pic made in another cluster or for another stack, all
-                takes those that no other stack of this cluster made. Allowed: pic, all or none;
-                true is all, false is none.
+            pihole_take_over: Take over existing DNS records that this stack did not create. The
+                value pic takes over records that pic created in another cluster or for another
+                stack. The value all takes over every record that no other stack of this cluster
+                created. Allowed: pic, all or none; true is all, false is none.
             pihole_annotate: Annotate each Ingress with the hosts that pic registered in Pi-hole.
             pihole_ca: A PEM file with certificates that pic trusts when it connects to Pi-hole.
                 Allowed: a path.
