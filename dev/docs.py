@@ -204,9 +204,14 @@ def _keys(prefix: str, keys: Iterable[annotations.Key]) -> str:
 
 
 def _settings() -> str:
-    rows = {key: (f"`pic:{key}`", *cells) for key, *cells in settings_table()}
+    rows: dict[str, tuple[str, ...]] = {}
+    variables = []
+    for key, allowed, default, environment, meaning in settings_table():
+        rows[key] = (f"`pic:{key}`", meaning, allowed, default)
+        if environment:
+            variables.append((f"`pic:{key}`", environment))
     common = [rows.pop(key) for key in _COMMON_SETTINGS]
-    heads = ("setting", "allowed", "default", "environment", "what it does")
+    heads = ("setting", "what it does", "allowed", "default")
     return _page(
         "Settings",
         "Set these in `stacks/Pulumi.<stack>.yaml`."
@@ -217,9 +222,10 @@ def _settings() -> str:
         f"{_table(heads, rows.values())}\n"
         "## Where a value comes from\n\n"
         "The flag `--config KEY=VALUE`, without `pic:`, changes a setting for one run of `pic`."
-        " If the stack does not set a value, pic takes it from the environment variable. If both"
-        " are set and differ, pic uses the value of the stack and reports the difference. No"
-        " setting is a secret.\n\n"
+        " No setting is a secret.\n\n"
+        "The following settings can also come from an environment variable. If the stack sets"
+        " another value, pic uses the value of the stack and reports the difference.\n\n"
+        f"{_table(('setting', 'environment variable'), variables)}\n"
         "Only `pic watch` uses `resyncPeriod`. `pic doctor`, `pic up --steal-locks`, and a"
         " watcher that holds its Lease use `lockTimeout`.\n",
     )

@@ -16,7 +16,7 @@ from dev.workspace import ROOT
 from pic.core.origin import REPOSITORY
 
 OUT = ROOT / ".toolchain" / "site"
-TESTED, SCREENSHOT = "<!-- tested -->\n", "<!-- screenshot -->\n"
+SCREENSHOT = "<!-- screenshot -->\n"
 IMAGES = ROOT / "docs" / "images"
 _OTHERS = {
     "README.md": "index.md",
@@ -52,7 +52,7 @@ def converted(text: str, page: Path, names: Mapping[Path, str]) -> str:
             return match["text"]
         return f"[{match['text']}]({address}{match['rest']})"
 
-    return _TIGHT_LIST.sub(r"\1\n", _LINK.sub(link, text.replace(TESTED, "")))
+    return _TIGHT_LIST.sub(r"\1\n", _LINK.sub(link, text))
 
 
 def _example() -> str:

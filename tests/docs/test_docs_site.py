@@ -3,7 +3,7 @@
 import pytest
 
 from dev import docs_site
-from dev.docs_site import TESTED, converted, pages
+from dev.docs_site import converted, pages
 from dev.workspace import ROOT
 
 PAGE = ROOT / "docs" / "tutorial.md"
@@ -25,4 +25,4 @@ def test_a_link_leads_to_a_page_or_to_the_repository(
 def test_a_block_of_commands_has_no_label() -> None:
     blocks = "```console\n```\n```sh\n```\n"
 
-    assert converted(f"{TESTED}{blocks}", PAGE, pages()) == blocks
+    assert converted(blocks, PAGE, pages()) == blocks
