@@ -42,7 +42,7 @@ def notices(
     misplaced, named = "\n".join(it.message for it in unknown), {it.about for it in unknown}
     for it in _objects(snapshot, settings):
         is_told = (it.about in named and it.about.kind != SERVICE) or any(
-            f"{key} on {it.about.title}{end}" in misplaced for key in it.keys for end in ":,"
+            f"{key} on {it.about.title}{end} " in misplaced for key in it.keys for end in ".,"
         )
         if (asked := _asked(it, settings)) and not is_told:
             # A stack with other settings may read it.

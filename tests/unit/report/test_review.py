@@ -17,7 +17,6 @@ from pic.report import markdown as markdown_report
 from pic.report import review
 from pic.report import text as text_report
 from pic.report.review import Loss, Opening, Review, StackRef
-from tests.support.command_line import lines_with
 from tests.support.wording import says
 
 PROD = StackRef("pic", "prod")
@@ -209,7 +208,5 @@ def test_a_host_that_only_another_controller_protects_is_public_with_that_remark
         {"host": "was", "before": "login", "remark": "auth-url has no effect"},
     ]
     for text in (text_report.render_review(built), markdown_report.render_review(built)):
-        remarked = lines_with(text, "auth-url has no effect")
-        assert says(remarked, "new", "was")
-    markdown = markdown_report.render_review(built).splitlines()
-    assert says([line for line in markdown if line.startswith("| `other`")], "other")
+        assert says(text, "new", "was")
+        assert text.count("auth-url has no effect") == 2

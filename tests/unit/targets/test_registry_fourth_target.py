@@ -122,7 +122,7 @@ def test_a_host_that_it_has_as_planned_is_no_change():
 
     assert logins(situation) == {HOST: True}
     assert not situation.changes
-    assert says(report(situation).splitlines()[0], 1)
+    assert says(report(situation).splitlines()[-2], 1)
 
 
 def test_a_new_host_is_planned_and_reported():
@@ -137,7 +137,7 @@ def test_its_rules_decide_the_tunnel_and_what_obstructs_a_host():
     situation = gathered(ingress(HOST, RESERVED, UNCOVERED, sso="true"))
 
     assert [(it.host, it.spec.tunnel) for it in situation.plan.resources] == [(HOST, TUNNEL)]
-    for words in ("relay is cold", ": reserved", "no example.net"):
+    for words in ("relay is cold", "  reserved\n", "no example.net"):
         assert words in report(situation)
 
 

@@ -126,7 +126,8 @@ def test_only_a_report_at_the_terminal_replaces_the_reason(url, tmp_path, monkey
 
         for verb in (["diff"], ["plan"], ["status"], ["explain", HOST]):
             code, out, err = run_pic(capsys, *verb, **publisher.environment)
-            assert (code, out.count(reason), reason in err) == (5, 1, False), verb
+            unwrapped = " ".join(out.split())
+            assert (code, unwrapped.count(reason), reason in err) == (5, 1, False), verb
             assert says(err, "pangolin-api")
 
             code, _, err = run_pic(capsys, *verb, "--output", "json", **publisher.environment)

@@ -51,11 +51,11 @@ def parsed(part, fields):
 @pytest.mark.parametrize(
     ("part", "fields", "said"),
     [
-        ("metadata", {"annotation": SSO}, "sso in metadata.annotation:"),
-        ("metadata", {"Annotations": [OFF]}, "enabled in metadata.Annotations:"),
-        ("metadata", SSO, "sso in metadata:"),
-        ("spec", {"annotations": SSO}, "sso in spec.annotations:"),
-        ("", {"annotations": SSO}, "sso in annotations:"),
+        ("metadata", {"annotation": SSO}, "sso in metadata.annotation. "),
+        ("metadata", {"Annotations": [OFF]}, "enabled in metadata.Annotations. "),
+        ("metadata", SSO, "sso in metadata. "),
+        ("spec", {"annotations": SSO}, "sso in spec.annotations. "),
+        ("", {"annotations": SSO}, "sso in annotations. "),
     ],
 )
 def test_a_key_beside_the_annotations_leaves_the_hosts_as_they_are(part, fields, said):

@@ -98,11 +98,11 @@ def test_in_a_migration_nothing_is_declared_for_the_operator(publisher: Publishe
     assert ("deployments", "list") in permissions
 
 
-def test_the_advice_of_a_create_that_meets_the_resource_of_an_operator_works(
+def test_a_create_leaves_the_resource_of_an_operator_to_a_migration(
     publisher: Publisher,
 ) -> None:
     [number] = publisher.server.store.resources
-    with fails(FailureClass.INVALID, "dusty-mole", "pangolin-api"):
+    with fails(FailureClass.INVALID, "dusty-mole", "pic diff"):
         publisher.client.create(wanted(HOST))
 
     publisher.deploy(targets=BOTH)
