@@ -29,10 +29,16 @@ _SITE = "defaultTunnel"
 
 @frozen
 class BindResult:
-    """The output of `pic init`, and its exit code."""
+    """The output of `pic init`, and its exit code.
+
+    Attributes:
+        is_ready: The stack can expose a host. Exit code 0 does not imply that, because a script
+            may write the stack first, and add the tunnel or the key later.
+    """
 
     text: str
     exit_code: int
+    is_ready: bool = False
 
 
 def bind_stack(  # noqa: PLR0913 - the last two are optional
@@ -139,7 +145,8 @@ def write_stack_file(  # noqa: PLR0913 - the last three are optional
     lacks_target = bool(crds) and settings.capabilities.objects
     is_asked = is_asked and not file.path.exists()
     if is_asked and (lacks_target or needed or review.is_open):
-        why = _no_target(file.stack) if lacks_target else needed or review.problems or review.notes
+        of_target = review.problems or review.unchecked
+        why = _no_target(file.stack) if lacks_target else needed or of_target
         return _unwritten(file.stack, {**overrides, **chosen}, why)
     chosen.update(_register(with_tunnels, ask, is_asked=is_asked))
     values: dict[str, object] = {**overrides, "clusterId": cluster_id}
@@ -153,16 +160,26 @@ def write_stack_file(  # noqa: PLR0913 - the last three are optional
         )
     missing = [
         *crds,
-        *_missing_permissions(transport, settings),
+        *_missing_permissions(transport, settings, file.stack),
         *_missing_register(transport, settings, file.stack),
     ]
     # Last, so that an error of the cluster leaves no file behind.
     file.merge(values)
-    advice = _register_advice(file.stack)
-    advice = advice if chosen.get("registerNamespace") == register.DEFAULT else ()
-    written = [f"  pic:{key}: {value}" for key, value in values.items()]
-    lines = [f"wrote {file.display_path}", *written, *advice]
-    return _result(file.stack, lines, missing, needed, review)
+    lines = [f"wrote {file.display_path}", *(f"  pic:{key}: {it}" for key, it in values.items())]
+    if chosen.get("registerNamespace") == register.DEFAULT:
+        lines += _register_advice(file.stack)
+    if needed and not settings.cluster_id:
+        # A stack that was bound before may have hosts, and moving those is a migration.
+        needed = [*needed, *_other_target(file.stack)]
+    awaited = () if found is None else tunnels.awaited(found, settings, file.stack)
+    return _result(file.stack, lines, missing, needed or awaited, review)
+
+
+def _other_target(stack: str) -> Sequence[str]:
+    return (
+        "To use the Integration API instead, which is recommended:",
+        f"  pic init --stack {stack} --config targets=pangolin-api {target.FLAGS}",
+    )
 
 
 def _register(settings: Settings, ask: Ask, *, is_asked: bool) -> Mapping[str, str]:
@@ -207,10 +224,11 @@ def _missing_crds(transport: Transport) -> Iterator[str]:
             yield f"CRD {plural}.{PANGOLIN} is missing: {listing.INSTALL_HINT}"
 
 
-def _missing_permissions(transport: Transport, settings: Settings) -> Iterator[str]:
-    for permission in permissions_for_up(settings):
-        if not permission.optional and not is_allowed(transport, permission):
-            yield f"the permission to {permission} ({permission.why})"
+def _missing_permissions(transport: Transport, settings: Settings, stack: str) -> Iterator[str]:
+    required = (it for it in permissions_for_up(settings) if not it.optional)
+    if denied := [it for it in required if not is_allowed(transport, it)]:
+        yield from (f"the permission to {it} ({it.why})" for it in denied)
+        yield f"Grant the permissions (pic help permissions), and run pic init --stack {stack}"
 
 
 def _missing_register(transport: Transport, settings: Settings, stack: str) -> Iterator[str]:
@@ -239,14 +257,19 @@ def _result(
     lines = list(done)
     if review.notes:
         lines += ["", *review.notes]
-    if review.problems:
-        lines += ["", "pic cannot use Pangolin yet:", *(f"  {line}" for line in review.problems)]
-    if missing:
-        lines += ["", "The cluster lacks:", *(f"  {line}" for line in missing)]
-    if needed:
+    problems = [
+        *_section("pic cannot use Pangolin yet:", review.problems),
+        *_section("The cluster lacks:", missing),
+    ]
+    if reasons := [*problems, *review.unchecked, *needed]:
         # Last, and in place of the next steps, which would deploy nothing.
-        lines += ["", "The stack is not ready.", *needed]
-    elif not (missing or review.problems):
+        lines += ["", "The stack is not ready.", *reasons]
+    else:
         lines += ["", "The cluster has everything that pic needs. Next:"]
         lines += [f"  pic diff --stack {stack}", f"  pic up --stack {stack}"]
-    return BindResult("\n".join(lines), ClusterError.exit_code if missing or review.problems else 0)
+    code = ClusterError.exit_code if problems else 0
+    return BindResult("\n".join(lines), code, is_ready=not reasons)
+
+
+def _section(title: str, lines: Sequence[str]) -> Sequence[str]:
+    return [title, *(f"  {it}" for it in lines)] if lines else []

@@ -38,21 +38,24 @@ def read_stack_file(root: Path) -> object:
 
 
 def test_init_binds_a_stack_to_the_cluster_and_can_be_repeated(
-    cluster_id: str, namespace: str, tmp_path: Path, capsys: Capture
+    control_plane: ControlPlane, cluster_id: str, namespace: str, tmp_path: Path, capsys: Capture
 ) -> None:
     words = ["init", "--stack", "prod", "--tunnel-namespace", namespace]
     assert main.main(words) == 0
     first = capsys.readouterr().out
     written = read_stack_file(tmp_path)
+    tunnel = TUNNEL.replace("{name: home}", "{name: default}")
+    control_plane.kubectl("create", "-n", namespace, "-f", "-", input=tunnel)
     assert main.main(words) == 0
+    control_plane.kubectl("delete", "-n", namespace, "pangolintunnel/default")
 
     assert isinstance(written, dict)
     stack_id = written["config"]["pic:stackId"]
-    always = ("stacks/Pulumi.prod.yaml", "pic:tunnelNamespace", namespace, cluster_id, *NEXT)
+    always = ("stacks/Pulumi.prod.yaml", "pic:tunnelNamespace", namespace, cluster_id)
     once = ("pic:stackId", str(stack_id), "pic:registerNamespace")
     second = capsys.readouterr().out
-    assert mentions(first, *always, *once)
-    assert mentions(second, *always)
+    assert mentions(first, *always, *once, "not ready", "PangolinTunnel")
+    assert mentions(second, *always, *NEXT)
     assert [it for it in once if it in second] == []
     assert read_stack_file(tmp_path) == {
         "config": {

@@ -4,6 +4,7 @@ import json
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -29,6 +30,12 @@ def uid(plane: ControlPlane) -> str:
 
 # These settings make pic read everything that it can read. The engine needs more than a plan.
 MOST = Settings(ingress_classes=("pangolin", ""), register_namespace="pic")
+TUNNEL = """
+apiVersion: tunnel.pangolin.io/v1alpha1
+kind: PangolinTunnel
+metadata: {name: default}
+spec: {organizationRef: {name: acme}, siteName: home}
+"""
 FLAGS = ("--config", 'ingressClasses=["pangolin", ""]', "--config", "registerNamespace=pic")
 ENGINE_ONLY = {"get pangolinresources.tunnel.pangolin.io", "list events"}
 PLANNING = [
@@ -146,7 +153,12 @@ def test_the_documented_permissions_suffice_for_init(
     )
 
     words = ("init", "--stack", "prod", *FLAGS, "--register-namespace", account.namespace)
-    assert eventually(lambda: pic(*words), 0, *facts)
+    kubectl = partial(account.plane.kubectl, "--namespace", account.namespace)
+    kubectl("create", "-f", "-", input=TUNNEL)
+    try:
+        assert eventually(lambda: pic(*words), 0, *facts)
+    finally:
+        kubectl("delete", "pangolintunnel/default")
 
 
 def forbidden(user: str, permission: Permission) -> str:

@@ -24,8 +24,8 @@ Tunnels = Mapping[str, Sequence[str]]
 
 
 def read(transport: Transport, settings: Settings) -> Tunnels | None:
-    """Return the tunnels; None if they depend on the Ingress, or pic cannot list them."""
-    if settings.tunnel_namespaces or not settings.capabilities.objects:
+    """Return the tunnels; None if the stack needs none, or pic cannot list them."""
+    if not settings.capabilities.objects:
         return None
     try:
         listed = listing.list_objects(transport, listing.Listing(BY_NAME[TUNNEL]))
@@ -40,7 +40,7 @@ def read(transport: Transport, settings: Settings) -> Tunnels | None:
 
 def choose(tunnels: Tunnels, settings: Settings, ask: Ask) -> dict[str, str]:
     """Return the settings for the namespace of the tunnels and for the default one among them."""
-    is_open = tunnels and not settings.tunnel_namespace
+    is_open = tunnels and not (settings.tunnel_namespace or settings.tunnel_namespaces)
     namespace = _namespace(tuple(tunnels), settings, ask) if is_open else ""
     if not namespace:
         return {}
@@ -69,25 +69,52 @@ def _one_of(names: Sequence[str], question: str, ask: Ask) -> str:
 
 
 def still_needed(tunnels: Tunnels, settings: Settings, stack: str) -> Sequence[str]:
-    """Return why the stack exposes no new host, with the remedy; nothing if it can expose one."""
+    """Return which choice about tunnels is still open, with the remedy; nothing if none is."""
     namespace, default = settings.tunnel_namespace, settings.default_tunnel
-    # Whoever names a namespace without tunnels is about to create them.
-    if namespace and default in tunnels.get(namespace, (default,)):
+    # A namespace without tunnels is a choice too. `awaited` reports it.
+    if settings.tunnel_namespaces or (namespace and default in tunnels.get(namespace, (default,))):
         return ()
     if namespace:
+        name = tunnels[namespace][0] if len(tunnels[namespace]) == 1 else "NAME"
         return (
             f"Namespace {namespace} has no tunnel {default}."
             f" It has {', '.join(tunnels[namespace])}.",
             "pic exposes only hosts that name their tunnel, until you choose a default:",
-            f"  pic init --stack {stack} --config defaultTunnel=NAME",
+            f"  pic init --stack {stack} --config defaultTunnel={name}",
         )
-    example = next(iter(tunnels)) if len(tunnels) == 1 else "NAMESPACE"
     where = ", ".join(tunnels) or "none yet"
     return (
         f"pic:tunnelNamespace is not set. Namespaces with tunnels: {where}.",
         "pic exposes no new host until you choose where the tunnels are.",
-        "To use a namespace in which only the platform team can create tunnels:",
-        f"  pic init --stack {stack} --tunnel-namespace {example}",
+        *_choice_of_namespace(tunnels, stack),
         "To use the tunnels in the namespace of each Ingress:",
         f"  pic init --stack {stack} --config tunnelNamespaces=.",
+    )
+
+
+def awaited(tunnels: Tunnels, settings: Settings, stack: str) -> Sequence[str]:
+    """Return what to do if none of the namespaces that the stack names has a tunnel yet."""
+    named = [it for it in (settings.tunnel_namespace, *settings.tunnel_namespaces) if it]
+    is_anywhere = "." in named
+    if not named or (tunnels and is_anywhere) or tunnels.keys() & set(named):
+        return ()
+    where = "the namespace of any Ingress" if is_anywhere else f"namespace {' or '.join(named)}"
+    lines = [
+        f"There is no PangolinTunnel in {where}, so pic cannot expose a host.",
+        f"Create a tunnel named {settings.default_tunnel} there (pic help operator). Then run:",
+        f"  pic init --stack {stack}",
+    ]
+    if tunnels:
+        lines += [
+            f"Namespaces with tunnels: {', '.join(tunnels)}.",
+            *_choice_of_namespace(tunnels, stack),
+        ]
+    return lines
+
+
+def _choice_of_namespace(tunnels: Tunnels, stack: str) -> Sequence[str]:
+    example = next(iter(tunnels)) if len(tunnels) == 1 else "NAMESPACE"
+    return (
+        "To use a namespace in which only the platform team can create tunnels:",
+        f"  pic init --stack {stack} --tunnel-namespace {example}",
     )

@@ -2,15 +2,17 @@
 
 import argparse
 import contextlib
+import sys
 from collections.abc import Iterable, Mapping
 from functools import partial
 from pathlib import Path
 
 from pic.backend import location
 from pic.backend.command import Command
-from pic.cli import bind, common, foreign, pipeline_files, scaffold
+from pic.cli import bind, common, foreign, pipeline_files, scaffold, screen
 from pic.cli.setup import backend, questions, remedies, tools
-from pic.core.errors import EngineError, RefusedError, SettingsError
+from pic.core import logs
+from pic.core.errors import ClusterError, EngineError, RefusedError, SettingsError
 from pic.engine.engine import Engine
 from pic.run import stack_config
 from pic.settings import other_sources, project_file
@@ -19,6 +21,9 @@ from pic.settings.stack_file import StackFile, stacks
 from pic.targets.base.setup import setting
 
 DEFAULT_STACK = "prod"
+NO_CLUSTER = (
+    "pic wrote no file, because a stack needs its cluster. Correct that, and repeat this command."
+)
 PLUGINS = ("pangolin", "pihole")
 # The flags that are short for a setting.
 SETTINGS = {
@@ -46,9 +51,10 @@ def add(verbs: common.Verbs) -> None:
         " It writes no new stack while an answer is missing that the stack needs to expose a host."
         " Without a terminal, pic uses only the flags. Pangolin's Integration API is the"
         " recommended target. Choose it with --pangolin-url and --pangolin-org.\n\n"
-        "Finally, pic checks the cluster. If PANGOLIN_API_KEY is set, pic checks Pangolin too. It"
-        " lists what is missing, and then exits with code 5. Nothing changes in the cluster or in"
-        " Pangolin.",
+        "Finally, pic checks the cluster. If PANGOLIN_API_KEY is set, pic checks Pangolin too. If"
+        " the stack cannot expose a host yet, pic says that it is not ready, and what to run next."
+        " pic exits with code 5 if a check fails. If only the API key or a tunnel is still missing,"
+        " pic exits with code 0. Nothing changes in the cluster or in Pangolin.",
         "  pic init          asks for what it cannot find out\n"
         "  pic init --pangolin-url https://api.example.com --pangolin-org home --install-pulumi\n"
         "  pic init --stack prod --tunnel-namespace pangolin --config context=prod-cluster",
@@ -123,8 +129,12 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     overrides = _overrides(options, file)
     url = backend.choose(root, options.backend, environment, ask)
     common.progress(options, "checking the cluster")
-    is_asked = questions.can_ask(options)
-    result = bind.bind_stack(root, stack, overrides, environment, ask, is_asked=is_asked)
+    try:
+        result = bind.bind_stack(
+            root, stack, overrides, environment, ask, is_asked=questions.can_ask(options)
+        )
+    except ClusterError as error:
+        raise ClusterError(f"{error}\n{NO_CLUSTER}") from error
     say = partial(_print, root, stack)
     say(scaffold.write(root))
     if url:
@@ -137,7 +147,15 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     finally:
         # Who names no stack has only one, and need not name it later either.
         print(result.text if options.stack else result.text.replace(f" --stack {stack}", ""))
+    _warn_script(stack, result)
     return result.exit_code
+
+
+def _warn_script(stack: str, result: bind.BindResult) -> None:
+    """Warn on standard error if a script that discards the output would see only a success."""
+    if not (result.is_ready or result.exit_code or screen.is_terminal(sys.stdout)):
+        sys.stdout.flush()
+        logs.log(logs.WARN, f"stack {stack} is not ready. The output of pic init says what to do")
 
 
 def _install_plugins(options: argparse.Namespace, environment: Mapping[str, str]) -> int:

@@ -43,9 +43,10 @@ class Review:
     Attributes:
         site: The site that was chosen; empty if the settings stay as they are.
         problems: What would stop a run, with the remedies.
-        notes: What was checked, or what was not.
+        notes: What was checked.
         is_open: A question has no answer, without which the stack exposes no host.
         is_unread: The target could not be read with these settings.
+        unchecked: Why pic has not tried to read the target, with the remedy.
     """
 
     site: str = ""
@@ -53,3 +54,4 @@ class Review:
     notes: Sequence[str] = ()
     is_open: bool = False
     is_unread: bool = False
+    unchecked: Sequence[str] = ()

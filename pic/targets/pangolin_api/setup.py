@@ -31,7 +31,7 @@ def review(
     if not environment.get(KEY):
         site = checked(ask, SITE_QUESTION, lambda _: "", needed=NEEDED) if chooses else ""
         is_open = chooses and not site
-        return Review(site, notes=list(_unchecked(init, lacks_site=is_open)), is_open=is_open)
+        return Review(site, is_open=is_open, unchecked=list(_unchecked(init, lacks_site=is_open)))
     context = DoctorContext(
         file.root, file.stack, (), environment, socket.gethostname(), datetime.now(UTC)
     )
@@ -71,7 +71,7 @@ def _unchecked(init: str, *, lacks_site: bool) -> Iterator[str]:
     yield f"pic has not checked Pangolin, because {KEY} is not set."
     if lacks_site:
         yield "No site is chosen yet. With the key, pic can list the sites."
-    yield "pic diff and pic up need the API key too. Set it, and run the check:"
+    yield "pic cannot expose a host without the API key. Set the key, and continue:"
     yield f"  read -rs {KEY} && export {KEY}"
     yield f"  {init}"
 

@@ -198,7 +198,7 @@ def test_namespaces_of_the_user_are_kept_and_pihole_alone_needs_none_of_tunnels(
     tmp_path: Path, overrides: dict[str, object], register: dict[str, object]
 ) -> None:
     user = User("answer")
-    result = init(tmp_path, Cluster("tunnels"), overrides, user)
+    result = init(tmp_path, Cluster("tunnels", "mine"), overrides, user)
 
     assert "--tunnel-namespace" not in result.text
     assert bool(user.questions) is ("answer" in register.values())
@@ -260,7 +260,7 @@ def test_a_default_tunnel_of_the_stack_stays_and_init_says_that_it_is_missing(
 
     assert StackFile(tmp_path, "prod").settings().get("defaultTunnel") == given.get("defaultTunnel")
     assert not is_ready(result)
-    assert says(result.text.rpartition("\n\n")[2], "net", "home")
+    assert says(result.text.rpartition("\n\n")[2], "net", "defaultTunnel=home")
 
 
 def test_permissions_are_those_of_the_namespaces_that_init_chooses(tmp_path: Path) -> None:
@@ -284,7 +284,7 @@ def test_an_existing_file_keeps_its_other_settings(tmp_path: Path) -> None:
     }
     file.merge(settings)
 
-    result = init(tmp_path, Cluster("tunnels"), {"context": "prod"})
+    result = init(tmp_path, Cluster("tunnels", "mine"), {"context": "prod"})
 
     assert file.settings() == {**settings, "context": "prod"}
     assert ends(result, 0, "pic:context", THIS_CLUSTER, *NEXT_STEPS)
@@ -312,7 +312,7 @@ def test_init_lists_what_the_cluster_lacks_and_still_writes_the_file(
     result = init(tmp_path, cluster, user=User("pic"))
 
     crds = ("pangolintunnels.tunnel.pangolin.io", "pangolinorganizations.tunnel.pangolin.io")
-    assert ends(result, 5, *crds, "--pangolin-url", "list services", "create events")
+    assert ends(result, 5, *crds, "--pangolin-url", "list services", "create events", "not ready")
     assert "list namespaces" not in result.text
     assert stack_file(tmp_path) == {
         "config": {

@@ -1,7 +1,7 @@
 """Tests the command line of `pic init`: what it writes, and what it asks at a terminal."""
 
 import io
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 import pytest
@@ -34,12 +34,13 @@ def api(root: Path) -> Iterator[Api]:
         yield server
 
 
-def is_ready(api: Api) -> None:
-    """Let the cluster have all CRDs and permissions, but no tunnels."""
+def is_ready(api: Api, tunnels: Sequence[str] = ("net",)) -> None:
+    """Let the cluster have all CRDs and permissions, and a tunnel in each of some namespaces."""
     kinds = ("pangolinresources", "pangolintunnels", "pangolinorganizations")
     api.set_answers(PANGOLIN, Answer({"resources": [{"name": name} for name in kinds]}))
     api.set_answers(REVIEWS_PATH, Answer({"status": {"allowed": True}}))
-    api.set_objects(f"{PANGOLIN}/pangolintunnels")
+    objects = [{"metadata": {"namespace": it, "name": "default"}} for it in tunnels]
+    api.set_objects(f"{PANGOLIN}/pangolintunnels", *objects)
 
 
 def test_init_writes_the_stack_file_and_prints_the_next_steps(
@@ -163,7 +164,7 @@ def test_init_takes_an_empty_answer_as_the_default(
 def test_at_a_terminal_no_stack_is_written_that_exposes_nothing(
     monkeypatch: pytest.MonkeyPatch, api: Api, capsys: Capture, typed: str, remedy: str
 ) -> None:
-    is_ready(api)
+    is_ready(api, tunnels=())
     if remedy != "--tunnel-namespace":
         api.set_answers(PANGOLIN, Answer({"resources": []}))
     monkeypatch.setattr("sys.stdin", Keyboard(f"one\n\n{typed}"))
@@ -259,3 +260,39 @@ def test_without_an_operator_a_user_is_asked_for_pangolin(
     settings = StackFile(root, "prod").settings()
     asked = [settings[it] for it in ("pangolinOrg", "defaultTunnel", "registerNamespace")]
     assert (code, settings["targets"], asked) == (0, ["pangolin-api"], ["home", "lab", "pic"])
+
+
+@pytest.mark.parametrize(
+    ("tunnels", "flags", "expected"),
+    [
+        (["net"], "", (5, "pic init --tunnel-namespace net")),
+        (["net"], "--register-namespace pic", (0, "pic init --tunnel-namespace net")),
+        (["net"], "--tunnel-namespace nte", (0, "pic init --tunnel-namespace net")),
+        ([], "--tunnel-namespace net", (0, "PangolinTunnel")),
+        ([], "--register-namespace pic --config tunnelNamespaces=.", (0, "PangolinTunnel")),
+        (["net"], "--register-namespace pic --config tunnelNamespaces=a,b", (0, "a or b")),
+        ([], "--pangolin-url https://127.0.0.1", (5, "pic init --pangolin-org ID")),
+        ([], "--pangolin-url https://127.0.0.1 --pangolin-org a", (0, "No site")),
+        ([], "--pangolin-url https://127.0.0.1 --pangolin-org a --site b", (0, "PANGOLIN_API_KEY")),
+    ],
+)
+def test_without_a_terminal_a_stack_that_exposes_nothing_is_written_and_called_not_ready(
+    capsys: Capture, api: Api, tunnels: list[str], flags: str, expected: tuple[int, str]
+) -> None:
+    is_ready(api, tunnels)
+
+    code, out, err = run_pic(capsys, "init", *flags.split(), HOME=str(Path.cwd()), PATH="")
+
+    last = out.rpartition("\n\n")[2]
+    assert (code, StackFile(Path.cwd(), "prod").path.exists()) == (expected[0], True)
+    assert says(last, "not ready", "pic init", expected[1])
+    assert "pic diff" not in out
+    # Either the exit code or standard error tells a script that discards the output.
+    assert ("not ready" in err) is (code == 0)
+
+
+def test_without_a_cluster_init_says_that_it_wrote_nothing(root: Path, capsys: Capture) -> None:
+    code, out, err = run_pic(capsys, "init", HOME=str(root), PATH="")
+
+    assert (code, out, list(root.iterdir())) == (5, "", [])
+    assert says(err, "KUBECONFIG", "no file")

@@ -74,7 +74,7 @@ def test_the_sites_are_listed_unless_one_is_named(
 
     code, out = init(*flags)
 
-    assert code == 5
+    assert (code, "not ready" in out) == (5, True)
     assert says(
         out.splitlines()[-1], *flags[1:], "home", "lab", "Lab", "pic init --stack prod --site"
     )
@@ -103,6 +103,7 @@ def test_without_a_key_init_says_what_it_has_not_checked(init: Init) -> None:
 
     assert code == 0
     assert says(next(it for it in out.split("\n\n") if "PANGOLIN_API_KEY" in it), "pic init")
+    assert ("not ready" in out, "pic up --stack" in out) == (True, False)
 
 
 def test_a_missing_namespace_is_named_and_each_remedy_has_the_stack(
@@ -133,3 +134,17 @@ def test_a_wrong_organisation_is_asked_again_and_the_url_stays(
     settings = StackFile(tmp_path, "prod").settings()
     assert (result.exit_code, settings["pangolinOrg"]) == (0, ORG)
     assert (settings["pangolinUrl"], settings["defaultTunnel"]) == (pangolin.url, "home")
+
+
+def test_a_new_stack_without_a_tunnel_can_change_to_the_api_as_init_says(
+    init: Init, api: Api, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    kinds = ("pangolinresources", "pangolintunnels", "pangolinorganizations")
+    api.set_answers(PANGOLIN, Answer({"resources": [{"name": name} for name in kinds]}))
+    api.set_objects(f"{PANGOLIN}/pangolintunnels")
+
+    _, out, _ = run_pic(capsys, "init", HOME=str(tmp_path), PATH="")
+    assert "pic init --config targets=pangolin-api --pangolin-url URL" in out.splitlines()[-1]
+    code, out = init("--config", "targets=pangolin-api")
+
+    assert (code, out.splitlines()[-1]) == (0, "  pic up --stack prod")
