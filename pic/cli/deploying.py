@@ -91,12 +91,13 @@ def read_and_plan(
 
 
 def progress_reporter(options: argparse.Namespace) -> Callable[[str], None]:
-    """Return a function that says what pic does now: in the progress line, or in the log."""
+    """Return a function that says what pic does now: in the progress line, or in the log.
+
+    The next line replaces the progress line, so a problem goes to `common.say` instead.
+    """
 
     def tell(action: str) -> None:
-        # An activity, such as "deleting", passes. A problem has to stay on the screen.
-        is_activity = action.partition(" ")[0].endswith("ing")
-        if not (is_activity and not options.quiet and logs.progress(action)):
+        if options.quiet or not logs.progress(action):
             common.progress(options, action)
 
     return tell

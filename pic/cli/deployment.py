@@ -1,7 +1,6 @@
 """Does the second half of `pic up`: asks, guards, deploys, reports and waits."""
 
 import argparse
-import re
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
@@ -21,8 +20,6 @@ from pic.run import probing, provenance, published_status, settling
 from pic.run.situation import Situation
 
 __all__ = ["deploy", "import_ahead", "prepare"]
-
-_COUNTS = re.compile(r"\d+ of \d+ ready")
 
 
 def deploy(
@@ -44,7 +41,8 @@ def deploy(
     guard.check(situation.changes, situation.settings, guard.UP_AGAIN)
 
     # Deploy. The driver completes the plan from the state, and then asks the guard again.
-    result = driver.up(engine, situation, deploying.progress_reporter(options), full=options.full)
+    tell, warn = deploying.progress_reporter(options), partial(common.say, options)
+    result = driver.up(engine, situation, tell, full=options.full, warn=warn)
 
     # Report. With a target partly unread the other hosts are done, but the run is no success.
     result = replace(result, unread_targets={**situation.partly_unread, **result.unread_targets})
@@ -73,11 +71,10 @@ def prepare(
     )
 
 
-def _tell_wait(options: argparse.Namespace, line: str) -> None:
-    """Show the counts of a wait in the progress line, and each problem in a line that stays."""
-    is_count = _COUNTS.match(line) and not options.quiet
-    if not (is_count and logs.progress(f"waiting for the hosts: {line}")):
-        common.say(options, line)
+def _show_counts(options: argparse.Namespace, counts: str) -> None:
+    """Show how many hosts are ready: in the progress line, or else in a line of its own."""
+    if options.quiet or not logs.progress(f"waiting for the hosts: {counts}"):
+        common.say(options, counts)
 
 
 def _wait(situation: Situation, options: argparse.Namespace) -> None:
@@ -90,7 +87,12 @@ def _wait(situation: Situation, options: argparse.Namespace) -> None:
     read = partial(published_status.read_again, situation, in_force=options.probe)
     if options.probe:
         read = partial(probing.probed, read, probing.asking())
-    report = wait.wait_for(read, keys, options.wait, Clock(partial(_tell_wait, options)))
+    report = wait.wait_for(
+        read,
+        keys,
+        options.wait,
+        Clock(partial(common.say, options), progress=partial(_show_counts, options)),
+    )
     logs.end_progress()
     if not report.is_ready:
         raise FailedError(

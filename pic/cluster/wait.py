@@ -95,5 +95,5 @@ class _Wait:
             name = "/".join(row.key)
             self.clock.tell(f"{row.host or name} ({name}): {status.short_line(row.message)}")
         if (counts := status.counts_line(report)) != self.counts:
-            self.clock.tell(counts)
+            (self.clock.progress or self.clock.tell)(counts)
         self.counts, self.failing = counts, failing

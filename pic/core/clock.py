@@ -15,11 +15,13 @@ class Clock:
         tell: Takes one line about each change.
         now: Returns the seconds since some fixed moment.
         sleep: Pauses for some seconds.
+        progress: Takes how far the wait is. By default, `tell` takes that too.
     """
 
     tell: Callable[[str], None]
     now: Callable[[], float] = time.monotonic
     sleep: Callable[[float], None] = time.sleep
+    progress: Callable[[str], None] | None = None
 
 
 def boot_clock() -> float:

@@ -42,12 +42,27 @@ __all__ = ["UP_AGAIN", "destroy", "full_removal", "preview", "unchanged", "up"]
 DESTROY_AGAIN = "pic destroy --acknowledge {}"
 
 
-def up(engine: Engine, situation: Situation, tell: Tell, *, full: bool = False) -> DeployResult:
-    """Make the cluster and the targets match the plan; `full` gives the engine all resources.
+def up(
+    engine: Engine,
+    situation: Situation,
+    tell: Tell,
+    *,
+    full: bool = False,
+    warn: Tell | None = None,
+) -> DeployResult:
+    """Make the cluster and the targets match the plan.
+
+    Args:
+        engine: The engine of the stack.
+        situation: What the run has read.
+        tell: Gets the progress.
+        full: Whether the engine gets all resources, however few differ.
+        warn: Gets each problem that does not fail the run. By default, `tell` gets those too.
 
     Raises:
         PicError: The guard refuses, the stack is locked, or the engine cannot do its work.
     """
+    warn = warn or tell
     engine.obstacles().refuse(engine.stack)
     guard.check(situation.changes, situation.settings, UP_AGAIN)
     with engine.exclusive():
@@ -55,7 +70,7 @@ def up(engine: Engine, situation: Situation, tell: Tell, *, full: bool = False) 
         state, situation = _remembering(engine, situation, outputs)
         full = full or last_run.is_due(situation, outputs or {})
         if outputs is not None and not full and unchanged(situation, outputs):
-            return last_run.end_idle(situation, outputs, tell)
+            return last_run.end_idle(situation, outputs, warn)
         if outputs and scope.is_large(situation):
             _ = engine.version
         import_ahead()
@@ -74,9 +89,9 @@ def up(engine: Engine, situation: Situation, tell: Tell, *, full: bool = False) 
             guard.check(complete.changes, complete.settings, UP_AGAIN)
             result = _recorded(Passes(engine, complete, tell, full), state, outputs or {})
         finally:
-            _prune(engine, situation.settings, tell)
+            _prune(engine, situation.settings, warn)
         if state.pending and not result.failures and not result.error:
-            _drop_pending(engine, tell)
+            _drop_pending(engine, warn)
         return result
 
 
@@ -93,13 +108,13 @@ def _recorded(passes: Passes, state: StackState, outputs: Raw) -> DeployResult:
     return result
 
 
-def _drop_pending(engine: Engine, tell: Tell) -> None:
+def _drop_pending(engine: Engine, warn: Tell) -> None:
     """Drop the creations that a killed run had begun, once a run has adopted or repeated them."""
     try:
         # An import of a state leaves out its pending operations.
         engine.forget(())
     except EngineError as error:
-        tell(
+        warn(
             "pic could not clear the pending creations of a killed run from the state, and tries"
             f" again in the next run: {error}"
         )
@@ -122,7 +137,12 @@ def _remembering(
 
 
 def destroy(
-    engine: Engine, situation: Situation, tell: Tell, *, given_up: Collection[str] = ()
+    engine: Engine,
+    situation: Situation,
+    tell: Tell,
+    *,
+    given_up: Collection[str] = (),
+    warn: Tell | None = None,
 ) -> DeployResult:
     """Delete everything of ours, even what the state does not have.
 
@@ -131,12 +151,13 @@ def destroy(
         situation: What the run has read.
         tell: Gets the progress.
         given_up: The targets that are gone for good. The state only forgets what it has of them.
+        warn: As in `up`.
 
     Raises:
         PicError: The guard refuses, a target was not read, the stack is locked, or the engine
             cannot do its work.
     """
-    settings = situation.settings
+    settings, warn = situation.settings, warn or tell
     migrating.refuse(settings)
     engine.obstacles().refuse(engine.stack)
     unread.check_given_up(settings, situation.unread_targets, given_up)
@@ -153,15 +174,15 @@ def destroy(
             passes = Destruction(engine, situation, tell, given_up).passes(removal, state)
             result = result_of(removal, situation, passes)
         finally:
-            _prune(engine, settings, tell)
+            _prune(engine, settings, warn)
         is_whole = not (result.failures or result.error)
         failing.end_destroy(replace(situation, changes=removal), result.reasons, is_whole=is_whole)
         if is_whole:
-            last_run.write_back(situation, Plan(), tell)
+            last_run.write_back(situation, Plan(), warn)
         return replace(result, unread_targets={})
 
 
-def _prune(engine: Engine, settings: Settings, tell: Tell) -> None:
+def _prune(engine: Engine, settings: Settings, warn: Tell) -> None:
     """Keep the history short: each run adds a copy of the whole state to it."""
     backend = location.backend_url(engine.root, engine.environment)
-    history.prune(backend, PROJECT, short_name(engine.stack), settings.keep_history, tell)
+    history.prune(backend, PROJECT, short_name(engine.stack), settings.keep_history, warn)

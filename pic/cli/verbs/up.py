@@ -3,6 +3,7 @@
 import argparse
 import sys
 from collections.abc import Mapping
+from functools import partial
 
 from pic.cli import common, deploying
 from pic.cli.deploying import Record
@@ -102,8 +103,8 @@ def up(options: argparse.Namespace, environment: Mapping[str, str], record: Reco
 
     # Most scheduled runs end here: they have nothing to deploy and nothing to report.
     is_routine = not (options.full or options.wait or _needs_attention(situation))
-    tell = deploying.progress_reporter(options)
-    if is_routine and (result := last_run.result_if_idle(engine, situation, tell)):
+    warn = partial(common.say, options)
+    if is_routine and (result := last_run.result_if_idle(engine, situation, warn)):
         record.situation, record.result = situation, result
         logs.end_progress()
         print(deploying.NOTHING_TO_DO)

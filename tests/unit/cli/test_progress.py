@@ -5,7 +5,7 @@ import io
 
 import pytest
 
-from pic.cli import common
+from pic.cli import common, deploying
 from pic.cli.progress import Progress
 from pic.core import logs
 from pic.engine.outcome import WAITING, Outcome
@@ -106,3 +106,15 @@ def test_logs_and_pipes_get_each_count_once_and_never_0_of_0(form, total):
 
 def test_a_terminal_never_gets_0_of_0():
     assert says(shown(Terminal(), None, 0, Outcome()), "Pulumi")
+
+
+def test_the_caller_decides_what_stays_on_the_screen_and_no_word_does():
+    logs.configure(None, logs.INFO, terminal := Terminal())
+    options = argparse.Namespace(quiet=False, log_format=None)
+
+    deploying.progress_reporter(options)("step 2")
+    common.say(options, "nothing was pruned")
+    logs.end_progress()
+
+    step, blank, problem = terminal.getvalue().split("\r")
+    assert (step, blank.strip(), problem) == ("step 2 …", "", "pic: nothing was pruned\n")
