@@ -3,12 +3,15 @@
 import argparse
 from collections.abc import Mapping
 from dataclasses import replace
+from functools import partial
 
 from pic.cli import common, conclusion, deploying
-from pic.core.errors import FailedError
+from pic.core.errors import FailedError, RefusedError
 from pic.model.plan import Plan
 from pic.settings.parse import TargetName
 from pic.watch.presence import Presence
+
+_NOT_BY_YES = "--yes only skips the question. To approve the deletion, pass its digest."
 
 
 def add(verbs: common.Verbs) -> None:
@@ -17,9 +20,9 @@ def add(verbs: common.Verbs) -> None:
         verbs,
         "destroy",
         "Delete every host and every DNS record of the stack. The Ingresses stay.\n\n"
-        "At a terminal, pic shows what it would delete, and asks. Without a terminal, or with the"
-        " variable CI set, pic deletes nothing, prints a digest, and exits with code 3. Run it"
-        " again with --acknowledge and that digest to delete exactly what it listed.\n\n"
+        "At a terminal, pic shows what it would delete, and asks. Without a terminal, with --yes,"
+        " or with the variable CI set, pic deletes nothing, prints a digest, and exits with code 3."
+        " Run it again with --acknowledge and that digest to delete exactly what it listed.\n\n"
         "If a target does not answer, pic deletes nothing and exits with code 5. If a deletion"
         " fails, run pic destroy again to finish the work.\n\n"
         "While a watcher of the stack runs, pic deletes nothing and exits with code 3. Stop the"
@@ -28,6 +31,11 @@ def add(verbs: common.Verbs) -> None:
         "  pic destroy --stack old --acknowledge 3f1c9a5d0e77   delete without asking",
     )
     deploying.add_acknowledge(verb)
+    verb.add_argument(
+        "--yes",
+        action="store_true",
+        help="ask no question; this approves no deletion, so you still need --acknowledge",
+    )
     verb.add_argument(
         "--give-up",
         action="append",
@@ -59,7 +67,13 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         deployment.prepare(engine, removal, options, environment)
         conclusion.log_start(removal)
         tell = deploying.progress_reporter(options)
-        result = driver.destroy(engine, situation, tell, given_up=options.give_up)
+        warn = partial(common.say, options)
+        try:
+            result = driver.destroy(engine, situation, tell, given_up=options.give_up, warn=warn)
+        except RefusedError as error:
+            if not (options.yes and error.digest):
+                raise
+            raise RefusedError(f"{error}\n{_NOT_BY_YES}", digest=error.digest) from error
         try:
             output = conclusion.Output(options, environment, dialogue.has_shown)
             conclusion.conclude(output, removal, result, is_destroy=True)

@@ -1,0 +1,106 @@
+"""Tests what `pic destroy` lists, and what approves the deletion."""
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from dev.pihole import PiHole
+from pic.engine.outcome import Outcome
+from pic.model.register import RecordEntry
+from pic.planning.ownership import registering
+from pic.settings.stack_file import StackFile
+from pic.snapshot import pangolin
+from tests.support import memories
+from tests.support.api import (
+    CLUSTER,
+    REGISTER,
+    STACK_ID,
+    Api,
+    config_maps_of,
+    fill_cluster,
+    ingress,
+    live_object,
+)
+from tests.support.deployed import urn
+from tests.support.deploying import Capture, UseEngine
+from tests.support.fakes import HOST, FakeEngine, Terminal, run_pic
+from tests.support.wording import says
+
+PASSWORD = "sesame-opens"  # noqa: S105 - only the Pi-hole of these tests has it
+RECORD, TARGET = "web.lan", "192.0.2.1"
+FOREIGN = "printer.lan"
+
+
+@pytest.fixture
+def engine(root: Path, api: Api, engines: UseEngine) -> FakeEngine:
+    """An engine that can delete the only host of the cluster."""
+    fill_cluster(api, [ingress("web", HOST)], live_object(HOST))
+    imported = Outcome({"import": [urn(HOST)], "update": [urn(HOST)]})
+    made = FakeEngine(root, None, None, imported, Outcome({"delete": [urn(HOST)]}), Outcome())
+    engines(made)
+    return made
+
+
+@pytest.fixture
+def pihole(root: Path, api: Api, engine: FakeEngine) -> Iterator[PiHole]:
+    """A Pi-hole with one record of the stack, and one of someone else."""
+    del engine  # It fills the cluster, which must happen before the register is replaced.
+    host = registering.entry_of_live(pangolin.live_resource(live_object(HOST)))
+    record = RecordEntry(f"{RECORD}/A", TARGET, "prod", "Ingress/web")
+    register = memories.register([host], [record], stack_id=STACK_ID, cluster_id=CLUSTER)
+    api.set_objects(REGISTER, *config_maps_of(register))
+    marker = f"k8s:{CLUSTER[:8]}.{STACK_ID}"
+    records = [f"{TARGET} {RECORD} # {marker}", f"192.0.2.9 {FOREIGN}"]
+    with PiHole(password=PASSWORD, records=records) as server:
+        settings = {"targets": "pangolin,pihole", "piholeUrl": server.url, "piholeTargetIp": TARGET}
+        StackFile(root, "prod").merge(settings)
+        yield server
+
+
+def at_terminal(monkeypatch: pytest.MonkeyPatch, typed: str) -> Terminal:
+    monkeypatch.setattr("sys.stdin", Terminal(typed))
+    monkeypatch.setattr("sys.stderr", terminal := Terminal())
+    return terminal
+
+
+@pytest.mark.parametrize("flag", ["-y", "--yes"])
+def test_yes_skips_the_question_and_only_the_digest_deletes(
+    capsys: Capture, monkeypatch: pytest.MonkeyPatch, engine: FakeEngine, flag: str
+) -> None:
+    terminal = at_terminal(monkeypatch, "y\n")
+
+    code, _, _ = run_pic(capsys, "destroy", flag)
+
+    refusal = terminal.getvalue().rpartition("\r")[2]
+    assert (code, engine.log, "[y/N]" in terminal.getvalue()) == (3, [], False)
+    assert says(refusal, HOST, "--yes", "pic destroy --acknowledge")
+    (digest,) = re.findall(r"--acknowledge (\w+)", refusal)
+    assert run_pic(capsys, "destroy", flag, "--acknowledge", "0" * 16)[0] == 3
+    assert engine.log == []
+    assert run_pic(capsys, "destroy", flag, "--acknowledge", digest)[0] == 0
+    assert engine.log
+
+
+@pytest.mark.usefixtures("pihole")
+def test_the_plan_above_the_question_has_the_hosts_and_our_dns_records(
+    capsys: Capture, monkeypatch: pytest.MonkeyPatch, engine: FakeEngine
+) -> None:
+    terminal = at_terminal(monkeypatch, "\n")
+
+    code, _, _ = run_pic(capsys, "destroy", NO_COLOR="1", PIHOLE_PASSWORD=PASSWORD)
+
+    plan, question, _ = terminal.getvalue().rpartition("\r")[2].partition("[y/N]")
+    assert (code, engine.log, bool(question)) == (3, [], True)
+    assert says(plan, f"- {HOST}", f"- {RECORD}", TARGET)
+    assert FOREIGN not in plan
+
+
+@pytest.mark.usefixtures("pihole")
+def test_a_script_gets_the_dns_records_with_the_digest(capsys: Capture, engine: FakeEngine) -> None:
+    code, _, err = run_pic(capsys, "destroy", PIHOLE_PASSWORD=PASSWORD)
+
+    assert (code, engine.log) == (3, [])
+    assert says(err, HOST, RECORD, "pic destroy --acknowledge")
+    assert (FOREIGN in err, "--yes" in err) == (False, False)
