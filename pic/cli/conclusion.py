@@ -6,8 +6,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TextIO
 
-from pic.cli import counting, exits, run_log, screen
-from pic.cli.deploying import NOTHING_TO_DO
+from pic.cli import counting, deploying, exits, run_log, screen
 from pic.cli.run_log import LogContext, LogLine
 from pic.core import logs
 from pic.core.errors import (
@@ -15,7 +14,7 @@ from pic.core.errors import (
     TargetError,
 )
 from pic.engine.outcome import UNREGISTERED, DeployResult, Failure, Outcome, counts_as_text
-from pic.model.notices import Held, Level, Reason, acknowledging
+from pic.model.notices import Held, Level, Notice, Reason, acknowledging
 from pic.model.plan import LiveResource, Plan, record_id
 from pic.planning.changes import Changes
 from pic.planning.guard.refusals import UP_AGAIN
@@ -84,11 +83,13 @@ def conclude(
     """
     failing.post_events(situation, result.reasons)
     logs.end_progress()
+    plan = situation.plan
+    warnings = 0 if is_destroy else len(_warnings(plan, plan.notices))
     if result.outcome is None:
         _raise_unread(result)
         _print_held(output, result.changes.held)
-        _log_untaken(output, situation)
-        print(NOTHING_TO_DO)
+        _log_idle(output, situation)
+        print(deploying.idle_line(warnings, len(result.changes.held)))
         _print_going(situation)
         return
     # First, so that a run with an error shows it too.
@@ -101,12 +102,14 @@ def conclude(
         names = _listed(result.unexpected)
         logs.log(logs.ERROR, f"only a full pass found that {names} differed: {_REPORT_IT}")
     left = _print_changes(output, situation, result)
-    _end(output, result, left, is_destroy=is_destroy)
+    _end(output, result, left, warnings, is_destroy=is_destroy)
 
 
-def _end(output: Output, result: DeployResult, left: Sequence[str], *, is_destroy: bool) -> None:
+def _end(
+    output: Output, result: DeployResult, left: Sequence[str], warnings: int, *, is_destroy: bool
+) -> None:
     """Print the counts of a run, and raise what has failed."""
-    changed, bookkeeping = counting.of_result(result)
+    changed, bookkeeping = counting.once_each(result), counting.of_result(result)[1]
     if is_destroy:
         # A destroy imports what the state lacks only in order to delete it.
         changed = {word: count for word, count in changed.items() if word == "delete"}
@@ -122,8 +125,8 @@ def _end(output: Output, result: DeployResult, left: Sequence[str], *, is_destro
             f"Pangolin still has {_listed(left)}, although no Ingress asks for it. Run pic up"
             " again, or delete it in the dashboard of Pangolin."
         )
-    held = f", {len(result.changes.held):,} held" if result.changes.held else ""
-    print(f"Done: {counts_as_text(changed) or 'nothing changed'}{held}.")
+    done = counts_as_text(changed) or "nothing changed"
+    print(f"Done: {', '.join([done, *deploying.left_open(warnings, len(result.changes.held))])}.")
     _raise_unread(result)
 
 
@@ -224,7 +227,7 @@ def _log_outcome(output: Output, outcome: Outcome, context: LogContext) -> None:
     if options.log_format:
         _log(run_log.notice_lines(context))
     else:
-        _log_warnings(output, context.plan)
+        _log_warnings(output, _warnings(context.plan, context.plan.notices))
     # The program passes the notices to the engine as warnings, so they come back here.
     notices = context.plan.notices
     known = {text_report.notice_text(notice) for notice in notices}
@@ -236,16 +239,24 @@ def _log_outcome(output: Output, outcome: Outcome, context: LogContext) -> None:
         _log(run_log.outcome_lines(outcome, context))
 
 
-def _log_untaken(output: Output, situation: Situation) -> None:
-    """Say why a run takes no host, although its settings ask for that."""
-    if situation.settings.take_over or situation.settings.adopt_from:
-        _log_warnings(output, situation.plan)
+def _log_idle(output: Output, situation: Situation) -> None:
+    """Show the warnings of a run that has nothing to deploy."""
+    plan, settings = situation.plan, situation.settings
+    # Any warning may be why a run takes no host, although its settings ask for that.
+    is_taking = settings.take_over or settings.adopt_from
+    notices = plan.notices if is_taking else deploying.idle_warnings(situation)
+    # `_print_going` prints these.
+    others = [it for it in notices if it.reason is not Reason.HELD_BY_FINALIZER]
+    _log_warnings(output, _warnings(plan, others))
 
 
-def _log_warnings(output: Output, plan: Plan) -> None:
-    """Show the warnings of the plan, without what is held. A log gets one line for each."""
-    notices = groups.besides(plan.held, plan.notices)
-    warnings = [it for it in notices if it.level is Level.WARNING]
+def _warnings(plan: Plan, notices: Sequence[Notice]) -> list[Notice]:
+    """Return the warnings among some notices of a plan, without those about held changes."""
+    return [it for it in groups.besides(plan.held, notices) if it.level is Level.WARNING]
+
+
+def _log_warnings(output: Output, warnings: Sequence[Notice]) -> None:
+    """Show warnings. A log gets one line for each."""
     verbose = output.options.verbose
     if output.options.log_format or not screen.is_terminal(sys.stderr):
         for line in text_report.notice_lines(warnings, verbose=verbose):

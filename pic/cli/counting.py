@@ -6,7 +6,7 @@ from collections.abc import Collection
 from pic.backend.obstacles import is_bookkeeping
 from pic.engine.outcome import DeployResult, Outcome, host_of
 
-_UPDATE = "update"
+_IMPORT, _UPDATE, _DELETE = "import", "update", "delete"
 
 
 def split(outcome: Outcome, listed: Collection[str]) -> tuple[dict[str, int], dict[str, int]]:
@@ -28,3 +28,15 @@ def split(outcome: Outcome, listed: Collection[str]) -> tuple[dict[str, int], di
 def of_result(result: DeployResult) -> tuple[dict[str, int], dict[str, int]]:
     """Return the counts of `split` for a whole run."""
     return split(result.outcome or Outcome(), {*result.changes.names, *result.unexpected})
+
+
+def once_each(result: DeployResult) -> dict[str, int]:
+    """Return the changes of a run, in which a host that took two steps counts once.
+
+    An import and an update are one adoption. An import and a deletion are one deletion.
+    """
+    outcome, listed = result.outcome or Outcome(), {*result.changes.names, *result.unexpected}
+    imported = {urn for urn in outcome.succeeded(_IMPORT) if not is_bookkeeping(urn)}
+    deleted = imported.intersection(outcome.succeeded(_DELETE))
+    updated = sum(host_of(it) in listed for it in imported.intersection(outcome.succeeded(_UPDATE)))
+    return dict(Counter(of_result(result)[0]) - Counter({_UPDATE: updated, _IMPORT: len(deleted)}))

@@ -4,6 +4,7 @@ import argparse
 import contextlib
 import json
 import signal
+import sys
 import threading
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
@@ -20,6 +21,7 @@ from pic.core.errors import (
     SettingsError,
 )
 from pic.engine.outcome import DeployResult, Failure
+from pic.model.notices import Level, Notice
 from pic.model.serialise import held_json, present
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint
@@ -38,6 +40,33 @@ class Record:
 
     situation: Situation | None = None
     result: DeployResult | None = None
+
+
+def idle_warnings(situation: Situation) -> list[Notice]:
+    """Return the warnings that a run shows although it has nothing to deploy.
+
+    A terminal gets all of them. A log is spared those that an earlier deployment has reported.
+    The stack outputs record only warnings that become Events, so any other warning may be new.
+    """
+    warnings = [it for it in situation.plan.notices if it.level is Level.WARNING]
+    if not warnings or sys.stderr.isatty():
+        return warnings
+    recorded = {(it.ingress.about.key, it.reason) for it in situation.warnings}
+    return [it for it in warnings if (it.about.key, it.reason.value) not in recorded]
+
+
+def idle_line(warnings: int, held: int = 0) -> str:
+    """Return the last line of a run that has deployed nothing."""
+    if held:
+        return f"Nothing else to do: {', '.join(left_open(warnings, held))}."
+    remain = "warning remains" if warnings == 1 else "warnings remain"
+    return f"{NOTHING_TO_DO} {warnings:,} {remain}." if warnings else NOTHING_TO_DO
+
+
+def left_open(warnings: int, held: int) -> list[str]:
+    """Return the counts of what still needs the user after a run."""
+    counts = ((held, "change held", "changes held"), (warnings, "warning", "warnings"))
+    return [f"{count:,} {one if count == 1 else many}" for count, one, many in counts if count]
 
 
 def add_acknowledge(verb: argparse.ArgumentParser) -> None:

@@ -9,7 +9,7 @@ from pic.cli import common, deploying
 from pic.cli.deploying import Record
 from pic.core import logs
 from pic.core.errors import PicError, SettingsError
-from pic.model.notices import Reason
+from pic.model.notices import Level, Reason
 from pic.run import standby
 from pic.run.situation import Situation
 
@@ -107,7 +107,7 @@ def up(options: argparse.Namespace, environment: Mapping[str, str], record: Reco
     if is_routine and (result := last_run.result_if_idle(engine, situation, warn)):
         record.situation, record.result = situation, result
         logs.end_progress()
-        print(deploying.NOTHING_TO_DO)
+        print(deploying.idle_line(sum(it.level is Level.WARNING for it in situation.plan.notices)))
         return 0
 
     from pic.cli import deployment  # noqa: PLC0415 - it loads the driver and the reports
@@ -119,6 +119,8 @@ def _needs_attention(situation: Situation) -> bool:
     """Say whether a run may have something to report or to wait for, even if it deploys nothing."""
     plan, changes, settings = situation.plan, situation.changes, situation.settings
     if changes.held or changes.waiting or situation.unread_targets or situation.partly_unread:
+        return True
+    if deploying.idle_warnings(situation):
         return True
     # Notices explain why a stack has no host, or why it does not take one that it should take.
     if not plan.resources or settings.take_over or settings.adopt_from:

@@ -7,12 +7,13 @@ from typing import Any
 import pytest
 
 from pic.engine.outcome import Outcome
+from pic.planning.changes import Changes
 from tests.support.api import Api, fill_cluster, ingress, live_object
 from tests.support.command_line import digest_in, prints
 from tests.support.deployed import urn
 from tests.support.deploying import NAME, Capture, UseEngine
 from tests.support.events import failure_event, message_event
-from tests.support.fakes import HOST, FakeEngine, run_pic
+from tests.support.fakes import HOST, FakeEngine, Terminal, run_pic
 from tests.support.wording import says
 
 pytestmark = pytest.mark.usefixtures("api")
@@ -124,3 +125,77 @@ def test_the_command_for_what_is_held_keeps_the_stack(
     _, out, _ = run_pic(capsys, "up", "--stack", "prod")
 
     assert "pic up --stack prod --acknowledge " in out
+
+
+@pytest.fixture
+def registered(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let the register count as written, which the fake engine does not do."""
+    monkeypatch.setattr(Changes, "needs_run", property(bool))
+
+
+def deploy_and_rest(root: Path, capsys: Capture, engines: UseEngine, *flags: str) -> str:
+    """Run `pic up`, leave the next run nothing to deploy, and return the last line."""
+    engines(FakeEngine(root, None, None, Outcome()))
+    _, out, _ = run_pic(capsys, "up", "--report", "report.json", *flags)
+    engines(FakeEngine(root, read_report(root / "report.json")["deployed"]))
+    return out.splitlines()[-1]
+
+
+@pytest.mark.usefixtures("registered")
+@pytest.mark.parametrize(("annotations", "code"), [({}, 8), ({"sso": "true"}, 0)])
+def test_a_run_with_nothing_to_deploy_names_a_wrong_digest(
+    request: pytest.FixtureRequest, capsys: Capture, annotations: dict[str, str], code: int
+) -> None:
+    root, api, engines = map(request.getfixturevalue, ("root", "api", "engines"))
+    fill_cluster(api, [ingress("web", HOST, **annotations)], deployed())
+    deploy_and_rest(root, capsys, engines)
+
+    actual, out, err = run_pic(capsys, "up", "--acknowledge", "0123456789abcdef")
+
+    last = out.splitlines()[-1]
+    assert actual == code
+    assert says(err, "AcknowledgementUnused", "0123456789abcdef")
+    assert "1 warning" in last
+    assert last.startswith("Nothing else to do: 1 change held" if code else "Nothing to do")
+
+
+@pytest.mark.usefixtures("registered")
+@pytest.mark.parametrize(("events", "is_shown"), [("true", False), ("false", True)])
+def test_a_log_is_spared_only_the_warnings_that_a_deployment_has_recorded(
+    request: pytest.FixtureRequest, capsys: Capture, events: str, *, is_shown: bool
+) -> None:
+    root, api, engines = map(request.getfixturevalue, ("root", "api", "engines"))
+    fill_cluster(api, [ingress("web", HOST, sso="true", x="y")], deployed())
+    flags = ("--config", f"events={events}")
+    done = deploy_and_rest(root, capsys, engines, *flags)
+
+    code, out, err = run_pic(capsys, "up", *flags)
+
+    assert (code, "UnknownAnnotation" in err) == (0, is_shown)
+    assert done.endswith("1 warning.")
+    assert out.startswith("Nothing to do")
+    assert "1 warning" in out
+
+
+@pytest.mark.usefixtures("registered")
+def test_a_terminal_gets_every_warning_of_a_run_with_nothing_to_deploy(
+    root: Path, capsys: Capture, engines: UseEngine, api: Api, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    fill_cluster(api, [ingress("web", HOST, sso="true", x="y")], deployed())
+    deploy_and_rest(root, capsys, engines)
+    monkeypatch.setattr("sys.stderr", terminal := Terminal())
+
+    assert run_pic(capsys, "up")[1].startswith("Nothing to do")
+    assert "UnknownAnnotation" in terminal.getvalue()
+
+
+def test_an_adopted_host_counts_once_in_the_text_and_twice_in_the_report(
+    root: Path, capsys: Capture, engines: UseEngine, api: Api
+) -> None:
+    fill_cluster(api, [ingress("web", HOST, sso="true", **{"block-access": "true"})], deployed())
+    engines(FakeEngine(root, None, None, Outcome({"import": [urn(HOST)], "update": [urn(HOST)]})))
+
+    _, out, _ = run_pic(capsys, "up", "--report", "report.json")
+
+    assert out.splitlines()[-1] == "Done: 1 adopted."
+    assert read_report(root / "report.json")["changed"] == {"import": 1, "update": 1}
