@@ -94,9 +94,7 @@ def _fetched(transport: Transport, namespace: str, name: str) -> tuple[Secret, R
         problem = (
             f'{what} does not exist, or lacks the label {LABEL}: "true". Create it if it is'
             f" missing, and label it: kubectl label secret {name} --namespace {namespace}"
-            f" {LABEL}=true. For an ExternalSecret, put the label in"
-            " spec.target.template.metadata.labels. For a SealedSecret, put it in"
-            " spec.template.metadata.labels"
+            f" {LABEL}=true. If a controller writes the Secret, see pic help access"
         )
         return Secret(problem=problem), {}
     data = _map(body.get("data"))

@@ -18,6 +18,7 @@ from pic.model.reasons import Reason as Reason  # noqa: PLC0414 - exported with 
 
 # How many hosts of an Ingress a line of text names. JSON names all of them.
 MOST_HOSTS = 5
+STILL_OPEN = "is still open to everyone"
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -85,6 +86,11 @@ class Notice:
         shown = ", ".join(missing[:MOST_HOSTS])
         rest = f" and {len(missing) - MOST_HOSTS} more" if len(missing) > MOST_HOSTS else ""
         return f"{self.message} (its hosts: {shown}{rest})"
+
+    @property
+    def is_still_open(self) -> bool:
+        """Whether it says that its host is public, although an Ingress asks for protection."""
+        return self.message.startswith(f"{self.host} {STILL_OPEN}")
 
     @property
     def level(self) -> Level:

@@ -3,12 +3,13 @@
 A lock gets the version of its Secret, and a host without a word on its login that of the settings.
 """
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
 from pic.core.frozen import frozen
-from pic.model.notices import Reason
+from pic.model.notices import STILL_OPEN, Reason
 from pic.model.plan import Resource, Spec
 from pic.model.policy import AccessLevel, declared
 from pic.model.secrets import Stamp
@@ -114,15 +115,26 @@ def report(
     fate = still or (_kept(contest, resource) if resource else "is not exposed")
     for claim, problem in flaws:
         message = f"{problem.message}. Until then {host} {fate}"
+        if still == STILL_OPEN:
+            message = _open_because(host, problem.message)
         notices.add(claim.ingress, replace(problem, message=message, host=host))
     for claim in filter(_closes, contest.claims) if still and not flaws else ():
         message = (
             f"the protection is not in force yet. Until the other problems are fixed, {host}"
             f" {still}"
         )
+        if still == STILL_OPEN:
+            message = _open_because(host, "the protection waits until the other problems are fixed")
         notices.add(claim.ingress, Problem(Reason.PROTECTION_UNSUPPORTED, message, host))
     for problem in _assumed(resource) if resource and resource.spec.access.locks else ():
         notices.add(contest.claims[0].ingress, problem)
+
+
+def _open_because(host: str, cause: str) -> str:
+    """Return a message that begins with the risk, which a long cause would bury."""
+    # A cause may begin with an annotation, which keeps its case.
+    cause = re.sub(r"^the ", "The ", cause)
+    return f"{host} {STILL_OPEN}. {cause}. To block the host at once, set {PREFIX}block-access"
 
 
 def _assumed(resource: Resource) -> Iterator[Problem]:
@@ -158,6 +170,6 @@ def _still(contest: Contest, resource: Resource, inventory: Inventory) -> str:
         entry = inventory.remembered(resource.host, resource.namespace)
         if entry and entry.declared.has_login:
             return "is still without the login that it had"  # the guard may block it
-        return f"is still open to everyone. To block the host at once, set {PREFIX}block-access"
+        return STILL_OPEN
     is_asked = any(claim.options.access.private for claim in contest.claims)
     return "is still on the internet, with a login" if is_asked and not spec.access.private else ""

@@ -49,7 +49,7 @@ def test_a_secret_without_the_label_looks_like_a_missing_one(api, transport, lab
     assert secrets.read(transport, "prod", "door") == missing
     assert missing == Secret(problem=missing.problem)
     command = "kubectl label secret door --namespace prod pic.ingress.k8s.io/secret=true"
-    assert says(missing.problem, "prod/door", command, "ExternalSecret", "SealedSecret")
+    assert says(missing.problem, "prod/door", command, "pic help access")
 
 
 FLAWED = {

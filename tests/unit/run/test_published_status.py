@@ -194,3 +194,5 @@ def test_a_host_without_the_password_that_it_asks_for_is_not_ready(publisher, ss
     [row] = status(publisher)
     assert row[:3] == (HOST, "error", "published")
     assert says(row[3], "SecretUnusable")
+    [notice] = (it for it in publisher.situation().plan.notices if it.reason == "SecretUnusable")
+    assert notice.is_still_open == (sso == "false")
