@@ -2,7 +2,7 @@
 
 import json
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from pic.cluster import readiness
@@ -158,7 +158,12 @@ def _readable(live: LiveResource, raw: Raw) -> StatusRow:
 
 
 def as_text(
-    report: StatusReport, width: int = 0, none: str = NONE_LIVE, *, whole: bool = False
+    report: StatusReport,
+    width: int = 0,
+    none: str = NONE_LIVE,
+    *,
+    whole: bool = False,
+    kept: Collection[str] = (),
 ) -> str:
     """Return the rows as a table, followed by their counts.
 
@@ -167,6 +172,7 @@ def as_text(
         width: As `table` takes it.
         none: What to say without rows.
         whole: Whether the messages are pic's own, which end in a remedy and are not cut.
+        kept: The hosts that stay as they are, because their source is broken.
     """
     if not report.rows:
         return none
@@ -178,7 +184,18 @@ def as_text(
         _cells(row, has_probes=has_probes, has_sites=has_sites, whole=whole) for row in report.rows
     )
     cells = [{title: it for title, it in row.items() if title not in absent} for row in every]
-    return f"{table(cells, width)}\n\n{counts_line(report)}"
+    for row, line in zip(report.rows, cells, strict=True):
+        line["STATE"] += " (kept)" if row.host in kept else ""
+    urls = ""
+    if width and any(len(line) > width for line in table(cells).splitlines()):
+        # A wrapped URL cannot be copied, and most URLs only repeat their host.
+        cells = [{title: it for title, it in row.items() if title != "URL"} for row in cells]
+        urls = "\n".join(
+            one_line(f"{row.host} is at {row.url}")
+            for row in report.rows
+            if row.url not in ("", f"https://{row.host}")
+        )
+    return "\n\n".join(filter(None, (table(cells, width), urls, counts_line(report))))
 
 
 def _cells(row: StatusRow, *, has_probes: bool, has_sites: bool, whole: bool) -> dict[str, str]:

@@ -1,7 +1,7 @@
 """Implements `pic status`: shows what the Pangolin operator reports on each host."""
 
 import argparse
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import field, replace
 from functools import partial
 
@@ -176,6 +176,7 @@ class _Shown:
             for it in self.asked
             if (it["state"], it["host"], it["reason"]) not in holds
         ]
+        kept = {fate.host for it in self.sources for fate in it.hosts if fate.is_kept}
         parts = (
             text.unread(self.unread),
             status.as_text(
@@ -183,8 +184,9 @@ class _Shown:
                 view.width,
                 none="" if self.unread else none,
                 whole=self.is_direct,
+                kept=kept,
             ),
-            _asked(asked, self.sources, view.width),
+            _asked(asked, kept, view.width),
             _offers(self.asked, command),
             text.sources(self.sources, view),
             text.render_held(self.held, command),
@@ -226,19 +228,29 @@ def _offers(hosts: Sequence[Json], command: str) -> str:
     )
 
 
-def _asked(hosts: Sequence[Json], sources: Sequence[Source], width: int) -> str:
+def _asked(hosts: Sequence[Json], kept: Collection[str], width: int) -> str:
     """Return the hosts that Ingresses ask for and that are not exposed as asked, as a table."""
-    kept = {(Ending.HELD, fate.host) for it in sources for fate in it.hosts if fate.is_kept}
     rows = [
         {
-            "STATE": accounts.KEPT if (host["state"], host["host"]) in kept else str(host["state"]),
+            "STATE": accounts.KEPT
+            if host["state"] == Ending.HELD and host["host"] in kept
+            else str(host["state"]),
             "HOST": status.short_line(str(host["host"] or "-")),
-            "INGRESS": f"{host['namespace']}/{host['ingress']}",
+            "SOURCE": _source(host),
             "REASON": str(host["reason"] or "-"),
             "MESSAGE": status.one_line(str(host["message"])),
         }
         for host in hosts
     ]
-    return (
-        f"Hosts that are not exposed as their Ingress asks:\n{table(rows, width)}" if rows else ""
-    )
+    if not rows:
+        return ""
+    lines = ["Hosts that are not exposed as their Ingress asks:", table(rows, width)]
+    if any(row["STATE"] == accounts.KEPT for row in rows):
+        lines.append("A kept host stays as it was deployed until you fix its source.")
+    return "\n".join(lines)
+
+
+def _source(host: Json) -> str:
+    """Return what asks for a host, such as `Service apps/game`. Only an Ingress has no kind."""
+    kind, _, name = str(host["ingress"]).rpartition("/")
+    return f"{kind or 'Ingress'} {host['namespace']}/{name}"

@@ -5,7 +5,7 @@ from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.planning.trail import FullTrail
 from pic.report import accounts
-from pic.report.text import USUAL
+from pic.report.text import USUAL, View
 from pic.run.reading import Reading
 from pic.run.situation import gather
 from tests.support.api import ingress
@@ -40,3 +40,50 @@ def test_a_hold_is_shown_once(tmp_path) -> None:
 
     assert [it["state"] for it in asked] == ["held"]
     assert says(text, 1, HOST, varying={r"\b[0-9a-f]{16}\b": "<digest>"})
+
+
+def test_a_narrow_screen_splits_no_url() -> None:
+    urls = {"docs.example.com": "https://docs.example.com", "b.example.com": "http://b.example.com"}
+    rows = tuple(
+        StatusRow(
+            host,
+            "team-a",
+            "web",
+            ReadyState.READY,
+            "Ready",
+            url=url,
+            binding="Created",
+            access="login",
+        )
+        for host, url in urls.items()
+    )
+
+    text = _Shown(StatusReport(rows)).as_text("", "", View(width=80), str)
+
+    assert [it for it in text.split() if "://" in it] == ["http://b.example.com"]
+    assert urls.keys() <= set(text.split())
+    assert "https://docs.example.com" in said(_Shown(StatusReport(rows)))
+
+
+def test_a_source_is_named_with_its_kind() -> None:
+    asked = {"state": "refused", "host": "udp:27015", "namespace": "team-a", "reason": ""}
+
+    text = said(_Shown(StatusReport(), asked=[{**asked, "ingress": "Service/game", "message": ""}]))
+
+    assert "Service team-a/game" in text
+    assert "INGRESS" not in text
+
+
+def test_a_kept_host_is_kept_in_both_tables(tmp_path) -> None:
+    with publishing(tmp_path) as publisher:
+        publisher.ingresses(ingress("web", HOST))
+        publisher.deploy()
+        publisher.ingresses(ingress("web", HOST, backend_scheme="ftp"))
+        now = publisher.situation()
+        now = gather(now.config, Reading(now.snapshot, now.transport, now.closer), FullTrail)
+    report = StatusReport((StatusRow(HOST, "prod", "web", ReadyState.READY),))
+    asked = list(accounts.unexposed(now.plan, now.changes))
+
+    lines = said(_Shown(report, (), now.plan.sources, asked)).splitlines()
+
+    assert ["kept" in line.partition(HOST)[0] for line in lines if HOST in line] == [True, True]
