@@ -104,7 +104,7 @@ class Parser(argparse.ArgumentParser):
                 hint = _DRY_DESTROY if self.verb.prog.endswith(" destroy") else _DRY_RUN
                 return f"there is no flag --dry-run. {hint}"
             known = re.findall(r"^  (?:-\w.*?, )?(--[\w-]+)", self.verb.format_help(), re.MULTILINE)
-            return message + _nearest(flag[1], known)
+            return message + (_as_setting(flag[1], known) or _nearest(flag[1], known))
         return message
 
     def _without_verb(self, word: str) -> str:
@@ -117,6 +117,14 @@ class Parser(argparse.ArgumentParser):
             return f"there is no verb {word}. {_HABITS[word]}"
         advice = _nearest(word, SUMMARIES) or ". Run pic --help for a list of the verbs"
         return f"there is no verb {word}{advice}"
+
+
+def _as_setting(flag: str, known: Sequence[str]) -> str:
+    """Return how to pass the setting that an unknown flag names; empty if it names none."""
+    from pic.settings.parse import setting_named  # noqa: PLC0415 - only a wrong flag needs it
+
+    key = setting_named(flag) if "--config" in known else ""
+    return key and f". pic:{key} is a setting. To set it for this run, use --config {key}=VALUE"
 
 
 def _nearest(word: str, known: Iterable[str]) -> str:

@@ -186,6 +186,8 @@ def deliver(review: Review, options: argparse.Namespace, environment: Mapping[st
     if is_shown and options.output == "text":
         text = screen.fitted(text, sys.stdout, environment)
     write(text, options.out)
+    if not is_shown and screen.is_terminal(sys.stderr):
+        common.say(options, f"wrote the report to {options.out}")
     if path := environment.get(SUMMARY):
         _write(exits.worded(markdown.render_review(review), options), path, "a")
     end_if_unread(review.changes.unread, is_shown=is_shown and options.output == "text")

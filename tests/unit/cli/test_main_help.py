@@ -30,6 +30,8 @@ def test_the_version_is_printed(capsys: Capture) -> None:
         ("up --stakc=prod", ["--stakc=prod", "--stack"]),
         ("apply -f web.yaml", ["apply", "pic up", "pic diff"]),
         ("up --dry-run=client", ["--dry-run", "pic diff"]),
+        ("up --take-over a.example.com", ["--take-over", "--config takeOver="]),
+        ("diff --maxRemovals=9", ["--config maxRemovals="]),
         ("destroy --dry-run", ["--dry-run", "pic destroy"]),
         ("-s prod status -o json", ["pic status -s prod -o json"]),
         ("help setings", ["setings", "settings"]),

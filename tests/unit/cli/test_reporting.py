@@ -26,7 +26,7 @@ from tests.support.api import (
     serving,
 )
 from tests.support.command_line import complains, lines_with, prints
-from tests.support.fakes import ENVIRONMENT, run_pic
+from tests.support.fakes import ENVIRONMENT, Terminal, run_pic
 from tests.support.outline import without_assets
 from tests.support.wording import says
 
@@ -214,6 +214,15 @@ def test_a_report_goes_to_a_file_and_the_summary_of_a_job_gets_the_markdown(
     assert diff(capsys, *WHOLE, *words, GITHUB_STEP_SUMMARY="summary.md") == (0, "", "")
     assert (root / "review.json").read_text() == diff(capsys, *WHOLE, "--output", "json")[1]
     assert summary.read_text() == "# Earlier step\n" + markdown_of(capsys, *WHOLE)
+
+
+def test_a_terminal_is_told_where_the_report_is(
+    capsys: Capture, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("sys.stderr", terminal := Terminal())
+
+    assert diff(capsys, *WHOLE, "--out", "review.txt")[:2] == (0, "")
+    assert "review.txt" in terminal.getvalue()
 
 
 def test_the_summary_of_a_job_is_written_although_the_guard_refuses(
