@@ -16,6 +16,8 @@ UNREACHABLE = EngineError.exit_code
 WARN = "warn"
 # Why the checks of an operator are skipped for a stack without one.
 NOT_NEEDED = "needed only with pangolin in pic:targets"
+# Readers of the JSON rely on the names. In the text, a lock is only what guards the state.
+_TITLES = {"pangolin locks": "pangolin logins"}
 # A narrower column of messages is harder to read than lines that the terminal breaks.
 _NARROWEST = 40
 
@@ -45,6 +47,11 @@ class Finding:
     remedy: str = ""
     exit_code: int = 0
     is_warning: bool = False
+
+    @property
+    def title(self) -> str:
+        """The name that the user sees."""
+        return _TITLES.get(self.name, self.name)
 
     @property
     def level(self) -> str:
@@ -106,12 +113,12 @@ def as_text(findings: Sequence[Finding], columns: int = 0) -> str:
     """
     # These checks are of an operator, which the stack does not use. The JSON keeps them.
     findings = [it for it in findings if it.message != NOT_NEEDED]
-    width = max((len(finding.name) for finding in findings), default=0)
+    width = max((len(finding.title) for finding in findings), default=0)
     return "\n".join([*(_entry(it, width, columns) for it in findings), "", _counts(findings)])
 
 
 def _entry(finding: Finding, width: int, columns: int) -> str:
-    head = f"{finding.level:<7}  {finding.name:<{width}}  "
+    head = f"{finding.level:<7}  {finding.title:<{width}}  "
     message = finding.message.splitlines()
     remedy = [f"→ {finding.remedy}"] if finding.remedy else []
     if not columns:

@@ -83,6 +83,10 @@ def _packages(file: Path) -> Iterator[Finding]:
         yield passed(name, f"pic brings its own packages. {REQUIREMENTS} is for clones and CI")
     elif missing:
         yield failed(name, f"missing: {', '.join(missing)}", remedy)
+    elif different and not (file.parent / "pic").is_dir():
+        # pip has chosen these versions for the wheel, within the ranges that pic supports.
+        message = f"{len(pins)} installed, {len(different)} of them not in the pinned version"
+        yield passed(name, message, f"to use the same versions as CI, run {remedy}")
     elif different:
         message = (
             f"of {len(pins)} packages, these are not in the pinned version: {', '.join(different)}"

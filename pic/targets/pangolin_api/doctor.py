@@ -51,7 +51,8 @@ MEMBERS, HOSTS, SELF_TEST = "pangolin members", "pangolin hosts", "self-test"
 AFTER = (KEY, MEMBERS, SITES, DOMAINS, RESOURCES)
 CONNECT_SECONDS = 5.0
 _MOST_NAMES = 5
-_NOT_TRIED = "updateResource, deleteResource, createTarget, updateTarget, deleteTarget, getResource"
+_NOT_TRIED = ("deleteResource", "updateTarget", "deleteTarget")
+_NEED_A_HOST = ("getResource", "updateResource", "createTarget")
 
 
 def examine(
@@ -169,9 +170,10 @@ def _rights(
     for problem in problems:
         yield failed(KEY, problem, exit_code=USAGE)
     if not problems:
-        rest = "deleteResource, updateTarget, deleteTarget" if ours else _NOT_TRIED
-        advice = f"only a deployment shows whether the key may {rest}"
-        yield passed(KEY, f"the key may {', '.join(tries)} and list everything", advice)
+        rest = features.permissions(*(() if ours else _NEED_A_HOST), *_NOT_TRIED)
+        advice = f"only a deployment shows whether the key has {rest}"
+        has = features.permissions(*tries)
+        yield passed(KEY, f"the key can list what pic needs, and has {has}", advice)
 
 
 def _members(reader: Reader) -> Finding:

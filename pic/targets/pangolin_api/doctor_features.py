@@ -107,19 +107,25 @@ def forbidden(
     return ""
 
 
+def permissions(*actions: str) -> str:
+    """Return actions of a key by the names that the dashboard of Pangolin gives them."""
+    *first, last = (f'"{answers.label(it)}"' for it in actions)
+    return f"the permissions {', '.join(first)} and {last}" if first else f"the permission {last}"
+
+
 def _locks(
     reader: Reader, routes: Sequence[locks.Route], ours: Sequence[PublicResource]
 ) -> Iterator[Finding]:
-    actions = ", ".join(route.action for route in routes)
+    actions = permissions(*(route.action for route in routes))
     row = next((it for it in ours if it.http), None)
     if row is None:
-        yield skipped(LOCKS, f"pic needs a deployed host to check whether the key may {actions}")
+        yield skipped(LOCKS, f"pic needs a deployed host to check whether the key has {actions}")
         return
     tries = ((it.action, ("POST", f"{reader.path(row.id)}{it.path}")) for it in routes)
     problems = [why for it in tries if (why := forbidden(reader, *it, _REFUSED))]
     yield from (failed(LOCKS, problem, exit_code=USAGE) for problem in problems)
     if not problems:
-        yield passed(LOCKS, f"the key may {actions}")
+        yield passed(LOCKS, f"the key has {actions}")
 
 
 def _private(reader: Reader) -> Finding:
@@ -129,10 +135,9 @@ def _private(reader: Reader) -> Finding:
         return failed(PRIVATE, str(error), exit_code=USAGE)
     if problem := forbidden(reader, private.CREATE, ("PUT", f"{reader.org_path}/site-resource")):
         return failed(PRIVATE, problem, exit_code=USAGE)
-    advice = f"only a deployment shows whether the key may {private.UPDATE}, {private.DELETE}"
-    return passed(
-        PRIVATE, f"the key may {private.CREATE}, and sees {count} private resources", advice
-    )
+    tried, untried = permissions(private.CREATE), permissions(private.UPDATE, private.DELETE)
+    advice = f"only a deployment shows whether the key has {untried}"
+    return passed(PRIVATE, f"the key has {tried}, and sees {count} private resources", advice)
 
 
 def _private_names(reader: Reader) -> Iterator[Finding]:
@@ -147,7 +152,7 @@ def _private_names(reader: Reader) -> Iterator[Finding]:
             yield skipped(PRIVATE, f"{blind}. {error}")
             return
         advice = f'tick "{answers.label(private.LIST)}" for the key in the dashboard of Pangolin'
-        yield warned(PRIVATE, f"{blind}, because the key may not {private.LIST}", advice)
+        yield warned(PRIVATE, f"{blind}, because the key lacks {permissions(private.LIST)}", advice)
 
 
 def _asked_ports(raw: RawSnapshot, settings: Settings) -> set[Port]:

@@ -171,6 +171,7 @@ def test_packages_are_compared_with_their_pins(
 ) -> None:
     monkeypatch.setattr("sys.prefix", str(checkout.root / ".venv"))
     checkout.write("requirements.txt", pins)
+    (checkout.root / "pic").mkdir(exist_ok=True)
 
     assert check(findings(checkout)["packages"], "packages", *facts)
 
@@ -179,3 +180,15 @@ def test_the_pins_are_not_for_a_pic_that_is_installed_elsewhere(checkout: FakeCh
     checkout.write("requirements.txt", "pyyaml==0.1\nno-such-thing==1\n")
 
     assert passes(findings(checkout)["packages"], "packages", "requirements.txt")
+
+
+@pytest.mark.parametrize("is_clone", [False, True])
+def test_other_versions_are_a_warning_only_in_a_clone(
+    checkout: FakeCheckout, monkeypatch: pytest.MonkeyPatch, *, is_clone: bool
+) -> None:
+    monkeypatch.setattr("sys.prefix", str(checkout.root / ".venv"))
+    checkout.write("requirements.txt", "pyyaml==0.1\n")
+    if is_clone:
+        (checkout.root / "pic").mkdir()
+
+    assert findings(checkout)["packages"].level == ("warn" if is_clone else "pass")

@@ -54,8 +54,8 @@ def test_everything_is_checked_without_a_write(checkout: FakeCheckout, server: P
     found = findings(checkout, server)
 
     lines = [f"{name}: {it.message}" for name, it in found.items() if name != "pangolin plugin"]
-    assert says(lines, server.url, "createResource", 2, 0, 1, "example.com")
-    assert says(found["pangolin key"].remedy, "updateResource", "deleteResource")
+    assert says(lines, server.url, "Create Resource", 2, 0, 1, "example.com")
+    assert says(found["pangolin key"].remedy, "Update Resource", "Delete Resource")
     assert server.store.resources == {}
 
 
@@ -78,7 +78,7 @@ def test_the_actions_are_tried_at_a_resource_of_the_stack(
         ]
 
         assert [dict(row) for row in publisher.server.store.resources.values()] == before
-    assert says(found["pangolin key"].remedy, "deleteResource", "updateTarget", "deleteTarget")
+    assert says(found["pangolin key"].remedy, "Delete Resource", "Update Target", "Delete Target")
     assert says(found["pangolin resources"].message, 1, 0)
     update, create = denied
     assert says(update, "Update Resource")

@@ -317,7 +317,9 @@ def test_the_doctor_checks_only_the_features_in_use(publisher, tmp_path):
     }
 
     ours = lock(publisher)
-    assert says(doctor(publisher, tmp_path)["pangolin locks"].message, "setResourcePassword")
+    logins = doctor(publisher, tmp_path)["pangolin locks"]
+    assert says(logins.message, "Set Resource Password")
+    assert "lock" not in logins.title
     assert ours.row().locks == {"password"}
 
     publisher.ingresses(ingress("a", HOST, **PIN), ingress("b", "b.example.com", **PRIVATE))
