@@ -14,6 +14,15 @@ config:
   # Where pic remembers who has which host. Only the platform team may write there.
   pic:registerNamespace: pangolin
 
+  # Where pic deploys hosts. pangolin-api is Pangolin's Integration API, and is recommended. With
+  # [pangolin-api, pihole], Ingresses can get local DNS records as well: see docs/pihole.md.
+  pic:targets: [pangolin-api]
+
+  # The URL of the Integration API, and the id of your organisation.
+  # The API key comes from the environment variable PANGOLIN_API_KEY.
+  pic:pangolinUrl: https://api.example.com
+  pic:pangolinOrg: home
+
   # "one" if a single team has the cluster, such as in a home lab: then hosts move between namespaces
   # without an acknowledgement. The default protects the hosts of each namespace from the others.
   # pic:tenants: one
@@ -27,15 +36,10 @@ config:
   # Where pic reads Ingresses and Services. Without it, pic reads all namespaces.
   # pic:namespaces: [shop, blog]
 
-  # The namespace of your PangolinTunnels, and the tunnel for class "pangolin". Only the platform
-  # team should be able to create tunnels there.
-  pic:tunnelNamespace: pangolin
+  # The Pangolin site for class "pangolin".
   pic:defaultTunnel: default
 
-  # Where else pic looks for a tunnel. "." is the namespace of the Ingress.
-  # pic:tunnelNamespaces: [partners, "."]
-
-  # Class "pangolin-eu" uses the tunnel "eu", unless you map it to another one.
+  # Class "pangolin-eu" uses the site "eu", unless you map it to another one.
   # pic:tunnelClassMapping: {eu: frankfurt}
 
   # Which hosts each namespace may use. Without it, every namespace may use every host.
@@ -49,11 +53,14 @@ config:
   pic:maxRemovals: 5
   pic:maxRemovalRatio: 0.2
 
-  # Where pic declares hosts. With [pangolin, pihole], Ingresses can get local DNS records as well:
-  # see docs/pihole.md.
-  pic:targets: [pangolin]
-
   # The URL of Pi-hole, and the address for its records: that of your ingress controller.
   # The password comes from the environment variable PIHOLE_PASSWORD.
   # pic:piholeUrl: http://192.168.1.2
   # pic:piholeTargetIp: 192.168.1.10
+
+  # Only for the Pangolin operator, which is the target pangolin: see docs/operator.md.
+  # The namespace of your PangolinTunnels. Only the platform team should be able to write there.
+  # pic:tunnelNamespace: pangolin
+
+  # Where else pic looks for a PangolinTunnel. "." is the namespace of the Ingress.
+  # pic:tunnelNamespaces: [partners, "."]

@@ -222,7 +222,9 @@ def test_the_example_holds_settings_that_exist() -> None:
         cluster_id="00000000-0000-0000-0000-000000000000",
         stack_id="0000000000000000",
         register_namespace="pangolin",
-        tunnel_namespace="pangolin",
+        targets=(TargetName.PANGOLIN_API,),
+        pangolin_url="https://api.example.com",
+        pangolin_org="home",
     )
 
 
@@ -240,7 +242,7 @@ def test_the_example_with_every_line_uncommented_holds_settings_that_exist() -> 
         "shop": ("shop.example.com", "*.shop.example.com"),
         "blog": ("blog.example.com",),
     }
-    assert settings.targets == (TargetName.PANGOLIN,)
+    assert settings.targets == (TargetName.PANGOLIN_API,)
     assert (settings.pihole_url, settings.pihole_target_ip) == (
         "http://192.168.1.2",
         "192.168.1.10",
