@@ -19,7 +19,7 @@ from pic.model.resource_id import ResourceId
 from pic.planning.changes import FieldChange, differences
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
-from pic.report.text import shown_value
+from pic.report.ingress_words import name_of, shown_value
 from pic.run.situation import Situation
 from pic.targets.registry import active
 
@@ -246,7 +246,7 @@ def _object_line(drifted: DriftedObject, *, is_direct: bool) -> str:
 
 def _field(field: FieldChange) -> str:
     declared, live = shown_value(field.new), shown_value(field.old)
-    return f"{field.path} was deployed as {declared}, and is now {live}"
+    return f"{name_of(field.path)} was deployed as {declared}, and is now {live}"
 
 
 def as_json(drift: Drift) -> dict[str, object]:

@@ -6,6 +6,8 @@ of the author. A deployment accepts a row only if it computes the same row itsel
 """
 
 import re
+from collections.abc import Collection
+from itertools import islice
 
 from pic.forge import inert
 from pic.forge.interface import LABEL
@@ -21,6 +23,10 @@ _CELL = r"`(?:(?![`|\\<])[ -~]){1,300}`"
 _HELD = re.compile(
     rf"(\| {_CELL} \| [a-z]{{1,20}} \| {_CELL} \| (?:{_CELL}|—) \|) [^|]* \|( `[0-9a-f]{{16}}` \|)"
 )
+_TITLE = "#### Held: needs your approval"
+_REPORTED = re.compile(
+    rf"^{_TITLE} \(\d+\)\n\n\| Host \|.*\n\| --- \|.*\n((?:\|.*\n)+)", re.MULTILINE
+)
 
 
 def marker(stack: str) -> str:
@@ -35,11 +41,12 @@ def _opening(stack: str, commit: str) -> str:
 def comment(stack: str, commit: str, report: str, instead_of_label: str = "") -> str:
     """Return the comment for a report."""
     matches = filter(None, map(_HELD.fullmatch, report.split("\n")))
-    head = _table([match[1] + match[2] for match in matches][:MOST_ROWS], instead_of_label)
+    rows = {match[0]: match[1] + match[2] for match in islice(matches, MOST_ROWS)}
+    head = _table(list(rows.values()), instead_of_label)
     lines = [_opening(stack, commit), *head, _END]
     room = LONGEST - len("\n".join(lines))
     # A cut within a line could open a piece of code, and its text would be markup.
-    for piece in inert.pieces(report.removeprefix(marker(stack))):
+    for piece in inert.pieces(_with_reasons(report, rows).removeprefix(marker(stack))):
         room -= len(piece.encode()) + 1
         if room < 0:
             lines.append("\n**Trimmed.** The artifact of the job has the whole report.")
@@ -48,11 +55,22 @@ def comment(stack: str, commit: str, report: str, instead_of_label: str = "") ->
     return "\n".join(lines).strip()
 
 
+def _with_reasons(report: str, offered: Collection[str]) -> str:
+    """Return a report that has only the reasons of its held changes, if the head shows them all."""
+    table = _REPORTED.search(report)
+    rows = table[1].split("\n")[:-1] if table else []
+    if not table or not all(row in offered for row in rows):
+        return report
+    cells = (row.split("|") for row in rows)
+    reasons = "".join(f"- {it[1].strip()} — {it[5].strip()}\n" for it in cells)
+    return report.replace(table[0], f"#### Why these changes are held\n\n{reasons}", 1)
+
+
 def failure(stack: str, commit: str, run: str) -> str:
     """Return the comment for a review that failed without a report."""
     return (
         f"{marker(stack)}**The review of stack `{stack}` failed** for commit {commit}, so there is"
-        f" no report and nothing to acknowledge. [The log of the run]({run}) says why."
+        f" no report and nothing to approve. [The log of the run]({run}) says why."
     )
 
 
@@ -60,7 +78,7 @@ def outdated(stack: str, commit: str) -> str:
     """Return what replaces the comment of an earlier commit while this one has no report."""
     return (
         f"{marker(stack)}**Stack `{stack}` has no report** for commit {commit}, so there is nothing"
-        " to acknowledge. If no review is running, start one."
+        " to approve. If no review is running, start one."
     )
 
 
@@ -73,11 +91,13 @@ def _table(rows: list[str], instead_of_label: str) -> list[str]:
     if not rows:
         return []
     return [
+        _TITLE,
+        "",
         instead_of_label
-        or f"To acknowledge the changes in this table, add the label `{LABEL}`, or comment"
+        or f"To approve the changes in this table, add the label `{LABEL}`, or comment"
         f" `{COMMAND} DIGEST`. You need write access. After a push, do it again.",
         "",
-        "| Host | Verdict | From | To | Digest |",
+        "| Host | Verdict | Now | If approved | Digest |",
         "| --- | --- | --- | --- | --- |",
         *rows,
         "",

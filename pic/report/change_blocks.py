@@ -63,11 +63,11 @@ class Listing:
 
     def _created(self, host: Resource, lost: Sequence[str], opened: Mapping[str, int]) -> Block:
         is_brief = len(self.changes.created) > blocks.MANY and not self.verbose
-        access = tables.access_of(host)
         details = (
             *self._risks(host.host, lost),
             *([] if is_brief else ingress_words.routes(host)),
-            *([] if is_brief or access == host.policy.label else [f"access: {access}"]),
+            *([] if is_brief else ingress_words.ways_in(host)),
+            *([f"access: {tables.access_of(host)}"] if host.held else []),
             *self._object(host),
         )
         is_routine = host.host not in opened and not lost

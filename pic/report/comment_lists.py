@@ -1,4 +1,4 @@
-"""Arranges the blocks of a review as the lists of a comment, in the order of the terminal."""
+"""Arranges the blocks of a review as the lists of a comment or a page, as at a terminal."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
@@ -12,6 +12,7 @@ from pic.report.review import Review
 
 # A block with its namespace, which is empty if it has none.
 Item = tuple[str, Block]
+VERBS = {"+": "Add", "~": "Change", "-": "Remove", "!": "Risk"}
 _STILL_SERVED = Block(
     "!", text.STILL_SERVED, details=("Check the Pangolin dashboard, and see docs/operator.md.",)
 )

@@ -1,5 +1,6 @@
 """Prints the explanation of a host, the whole way from its Ingress to the operator."""
 
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pic.core.text import visible
@@ -11,6 +12,7 @@ from pic.model.register import HostEntry
 from pic.model.serialise import Json, held_json, notice, spec
 from pic.planning.explain.explanation import (
     CREATED,
+    Change,
     Claimant,
     Explanation,
     Fact,
@@ -18,7 +20,7 @@ from pic.planning.explain.explanation import (
     RecordFact,
 )
 from pic.planning.explain.past import REASONS
-from pic.report import accounts, tables
+from pic.report import accounts, ingress_words, tables
 from pic.report.advice.reasons import advice_on
 from pic.report.entrance import Ways
 from pic.report.text import notice_line
@@ -26,6 +28,8 @@ from pic.report.text import notice_line
 VERSION = 1
 _WIDTH = 12
 WHO = "who gets in"
+# A message names a path with its place in the Ingress. A list of all paths needs no places.
+_WRITTEN = re.compile(r"path (.*?)(?: \(spec\.\S+\))?", re.DOTALL)
 Entry = tuple[str, str]
 
 
@@ -185,7 +189,14 @@ def _path(path: PathFact) -> str:
     if path.problem:
         return f"{path.problem} ({path.ingress.title})"
     scheme = f" (scheme: {path.scheme_origin})" if path.scheme_origin else ""
-    return f"{path.written} → {path.backend}{scheme}"
+    found = _WRITTEN.fullmatch(path.written)
+    return f"{found[1] if found else path.written} → {path.backend}{scheme}"
+
+
+def _change(change: Change) -> str:
+    """Return what a deployment does to a host, in the words of its Ingress."""
+    names = dict.fromkeys(map(ingress_words.name_of, change.fields))
+    return f"the next deployment changes {', '.join(names)}" if names else change.text
 
 
 def _record(record: RecordFact) -> str:
@@ -202,7 +213,7 @@ def _guard(explained: Explanation) -> Iterator[Entry]:
 
 
 def _object(explained: Explanation) -> Iterator[Entry]:
-    live, change = explained.live, explained.change.text
+    live, change = explained.live, _change(explained.change)
     if live and live.published:
         yield "resource", f"exists in Pangolin, {f'and {change}' if change else 'as planned'}"
     elif live:

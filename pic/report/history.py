@@ -10,7 +10,7 @@ from pic.core.text import table, visible
 from pic.model.register import GoneBy
 from pic.model.serialise import Json
 from pic.planning.explain.past import REASONS, Deployment, Happening, Past
-from pic.report import text
+from pic.report import ingress_words, text
 
 VERSION = 1
 ABSENT = "-"
@@ -88,7 +88,7 @@ def _by(happening: Happening) -> str:
 
 
 def _details(happening: Happening) -> list[str]:
-    fields = list(map(text.field, happening.fields[: text.MAX_FIELDS]))
+    fields = list(map(ingress_words.named, happening.fields[: text.MAX_FIELDS]))
     more = len(happening.fields) - len(fields)
     return [happening.place, *fields, *([f"and {more} more"] if more else [])]
 

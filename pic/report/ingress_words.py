@@ -4,10 +4,12 @@ import re
 from collections.abc import Iterator, Sequence
 
 from pic.core.text import visible
+from pic.model.access import LOCKS, NAMES
 from pic.model.backends import Backend
 from pic.model.ingress import Owner, services_at
 from pic.model.pass_through import OPTIONS
 from pic.model.plan import LiveResource, Resource
+from pic.model.policy import AccessLevel
 from pic.planning.changes import FieldChange, Update
 from pic.report import groups, tables
 
@@ -17,8 +19,9 @@ ABSENT = "(absent)"
 _PREFIX = re.compile(r"\^((?:\\\W|[^\\.+*?()|\[\]{}^$])+)(?:\(/\|\$\)|\(/\.\*\)\?\$)")
 _TARGET = re.compile(r"spec\.targets?(?:\[(\d+)\])?(?:\.(.+))?")
 _ROUTING = frozenset({"ip", "port", "method", "path", "pathMatchType", "priority"})
+_SSO, _BLOCK = "spec.httpConfig.sso", "spec.httpConfig.blockAccess"
 _NAMES = {
-    "spec.httpConfig.blockAccess": "block-access",
+    _BLOCK: "block-access",
     "spec.httpConfig.domainName": "domain",
     "spec.tunnelRef.name": "tunnel",
     "spec.tunnelRef.namespace": "namespace of the tunnel",
@@ -26,9 +29,18 @@ _NAMES = {
     "spec.access.responseHeaders": "response headers",
     "spec.access.healthChecks": "health checks",
     "madeBy": "managed by",
+    **{f"spec.access.{NAMES[lock]}": word for lock, word in LOCKS.items()},
     **{f"spec.access.{it.key}": it.annotation for it in OPTIONS},
 }
-_OF_BACKEND = {"rewritePath": "rewrite", "rewritePathType": "kind of rewrite"}
+_OF_BACKEND = {
+    "ip": "backend address",
+    "port": "backend port",
+    "method": "backend-scheme",
+    "pathMatchType": "path type",
+    "priority": "path priority",
+    "rewritePath": "rewrite",
+    "rewritePathType": "kind of rewrite",
+}
 
 
 def source(host: Resource | LiveResource) -> str:
@@ -76,15 +88,61 @@ def _route(backend: Backend, host: Resource) -> str:
     return line
 
 
+def ways_in(host: Resource) -> Iterator[str]:
+    """Yield how visitors log in at a host, and who may, where its access alone does not say it."""
+    access = host.spec.access
+    if host.port:
+        yield "A port has no login."
+    if access.locks:
+        # Any one method lets a visitor in, so a password must not look like the only one.
+        methods = [*(["sso"] if host.spec.http.sso else []), *(LOCKS[it] for it in access.locks)]
+        yield f"login with: {' or '.join(methods)}"
+    for title, values in (
+        ("roles", access.roles),
+        ("users", access.users),
+        ("whitelist", access.emails),
+    ):
+        if values:
+            yield f"{title}: {groups.listed(values)}"
+    if access.rules:
+        yield f"rules: {len(access.rules):,}"
+
+
+def name_of(path: str) -> str:
+    """Return the path of a field as the author of an Ingress knows it, such as `block-access`."""
+    if found := _TARGET.fullmatch(path):
+        if found[2] is None:
+            return "backends"
+        index = int(found[1] or 0)
+        return _of_backend(found[2]) + (f" (backend {index + 1})" if index else "")
+    return _NAMES.get(path) or re.sub(r"^spec\.(httpConfig\.|access\.)?", "", path)
+
+
+def _of_backend(key: str) -> str:
+    return _OF_BACKEND.get(key) or key.replace("healthCheck", "health check").replace(".", " ")
+
+
+def _implied(update: Update) -> Iterator[str]:
+    """Yield the fields whose change follows from the old and the new access of a host."""
+    sides = (update.live.policy, update.resource.policy)
+    levels = {it.level for it in sides}
+    has_other_login = any(it.locks or it.emails for it in sides)
+    if levels == {AccessLevel.PUBLIC, AccessLevel.LOGIN} and not has_other_login:
+        yield _SSO
+    if AccessLevel.BLOCKED in levels and levels - {AccessLevel.BLOCKED, AccessLevel.OFF}:
+        yield _BLOCK
+
+
 def differences(update: Update) -> list[str]:
-    """Return a line for each thing that changes about a host."""
-    fields = tables.all_fields(update)
+    """Return a line for each thing that changes about a host, besides its access."""
+    implied = set(_implied(update))
+    fields = [it for it in tables.all_fields(update) if it.path not in implied]
     of_backends = [it for it in fields if _TARGET.fullmatch(it.path)]
     of_object = [it for it in fields if it.path.startswith("metadata.")]
     others = [it for it in fields if it not in of_backends and it not in of_object]
     return [
         *([_new_source(update)] if of_object or update.source_move else []),
-        *map(_named, others),
+        *map(named, others),
         # A difference that the short form hides, such as a priority, is shown as it is.
         *(list(_backends(update, of_backends)) or map(field, of_backends)),
     ]
@@ -94,12 +152,12 @@ def _new_source(update: Update) -> str:
     old, new = source(update.live), source(update.resource)
     if update.source_move or old != new:
         return f"source: {update.source_move or f'{old} → {new}'}"
-    return "The labels or owner references of its PangolinResource are updated."
+    return "The labels or owner references of this host are updated."
 
 
-def _named(change: FieldChange) -> str:
-    short = re.sub(r"^spec\.(httpConfig\.|access\.)?", "", change.path)
-    return field(change).replace(change.path, _NAMES.get(change.path, short), 1)
+def named(change: FieldChange) -> str:
+    """Return a field that changed, by the name that the author of an Ingress knows."""
+    return field(change).replace(change.path, name_of(change.path), 1)
 
 
 def _backends(update: Update, fields: Sequence[FieldChange]) -> Iterator[str]:
@@ -118,8 +176,7 @@ def _backends(update: Update, fields: Sequence[FieldChange]) -> Iterator[str]:
             yield from _rerouted(host, old[index], new[index])
         for found, change in parts:
             if found[2] not in _ROUTING:
-                name = _OF_BACKEND.get(found[2], found[2].replace("healthCheck", "health check"))
-                name = name.replace(".", " ") + _of(host, new[int(found[1] or 0)])
+                name = _of_backend(found[2]) + _of(host, new[int(found[1] or 0)])
                 yield field(FieldChange(name, change.old, change.new))
 
 

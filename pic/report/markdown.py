@@ -37,7 +37,7 @@ _PLAIN = re.compile(r"[A-Za-z0-9 ]")
 # Matches the labels that pic itself writes, such as a reason or `will be PUBLIC`.
 _LABEL = re.compile(r"[A-Za-z][A-Za-z' -]*")
 _LOUD = re.compile(r"\b(PUBLIC|RULES-ONLY)\b")
-_VERBS = {"+": "Add", "~": "Change", "-": "Remove", "!": "**Risk**"}
+_VERBS = {**comment_lists.VERBS, "!": "**Risk**"}
 
 
 def render_review(review: Review) -> str:

@@ -20,6 +20,11 @@ OPENS = "would become PUBLIC"
 # A reason may name its cause after a colon, which reads better as a sentence of its own.
 _CAUSE = re.compile(r": (?=(?:Ingress|HTTPRoute|Service) )")
 _FIX = "To fix: "
+# Another first word may be a name, such as an annotation or a host, which keeps its case.
+_ENGLISH = re.compile(
+    r"(?:an?|another|class|host|its?|namespace|no|only|organisation|path|port|several|shared|sites?"
+    r"|stack|the|these|this|tunnel|variable) "
+)
 
 
 def would(held: Held) -> str:
@@ -93,5 +98,7 @@ def _group(group: groups.Group) -> Block:
 
 def _message(text: str) -> tuple[str, ...]:
     """Return a message with its remedy on a line of its own. It may end with a command."""
+    if _ENGLISH.match(text):
+        text = text[0].upper() + text[1:]
     what, fix, how = text.partition(f" {_FIX}")
     return (what, _FIX + how) if fix else (text,)

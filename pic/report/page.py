@@ -9,6 +9,7 @@ import base64
 import hashlib
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from functools import cache
 from importlib import resources
 from typing import NamedTuple
@@ -17,7 +18,8 @@ from jinja2 import Environment, StrictUndefined, Template
 from markupsafe import Markup
 
 from pic.core.text import visible
-from pic.report import accounts, exposure, history, summary, tables
+from pic.report import accounts, comment_lists, exposure, history, notice_blocks, summary, tables
+from pic.report.blocks import Block
 from pic.report.exposure import Exposure, HostRow
 from pic.report.review import Review
 from pic.report.sections import Section
@@ -75,7 +77,10 @@ def render(shown: Exposure, review: Review | None = None) -> str:
         script=_trusted(script),
         shown=shown,
         review=review,
-        counts=summary.counts(review) if review else exposure.counts(shown),
+        counts=summary.totals(review) if review else exposure.counts(shown),
+        held=_held(review) if review else (),
+        lists=comment_lists.lists(review) if review else (),
+        verbs=comment_lists.VERBS,
         columns=columns,
         has_who=has_who,
         attention=[] if review else exposure.attention(shown.rows),
@@ -158,16 +163,21 @@ def _filters(columns: Sequence[Column], rows: Sequence[HostRow]) -> Iterator[Fil
             yield Filter(column, sorted(values.items()))
 
 
+def _held(review: Review) -> list[Block]:
+    """Return the held changes, each with its digest. One command below them approves them all."""
+    blocks = notice_blocks.of_held(review.changes.held, "")
+    return [
+        replace(block, source=f"digest {held.digest}")
+        for block, held in zip(blocks, review.changes.held, strict=True)
+    ]
+
+
 def _sections(shown: Exposure, review: Review | None) -> Sequence[Section]:
-    """Return the tables around that of the hosts, the most important first."""
+    """Return the tables besides that of the hosts."""
     if review is None:
         return tables.notice_sections("Other notices", shown.notices)
-    every = (
-        [tables.folding(accounts.section(review.sources))]
-        if review.all_sources and review.sources
-        else []
-    )
-    return [*tables.review_sections(review), *every]
+    is_wanted = review.all_sources and review.sources
+    return [tables.folding(accounts.section(review.sources))] if is_wanted else []
 
 
 def _happenings(shown: Exposure) -> Sequence[Mapping[str, str]]:

@@ -1,6 +1,6 @@
 """Collects what a reviewer of a change must know, the most important first.
 
-A review is a value. `tables` makes tables of it, and `text`, `markdown` and `page` print them.
+A review is a value. `text`, `markdown` and `page` print it as blocks.
 docs/reviewing.md describes its parts and their order.
 """
 

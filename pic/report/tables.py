@@ -1,4 +1,4 @@
-"""Makes tables of reviews and plans, the most important rows first.
+"""Makes the tables of plans and of notices, and words the values in them.
 
 Text, Markdown and the page take their words from here, so that they agree on the same plan.
 """
@@ -11,10 +11,7 @@ from pic.model.access import LOCKS, NAMES
 from pic.model.backends import Backend
 from pic.model.notices import Notice
 from pic.model.plan import (
-    LiveRecord,
     LiveResource,
-    OutsideChange,
-    OutsideExposure,
     Plan,
     Record,
     Resource,
@@ -22,10 +19,9 @@ from pic.model.plan import (
 )
 from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
-from pic.planning.changes import Changes, FieldChange, Update
+from pic.planning.changes import FieldChange, Update
 from pic.planning.ownership import confirming
 from pic.report import groups
-from pic.report.review import WITHOUT_LOGIN, Opening, Review
 from pic.report.sections import Column, Row, Section
 
 BY_HAND = "(not set by pic)"
@@ -109,26 +105,8 @@ def _section(title: str, columns: tuple[Column, ...], rows: Iterable[tuple[str, 
 
 
 _HOST, _ADDRESS, _ACCESS = Column("Host"), Column("Address"), Column("Access", literal=False)
-_WHY = Column("Why")
 _LEVEL_AND_REASON = (Column("Level", literal=False), Column("Reason", literal=False))
-REMOVED_RECORDS = "Removed DNS records"
 _OBJECT, _TUNNEL, _BACKENDS = Column("Object"), Column("Tunnel"), Column("Backends")
-
-
-def review_sections(review: Review) -> list[Section]:
-    """Return the tables of a review that have rows, the most important first."""
-    title = "Notices" if review.hidden_notices is None else "New notices"
-    sections = (
-        _held(review),
-        _records("Kept DNS records", review.held_records),
-        *_exposure(review),
-        *_removals(review.changes),
-        _collected(review.changes),
-        _taken_over(review.changes),
-        *map(folding, _additions(review.changes)),
-        *_notices(title, review.notices),
-    )
-    return [section for section in sections if section.rows]
 
 
 def collected(entry: HostEntry) -> str:
@@ -136,22 +114,6 @@ def collected(entry: HostEntry) -> str:
     kind, _, name = entry.source.partition("/")
     source = f"{kind} {entry.namespace}/{name}" if name else "its Ingress"
     return f"Kubernetes deleted its object together with {source}"
-
-
-def _collected(changes: Changes) -> Section:
-    rows = ((it.namespace, (it.host, collected(it))) for it in changes.collected)
-    return _section(
-        "Gone, but Pangolin may still serve them", (Column("Host"), Column("Why")), rows
-    )
-
-
-def _taken_over(changes: Changes) -> Section:
-    rows = (
-        (it.resource.namespace, (it.resource.host, str(it.live.published)))
-        for it in changes.updated
-        if it.live.offered
-    )
-    return _section("Hosts taken over", (_HOST, Column("Id in Pangolin")), rows)
 
 
 def plan_sections(plan: Plan) -> list[Section]:
@@ -175,182 +137,6 @@ def notice_sections(title: str, notices: Sequence[Notice]) -> list[Section]:
     return [section for section in _notices(title, notices) if section.rows]
 
 
-def _held(review: Review) -> Section:
-    return Section(
-        "Held until acknowledged",
-        (
-            _HOST,
-            Column("Verdict", literal=False),
-            Column("Stays"),
-            Column("Instead of"),
-            Column("Why"),
-            Column("Digest"),
-        ),
-        tuple(
-            (held.host, held.verdict, held.old, held.new or None, held.reason, held.digest)
-            for held in review.changes.held
-        ),
-        tuple(held.namespace for held in review.changes.held),
-    )
-
-
-def _openings(title: str, openings: Sequence[Opening]) -> Section:
-    # Few hosts that become public have a remark, so its column often is not there.
-    remarked = any(opening.remark for opening in openings)
-    columns = (_HOST, Column("Access before", literal=False), _BACKENDS)
-    return _section(
-        title,
-        (*columns, Column("Remark")) if remarked else columns,
-        (
-            (
-                opening.resource.namespace,
-                (
-                    opening.resource.host,
-                    opening.before or "new",
-                    ", ".join(backends(opening.resource)),
-                    *([opening.remark or None] if remarked else []),
-                ),
-            )
-            for opening in openings
-        ),
-    )
-
-
-def _exposure(review: Review) -> Iterator[Section]:
-    ports = [it for it in review.openings if it.is_port]
-    yield _openings("Ports that become public, without any login", ports)
-    for kind in WITHOUT_LOGIN:
-        hosts = [it for it in review.openings if it.after is kind and not it.is_port]
-        yield _openings(f"Hosts that become {kind}", hosts)
-    explained = any(loss.why for loss in review.losses)
-    yield _section(
-        "Hosts that lose protection",
-        (
-            _HOST,
-            # Beside the words of pic it may name roles, users and rules.
-            Column("Protection lost", literal=_names_values(review)),
-            Column("Access after", literal=False),
-            *([_WHY] if explained else []),
-        ),
-        (
-            (
-                loss.namespace,
-                (
-                    loss.host,
-                    ", ".join(loss.lost),
-                    loss.after,
-                    *([loss.why or None] if explained else []),
-                ),
-            )
-            for loss in review.losses
-        ),
-    )
-    yield _section(
-        "Exposures outside pic",
-        (
-            _HOST,
-            _OBJECT,
-            Column("Change", literal=False),
-            Column("Access before", literal=False),
-            _ACCESS,
-            Column("Remark"),
-        ),
-        ((exposure.namespace, _outside(exposure)) for exposure in review.outside),
-    )
-
-
-def _names_values(review: Review) -> bool:
-    return any(len(word.split()) > 1 for loss in review.losses for word in loss.lost)
-
-
-def _outside(exposure: OutsideExposure) -> Row:
-    resource, before, removed = exposure.resource, exposure.before, OutsideChange.REMOVED
-    return (
-        exposure.host or None,
-        f"{exposure.namespace}/{exposure.name}",
-        exposure.change,
-        before.policy.level if before else None,
-        resource.policy.level if resource and exposure.change is not removed else None,
-        exposure.remark or None,
-    )
-
-
-def _removals(changes: Changes) -> Iterator[Section]:
-    explained = any(live.key in changes.departures for live in changes.removed)
-    yield _section(
-        "Hosts no longer declared",
-        (_HOST, _OBJECT, *([_WHY] if explained else [])),
-        (
-            (
-                live.namespace,
-                (
-                    live.host or None,
-                    place(live),
-                    *([changes.departures.get(live.key)] if explained else []),
-                ),
-            )
-            for live in changes.removed
-        ),
-    )
-    yield _section(
-        "Hosts that move to another namespace",
-        (_HOST, Column("From"), Column("To")),
-        (
-            (
-                move.live.namespace,
-                (move.resource.host, place(move.live), place(move.resource)),
-            )
-            for move in changes.moved
-        ),
-    )
-    yield _removed_records(changes)
-
-
-def _removed_records(changes: Changes) -> Section:
-    removed, departures = changes.records.removed, changes.departures
-    if not any(record.key in departures for record in removed):
-        return _records(REMOVED_RECORDS, removed)
-    rows = ((record.host, record.ip, departures.get(record.key)) for record in removed)
-    return _section(REMOVED_RECORDS, (_HOST, _ADDRESS, _WHY), (("", row) for row in rows))
-
-
-def _additions(changes: Changes) -> Iterator[Section]:
-    yield _resources("New hosts", changes.created)
-    moves = ((it.resource, it.source_move) for it in changes.updated if it.source_move)
-    rows = ((resource.namespace, (resource.host, move)) for resource, move in moves)
-    yield _section("Source moves", (_HOST, Column("Source")), rows)
-    # One row for each field, so a host may have several.
-    yield _section(
-        "Changed fields",
-        (_HOST, Column("Field"), Column("Live"), Column("Planned")),
-        (
-            (
-                update.resource.namespace,
-                (update.resource.host, *worded(field)),
-            )
-            for update in changes.updated
-            for field in changed_fields(update)
-        ),
-    )
-    yield _records("New DNS records", changes.records.created)
-    yield _section(
-        "Changed DNS records",
-        (_HOST, Column("Live"), Column("Planned")),
-        (
-            (
-                _record_namespace(update.record),
-                (update.record.host, update.live.ip, update.record.ip),
-            )
-            for update in changes.records.updated
-        ),
-    )
-
-
-def changed_fields(update: Update) -> Sequence[FieldChange]:
-    """Return the fields to show: a source move stands for the labels and the owners."""
-    return [it for it in all_fields(update) if it.path.startswith("spec") or not update.source_move]
-
-
 def all_fields(update: Update) -> Sequence[FieldChange]:
     """Return the fields of an update, in which a lock that others have set is not absent."""
     had = {f"spec.access.{NAMES[lock]}" for lock in update.live.policy.locks}
@@ -359,11 +145,7 @@ def all_fields(update: Update) -> Sequence[FieldChange]:
     ]
 
 
-def _records(title: str, records: Sequence[Record | LiveRecord]) -> Section:
-    return _addresses(title, [(record, record.ip) for record in records])
-
-
-def _addresses(title: str, rows: Sequence[tuple[Record | LiveRecord, str]]) -> Section:
+def _addresses(title: str, rows: Sequence[tuple[Record, str]]) -> Section:
     return _section(
         title,
         (_HOST, _ADDRESS),
@@ -371,10 +153,9 @@ def _addresses(title: str, rows: Sequence[tuple[Record | LiveRecord, str]]) -> S
     )
 
 
-def _record_namespace(record: Record | LiveRecord) -> str:
+def _record_namespace(record: Record) -> str:
     """Return the namespace of a record; empty if pic does not know its Ingress any more."""
-    owners = record.owners if isinstance(record, Record) else ()
-    return owners[0].namespace if owners else ""
+    return record.owners[0].namespace if record.owners else ""
 
 
 def address(record: Record, waits: Collection[str] = ()) -> str:

@@ -329,7 +329,7 @@ def _refusal(review: Review) -> str:
     lines = [REFUSED, "", *(f"  ! {visible(refusal.message)}" for refusal in review.refusals)]
     if review.stale_acknowledgement:
         stale = visible(review.stale_acknowledgement)
-        lines.append(f"      The acknowledgement {stale} is for other changes.")
+        lines.append(f"      The digest {stale} approves other changes.")
     if review.acknowledgeable:
         lines += [
             f"      If this is intended, set {review.variable} in the environment of this check.",

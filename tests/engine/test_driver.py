@@ -65,7 +65,7 @@ def test_drift_and_preview_show_what_differs_and_up_touches_nothing_else(
     stage.cluster.patch("PangolinResource", stage.name, docs, {"spec": {"enabled": False}})
     drift = stage.pic("drift", "--expect-no-changes")
     assert (drift.code, drift.err) == (7, "")
-    assert mentions(drift.out, stage.host("docs"), "spec.enabled")
+    assert mentions(drift.out, stage.host("docs"), "enabled")
     assert stage.drift() == [("docs", "spec.enabled", True, False)]
 
     stage.cluster.delete("PangolinResource", stage.name, shop)

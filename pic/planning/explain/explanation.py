@@ -41,10 +41,12 @@ class Change(NamedTuple):
     Attributes:
         word: The kind of change, as a column shows it; empty for nothing.
         text: The same as a sentence without its end.
+        fields: The paths of the fields that change.
     """
 
     word: str = ""
     text: str = ""
+    fields: tuple[str, ...] = ()
 
 
 NO_CHANGE = Change()
@@ -134,8 +136,9 @@ def _rules(ingress: Ingress) -> Mapping[str, str]:
 def _changes(changes: Changes) -> Iterator[tuple[str, Change]]:
     """Yield what a deployment does to the object of each host; the last one counts."""
     for update in changes.updated:
-        fields = ", ".join(field.path for field in update.fields)
-        yield update.resource.host, Change("changed", f"the next deployment changes {fields}")
+        fields = tuple(field.path for field in update.fields)
+        text = f"the next deployment changes {', '.join(fields)}"
+        yield update.resource.host, Change("changed", text, fields)
     for move in changes.moved:
         yield move.resource.host, MOVED
     for live in changes.removed:

@@ -280,7 +280,7 @@ class Merger:
             return reserved
         if other := self.inventory.blocking(host, contest.live):
             kind, way_out = self.inventory.owner_kinds[other.key], self._renamed(other.key)
-            in_target = self.rules.taken(host, head.ingress.home, other, kind, way_out)
+            in_target = self.rules.taken(head, other, kind, way_out)
             return in_target or self._taken(f"already exposes {host}", other.key, host)
         key = (head.ingress.home, name)
         named = self.inventory.owner_kinds.get(key, OwnerKind.OURS)

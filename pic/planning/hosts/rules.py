@@ -2,7 +2,7 @@
 
 from abc import ABC, abstractmethod
 from dataclasses import replace
-from typing import ClassVar
+from typing import TYPE_CHECKING, ClassVar
 
 from pic.core.frozen import frozen
 from pic.model.access import Access
@@ -11,6 +11,9 @@ from pic.model.plan import LiveResource, Snapshot, TunnelRef
 from pic.planning.ownership.memory import OwnerKind
 from pic.planning.sources.files import Absences
 from pic.planning.trail import Problem
+
+if TYPE_CHECKING:
+    from pic.planning.hosts.claims import Claim
 
 
 @frozen
@@ -108,18 +111,17 @@ class HostRules(ABC):
         return None
 
     def taken(
-        self, host: str, namespace: str, other: LiveResource, kind: OwnerKind, way_out: str
+        self, claim: "Claim", other: LiveResource, kind: OwnerKind, way_out: str
     ) -> Problem | None:
         """Return that another's resource has a host; None for an object, which planning words.
 
         Args:
-            host: The host that an Ingress asks for.
-            namespace: The namespace of that Ingress.
+            claim: The Ingress that asks for the host.
             other: The resource that has the host.
             kind: Whose that is.
             way_out: What to do about it; empty to say what is usual for the kind.
         """
-        del host, namespace, other, kind, way_out
+        del claim, other, kind, way_out
         return None
 
     # Roles and users

@@ -46,7 +46,7 @@ def _problems(access: Access, members: Members, org: str) -> Iterator[str]:
 
 def _missing(annotation: str, name: str, why: str, known: Sequence[str]) -> str:
     listed = ", ".join(known[:_MOST_NAMES]) or "none"
-    return f"{annotation} names {name}, but {why}: create it, or use one of {listed}"
+    return f"{annotation} names {name}, but {why}. Create it, or use one of {listed}"
 
 
 def canonical(access: Access, published: Published | None) -> Access:

@@ -14,6 +14,7 @@ from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef, listed_s
 from pic.model.ports import Port
 from pic.model.published import PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
+from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.rules import HostRules, Placement, ResolvedTunnel
 from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.planning.trail import Problem
@@ -137,22 +138,22 @@ class ApiRules(HostRules):
         if not why or Port.named(host):
             return None
         message = (
-            f"{host} is not published yet, since a private resource may have that name, and pic"
-            f" cannot list those: {why}"
+            f"{host} is not published yet, because a private resource may have that name. pic"
+            f" cannot list the private resources: {why}"
         )
         return Problem(Reason.ACCESS_NOT_MANAGED, message, host)
 
     def taken(
-        self, host: str, namespace: str, other: LiveResource, kind: OwnerKind, way_out: str
+        self, claim: Claim, other: LiveResource, kind: OwnerKind, way_out: str
     ) -> Problem | None:
         """Return that a resource in Pangolin has a host, which this stack did not make."""
         if not other.published:
             return None
-        is_private = other.published.private
+        host, is_private = claim.host, other.published.private
         if kind is OwnerKind.OTHER_STACK:
-            usual = self._of_stack(host, namespace, other)
+            usual = self._of_stack(claim, other)
         else:
-            usual = _OF_EARLIER if kind is OwnerKind.EARLIER else self._of_stranger(host, other)
+            usual = _OF_EARLIER if kind is OwnerKind.EARLIER else self._of_stranger(claim, other)
         way_out = way_out or self._untaken.get(other.published) or usual
         message = (
             f"the {'private ' * is_private}resource {other.spec.name!r} ({other.name}) of Pangolin"
@@ -160,32 +161,35 @@ class ApiRules(HostRules):
         )
         return Problem(Reason.HOST_CONFLICT, message, host)
 
-    def _of_stack(self, host: str, namespace: str, other: LiveResource) -> str:
+    def _of_stack(self, claim: Claim, other: LiveResource) -> str:
         """Return what to do about a resource of another stack, which may be abandoned."""
+        host = claim.host
         others = self._memory.others(host) if self._memory else ()
         stack = next((it.stack for it in others if it.alike and not it.entry.gone), "")
         maker = f"stack {stack}" if stack else "another stack of pic"
         way_out = f"{maker} created it. Remove the host from that stack"
         last = self._memory.last(host) if self._memory else None
-        if last and last.namespace != namespace:
+        if last and last.namespace != claim.ingress.home:
             # A stack adopts a host only within its namespace.
             return (
                 f"{way_out}. If that stack will never run again, destroy it (see pic help"
                 " safety#an-abandoned-stack)"
             )
         name = stack.partition(".")[2] or naming.stack_of(other.name)
-        if not name or (other.published.private and not stack):
+        if not name or ((other.published.private or claim.options.access.private) and not stack):
             return way_out
         also = "" if stack else f" and pic:takeOver to {host}"
         return f"{way_out}. If that stack will never run again, set pic:adoptFrom to {name}{also}"
 
-    def _of_stranger(self, host: str, other: LiveResource) -> str:
+    def _of_stranger(self, claim: Claim, other: LiveResource) -> str:
         """Return what to do about a resource that no stack made."""
         rows = (self._published or Published()).resources
         way_out = _WAY_OUT.format("port" if other.port else "host")
-        if any(hindrance(it, self._snapshot) for it in rows if it.id == other.published):
+        is_hindered = any(hindrance(it, self._snapshot) for it in rows if it.id == other.published)
+        # pic takes a resource over only for a public host.
+        if is_hindered or claim.options.access.private:
             return way_out
-        return way_out + _TAKE_OVER.format("" if other.port else " with its protection", host)
+        return way_out + _TAKE_OVER.format("" if other.port else " with its protection", claim.host)
 
     def unknown_member(self, access: Access, host: str) -> Problem | None:
         """Return which role or user the organisation does not have, or that pic cannot tell."""
@@ -214,13 +218,13 @@ def unusable(site: Site) -> str:
 def hindrance(row: PublicResource, snapshot: Snapshot) -> str:
     """Return why `pic:takeOver` cannot take a resource, with the remedy; empty if it can."""
     if any(it.renamed and it.host == row.host for it in snapshot.live):
-        return "pic has a resource for the host under another name: delete one in the dashboard"
+        return "pic has a resource for the host under another name. Delete one in the dashboard"
     if sum(it.host == row.host for it in (snapshot.published or Published()).resources) > 1:
-        return "several resources have the host: delete the others in the dashboard of Pangolin"
+        return "several resources have the host. Delete the others in Pangolin's dashboard"
     if not is_usual(row):
-        return "pic takes only public HTTP, TCP and UDP: delete it in the dashboard of Pangolin"
+        return "pic takes over only public HTTP, TCP and UDP resources. Delete it in the dashboard"
     if not row.enabled and row.port:
-        return "it is disabled, and a port cannot be blocked: enable it in the dashboard"
+        return "it is disabled, and a port cannot be blocked. Enable it in the dashboard"
     return ""
 
 
@@ -247,8 +251,8 @@ def organization(published: Published) -> Organization:
 def taking_over(host: str, row: PublicResource) -> str:
     """Return that a host moves from its operator to pic."""
     return (
-        f"pic takes over {row.nice_id} ({row.name}) of Pangolin, which an operator made for {host}:"
-        " it gets a niceId of pic, and its object is forgotten"
+        f"pic takes over {row.nice_id} ({row.name}) of Pangolin, which an operator made for {host}."
+        " The resource gets a new niceId, and pic stops managing its PangolinResource"
     )
 
 

@@ -110,7 +110,7 @@ def _of_access(
             "it has a password, a PIN or basic authentication that pic did not set",
         )
     if not row.ssl and not row.private and not row.port:
-        yield ReadyState.ERROR, "HTTPS is switched off in Pangolin: switch it on in the dashboard"
+        yield ReadyState.ERROR, "HTTPS is switched off in Pangolin. Switch it on in the dashboard"
 
 
 def _lacking(has: AccessPolicy, asked: AccessPolicy) -> str:
@@ -130,10 +130,10 @@ def _severity(state: ReadyState) -> int:
 
 def _problems(live: LiveResource, row: PublicResource) -> Iterator[tuple[ReadyState, str]]:
     if not row.enabled:
-        step = "pic up enables it again" if live.suspended else "enabling it needs your approval"
-        yield ReadyState.ERROR, f"it is disabled in Pangolin: {step}"
+        step = "pic up enables it again" if live.suspended else "Enabling it needs your approval"
+        yield ReadyState.ERROR, f"it is disabled in Pangolin. {step}"
     if live.renamed:
-        yield ReadyState.ERROR, f"someone has moved it to {live.renamed}: pic up moves it back"
+        yield ReadyState.ERROR, f"someone has moved it to {live.renamed}. pic up moves it back"
     targets = [target for target in row.targets if target.enabled]
     if not targets:
         yield ReadyState.PENDING, "it has no backend yet, so it is not public"

@@ -117,17 +117,21 @@ def notices(request: PlanRequest, plan: Plan, told: Sequence[Notice]) -> Iterato
         if live := offers.get(row.id):
             resource = planned[live.key]
             kept, lost = forwarding.fates(snapshot.published or Published(), row.id, resource)
-            stays = ", ".join(("its id", *kept, *_staying(resource, live)))
+            stays = _listed(("its id", *kept, *_staying(resource, live)))
             message = (
                 f"pic takes over {title}. The resource gets a new niceId and name, and the"
                 " backends of the Ingress, route or Service that asks for it. Deleting that"
                 f" object will delete the resource. The resource keeps {stays}"
             )
-            message += f". It loses {', '.join(lost)}" if lost else ""
+            message += f". It loses {_listed(lost)}" if lost else ""
             yield Notice(Reason.RESOURCE_TAKEN_OVER, resource.owners[0].about, message, row.host)
         elif row.host not in conflicts:
             message = f"this stack does not expose {row.host}, so pic leaves {title} unchanged"
             yield Notice(Reason.LEFT_BEHIND, _SETTING, message, row.host)
+
+
+def _listed(words: Sequence[str]) -> str:
+    return " and ".join(filter(None, (", ".join(words[:-1]), words[-1])))
 
 
 def _staying(resource: Resource, live: LiveResource) -> Iterator[str]:
@@ -136,17 +140,17 @@ def _staying(resource: Resource, live: LiveResource) -> Iterator[str]:
     if has.shared:
         yield f"shared policy {has.shared}"
     if has.sso and asked.sso:
-        yield "sso"
+        yield "its login (sso)"
     if has.blocked and asked.blocked:
         yield "its block" if live.spec.enabled else "a block in place of being disabled"
-    yield from (LOCKS[it] for it in has.locks if it not in asked.managed)
+    yield from (f"its {LOCKS[it]}" for it in has.locks if it not in asked.managed)
     if has.certificate:
         yield "its requirement of a client certificate"
     for part, word in WORDS.items():
         if (values := getattr(has, part)) and part not in asked.managed:
-            yield f"{word} ({values if isinstance(values, int) else len(values)})"
+            yield f"its {word} ({values if isinstance(values, int) else len(values)})"
     if unread := sorted(word for part, word in WORDS.items() if part in _unknown(has)):
-        yield f"and the settings that pic has not read and no annotation sets ({', '.join(unread)})"
+        yield f"the settings that pic has not read and no annotation sets ({', '.join(unread)})"
 
 
 def _unknown(policy: AccessPolicy) -> set[Part]:

@@ -95,9 +95,7 @@ def test_drift_as_text_is_one_line_for_each_object() -> None:
 
     assert says(drift.as_text(Drift()))
     assert says(missing, "a.example.com", "prod/pic-a")
-    assert says(
-        changed, "b.example.com", "prod/pic-b", "spec.enabled", "true", "false", "spec.name"
-    )
+    assert says(changed, "b.example.com", "prod/pic-b", "enabled", "true", "false", "name")
     assert says(untracked, "c.example.com", "prod/pic-c")
 
 

@@ -28,7 +28,7 @@ def test_the_text_has_one_line_for_each_happening_and_says_how_far_back_it_goes(
     assert says(
         table,
         *("a.example.com", "prod/pic-a", "alice", "0123456789ab", "https://ci/1", "3f1c"),
-        *("spec.f5", 2, "nas.lan", "192.0.2.1", "=cmd()\\u001b[31m\\u202e", "@x"),
+        *("f5", 2, "nas.lan", "192.0.2.1", "=cmd()\\u001b[31m\\u202e", "@x"),
     )
     assert [TIME in line for line in (changed, old, evil)] == [True, False, True]
     assert "spec.f6" not in changed

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from pic.model.access import Access
 from pic.model.backends import Backend, HealthCheck
 from pic.model.ingress import Owner, PathType
 from pic.model.plan import HttpConfig, LiveResource, Resource, Spec
@@ -12,6 +13,7 @@ from pic.planning.sources.paths import translate
 from pic.report import ingress_words
 
 OWNERS = (Owner("apps", "wiki", "uid-1"),)
+STAMP = "apps/door 1 1"
 
 
 def backend(path: str = "/", service: str = "wiki", kind: PathType = PathType.PREFIX) -> Backend:
@@ -79,8 +81,49 @@ def test_a_difference_that_has_no_short_form_is_still_shown() -> None:
     assert changed(old, host(backend("/a"))) == ["spec.targets[0].priority: 1 → 106"]
 
 
-def test_a_field_has_the_name_of_its_annotation() -> None:
-    assert changed(host(backend()), host(backend(), sso=True)) == ["sso: false → true"]
+def having(access: Access, *, sso: bool = False) -> Resource:
+    plain = host(backend(), sso=sso)
+    return replace(plain, spec=replace(plain.spec, access=access))
+
+
+def test_what_the_access_says_is_not_said_again() -> None:
+    public = host(backend())
+    http = HttpConfig(sso=False, block_access=True)
+    blocked = replace(public, spec=replace(public.spec, http=http))
+
+    assert changed(public, host(backend(), sso=True)) == []
+    assert changed(public, blocked) == []
+
+
+def test_sso_is_named_beside_another_method() -> None:
+    both = having(Access(password=STAMP), sso=True)
+
+    assert "sso: false → true" in changed(host(backend()), both)
+    assert "sso: true → false" in changed(both, having(both.spec.access))
+
+
+def test_a_new_host_names_its_methods_and_its_roles() -> None:
+    access = Access(roles=("Devs", "Ops"), password=STAMP)
+
+    assert list(ingress_words.ways_in(having(access, sso=True))) == [
+        "login with: sso or password",
+        "roles: Devs, Ops",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("path", "name"),
+    [
+        ("spec.httpConfig.blockAccess", "block-access"),
+        ("spec.httpConfig.sso", "sso"),
+        ("spec.access.passwordSecret", "password"),
+        ("spec.targets", "backends"),
+        ("spec.targets[0].port", "backend port"),
+        ("spec.targets[1].path", "path (backend 2)"),
+    ],
+)
+def test_a_field_has_the_name_that_its_ingress_has_for_it(path: str, name: str) -> None:
+    assert ingress_words.name_of(path) == name
 
 
 def test_another_ingress_is_a_new_source_and_shows_no_uid() -> None:

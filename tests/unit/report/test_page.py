@@ -2,7 +2,6 @@
 
 import base64
 import hashlib
-import re
 
 import pytest
 from hypothesis import given
@@ -113,14 +112,14 @@ def test_a_refusal_that_cannot_be_acknowledged_says_so() -> None:
     assert "PIC_ACKNOWLEDGE" not in "".join(shown.text)
 
 
-def test_a_review_has_every_row_and_a_dash_for_an_absent_value() -> None:
+def test_a_review_has_every_change() -> None:
     removed = tuple(LiveResource("prod", f"pic-{number}", "uid", "") for number in range(5000))
     changes = Changes("pic.prod", "cluster-1", removed=removed)
     review = build(StackRef("pic", "prod"), Plan(), changes)
 
     text = page.render(Exposure("Changes", ()), review)
 
-    assert len(re.findall(r'—</td><td data-title="[^"]*"><code>prod/pic-', text)) == 5000
+    assert text.count("<strong>prod/pic-") == 5000
 
 
 def test_a_page_without_a_past_and_without_notices_says_nothing_of_them() -> None:

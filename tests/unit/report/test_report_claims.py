@@ -46,7 +46,7 @@ def test_a_new_host_with_an_allow_list_is_not_called_public_but_a_gate_still_cou
     new = Resource(host="a.org", namespace="prod", name="pic-a", spec=spec, labels={}, owners=())
     report = review.build(STACK, Plan((new,)), Changes("s", "c", created=(new,)))
 
-    assert says(summary.counts(report), 1, "rules-only")
+    assert says(summary.totals(report), 1, "RULES-ONLY")
     for shown in (text.render_review(report), markdown.render_review(report)):
         assert ("rules-only" in shown.lower(), "public" in shown.lower()) == (True, False)
     document = review.as_json(report)

@@ -126,6 +126,24 @@ def test_a_comment_shows_the_markdown_as_it_is() -> None:
     assert "\n".join(inert.pieces(report)) == report.removesuffix("\n")
 
 
+def test_a_comment_has_one_table_of_held_changes_and_their_reasons_below_it() -> None:
+    comment = offer.comment("prod", "abc", markdown.render_review(reviewed(*ALL)))
+
+    head, _, report = comment.partition("<!-- pic:report -->")
+    assert all(offer.shows(comment, "prod", "abc", held) for held in ALL)
+    assert "|" not in report
+    assert says(report, *(held.host for held in ALL), reviewed(*ALL).held_command)
+    assert all(held.reason[1:10] not in head for held in ALL)
+
+
+def test_a_comment_keeps_the_table_of_the_report_if_its_head_lacks_a_row() -> None:
+    odd = replace(WEAKENED, host="odd.example.com", old="a|b")
+
+    comment = offer.comment("prod", "abc", markdown.render_review(reviewed(WEAKENED, odd)))
+
+    assert "| `odd.example.com` |" in comment.partition("<!-- pic:report -->")[2]
+
+
 def test_the_command_for_several_changes_has_one_digest_for_all() -> None:
     digest = digest_of_all(held.digest for held in ALL)
 

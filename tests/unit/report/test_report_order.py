@@ -81,7 +81,7 @@ ORDER = (
     *("removed.org", "moved.org", "lost.lan", "new.org", "changed.org", "born.lan", "set.lan"),
     "told.org",
 )
-# A terminal and a comment have warnings above the changes, and what is kept below them.
+# A terminal, a comment and a page have warnings above the changes, and what is kept below them.
 TEXT_ORDER = (*ORDER[:2], ORDER[-1], *ORDER[3:-1], "kept.lan")
 
 
@@ -97,7 +97,7 @@ def as_json(review: Review) -> str:
     [
         (text_report.render_review, TEXT_ORDER),
         (markdown.render_review, TEXT_ORDER),
-        (page.render_review, ORDER),
+        (page.render_review, TEXT_ORDER),
         (as_json, [name for name in ORDER if not name.endswith(".lan")]),
     ],
     ids=["text", "markdown", "html", "json"],
@@ -165,7 +165,7 @@ def test_markdown_and_html_fold_the_notices_below_their_reasons() -> None:
     assert says(reasons, "NoRules", 20, "prod/i0", "prod/i1", "prod/i10", 17)
     assert says(title, "<summary>", 20)
     assert folded.count("NoRules") == 20
-    assert "<details>\n<summary>Notices (21)" in page.render_review(noticed(20))
+    assert "<details>\n<summary>All warnings (20)" in page.render_review(noticed(20))
 
 
 def test_json_counts_the_notices_of_each_reason_and_has_all_of_them() -> None:

@@ -5,7 +5,7 @@ from typing import Any
 
 from pic.model.plan import HttpConfig, LiveResource, OutsideChange, OutsideExposure, Plan, Spec
 from pic.planning.changes import Changes
-from pic.report import review, tables
+from pic.report import comment_lists, review
 from pic.report import text as text_report
 from pic.report.review import Review, StackRef
 from tests.support.wording import says
@@ -42,16 +42,17 @@ def test_the_text_has_one_safe_block_for_each() -> None:
     assert says(lines, 4, "a.org", "public", "blocked", "A remark", "No \\u001b map")
 
 
-def test_the_table_has_the_access_before_and_after() -> None:
-    (section,) = tables.review_sections(reviewed(*EXPOSURES))
+def test_a_block_has_the_access_before_and_after() -> None:
+    (listed,) = comment_lists.lists(reviewed(*EXPOSURES))
 
-    assert says(section.title)
-    assert section.rows == (
-        ("a.org", "prod/raw", "added", None, "public", None),
-        ("a.org", "prod/raw", "changed", "blocked", "public", "a remark"),
-        (None, "prod/raw", "changed", None, None, "no \x1b map"),
-        ("a.org", "prod/raw", "removed", "blocked", None, None),
-    )
+    blocks = [it for _, it in listed.items]
+    assert [(it.sign, it.label) for it in blocks] == [
+        ("!", "PUBLIC"),
+        ("!", "PUBLIC"),
+        ("!", "unknown"),
+        ("-", "blocked"),
+    ]
+    assert "access: blocked → public" in blocks[1].details
 
 
 def test_the_json_has_null_for_what_cannot_be_read() -> None:

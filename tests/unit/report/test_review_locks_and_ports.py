@@ -57,7 +57,7 @@ def test_a_new_port_is_public_and_comes_before_public_hosts() -> None:
     shown = reviewed(created=(resource(), PORT, resource("b.example.com", sso=True, private=True)))
 
     items = [it for it in markdown.render_review(shown).splitlines() if it.startswith("- ")]
-    assert says(summary.counts(shown), 1, 3)
+    assert says(summary.totals(shown), 1, 3)
     assert [it["host"] for it in review.as_json(shown)["public"]] == ["tcp:15432", HOST]
     assert "tcp:15432" in text.render_changes(shown.changes).splitlines()[2]
     assert says(items[0], "tcp:15432", "**PUBLIC**")
@@ -103,7 +103,7 @@ def test_a_take_over_shows_every_field_and_its_notice_also_with_a_branch() -> No
     names = (field.path.removeprefix("spec.") for field in fields)
     assert says(text.render_changes(shown.changes), HOST, 7, *names)
     assert shown.notices == (notice,)
-    assert says(summary.counts(shown), 1)
+    assert says(summary.totals(shown), 1)
     assert review.as_json(shown)["updated"][0]["takenOver"] == 7
     assert says(markdown.render_review(shown), HOST, 7, *(field.path[5:] for field in fields))
 

@@ -8,10 +8,10 @@ from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Plan, Record, Resource, Spec, TunnelRef
-from pic.model.policy import AccessLevel, AccessPolicy
+from pic.model.policy import AccessPolicy
 from pic.planning.changes import Changes, FieldChange, Move, Update, Weakening
-from pic.report import summary, tables, text
-from pic.report.review import Loss, Review, StackRef, build, hide_notices
+from pic.report import comment_lists, summary, tables, text
+from pic.report.review import Review, StackRef, build, hide_notices
 from pic.report.sections import Section
 from tests.support.wording import says
 
@@ -40,11 +40,11 @@ def reviewed(changes: Changes, *notices: Notice) -> Review:
 
 
 def counts(changes: Changes, *notices: Notice) -> str:
-    return summary.counts(reviewed(changes, *notices))
+    return summary.totals(reviewed(changes, *notices))
 
 
 def test_counts_leave_out_what_is_zero() -> None:
-    assert says(counts(replace(NONE, live_count=3, planned_count=3)), 3)
+    assert says(counts(replace(NONE, removed=(live("r"),) * 3)), 3)
 
 
 def test_counts_are_in_the_singular_and_in_the_plural() -> None:
@@ -60,40 +60,25 @@ def test_counts_are_in_the_singular_and_in_the_plural() -> None:
 
     assert says(counts(one, WARNING, REMARK), 1)
     branch = hide_notices(reviewed(more, WARNING, replace(WARNING, message="x")), ())
-    assert says(summary.counts(branch), 2, 1)
+    assert says(summary.totals(branch), 2, 1)
 
 
-def test_the_most_important_table_comes_first_and_empty_ones_are_left_out() -> None:
+def test_the_riskiest_change_comes_first_and_empty_lists_are_left_out() -> None:
+    fields = (FieldChange("x", None, ["y"]), FieldChange("z", "", "w"))
     changes = replace(
         NONE,
         created=(wanted("a"),),
         removed=(live(""),),
         moved=(Move(wanted("m", "team"), live("m")),),
-        updated=(
-            Update(
-                wanted("u"), live("u"), (FieldChange("x", None, ["y"]), FieldChange("z", "", "w"))
-            ),
-        ),
+        updated=(Update(wanted("u"), live("u"), fields),),
     )
-    backends = "/ → http://web:80, /api → https://api:8443"
 
-    sections = list(tables.review_sections(build(PROD, Plan(notices=(WARNING,)), changes)))
+    warned, changed = comment_lists.lists(build(PROD, Plan(notices=(WARNING,)), changes))
 
-    assert says(titles(sections))
-    assert [section.rows for section in sections] == [
-        (("a", "new", backends),),
-        ((None, "prod/pic-"),),
-        (("m", "prod/pic-m", "team/pic-m"),),
-        (("a", None, "home", "public", backends),),
-        (("u", "x", None, '["y"]'), ("u", "z", '""', "w")),
-        (("Warning", "NoRules", "Ingress prod/web", "no rules"),),
-    ]
-
-
-def test_with_a_branch_the_title_of_the_notices_says_new() -> None:
-    branch = hide_notices(build(PROD, Plan(notices=(WARNING,)), NONE), ())
-
-    assert says(titles(tables.review_sections(branch)))
+    assert [it.label for _, it in warned.items] == ["NoRules"]
+    blocks = [it for _, it in changed.items]
+    assert [it.sign + it.name for it in blocks] == ["+a", "-prod/pic-", "~m", "~u"]
+    assert blocks[-1].details == ('x: (absent) → ["y"]', 'z: "" → w')
 
 
 def test_a_plan_has_resources_records_and_notices() -> None:
@@ -134,15 +119,6 @@ def test_the_access_of_a_host_has_the_numbers_of_what_limits_and_widens_it() -> 
     limited = replace(plain, spec=replace(plain.spec, access=access), held=True)
 
     assert says(tables.access_of(limited), "login", 2, 1)
-
-
-def test_what_loosens_a_host_counts_as_text_of_users() -> None:
-    loss = Loss("u", ("login", "role <b> added"), AccessLevel.PUBLIC)
-    sections = tables.review_sections(replace(reviewed(NONE), losses=(loss,)))
-
-    [section] = sections
-    assert [column.literal for column in section.columns] == [True, True, False]
-    assert section.rows == (("u", "login, role <b> added", "public"),)
 
 
 def test_a_lock_of_others_is_not_absent_and_unread_access_is_no_change() -> None:

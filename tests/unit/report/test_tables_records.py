@@ -49,14 +49,16 @@ def test_the_text_of_a_review_has_removals_first_and_kept_records_last() -> None
     assert sorted(CHANGES, key=text.index) == [*CHANGES[2:], *CHANGES[:2]]
 
 
-def test_a_review_without_changes_counts_the_records() -> None:
+def test_a_review_without_changes_counts_no_records() -> None:
     same = RecordChanges(2, 2, compared=True)
 
-    assert says(summary.counts(reviewed(same, Plan())), 2)
+    assert summary.totals(reviewed(same, Plan())) == summary.totals(
+        reviewed(RecordChanges(), Plan())
+    )
 
 
 def test_a_review_says_if_records_were_not_compared() -> None:
-    assert says(summary.counts(reviewed(RecordChanges(planned_count=2), Plan())), 2)
+    assert says(summary.totals(reviewed(RecordChanges(planned_count=2), Plan())), "DNS")
 
 
 def test_a_review_without_pihole_does_not_mention_records() -> None:
@@ -93,15 +95,9 @@ def test_the_markdown_of_a_review_lists_the_changes_and_what_is_kept() -> None:
     assert text.count("\n#### ") == 2
 
 
-def test_the_html_of_a_review_has_a_table_for_each_kind_of_change() -> None:
-    text = re.sub(r' data-title="[^"]*"', "", page.render_review(reviewed(ALL)))
+def test_the_html_of_a_review_lists_the_changes_and_what_is_kept() -> None:
+    text = page.render_review(reviewed(ALL))
 
-    titles = [f"{it.title} (1)" for it in tables.review_sections(reviewed(ALL))]
-    assert re.findall(r"^<h2>(.*)</h2>", text, re.MULTILINE) == titles
-    assert [line for line in text.splitlines() if line.startswith("<tr>")] == [
-        "<tr><td><code>nas.lan</code></td><td><code>192.0.2.7</code></td></tr>",
-        "<tr><td><code>old.lan</code></td><td><code>192.0.2.9</code></td></tr>",
-        "<tr><td><code>new.lan</code></td><td><code>192.0.2.1</code></td></tr>",
-        "<tr><td><code>tv.lan</code></td><td><code>192.0.2.2</code></td>"
-        "<td><code>192.0.2.3</code></td></tr>",
-    ]
+    assert says(re.findall(r"^<h2>(.*)</h2>", text, re.MULTILINE), 3, 1)
+    assert sorted(CHANGES, key=text.index) == [*CHANGES[2:], *CHANGES[:2]]
+    assert "192.0.2.2 → 192.0.2.3" in text

@@ -102,9 +102,10 @@ def test_a_host_that_is_no_longer_protected_becomes_public() -> None:
     field = FieldChange("spec.httpConfig.sso", old=True, new=False)
     changes = Changes("s", "c", updated=(Update(resource("a.org"), current, (field,)),))
 
-    assert says(
-        text_report.render_changes(changes), "a.org", "PUBLIC", "login", "sso: true → false"
-    )
+    text = text_report.render_changes(changes)
+
+    assert says(text, "a.org", "PUBLIC", "login → public")
+    assert "sso" not in text
 
 
 def test_values_of_fields_are_one_line_without_control_characters() -> None:
@@ -121,7 +122,7 @@ def test_a_review_ends_with_its_counts_and_only_verbose_shows_its_digest() -> No
     review = build(StackRef("pic", "prod"), Plan(notices=(notice,)), changes)
 
     text = text_report.render_review(review)
-    assert says(text, "a.org", "NoRules", "no \\u001b[2J rules")
+    assert says(text, "a.org", "NoRules", "No \\u001b[2J rules")
     assert "1 to remove" in text.splitlines()[-1]
     assert changes.digest not in text
     assert changes.digest in text_report.render_review(review, text_report.View(verbose=True))
@@ -167,6 +168,6 @@ def test_text_markdown_and_html_agree_on_a_held_host_that_is_off() -> None:
         assert access in text
     assert f"| {access} |" in markdown.render_plan(plan)
     assert f"{access}`" in markdown.render_review(review)
-    assert f">{access}</td>" in page.render_review(review)
+    assert f"{access}</p>" in page.render_review(review)
     for render in (text_report.render_review, markdown.render_review, page.render_review):
         assert "public" not in without_assets(render(review))

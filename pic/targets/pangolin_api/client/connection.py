@@ -160,7 +160,7 @@ class Connection:
             answer = self._send(method, f"{path}{parameters}", body)
             if answer.status in _DOWN:
                 problem = f"its proxy answers with {answer.status}. Check that Pangolin is running"
-                self._failed(method, f"no answer from {self.url}: {problem}")
+                self._failed(method, f"no answer from {self.url} ({problem})")
             else:
                 self._patience.answered()
             return answer
@@ -188,7 +188,7 @@ class Connection:
             raise unanswered from error
         if location := response.redirect:
             raise PangolinError(
-                f"{self.url} redirects to {location}: set pic:pangolinUrl to the URL of the"
+                f"{self.url} redirects to {location}. Set pic:pangolinUrl to the URL of the"
                 " Integration API itself",
                 kind=FailureClass.INVALID,
             )
@@ -206,7 +206,7 @@ class Connection:
                 kind=FailureClass.AUTH,
             )
         return PangolinError(
-            f"no answer from {self.url}: {_described(error)}. Check that Pangolin runs with"
+            f"no answer from {self.url} ({_described(error)}). Check that Pangolin runs with"
             " flags.enable_integration_api, and check pic:pangolinUrl"
         )
 

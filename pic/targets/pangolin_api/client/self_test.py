@@ -200,7 +200,7 @@ class _Subject(ABC):
         rows = self._rows()
         if not rows:
             return
-        left = f"{', '.join(it.name for it in rows)}: delete that in the dashboard"
+        left = f"{', '.join(it.name for it in rows)}. Delete that in the dashboard"
         try:
             for row in rows:
                 self._delete(row.id)
@@ -265,7 +265,7 @@ class _Subject(ABC):
     def _live(self, wanted: Wanted) -> Live:
         live = self._read(wanted)
         if live is None:
-            raise PangolinError(f"someone has deleted {wanted.host}: run the test again")
+            raise PangolinError(f"someone has deleted {wanted.host}. Run the test again")
         for error in live.unread.values():
             raise error
         return live

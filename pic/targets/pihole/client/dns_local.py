@@ -226,7 +226,7 @@ def _refusal(answer: Response, action: str) -> PiholeError:
     problem = f"{action} failed: Pi-hole answered {answer.status}"
     match answer.status:
         case 401 | 403:
-            message = f"{problem}: set PIHOLE_API_TOKEN to a token that Pi-hole accepts"
+            message = f"{problem}. Set PIHOLE_API_TOKEN to a token that Pi-hole accepts"
             return PiholeError(message, kind=FailureClass.AUTH)
         case 429:
             message = f"{problem}: too many requests"

@@ -140,7 +140,7 @@ class Client:
                 raise self._unanswered(error) from error
             if answer.redirect:
                 raise PiholeError(
-                    f"{self.url} redirects to {answer.redirect}: set pic:piholeUrl to the URL of"
+                    f"{self.url} redirects to {answer.redirect}. Set pic:piholeUrl to the URL of"
                     " Pi-hole itself",
                     kind=FailureClass.INVALID,
                 )
@@ -159,26 +159,26 @@ class Client:
                 advice = self._closed
             case ssl.SSLError():
                 problem = f"the TLS handshake failed ({error.reason or error})"
-                advice = "check whether pic:piholeUrl must begin with http:// instead"
+                advice = "Check whether pic:piholeUrl must begin with http:// instead"
             case TimeoutError():
                 silence = f"no data within {self._policy.timeouts.read:g} s"
                 problem = str(error) if isinstance(failure, http.TooLateError) else silence
-                advice = "Pi-hole may be busy or stuck: check its web interface"
+                advice = "Pi-hole may be busy or stuck. Check its web interface"
             case OSError():
                 problem = error.strerror or str(error) or type(error).__name__
-                advice = "check that Pi-hole runs, and check pic:piholeUrl"
+                advice = "Check that Pi-hole runs, and check pic:piholeUrl"
             case _:
                 is_cut = isinstance(failure, http.TooLargeError)
                 kind = "IncompleteRead" if is_cut else type(error).__name__
-                problem = f"the answer is broken ({kind})"
-                advice = "check that pic:piholeUrl is the URL of a Pi-hole"
-        return PiholeError(f"no answer from {self.url}: {problem}; {advice}")
+                problem = f"the answer is broken, with {kind}"
+                advice = "Check that pic:piholeUrl is the URL of a Pi-hole"
+        return PiholeError(f"no answer from {self.url} ({problem}). {advice}")
 
     @property
     def _closed(self) -> str:
-        advice = "check that webserver.acl of Pi-hole allows this machine, and that Pi-hole runs"
+        advice = "Check that webserver.acl of Pi-hole allows this machine, and that Pi-hole runs"
         if self._tls is None:
-            advice += "; if its port is one for https, pic:piholeUrl must begin with https://"
+            advice += ". If its port is one for https, pic:piholeUrl must begin with https://"
         return advice
 
     def _untrusted(self, error: ssl.SSLCertVerificationError) -> PiholeError:

@@ -174,9 +174,7 @@ def test_drift_finds_what_the_dashboard_changed(publisher: Publisher) -> None:
     publisher.server.ask("POST", f"/resource/{publisher.id_of()}", {"blockAccess": True})
     publisher.client.delete(publisher.id_of(OTHER))
 
-    assert says(
-        found(publisher, state), OTHER, keys[OTHER], HOST, keys[HOST], "spec.httpConfig.blockAccess"
-    )
+    assert says(found(publisher, state), OTHER, keys[OTHER], HOST, keys[HOST], "block-access")
     assert found(publisher, StackState()).startswith(f"? {HOST}")
 
 

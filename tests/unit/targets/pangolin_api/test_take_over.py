@@ -169,6 +169,16 @@ def test_it_is_not_replaced_by_a_private_one(publisher):
     assert says(said(untouched(publisher, made), Reason.HOST_CONFLICT))
 
 
+def test_a_private_ingress_is_not_advised_to_take_a_resource_over(publisher):
+    made = HandMade.of(publisher.server)
+    publisher.ingresses(ingress("web", HOST, visibility="private", sso_roles="Admin"))
+
+    conflict = said(untouched(publisher, made, take_over=()), Reason.HOST_CONFLICT)
+
+    assert says(conflict, HOST)
+    assert "takeOver" not in conflict
+
+
 def test_one_of_another_stack_is_not_taken(publisher):
     made = HandMade.of(publisher.server, niceId="pic-other-12345678-0123456789ab")
 
