@@ -67,11 +67,17 @@ def of_notices(notices: Sequence[Notice], opened: Collection[str], *, each: bool
         opened: The hosts that become public.
         each: Whether each notice gets a block.
     """
+    # A host that lacks the protection it asks for comes first, and never hides in a group.
+    risks = [_notice(it, opened) for it in notices if it.is_still_open]
+    others = [it for it in notices if not it.is_still_open]
     if each:
-        return [_notice(it, opened) for it in notices]
+        return [*risks, *(_notice(it, opened) for it in others)]
     return [
-        _notice(it.notices[0], opened) if len(it.notices) == 1 else _group(it)
-        for it in groups.grouped(notices)
+        *risks,
+        *(
+            _notice(it.notices[0], opened) if len(it.notices) == 1 else _group(it)
+            for it in groups.grouped(others)
+        ),
     ]
 
 
@@ -85,6 +91,8 @@ def _notice(notice: Notice, opened: Collection[str]) -> Block:
         return Block(sign, subject, reason, details=_message(notice.text))
     if notice.reason is Reason.FOREIGN_PROTECTION and notice.host in opened:
         reason, subject = "will be PUBLIC", f"{subject} ({reason})"
+    if notice.is_still_open:
+        reason, subject = "is still PUBLIC", f"{subject} ({reason})"
     return Block(sign, notice.host, reason, subject, _message(notice.message))
 
 
