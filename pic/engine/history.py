@@ -16,6 +16,7 @@ from pic.backend.state import StackState, StateResource
 from pic.backend.stores import Store
 from pic.core.errors import EngineError
 from pic.core.json_values import Raw, mapping, text
+from pic.engine import differences
 from pic.engine.outcome import host_of, owner_of
 from pic.model.plan import WAS_PRIVATE, Spec
 from pic.model.register import HostEntry
@@ -248,8 +249,14 @@ def _of_host(
     what = What.CHANGED if old else What.EXPOSED
     if old and old.key[0] != new.key[0]:
         what, place = What.MOVED, f"{'/'.join(old.key)} → {place}"
+    shown = None
+    if old:
+        sides = differences.Side(host, _spec(old), before), differences.Side(host, spec, after)
+        shown = differences.between(*sides)
     return Happening(
-        *(deployment.time, host, what, place, spec.policy.level, fields), deployment=deployment
+        *(deployment.time, host, what, place, spec.policy.level, fields),
+        deployment=deployment,
+        shown=shown,
     )
 
 

@@ -3,13 +3,15 @@
 import csv
 import io
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import groupby
 
 from pic.core.text import table, visible
 from pic.model.register import GoneBy
 from pic.model.serialise import Json
-from pic.planning.explain.past import REASONS, Deployment, Happening, Past
+from pic.planning.changes import FieldChange
+from pic.planning.explain.past import AFTER_GAP, REASONS, Deployment, Happening, Past, What
 from pic.report import ingress_words, text
 
 VERSION = 1
@@ -25,8 +27,7 @@ _FORMULA = ("=", "+", "-", "@", "\t", "\r")
 
 def render(past: Past, width: int = 0) -> str:
     """Return the past as a table, the latest line first, and how far back it goes."""
-    rows = table(list(map(row, past.happenings)), width)
-    parts = [rows, *past.remarks, horizon(past)]
+    parts = [table(list(rows(past.happenings)), width), *past.remarks, horizon(past)]
     return "\n\n".join(visible_lines(part) for part in parts if part)
 
 
@@ -61,6 +62,23 @@ def horizon(past: Past) -> str:
     )
 
 
+def rows(happenings: Sequence[Happening]) -> Iterator[dict[str, str]]:
+    """Yield a line for each happening, and one for each run that was given a digest.
+
+    Nothing records which host a digest approved, so the line of a host never shows one.
+    """
+    for made, did in groupby(happenings, key=lambda it: it.deployment):
+        yield from map(row, did)
+        if made and made.acknowledged:
+            yield {
+                "TIME": made.time or "earlier",
+                "HOST": ABSENT,
+                "WHAT": "digest given",
+                "BY": _run(made) or ABSENT,
+                "DETAILS": f"the run had --acknowledge {made.acknowledged}",
+            }
+
+
 def row(happening: Happening) -> dict[str, str]:
     """Return the cells of one line, by the titles of their columns."""
     what = f"{happening.what} ({happening.access})" if happening.access else happening.what.value
@@ -74,23 +92,38 @@ def row(happening: Happening) -> dict[str, str]:
 
 
 def _by(happening: Happening) -> str:
-    made = happening.deployment
-    if made is None:
-        return happening.remark
+    run = _run(happening.deployment) if happening.deployment else ""
+    if happening.remark == REASONS[GoneBy.KUBERNETES]:
+        return f"Kubernetes; noticed by {run}" if run else "Kubernetes"
+    # This remark doubts the actor. The others are details.
+    return "; ".join(filter(None, (run, AFTER_GAP if happening.remark == AFTER_GAP else "")))
+
+
+def _run(made: Deployment) -> str:
     commit = f"commit {made.commit[:COMMIT_LENGTH]}" if made.commit else ""
-    acknowledged = f"approved {made.acknowledged}" if made.acknowledged else ""
     failed = f"the run {made.result}" if made.has_failed else ""
     actor = f"perhaps {made.actor} (the last committer)" if made.inferred else made.actor
-    run = ", ".join(filter(None, (actor, commit, made.pipeline, acknowledged, failed)))
-    if happening.remark == REASONS[GoneBy.KUBERNETES]:
-        return f"{happening.remark}; noticed by {run or 'a deployment'}"
-    return "; ".join(filter(None, (run, happening.remark)))
+    return ", ".join(filter(None, (actor, commit, made.pipeline, failed)))
 
 
 def _details(happening: Happening) -> list[str]:
-    fields = list(map(ingress_words.named, happening.fields[: text.MAX_FIELDS]))
-    more = len(happening.fields) - len(fields)
-    return [happening.place, *fields, *([f"and {more} more"] if more else [])]
+    changes = happening.fields if happening.shown is None else happening.shown
+    fields = [ingress_words.named(_plain(it)) for it in changes[: text.MAX_FIELDS]]
+    if more := len(changes) - len(fields):
+        fields.append(f"and {more} more")
+    if happening.what is What.CHANGED and happening.shown == ():
+        fields.append("same access and backends")
+    remark = "" if happening.remark == AFTER_GAP else happening.remark
+    return list(filter(None, (happening.place, *fields, remark)))
+
+
+def _plain(change: FieldChange) -> FieldChange:
+    """Return a change whose lists of names are separated by commas, and not written as JSON."""
+    old, new = (
+        ", ".join(it) if it and isinstance(it, list) and all(isinstance(x, str) for x in it) else it
+        for it in (change.old, change.new)
+    )
+    return FieldChange(change.path, old, new)
 
 
 def as_json(past: Past) -> Json:

@@ -38,6 +38,7 @@ _OF_BACKEND = {
     "method": "backend-scheme",
     "pathMatchType": "path type",
     "priority": "path priority",
+    "siteId": "site id",
     "rewritePath": "rewrite",
     "rewritePathType": "kind of rewrite",
 }

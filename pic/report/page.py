@@ -182,4 +182,4 @@ def _sections(shown: Exposure, review: Review | None) -> Sequence[Section]:
 
 def _happenings(shown: Exposure) -> Sequence[Mapping[str, str]]:
     """Return the latest of what happened."""
-    return list(map(history.row, shown.past.happenings[:MOST_HAPPENINGS])) if shown.past else []
+    return list(history.rows(shown.past.happenings[:MOST_HAPPENINGS])) if shown.past else []

@@ -5,7 +5,7 @@ it. The register knows since when each host has been exposed, and when it went. 
 """
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from dataclasses import replace
+from dataclasses import field, replace
 from enum import StrEnum
 
 from pic.core.frozen import frozen
@@ -65,6 +65,8 @@ class Happening:
         deployment: What did it, or by the remark only found it; None if only the register knows.
         remark: Why it happened, or how pic knows.
         is_record: Whether it is about a DNS record.
+        shown: What changed, for a reader: also what was removed, and roles by their names. None
+            if `fields` has to do.
     """
 
     time: str
@@ -76,6 +78,7 @@ class Happening:
     deployment: Deployment | None = None
     remark: str = ""
     is_record: bool = False
+    shown: tuple[FieldChange, ...] | None = field(default=None, compare=False)
 
     @property
     def subject(self) -> tuple[str, bool]:

@@ -8,6 +8,7 @@ import pytest
 
 from pic.engine import history as past
 from pic.model import names
+from pic.model.access import Access
 from pic.model.names import BUCKET_TYPE as CONFIG_MAP
 from pic.model.plan import PUBLIC_TYPE
 from pic.model.register import GoneBy, HostEntry
@@ -24,6 +25,7 @@ from pic.planning.explain.past import (
 )
 from pic.report.history import horizon, row
 from pic.snapshot import register as stored
+from pic.targets.pangolin_api.provider.access_inputs import ROLES
 from tests.support import histories
 from tests.support.deployed import A, B, wanted
 from tests.support.memories import entry, register
@@ -261,3 +263,42 @@ def test_the_legacy_layout_is_read(tmp_path: Path) -> None:
     (tmp_path / ".pulumi/stacks/prod.json").touch()
 
     assert read(tmp_path).deployments == [made(1)]
+
+
+def declare(root: Path, number: int, *hosts: HostEntry, site: int = 1, **inputs: object) -> None:
+    """Write a deployment of one host with a login through the Integration API."""
+    histories.write(root, number, counts=FIRST)
+    target = {"siteId": site, "ip": "web", "port": 80, "method": "http"}
+    public = {
+        "urn": f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::{A}",
+        "type": PUBLIC_TYPE,
+        "id": "7",
+        "inputs": {"object": "prod/pic-a", "sso": True, "targets": [target], **inputs},
+    }
+    path = root / histories.FOLDER / f"prod-{number}.checkpoint.json"
+    path.write_text(json.dumps({"checkpoint": {"latest": {"resources": [public]}}}))
+    amend(root, number, *hosts)
+
+
+def test_a_row_names_each_change_and_roles_by_their_names(tmp_path: Path) -> None:
+    members = replace(entry(A), access=Access(roles=("Member",)), role_ids=(2,))
+    declare(tmp_path, 1)
+    declare(tmp_path, 2, members, **{ROLES: [2]})
+    declare(tmp_path, 3)
+    declare(tmp_path, 4, **{ROLES: [3]})
+    declare(tmp_path, 5, **{ROLES: []})
+    declare(tmp_path, 6)
+    declare(tmp_path, 7, site=2)
+
+    changed = read(tmp_path).happenings[1:]
+
+    assert [row(it)["DETAILS"].partition("; ")[2] for it in changed] == [
+        "roles: (absent) → Member",
+        "roles: Member → (absent)",
+        "roles: (absent) → id 3",
+        "roles: id 3 → (absent)",
+        "same access and backends",
+        "site id: 1 → 2",
+    ]
+    # The JSON and the CSV are made of these.
+    assert changed[0].fields == (FieldChange("spec.access.roles", None, ["#2"]),)

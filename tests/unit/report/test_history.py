@@ -2,6 +2,7 @@
 
 import csv
 import io
+from dataclasses import replace
 
 from pic.model.register import Register
 from pic.planning.changes import FieldChange
@@ -24,7 +25,7 @@ PAST = Past((CHANGED, OLD, EVIL), 2, TIME, ("one\x1b remark",))
 def test_the_text_has_one_line_for_each_happening_and_says_how_far_back_it_goes() -> None:
     table, remark, horizon = history.render(PAST).split("\n\n")
 
-    _, changed, old, evil = table.splitlines()
+    _, changed, _, old, evil = table.splitlines()
     assert says(
         table,
         *("a.example.com", "prod/pic-a", "alice", "0123456789ab", "https://ci/1", "3f1c"),
@@ -85,3 +86,15 @@ def test_an_inferred_actor_is_marked() -> None:
 
 def test_the_footer_counts_the_deployments_that_were_not_read() -> None:
     assert says(history.horizon(Past((), 1, older=3)), 3)
+
+
+def test_a_digest_is_shown_once_for_its_run_and_at_no_host() -> None:
+    rows = list(history.rows([CHANGED, replace(CHANGED, host="b.example.com"), OLD]))
+
+    assert [it["HOST"] for it in rows if "3f1c" in str(it)] == [history.ABSENT]
+
+
+def test_a_remark_is_a_detail_and_no_actor() -> None:
+    cells = history.row(OLD)
+
+    assert (cells["BY"], REGISTER in cells["DETAILS"]) == (history.ABSENT, True)

@@ -1,0 +1,79 @@
+"""Says how a host differs between two states of a stack, for a reader of the history."""
+
+from dataclasses import replace
+
+from pic.backend.state import StackState
+from pic.core.frozen import frozen
+from pic.core.json_values import mapping
+from pic.model.plan import Spec
+from pic.planning.changes import FieldChange, spec_changes, unequal
+from pic.snapshot import register
+
+# A state knows roles and users only by their ids, which a spec has behind this sign.
+_BY_ID = "#"
+
+
+@frozen
+class Side:
+    """A host as one deployment has declared it."""
+
+    host: str
+    spec: Spec
+    state: StackState
+
+
+def between(old: Side, new: Side) -> tuple[FieldChange, ...]:
+    """Return the fields that were added, changed or removed."""
+    before, after = _readable(old), _readable(new)
+    # A comparison covers only the fields of its first side, so what was removed needs a second.
+    found = {it.path: it for it in spec_changes(after, before)}
+    for it in spec_changes(before, after):
+        found.setdefault(it.path, FieldChange(it.path, it.new, it.old))
+    return tuple(found.values()) or _of_backends(old, new)
+
+
+def _of_backends(old: Side, new: Side) -> tuple[FieldChange, ...]:
+    """Return what a spec of the history leaves out of a backend, such as its site."""
+    before, after = (it.state.resources[it.host].inputs.get("targets") for it in (old, new))
+    found = {path: (was, now) for path, (was, now) in unequal(before, after, "spec.targets")}
+    found |= {path: (was, now) for path, (now, was) in unequal(after, before, "spec.targets")}
+    return tuple(FieldChange(path, *values) for path, values in found.items())
+
+
+def _readable(side: Side) -> Spec:
+    """Return a spec with the names of its roles. An empty list only ends a part, so it is none."""
+    access = side.spec.access.kept
+    if access.roles:
+        names = _role_names(side)
+        roles = (names.get(it) or _by_id(it) for it in access.roles)
+        access = replace(access, roles=tuple(sorted(roles)))
+    if access.users:
+        access = replace(access, users=tuple(map(_by_id, access.users)))
+    return replace(side.spec, access=access)
+
+
+def _by_id(member: str) -> str:
+    return f"id {member.removeprefix(_BY_ID)}" if member.startswith(_BY_ID) else member
+
+
+def _role_names(side: Side) -> dict[str, str]:
+    """Return the names that the roles of a host had then, by the register in the same state."""
+    # To decode the entries of all hosts would take long for a large stack.
+    own = (
+        {
+            **it,
+            "data": {
+                key: data[key]
+                for key in data
+                if key == side.host or key not in side.state.resources
+            },
+        }
+        for it in side.state.config_maps
+        if (data := mapping(it.get("data"), "data"))
+    )
+    entries = (it.hosts.get(side.host) for it in register.read(own).values())
+    return {
+        f"{_BY_ID}{number}": name
+        for entry in filter(None, entries)
+        for number, name in zip(entry.role_ids, entry.access.roles or (), strict=False)
+    }
