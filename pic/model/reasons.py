@@ -235,10 +235,12 @@ class Reason(StrEnum):
         "HostConflict",
         "The host belongs to another namespace or stack, or to a resource that this stack does"
         " not own.",
-        "The message names the current owner. Remove the host there, or use another host. If the"
-        " owner gives the host up, the next Ingress gets it. To move a host between namespaces,"
-        " approve the digest in the message. Another stack gives up a host only when it runs. If"
-        " that stack will never run again, see pic help safety#an-abandoned-stack.",
+        "The message names the current owner. To keep a resource that was made in Pangolin's"
+        " dashboard, add the host to pic:takeOver (Integration API only). Otherwise remove the"
+        " host from its owner, or use another host. If the owner gives the host up, the next"
+        " Ingress gets it. A move between namespaces is held until you approve it. Another stack"
+        " gives up a host only when it runs. If that stack will never run again, see pic help"
+        " safety#an-abandoned-stack.",
         Fate.HELD,
     )
     CREATED_TWICE = _warning(
@@ -326,7 +328,8 @@ class Reason(StrEnum):
         " reads.",
         "Correct the kind, the apiVersion or the key that the message names. Until then the plan"
         " lacks the object, or everything below that key, such as a login. If one of pic's access"
-        " annotations is affected, existing hosts stay unchanged and new hosts are not exposed.",
+        " annotations is affected, existing hosts change only to gain protection, and new hosts are"
+        " not exposed.",
     )
     NAMESPACE_ASSUMED = _normal(
         "NamespaceAssumed",
@@ -651,7 +654,7 @@ class Reason(StrEnum):
         " know it. The notice also appears if one of pic's annotations is written as a label. If"
         " you misspell sso or block-access, pic still applies the protection. If you misspell an"
         " annotation that says who gets in, or misspell `enabled` with a value other than true,"
-        " existing hosts stay unchanged and new hosts are not exposed.",
+        " existing hosts change only to gain protection, and new hosts are not exposed.",
         "Correct the name of the annotation. The message suggests the right one.",
     )
     UNSUPPORTED_PROTOCOL = _warning(

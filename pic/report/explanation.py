@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pic.core.text import visible
 from pic.model import serialise
+from pic.model.names import SERVICE
 from pic.model.notices import Ending, Source
 from pic.model.plan import Resource
 from pic.model.policy import UNKNOWN
@@ -178,7 +179,8 @@ def _source(claimant: Claimant, explained: Explanation) -> str:
     origin = f" ({source.origin})" if source.origin else ""
     word = accounts.state(fate, accounts.ALL_LIVE)
     outcome = "" if fate.ending is explained.ending else f": {word}, {fate.stop.message}"
-    return f"{source.about.title}{origin}, rule {claimant.rule}{outcome}"
+    noun = "port" if source.about.kind == SERVICE else "rule"
+    return f"{source.about.title}{origin}, {noun} {claimant.rule}{outcome}"
 
 
 def _fact(fact: Fact) -> Entry:

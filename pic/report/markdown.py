@@ -57,7 +57,7 @@ def render_review(review: Review) -> str:
     if sum(len(part.rows) for part in parts) > MANY:
         # The end of a long comment is out of sight, and a pipeline may cut it off.
         head += totals
-    about = filter(None, (accounts.line(review.sources), summary.footer(review)))
+    about = filter(None, (summary.sources(review), summary.footer(review)))
     return _document(head, parts, [*totals, *(line for it in about for line in ("", code(it)))])
 
 

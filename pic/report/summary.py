@@ -10,7 +10,9 @@ from pic.model.files import Change
 from pic.model.notices import Level
 from pic.model.plan import Gap
 from pic.model.policy import AccessLevel
+from pic.report import accounts
 from pic.report.blocks import sentence
+from pic.report.notice_blocks import OPENS, would
 from pic.report.review import Review
 
 _RECORDS_UNREAD = "the DNS records were not compared"
@@ -56,6 +58,8 @@ def _risks(review: Review) -> Iterator[str]:
         opened[AccessLevel.RULES_ONLY], "host becomes RULES-ONLY", "hosts become RULES-ONLY"
     )
     yield _many(len(weakened), "host loses protection", "hosts lose protection")
+    waiting = {it.host for it in review.changes.held if would(it) == OPENS}
+    yield _many(len(waiting), f"held host {OPENS}", f"held hosts {OPENS}")
 
 
 def no_changes(review: Review) -> str:
@@ -76,6 +80,12 @@ def incomplete(gaps: Sequence[Gap]) -> list[str]:
     return [f"incomplete without {' and '.join(gap.target for gap in gaps)}"] if gaps else []
 
 
+def sources(review: Review) -> str:
+    """Return what becomes of the Ingresses. A host that is still to be created is not exposed."""
+    planned = {it.host: accounts.PLANNED for it in review.changes.created}
+    return accounts.line(review.sources, planned)
+
+
 def footer(review: Review) -> str:
     """Return the digest and the cluster of a review, and how many notices it hides."""
     # It names only removals, moves and weakenings, so without them it is the same for all reviews.
@@ -83,7 +93,7 @@ def footer(review: Review) -> str:
     is_telling = changes.removed or changes.moved or changes.weakened or changes.records.removed
     parts = [f"digest {changes.digest}"] if is_telling or review.refusals else []
     if review.changes.cluster_id:
-        parts.append(f"cluster {review.changes.cluster_id}")
+        parts.append(f"planned for cluster {review.changes.cluster_id}")
     return " · ".join(filter(None, (*parts, hidden(review))))
 
 

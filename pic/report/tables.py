@@ -233,7 +233,8 @@ def worded(field: FieldChange) -> tuple[str, str | None, str | None]:
         old = f"({field.old})"
     if old and new:
         # A basic login is sent with each request, and has no session.
-        ends = "the old one stops working" if word == LOCKS["basic_auth"] else "its sessions end"
+        is_basic = word == LOCKS["basic_auth"]
+        ends = "the old one stops working" if is_basic else "visitors must log in again"
         new = f"{new} ({ends})"
     return word, old, new
 

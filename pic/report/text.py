@@ -271,7 +271,7 @@ def render_review(review: Review, view: View = USUAL) -> str:
             filter(
                 None,
                 (
-                    accounts.line(review.sources),
+                    summary.sources(review),
                     summary.footer(review) if view.verbose else summary.hidden(review),
                     summary.totals(review),
                 ),

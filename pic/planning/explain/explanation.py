@@ -417,7 +417,7 @@ class Explainer:
             elif given:
                 origin = f"annotation {key} of {given[0].about.short}"
             elif asked:
-                origin = f"another spelling of {key} at {asked[0].ingress.about.short}"
+                origin = _misspelling(name, asked[0])
             elif is_on:
                 origin = "pic:defaultLogin" if name == "sso" and by_default else LIVE
             yield Fact(name, _word(bool(is_on or asked)), origin)
@@ -443,6 +443,14 @@ class Explainer:
             )
         for ingress, problem in routing.broken:
             yield _broken(ingress.about, problem)
+
+
+def _misspelling(name: str, claim: Claim) -> str:
+    """Return the annotation that a source has misspelt. Roles and users require a login too."""
+    meant = {annotations.LOOK_ALIKES.meant(key) for key in claim.ingress.annotations}
+    candidates = (name, *annotations.MEMBERS) if name == "sso" else ()
+    right = next((it for it in candidates if it in meant), name)
+    return f"another spelling of {annotations.PREFIX}{right} at {claim.ingress.about.short}"
 
 
 def _naming_members(claims: Sequence[Claim]) -> str:

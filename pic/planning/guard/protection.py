@@ -121,7 +121,7 @@ class _Judged:
             names += [*locks, *([departures.SSO] if host.entry.sso or not locks else [])]
         why = departures.unasked(self.resource, self.ingresses, names).text
         reason = departures.dropped(self.resource, self.ingresses, names, host.entry) or (
-            f"no Ingress asks for the {what} any more{why and ': '}{why}"
+            f"no Ingress asks for the {what}{why and ': '}{why}"
         )
         reason = departures.of_login(reason, host.entry, host.live) if LOGIN in lost else reason
         if self.resource.held and lost == [LOGIN] and host.live and host.live.published:

@@ -243,8 +243,8 @@ def _find(service: Service, wanted: int | str | None, protocol: str) -> ServiceP
         protocols = " and ".join(sorted({port.protocol for port in matching}))
         raise BackendError(
             Reason.BACKEND_INVALID,
-            f"port {wanted} of Service {service.name} is a {protocols} port, but only {protocol}"
-            " ports can be exposed",
+            f"port {wanted} of Service {service.name} is a {protocols} port, but a {protocol} port"
+            f" is needed here. Give the Service a port with protocol: {protocol}",
         )
     ports = ", ".join(map(_shown, service.ports)) or "none"
     raise BackendError(
@@ -313,6 +313,10 @@ def _legal(port: int, service: str) -> int:
 
 
 _MOST_NAMED = 3
+_LEFT_OUT = (
+    "If the host is exposed without this path, any other path that matches, such as /, gets the"
+    " requests"
+)
 
 
 class Route(NamedTuple):
@@ -438,7 +442,11 @@ class Routes:
         try:
             resolved = [self.resolver.resolve(it, namespace, options.scheme) for it in backends]
         except BackendError as error:
-            self._flaw(claim, self._located(error.problem, where))
+            problem = self._located(error.problem, where)
+            # An HTTPRoute that lacks a rule is not exposed at all.
+            if match.path and len(claim.paths) > 1 and not claim.ingress.route:
+                problem = replace(problem, message=f"{problem.message}. {_LEFT_OUT}")
+            self._flaw(claim, problem)
             return
         rewrite = path.rewrite or options.rewrite
         if rewrite and (why := paths.unrewritable(match)):

@@ -199,6 +199,11 @@ def _says(ingress: Ingress, name: str) -> Why:
     says = f"has no annotation {name}"
     if key in ingress.annotations:
         says = f"sets {name} to {str(ingress.annotations[key])[:20]}"
+    elif name == SSO and not any(
+        f"{annotations.PREFIX}{it}" in ingress.annotations for it in annotations.MEMBERS
+    ):
+        # Each of these requires a login, and any of them may have been the last to be removed.
+        says = f"{says}, {' or '.join(annotations.MEMBERS)}"
     return Why(f"{ingress.about.title} {says}", ingress.origin)
 
 

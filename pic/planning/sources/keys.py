@@ -9,7 +9,7 @@ from pic.planning.sources.look_alikes import LookAlikes, is_one_edit, simplified
 
 PREFIX = "pangolin.ingress.k8s.io/"
 # What an unreadable value does to the hosts of its Ingress, as messages and documentation say it.
-HOLDS = "existing hosts stay unchanged, and new hosts are not exposed"
+HOLDS = "existing hosts change only to gain protection, and new hosts are not exposed"
 
 
 @frozen

@@ -26,7 +26,10 @@ OFFLINE = "offline"
 _MOST_NAMES = 10
 _OF_EARLIER = "it belongs to the stack in pic:adoptFrom. Remove the host from that stack"
 _WAY_OUT = "pic did not create it. Delete it in Pangolin's dashboard, or use another {}"
-_TAKE_OVER = ". To keep it{}, ask the platform team to add {} to pic:takeOver"
+_TAKE_OVER = (
+    "pic did not create it. To keep the resource{}, ask the platform team to add {} to"
+    " pic:takeOver. Otherwise use another {}, or delete the resource in Pangolin's dashboard"
+)
 
 
 class ApiRules(HostRules):
@@ -184,12 +187,12 @@ class ApiRules(HostRules):
     def _of_stranger(self, claim: Claim, other: LiveResource) -> str:
         """Return what to do about a resource that no stack made."""
         rows = (self._published or Published()).resources
-        way_out = _WAY_OUT.format("port" if other.port else "host")
+        noun = "port" if other.port else "host"
         is_hindered = any(hindrance(it, self._snapshot) for it in rows if it.id == other.published)
         # pic takes a resource over only for a public host.
         if is_hindered or claim.options.access.private:
-            return way_out
-        return way_out + _TAKE_OVER.format("" if other.port else " with its protection", claim.host)
+            return _WAY_OUT.format(noun)
+        return _TAKE_OVER.format("" if other.port else " with its protection", claim.host, noun)
 
     def unknown_member(self, access: Access, host: str) -> Problem | None:
         """Return which role or user the organisation does not have, or that pic cannot tell."""

@@ -10,7 +10,7 @@ from pic.forge import inert, offer
 from pic.model.notices import Held, Verdict, digest_of_all
 from pic.model.plan import LiveRecord, Plan, Record
 from pic.planning.changes import Changes, RecordChanges
-from pic.report import markdown, page, text
+from pic.report import markdown, page, summary, text
 from pic.report.review import Review, StackRef, as_json, build
 from tests.support.outline import without_assets
 from tests.support.wording import says
@@ -187,3 +187,10 @@ def test_a_record_that_waits_does_not_count_as_one_whose_ingress_is_unclear() ->
     report = build(StackRef("pic", "prod"), Plan(records=(nas, tv), held=(waiting,)), changes)
 
     assert report.held_records == (tv,)
+
+
+def test_the_last_line_counts_the_held_hosts_that_would_become_public() -> None:
+    still_closed = replace(WEAKENED, host="intern.example.com", new="login")
+
+    assert "1 held host would become PUBLIC" in summary.totals(reviewed(WEAKENED, still_closed))
+    assert "PUBLIC" not in summary.totals(reviewed(still_closed))
