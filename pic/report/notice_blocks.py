@@ -3,8 +3,11 @@
 import re
 from collections.abc import Collection, Iterator, Sequence
 
+from pic.model.access import LOCKS
 from pic.model.notices import Held, Level, Notice, Reason, Verdict
 from pic.model.policy import AccessLevel
+from pic.model.widening import LOGIN
+from pic.planning.sources.keys import SECRET_REFS
 from pic.report import blocks, groups
 from pic.report.blocks import Block, sentence
 
@@ -54,9 +57,22 @@ def _held_details(held: Held, command: str) -> Iterator[str]:
     instead = f", not {held.new}" if held.new and held.verdict is not Verdict.WEAKENED else ""
     if held.verdict is Verdict.SHADOWING:
         instead = f", not in {held.new}"
-    yield f"For now, the {noun} {held.outcome}{instead}."
+    yield f"For now, the {noun} {_outcome(held)}{instead}."
     if command:
         yield f"To approve: {command.format(held.digest)}"
+
+
+def _outcome(held: Held) -> str:
+    """Return what stays. `Held.old` is a value of the JSON, and is too coarse for a sentence."""
+    if held.verdict is not Verdict.WEAKENED:
+        return held.outcome
+    if held.old in ("roles", "users", "roles and users"):
+        # A login for administrators has no roles or users that it could keep.
+        return f"lets in no further {held.old.replace(' and ', ' or ')}"
+    methods = [word for lock, word in LOCKS.items() if SECRET_REFS[lock] in held.reason]
+    if held.old == LOGIN and methods and not re.search(r"\bsso\b", held.reason):
+        return f"keeps its {' and '.join(methods)}"
+    return held.outcome
 
 
 def of_notices(notices: Sequence[Notice], opened: Collection[str], *, each: bool) -> list[Block]:
