@@ -53,7 +53,8 @@ def _shared(registry: Registry) -> int:
     # The exact number depends on how the names fall into batches.
     assert 0 < len(lines) < (OLD + NEW) / 5
     marker = registry.markers[0].strip().removeprefix("# ")
-    assert {line.comment for line in lines if line} == {
-        f"{marker}*{len(line.names)}" for line in lines if line
-    }
+    for line in filter(None, lines):
+        # A batch may end with a line for a single name, whose comment has no count.
+        count = len(line.names)
+        assert line.comment == (marker if count == 1 else f"{marker}*{count}")
     return sum(len(line.names) for line in lines if line)

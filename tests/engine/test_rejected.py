@@ -51,7 +51,7 @@ def test_a_host_whose_login_is_rejected_is_public_and_failed_until_it_succeeds(s
     assert not_as_asked(status) == [("www", "HostFailed")]
     page = stage.pic("page")
     assert page.code == 0
-    assert mentions(page.out, "public</span> → login", 'class="pill failed"')
+    assert mentions(page.out, 'public</span> → <span class="next login">', 'class="pill failed"')
     assert ("Warning", "HostFailed") in [it[:2] for it in stage.events()]
 
     assert stage.pic("up").code == 0

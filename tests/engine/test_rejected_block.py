@@ -14,7 +14,8 @@ def assert_still_public(stage):
     assert stage.explained("www")["access"] == "public"
     assert [it["access"] for it in stage.own_rows(stage.query("status", code=6))] == ["public"]
     page = stage.pic("page")
-    assert (page.code, "public</span> → blocked" in page.out) == (0, True), page
+    assert page.code == 0, page
+    assert 'public</span> → <span class="next blocked">' in page.out
 
 
 def test_a_block_that_the_api_server_rejects_is_not_set(stage):

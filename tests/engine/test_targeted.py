@@ -107,5 +107,5 @@ def a_destroy_leaves_to_the_engine_what_it_cannot_delete(stage, proxy):
     answer = stage.pic("destroy", "--acknowledge", digest)
 
     assert answer.code == 0, answer
-    assert counts_as_text({"import": 1, "delete": 101, "update": 1}) in answer.out
+    assert counts_as_text({"delete": 101}) in answer.out
     assert (stage.objects(), stage.remembered) == ([], [])

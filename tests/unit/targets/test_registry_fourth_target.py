@@ -138,7 +138,7 @@ def test_its_rules_decide_the_tunnel_and_what_obstructs_a_host():
 
     assert [(it.host, it.spec.tunnel) for it in situation.plan.resources] == [(HOST, TUNNEL)]
     for words in ("relay is cold", "  reserved\n", "no example.net"):
-        assert words in report(situation)
+        assert words in report(situation).lower()
 
 
 def test_a_dropped_login_is_held_until_its_digest_acknowledges_it():

@@ -75,7 +75,8 @@ def test_a_password_that_was_changed_by_hand_is_drift_and_is_refreshed(publisher
 
     publisher.server.ask("POST", f"/resource/{publisher.id_of()}/password", {"password": "mine"})
 
-    assert "passwordSecret" in drifted(publisher, state)
+    assert f"~ {HOST}" in drifted(publisher, state)
+    assert "password" in drifted(publisher, state)
     assert stale(publisher.situation(), state) == (URN + HOST,)
 
 
