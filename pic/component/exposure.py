@@ -126,7 +126,7 @@ class Exposure(pulumi.ComponentResource):
             default_tunnel: The tunnel for class pangolin, and for every class that does not start
                 with pangolin-. Allowed: the name of a tunnel, the niceId or name of a site, or a
                 list of sites.
-            tunnel_class_mapping: The tunnel for class pangolin-<suffix>. Without an entry, pic uses
+            tunnel_class_mapping: The tunnel for class pangolin-SUFFIX. Without an entry, pic uses
                 the suffix as the name of the tunnel. Allowed: a map from class suffix to tunnel
                 name, or suffix=tunnel pairs, one per line or separated by commas.
             tunnel_namespace: The namespace of the operator's tunnels. Only the platform team should

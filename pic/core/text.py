@@ -59,8 +59,8 @@ def not_filled_in(text: str) -> str:
 GAP, NARROWEST = 2, 8
 # What tabulate adds to the width of a header.
 MIN_PADDING = 2
-# The column that is wrapped last.
-WHOLE = "HOST"
+# The columns that are wrapped last, in this order. Their cells have no spaces to break at.
+WHOLE = {"TIME": 1, "HOST": 2}
 # Cells that say nothing.
 EMPTY = frozenset({"", "-"})
 Row = Mapping[str, str]
@@ -72,7 +72,7 @@ def table(rows: Sequence[Row], width: int = 0) -> str:
     Args:
         rows: The cells of each row by column, with the same columns in each row.
         width: How many characters a line may have. To fit, the table loses columns that say
-            nothing, and then the widest columns are wrapped, that of the hosts last. With 0
+            nothing, and then the widest columns are wrapped, times and hosts last. With 0
             nothing is left out or wrapped, so that each row is one line for grep and the like.
     """
     from tabulate import tabulate  # noqa: PLC0415 - a deployment prints no table
@@ -110,7 +110,7 @@ def _limits(rows: Sequence[Row], width: int) -> list[int]:
             break
         # Of the columns that can still be narrower, the widest one. Users copy hosts.
         names = list(rows[0])
-        widths[max(spare, key=lambda at: (names[at] != WHOLE, widths[at], -at))] -= 1
+        widths[max(spare, key=lambda at: (-WHOLE.get(names[at], 0), widths[at], -at))] -= 1
     return widths
 
 

@@ -211,7 +211,7 @@ class Settings:
             "a map from class suffix to tunnel name, or suffix=tunnel pairs, one per line or"
             " separated by commas",
         ),
-        "The tunnel for class pangolin-<suffix>. Without an entry, pic uses the suffix as the"
+        "The tunnel for class pangolin-SUFFIX. Without an entry, pic uses the suffix as the"
         " name of the tunnel.",
         environment=("PIC_TUNNEL_CLASS_MAPPING",),
     )

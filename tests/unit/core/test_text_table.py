@@ -69,3 +69,12 @@ def test_a_table_that_says_nothing_at_all_keeps_its_columns() -> None:
 
 def test_no_rows_are_no_table() -> None:
     assert table([], 80) == ""
+
+
+def test_a_narrow_table_keeps_a_time_whole():
+    row = {"TIME": "2026-01-02T03:04:05Z", "HOST": "a.example.com", "DETAILS": "one word " * 4}
+
+    lines = table([row], 50).splitlines()
+
+    assert lines[1].startswith("2026-01-02T03:04:05Z  a.example.com")
+    assert max(map(len, lines)) <= 50
