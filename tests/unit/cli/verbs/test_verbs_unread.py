@@ -53,12 +53,13 @@ class Answering(BaseHTTPRequestHandler):
     ids=["wrong secret", "HTML answer", "server down"],
 )
 def url(request):
-    with HTTPServer(("127.0.0.1", 0), Answering) as server:
+    with HTTPServer(("127.0.0.1", 0), Answering, bind_and_activate=False) as server:
+        # A port that is bound but does not listen refuses connections, and no other test gets it.
+        server.server_bind()
         server.answer = request.param
         if request.param:
+            server.server_activate()
             threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        else:
-            server.server_close()
         yield f"http://127.0.0.1:{server.server_port}"
         if request.param:
             server.shutdown()
