@@ -43,9 +43,9 @@ def found(image: str, **more: Any) -> list[Finding]:
 @pytest.mark.parametrize(
     ("image", "name"),
     [
-        ("ghcr.io/stefb69/op:1", "stefb69/pangolin-operator"),
-        ("ghcr.io/bovf/op:1", "bovf/pangolin-operator"),
-        ("ghcr.io/niki-on-github/op:1", "niki-on-github/pangolin-operator"),
+        ("registry.example/stefb69/op:1", "stefb69/pangolin-operator"),
+        ("registry.example/bovf/op:1", "bovf/pangolin-operator"),
+        ("registry.example/niki-on-github/op:1", "niki-on-github/pangolin-operator"),
         # An image without a known name is judged by the CRD.
         ("registry.example/op:1", "stefb69/pangolin-operator"),
     ],
@@ -61,8 +61,8 @@ def test_the_doctor_names_the_operator_by_its_deployment_with_its_limits(
 
 def test_the_container_of_the_operator_counts_not_one_beside_it() -> None:
     containers = [
-        {"name": "proxy", "image": "ghcr.io/bovf/proxy"},
-        {"name": "manager", "image": "ghcr.io/stefb69/op:1"},
+        {"name": "proxy", "image": "registry.example/bovf/proxy"},
+        {"name": "manager", "image": "registry.example/stefb69/op:1"},
     ]
 
     assert "stefb69/pangolin-operator" in found("", containers=containers)[0].message
@@ -138,6 +138,6 @@ def test_an_operator_that_leaves_hosts_public_or_logs_the_key_is_a_warning(
 ) -> None:
     settings = replace(CURRENT, unpublish=Unpublish.BLOCK) if unpublishes else CURRENT
 
-    (finding,) = findings({"items": [deployment(f"ghcr.io/{owner}/op:1")]}, settings)
+    (finding,) = findings({"items": [deployment(f"registry.example/{owner}/op:1")]}, settings)
 
     assert finding.level == level
