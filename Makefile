@@ -20,7 +20,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel tutorial docs-site pictures lock toolchain servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-pangolin record-pangolin cases histories histories-engine kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel tutorial docs-site pictures lock toolchain servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-newest test-pangolin record-pangolin cases histories histories-engine kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
 
 help: ## Lists the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  \033[1m%-13s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -121,6 +121,10 @@ test-all: toolchain servers ## Runs every test once, with all that they need, an
 	@PIC_EXAMPLES=4 $(MAKE) --no-print-directory test ARGS="--cov --cov-report=term"
 	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY)" $(HEAVY_FOLDERS) tests/toolchain
 	@$(MAKE) --no-print-directory tutorial
+	@$(MAKE) --no-print-directory test-newest
+
+test-newest: setup ## Installs pic beside the newest Pulumi SDKs, and runs tests/program with and without the fast registration
+	@dev/newest_sdks.sh
 
 test-pangolin: toolchain ## Runs tests against the real Pangolin of PANGOLIN_TEST_URL, PANGOLIN_TEST_ORG and PANGOLIN_TEST_KEY
 	@test -n "$$PANGOLIN_TEST_URL" || { echo "test-pangolin: set PANGOLIN_TEST_URL: see CONTRIBUTING.md"; exit 1; }
@@ -163,7 +167,7 @@ bench-register: setup ## Measures the size of the register and what it adds to a
 bench-routes: setup ## Times 1,000 HTTPRoutes against 1,000 Ingresses, in three minutes; BENCH_ROUNDS=3
 	@$(PY) -m bench.routes
 
-bench-component: setup ## Times pic.Exposure against a stack of pic, with nothing to do; BENCH_HOSTS=100 BENCH_ROUNDS=7 BENCH_OPTIMISED=0
+bench-component: setup ## Times pic.Exposure against a stack of pic, and the package against pic.Exposure, with nothing to do; BENCH_HOSTS=100 BENCH_ROUNDS=7 BENCH_OPTIMISED=0
 	@$(PY) -m bench.component
 
 bench-plan: setup ## Times the planning of 1,000 to 10,000 Ingresses in memory

@@ -15,9 +15,9 @@ from typing import Any
 import pulumi
 
 from pic.engine import registration
+from pic.engine.batches import Batch
 from pic.engine.engine import Engine
 from pic.engine.hooks import Bindings
-from pic.engine.registration import Batch
 from pic.model.plan import Plan
 from pic.settings.parse import Settings
 from pic.targets.base.interface import Declaration

@@ -28,9 +28,10 @@ from pic.engine import (
     stack_outputs,
     unread,
 )
+from pic.engine.batches import STACK, Batch, Place
 from pic.engine.hooks import EventShares, Hooks, event_shares
 from pic.engine.outcome import UNREGISTERED
-from pic.engine.registration import Batch, Order, Place
+from pic.engine.registration import Order
 from pic.model.names import BUCKET_TYPE
 from pic.model.notices import Level, Notice
 from pic.model.plan import RECORD_TYPE
@@ -80,7 +81,7 @@ class Checks:
     may_skip: bool = False
     is_refresh: bool = False
     export: stack_outputs.Export = field(default=stack_outputs.export)
-    place: Place = registration.STACK
+    place: Place = STACK
     warn: Callable[[str], None] = lambda message: pulumi.log.warn(message)  # noqa: PLW0108
     info: Callable[[str], None] = lambda message: pulumi.log.info(message)  # noqa: PLW0108
     fail: Callable[[str], None] = field(default=_fail)
@@ -220,7 +221,7 @@ def _batch(
     declarations: Declarations,
     hooks: Hooks,
     provider: pulumi.ProviderResource,
-    place: Place = registration.STACK,
+    place: Place = STACK,
     *,
     events: bool = False,
 ) -> Batch:

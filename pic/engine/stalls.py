@@ -5,8 +5,9 @@ before a replacement. pic asks for that order only where a resource is replaced 
 as for `pulumi up --replace`. The engine tells a program nothing of the failure, so time has to.
 """
 
+import asyncio
 import time
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from typing import Any
 
 import grpc
@@ -35,8 +36,24 @@ def call(register: Callable[[Any], Any], request: Any, patience: float) -> Any:
         _answered = time.monotonic()
         return answer
     pending.cancel()
-    raise pulumi.RunError(
-        f"the engine has not finished {request.name}, nor any other step, for {patience:g} s. With"
+    raise pulumi.RunError(_stalled(request.name, patience))
+
+
+async def watch(registration: Awaitable[object], name: str, patience: float) -> None:
+    """Wait for a registration of the SDK, and report it if it stalls. The SDK cannot cancel one."""
+    global _answered  # noqa: PLW0603 - as in `call`
+    pending, began = asyncio.ensure_future(registration), time.monotonic()
+    while not pending.done() and (left := max(began, _answered) + patience - time.monotonic()) > 0:
+        await asyncio.wait([pending], timeout=left)
+    if not pending.done():
+        pulumi.log.warn(f"{_stalled(name, patience)}. This run will not end until you interrupt it")
+    await pending
+    _answered = time.monotonic()
+
+
+def _stalled(name: str, patience: float) -> str:
+    return (
+        f"the engine has not finished {name}, nor any other step, for {patience:g} s. With"
         " --continue-on-error, Pulumi hangs if it cannot delete a resource that it replaces. Fix"
         " the cause that its error names, and run again"
     )

@@ -28,6 +28,8 @@ PROVIDER = f"urn:pulumi:prod::pic::pulumi:pulumi:Stack${PROVIDER_TYPE}::cluster"
 TYPE = "kubernetes:tunnel.pangolin.io/v1alpha1:PangolinResource"
 A, B = "a.example.com", "b.example.com"
 NAME_A = "pic-prod-web-a85a2439"
+PLUGIN = version("pulumi-kubernetes")
+UPSERTS = tuple(map(int, PLUGIN.split(".")[:2])) >= (4, 29)
 
 
 def provider(**extra: str) -> dict[str, Any]:
@@ -35,13 +37,14 @@ def provider(**extra: str) -> dict[str, Any]:
         "urn": PROVIDER,
         "type": PROVIDER_TYPE,
         "name": "cluster",
-        "version": "4.25.0",
+        "version": PLUGIN,
         "hooks": {},
         "object": {
             "kubeconfig": "",
             "clusterIdentifier": CLUSTER,
             "enableConfigMapMutable": "true",
             "kubeClientSettings": '{"burst": 2000, "qps": 1000}',
+            **({"upsertExistingObjects": "true"} if UPSERTS else {}),
             **extra,
         },
     }
@@ -64,7 +67,7 @@ def test_a_host_becomes_one_resource_with_all_that_operator_and_engine_need(
             "type": TYPE,
             "name": A,
             "provider": f"{PROVIDER}::cluster",
-            "version": "4.25.0",
+            "version": PLUGIN,
             "deleteBeforeReplace": True,
             "deleteBeforeReplaceDefined": True,
             "customTimeouts": {"delete": "2m"},

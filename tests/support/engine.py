@@ -201,6 +201,7 @@ def _run(
             stack="prod",
             dry_run=preview,
             callbacks=None,
+            outputs=set(),
         )
     )
     settings.ROOT.set(None)

@@ -1,5 +1,6 @@
 """Tests the end of a wait for the engine, with a real server that leaves calls unanswered."""
 
+import asyncio
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
@@ -50,3 +51,13 @@ def test_an_answer_and_an_error_pass_unchanged(register):
     assert register("app.example.com", 300).id == "app.example.com"
     with pytest.raises(grpc.RpcError):
         register("refused", 300)
+
+
+def test_a_stall_of_the_sdk_is_reported_while_the_run_waits_on(monkeypatch):
+    async def stalled():
+        answer, warnings = asyncio.Future(), []
+        monkeypatch.setattr(pulumi.log, "warn", lambda it: answer.set_result(warnings.append(it)))
+        await stalls.watch(answer, "forgotten", 0)
+        return warnings
+
+    assert says(asyncio.run(stalled()), "forgotten", "interrupt")

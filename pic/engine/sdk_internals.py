@@ -1,0 +1,49 @@
+"""Checks that the installed SDK has the internals that `fast_registration.py` uses."""
+
+import inspect
+from collections.abc import Sequence
+from pkgutil import resolve_name
+
+_RUNTIME = "pulumi.runtime"
+# Each function with the arguments that pic passes.
+FUNCTIONS = {
+    "resource:_create_provider_ref": ("provider",),
+    "resource:_prepare_resource_hooks": ("hooks", "name_prefix"),
+    "settings:get_monitor": (),
+    "settings:handle_grpc_error": ("exn",),
+}
+_AWAITED = ("resource:_create_provider_ref", "resource:_prepare_resource_hooks")
+# Each message of the engine's protocol with the fields that pic writes or reads.
+MESSAGES = {
+    "proto.resource_pb2:RegisterResourceRequest": (
+        *("type", "name", "version", "parent", "provider", "object", "custom", "protect", "hooks"),
+        *("customTimeouts", "importId", "replacement_trigger"),
+        *("deleteBeforeReplace", "deleteBeforeReplaceDefined"),
+        *("acceptSecrets", "acceptResources", "supportsPartialValues", "supportsResultReporting"),
+    ),
+    "proto.resource_pb2:RegisterResourceResponse": ("result",),
+}
+
+
+def differing() -> list[str]:
+    """Return the names of those that are missing, or that have another form than pic expects."""
+    names = [name for name, it in FUNCTIONS.items() if not _takes(name, it)]
+    names += [name for name, it in MESSAGES.items() if not _has(name, it)]
+    return [f"{_RUNTIME}.{name.replace(':', '.')}" for name in names]
+
+
+def _takes(name: str, arguments: Sequence[str]) -> bool:
+    try:
+        function = resolve_name(f"{_RUNTIME}.{name}")
+        bound = inspect.signature(function).bind(*arguments).arguments
+    except (ImportError, AttributeError, TypeError, ValueError):
+        return False
+    is_awaited = inspect.iscoroutinefunction(function)
+    return [*bound] == [*arguments] and is_awaited == (name in _AWAITED)
+
+
+def _has(name: str, fields: Sequence[str]) -> bool:
+    try:
+        return {*fields} <= {*resolve_name(f"{_RUNTIME}.{name}").DESCRIPTOR.fields_by_name}
+    except (ImportError, AttributeError):
+        return False
