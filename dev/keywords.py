@@ -15,7 +15,7 @@ from pathlib import Path
 from types import NoneType, UnionType
 from typing import get_args, get_origin, get_type_hints
 
-from pic.report.component_words import reworded
+from pic.report.component_words import described
 from pic.settings.field import Field
 from pic.settings.fields import FIELDS, Settings
 
@@ -54,7 +54,7 @@ def exposure() -> str:
             keywords += (
                 f"        {name}: {_OWN_TYPES.get(name) or _type(hints[name])} | None = None,\n"
             )
-            descriptions += _description(field, hints[name])
+            descriptions += _description(field)
     source = EXPOSURE.read_text(encoding="utf-8")
     source = _replace(source, "Do not edit them here.\n", "        opts: pulumi.", keywords)
     source = _replace(source, "classes in the cluster.\n", "            opts: ", descriptions)
@@ -80,11 +80,8 @@ def _literal(words: Iterable[str]) -> str:
     return f"Input[Literal{json.dumps(list(words))}]"
 
 
-def _description(field: Field, hint: object) -> str:
-    # A program with the component never runs pic init.
-    text = f"{field.attribute}: {reworded(field.description.removesuffix(' pic init sets it.'))}"
-    if hint not in (bool, int, int | None):
-        text += f" Allowed: {field.allowed}."
+def _description(field: Field) -> str:
+    text = f"{field.attribute}: {described(field)}"
     lines = textwrap.wrap(
         text, 100, initial_indent=" " * 12, subsequent_indent=" " * 16, break_on_hyphens=False
     )

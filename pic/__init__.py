@@ -8,13 +8,14 @@ change with any commit.
 TYPE_CHECKING = False
 
 if TYPE_CHECKING:
+    from pic.component.exposure import Access as Access
     from pic.component.exposure import Exposure as Exposure
     from pic.component.exposure import Host as Host
 else:
 
     def __getattr__(name: str) -> object:
-        """Load `Exposure` and `Host`, and Pulumi with them, only for a program that uses them."""
-        if name not in ("Exposure", "Host"):
+        """Load the component, and Pulumi with it, only for a program that uses it."""
+        if name not in ("Access", "Exposure", "Host"):
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
         from pic.component import exposure  # noqa: PLC0415
 

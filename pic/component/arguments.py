@@ -12,6 +12,7 @@ from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
 import pulumi
 
 from pic.backend.components import SEPARATOR
+from pic.component.wire import Members
 from pic.core.errors import SettingsError
 from pic.report.component_words import reworded
 from pic.settings.fields import FIELDS
@@ -91,7 +92,8 @@ def _ingress_problems(ingresses: object) -> Iterator[str]:
     if ingresses is None:
         return
     items = ingresses if isinstance(ingresses, list | tuple) else [ingresses]
-    wrong = (it for it in items if not (isinstance(it, pulumi.Resource) or _is_pending(it)))
+    wrong = (it for it in items if not isinstance(it, pulumi.Resource | Members))
+    wrong = (it for it in wrong if not _is_pending(it))
     if kinds := sorted({type(it).__name__ for it in wrong}):
         yield (
             f"ingresses takes a list of resources, not {' or '.join(kinds)}: pass the Ingresses and"
@@ -111,10 +113,10 @@ def _other_problem(name: str) -> str:
             f"{name} is not an argument, because it must stay out of the state. Set {variable} in"
             " the environment"
         )
-    if name in _OPTIONS:
-        return f"{name} is an option of Pulumi: pass opts=pulumi.ResourceOptions({name}=…)"
+    if option := next((it for it in _OPTIONS if it.replace("_", "") == simple), ""):
+        return f"{name} is an option of Pulumi: pass opts=pulumi.ResourceOptions({option}=…)"
     names = {it.replace("_", ""): it for it in (*_KEYS, "ingresses", "opts")}
-    near = difflib.get_close_matches(simple, names, n=1)
+    near = [] if name == "opts" else difflib.get_close_matches(simple, names, n=1)
     return f"unknown argument {name}" + (f"; did you mean {names[near[0]]}?" if near else "")
 
 

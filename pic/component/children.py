@@ -10,19 +10,19 @@ import pulumi
 from pic.backend import components
 from pic.component import past as pasts
 from pic.component import protection, repairing
-from pic.component.given import UNKNOWN, Cluster, Object
+from pic.component.given import Cluster, Object
 from pic.component.past import Past
 from pic.component.planning import Reader, Request
 from pic.component.program import Program
+from pic.component.wire import UNKNOWN
 from pic.core.json_values import Raw
 from pic.engine import declaring, registration, scope, selection, stack_outputs, withholding
-from pic.engine.registration import Place
+from pic.engine.batches import Place
 from pic.model.plan import READS_SECRETS
 from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
 from pic.report import hosts_output
 from pic.report import text as text_report
-from pic.report.component_words import reworded
 from pic.run import situation as situations
 from pic.run.situation import Situation
 from pic.settings.parse import Settings
@@ -50,7 +50,8 @@ class Children:
         loop, context = asyncio.get_running_loop(), copy_context()
 
         def tell(message: str) -> None:
-            loop.call_soon_threadsafe(log, reworded(message), self._component, context=context)
+            worded = self._program.worded(message)
+            loop.call_soon_threadsafe(log, worded, self._component, context=context)
 
         return tell
 

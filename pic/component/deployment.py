@@ -7,14 +7,15 @@ from typing import Any
 import pulumi
 
 from pic.backend import components
-from pic.component import arguments, given
+from pic.component import arguments, given, mocked
 from pic.component import past as pasts
 from pic.component import program as programs
 from pic.component.children import Children
-from pic.component.given import UNKNOWN, Cluster, Given
+from pic.component.given import Cluster, Given
 from pic.component.past import Past
 from pic.component.planning import Request
 from pic.component.program import Program
+from pic.component.wire import UNKNOWN
 from pic.core.errors import EngineError, FailureClass, PicError, SettingsError, TargetError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping
@@ -30,8 +31,10 @@ def claim(name: str, opts: pulumi.ResourceOptions | None) -> None:
     Raises:
         pulumi.RunError: Another component of this program has it.
     """
-    names = programs.running().names
-    if name in names:
+    program = programs.running()
+    names = program.names
+    # Unit tests declare the same component again and again, in one stack.
+    if name in names and not program.outside.is_mocked:
         raise pulumi.RunError(
             f"pic.Exposure({name!r}): another component of this stack has this name. Give each"
             " component its own name"
@@ -93,11 +96,14 @@ class _Deployment:
     async def _run(self, children: Children) -> Raw:
         # The URN comes only after all of `depends_on`.
         urn = await self.component.urn.future() or ""
-        objects = await given.collect(
-            () if self.ingresses is None else self.ingresses, is_strict=True
-        )
-        awaited = await given.collect(self.depends_on, is_strict=False)
+        is_mocked = self.program.outside.is_mocked
+        look_up = mocked.looked_up if is_mocked else given.looked_up
+        listed = () if self.ingresses is None else self.ingresses
+        objects = await given.collect(listed, look_up, is_strict=True)
+        awaited = await given.collect(self.depends_on, look_up, is_strict=False)
         values = await _resolved(self.values)
+        if is_mocked:
+            return self._under_mocks(children, objects, awaited, values)
         cluster, clusters = await self._clusters(objects, awaited)
         past = await self._past(urn)
         if selection.operation(self.program.outside.command_line()) in ("refresh", "destroy"):
@@ -134,6 +140,14 @@ class _Deployment:
                 raise TargetError("\n".join(children.errors), kind=FailureClass.AUTH)
         unknown = ", ".join(sorted({*objects.unknown}))
         return _left_open(children, outputs, unknown) if unknown else outputs
+
+    def _under_mocks(self, children: Children, objects: Given, awaited: Given, values: Raw) -> Raw:
+        """Return the outputs in a unit test, which has no cluster, state or target."""
+        if UNKNOWN in values.values():
+            return {HOSTS: UNKNOWN}
+        settings = _with_sources(arguments.settings(values))
+        listed = None if self.ingresses is None else objects
+        return {HOSTS: mocked.hosts(self.name, settings, listed, awaited, children.warn)}
 
     async def _clusters(self, objects: Given, awaited: Given) -> tuple[Cluster, dict[str, Cluster]]:
         """Return the cluster of the component, and that of each provider by its URN."""

@@ -12,6 +12,9 @@ from pic.backend import components
 from pic.component import arguments, deployment
 
 _Names: TypeAlias = Input[Sequence[Input[str]]]
+Access: TypeAlias = Literal[
+    "public", "rules-only", "login", "login-or-rule", "private", "blocked", "off", "unknown"
+]
 
 
 class Host(TypedDict):
@@ -21,13 +24,13 @@ class Host(TypedDict):
         url: Where visitors reach it; empty for a port.
         access: Who may visit it.
         namespace: The namespace that has it.
-        sources: The Ingresses and HTTPRoutes that ask for it, each as `Kind/namespace/name`.
+        sources: The Ingresses, HTTPRoutes or Services that ask for it, as `Kind/namespace/name`.
         protocol: `tcp` or `udp`. Only a port has it.
         port: Its public number. Only a port has it.
     """
 
     url: str
-    access: str
+    access: Access
     namespace: str
     sources: list[str]
     protocol: NotRequired[Literal["tcp", "udp"]]

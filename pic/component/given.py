@@ -1,18 +1,21 @@
 """Finds out from the engine what a program has given a component: objects, and their clusters."""
 
 import asyncio
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from itertools import product
+from typing import TypeAlias
 
 import grpc
 import pulumi
 from google.protobuf.json_format import MessageToDict
-from pulumi.runtime import rpc
+from pulumi.resource import DependencyResource
 from pulumi.runtime.proto import resource_pb2
 from pulumi.runtime.settings import get_monitor
 
+from pic.component import wire
+from pic.component.wire import UNKNOWN, Members
 from pic.core.errors import EngineError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw, mapping, sequence, text
@@ -22,12 +25,11 @@ from pic.model.notices import Ref
 from pic.settings.kinds import BY_NAME, RESOURCE
 from pic.snapshot.parse import lists_ports
 
-# What the engine sends for a value that only a deployment will know.
-UNKNOWN = rpc.UNKNOWN
-_SIGNATURE, _SECRET = "4dabf18193072939515e22adb298388d", "1b47061264138c4ac30d75fd1eb44270"
 _RELEASE = "kubernetes:helm.sh/v3:Release"
 _ROUTES = tuple(f"kubernetes:{GATEWAY_API}/{it}:HTTPRoute" for it in ("v1", "v1beta1"))
 _SHAPING = "name", "namespace", "labels", "annotations"
+
+LookUp: TypeAlias = Callable[[str], Awaitable[Raw]]
 
 
 @frozen
@@ -71,17 +73,21 @@ class Given:
     """What a component has been given.
 
     Attributes:
+        look_up: Returns a resource by its URN, as `looked_up` does.
         unknown: What only a deployment will know, by the name of its resource.
         is_complete: Whether the names of all sources are known.
         released: The Services of Helm releases.
         has_unnamed_service: Whether the name of a Service is unknown.
+        memberless: The names of the groups that have no list of members.
     """
 
+    look_up: LookUp
     objects: list[Object] = field(default_factory=list)
     unknown: list[str] = field(default_factory=list)
     is_complete: bool = True
     released: set[Ref] = field(default_factory=set)
     has_unnamed_service: bool = False
+    memberless: list[str] = field(default_factory=list)
 
     @property
     def sources(self) -> frozenset[Ref]:
@@ -98,24 +104,25 @@ class Given:
 
 async def resolved(value: object) -> object:
     """Return the value of an Input, or `UNKNOWN`."""
-    if isinstance(value, pulumi.Resource | str):
+    if isinstance(value, pulumi.Resource | Members | str):
         return value
     output = pulumi.Output.from_input(value)
     return await output.future() if await output.is_known() else UNKNOWN
 
 
-async def collect(value: object, *, is_strict: bool) -> Given:
+async def collect(value: object, look_up: LookUp, *, is_strict: bool) -> Given:
     """Return the objects among resources, and within charts and groups of files.
 
     Args:
         value: An Input of a resource, or of a list of them.
+        look_up: Returns a resource by its URN.
         is_strict: Whether a resource that is of no use to pic is an error.
 
     Raises:
         SettingsError: There is such a resource.
         EngineError: A resource has failed.
     """
-    given = Given()
+    given = Given(look_up)
     await _add(given, value, is_strict=is_strict)
     given.objects.sort(key=lambda it: it.urn)
     return given
@@ -129,6 +136,8 @@ async def _add(given: Given, value: object, *, is_strict: bool) -> None:
         await asyncio.gather(*(_add(given, it, is_strict=is_strict) for it in items))
     elif isinstance(value, pulumi.Resource):
         await _add_resource(given, value, is_strict=is_strict)
+    elif isinstance(value, Members):
+        await _add_members(given, value, is_strict=is_strict)
     elif value == UNKNOWN:
         given.is_complete = False
         given.unknown.append("a part of ingresses")
@@ -139,16 +148,22 @@ async def _add(given: Given, value: object, *, is_strict: bool) -> None:
 async def _add_resource(given: Given, resource: pulumi.Resource, *, is_strict: bool) -> None:
     urn = await resource.urn.future() or ""
     *_, types, name = urn.split("::", 3)
-    token = types.rpartition("$")[2]
+    *parents, token = types.split("$")
+    is_strict = is_strict and not any(map(wire.is_group, parents))
     package, _, kind = token.rpartition(":")
     kind = kind.removesuffix("Patch")
     group = package.partition(":")[2].partition("/")[0].replace("core", "")
     if isinstance(resource, pulumi.ComponentResource) and hasattr(resource, "resources"):
         await _add_group(given, urn, resource, is_strict=is_strict)
     elif token == _RELEASE:
-        _add_release(given, name, await looked_up(urn))
+        _add_release(given, name, await given.look_up(urn))
     elif kind in BY_NAME and kind != RESOURCE and BY_NAME[kind].is_in(group):
-        _add_object(given, kind, await looked_up(urn), is_alone=is_strict)
+        _add_object(given, kind, await given.look_up(urn), is_alone=is_strict)
+    elif is_strict and wire.is_group(token):
+        # Only the program's own SDK knows the members: the plugin does not tell the engine.
+        raise SettingsError(
+            [f"ingresses has {name}, which is a {token}: pass its output resources in its place"]
+        )
     elif is_strict:
         raise SettingsError(
             [
@@ -159,35 +174,35 @@ async def _add_resource(given: Given, resource: pulumi.Resource, *, is_strict: b
 
 
 async def _add_group(given: Given, urn: str, group: pulumi.Resource, *, is_strict: bool) -> None:
-    """Add the objects of a chart or of a group of files.
-
-    For a kind without a class, such as HTTPRoute, the SDK has only the id of a member, which is
-    unknown while the member is new. So the id is looked up under the URN that a route would have.
-    """
+    """Add the objects of a chart or of a group of files."""
     listed = pulumi.Output.from_input(getattr(group, "resources", ()))
     members = await listed.future(with_unknowns=True)
-    if not isinstance(members, list):
+    if members is None:
+        given.memberless.append(_name(urn))
+    if isinstance(members, list):
+        items = [UNKNOWN if isinstance(it, pulumi.output.Unknown) else it for it in members]
+        await _add_members(given, Members([urn], items), is_strict=is_strict)
+    else:
         await _add(given, listed, is_strict=False)
-        return
-    typed = [it for it in members if isinstance(it, pulumi.Resource)]
-    ids = [it for it in members if isinstance(it, str)]
-    known = [it for it in members if not isinstance(it, pulumi.output.Unknown)]
+
+
+async def _add_members(given: Given, members: Members, *, is_strict: bool) -> None:
+    known = [
+        DependencyResource(it) if isinstance(it, str) and it.startswith("urn:pulumi:") else it
+        for it in members.items
+        if it != UNKNOWN
+    ]
     await _add(given, known, is_strict=False)
-    stack, project, types, name = urn.split("::", 3)
-    # The SDK does not keep `resource_prefix`, but the name of each member begins with it.
-    named = text(await typed[0].urn.future()) if typed else urn
-    prefix = named.split("::", 3)[3].partition(":")[0]
-    routes = []
-    for member, token in product(ids, _ROUTES):
-        with suppress(EngineError):
-            guess = f"{stack}::{project}::{types}${token}::{prefix}:{member}"
-            routes.append(await looked_up(guess))
+    urns = [text(await it.urn.future()) for it in known if isinstance(it, pulumi.Resource)]
+    ids = [it for it in known if isinstance(it, str)]
+    routes = await _routes(given.look_up, members.groups, urns, ids)
     for route in routes:
         _add_object(given, "HTTPRoute", route, is_alone=False)
-    if len(known) < len(members):
+    name = _name(members.groups[0])
+    if len(known) < len(members.items):
         given.is_complete = False
         given.unknown.append(f"a part of {name}")
-    elif is_strict and ids and not typed and not routes:
+    elif is_strict and ids and not urns and not routes:
         raise SettingsError(
             [
                 f"ingresses has {name}, in which pic finds no Ingress, HTTPRoute or Service. If it"
@@ -196,12 +211,34 @@ async def _add_group(given: Given, urn: str, group: pulumi.Resource, *, is_stric
         )
 
 
+async def _routes(
+    look_up: LookUp, groups: Sequence[str], members: Sequence[str], ids: Sequence[str]
+) -> list[Raw]:
+    """Return the HTTPRoutes among the members of groups that have only an id.
+
+    For a kind without a class, an SDK has only the id of a member, which is unknown while the
+    member is new. So the id is looked up under each URN that a route could have.
+    """
+    # No SDK keeps `resource_prefix`, but the name of each other member begins with it.
+    prefixes = {*map(_name, groups), *(_name(it).partition(":")[0] for it in members)}
+    parents = {"::".join(it.split("::", 3)[:3]) for it in groups}
+    routes = []
+    for parent, token, prefix, member in product(parents, _ROUTES, prefixes, ids):
+        with suppress(EngineError):
+            routes.append(await look_up(f"{parent}${token}::{prefix}:{member}"))
+    return routes
+
+
+def _name(urn: str) -> str:
+    return urn.split("::", 3)[3]
+
+
 def _add_object(given: Given, kind: str, found: Raw, *, is_alone: bool) -> None:
-    urn, body = text(found.get("urn")), _map(_revealed(found.get("state")))
+    urn, body = text(found.get("urn")), _map(wire.revealed(found.get("state")))
     metadata = _map(body.get("metadata"))
     names = text(metadata.get("namespace")), text(metadata.get("name"))
     is_named = bool(names[1]) and UNKNOWN not in names
-    is_known = is_named and not _has_unknown(shape(body))
+    is_known = is_named and not wire.has_unknown(shape(body))
     if not is_known:
         given.unknown.append(urn.rpartition("::")[2])
     if is_named:
@@ -215,8 +252,8 @@ def _add_object(given: Given, kind: str, found: Raw, *, is_alone: bool) -> None:
 
 def _add_release(given: Given, name: str, found: Raw) -> None:
     """Add the sources of a Helm release, of which the engine knows only the names."""
-    listed = _map(_revealed(found.get("state"))).get("resourceNames")
-    if not isinstance(listed, Mapping) or _has_unknown(listed):
+    listed = _map(wire.revealed(found.get("state"))).get("resourceNames")
+    if not isinstance(listed, Mapping) or wire.has_unknown(listed):
         given.is_complete = False
         given.unknown.append(name)
         return
@@ -252,7 +289,7 @@ async def cluster_of(provider: str) -> Cluster:
         stored = _map((await looked_up(provider)).get("state"))
     else:
         stored = {key: pulumi.runtime.get_config(f"kubernetes:{key}") for key in keys}
-    kubeconfig, context, *others = (text(_revealed(stored.get(key))) for key in keys)
+    kubeconfig, context, *others = (text(wire.revealed(stored.get(key))) for key in keys)
     if named := [key for key, value in zip(keys[2:], others, strict=True) if value]:
         raise SettingsError(
             [
@@ -294,21 +331,3 @@ def _provider(found: Raw) -> str:
 
 def _map(value: object) -> Raw:
     return mapping(value, "it") if isinstance(value, Mapping) else {}
-
-
-def _revealed(value: object) -> object:
-    """Return a value of the engine as JSON would have it: without secrets' wrappers and floats."""
-    if isinstance(value, Mapping):
-        if value.get(_SIGNATURE) == _SECRET:
-            return _revealed(value.get("value"))
-        return {key: _revealed(item) for key, item in value.items()}
-    if isinstance(value, list):
-        return [_revealed(item) for item in value]
-    return int(value) if isinstance(value, float) and value.is_integer() else value
-
-
-def _has_unknown(value: object) -> bool:
-    items: Iterable[object] = ()
-    if isinstance(value, Mapping | list):
-        items = value.values() if isinstance(value, Mapping) else value
-    return value == UNKNOWN or any(map(_has_unknown, items))

@@ -89,12 +89,12 @@ class Reader:
         record = Record(past.urn, request.identity, values, request.sources)
         config = stack_config.of_component(record)
         problems = stack_config.target_problems(config.settings, self.environment)
-        if problems := [*problems, *_route_problems(request.objects, config.settings)]:
+        if problems := [*problems, *route_problems(request.objects, config.settings)]:
             raise SettingsError(problems)
         if dropped := unread.unlisted(config.settings, past.state):
             raise SettingsError([unread.NOT_IN_TARGETS.format(name) for name in dropped])
         situation = self._gathered(config, transport, request)
-        for message in _unused(request.objects, situation):
+        for message in unused(request.objects, situation):
             self.warn(message)
         told = tuple(map(str, sequence(past.state.outputs.get("told"), "told")))
         situation = replace(self._with_strays(situation, past), reported_warnings=told)
@@ -166,7 +166,8 @@ def _place(cluster: Cluster) -> dict[str, object]:
     return {key: it for key, it in (("kubeconfig", path), ("context", cluster.context)) if it}
 
 
-def _route_problems(objects: Sequence[Object], settings: Settings) -> Iterator[str]:
+def route_problems(objects: Sequence[Object], settings: Settings) -> Iterator[str]:
+    """Yield what the settings lack for the HTTPRoutes that the program names."""
     routes = [it.ref for it in objects if it.is_alone and it.ref.kind == HTTP_ROUTE]
     if routes and not (settings.gateways and settings.reads(HTTP_ROUTE)):
         yield (
@@ -181,7 +182,7 @@ def _refuse_unread(errors: Mapping[str, TargetError]) -> None:
         raise TargetError(f"{causes}No host was changed.", kind=next(iter(errors.values())).kind)
 
 
-def _unused(objects: Sequence[Object], situation: Situation) -> Iterator[str]:
+def unused(objects: Sequence[Object], situation: Situation) -> Iterator[str]:
     """Yield why a source that the program names has no host, where the plan does not say it."""
     plan, settings = situation.plan, situation.settings
     read = {it.about: it for it in situation.snapshot.ingresses}

@@ -3,12 +3,15 @@
 import asyncio
 import os
 from collections.abc import Callable, Collection, Mapping, Sequence
+from contextvars import ContextVar
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 from weakref import WeakKeyDictionary
 
 import pulumi
+from pulumi.runtime.mocks import MockMonitor
+from pulumi.runtime.settings import get_monitor
 
 from pic.backend import plugins, processes
 from pic.cluster import listing
@@ -17,6 +20,7 @@ from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.engine.engine import Engine
 from pic.engine.hooks import Hooks
+from pic.report.component_words import reworded
 
 
 def _exported(environment: Mapping[str, str]) -> Raw | None:
@@ -33,6 +37,7 @@ class Outside:
         exported: Reads the state of the stack.
         install: Installs pic's plugins, and returns their version.
         command_line: Returns that of the CLI; None if the system hides it.
+        is_mocked: Whether Pulumi's mocks stand in for the engine. Nothing is reached then.
     """
 
     environment: Mapping[str, str] = field(default_factory=lambda: os.environ, repr=False)
@@ -40,6 +45,7 @@ class Outside:
     connect: Connect = listing.connect
     install: Callable[[Collection[str], Mapping[str, str]], str] = plugins.install
     command_line: Callable[[], Sequence[str] | None] = processes.command_line
+    is_mocked: bool = field(default_factory=lambda: isinstance(get_monitor(), MockMonitor))
 
 
 @dataclass
@@ -49,11 +55,13 @@ class Program:
     Attributes:
         names: Those of its components, each with the names in its aliases.
         turn: One component reads only after another has written, so that an overlap is a conflict.
+        worded: Puts a message into the terms of the program's language.
     """
 
     outside: Outside = field(default_factory=Outside)
     names: dict[str, list[str]] = field(default_factory=dict)
     turn: asyncio.Lock = field(default_factory=asyncio.Lock)
+    worded: Callable[[str], str] = reworded
 
     @cached_property
     def hooks(self) -> Hooks:
@@ -63,9 +71,13 @@ class Program:
 
 # By the resource of the stack, since one process may run many programs with the Automation API.
 _PROGRAMS: "WeakKeyDictionary[pulumi.Resource, Program]" = WeakKeyDictionary()
+# The package has no resource of the stack, and says itself which program has called it.
+CALLER: ContextVar[Program | None] = ContextVar("CALLER", default=None)
 
 
 def running() -> Program:
     """Return the program that is running."""
     root = pulumi.runtime.get_root_resource()
-    return Program() if root is None else _PROGRAMS.setdefault(root, Program())
+    if root is None:
+        return CALLER.get() or Program()
+    return _PROGRAMS.setdefault(root, Program())

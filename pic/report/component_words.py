@@ -1,8 +1,10 @@
 """Puts messages that were written for a stack of pic into the terms of `pic.Exposure`. No I/O."""
 
 import re
+from typing import get_type_hints
 
-from pic.settings.fields import FIELDS
+from pic.settings.field import Field
+from pic.settings.fields import FIELDS, Settings
 
 _NAMES = {row.key: row.attribute for row in FIELDS}
 _DIGEST = r"([0-9a-f]+(?:,[0-9a-f]+)*|\{\})"
@@ -41,6 +43,37 @@ _PHRASES = (
     (r"\bpic up\b(?: --full)?", "pulumi up"),
     (r"\bpic destroy\b", "pulumi destroy"),
 )
+_KEYS = {row.attribute: row.key for row in FIELDS}
+_KEYS |= {"depends_on": "dependsOn", "resource_prefix": "resourcePrefix"}
+# What only Python's `pic.Exposure` would take.
+_OF_PYTHON = (
+    (r'\b(acknowledge|tunnel_namespace|aliases)=(?=["\[])', r"\1: "),
+    (r"opts=pulumi\.ResourceOptions\(providers=\[provider\]\)", "it in the option providers"),
+    (r"opts=pulumi\.ResourceOptions\(\w+=…\)", "it among the options of the resource"),
+    (r"or the Chart, ConfigFile or ConfigGroup that", "or the output resources of the chart that"),
+    (r"pass pulumi\.Output\.unsecret\(…\)", "pass it without the mark as a secret"),
+    (
+        r"If the component has a new name",
+        "If both components should stay, add the other one to"
+        " dependsOn. If the component has a new name",
+    ),
+)
+
+
+def for_package(text: str) -> str:
+    """Return a message in the terms of the package, whose arguments are in camel case."""
+    text = reworded(text)
+    for pattern, replacement in _OF_PYTHON:
+        text = re.sub(pattern, replacement, text)
+    return re.sub(r"(?<!unknown argument )\b\w+", lambda it: _KEYS.get(it[0], it[0]), text)
+
+
+def described(field: Field) -> str:
+    """Return the description of a setting as an argument, with the values that it allows."""
+    # A program with the component never runs pic init.
+    text = reworded(field.description.removesuffix(" pic init sets it."))
+    is_plain = get_type_hints(Settings)[field.attribute] in (bool, int, int | None)
+    return text if is_plain else f"{text} Allowed: {field.allowed}."
 
 
 def reworded(text: str) -> str:

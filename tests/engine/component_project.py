@@ -15,11 +15,12 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from dev.controlplane import ControlPlane
+from dev.gateway_api.objects import route, rule
 from dev.pangolin_api import Pangolin
 from dev.pangolin_api.relay import BASE
 from dev.pihole import PiHole
 from dev.toolchain import Toolchain
-from dev.workspace import Workspace, bare_workspace
+from dev.workspace import ROOT, Workspace, bare_workspace
 from tests.engine.answers import Answer
 from tests.engine.records import IP, MANUAL
 from tests.engine.stage import Object, Stage, open_stage
@@ -28,9 +29,12 @@ from tests.support.pangolin_server import REAL, serve
 PROJECT = """name: infra
 runtime: {name: python, options: {toolchain: pip, virtualenv: .venv}}
 """
+PACKAGE = f"""plugins: {{providers: [{{name: pic, path: {ROOT / "package"}}}]}}
+"""
 PRELUDE = '''\
 import json
 import os
+import re
 
 import pulumi
 import pulumi_kubernetes as k8s
@@ -80,6 +84,16 @@ def expose(name="public", *, opts=None, **arguments):
     return exposure
 
 
+def remote(name="public", *, opts=None, **arguments):
+    """Do the same through the package, as a generated SDK of any language does."""
+    opts = ResourceOptions.merge(ResourceOptions(providers=[cluster]), opts)
+    given = {**SETTINGS, **arguments, "hosts": None}
+    inputs = {re.sub("_(.)", lambda it: it[1].upper(), key): given[key] for key in given}
+    exposure = pulumi.ComponentResource("pic:index:Exposure", name, inputs, opts, remote=True)
+    pulumi.export(name, exposure.hosts)
+    return exposure
+
+
 service = SHOP = k8s.core.v1.Service(
     "shop", metadata=metadata("shop"), spec={"ports": [{"port": 80}]}, opts=IN_CLUSTER
 )
@@ -87,6 +101,7 @@ k8s.core.v1.ConfigMap("theirs", metadata=metadata("theirs"), data={"a": "b"}, op
 pulumi.export("theirs", "an output of the user")
 
 '''
+NO_WAIT = {"pulumi.com/skipAwait": "true"}
 THEIRS = (("Service", "shop"), ("ConfigMap", "theirs"))
 
 
@@ -121,6 +136,10 @@ class Project:
         body = "\n".join(textwrap.dedent(part) for part in parts)
         (self.workspace.path / "__main__.py").write_text(f"{PRELUDE}{body}\n")
         (self.workspace.path / "settings.json").write_text(json.dumps(self.settings))
+
+    def add_package(self) -> None:
+        """Let the program call `remote`."""
+        (self.workspace.path / "Pulumi.yaml").write_text(PROJECT + PACKAGE)
 
     def preview(self, *arguments: str, **env: str) -> Answer:
         streaming = {"PULUMI_ENABLE_STREAMING_JSON_PREVIEW": "true"}
@@ -229,3 +248,36 @@ def open_project(
         folder.pulumi("stack", "init", name, "--no-select")
         yield project
         assert folder.processes() == [], "a test leaves no process behind"
+
+
+def deploy(project, **published):
+    """Run `pulumi up` once: then these hosts are live, and a preview shows no change."""
+    done = project.up()
+    assert (done.code, project.published) == (0, published), done.printed
+    again = project.preview("--expect-no-changes")
+    assert (again.code, again.steps) == (0, ()), again.printed
+    return done
+
+
+def manifests(project, word, service="", kinds=("Service", "Ingress", "HTTPRoute")):
+    """Return a Service, and an Ingress and an HTTPRoute that lead to it."""
+    stage, port = project.stage, {"port": 80}
+    backend = {"service": {"name": word, "port": {"number": 80}}}
+    paths = [{"path": "/", "pathType": "Prefix", "backend": backend}]
+    rules = [{"host": stage.host(word), "http": {"paths": paths}}]
+    bodies = [
+        {"apiVersion": "v1", "kind": "Service", "spec": {"ports": [port]}},
+        {
+            "apiVersion": "networking.k8s.io/v1",
+            "kind": "Ingress",
+            "spec": {"ingressClassName": "pangolin", "rules": rules},
+        },
+        route(
+            rule(backendRefs=[{"name": service or word, **port}]),
+            hostnames=[stage.host(f"{word}-route")],
+            parentRefs=[{"name": "public"}],
+        ),
+    ]
+    metadata = {"name": word, "namespace": stage.name, "annotations": NO_WAIT}
+    chosen = ({**body, "metadata": metadata} for body in bodies if body["kind"] in kinds)
+    return "\n---\n".join(map(json.dumps, chosen))

@@ -20,7 +20,7 @@ from pic.report.notice_blocks import OPENS, WOULD
 from pic.settings.fields import FIELDS
 from pic.settings.stack_file import StackFile
 from tests.engine.answers import answer
-from tests.engine.component_project import PROJECT
+from tests.engine.component_project import PACKAGE, PROJECT
 from tests.engine.stage import APIS, SECONDS, Cluster, Stage
 from tests.engine.watcher import WELL, watching
 from tests.histories.luck import Luck
@@ -34,7 +34,7 @@ _PATHS = APIS | {"Secret": "/api/v1/namespaces/{}/secrets"}
 _VERDICTS = {words: it.value for it, words in WOULD.items()} | {OPENS: "weakened"}
 _HELD = re.compile(rf"^ +! (\S+) +({'|'.join(_VERDICTS)})", re.MULTILINE)
 # Among the errors, only a refusal offers a digest.
-_REFUSAL = re.compile(r'PIC_ACKNOWLEDGE=\w|acknowledge="\w')
+_REFUSAL = re.compile(r'PIC_ACKNOWLEDGE=\w|acknowledge(=|: )"\w')
 _PROGRAM = """import json
 
 import pulumi
@@ -43,6 +43,15 @@ import pic
 
 with open(f"{pulumi.get_stack()}.json") as file:
     pulumi.export("hosts", pic.Exposure("public", **json.load(file)).hosts)
+"""
+_OF_PACKAGE = """import json
+
+import pulumi
+
+with open(f"{pulumi.get_stack()}.json") as file:
+    inputs = {**json.load(file), "hosts": None}
+exposure = pulumi.ComponentResource("pic:index:Exposure", "public", inputs, remote=True)
+pulumi.export("hosts", exposure.hosts)
 """
 
 
@@ -195,6 +204,18 @@ class Component(PulumiUp):
         return self._pic(stack, *words)
 
 
+class Package(Component):
+    """Deploys a program that has the component from the package, as other languages do."""
+
+    def __init__(self, *arguments):
+        super().__init__(*arguments)
+        (self.workspace.path / "Pulumi.yaml").write_text(PROJECT + PACKAGE)
+        (self.workspace.path / "__main__.py").write_text(_OF_PACKAGE)
+
+    def _configure(self, stack, settings):
+        (self.workspace.path / f"{stack}.json").write_text(json.dumps(self._settings | settings))
+
+
 class Watch(PicUp):
     """Keeps a watcher for each stack, which is stopped between the deployments of a history.
 
@@ -285,7 +306,13 @@ class Watch(PicUp):
         return 3 if "refused" in failures else 6 if failures else 0
 
 
-WAYS = {"pic up": PicUp, "pulumi up": PulumiUp, "component": Component, "watcher": Watch}
+WAYS = {
+    "pic up": PicUp,
+    "pulumi up": PulumiUp,
+    "component": Component,
+    "package": Package,
+    "watcher": Watch,
+}
 
 
 @contextmanager

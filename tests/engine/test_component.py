@@ -8,8 +8,8 @@ import re
 
 import pytest
 
-from dev.gateway_api.objects import gateway, route, rule
-from tests.engine.component_project import open_project
+from dev.gateway_api.objects import gateway
+from tests.engine.component_project import deploy, manifests, open_project
 from tests.engine.records import MANUAL
 from tests.support.facts import mentions
 from tests.support.pangolin_api import Caller
@@ -18,7 +18,6 @@ BOTH = """
 expose(ingresses=[ingress("web", "www", login={login}), ingress("blog", "blog")], {more})
 """
 WEB = ("Ingress", "web")
-NO_WAIT = {"pulumi.com/skipAwait": "true"}
 
 
 @pytest.fixture
@@ -31,15 +30,6 @@ def project(plane, tools):
 def public(plane, tools):
     with open_project(plane, tools, ("pangolin-api", "pihole")) as project:
         yield project
-
-
-def deploy(project, **published):
-    """Run `pulumi up` once: then these hosts are live, and a preview shows no change."""
-    done = project.up()
-    assert (done.code, project.published) == (0, published), done.printed
-    again = project.preview("--expect-no-changes")
-    assert (again.code, again.steps) == (0, ()), again.printed
-    return done
 
 
 def resource_of(project, word):
@@ -109,30 +99,6 @@ def test_an_ingress_that_moves_to_another_component_keeps_its_login(public):
     done = deploy(public, shop="open", www="login", wiki="open")
 
     assert any('acknowledge="' in it and public.stage.host("www") in it for it in done.warnings)
-
-
-def manifests(project, word, service="", kinds=("Service", "Ingress", "HTTPRoute")):
-    """Return a Service, and an Ingress and an HTTPRoute that lead to it."""
-    stage, port = project.stage, {"port": 80}
-    backend = {"service": {"name": word, "port": {"number": 80}}}
-    paths = [{"path": "/", "pathType": "Prefix", "backend": backend}]
-    rules = [{"host": stage.host(word), "http": {"paths": paths}}]
-    bodies = [
-        {"apiVersion": "v1", "kind": "Service", "spec": {"ports": [port]}},
-        {
-            "apiVersion": "networking.k8s.io/v1",
-            "kind": "Ingress",
-            "spec": {"ingressClassName": "pangolin", "rules": rules},
-        },
-        route(
-            rule(backendRefs=[{"name": service or word, **port}]),
-            hostnames=[stage.host(f"{word}-route")],
-            parentRefs=[{"name": "public"}],
-        ),
-    ]
-    metadata = {"name": word, "namespace": stage.name, "annotations": NO_WAIT}
-    chosen = ({**body, "metadata": metadata} for body in bodies if body["kind"] in kinds)
-    return "\n---\n".join(map(json.dumps, chosen))
 
 
 def test_the_ingresses_and_routes_of_a_config_group_and_of_a_chart_are_exposed(project):

@@ -94,7 +94,7 @@ class _Monitor(mocks.MockMonitor):
             }
         if request.type == INGRESS and metadata and not self.mocked.is_preview:
             self.mocked.write(self.outcome.entries.values(), INGRESS)
-        return proto.RegisterResourceResponse(urn=urn, id=identifier or "id")
+        return proto.RegisterResourceResponse(urn=urn, id=identifier or "id", object=request.object)
 
     def Invoke(self, request):  # noqa: N802 - the name in the protocol
         entry = self.outcome.entries.get(request.args["urn"])
@@ -178,6 +178,7 @@ class MockedStack:
                 stack="prod",
                 dry_run=self.is_preview,
                 callbacks=None,
+                outputs=set(),
             )
         )
         settings.ROOT.set(None)
@@ -189,6 +190,7 @@ class MockedStack:
                 self._exported,
                 install=lambda *_: "0.0.0",
                 command_line=lambda: words,
+                is_mocked=False,
             )
             program()
 

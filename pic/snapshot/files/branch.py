@@ -122,10 +122,19 @@ def offline_snapshot(
     Raises:
         ManifestError: A file cannot be read.
     """
-    schema = pangolin.fixed_schema(settings.resource_schema) or pangolin.SCHEMA_TARGETS
-    schema = pangolin.SCHEMA_API if settings.capabilities.direct else schema
     options = replace(options or FileOptions(), sources=settings.sources)
-    raw = read_files(paths, schema, options, stdin)
+    raw = read_files(paths, offline_schema(settings), options, stdin)
+    return as_cluster(raw, settings, complete=complete)
+
+
+def offline_schema(settings: Settings) -> Schema:
+    """Return what a host can hold, where there is no CRD to ask."""
+    schema = pangolin.fixed_schema(settings.resource_schema) or pangolin.SCHEMA_TARGETS
+    return pangolin.SCHEMA_API if settings.capabilities.direct else schema
+
+
+def as_cluster(raw: RawSnapshot, settings: Settings, *, complete: bool = False) -> Snapshot:
+    """Build a snapshot from objects that are in no cluster, as `offline_snapshot` does."""
     files = replace(raw.files or FilesRead(), partial=not complete)
     raw = replace(overlay.restrict(assemble.as_live(raw), namespaces_read(settings)), files=files)
     return assemble.snapshot(raw)

@@ -17,7 +17,6 @@ from typing import Any
 import grpc
 from pulumi.provider.experimental.provider import Provider
 from pulumi.provider.experimental.server import ProviderServicer
-from pulumi.runtime._grpc_settings import _GRPC_CHANNEL_OPTIONS
 from pulumi.runtime.proto import provider_pb2_grpc
 
 from pic.core.errors import PicError, with_class
@@ -28,6 +27,11 @@ DISTRIBUTION = "pangolin-ingress-controller"
 # A killed engine does not end its plugins. So this process checks this often whether its parent is
 # still the engine.
 ORPHAN_SECONDS = 1.0
+# Like the SDK's own servers, this one takes large messages, and requests that wait for long.
+_OPTIONS = (
+    ("grpc.max_receive_message_length", 400 * 1024 * 1024),
+    ("grpc.server_max_unrequested_time_in_server", 30 * 60),
+)
 
 
 class Servicer(ProviderServicer):
@@ -68,31 +72,24 @@ async def _with_plain_error(
         await context.abort(grpc.StatusCode.UNKNOWN, with_class(cause), trailing)
 
 
-async def serve(provider: Provider, announce: Callable[[int], None], parent: int) -> None:
-    """Serve until a signal arrives or the engine ends, then cancel the provider.
-
-    Args:
-        provider: The provider to serve.
-        announce: Receives the port.
-        parent: The pid of the engine.
-    """
-    stopped, loop = asyncio.Event(), asyncio.get_running_loop()
+async def _serve(servicer: Any, cancel: Callable[[], Awaitable[None]]) -> None:
+    """Serve until a signal arrives or the engine ends, then cancel the provider."""
+    stopped, loop, parent = asyncio.Event(), asyncio.get_running_loop(), os.getppid()
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         loop.add_signal_handler(number, stopped.set)
-    # The options of the SDK allow large messages, and requests that wait for longer than 30 s.
-    server = grpc.aio.server(options=_GRPC_CHANNEL_OPTIONS)
-    servicer = Servicer([], installed_version(), provider, "")
+    server = grpc.aio.server(options=_OPTIONS)
     provider_pb2_grpc.add_ResourceProviderServicer_to_server(servicer, server)
     # The engine speaks plain gRPC with its plugins, so only this machine may connect.
     port = server.add_insecure_port("127.0.0.1:0")
     await server.start()
-    announce(port)
+    sys.stdout.write(f"{port}\n")
+    sys.stdout.flush()
     stop = asyncio.ensure_future(stopped.wait())
     while not stop.done() and os.getppid() == parent:
         await asyncio.wait([stop], timeout=ORPHAN_SECONDS)
     stop.cancel()
     # First the provider: the calls that it finishes still get their answers from the server.
-    await provider.cancel()
+    await cancel()
     await server.stop(None)
 
 
@@ -105,12 +102,12 @@ def installed_version(distribution: str = DISTRIBUTION) -> str:
 
 
 def run(provider: Provider) -> None:
+    """Serve a provider of resources as a plugin."""
+    run_servicer(Servicer([], installed_version(), provider, ""), provider.cancel)
+
+
+def run_servicer(servicer: Any, cancel: Callable[[], Awaitable[None]]) -> None:
     """Serve as a plugin: the engine reads the port from the first line of stdout."""
-
-    def announce(port: int) -> None:
-        sys.stdout.write(f"{port}\n")
-        sys.stdout.flush()
-
     # The engine waits for this process to end, and Python would first collect all its modules.
     gc.freeze()
-    asyncio.run(serve(provider, announce, os.getppid()))
+    asyncio.run(_serve(servicer, cancel))

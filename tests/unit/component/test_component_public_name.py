@@ -1,11 +1,13 @@
 import subprocess
 import sys
 from importlib import resources
+from typing import get_args
 
 import pulumi
 import pytest
 
 import pic
+from pic.model.policy import AccessLevel
 from pic.report import hosts_output
 from tests.support.deployed import A, wanted
 
@@ -34,3 +36,7 @@ def test_another_name_is_missing_as_usual():
 
 def test_the_package_says_that_it_is_typed():
     assert resources.files(pic).joinpath("py.typed").is_file()
+
+
+def test_the_type_of_access_has_each_value_of_the_output():
+    assert set(get_args(pic.Access)) == {*AccessLevel, hosts_output.UNKNOWN}

@@ -1,0 +1,90 @@
+"""Plans for a component in a unit test, from nothing but the objects that it is given.
+
+Under `pulumi.runtime.set_mocks` there is no cluster, no state and no Pangolin. So every host is
+new, and the plan is that of `pic plan --offline`.
+"""
+
+from collections.abc import Callable, Iterator, Mapping
+
+from pic.backend.components import Record
+from pic.component import given, planning
+from pic.component.given import Given
+from pic.core.errors import EngineError, SettingsError
+from pic.core.json_values import Raw, mapping
+from pic.model.notices import Level
+from pic.report import hosts_output
+from pic.report import text as text_report
+from pic.run import situation as situations
+from pic.run import stack_config
+from pic.run.reading import Reading
+from pic.snapshot.assemble import RawSnapshot
+from pic.snapshot.files import branch
+
+
+async def looked_up(urn: str) -> Raw:
+    """Return a resource as the mocks have it, with the defaults that a cluster would add.
+
+    Raises:
+        EngineError: The mocks do not have it.
+        SettingsError: They have returned no outputs for it.
+    """
+    name = urn.split("::", 3)[3]
+    try:
+        found = await given.looked_up(urn)
+    except Exception as error:  # Pulumi's mocks raise no narrower class
+        raise EngineError(f"the mocks do not know {name}") from error
+    state = mapping(found.get("state"), "state")
+    if not state:
+        raise SettingsError(
+            [f"the mocks have returned no outputs for {name}: let new_resource return args.inputs"]
+        )
+    metadata = {"name": name, "namespace": "default", **mapping(state.get("metadata"), "metadata")}
+    return {**found, "state": {**state, "metadata": metadata}}
+
+
+def hosts(
+    name: str, values: Raw, listed: Given | None, awaited: Given, warn: Callable[[str], None]
+) -> Mapping[str, object]:
+    """Return the output `hosts` as a first deployment would have it, and warn as that would.
+
+    Args:
+        name: That of the component.
+        values: The unparsed settings.
+        listed: What is in `ingresses`; None without that argument.
+        awaited: What is in `depends_on`.
+        warn: Takes each warning.
+
+    Raises:
+        SettingsError: A setting is wrong.
+    """
+    objects = listed.objects if listed else []
+    has_ports = bool(values.get("portPolicy"))
+    sources = listed.sources | listed.services(every=has_ports) if listed else None
+    config = stack_config.of_component(Record("", name, values, sources))
+    if problems := [*planning.route_problems(objects, config.settings)]:
+        raise SettingsError(problems)
+    bodies: dict[str, list[Raw]] = {}
+    for it in {it.urn: it for it in (*objects, *awaited.objects) if it.body}.values():
+        bodies.setdefault(it.ref.kind, []).append(it.body)
+    raw = RawSnapshot(bodies, schema=branch.offline_schema(config.settings))
+    situation = situations.gather(config, Reading(branch.as_cluster(raw, config.settings)))
+    notices = (it for it in situation.plan.notices if it.level is Level.WARNING)
+    for message in (
+        *_unseen(listed, awaited),
+        *map(text_report.notice_text, notices),
+        *planning.unused(objects, situation),
+    ):
+        warn(message)
+    return hosts_output.of(situation.plan.resources)
+
+
+def _unseen(listed: Given | None, awaited: Given) -> Iterator[str]:
+    """Yield why the test may see fewer hosts than a deployment would expose."""
+    if listed is None:
+        yield (
+            "a unit test has no cluster, so pic sees only the Ingresses in depends_on. To test"
+            " the others, pass them in ingresses"
+        )
+    seen = listed or awaited
+    for name in sorted({*seen.unknown, *seen.memberless}):
+        yield f"the mocks do not say what is in {name}, so this test does not see its hosts"

@@ -1,0 +1,77 @@
+"""Reads values in the form that the engine's protocol gives them."""
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+
+from pulumi.resource import DependencyResource
+
+from pic.core.frozen import frozen
+
+# What the engine sends for a value that only a deployment will know.
+UNKNOWN = "04da6b54-80e4-46f7-96ec-b56ff0331ba9"
+# A map with this key is no plain map. The value of the key says what it is.
+_SIGNATURE = "4dabf18193072939515e22adb298388d"
+_SECRET = "1b47061264138c4ac30d75fd1eb44270"  # noqa: S105 - it only marks a secret
+_RESOURCE = "5cf8f73096256a8f31e491e813e4eb8e"
+_OUTPUT = "d0e6a833031e9bbcd3f4e8bde6ca49a4"
+_GROUP = re.compile(r"kubernetes:(helm\.sh|yaml|kustomize)(/v\d)?:(Chart|Config\w+|Directory)")
+
+
+@frozen
+class Members:
+    """The output `resources` of charts or groups of files.
+
+    Attributes:
+        groups: Their URNs.
+        items: Resources, and `UNKNOWN`. Of a member for which the SDK of the program has no class,
+            it has only the id, or else the URN.
+    """
+
+    groups: Sequence[str]
+    items: Sequence[object]
+
+
+def revealed(value: object) -> object:
+    """Return a value of the engine as JSON would have it: without secrets' wrappers and floats."""
+    if isinstance(value, Mapping):
+        if value.get(_SIGNATURE) == _SECRET:
+            return revealed(value.get("value"))
+        return {key: revealed(item) for key, item in value.items()}
+    if isinstance(value, list):
+        return [revealed(item) for item in value]
+    return int(value) if isinstance(value, float) and value.is_integer() else value
+
+
+def has_unknown(value: object) -> bool:
+    """Say whether only a deployment will know some part of a value."""
+    items: Iterable[object] = ()
+    if isinstance(value, Mapping | list):
+        items = value.values() if isinstance(value, Mapping) else value
+    return value == UNKNOWN or any(map(has_unknown, items))
+
+
+def is_group(token: str) -> bool:
+    """Say whether a type is that of a chart, or of a group of files."""
+    return bool(_GROUP.fullmatch(token))
+
+
+def resources(value: object) -> list[object]:
+    """Return the resources in lists, maps and Outputs as one list, with any other item as it is.
+
+    The SDK would drop the URN of a resource for which it has no class, such as an HTTPRoute.
+    """
+    if not isinstance(value, Mapping | list):
+        return [value]
+    if isinstance(value, Mapping) and value.get(_SIGNATURE) == _RESOURCE:
+        return [DependencyResource(value["urn"])]
+    if isinstance(value, Mapping) and value.get(_SIGNATURE) in (_SECRET, _OUTPUT):
+        items = resources(value.get("value", UNKNOWN))
+        groups = [it for it in value.get("dependencies", ()) if is_group(token_of(it))]
+        return [Members(groups, items)] if groups else items
+    listed = value.values() if isinstance(value, Mapping) else value
+    return [it for item in listed for it in resources(item)]
+
+
+def token_of(urn: str) -> str:
+    """Return the type of a resource."""
+    return urn.split("::")[2].rpartition("$")[2]

@@ -1,0 +1,1 @@
+"""Offers `pic.Exposure` to programs in every language, as a Pulumi package."""

@@ -1,0 +1,20 @@
+"""Serves the package to the engine. `package/__main__.py` starts it."""
+
+import argparse
+from collections.abc import Sequence
+
+from pic.package.provider import Servicer
+from pic.targets.base import serving
+
+
+def main(words: Sequence[str]) -> None:
+    """Serve until the engine ends. It passes its own address, and flags for its log."""
+    parser = argparse.ArgumentParser(description="Pulumi starts this plugin by itself.")
+    parser.add_argument("engine")
+    parser.add_argument("--tracing")
+    engine = parser.parse_known_args(words)[0].engine
+    serving.run_servicer(Servicer(serving.installed_version(), engine), _nothing_to_cancel)
+
+
+async def _nothing_to_cancel() -> None:
+    """The providers of the children make every change, and the engine cancels those."""

@@ -1,0 +1,83 @@
+"""Constructs `pic.Exposure` when the engine asks for it on behalf of a program."""
+
+import json
+from typing import Any
+
+import grpc
+import pulumi
+from google.protobuf.json_format import MessageToDict
+from pulumi.provider import ConstructResult, Provider
+from pulumi.provider.server import ProviderServicer
+
+from pic.backend import components
+from pic.component import arguments, wire
+from pic.component import program as programs
+from pic.component.exposure import Exposure
+from pic.component.program import Program
+from pic.package.schema import schema
+from pic.report.component_words import for_package
+from pic.settings.fields import FIELDS
+
+_INGRESSES = "ingresses"
+_ATTRIBUTES = {it.key: it.attribute for it in FIELDS if not it.not_in_component}
+
+
+class Servicer(ProviderServicer):
+    """Answers the engine. The SDK's own class would lose resources, and print tracebacks."""
+
+    def __init__(self, version: str, engine: str) -> None:
+        super().__init__(Provider(version), [], engine)
+        self._version = version
+        # Each run of a program has an address of its own at the engine.
+        self._programs: dict[str, Program] = {}
+
+    async def GetSchema(self, request: Any, context: Any) -> Any:  # noqa: D102, N802
+        self.provider.schema = json.dumps(schema(self._version))
+        return await super().GetSchema(request, context)
+
+    async def Construct(self, request: Any, context: Any) -> Any:  # noqa: D102, N802
+        program = self._programs.setdefault(request.monitorEndpoint, Program(worded=for_package))
+        programs.CALLER.set(program)
+        call = ProviderServicer(_Construction(_taken(request.inputs)), [], self.engine_address)
+        try:
+            return await call.Construct(request, context)
+        except pulumi.RunError as error:
+            message = for_package(str(error))
+        return await context.abort(grpc.StatusCode.UNKNOWN, message)
+
+
+def _taken(inputs: Any) -> list[object] | None:
+    """Take `ingresses` out of the inputs of a request, and return it as a Python program would."""
+    listed = MessageToDict(inputs).get(_INGRESSES)
+    if listed is None:
+        return None
+    del inputs[_INGRESSES]
+    unknown = pulumi.Output.from_input(pulumi.UNKNOWN)
+    return [unknown if it == wire.UNKNOWN else it for it in wire.resources(listed)]
+
+
+class _Construction(Provider):
+    """Makes one component."""
+
+    def __init__(self, ingresses: Any) -> None:
+        super().__init__(None)
+        self._ingresses = ingresses
+
+    def construct(
+        self,
+        name: str,
+        resource_type: str,
+        inputs: pulumi.Inputs,
+        options: pulumi.ResourceOptions | None = None,
+    ) -> ConstructResult:
+        if resource_type != components.TYPE:
+            raise pulumi.RunError(f"pic has no {resource_type}: its component is {components.TYPE}")
+        values: dict[str, Any] = {
+            key: pulumi.Output.from_input(it) if pulumi.contains_unknowns(it) else it
+            for key, it in inputs.items()
+        }
+        others = {key: values.pop(key) for key in sorted(values.keys() - _ATTRIBUTES.keys())}
+        arguments.check(name, values, others, self._ingresses)
+        named = {_ATTRIBUTES[key]: it for key, it in values.items()}
+        exposure = Exposure(name, ingresses=self._ingresses, opts=options, **named)
+        return ConstructResult(exposure.urn, {"hosts": exposure.hosts})

@@ -1,0 +1,117 @@
+"""Makes the schema of the package from the table of settings. Pulumi generates each SDK from it."""
+
+from collections.abc import Mapping
+from datetime import timedelta
+from types import NoneType, UnionType
+from typing import get_args, get_origin, get_type_hints
+
+from pic.backend import components
+from pic.component.exposure import Access
+from pic.core.json_values import Raw
+from pic.report.component_words import described, for_package
+from pic.settings.fields import FIELDS, Settings
+
+HOST, GATEWAY = "pic:index:Host", "pic:index:Gateway"
+_STRING = {"type": "string"}
+_STRINGS = {"type": "array", "items": _STRING}
+_ONE_OR_MORE = {"oneOf": [_STRING, _STRINGS]}
+_TYPES: Mapping[object, Raw] = {
+    bool: {"type": "boolean"},
+    int: {"type": "integer"},
+    float: {"type": "number"},
+    timedelta: _STRING,
+}
+# The readers of these settings accept other types than they return.
+_OWN_TYPES: Mapping[str, Raw] = {
+    "acknowledge": _ONE_OR_MORE,
+    "defaultTunnel": _ONE_OR_MORE,
+    "gateways": {"type": "array", "items": {"oneOf": [_STRING, {"$ref": f"#/types/{GATEWAY}"}]}},
+}
+# No type is true for all of them: a resource of one package cannot stand for those of another.
+_INGRESSES = {
+    "type": "array",
+    "items": {"$ref": "pulumi.json#/Any"},
+    "description": (
+        "The Ingresses, HTTPRoutes and Services to expose. For a chart or a group of files, pass"
+        " its output resources."
+        " Without this argument, pic exposes all Ingresses of its classes in the cluster."
+    ),
+}
+_HOSTS = {
+    "type": "object",
+    "additionalProperties": {"$ref": f"#/types/{HOST}"},
+    "description": "The exposed hosts by name, and the public ports by names such as tcp:15432.",
+}
+_OF_HOST: Mapping[str, tuple[Raw, str]] = {
+    "url": (_STRING, "Where visitors reach the host. It is empty for a port."),
+    "access": (_STRING, f"Who may visit: one of {', '.join(get_args(Access))}."),
+    "namespace": (_STRING, "The namespace that owns the host."),
+    "sources": (_STRINGS, "The objects that ask for the host, each as Kind/namespace/name."),
+    "protocol": (_STRING, "tcp or udp. Only a port has a protocol."),
+    "port": (_TYPES[int], "The public number of a port."),
+}
+_OF_GATEWAY = {
+    "gateway": (_STRING, "A pattern for the namespace/name of Gateways."),
+    "tunnel": (_STRING, "The tunnel of their hosts. The default is defaultTunnel."),
+    "target": (_STRING, "Where Pangolin sends requests: routes or gateway."),
+    "service": (_STRING, "The Gateway's Service as name:port. Only for the target gateway."),
+    "scheme": (_STRING, "The protocol that Pangolin speaks to the backends: http or https."),
+    "status": (_STRING, "Whether a controller must have accepted a route: require or ignore."),
+}
+
+
+def schema(version: str) -> Raw:
+    """Return the schema. It has no enums, so that a wrong word gets pic's own message."""
+    hints = get_type_hints(Settings)
+    inputs = {
+        it.key: {
+            **(_OWN_TYPES.get(it.key) or _type(hints[it.attribute])),
+            "description": for_package(described(it)),
+        }
+        for it in FIELDS
+        if not it.not_in_component
+    }
+    exposure = {
+        "isComponent": True,
+        "description": "Exposes Ingresses through Pangolin, and holds risky changes.",
+        "inputProperties": {"ingresses": _INGRESSES, **inputs},
+        "properties": {"hosts": _HOSTS},
+        "required": ["hosts"],
+    }
+    return {
+        "name": "pic",
+        # Without it, programs would import the SDK under the name of the repository's owner.
+        "namespace": "pangolin-ingress",
+        "version": version,
+        "description": "Exposes Kubernetes Ingresses through Pangolin.",
+        "license": "Apache-2.0",
+        "resources": {components.TYPE: exposure},
+        "types": {
+            HOST: _object(_OF_HOST, ["url", "access", "namespace", "sources"]),
+            GATEWAY: _object(_OF_GATEWAY, ["gateway"]),
+        },
+        "language": {
+            name: {"respectSchemaVersion": True} for name in ("nodejs", "python", "go", "csharp")
+        },
+    }
+
+
+def _object(properties: Mapping[str, tuple[Raw, str]], required: list[str]) -> Raw:
+    typed = {name: {**kind, "description": text} for name, (kind, text) in properties.items()}
+    return {"type": "object", "properties": typed, "required": required}
+
+
+def _type(hint: object) -> Raw:
+    """Return the type of the argument for the type of a setting."""
+    parts = [part for part in get_args(hint) if part is not NoneType]
+    if hint in _TYPES:
+        return _TYPES[hint]
+    if isinstance(hint, UnionType):
+        return _type(parts[0])
+    if isinstance(hint, type) and issubclass(hint, str):
+        return _STRING
+    if get_origin(hint) is tuple:
+        return {"type": "array", "items": _type(parts[0])}
+    if get_origin(hint) is Mapping:
+        return {"type": "object", "additionalProperties": _type(parts[1])}
+    raise TypeError(f"add the type of an argument for {hint} to pic/package/schema.py")
