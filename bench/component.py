@@ -1,8 +1,8 @@
-"""Measures `pulumi up` with nothing to do: `pic.Exposure` against a stack of pic, in turns.
+"""Measures `pulumi up` with nothing to do, in turns: a stack, `pic.Exposure` and the package.
 
 BENCH_HOSTS=100 BENCH_ROUNDS=7 python -m bench.component
 
-Each has a control plane of its own with the same Ingresses, which neither program declares.
+Each has a control plane of its own with the same Ingresses, which no program declares.
 BENCH_OPTIMISED=0 takes the toolchain of the tests, and so spares the optimised build.
 """
 
@@ -17,29 +17,41 @@ from bench.__main__ import EXPECTED_ERRORS
 from bench.running import run as run_command
 from bench.stage import NAMESPACE, open_stage
 from dev import standalone, toolchain
-from dev.workspace import bare_workspace
+from dev.workspace import ROOT, bare_workspace
 
-GOAL = 1.2
+GOAL, PACKAGE_GOAL = 1.2, 1.3
 PROJECT = "name: infra\nruntime: {name: python, options: {toolchain: pip, virtualenv: .venv}}\n"
 PROGRAM = f"""import pulumi
 import pic
 exposure = pic.Exposure("public", tunnel_namespace="{NAMESPACE}", register_namespace="kube-system")
 pulumi.export("hosts", exposure.hosts)
 """
+PLUGINS = f"plugins: {{providers: [{{name: pic, path: {ROOT / 'package'}}}]}}\n"
+# This is all that a generated SDK does.
+PACKAGE_PROGRAM = f"""import pulumi
+inputs = dict(tunnelNamespace="{NAMESPACE}", registerNamespace="kube-system", hosts=None)
+exposure = pulumi.ComponentResource("pic:index:Exposure", "public", inputs, remote=True)
+pulumi.export("hosts", exposure.hosts)
+"""
 # A stack of pic refreshes by default. The component repairs without that.
 STACK, REFRESHED, COMPONENT = "stack of pic, no refresh", "stack of pic", "component"
+PACKAGE = "package"
 
 
 def measure(tools: toolchain.Toolchain, hosts: int, rounds: int) -> dict[str, list[float]]:
-    """Deploy the hosts in both ways, and return the seconds of the runs after that."""
+    """Deploy the hosts in each way, and return the seconds of the runs after that."""
     with (
         open_stage(tools, hosts) as theirs,
         open_stage(tools, hosts) as ours,
         bare_workspace(tools, ours.plane.kubeconfig) as infra,
+        open_stage(tools, hosts) as remote,
+        bare_workspace(tools, remote.plane.kubeconfig) as caller,
     ):
         (infra.path / "Pulumi.yaml").write_text(PROJECT)
         (infra.path / "__main__.py").write_text(PROGRAM)
-        for stage, project in ((theirs, theirs.project), (ours, infra)):
+        (caller.path / "Pulumi.yaml").write_text(PROJECT + PLUGINS)
+        (caller.path / "__main__.py").write_text(PACKAGE_PROGRAM)
+        for stage, project in ((theirs, theirs.project), (ours, infra), (remote, caller)):
             commands.make_stack(project)
             for _ in range(2):  # the second run still changes the state
                 run_command(project, commands.first_engine_up(project))
@@ -48,6 +60,7 @@ def measure(tools: toolchain.Toolchain, hosts: int, rounds: int) -> dict[str, li
             REFRESHED: (theirs, theirs.project, True),
             STACK: (theirs, theirs.project, False),
             COMPONENT: (ours, infra, False),
+            PACKAGE: (remote, caller, False),
         }
         seconds: dict[str, list[float]] = {name: [] for name in runs}
         for number in range(rounds):
@@ -68,12 +81,15 @@ def run() -> None:
         int(os.environ.get("BENCH_ROUNDS", "7")),
     )
     rows = []
-    for name in (REFRESHED, STACK):
-        ours, theirs = seconds[COMPONENT], seconds[name]
+    for name, against in ((COMPONENT, REFRESHED), (COMPONENT, STACK), (PACKAGE, COMPONENT)):
+        ours, theirs = seconds[name], seconds[against]
         ratios = [one / other for one, other in zip(ours, theirs, strict=True)]
-        rows.append((name, median(theirs), median(ours), median(ratios), min(ratios), max(ratios)))
-    print(tabulate(rows, ("against", "seconds", COMPONENT, "ratio", "from", "to"), floatfmt=".2f"))
-    print(f"goal: at most {GOAL} times the {REFRESHED}")
+        spread = median(ratios), min(ratios), max(ratios)
+        rows.append((name, median(ours), against, median(theirs), *spread))
+    header = "what", "seconds", "against", "seconds", "ratio", "from", "to"
+    print(tabulate(rows, header, floatfmt=".2f"))
+    print(f"goal: the {COMPONENT} takes at most {GOAL} times the {REFRESHED}")
+    print(f"goal: the {PACKAGE} takes at most {PACKAGE_GOAL} times the {COMPONENT}")
 
 
 if __name__ == "__main__":
