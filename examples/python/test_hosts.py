@@ -9,7 +9,9 @@ import pulumi
 
 class Mocks(pulumi.runtime.Mocks):
     def new_resource(self, args):
-        return args.name, args.inputs
+        # A cluster names the objects that have no name, and other objects refer to that name.
+        metadata = {"name": args.name, **args.inputs.get("metadata", {})}
+        return args.name, {**args.inputs, "metadata": metadata}
 
     def call(self, _args):
         return {}

@@ -146,11 +146,11 @@ def _moved(past: Past, other: Component, shared: Sequence[str], *, is_stored: bo
     # A run without a preview has stored the new URN, which the engine prefers to an alias.
     is_stored = is_stored or any(it.get("urn") == past.urn for it in past.entries)
     # Without --force, the CLI refuses a protected component.
-    forget = f" Before that, run pulumi state delete --force '{past.urn}', which has no host."
+    forget = f"first run pulumi state delete --force '{past.urn}', which has no host. Then "
     forget = forget if is_stored and not past.children else ""
     return (
         f"The state has {what} under another URN, which the engine would delete. Nothing was"
-        " changed. If the component has a new name or parent, add"
-        f' aliases=["{other.urn}"] to its options.{forget} To replace that component, remove it in'
-        " one run and add this one in the next."
+        f" changed.\nIf the component has a new name or parent, {forget}add"
+        f' aliases=["{other.urn}"] to its options.\nTo replace that component, remove it in one run'
+        " and add this one in the next."
     )

@@ -114,7 +114,7 @@ class Reader:
             ):
                 self.info(
                     f"pic cannot use the Secret {name} yet, and this preview assumes that it will."
-                    " If the program makes it, add it to depends_on, so that pic waits for it"
+                    " If the program makes the Secret, pic waits for it only if it is in depends_on"
                 )
         else:
             situation = situations.gather(config, reading.Cluster(transport, closer))

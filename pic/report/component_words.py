@@ -52,11 +52,8 @@ _OF_PYTHON = (
     (r"opts=pulumi\.ResourceOptions\(\w+=…\)", "it among the options of the resource"),
     (r"or the Chart, ConfigFile or ConfigGroup that", "or the output resources of the chart that"),
     (r"pass pulumi\.Output\.unsecret\(…\)", "pass it without the mark as a secret"),
-    (
-        r"If the component has a new name",
-        "If both components should stay, add the other one to"
-        " dependsOn. If the component has a new name",
-    ),
+    # The package learns of a program's components one by one.
+    (r"(?<=add this one in the next\.)$", "\nTo keep both, add that component to dependsOn."),
 )
 
 

@@ -3,7 +3,7 @@ import re
 import pytest
 
 from pic.planning.guard.refusals import BY_PULUMI
-from pic.report.component_words import reworded
+from pic.report.component_words import for_package, reworded
 from pic.run.stack_config import target_problems
 from pic.settings.parse import parse
 from tests.support.wording import says
@@ -66,3 +66,9 @@ def test_what_the_targets_lack_names_no_variable_for_a_setting_and_no_verb():
 
     assert len(lacking) > 5
     assert not re.findall(r"pic:|pic init|PIHOLE_URL|TARGET_IP", reworded("\n".join(lacking)))
+
+
+def test_the_package_names_one_more_way_out_of_a_host_under_another_urn():
+    text = 'add aliases=["urn"] to its options.\nTo replace it, add this one in the next.'
+
+    assert says(for_package(text), 'aliases: ["urn"]', "dependsOn")
