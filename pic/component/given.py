@@ -187,6 +187,15 @@ async def _add_group(given: Given, urn: str, group: pulumi.Resource, *, is_stric
 
 
 async def _add_members(given: Given, members: Members, *, is_strict: bool) -> None:
+    name = _name(members.groups[0])
+    if any(isinstance(it, Mapping) for it in members.items):
+        raise SettingsError(
+            [
+                f"in YAML, Pulumi does not tell pic which objects {name} has. Pass {name}"
+                " in depends_on, leave out ingresses, and choose the Ingresses with"
+                " pic:namespaces and pic:ingressClasses"
+            ]
+        )
     known = [
         DependencyResource(it) if isinstance(it, str) and it.startswith("urn:pulumi:") else it
         for it in members.items
@@ -198,7 +207,6 @@ async def _add_members(given: Given, members: Members, *, is_strict: bool) -> No
     routes = await _routes(given.look_up, members.groups, urns, ids)
     for route in routes:
         _add_object(given, "HTTPRoute", route, is_alone=False)
-    name = _name(members.groups[0])
     if len(known) < len(members.items):
         given.is_complete = False
         given.unknown.append(f"a part of {name}")

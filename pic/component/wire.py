@@ -24,7 +24,7 @@ class Members:
     Attributes:
         groups: Their URNs.
         items: Resources, and `UNKNOWN`. Of a member for which the SDK of the program has no class,
-            it has only the id, or else the URN.
+            it has only the id, or else the URN. YAML leaves an empty map of each member.
     """
 
     groups: Sequence[str]
@@ -69,7 +69,7 @@ def resources(value: object) -> list[object]:
         groups = [it for it in value.get("dependencies", ()) if is_group(token_of(it))]
         return [Members(groups, items)] if groups else items
     listed = value.values() if isinstance(value, Mapping) else value
-    return [it for item in listed for it in resources(item)]
+    return [it for item in listed for it in ([item] if item == {} else resources(item))]
 
 
 def token_of(urn: str) -> str:

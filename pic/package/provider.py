@@ -19,6 +19,10 @@ from pic.report.component_words import for_package
 from pic.settings.fields import FIELDS
 
 _INGRESSES = "ingresses"
+_ONE_PROCESS = (
+    "the components of a program must all use the default provider of the package pic. Remove the"
+    " pic.Provider, and do not use the Python library beside the package"
+)
 _ATTRIBUTES = {it.key: it.attribute for it in FIELDS if not it.not_in_component}
 
 
@@ -43,6 +47,11 @@ class Servicer(ProviderServicer):
             return await call.Construct(request, context)
         except pulumi.RunError as error:
             message = for_package(str(error))
+        except Exception as error:
+            # The engine takes the name of each hook once, so a second process of pic fails there.
+            if "hook already registered" not in str(error):
+                raise
+            message = _ONE_PROCESS
         return await context.abort(grpc.StatusCode.UNKNOWN, message)
 
 

@@ -46,13 +46,16 @@ ROUTE = urn(f"{CHART}$kubernetes:gateway.networking.k8s.io/v1:HTTPRoute", "c:pro
 OF_CHART = [urn(CHART, "chart"), *(it["urn"] for it in MEMBERS)]
 STATES = dict.fromkeys([WEB["urn"], MEMBERS[0]["urn"]], api.ingress("web", A, sso="true"))
 STATES[ROUTE] = route(key="prod/blog", hostnames=[B])
+REFUSALS = {"second": 'resource hook already registered for name "pic:after-create"', "odd": "no"}
 
 
 class Monitor(resource_pb2_grpc.ResourceMonitorServicer):
     def GetDeploymentInfo(self, *_):  # noqa: N802 - the name in the protocol
         return resource_pb2.DeploymentInfo()
 
-    def RegisterResource(self, request, _):  # noqa: N802 - the name in the protocol
+    def RegisterResource(self, request, context):  # noqa: N802 - the name in the protocol
+        if request.name in REFUSALS:
+            context.abort(grpc.StatusCode.UNKNOWN, REFUSALS[request.name])
         return resource_pb2.RegisterResourceResponse(urn=urn(request.type, request.name))
 
     def RegisterResourceOutputs(self, *_):  # noqa: N802 - the name in the protocol
@@ -79,9 +82,9 @@ def construct(monkeypatch):
     address = f"127.0.0.1:{server.add_insecure_port('127.0.0.1:0')}"
     server.start()
 
-    def construct(inputs, token=TYPE):
+    def construct(inputs, token=TYPE, name="public"):
         request = provider_pb2.ConstructRequest(
-            project="infra", stack="prod", type=token, name="public", monitorEndpoint=address
+            project="infra", stack="prod", type=token, name=name, monitorEndpoint=address
         )
         request.inputs.update(inputs)
         call = provider.Servicer("1.2.3", "").Construct(request, Context())
@@ -141,12 +144,19 @@ def test_an_unknown_setting_is_no_mistake(construct, unknown):
         ({"dependsOn": []}, ("dependsOn", "option")),
         ({"pangolinApiKey": "a"}, ("PANGOLIN_API_KEY",)),
         ({"ingresses": ["web"]}, ("ingresses",)),
+        ({"ingresses": [output(value=[{}, {}], dependencies=OF_CHART)]}, ("chart", "dependsOn")),
         ({"ingresses": [None]}, ("ingresses",)),
         ({"ingresses": [reference(CHART, "shop")]}, ("shop", "resources")),
     ],
 )
 def test_a_wrong_argument_is_named_as_the_package_spells_it(construct, inputs, facts):
     assert says(construct(inputs), *facts)
+
+
+def test_a_second_process_of_pic_is_explained_and_any_other_error_passes(construct):
+    assert says(construct({}, name="second"), "pic.Provider")
+    with pytest.raises(Exception, match=r"^no"):
+        construct({}, name="odd")
 
 
 def test_another_type_is_refused(construct):
