@@ -72,9 +72,24 @@ async def _with_plain_error(
         await context.abort(grpc.StatusCode.UNKNOWN, with_class(cause), trailing)
 
 
-async def _serve(servicer: Any, cancel: Callable[[], Awaitable[None]]) -> None:
-    """Serve until a signal arrives or the engine ends, then cancel the provider."""
-    stopped, loop, parent = asyncio.Event(), asyncio.get_running_loop(), os.getppid()
+async def serve(provider: Provider, announce: Callable[[int], None], parent: int) -> None:
+    """Serve until a signal arrives or the engine ends, then cancel the provider.
+
+    Args:
+        provider: The provider to serve.
+        announce: Receives the port.
+        parent: The pid of the engine.
+    """
+    await _serve(Servicer([], installed_version(), provider, ""), provider.cancel, announce, parent)
+
+
+async def _serve(
+    servicer: Any,
+    cancel: Callable[[], Awaitable[None]],
+    announce: Callable[[int], None],
+    parent: int,
+) -> None:
+    stopped, loop = asyncio.Event(), asyncio.get_running_loop()
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         loop.add_signal_handler(number, stopped.set)
     server = grpc.aio.server(options=_OPTIONS)
@@ -82,8 +97,7 @@ async def _serve(servicer: Any, cancel: Callable[[], Awaitable[None]]) -> None:
     # The engine speaks plain gRPC with its plugins, so only this machine may connect.
     port = server.add_insecure_port("127.0.0.1:0")
     await server.start()
-    sys.stdout.write(f"{port}\n")
-    sys.stdout.flush()
+    announce(port)
     stop = asyncio.ensure_future(stopped.wait())
     while not stop.done() and os.getppid() == parent:
         await asyncio.wait([stop], timeout=ORPHAN_SECONDS)
@@ -108,6 +122,11 @@ def run(provider: Provider) -> None:
 
 def run_servicer(servicer: Any, cancel: Callable[[], Awaitable[None]]) -> None:
     """Serve as a plugin: the engine reads the port from the first line of stdout."""
+
+    def announce(port: int) -> None:
+        sys.stdout.write(f"{port}\n")
+        sys.stdout.flush()
+
     # The engine waits for this process to end, and Python would first collect all its modules.
     gc.freeze()
-    asyncio.run(_serve(servicer, cancel))
+    asyncio.run(_serve(servicer, cancel, announce, os.getppid()))

@@ -77,7 +77,15 @@ def test_the_wheel_has_the_installed_files_and_nothing_of_the_installer(tmp_path
 
 
 def test_every_installer_takes_the_plugin_of_the_lock() -> None:
-    project = tomllib.loads((shipped.ROOT / "pyproject.toml").read_text())["project"]
+    installers = ("README.md", "docs/tutorial.md", "package/requirements.txt")
 
     (pin,) = re.findall(r"^pulumi-kubernetes==\S+", LOCK, re.MULTILINE)
-    assert pin in project["dependencies"]
+    assert pin in (shipped.ROOT / "dev" / "constraints.txt").read_text().split()
+    for name in installers:
+        assert re.search(r"--constraint \S*dev/constraints.txt", (shipped.ROOT / name).read_text())
+
+
+def test_the_library_allows_newer_versions_of_both_sdks() -> None:
+    project = tomllib.loads((shipped.ROOT / "pyproject.toml").read_text())["project"]
+
+    assert {"pulumi>=3.272,<4", "pulumi-kubernetes>=4.25,<5"} <= {*project["dependencies"]}
