@@ -131,6 +131,7 @@ class _Deployment:
             here,
             {place: ref for place, ref in others if place != cluster},
             pulumi.runtime.is_dry_run(),
+            self.program.outside.may_refresh(),
         )
         async with self.program.turn:
             outputs = await children.deploy(request)

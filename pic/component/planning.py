@@ -45,6 +45,8 @@ class Request:
         awaited: Those of `depends_on` that belong into this cluster.
         elsewhere: The clusters of those that have a provider with other settings, each with one.
         is_preview: Whether the engine has made nothing of the program.
+        may_refresh: Whether the engine may find a block from the dashboard. It would lift one that
+            the guard has not seen.
     """
 
     identity: str
@@ -56,6 +58,7 @@ class Request:
     awaited: Sequence[Object] = ()
     elsewhere: Mapping[Cluster, Ref] = field(default_factory=dict)
     is_preview: bool = False
+    may_refresh: bool = False
 
 
 @frozen
@@ -104,7 +107,7 @@ class Reader:
 
     def _gathered(self, config: StackConfig, transport: Transport, request: Request) -> Situation:
         past = request.past
-        closer = Closer(self.environment, deploys=True)
+        closer = Closer(self.environment, in_force=request.may_refresh, deploys=True)
         if request.is_preview:
             objects = previewing.changing([*request.objects, *request.awaited], past.entries)
             preview = previewing.Preview(transport, closer, objects, self.info)

@@ -18,15 +18,20 @@ from pic.cluster import listing
 from pic.component.planning import Connect
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
+from pic.engine import selection
 from pic.engine.engine import Engine
 from pic.engine.hooks import Hooks
 from pic.report.component_words import reworded
+from pic.settings import project_file
 
 
 def _exported(environment: Mapping[str, str]) -> Raw | None:
     stack = f"{pulumi.get_organization()}/{pulumi.get_project()}/{pulumi.get_stack()}"
-    root = Path(pulumi.get_root_directory() or ".").absolute()
-    return Engine(root, stack, environment).exported()
+    return Engine(_root(), stack, environment).exported()
+
+
+def _root() -> Path:
+    return Path(pulumi.get_root_directory() or ".").absolute()
 
 
 @frozen
@@ -46,6 +51,11 @@ class Outside:
     install: Callable[[Collection[str], Mapping[str, str]], str] = plugins.install
     command_line: Callable[[], Sequence[str] | None] = processes.command_line
     is_mocked: bool = field(default_factory=lambda: isinstance(get_monitor(), MockMonitor))
+
+    def may_refresh(self) -> bool:
+        """Say whether the engine may read the live resources in this run."""
+        is_asked = selection.may_refresh(self.command_line(), self.environment)
+        return is_asked or project_file.refreshes(_root())
 
 
 @dataclass

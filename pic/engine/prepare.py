@@ -4,8 +4,11 @@
 declare, so that they agree on what is ours and on what has to stay.
 """
 
+from collections.abc import Iterator
+
 from pic.backend.state import StackState
 from pic.engine import last_run, remembering, repair, rewriting, unread, withholding
+from pic.model.plan import LiveResource
 from pic.planning.ownership import departures
 from pic.run.situation import Situation, with_details, with_own_records
 
@@ -56,9 +59,21 @@ def complete(
     if remembers and state and last_run.needs_state(situation, state.outputs):
         situation = remembering.with_state(situation, state, state.outputs)
     situation, state = with_own_records(situation, state), state or StackState()
-    if imports:
-        # This plans again, so it has to come before the steps that edit the plan.
-        situation = with_details(situation, repair.strays(situation.changes, state))
+    strays = repair.strays(situation.changes, state) if imports else ()
+    # This plans again, so it has to come before the steps that edit the plan.
+    situation = with_details(situation, (*strays, *_may_lose_block(situation, state)))
     situation = rewriting.with_locks(situation, state)
     situation = withholding.withhold(situation, state, refreshes=refreshes)
     return rewriting.with_repairs(situation, state)
+
+
+def _may_lose_block(situation: Situation, state: StackState) -> Iterator[LiveResource]:
+    """Yield the hosts in which the engine may find a block that the plan has not read.
+
+    An import or a refresh brings a block from the dashboard into the state. The engine would then
+    lift it, unless the guard has seen it too.
+    """
+    unblocked = {it.identity for it in state.resources.values() if not it.inputs.get("blockAccess")}
+    planned = {it.key for it in situation.plan.resources if not it.spec.http.block_access}
+    lives = situation.snapshot.live
+    return (it for it in lives if it.key in planned and it.identity not in unblocked)

@@ -45,7 +45,7 @@ from pic.planning.guard import refusals as guard
 from pic.planning.ownership import registering, twins
 from pic.planning.ownership.memory import NO_REGISTER
 from pic.report import text as text_report
-from pic.run import settling, stack_config
+from pic.run import reading, settling, stack_config
 from pic.run import situation as situations
 from pic.run.situation import Situation
 from pic.run.stack_config import StackConfig
@@ -100,7 +100,7 @@ def run(
             _refuse_shared(config, transport)
             pulumi.run(partial(_refuse_update, config.settings))
         else:
-            situation = situations.read_and_plan(config, transport, environment)
+            situation = _planned(config, transport, environment)
             if operation == "up" and pulumi.runtime.is_dry_run():
                 # After its preview, the update would refresh here first, and empty the state.
                 guard.check_cluster(situation.snapshot.cluster_id, config.settings)
@@ -121,6 +121,14 @@ def run(
                 pulumi.log.warn(f"{failure.host}: {failure.message}")
     except PicError as error:
         raise pulumi.RunError(str(error)) from error
+
+
+def _planned(
+    config: StackConfig, transport: Transport, environment: Mapping[str, str]
+) -> Situation:
+    # The guard must see each block that the refresh finds, or the engine would lift it.
+    closer = reading.Closer(environment, in_force=True, deploys=True)
+    return situations.gather(config, reading.Cluster(transport, closer))
 
 
 def _completed(situation: Situation, new_engine: NewEngine) -> Situation:

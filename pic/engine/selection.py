@@ -13,6 +13,7 @@ from pic.core.errors import SettingsError
 _LISTS = ("EXCLUDE", "TARGET", "TARGET_REPLACE")
 _SWITCHES = ("EXCLUDE_PROTECTED", "PREVIEW_ONLY")
 _FLAG = re.compile(r"--target|--exclude|-[dfjy]*t")
+_REFRESH = re.compile(r"--refresh|-[dfjy]*r")
 _OPERATIONS = {
     **dict.fromkeys(("up", "update", "watch"), "up"),
     **dict.fromkeys(("preview", "pre"), "preview"),
@@ -73,3 +74,10 @@ def may_skip(words: Sequence[str] | None, environment: Mapping[str, str]) -> boo
     if not words or not operation(words):
         return True
     return any(map(_FLAG.match, words)) or bool(variables(environment))
+
+
+def may_refresh(words: Sequence[str] | None, environment: Mapping[str, str]) -> bool:
+    """Say whether a command line or a variable may ask for a refresh, as `may_skip` does."""
+    if not words or not operation(words):
+        return True
+    return any(map(_REFRESH.match, words)) or bool(environment.get("PULUMI_OPTION_REFRESH"))

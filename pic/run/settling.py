@@ -11,6 +11,7 @@ from pic.core.clock import Clock
 from pic.model.ingress import Deletion
 from pic.planning.sources import deletions
 from pic.run import situation as situations
+from pic.run.reading import Closer, Cluster
 from pic.run.situation import Situation
 
 SECONDS = 10.0
@@ -41,4 +42,5 @@ def settle(situation: Situation, environment: Mapping[str, str], clock: Clock) -
     for live in going[:MOST_NAMED]:
         clock.tell(deletions.waiting(live, live.going or Deletion()))
     wait_until_gone(situation.transport, going, SECONDS, clock)
-    return situations.read_and_plan(situation.config, situation.transport, environment)
+    closer = Closer(environment, in_force=situation.closer.in_force, deploys=True)
+    return situations.gather(situation.config, Cluster(situation.transport, closer))

@@ -51,10 +51,19 @@ def foreign(content: object) -> str:
 
 def backend(root: Path) -> str:
     """Return the URL of the backend that the project names; empty if it names none."""
+    return _option(root, "backend", "url")
+
+
+def refreshes(root: Path) -> bool:
+    """Say whether the project asks for a refresh in each run."""
+    return _option(root, "options", "refresh") == "always"
+
+
+def _option(root: Path, section: str, key: str) -> str:
     name = next((it for it in PROJECT_FILES if (root / it).is_file()), NAME)
     try:
         project: Any = yaml_text.read(root / name)
-        return str(project["backend"]["url"] or "")
+        return str(project[section][key] or "")
     except (OSError, ValueError, KeyError, TypeError):
         return ""  # the engine reports a file that it cannot read
 

@@ -10,6 +10,7 @@ import pytest
 
 from tests.engine.history_sites import WAYS, open_site
 from tests.histories import choosing, replaying
+from tests.histories.steps import Apply, Edit, Lose, Up
 from tests.histories.world import World
 
 LONG = int(os.environ.get("PIC_HISTORIES", "0"))
@@ -26,3 +27,27 @@ def test_a_history_breaks_no_invariant(plane, tools, way, seed):
         world = replaying.play(World(site), history)
     assert not world.violations, replaying.account(world)
     assert any(it.stack for it in world.referee.records.values()), replaying.account(world)
+
+
+@pytest.mark.parametrize(
+    "then",
+    [[Up(), Up(full=True)], [Lose("state"), Up()]],
+    ids=["with state", "without state"],
+)
+@pytest.mark.parametrize("way", WAYS)
+def test_a_block_from_the_dashboard_stays(plane, tools, way, then):
+    history = [Apply("red/a"), Up(), Edit("a", "blocked", value=True), *then]
+    with open_site(way, plane, tools) as site:
+        world = replaying.play(World(site), history)
+    assert not world.violations, replaying.account(world)
+
+
+def test_a_block_that_a_refresh_has_put_into_the_state_stays(plane, tools):
+    with open_site("pic up", plane, tools) as site:
+        world = World(site)
+        for step in (Apply("red/a"), Up(), Edit("a", "blocked", value=True)):
+            world.do(step)
+        site.workspace.pulumi("refresh", "--yes", "--stack", "prod")
+        # Without a change, pic would not start the engine.
+        replaying.play(world, [Apply("red/b"), Up()])
+    assert not world.violations, replaying.account(world)

@@ -5,6 +5,7 @@ import pytest
 from tests.histories import replaying
 from tests.histories.steps import (
     Apply,
+    Edit,
     Fail,
     Forbid,
     Lose,
@@ -80,6 +81,13 @@ FOUND = {
         Up(),
         Ports("red", {"tcp-ports": "15432:5432", "enabled": "false"}),
         Status(),
+    ],
+    "a block from the dashboard stays when the state is lost": [
+        Apply("red/a"),
+        Up(),
+        Edit("a", "blocked", value=True),
+        Lose("state"),
+        Up(),
     ],
 }
 

@@ -7,6 +7,7 @@ import pytest
 
 from pic.core.errors import SettingsError
 from pic.engine import selection, stack_outputs
+from pic.settings import project_file
 
 
 @pytest.mark.parametrize(
@@ -60,3 +61,25 @@ def test_any_failure_withdraws_the_digest(monkeypatch, failed, outputs) -> None:
 )
 def test_the_operation_is_the_first_word_that_is_no_value(words, operation):
     assert selection.operation(words) == operation
+
+
+@pytest.mark.parametrize(
+    ("words", "environment", "refreshes"),
+    [
+        (["up", "--yes", "--replace", "urn"], {}, False),
+        (["up", "--refresh"], {}, True),
+        (["up", "-yr"], {}, True),
+        (["up"], {"PULUMI_OPTION_REFRESH": "true"}, True),
+        (["wrapper.sh"], {}, True),
+        (None, {}, True),
+    ],
+)
+def test_a_run_may_refresh_unless_its_command_line_shows_otherwise(words, environment, refreshes):
+    assert selection.may_refresh(words, environment) is refreshes
+
+
+@pytest.mark.parametrize(("text", "refreshes"), [("options: {refresh: always}", True), ("", False)])
+def test_a_project_can_ask_for_a_refresh(tmp_path, text, refreshes):
+    (tmp_path / "Pulumi.yaml").write_text(f"name: infra\n{text}\n")
+
+    assert project_file.refreshes(tmp_path) is refreshes
