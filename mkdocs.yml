@@ -36,6 +36,7 @@ nav:
           - review-a-pull-request.md
           - approve-a-held-change.md
           - take-over-a-host.md
+          - keep-your-ingress-controller.md
       - Running pic:
           - deploying.md
           - pipelines.md

@@ -290,6 +290,8 @@ def _permissions() -> str:
         "- With `httproute` in `pic:sources`, it also lists and watches `httproutes`, `gateways`,"
         " `listenersets` and `referencegrants`: see [Gateway API](gateway-api.md). If it may, it"
         " lists `securitypolicies` too.\n"
+        "- With `pic:controllers`, it lists `middlewares.traefik.io` if it may: see"
+        " [Keep your ingress controller](keep-your-ingress-controller.md).\n"
         '- With `""` in `pic:ingressClasses`, it also lists and watches `ingressclasses`.\n\n'
         "`pic init` and `pic doctor` check each permission on the cluster. The roles in"
         " [deploy/roles](../deploy/roles) grant exactly these permissions. The permission to"

@@ -35,6 +35,7 @@ _TYPES: Mapping[object, str] = {
 _OWN_TYPES = {
     "acknowledge": "Input[str] | _Names",
     "backend_scheme": 'Input[Literal["http", "https"]]',
+    "controllers": "Input[Sequence[Input[Mapping[str, Input[str] | _Names]]]]",
     "default_tunnel": "Input[str] | _Names",
     "gateways": "Input[Sequence[Input[str | Mapping[str, Input[str] | _Names]]]]",
     "pangolin_ca": "Input[str | PathLike[str]]",

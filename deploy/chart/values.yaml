@@ -86,6 +86,8 @@ rbac:
   defaultClass: false
   # For httproute in pic:sources.
   gatewayApi: false
+  # pic:controllers has Traefik.
+  traefik: false
   # For pic:ingressStatus.
   ingressStatus: false
   # For pic:readSecrets. It grants get on every Secret in appNamespaces, or else in the cluster.

@@ -11,7 +11,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from pic.cli.setup import register, target, tunnels
+from pic.cli.setup import controllers, register, target, tunnels
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.cluster.review_access import CRDS, is_allowed, served_kinds
@@ -86,10 +86,18 @@ def bind_stack(  # noqa: PLR0913 - the last two are optional
     if review.site:
         overrides = {**overrides, _SITE: review.site}
         settings, _ = parse({**stored, **overrides}, environment)
+    offered: Sequence[str] = ()
+    if "controllers" not in given and settings.capabilities.hosts:
+        chosen, offered = controllers.offer(transport, settings, ask, stack)
+        overrides = {**overrides, **({"controllers": chosen} if chosen else {})}
+        settings, _ = parse({**stored, **overrides}, environment)
     result = write_stack_file(
         file, overrides, settings, transport, ask, review=review, is_asked=is_asked
     )
-    return replace(result, text="\n".join([result.text, *target.advice(settings)]))
+    advice = [*target.advice(settings), *controllers.advice(settings)]
+    return replace(
+        result, text="\n".join([result.text, *advice, *([""] if offered else []), *offered])
+    )
 
 
 def _review(

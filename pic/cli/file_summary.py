@@ -66,7 +66,7 @@ def _counts(snapshot: Snapshot, files: FilesRead, plan: Plan, settings: Settings
 
 def _any_ours(snapshot: Snapshot, files: FilesRead, settings: Settings) -> bool:
     # An Ingress that cannot be read counts as well: its notice says what is wrong.
-    named = any(selection.is_ours(name, settings) for name in files.classes if name)
+    named = any(selection.may_be_ours(name, settings) for name in files.classes if name)
     if named or snapshot.cluster_id:
         return named
     return selection.any_ours(snapshot.ingresses, snapshot.classes, settings)

@@ -39,6 +39,7 @@ from pic.settings.kinds import (
     SERVICE,
     Kind,
     needed_kinds,
+    optional_kinds,
     register_namespace,
 )
 from pic.settings.parse import Settings
@@ -295,16 +296,16 @@ def read_objects_of_operator(
 
 
 def read_policies(transport: Transport, settings: Settings) -> dict[str, list[Raw]]:
-    """Return the SecurityPolicies by their kind, as far as pic may read them.
-
-    If the cluster has the kind and pic may not list it, one more object stands for the unread ones.
+    """Return the SecurityPolicies and the Middlewares by their kind, as far as pic may read them.
 
     Raises:
         ClusterError: They could not be read completely.
     """
-    kind = BY_NAME[POLICY]
-    if not kind.needed(settings):
-        return {}
+    return {it.name: _as_permitted(transport, it, settings) for it in optional_kinds(settings)}
+
+
+def _as_permitted(transport: Transport, kind: Kind, settings: Settings) -> list[Raw]:
+    """If pic may not list the SecurityPolicies of a cluster, one more object stands for them."""
     found: list[Raw] = []
     forbidden = False
     for namespace in kind.namespaces(settings):
@@ -313,9 +314,9 @@ def read_policies(transport: Transport, settings: Settings) -> dict[str, list[Ra
         except ForbiddenError:
             forbidden = True
     # RBAC also forbids a kind that the cluster does not have, and most clusters have none.
-    if forbidden and _is_served(transport, kind):
+    if forbidden and kind.name == POLICY and _is_served(transport, kind):
         found.append({"metadata": {"name": UNLISTED}})
-    return {POLICY: found}
+    return found
 
 
 def _is_served(transport: Transport, kind: Kind) -> bool:

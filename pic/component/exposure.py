@@ -89,6 +89,7 @@ class Exposure(pulumi.ComponentResource):
         owner_references: Input[bool] | None = None,
         sources: Input[Sequence[Input[Literal["ingress", "httproute"]]]] | None = None,
         gateways: Input[Sequence[Input[str | Mapping[str, Input[str] | _Names]]]] | None = None,
+        controllers: Input[Sequence[Input[Mapping[str, Input[str] | _Names]]]] | None = None,
         pangolin_url: Input[str] | None = None,
         pangolin_org: Input[str] | None = None,
         pangolin_ca: Input[str | PathLike[str]] | None = None,
@@ -216,6 +217,10 @@ class Exposure(pulumi.ComponentResource):
                 applies. Allowed: a list of namespace/name patterns, or of maps with gateway (a
                 pattern), tunnel, target (routes or gateway), service (name:port, only with target
                 gateway), scheme (http or https) and status (require or ignore).
+            controllers: Your ingress controllers. An Ingress of such a class goes out through its
+                controller if its annotation enabled is true. See keep-your-ingress-controller.md.
+                Allowed: a list of maps with class, service (namespace/name:port), and optionally
+                tunnel and scheme (http or https).
             pangolin_url: The URL of Pangolin's Integration API, such as https://api.example.com,
                 for the target pangolin-api. Allowed: an http or https URL without user, password
                 and query.

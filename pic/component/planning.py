@@ -23,6 +23,7 @@ from pic.model.names import HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ref
 from pic.planning.guard import refusals as guard
 from pic.planning.sources import selection
+from pic.planning.sources.annotations import PREFIX
 from pic.run import reading, settling, stack_config
 from pic.run import situation as situations
 from pic.run.reading import Closer
@@ -202,7 +203,9 @@ def unused(objects: Sequence[Object], situation: Situation) -> Iterator[str]:
             yield f"{ref.title} is not in the cluster: pulumi up --refresh creates it again"
         elif settings.capabilities.hosts and not source.route:
             name = selection.class_of(source)
-            if not selection.is_ours(name, settings):
+            if selection.controller_of(source, settings):
+                yield f'{ref.title} stays local. To expose it, set {PREFIX}enabled to "true"'
+            elif not selection.is_ours(name, settings):
                 has = f"class {name}" if name else "no class"
                 yield (
                     f"{ref.title} is not exposed, because it has {has}. Give it the class"

@@ -116,6 +116,7 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         block=entry.block_access,
         form=entry.form,
         tenants=" ".join(entry.tenants),
+        shared=" ".join(entry.shared),
         movedFrom=entry.moved_from,
         formerUid=entry.former_uid,
         access=access.as_json(entry.access),

@@ -204,6 +204,8 @@ class Ingress:
             names.
         guards: What limits its visitors under other tools, besides its own annotations: a field,
             or an annotation of a backend as `KEY on OBJECT`.
+        has_tls: Whether it has `spec.tls`.
+        controller: The class of the ingress controller that its hosts lead to; empty for none.
     """
 
     namespace: str
@@ -225,6 +227,8 @@ class Ingress:
     misplaced: tuple[str, ...] = ()
     policies: tuple[tuple[str, str], ...] = ()
     guards: tuple[str, ...] = ()
+    has_tls: bool = False
+    controller: str = ""
 
     @property
     def about(self) -> Ref:
@@ -279,6 +283,21 @@ class IngressClass:
 
     name: str
     default: bool
+
+
+@frozen
+class Middleware:
+    """A Middleware of Traefik.
+
+    Attributes:
+        types: The keys of its spec, such as `ipAllowList`.
+        chain: The middlewares that it calls, as an annotation would name them.
+    """
+
+    namespace: str
+    name: str
+    types: tuple[str, ...] = ()
+    chain: tuple[str, ...] = ()
 
 
 @frozen

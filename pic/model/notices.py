@@ -125,6 +125,7 @@ class Ignored(StrEnum):
     """Why pic does not look after an Ingress, where that is no notice."""
 
     OTHER_CLASS = "OtherClass"
+    LOCAL = "StaysLocal"
     MISSPELT_CLASS = "MisspeltClass"
     NO_CLASS = "NoClass"
     OTHER_GATEWAY = "OtherGateway"
@@ -207,6 +208,7 @@ class Verdict(StrEnum):
     OUTSIDE: The host would be removed because pic:namespaces does not list its namespace any more.
     RETARGETED: The host would lead to another tunnel, address or port, together with many others.
     SHADOWING: A new host or record would take the name of a server that pic depends on.
+    SHARED: The ingress controller of a host would also expose an Ingress that has not agreed.
     """
 
     WEAKENED = "weakened"
@@ -215,6 +217,7 @@ class Verdict(StrEnum):
     OUTSIDE = "outside"
     RETARGETED = "retargeted"
     SHADOWING = "shadowing"
+    SHARED = "shared"
 
 
 @frozen
@@ -248,7 +251,7 @@ class Held:
                 # Its namespace may give the host up: then it goes, but to no other namespace.
                 to_namespace = self.old.startswith(f"{self.namespace} (")
                 return f"{'belongs to' if to_namespace else 'stays with'} {self.old}"
-            case Verdict.SHADOWING:
+            case Verdict.SHADOWING | Verdict.SHARED:
                 return f"stays {self.old}"
             case Verdict.RETARGETED:
                 return f"stays at {self.old}"

@@ -27,6 +27,7 @@ from pic.model.ingress import (
     Grant,
     Ingress,
     IngressClass,
+    Middleware,
     Namespace,
     Owner,
     Service,
@@ -418,6 +419,8 @@ class Snapshot:
         servers: What pic depends on and no setting names, by `servers.key_of` of each name.
         writes: The record of writes of each stack, by its label.
         unused: The Services, Namespaces, IngressClasses and Gateways with annotations of pic.
+        middlewares: Those of Traefik, as far as pic may read them.
+        unchosen: The Ingresses that a program has not named. Their controller serves them anyway.
     """
 
     cluster_id: str = ""
@@ -448,6 +451,8 @@ class Snapshot:
     servers: Mapping[str, Server] = field(default_factory=dict)
     writes: Mapping[str, Writes] = field(default_factory=dict)
     unused: tuple[Unused, ...] = ()
+    middlewares: tuple[Middleware, ...] = ()
+    unchosen: tuple[Ingress, ...] = ()
 
     @property
     def silent(self) -> Unanswered | None:
@@ -471,6 +476,7 @@ class Resource(HostOrPort):
         adopts: A live object has this namespace and name: one of ours, or one to take over.
         inherits: This live object belongs to the Go controller, whose fields pic takes over.
         tenants: The namespaces with routes for it, if it leads through a Gateway.
+        shared: As in `HostEntry`.
         unmanaged: The protection of others that its resource in Pangolin keeps.
         leaves: It is only imported so that the engine can delete it, and must get no other write.
     """
@@ -485,6 +491,7 @@ class Resource(HostOrPort):
     adopts: bool = False
     inherits: bool = False
     tenants: tuple[str, ...] = ()
+    shared: tuple[str, ...] = ()
     unmanaged: AccessPolicy = field(default=OPEN, compare=False)
     leaves: bool = field(default=False, compare=False)
 

@@ -81,6 +81,14 @@ class Reason(StrEnum):
         "Remove the digest from pic:acknowledge. If a change is still held, approve it with its"
         " current digest.",
     )
+    ALLOW_LIST_BYPASSED = _warning(
+        "AllowListBypassed",
+        "An Ingress that the ingress controller serves at this host has an address allow list, or"
+        " something that may be one. The controller sees only the address of the tunnel, so the"
+        " list would admit everyone. pic does not expose a new host, and blocks a live one.",
+        "Add a login, or rules that end by denying everyone, or remove the list. If pic cannot read"
+        " a Middleware of Traefik, grant list on middlewares.traefik.io.",
+    )
     ANNOTATION_CONFLICT = _warning(
         "AnnotationConflict",
         "Ingresses that share a host have different annotations.",
@@ -148,6 +156,12 @@ class Reason(StrEnum):
         "CanaryIgnored",
         "The Ingress is a canary of ingress-nginx. Pangolin cannot split traffic by weight.",
         "Nothing. pic exposes the main Ingress of the host.",
+    )
+    CONTROLLER_LOGIN = _normal(
+        "ControllerLogin",
+        "The host leads through an ingress controller, which asks for a login of its own. Reports"
+        " show only the access in Pangolin, so they may call the host public.",
+        "Nothing. pic does not hold the removal of that login.",
     )
     DOMAIN_NOT_VERIFIED = _warning(
         "DomainNotVerified",
@@ -261,6 +275,12 @@ class Reason(StrEnum):
         " that of Pangolin's API, which pic never publishes.",
         "Use another host, or ask the platform team to extend the policy.",
         Fate.DELETED,
+    )
+    HOST_SHARED = _normal(
+        "HostShared",
+        "The host leads through an ingress controller, which also serves the paths of other"
+        " Ingresses there.",
+        "Nothing, if visitors of the host may reach those paths. Otherwise give them another host.",
     )
     INVALID_ANNOTATION = _warning(
         "InvalidAnnotation",
@@ -596,6 +616,12 @@ class Reason(StrEnum):
         "An environment variable and the stack have different values for a setting. The value of "
         "the stack is used.",
         "Remove one of the two, or give both the same value.",
+    )
+    SHARED_UNAPPROVED = _warning(
+        "SharedUnapproved",
+        "A host leads through an ingress controller, and an Ingress that has not agreed now has"
+        " paths there. The controller serves them already. pic status fails until this is settled.",
+        "Remove the host from one of the Ingresses, or approve the digest in the message.",
     )
     SINGLE_TARGET_ONLY = _warning(
         "SingleTargetOnly",

@@ -62,6 +62,8 @@ class HostEntry(HostOrPort):
         withheld: Whether pic keeps the host blocked or unpublished while a change waits, since it
             cannot write this protection.
         former_uid: The object that this one replaced in a move. It is ours until it is gone.
+        shared: The Ingresses that its ingress controller may expose with it although they have not
+            agreed, each as `namespace/name`. `*` stands for those that pic does not read.
     """
 
     host: str
@@ -83,6 +85,7 @@ class HostEntry(HostOrPort):
     unmanaged: AccessPolicy = OPEN
     withheld: bool = False
     former_uid: str = ""
+    shared: tuple[str, ...] = ()
 
     @property
     def declared(self) -> AccessPolicy:

@@ -12,6 +12,7 @@ from pic.report.component_words import described, for_package
 from pic.settings.fields import FIELDS, Settings
 
 HOST, GATEWAY = "pic:index:Host", "pic:index:Gateway"
+CONTROLLER = "pic:index:Controller"
 _STRING = {"type": "string"}
 _STRINGS = {"type": "array", "items": _STRING}
 _ONE_OR_MORE = {"oneOf": [_STRING, _STRINGS]}
@@ -24,6 +25,7 @@ _TYPES: Mapping[object, Raw] = {
 # The readers of these settings accept other types than they return.
 _OWN_TYPES: Mapping[str, Raw] = {
     "acknowledge": _ONE_OR_MORE,
+    "controllers": {"type": "array", "items": {"$ref": f"#/types/{CONTROLLER}"}},
     "defaultTunnel": _ONE_OR_MORE,
     "gateways": {"type": "array", "items": {"oneOf": [_STRING, {"$ref": f"#/types/{GATEWAY}"}]}},
 }
@@ -58,6 +60,12 @@ _OF_GATEWAY = {
     "scheme": (_STRING, "The protocol that Pangolin speaks to the backends: http or https."),
     "status": (_STRING, "Whether a controller must have accepted a route: require or ignore."),
 }
+_OF_CONTROLLER = {
+    "class": (_STRING, "The ingress class."),
+    "service": (_STRING, "The controller's Service as namespace/name:port."),
+    "tunnel": (_STRING, "The tunnel of its hosts. The default is defaultTunnel."),
+    "scheme": (_STRING, "The protocol of that port, if its number and name do not tell."),
+}
 
 
 def schema(version: str) -> Raw:
@@ -89,6 +97,7 @@ def schema(version: str) -> Raw:
         "types": {
             HOST: _object(_OF_HOST, ["url", "access", "namespace", "sources"]),
             GATEWAY: _object(_OF_GATEWAY, ["gateway"]),
+            CONTROLLER: _object(_OF_CONTROLLER, ["class", "service"]),
         },
         "language": {
             name: {"respectSchemaVersion": True} for name in ("nodejs", "python", "go", "csharp")

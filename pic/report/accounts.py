@@ -22,6 +22,8 @@ FAILED, PLANNED, UNKNOWN = "failed", "planned", "unknown"
 ALL_LIVE: Mapping[str, str] = MappingProxyType({})
 # For a reader, "held" only means that something waits for an acknowledgement. JSON has one word.
 KEPT = "kept"
+# A live host that exposes more than its Ingress asks for.
+SHARED = "shared"
 _STATES = (
     FAILED,
     Ending.REFUSED,
@@ -169,6 +171,15 @@ def unexposed(plan: Plan, changes: Changes) -> Iterator[Json]:
                 "reason": stop.reason or None,
                 "message": stop.message,
             }
+    for notice in (it for it in plan.notices if it.reason is Reason.SHARED_UNAPPROVED):
+        yield {
+            "state": SHARED,
+            "host": notice.host,
+            "namespace": notice.about.namespace,
+            "ingress": notice.about.name,
+            "reason": notice.reason,
+            "message": notice.message,
+        }
 
 
 def absent_hosts(plan: Plan, changes: Changes) -> dict[str, str]:

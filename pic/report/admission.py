@@ -14,6 +14,7 @@ from pic.model import names
 from pic.model.pass_through import BOOLEAN, HOST_PATTERN, OPTIONS
 from pic.model.ports import TCP, UDP
 from pic.planning.dns import requests as dns_requests
+from pic.planning.hosts import through
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.access_values import REWRITES
 from pic.planning.sources.keys import SECRET_REFS
@@ -157,13 +158,17 @@ def _host_variables(settings: Settings) -> dict[str, str]:
     legacy = cel.text(annotations.LEGACY_CLASS)
     suffixless = cel.text(f"{selection.OWN_CLASS}-")
     ours = cel.matching(filter(None, settings.ingress_classes))
+    is_ours = f"variables.class.matches({ours})"
+    if settings.controllers:
+        opts_in = f"{cel.text(f'{PREFIX}enabled')} in variables.annotations"
+        is_ours = f"({is_ours} || {_of_controller(settings)} && {opts_in})"
     return {
         **dict(_common()),
         "class": "has(object.spec.ingressClassName) && object.spec.ingressClassName != ''"
         f" ? object.spec.ingressClassName : variables.annotations[?{legacy}].orValue('')",
         "judged": "!has(object.metadata.deletionTimestamp) && !variables.unchanged"
         f" && !variables.ignored && variables.class != {suffixless} && variables.class != ''"
-        f" && variables.class.matches({ours}) && !({_is(f'{PREFIX}enabled', _FALSE)})",
+        f" && {is_ours} && !({_is(f'{PREFIX}enabled', _FALSE)})",
         "domain": _name_in(domain, cel.DOMAIN),
         "subdomain": _name_in(subdomain, cel.LABELS),
         "names": _rule_hosts(),
@@ -172,6 +177,10 @@ def _host_variables(settings: Settings) -> dict[str, str]:
         "hosts": _public_hosts(),
         **_refused(settings),
     }
+
+
+def _of_controller(settings: Settings) -> str:
+    return f"variables.class in {cel.texts(it.class_name for it in settings.controllers)}"
 
 
 def _public_hosts() -> str:
@@ -285,7 +294,14 @@ def _host_rules(settings: Settings) -> list[Rule]:
         f"{_is_absent(subdomain)} || variables.names.all(name, name == variables.names[0])",
         f"{subdomain} needs an Ingress with one host",
     )
-    return [*_policy_rules(settings), *grammar, one_host]
+    reserved = (
+        Rule(
+            f"!({_of_controller(settings)}) || !({cel.text(key)} in variables.annotations)",
+            f"{key} could reach another host at the ingress controller",
+        )
+        for key in (sorted(through.RESERVED) if settings.controllers else ())
+    )
+    return [*_policy_rules(settings), *grammar, one_host, *reserved]
 
 
 def _record_rules(settings: Settings) -> list[Rule]:

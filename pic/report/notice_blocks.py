@@ -18,7 +18,10 @@ WOULD = {
     Verdict.OUTSIDE: "would leave this stack",
     Verdict.RETARGETED: "would lead elsewhere",
     Verdict.SHADOWING: "would take a server's name",
+    Verdict.SHARED: "would expose other Ingresses",
 }
+# The reason of these says what would come instead.
+_UNNAMED = (Verdict.WEAKENED, Verdict.SHARED)
 OPENS = "would become PUBLIC"
 # A reason may name its cause after a colon, which reads better as a sentence of its own.
 _CAUSE = re.compile(r": (?=(?:Ingress|HTTPRoute|Service) )")
@@ -54,7 +57,7 @@ def _held_details(held: Held, command: str) -> Iterator[str]:
     yield sentence(_CAUSE.sub(". ", held.reason))
     noun = "DNS record" if "/" in held.host else "host"
     # A host that loses its login may keep its block, so what comes instead says too little.
-    instead = f", not {held.new}" if held.new and held.verdict is not Verdict.WEAKENED else ""
+    instead = f", not {held.new}" if held.new and held.verdict not in _UNNAMED else ""
     if held.verdict is Verdict.SHADOWING:
         instead = f", not in {held.new}"
     yield f"For now, the {noun} {_outcome(held)}{instead}."

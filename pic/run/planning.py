@@ -36,7 +36,14 @@ def _restricted(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
     )
     ingresses = (it for it in snapshot.ingresses if it.about in sources)
     return replace(
-        snapshot, ingresses=tuple(ingresses), unreadable=tuple(unreadable), is_chosen=True
+        snapshot,
+        ingresses=tuple(ingresses),
+        unreadable=tuple(unreadable),
+        is_chosen=True,
+        unchosen=(
+            *snapshot.unchosen,
+            *(it for it in snapshot.ingresses if it.about not in sources),
+        ),
     )
 
 

@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 
 from pic.core.frozen import frozen
 from pic.model import names
+from pic.model.ingress import ServiceBackend
 from pic.settings import ports, readers
 from pic.settings.field import (
     ForeignProtection,
@@ -95,6 +96,44 @@ def _entry(value: object) -> GatewayEntry:
     if entry.service and entry.target is not Lead.GATEWAY:
         raise InvalidValueError
     return entry
+
+
+class ControllerEntry(NamedTuple):
+    """One entry of `pic:controllers`.
+
+    Attributes:
+        service: `namespace/name:port` of the controller's Service.
+        tunnel: Empty for `pic:defaultTunnel`.
+        scheme: What Pangolin speaks to it; None leaves that to the port.
+    """
+
+    class_name: str
+    service: str
+    tunnel: str = ""
+    scheme: Scheme | None = None
+
+    @property
+    def backend(self) -> ServiceBackend:
+        """The Service as a backend."""
+        place, _, port = self.service.partition(":")
+        namespace, _, name = place.partition("/")
+        return ServiceBackend(name, int(port) if port.isdigit() else port, namespace)
+
+
+_OF_CONTROLLER: Mapping[str, readers.Reader[Any]] = {
+    "class": readers.matching(re.compile(r"[A-Za-z0-9][A-Za-z0-9._/-]*")),
+    "service": readers.matching(re.compile(r"[a-z0-9-]+/[a-z0-9-]+:[a-z0-9-]+")),
+    "tunnel": _READERS["tunnel"],
+    "scheme": _READERS["scheme"],
+}
+
+
+def _controller(value: object) -> ControllerEntry:
+    fields = value if isinstance(value, Mapping) else {}
+    if not {"class", "service"} <= fields.keys() <= _OF_CONTROLLER.keys():
+        raise InvalidValueError
+    read = {key: _OF_CONTROLLER[key](item) for key, item in fields.items()}
+    return ControllerEntry(read.pop("class"), **read)
 
 
 _BOOLEAN = Values(readers.boolean, "true or false (also yes, no, on, off, 1, 0)")
@@ -520,6 +559,16 @@ class Settings:
             " (http or https) and status (require or ignore)",
         ),
         "The Gateways whose HTTPRoutes pic exposes. The first entry that matches applies.",
+    )
+    controllers: tuple[ControllerEntry, ...] = setting(
+        (),
+        Values(
+            readers.list_of(_controller),
+            "a list of maps with class, service (namespace/name:port), and optionally tunnel and"
+            " scheme (http or https)",
+        ),
+        "Your ingress controllers. An Ingress of such a class goes out through its controller if"
+        " its annotation enabled is true. See keep-your-ingress-controller.md.",
     )
     pangolin_url: str = setting(
         "",

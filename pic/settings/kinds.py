@@ -20,7 +20,7 @@ HTTP_ROUTE, GATEWAY = names.HTTP_ROUTE, names.GATEWAY
 LISTENER_SET, GRANT = "ListenerSet", "ReferenceGrant"
 TUNNEL, ORGANIZATION, RESOURCE = "PangolinTunnel", "PangolinOrganization", "PangolinResource"
 NAMESPACE = "Namespace"
-POLICY = "SecurityPolicy"
+POLICY, MIDDLEWARE = "SecurityPolicy", "Middleware"
 # The fields of such a policy that ask who a visitor is.
 POLICY_LOGINS = ("apiKeyAuth", "basicAuth", "extAuth", "jwt", "oidc")
 # The register is made of them. pic reads them by a label, so they are no row of the table below.
@@ -253,6 +253,17 @@ KINDS = (
         earlier_versions=(),
         required=False,
     ),
+    Kind(
+        MIDDLEWARE,
+        "traefik.io",
+        "middlewares",
+        "to see which middlewares of Traefik are address allow lists",
+        version="v1alpha1",
+        needed=lambda settings: _exposes(settings) and bool(settings.controllers),
+        optional=True,
+        source=INGRESS,
+        required=False,
+    ),
 )
 # Not in KINDS, because a run needs no permission to read it, and files do not say what is deleted.
 NAMESPACE_KIND = Kind(
@@ -264,6 +275,11 @@ NAMESPACE_KIND = Kind(
     namespaced=False,
 )
 BY_NAME = {kind.name: kind for kind in (*KINDS, NAMESPACE_KIND)}
+
+
+def optional_kinds(settings: Settings) -> list[Kind]:
+    """Return the kinds that a run with these settings reads if it may."""
+    return [kind for kind in KINDS if not kind.required and kind.needed(settings)]
 
 
 def needed_kinds(settings: Settings) -> list[Kind]:

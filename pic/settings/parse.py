@@ -6,6 +6,7 @@ other module has to check a value. No I/O.
 
 import difflib
 from collections.abc import Mapping
+from fnmatch import fnmatchcase
 from typing import Any
 
 from pic.core.errors import SettingsError
@@ -122,6 +123,22 @@ class _Parsing:
                 self._read(row, self._environment[variable], f" (from {variable})")
         if not capabilities(self.parsed.get("targets", ())).named_sites:
             self._refuse_names_of_sites()
+        self._refuse_ambiguous_classes()
+
+    def _refuse_ambiguous_classes(self) -> None:
+        classes = [it.class_name for it in self.parsed.get("controllers", ())]
+        patterns = self.parsed.get("ingress_classes", Settings().ingress_classes) if classes else ()
+        for name in dict.fromkeys(classes):
+            if classes.count(name) > 1:
+                self.problems.append(
+                    f"pic:controllers has the class {name} twice. Remove one entry"
+                )
+            if any(fnmatchcase(name, it) for it in patterns):
+                self.problems.append(
+                    f"the class {name} is in pic:controllers and in pic:ingressClasses, which"
+                    " would expose all its Ingresses past the controller. Remove it from"
+                    " pic:ingressClasses"
+                )
 
     def _refuse_names_of_sites(self) -> None:
         """Refuse tunnels that no object can be named like, which only a site of Pangolin can."""
@@ -129,6 +146,9 @@ class _Parsing:
             "defaultTunnel": [self.parsed.get("default_tunnel", "")],
             "tunnelClassMapping": self.parsed.get("tunnel_class_mapping", {}).values(),
             "gateways": [it.tunnel.rpartition("/")[2] for it in self.parsed.get("gateways", ())],
+            "controllers": [
+                it.tunnel.rpartition("/")[2] for it in self.parsed.get("controllers", ())
+            ],
         }
         for key, names in tunnels.items():
             self.problems.extend(

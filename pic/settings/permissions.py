@@ -8,10 +8,9 @@ from collections.abc import Iterator
 
 from pic.core.frozen import frozen
 from pic.settings.kinds import (
-    BY_NAME,
     NAMESPACE_KIND,
-    POLICY,
     needed_kinds,
+    optional_kinds,
     register_namespace,
     watched_namespaces,
 )
@@ -80,10 +79,10 @@ def _namespace_permissions(settings: Settings) -> Iterator[Permission]:
 
 
 def _policy_permissions(settings: Settings) -> Iterator[Permission]:
-    kind = BY_NAME[POLICY]
-    why = f"optional, {kind.why}"
-    for namespace in kind.namespaces(settings) if kind.needed(settings) else ():
-        yield Permission(kind.group, kind.plural, "list", why, namespace, optional=True)
+    for kind in optional_kinds(settings):
+        why = f"optional, {kind.why}"
+        for namespace in kind.namespaces(settings):
+            yield Permission(kind.group, kind.plural, "list", why, namespace, optional=True)
 
 
 def _needs_crd(settings: Settings) -> bool:

@@ -49,7 +49,9 @@ def parsers(kinds: Collection[str]) -> Iterator[ModuleType]:
 
 
 def planners(settings: Settings) -> Iterator[ModuleType]:
-    """Load the planners of the sources that `pic:sources` names."""
+    """Load the planners of the sources that `pic:sources` and `pic:controllers` name."""
     for source in SOURCES:
         if settings.reads(source.kind):
             yield import_module(source.planner)
+    if settings.controllers:
+        yield import_module("pic.planning.hosts.controllers.claiming")

@@ -27,6 +27,7 @@ from pic.model.ingress import (
     IngressBackend,
     IngressClass,
     IngressPath,
+    Middleware,
     Namespace,
     PathType,
     PortRules,
@@ -40,6 +41,7 @@ from pic.model.ingress import (
 from pic.model.operators import Organization, Tunnel
 from pic.planning.sources.foreign import reading as foreign
 from pic.planning.sources.foreign.balancers import SOURCE_RANGES
+from pic.snapshot.loose import maps_at, part, word
 
 DEFAULT_CLASS = "ingressclass.kubernetes.io/is-default-class"
 GATEWAY_LABEL = f"{names.GATEWAY_API}/gateway-name"
@@ -104,7 +106,23 @@ def ingress(body: Raw) -> Ingress:
         rules=tuple([_rule(it, f"spec.rules[{at}]", strict=strict) for at, it in enumerate(rules)]),
         default_backend=default_backend,
         addresses=_addresses(body),
+        has_tls=bool(spec.get("tls")),
     )
+
+
+def middleware(body: Raw) -> Middleware:
+    """Parse a Middleware of Traefik. One that has another shape has no type.
+
+    Raises:
+        MalformedError: Its name is not legal.
+    """
+    namespace, name = identity(body)
+    links = (
+        (word(it, "namespace") or namespace, word(it, "name"))
+        for it in maps_at(body, "spec", "chain", "middlewares")
+    )
+    chain = (link if "@" in link else f"{place}-{link}@kubernetescrd" for place, link in links)
+    return Middleware(namespace, name, tuple(map(str, part(body, "spec"))), tuple(chain))
 
 
 def source(body: Raw, kind: str) -> partial[Ingress]:

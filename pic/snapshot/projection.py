@@ -1,7 +1,7 @@
 """Reduces objects of each kind to what planning reads, which is all that a snapshot file contains.
 
 A projection drops every annotation that pic does not read
-(`kubectl.kubernetes.io/last-applied-configuration` contains whole objects), TLS, and the names of
+(`kubectl.kubernetes.io/last-applied-configuration` contains whole objects), and the names of
 Secrets. Of an annotation of another controller it keeps only that it asks for something. A value of
 the wrong type keeps its type but loses its content, so that the notice about it stays the same. No
 I/O.
@@ -313,6 +313,7 @@ PROJECTIONS: Mapping[str, Projection] = {
                     "rules": _list(_RULE),
                     "defaultBackend": _BACKEND,
                     "backend": _BACKEND,
+                    "tls": bool,
                 }
             ),
             # pic writes it with pic:ingressStatus.
@@ -338,6 +339,13 @@ PROJECTIONS: Mapping[str, Projection] = {
     kinds.LISTENER_SET: _GATEWAY,
     kinds.GRANT: _object({"spec": _map({"from": _list(_PARENT), "to": _list(_PARENT)})}),
     kinds.POLICY: _object({"spec": _POLICY}),
+    kinds.MIDDLEWARE: _object(
+        {
+            "spec": _with_others(
+                {"chain": _map({"middlewares": _list(_fields("namespace", "name"))})}
+            )
+        }
+    ),
     kinds.INGRESS_CLASS: _with_misplaced(_object({}, annotations=_texts([parse.DEFAULT_CLASS]))),
     kinds.SERVICE: _service,
     kinds.NAMESPACE: _with_misplaced(_object({"status": _fields("phase")}, labels=_keys(_scalar))),

@@ -242,6 +242,7 @@ def _host(host: str, value: Raw, packed: object) -> Iterator[HostEntry]:
             {**mapping(value.get("access"), "access"), **mapping(packed, "access")}
         ),
         tenants=tuple(text(value.get("tenants")).split()),
+        shared=tuple(text(value.get("shared")).split()),
         moved_from=text(value.get("movedFrom")),
         role_ids=tuple(integer(it) or 0 for it in sequence(value.get("roleIds"), "roleIds")),
         unmanaged=unmanaged.from_json(mapping(value.get("unmanaged"), "unmanaged")),

@@ -21,7 +21,7 @@ from pic.model.published import Published
 from pic.model.servers import Server
 from pic.planning.dns import requests as dns_requests
 from pic.settings import permissions
-from pic.settings.kinds import BY_NAME, CONFIG_MAP, POLICY
+from pic.settings.kinds import CONFIG_MAP, optional_kinds
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, neighbours, pangolin, privacy, projection, published_file
 from pic.snapshot.assemble import RawSnapshot
@@ -167,7 +167,7 @@ def read(path: str, settings: Settings, stdin: BinaryIO) -> RawSnapshot:
     published, silent = _published(where, content)
     unread = {PANGOLIN_API: silent, PIHOLE: _unanswered(where, content.get("unanswered"))}
     # Earlier releases read no policies. Those of a branch count all the same.
-    policies: dict[str, list[Raw]] = {POLICY: []} if BY_NAME[POLICY].needed(settings) else {}
+    policies: dict[str, list[Raw]] = {it.name: [] for it in optional_kinds(settings)}
     raw = RawSnapshot(
         {**policies, **_objects(where, content.get("objects"))},
         cluster_id,

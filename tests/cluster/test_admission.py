@@ -161,6 +161,23 @@ def gate(control_plane: ControlPlane) -> Gate:
     return Gate(api_of(control_plane))
 
 
+def test_an_ingress_of_a_controller_is_judged_only_if_it_opts_in(gate: Gate) -> None:
+    entry = {"class": "traefik", "service": "edge/traefik:443"}
+    wanted = replace(BOTH, controllers=parse({"controllers": [entry]}, {})[0].controllers)
+
+    def refusal(host: str, **values: str) -> str | None:
+        body = ingress("web", "shop", host, **values)
+        body["spec"]["ingressClassName"] = "traefik"
+        return gate.refusal(body)
+
+    with gate.enforcing(wanted):
+        assert refusal("other.example.com", sso="maybe", host_header="a") is None
+        assert refusal("other.example.com", enabled="false") is None
+        assert refusal("shop.example.com", enabled="true") is None
+        assert "other.example.com" in refusal("other.example.com", enabled="true")
+        assert "host-header" in refusal("shop.example.com", enabled="true", host_header="a")
+
+
 def reasons(raw: RawSnapshot, body: Object, wanted: Settings) -> set[Reason]:
     """Return the reasons of pic's notices about one Ingress, in a cluster without other ones."""
     alone = replace(raw, objects={**raw.objects, "Ingress": [body]})

@@ -14,6 +14,7 @@ EVERYTHING = {
         "extraAccounts": ["preview", "up"],
         "defaultClass": True,
         "gatewayApi": True,
+        "traefik": True,
         "ingressStatus": True,
         "readSecrets": True,
     },

@@ -108,6 +108,14 @@ def test_a_component_grants_what_routes_need() -> None:
     ) - needed(*UP, *watch_permissions(PANGOLIN, "pic"))
 
 
+def test_a_component_grants_what_traefik_needs() -> None:
+    through, _ = parse({"controllers": [{"class": "traefik", "service": "edge/traefik:443"}]}, {})
+
+    assert granted(DEPLOY / "components/traefik/role.yaml") == needed(
+        *read_permissions(through)
+    ) - needed(*UP)
+
+
 def test_a_component_lets_only_the_accounts_that_deploy_get_secrets() -> None:
     off, _ = parse({"targets": "pangolin-api"}, {})
     on, _ = parse({"targets": "pangolin-api", "readSecrets": True}, {})

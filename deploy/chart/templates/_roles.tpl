@@ -46,6 +46,10 @@ gateway-api:
     verbs: [list, watch]
   - {apiGroups: [gateway.envoyproxy.io], resources: [securitypolicies], verbs: [list]}
 {{- end }}
+{{- if .Values.rbac.traefik }}
+traefik:
+  - {apiGroups: [traefik.io], resources: [middlewares], verbs: [list]}
+{{- end }}
 {{- if .Values.rbac.ingressStatus }}
 ingress-status:
   - {apiGroups: [networking.k8s.io], resources: [ingresses/status], verbs: [patch]}

@@ -36,7 +36,8 @@ def add(verbs: common.Verbs) -> None:
         " and the held changes that need your approval. This command changes nothing.\n\nThe"
         " command exits with code 0 if all hosts are ready, and with code 5 if a target cannot be"
         " read. It exits with code 6 if a host is pending or has an error, if a change has"
-        " failed, or if Ingresses ask for hosts and none is exposed.",
+        " failed, if a host exposes an Ingress that nobody has approved, or if Ingresses"
+        " ask for hosts and none is exposed.",
         "  pic status --stack prod\n  pic status --stack prod --wait 300    wait up to five"
         " minutes for all hosts\n  pic status --stack prod --namespace shop --access public   "
         " list its public hosts\n  pic status --stack prod --probe               send a request to"
@@ -131,7 +132,7 @@ class _Shown:
     @property
     def is_well(self) -> bool:
         """Whether a pipeline may go on."""
-        has_failed = any(it["state"] == accounts.FAILED for it in self.asked)
+        has_failed = any(it["state"] in (accounts.FAILED, accounts.SHARED) for it in self.asked)
         return self.report.is_ready and not has_failed and not self.none_exposed
 
     def only(self, namespace: str, access: str) -> "_Shown":

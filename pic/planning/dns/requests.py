@@ -134,6 +134,13 @@ _HIDDEN = Problem(
     Reason.UNKNOWN_ANNOTATION, "an unknown annotation hides which records it requests"
 )
 
+_STATUS = "the address in the status"
+_NO_STATUS = Problem(
+    Reason.INVALID_TARGET_IP,
+    f"the ingress controller has written no address into the status, so {HELD}. If it never does,"
+    f" set {TARGET_IP} or pic:piholeTargetIp",
+)
+
 # The annotations below the prefix, as the documentation shows them.
 KEYS = (
     Key("register", "true, false", "true requests DNS records", HELD),
@@ -300,10 +307,10 @@ def _addresses(
     ingress: Ingress, settings: Settings, notices: NoticeLog
 ) -> tuple[str, ...] | Problem:
     """Return an IPv4 address and perhaps an IPv6 address, or why they are not usable."""
-    annotation = ingress.annotations.get(TARGET_IP)
-    source, text = TARGET_IP, annotation
-    if text is None:
-        source, text = "pic:piholeTargetIp", settings.pihole_target_ip
+    source, text = _written(ingress, settings)
+    if source == _STATUS and not text:
+        notices.add(ingress, _NO_STATUS)
+        return _NO_STATUS
     try:
         addresses = [ipaddress.ip_address(part) for part in lists.items(text)]
     except ValueError:
@@ -335,6 +342,23 @@ def _addresses(
         del addresses[1:]
     # The canonical spelling of an IPv6 address, because live records are compared as text.
     return tuple(str(address) for address in addresses)
+
+
+def _written(ingress: Ingress, settings: Settings) -> tuple[str, str]:
+    """Return what names the addresses of an Ingress, and what it says."""
+    if (annotation := ingress.annotations.get(TARGET_IP)) is not None:
+        return TARGET_IP, annotation
+    if settings.pihole_target_ip or not selection.controller_of(ingress, settings):
+        return "pic:piholeTargetIp", settings.pihole_target_ip
+    return _STATUS, _of_status(ingress, settings)
+
+
+def _of_status(ingress: Ingress, settings: Settings) -> str:
+    """Return the first address of each version. A controller may list its nodes in any order."""
+    listed = sorted(ingress.addresses)
+    v4 = [it for it in listed if it.replace(".", "").isdigit()]
+    v6 = [it for it in listed if ":" in it and settings.pihole_has_ipv6]
+    return ", ".join((*v4[:1], *v6[:1]) if v4 else listed[:1])
 
 
 def hides_hosts(ingress: Ingress) -> bool:

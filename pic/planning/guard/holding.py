@@ -44,7 +44,7 @@ def hold(changes: Sequence[Change]) -> Hold:
     resource, live = host.planned, host.live
     if resource is None or Verdict.SHADOWING in hosts or any(it.vacates for it in changes):
         return Hold(None)
-    if Verdict.MOVED in hosts and resource.namespace != host.namespace:
+    if hosts.keys() & {Verdict.MOVED, Verdict.SHARED} and resource.namespace != host.namespace:
         return _as_it_is(host)
     parts = frozenset(part for it in changes for part in it.parts)
     wanted = weakening.after(resource, host.current)

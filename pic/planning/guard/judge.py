@@ -9,6 +9,7 @@ holds something still does the rest.
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
+from typing import TYPE_CHECKING
 
 from pic.model import unmanaged
 from pic.model.notices import Held, Notice, Reason, Ref, Verdict, digest_of, digest_of_all
@@ -36,6 +37,9 @@ from pic.planning.ownership.registering import Registrar, Withheld
 from pic.planning.trail import NoticeLog, Trail
 from pic.settings.ports import allows
 
+if TYPE_CHECKING:
+    from pic.planning.guard.sharing import Sharing
+
 _REMOVALS = (Verdict.REMOVED, Verdict.OUTSIDE)
 _SETTING = Ref("Setting", "", "acknowledge")
 _WITHHELD = ". pic cannot keep the old protection, so the host is {} until you approve"
@@ -52,16 +56,19 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
     kinds: list[Hosts | Records] = [hosts, of_pihole]
 
     of_hosts, of_records = (_Verdicts(request, inventory, it, trail) for it in kinds)
-    found = [*of_hosts.changes(), *of_records.changes()]
-    passing = _passing(request, plan, found, notices)
+    sharing = _sharing(request, inventory, hosts)
+    shared, offers = ([*sharing.changes()], sharing.offers()) if sharing else ([], {})
+    found = [*of_hosts.changes(), *of_records.changes(), *shared]
+    passing = _passing(request, plan, found, notices, offers.values())
     if moved := {it.subject.id for it in passing if it.vacates}:
         # What may move is not removed, so it does not count against the other removals.
         of_hosts, of_records = (_Verdicts(request, inventory, it, trail, moved) for it in kinds)
-        found = [*of_hosts.changes(), *of_records.changes()]
+        found = [*of_hosts.changes(), *of_records.changes(), *shared]
     acknowledged = {_digest(request, it) for it in passing}
     waiting = [it for it in found if _digest(request, it) not in acknowledged]
 
     withheld = _hold(waiting, resources, records)
+    resources = sharing.settled(resources, passing, notices) if sharing else resources
     waiting = [_with_fate(it, withheld, resources) for it in waiting]
     resources = {host: _with_unmanaged(it, hosts) for host, it in resources.items()}
     resources = protection.expressed(request, resources, notices)
@@ -95,6 +102,14 @@ def judge(request: PlanRequest, plan: Plan, notices: NoticeLog) -> Plan:
         next_change=_next_change(request, waiting),
         asked={it: hosts.planned[it].spec.access for it in hosts.planned.keys() & _ids(waiting)},
     )
+
+
+def _sharing(request: PlanRequest, inventory: Inventory, hosts: Hosts) -> "Sharing | None":
+    if not request.settings.controllers:
+        return None
+    from pic.planning.guard.sharing import Sharing  # noqa: PLC0415 - few runs need it
+
+    return Sharing(request, inventory, hosts)
 
 
 class _Verdicts:
@@ -261,13 +276,19 @@ def _held(request: PlanRequest, change: Change, register: Register | None) -> He
 
 
 def _passing(
-    request: PlanRequest, plan: Plan, changes: Sequence[Change], notices: NoticeLog
+    request: PlanRequest,
+    plan: Plan,
+    changes: Sequence[Change],
+    notices: NoticeLog,
+    offers: Collection[str],
 ) -> list[Change]:
-    """Return the changes that the settings acknowledge."""
+    """Return the changes that the settings acknowledge. `offers` are the digests of warnings."""
     taken = notices.trail.handovers
     digests = [_digest(request, it) for it in changes]
     earlier = [_digest(request, it, it.earlier) for it in changes]
-    given = set(filter(None, request.settings.acknowledge.split(","))).difference(taken.values())
+    given = set(filter(None, request.settings.acknowledge.split(","))).difference(
+        taken.values(), offers
+    )
     of_all: set[str] = set()
     if given:
         # A digest of a whole run is from a refusal, or from an earlier release of pic.
@@ -399,7 +420,7 @@ def _notice(change: Change) -> Notice:
 def _kept(change: Change) -> str:
     if change.verdict is Verdict.WEAKENED:
         return "keeps its"
-    if change.verdict is Verdict.SHADOWING:
+    if change.verdict in (Verdict.SHADOWING, Verdict.SHARED):
         return "stays"
     if change.vacates or change.subject.live is None:
         return "is reserved for"

@@ -18,6 +18,7 @@ from pic.planning.hosts import protections, weakening
 from pic.planning.ownership import departures
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources.keys import SECRET_REFS
+from pic.planning.sources.selection import controller_of
 from pic.planning.trail import Key, NoticeLog
 
 # What stays of a part while its change waits. Digests are made of these words, so they must stay.
@@ -59,7 +60,16 @@ def weakened(request: PlanRequest, hosts: Hosts, moving: Collection[str]) -> Ite
             # No acknowledgement decides about what the CRD cannot keep (`expressed`).
             is_judged = name not in moving and request.snapshot.schema.protection
             judged = _Judged(host, resource, wanted, ingresses, names_loss=is_judged)
-            yield from judged.changes(before)
+            yield from (_with_list(request, it, ingresses) for it in judged.changes(before))
+
+
+def _with_list(request: PlanRequest, change: Change, ingresses: Mapping[Key, Ingress]) -> Change:
+    """Correct why a block would end, if an address allow list may have been its cause."""
+    source = ingresses.get(change.subject.about.key)
+    if change.difference[0] != BLOCK or not (source and controller_of(source, request.settings)):
+        return change
+    reason = f"neither {departures.BLOCK} nor an address allow list keeps the host blocked any more"
+    return replace(change, reason=reason)
 
 
 @frozen

@@ -88,7 +88,7 @@ def _may_be_full(request: PlanRequest, plan: Plan) -> bool:
     buckets = Counter({digit: count * _LONGEST_PLAIN for digit, count in hosts.items()})
     longer: Counter[str] = Counter()
     for host, access, tenants in (
-        *[(it.host, it.access, it.tenants) for it in old.hosts.values()],
+        *[(it.host, it.access, (*it.tenants, *it.shared)) for it in old.hosts.values()],
         *[(it.host, it.spec.access, it.tenants) for it in plan.resources],
     ):
         if access is not NO_ACCESS or tenants:

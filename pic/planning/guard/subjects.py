@@ -24,7 +24,7 @@ from pic.planning.ownership import conflicts, departures
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.registering import entry_of_live, tunnel_of
-from pic.planning.sources import annotations
+from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import Switch
 from pic.settings.parse import Settings
 
@@ -325,7 +325,12 @@ class Hosts:
         """Say whether every Ingress of a live host has switched pic off."""
         uids = _owner_uids(subject.live) if isinstance(subject.live, LiveResource) else set()
         owners = [self._ingresses[uid] for uid in uids & self._ingresses.keys()]
-        return {annotations.read(it.annotations).enabled for it in owners} == {Switch.OFF}
+        return bool(owners) and all(map(self._is_off, owners))
+
+    def _is_off(self, ingress: Ingress) -> bool:
+        if selection.controller_of(ingress, self._settings):
+            return not selection.opts_in(ingress)
+        return annotations.read(ingress.annotations).enabled is Switch.OFF
 
     def yields(self, subject: Subject) -> bool:
         """Say whether a live host goes because another stack had it first."""

@@ -148,6 +148,15 @@ class Contest(HostOrPort):
         """The namespaces that claim it through a Gateway."""
         return tuple(sorted({it.ingress.namespace for it in self.claims if it.ingress.gateway}))
 
+    def blocked_by(self, problem: Problem, notices: NoticeLog) -> "Contest":
+        """Return the same with all claims blocked, and tell those that were not."""
+        problem = replace(problem, host=self.host)
+        for claim in self.claims:
+            if not claim.blocked:
+                notices.add(claim.ingress, problem)
+        claims = (replace(it, blocked=it.blocked or problem) for it in self.claims)
+        return replace(self, claims=tuple(claims))
+
 
 class Claims:
     """Finds the claims of Ingresses."""

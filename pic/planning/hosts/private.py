@@ -34,8 +34,9 @@ def beyond(access: Access, targets: Sequence[Backend]) -> Problem | None:
         return _problem("cannot use h2c", "set backend-scheme to http or https")
     headers = access.pass_through.get(HOST_HEADER), access.headers, access.response_headers
     if target.rewrite or any(headers):
-        what = "cannot rewrite paths, set headers or be routed through a Gateway"
-        return _problem(what, "use a route without filters, with target: routes")
+        what = "cannot rewrite paths, set headers, or lead through a Gateway or ingress controller"
+        remedy = "use an Ingress of pic's own class, or a route without filters with target: routes"
+        return _problem(what, remedy)
     return None
 
 

@@ -15,7 +15,7 @@ from pic.model.plan import Resource
 from pic.planning.hosts import merge
 from pic.planning.hosts.claims import Claim, Claims, Contest
 from pic.planning.hosts.contests import settle
-from pic.planning.hosts.routes import Resolver
+from pic.planning.hosts.routes import Resolver, Services
 from pic.planning.hosts.rules import HostRules
 from pic.planning.ownership import departures
 from pic.planning.ownership.inventory import Inventory, left_behind_notices, repaired_label_notices
@@ -45,11 +45,9 @@ def plan(request: PlanRequest, rules: HostRules, notices: NoticeLog) -> tuple[Re
     # An Ingress with an error may still want its hosts, so its live hosts stay as they are.
     claimed += [claim for ingress in snapshot.unreadable for claim in claims.of_unreadable(ingress)]
     stack = names.label_value(request.stack)
-    services = {(it.namespace, it.name): it for it in snapshot.services or ()}
-    read = None if snapshot.services is None else services
     merger = merge.Merger(
         rules,
-        Resolver(read, settings, absences, h2c=snapshot.schema.h2c),
+        Resolver(_services(request), settings, absences, h2c=snapshot.schema.h2c),
         inventory,
         snapshot.schema,
         settings,
@@ -59,7 +57,7 @@ def plan(request: PlanRequest, rules: HostRules, notices: NoticeLog) -> tuple[Re
         on_cluster=bool(snapshot.cluster_id),
     )
     contests = _contests(request, claimed, claims, inventory, notices)
-    resources = tuple(filter(None, map(merger.resource, contests)))
+    resources = tuple(filter(None, _merged(request, merger, contests)))
     if ports := _ports(request, merger):
         resources = tuple(sorted((*resources, *ports), key=lambda it: it.host))
     for notice in (
@@ -71,6 +69,27 @@ def plan(request: PlanRequest, rules: HostRules, notices: NoticeLog) -> tuple[Re
         notices.put(notice)
     departures.record(request, inventory, resources, notices.trail)
     return resources
+
+
+def _services(request: PlanRequest) -> Services | None:
+    snapshot = request.snapshot
+    if request.settings.controllers:
+        from pic.planning.hosts.controllers import ways  # noqa: PLC0415 - few runs need it
+
+        snapshot = ways.with_services(snapshot, request.settings)
+    listed = snapshot.services
+    return None if listed is None else {(it.namespace, it.name): it for it in listed}
+
+
+def _merged(
+    request: PlanRequest, merger: merge.Merger, contests: Iterable[Contest]
+) -> Iterable[Resource | None]:
+    if not request.settings.controllers:
+        return map(merger.resource, contests)
+    from pic.planning.hosts.controllers.serving import Serving  # noqa: PLC0415 - few runs need it
+
+    serving = Serving(request)
+    return (serving.planned(it, merger.resource(it), merger.notices) for it in contests)
 
 
 def _ports(request: PlanRequest, merger: merge.Merger) -> list[Resource]:

@@ -420,8 +420,9 @@ class Routes:
             f"{written}, {path.kind}, appears more than once for this host. The first occurrence"
             f" in the oldest {first.kind} wins"
         )
-        # During a migration, two sources say the same.
-        if (first.route or claim.ingress.route) and self._says_the_same(path, match, claim):
+        # During a migration, two sources say the same. So do all Ingresses of a controller.
+        may_agree = first.route or claim.ingress.route or first.controller
+        if may_agree and self._says_the_same(path, match, claim):
             return
         if first.kind != claim.ingress.kind:
             reason = Reason.SOURCES_DIFFER
@@ -469,7 +470,8 @@ class Routes:
             )
             if rewrite:
                 target = paths.rewritten(target, match, rewrite)
-            self.routes.append(Route(target, match, claim.ingress, where, origin))
+            by = "pic:controllers" if claim.ingress.controller else origin
+            self.routes.append(Route(target, match, claim.ingress, where, by))
 
     def _located(self, problem: Problem, where: str) -> Problem:
         return replace(problem, message=f"{where}: {problem.message}", host=self.host)

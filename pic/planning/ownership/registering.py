@@ -170,6 +170,7 @@ class Registrar:
             role_ids=self._role_ids(host, spec.access.roles or ()),
             unmanaged=replace(others, enabled=False) if is_disabled else others,
             former_uid=self._former_uid(resource),
+            shared=resource.shared,
         )
 
     def _former_uid(self, resource: Resource) -> str:

@@ -91,7 +91,12 @@ _ACCESS_KEYS = (
     ),
 )
 KEYS = (
-    Key("enabled", "true, false", "false makes pic ignore the Ingress", HOLDS),
+    Key(
+        "enabled",
+        "true, false",
+        "false makes pic ignore the Ingress. true opts in an Ingress of a class in pic:controllers",
+        HOLDS,
+    ),
     Key(
         "tunnel-name",
         "a PangolinTunnel, or a list of sites",

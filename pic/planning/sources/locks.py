@@ -37,7 +37,8 @@ def _sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]:
         yield selected.ingress
     for source in asking:
         enabled = annotations.switch(source.annotations, f"{PREFIX}enabled")
-        if source.route and enabled is not Switch.OFF:
+        opts_in = selection.controller_of(source, settings) and selection.opts_in(source)
+        if opts_in or (source.route and enabled is not Switch.OFF):
             yield source
     yield from (it.head for it in snapshot.gateways if not it.parent)
 

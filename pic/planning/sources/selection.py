@@ -21,6 +21,7 @@ from pic.planning.sources.files import DEFAULT_CLASS, Absences
 from pic.planning.sources.foreign import reading
 from pic.planning.sources.look_alikes import is_one_edit
 from pic.planning.trail import NoticeLog, Problem
+from pic.settings.fields import ControllerEntry
 from pic.settings.kinds import INGRESS_CLASS
 from pic.settings.parse import ForeignProtection, Settings
 
@@ -38,6 +39,22 @@ def is_ours(name: str, settings: Settings) -> bool:
     return any(fnmatchcase(name, pattern) for pattern in settings.ingress_classes if pattern)
 
 
+def controller_of(ingress: Ingress, settings: Settings) -> ControllerEntry | None:
+    """Return the entry of `pic:controllers` for the class of an Ingress; None if it has none."""
+    name = class_of(ingress) if ingress.kind == names.INGRESS else ""
+    return next((it for it in settings.controllers if it.class_name == name), None)
+
+
+def may_be_ours(name: str, settings: Settings) -> bool:
+    """Say whether pic exposes the Ingresses of a class, or those of them that opt in."""
+    return is_ours(name, settings) or any(it.class_name == name for it in settings.controllers)
+
+
+def opts_in(ingress: Ingress) -> bool:
+    """Say whether an Ingress of a controller asks to be exposed, if only unreadably."""
+    return annotations.switch(ingress.annotations, _ENABLED) in (Switch.ON, Switch.UNREADABLE)
+
+
 class ForeignClasses:
     """Explains the classes that are not ours, each of them once."""
 
@@ -52,6 +69,8 @@ class ForeignClasses:
         if not name:
             message = f"the Ingress has no class, and pic exposes only the classes {ours}"
             return Stop(Ignored.NO_CLASS, message)
+        if may_be_ours(name, self._settings):
+            return Stop(Ignored.LOCAL, f"its class is {name}, and {_ENABLED} is not true")
         if near := self.near(name):
             return Stop(Ignored.MISSPELT_CLASS, f"class {name}: did you mean {near}?")
         return Stop(
@@ -88,6 +107,7 @@ CHALLENGE = "/.well-known/acme-challenge/"
 
 DISABLED = Stop(Ignored.DISABLED, f"the annotation {annotations.PREFIX}enabled is false")
 
+_ENABLED = f"{annotations.PREFIX}enabled"
 _TUNNEL = f"{annotations.PREFIX}tunnel-name"
 _PORTS = tuple(f"{annotations.PREFIX}{name}" for name in annotations.PORTS)
 
@@ -149,7 +169,9 @@ def select(
     for ingress in (it for it in ingresses if not it.route):
         name = our_class(class_of(ingress))
         if not name:
-            trail.ignored[ingress.key] = foreign_classes.stop(class_of(ingress))
+            # `pic.planning.hosts.controllers` selects those that opt in.
+            if not (settings.controllers and opts_in(ingress) and controller_of(ingress, settings)):
+                trail.ignored[ingress.key] = foreign_classes.stop(class_of(ingress))
             continue
         words = _words(ingress)
         options = known.get(words) or known.setdefault(words, options_of(ingress, settings))
@@ -226,7 +248,10 @@ def any_ours(
     """Say whether an Ingress of files has a class that pic exposes."""
     default = cache(partial(_default_class, classes, settings, Absences(FilesRead(partial=True))))
     return any(
-        it.kind == names.SERVICE or _our_class(class_of(it), default, settings) for it in ingresses
+        it.kind == names.SERVICE
+        or _our_class(class_of(it), default, settings)
+        or controller_of(it, settings)
+        for it in ingresses
     )
 
 

@@ -11,6 +11,10 @@ IGNORED_ADVICE: Mapping[Ignored, Advice] = {
         "The class of the Ingress is not one of pic:ingressClasses.",
         "To expose it with pic, set spec.ingressClassName to one of pic:ingressClasses.",
     ),
+    Ignored.LOCAL: Advice(
+        "The Ingress belongs to an ingress controller of pic:controllers, and has not opted in.",
+        "To expose it through its controller, set the annotation enabled to true.",
+    ),
     Ignored.MISSPELT_CLASS: Advice(
         "The class of the Ingress looks like a misspelling of one in pic:ingressClasses.",
         "Correct spec.ingressClassName.",

@@ -296,7 +296,7 @@ def _refuse_changed(
     for it in unfilled:
         before = old.objects.get(it.kind, ())
         name = manifests.class_of(it.body) if it.kind == INGRESS else ""
-        is_foreign = name and "${" not in name and not selection.is_ours(name, settings)
+        is_foreign = name and "${" not in name and not selection.may_be_ours(name, settings)
         # With a variable in its name, it may be any object that the branch seems to delete.
         may_be_live = it.is_live or (before and is_nameless(it.body))
         if may_be_live and not is_foreign and it.body not in before:

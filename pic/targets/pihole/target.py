@@ -90,7 +90,7 @@ class Pihole(Target):
         needed = (
             (settings.pihole_url, "pic:piholeUrl is not set: set it, or PIHOLE_URL"),
             (
-                settings.pihole_target_ip,
+                settings.pihole_target_ip or settings.controllers,
                 "pic:piholeTargetIp is not set: set it, or DEFAULT_TARGET_IP, to the IPv4 address"
                 " for records whose Ingress names none",
             ),

@@ -95,7 +95,7 @@ HEAD: dict[str, Any] = {
 OBJECTS = r"""{
 "Ingress": [
 {"metadata": {"namespace": "bb", "name": "b\u00fccher", "annotations": {"pihole.io/hosts": "a"}}},
-{"metadata": {"namespace": "bb", "name": "web", "uid": "u"}, "spec": {"rules": [{"host": "a.b"}]}}
+{"metadata": {"namespace": "bb", "name": "web"}, "spec": {"rules": [{"host": "a.b"}], "tls": true}}
 ],
 "Service": [
 
@@ -108,7 +108,7 @@ def test_a_file_has_one_object_per_line() -> None:
     web = {
         "apiVersion": "networking.k8s.io/v1",
         "spec": {"tls": [{"hosts": ["a.b"]}], "rules": [{"host": "a.b"}]},
-        "metadata": {"uid": "u", "name": "web", "namespace": "bb"},
+        "metadata": {"name": "web", "namespace": "bb"},
     }
     books = {"annotations": {"x": "y", "pihole.io/hosts": "a"}, "name": "bücher", "namespace": "bb"}
     raw = RawSnapshot({"Service": [], "Ingress": [web, {"metadata": books}]}, "cluster-1", SCHEMA)

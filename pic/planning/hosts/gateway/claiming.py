@@ -16,9 +16,9 @@ from pic.model.ingress import HttpRoute, Ingress, Owner, Rule, is_granted
 from pic.model.notices import Ignored, Notice, Reason, Stop
 from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.plan import LiveResource, Snapshot
-from pic.planning.hosts import access_merge
+from pic.planning.hosts import access_merge, through
 from pic.planning.hosts.claims import Claim, Claims, Contest
-from pic.planning.hosts.gateway import direct, through
+from pic.planning.hosts.gateway import direct
 from pic.planning.hosts.gateway.attachment import (
     Attachment,
     Door,
@@ -27,6 +27,7 @@ from pic.planning.hosts.gateway.attachment import (
     covers,
     is_pattern,
 )
+from pic.planning.hosts.gateway.through import Through
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, selection
@@ -130,7 +131,7 @@ class RouteClaims:
             request.settings.gateways,
             partial=bool(snapshot.files and snapshot.files.partial),
         )
-        self._through = through.Through(snapshot)
+        self._through = Through(snapshot)
         heads = (gateway.head for gateway in snapshot.gateways)
         self._defaults = {
             it.key: (
@@ -233,7 +234,7 @@ class RouteClaims:
         for key in through.RESERVED & source.annotations.keys():
             message = f"{key} has no effect with target: gateway. Use a filter or spec.hostnames"
             self._notices.add(source, Problem(Reason.TARGET_CANNOT, message))
-        return {key: it for key, it in source.annotations.items() if key not in through.RESERVED}
+        return through.unreserved(source.annotations)
 
     def _blocked(self, route: _Route, by_host: ByHost) -> Iterator[tuple[str, Problem]]:
         namespace = route.source.namespace
@@ -411,7 +412,7 @@ def whole_hosts(
         home = contest.claims[0].ingress.home
         vetoes = [it for it in blocked.get(contest.host, ()) if _counts(it, home, snapshot)]
         problem = _veto(vetoes) if vetoes else _differing_headers(contest)
-        yield _blocked(contest, problem, notices) if problem else contest
+        yield contest.blocked_by(problem, notices) if problem else contest
 
 
 def _counts(claim: Claim, home: str, snapshot: Snapshot) -> bool:
@@ -459,12 +460,3 @@ def _headers(claim: Claim) -> Iterator[tuple[object, str]]:
         return
     for rule in source.route.rules:
         yield rule.for_host, f"{rule.where}.filters of {source.about.title}"
-
-
-def _blocked(contest: Contest, problem: Problem, notices: NoticeLog) -> Contest:
-    problem = replace(problem, host=contest.host)
-    for claim in contest.claims:
-        if not claim.blocked:
-            notices.add(claim.ingress, problem)
-    claims = (replace(it, blocked=it.blocked or problem) for it in contest.claims)
-    return replace(contest, claims=tuple(claims))

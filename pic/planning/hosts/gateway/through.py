@@ -6,31 +6,20 @@ The Gateway then follows the rules itself, so none of them is refused.
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from pic.model.backends import HealthCheck
-from pic.model.ingress import Gateway, IngressPath, PathType, Rule, Service, ServiceBackend
+from pic.model.ingress import Gateway, Service, ServiceBackend
 from pic.model.notices import Reason
-from pic.model.pass_through import HOST_HEADER, TLS_SERVER_NAME
 from pic.model.plan import Snapshot
+from pic.planning.hosts import through
 from pic.planning.hosts.gateway.attachment import Door
-from pic.planning.sources.annotations import PREFIX, IngressOptions
 from pic.planning.sources.selection import Selected
 from pic.planning.trail import Problem
-
-# With these, a route could reach the host of another route at the Gateway, past its login.
-RESERVED = frozenset(
-    f"{PREFIX}{name}"
-    for name in (
-        *(HOST_HEADER.annotation, TLS_SERVER_NAME.annotation, "domain-name", "subdomain"),
-        *("backend-scheme", "rewrite-path", "rewrite-type"),
-    )
-)
 
 
 class Through:
     """Finds the way to each Gateway."""
 
     def __init__(self, snapshot: Snapshot) -> None:
-        self._can_name = snapshot.schema.access
+        self._schema = snapshot.schema
         self._services = {
             it.head.key: _services(it, snapshot.services or ()) for it in snapshot.gateways
         }
@@ -38,29 +27,31 @@ class Through:
     def lead(self, selected: Selected, host: str, doors: Sequence[Door]) -> Selected:
         """Return a route with one rule, which leads a host to one of the listeners that take it."""
         door = min(doors, key=self._rank)
-        backend, scheme = self._backend(door), self._scheme(door, doors)
-        options = replace(selected.options, scheme=scheme)
-        if self._can_name:
-            name = host if scheme == "https" else None
-            values = options.access.pass_through.updated({HOST_HEADER: host, TLS_SERVER_NAME: name})
-            options = replace(options, access=replace(options.access, pass_through=values))
-            options = _without_http_check(options, host, door, backend)
+        head, backend = door.gateway.head, self._backend(door)
+        proxy = through.Proxy(
+            head.about.title,
+            "Gateway",
+            backend,
+            self._scheme(door, doors),
+            [it.port for it in door.gateway.listeners],
+            to_backends="use target: routes",
+            to_http="attach the route to a listener for HTTP",
+        )
+        led = through.led(selected, host, proxy, self._schema)
+        options = led.options
         if why := _other_listener(door, doors):
             astray = Problem(Reason.TARGET_CANNOT, why, host)
             options = replace(options, problems=(*options.problems, astray))
-        head = door.gateway.head
-        rule = Rule(host, (IngressPath("/", PathType.PREFIX, backend, head.about.title),))
-        problem = self._problem(door, backend, scheme)
         return replace(
-            selected,
-            ingress=replace(selected.ingress, rules=(rule,), gateway=head.owner),
+            led,
+            ingress=replace(led.ingress, gateway=head.owner),
             options=options,
-            blocked={host: problem} if problem else {},
+            blocked=led.blocked if backend else {host: _unknown_service(door)},
         )
 
     def _rank(self, door: Door) -> tuple[bool, bool, int]:
         # A listener for HTTP often only redirects, so HTTPS comes first where it is possible.
-        wanted = door.entry.scheme or ("https" if self._can_name else "http")
+        wanted = door.entry.scheme or ("https" if self._schema.access else "http")
         return door.listener.protocol.lower() != wanted, bool(door.trouble), door.listener.port or 0
 
     def _scheme(self, best: Door, doors: Sequence[Door]) -> str:
@@ -87,42 +78,13 @@ class Through:
         ]
         return serving[0] if len(serving) == 1 else None
 
-    def _problem(self, door: Door, backend: ServiceBackend | None, scheme: str) -> Problem | None:
-        name = door.gateway.head.about.title
-        if backend is None:
-            message = (
-                f"pic cannot tell which Service has port {door.listener.port} of {name}. Set"
-                " service in pic:gateways"
-            )
-            return Problem(Reason.BACKEND_NOT_FOUND, message)
-        if scheme == "https" and not self._can_name:
-            message = (
-                f"the Pangolin operator cannot send the TLS server name that {name} needs. Use the"
-                " target pangolin-api, or attach the route to a listener for HTTP"
-            )
-            return Problem(Reason.TARGET_CANNOT, message)
-        return None
 
-
-def _without_http_check(
-    options: IngressOptions, host: str, door: Door, backend: ServiceBackend | None
-) -> IngressOptions:
-    """Check only that a listener is open. Asked without the host, it would answer 404 for good."""
-    check = options.health
-    # On another port, the Gateway may have a health endpoint of its own.
-    listening = (None, backend and backend.port, *(it.port for it in door.gateway.listeners))
-    if check is None or check.mode == "tcp" or check.port not in listening:
-        return options
+def _unknown_service(door: Door) -> Problem:
     message = (
-        f"an HTTP health check cannot name {host} to its Gateway, so pic checks only that the"
-        f" Gateway's port is open. Set {PREFIX}health-check-mode to tcp in place of path and"
-        " status, or use target: routes"
+        f"pic cannot tell which Service has port {door.listener.port} of"
+        f" {door.gateway.head.about.title}. Set service in pic:gateways"
     )
-    return replace(
-        options,
-        health=HealthCheck(interval=check.interval, port=check.port, mode="tcp"),
-        problems=(*options.problems, Problem(Reason.TARGET_CANNOT, message, host)),
-    )
+    return Problem(Reason.BACKEND_NOT_FOUND, message)
 
 
 def _other_listener(best: Door, doors: Sequence[Door]) -> str:

@@ -37,6 +37,16 @@ CONTROLLERS = (
     *peers.PEERS,
 )
 
+MIDDLEWARES = "traefik.ingress.kubernetes.io/router.middlewares"
+HTTPS_REDIRECTS = tuple(
+    f"nginx.ingress.kubernetes.io/{it}" for it in ("ssl-redirect", "force-ssl-redirect")
+)
+# The values that count for a host behind its own controller. They name no Secret.
+_READ = {
+    MIDDLEWARES: re.compile(r"\s*[\w.-]+@\w+(\s*,\s*[\w.-]+@\w+)*\s*"),
+    **dict.fromkeys(HTTPS_REDIRECTS, re.compile(r"true|false")),
+}
+
 _OFF = frozenset({"", "false", "no", "off", "n", "0", "none", "null", "disabled", "[]"})
 # Values that ask for no more than what happens here anyway.
 _DEFAULTS: Mapping[Topic, frozenset[str]] = {
@@ -105,6 +115,8 @@ def kept(key: str, value: object) -> str | None:
     text = value if isinstance(value, str) or value is None else "true"
     if match is None:
         return None
+    if text and key in _READ and _READ[key].fullmatch(text):
+        return text
     controller, word = match
     lost = effect(word, text)
     if lost is Effect.NONE:

@@ -1,0 +1,5 @@
+# Add this if pic:controllers has Traefik: see docs/keep-your-ingress-controller.md.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+resources:
+  - role.yaml

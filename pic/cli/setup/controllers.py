@@ -1,0 +1,89 @@
+"""Finds the ingress controllers of a cluster for `pic init`, and offers them."""
+
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+
+from pic.cli.setup.questions import Ask, confirm
+from pic.cluster import listing
+from pic.cluster.listing import Listing, Transport
+from pic.core.errors import ClusterError
+from pic.core.json_values import Raw
+from pic.planning.sources import selection
+from pic.settings.field import Tenants
+from pic.settings.kinds import BY_NAME, INGRESS_CLASS, SERVICE
+from pic.settings.parse import Settings
+from pic.snapshot.loose import maps_at, word
+
+_NAME = "app.kubernetes.io/name"
+_HTTPS = 443
+WARNING = (
+    "The controller sees every visitor with the address of the tunnel, which is inside the",
+    "cluster. pic cannot see an address allow list in the controller's global configuration. Such",
+    "a list, and any application that trusts private addresses, will trust every visitor.",
+)
+
+Entry = Mapping[str, str]
+
+
+def offer(
+    transport: Transport, settings: Settings, ask: Ask, stack: str
+) -> tuple[list[Entry], list[str]]:
+    """Return the entries for `pic:controllers` that the user wants, and lines about the others."""
+    chosen, lines = [], []
+    for entry in found(transport, settings):
+        has = f"The cluster has the ingress controller {entry['class']} at {entry['service']}."
+        question = "May its Ingresses go out through Pangolin if they opt in with an annotation?"
+        if confirm(ask, "\n".join((has, *WARNING, f"{question} [y/N] "))):
+            chosen.append(entry)
+            continue
+        lines += [
+            f"{has} To expose",
+            "some of its Ingresses, read pic help keep-your-ingress-controller, and run:",
+            f"  pic init --stack {stack} --config 'controllers={json.dumps([entry])}'",
+        ]
+    return chosen, lines
+
+
+def advice(settings: Settings) -> Sequence[str]:
+    """Return what the user of a stack with controllers has to know."""
+    if not settings.controllers:
+        return ()
+    needs_policy = settings.tenants is Tenants.MANY and settings.host_policy is None
+    policy = "pic exposes no host of an ingress controller until you set pic:hostPolicy."
+    return ("", *WARNING, *[policy] * needs_policy)
+
+
+def found(transport: Transport, settings: Settings) -> Iterator[Entry]:
+    """Yield each class of another controller that has exactly one Service for HTTPS."""
+    # The offer is only a convenience, so an account without these permissions does without it.
+    with suppress(ClusterError):
+        classes = listing.list_objects(transport, Listing(BY_NAME[INGRESS_CLASS]))
+        others = [it for it in classes if not selection.is_ours(_name(it), settings)]
+        labelled = Listing(BY_NAME[SERVICE], label=_NAME)
+        services = listing.list_objects(transport, labelled) if others else []
+        for it in others:
+            serving = [service for service in services if _serves(service, it)]
+            if len(serving) == 1:
+                place = f"{word(serving[0], 'metadata', 'namespace')}/{_name(serving[0])}"
+                yield {"class": _name(it), "service": f"{place}:{_HTTPS}"}
+
+
+def _serves(service: Raw, ingress_class: Raw) -> bool:
+    """Say whether a Service has the labels that the controller's chart gives to its class too."""
+    name = word(service, "metadata", "labels", _NAME)
+    releases = [
+        word(it, "metadata", "labels", "app.kubernetes.io/instance")
+        for it in (service, ingress_class)
+    ]
+    is_named = name in word(ingress_class, "spec", "controller") or (
+        name == word(ingress_class, "metadata", "labels", _NAME)
+    )
+    # The webhook of ingress-nginx has the same labels and the same port.
+    ports = (it for it in maps_at(service, "spec", "ports") if "webhook" not in word(it, "name"))
+    is_same = releases[1] in ("", releases[0])
+    return bool(name) and is_named and is_same and any(it.get("port") == _HTTPS for it in ports)
+
+
+def _name(body: Raw) -> str:
+    return word(body, "metadata", "name")

@@ -1,0 +1,142 @@
+"""Finds the hosts of the Ingresses that opt in, and leads each to its ingress controller."""
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from pic.model import names
+from pic.model.ingress import Ingress
+from pic.model.notices import Reason, Stop
+from pic.model.plan import Snapshot
+from pic.planning.hosts import through
+from pic.planning.hosts.claims import Claim, Claims, Contest
+from pic.planning.hosts.controllers import annotations as theirs
+from pic.planning.hosts.controllers.ways import Ways
+from pic.planning.ownership.inventory import Inventory
+from pic.planning.ownership.memory import PlanRequest
+from pic.planning.sources import annotations, selection
+from pic.planning.sources.selection import Selected
+from pic.planning.trail import NoticeLog, Problem
+from pic.settings.field import Tenants
+from pic.settings.fields import ControllerEntry
+
+_NEEDS_POLICY = Problem(
+    Reason.HOST_NOT_ALLOWED,
+    "pic cannot see every route of an ingress controller, so a namespace could expose the internal"
+    " host of another one by naming it. Set pic:hostPolicy, or set pic:tenants to one if a single"
+    " team uses the cluster",
+)
+
+
+def claims_of(
+    request: PlanRequest, claims: Claims, _inventory: Inventory, notices: NoticeLog
+) -> list[Claim]:
+    """Return the claims of all Ingresses that opt in."""
+    leader = _Leader(request, notices)
+    return [
+        claim
+        for ingress in request.snapshot.ingresses
+        if (entry := selection.controller_of(ingress, request.settings))
+        and selection.opts_in(ingress)
+        for selected in leader.hosts(ingress, entry)
+        for claim in claims.of(selected)
+    ]
+
+
+class _Leader:
+    """Leads hosts to their controllers."""
+
+    def __init__(self, request: PlanRequest, notices: NoticeLog) -> None:
+        self._settings, self._schema = request.settings, request.snapshot.schema
+        self._notices, self._ways = notices, Ways(request.snapshot, request.settings)
+        self._middlewares = theirs.Middlewares(request.snapshot.middlewares)
+
+    def hosts(self, ingress: Ingress, entry: ControllerEntry) -> Iterator[Selected]:
+        """Yield an Ingress once for each of its hosts."""
+        trail, proxy = self._notices.trail, self._ways.proxies[entry.class_name]
+        if reason := selection.ignored(ingress):
+            trail.ignored[ingress.key] = Stop(reason, selection.WHY_IGNORED[reason])
+            return
+        selected = self._selected(ingress, entry)
+        trail.select(selected)
+        obstacle = self._obstacle(ingress, entry)
+        if not ingress.rules:
+            yield selected
+        for host in dict.fromkeys(names.normalised(rule.host) for rule in ingress.rules):
+            led = through.led(selected, host, proxy, self._schema)
+            problem = obstacle or led.blocked.get(host)
+            blocked = {host: replace(problem, host=host)} if problem else {}
+            for it in (*led.options.problems, *annotations.slips(ingress), *blocked.values()):
+                self._notices.add(ingress, it)
+            yield replace(led, blocked=blocked)
+
+    def _selected(self, ingress: Ingress, entry: ControllerEntry) -> Selected:
+        name = entry.class_name
+        for key in sorted(through.RESERVED & ingress.annotations.keys()):
+            message = (
+                f"{key} has no effect, because it could reach another host at the ingress"
+                " controller. Use the controller's own annotations, or the host of the rule"
+            )
+            self._notices.add(ingress, Problem(Reason.TARGET_CANNOT, message))
+        if logins := [*theirs.logins(ingress, self._middlewares)]:
+            message = f"the ingress controller still asks for its own login ({', '.join(logins)})"
+            self._notices.add(ingress, Problem(Reason.CONTROLLER_LOGIN, message))
+        source = replace(ingress, annotations=through.unreserved(ingress.annotations))
+        # What the controller applies is not lost, so nothing is said about it.
+        ours = replace(
+            source,
+            annotations={
+                k: v for k, v in source.annotations.items() if not theirs.is_applied(k, name)
+            },
+            guards=tuple(it for it in source.guards if not theirs.is_applied(it.split()[0], name)),
+        )
+        options = selection.options_of(ours, self._settings)
+        tunnel = entry.tunnel or self._settings.default_tunnel
+        origin = "pic:controllers" if entry.tunnel else "pic:defaultTunnel"
+        return Selected(replace(source, controller=name), options, tunnel, name, origin)
+
+    def _obstacle(self, ingress: Ingress, entry: ControllerEntry) -> Problem | None:
+        if self._settings.tenants is Tenants.MANY and self._settings.host_policy is None:
+            return _NEEDS_POLICY
+        if problem := self._ways.problems.get(entry.class_name):
+            return problem
+        is_plain = self._ways.proxies[entry.class_name].scheme == "http"
+        if cause := is_plain and theirs.redirect(ingress, self._middlewares):
+            message = (
+                f"the Ingress redirects to HTTPS ({cause}), but {entry.service} speaks plain HTTP,"
+                " so visitors would be redirected for ever. Name the controller's port for HTTPS"
+                " in pic:controllers"
+            )
+            return Problem(Reason.BACKEND_INVALID, message)
+        return None
+
+
+def whole_hosts(
+    contests: Iterable[Contest], _own: Sequence[Claim], _snapshot: Snapshot, notices: NoticeLog
+) -> Iterator[Contest]:
+    """Yield the contests, with all claims blocked where only some lead to one controller.
+
+    The annotations of the others would count for the whole host, so `through.RESERVED` would too.
+    """
+    for contest in contests:
+        ways = {it.ingress.controller: it.ingress for it in contest.claims}
+        if len(ways) == 1:
+            yield _all_or_none(contest, notices)
+            continue
+        first, second, *_ = ways.values()
+        message = (
+            f"{first.about.title} and {second.about.title} lead to {contest.host} in different"
+            " ways, but an ingress controller serves a whole host. Remove the host from one of them"
+        )
+        yield contest.blocked_by(Problem(Reason.SOURCES_DIFFER, message), notices)
+
+
+def _all_or_none(contest: Contest, notices: NoticeLog) -> Contest:
+    """Block all claims with one, because the controller would serve its paths all the same."""
+    for claim in contest.claims:
+        if claim.ingress.controller and claim.blocked:
+            message = (
+                f"the ingress controller also serves {claim.ingress.about.title} at {contest.host},"
+                " and pic cannot expose that one as it is. Follow its warning"
+            )
+            return contest.blocked_by(Problem(claim.blocked.reason, message), notices)
+    return contest

@@ -1,0 +1,100 @@
+"""Finds the way to each ingress controller, and the hosts that take it."""
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from pic.model.backends import Backend
+from pic.model.ingress import Service, ServicePort
+from pic.model.notices import Reason
+from pic.model.plan import Snapshot
+from pic.planning.hosts.routes import BackendError, Resolver
+from pic.planning.hosts.through import Proxy
+from pic.planning.sources.files import Absences
+from pic.planning.trail import Problem
+from pic.settings.fields import ControllerEntry
+from pic.settings.parse import Settings
+
+_HTTPS = frozenset({443, 8443, "https", "websecure"})
+
+
+def with_services(snapshot: Snapshot, settings: Settings) -> Snapshot:
+    """Take the word of the settings for a Service in a namespace that pic does not read."""
+    if snapshot.services is None or not settings.namespaces:
+        return snapshot
+    ports: dict[tuple[str, str], list[ServicePort]] = {}
+    for backend in (it.backend for it in settings.controllers):
+        if backend.namespace not in settings.namespaces and isinstance(backend.port, int):
+            key = backend.namespace, backend.service
+            ports.setdefault(key, []).append(ServicePort("", backend.port))
+    unread = (Service(*key, tuple(listed)) for key, listed in ports.items())
+    return replace(snapshot, services=(*snapshot.services, *unread))
+
+
+class Ways:
+    """The controllers of a stack.
+
+    Attributes:
+        proxies: The way to each, by its class.
+        problems: Why Pangolin cannot reach some of them, by their class.
+    """
+
+    def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
+        self._settings = settings
+        services = with_services(snapshot, settings).services
+        self._services = {(it.namespace, it.name): it for it in services or ()}
+        read = None if services is None else self._services
+        self._resolver = Resolver(read, settings, Absences(snapshot.files))
+        self.proxies: dict[str, Proxy] = {}
+        self.problems: dict[str, Problem] = {}
+        self._addresses: dict[str, tuple[str, int | None]] = {}
+        for entry in settings.controllers:
+            self._add(entry)
+
+    def classes_at(self, targets: Iterable[Backend]) -> list[str]:
+        """Return the classes whose controller is among some targets, on whichever port."""
+        return [
+            name
+            for target in targets
+            for name, (address, port) in self._addresses.items()
+            if target.ip == address and port in (None, target.port)
+        ]
+
+    def _add(self, entry: ControllerEntry) -> None:
+        name, backend = entry.class_name, entry.backend
+        service = self._services.get((backend.namespace, backend.service))
+        ports = [
+            it for it in (service.ports if service else ()) if backend.port in (it.name, it.port)
+        ]
+        words = {
+            backend.port,
+            *(word for it in ports for word in (it.port, it.name, it.app_protocol)),
+        }
+        scheme = entry.scheme.value if entry.scheme else "https" if words & _HTTPS else "http"
+        self.proxies[name] = Proxy(
+            f"the ingress controller {name}",
+            "controller",
+            backend,
+            scheme,
+            [it.port for it in (service.ports if service else ()) if it.port in (80, 443)],
+            to_backends="use an Ingress of the class pangolin",
+            to_http="name the controller's port for HTTP in pic:controllers",
+        )
+        address = f"{backend.service}.{backend.namespace}.svc.{self._settings.cluster_domain}"
+        try:
+            target = self._resolver.resolve(backend, "", scheme).target
+        except BackendError as error:
+            self.problems[name] = self._unreachable(entry, error.problem)
+            self._addresses[name] = address, None
+        else:
+            # Every port of a controller serves its Ingresses, but an external name may be shared.
+            self._addresses[name] = target.ip, None if target.ip == address else target.port
+
+    def _unreachable(self, entry: ControllerEntry, problem: Problem) -> Problem:
+        place, listed = entry.backend.namespace, self._settings.namespaces
+        why, remedy = problem.message, "Correct its service in pic:controllers"
+        if listed and place not in listed:
+            why = f"pic:namespaces leaves out {place}, so pic cannot look up the port's name"
+            remedy = "Give the number of the port in pic:controllers"
+        message = f"pic cannot reach the ingress controller {entry.class_name}. {why}. {remedy}"
+        is_missing = problem.reason is Reason.BACKEND_NOT_FOUND
+        return Problem(Reason.BACKEND_NOT_FOUND if is_missing else Reason.BACKEND_INVALID, message)

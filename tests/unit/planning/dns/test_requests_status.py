@@ -1,0 +1,34 @@
+"""An Ingress of a controller gets its record from the address in its status."""
+
+import pytest
+
+from pic.model.ingress import Ingress, Rule
+from pic.planning.dns.requests import REGISTER, TARGET_IP, requests_of_all
+from pic.planning.trail import NoticeLog
+from pic.settings.parse import parse
+from tests.support.controllers import HOST, TRAEFIK
+
+
+def addresses(*status, class_name="traefik", annotation=None, **values):
+    settings, _ = parse({"targets": "pihole", "controllers": [TRAEFIK], **values}, {})
+    annotations = {REGISTER: "true"} | ({TARGET_IP: annotation} if annotation else {})
+    ingress = Ingress(
+        "red", "web", "1", "", class_name, {}, annotations, (Rule(HOST),), addresses=status
+    )
+    (request,) = requests_of_all([ingress], settings, NoticeLog())
+    return request.addresses
+
+
+def test_the_annotation_wins_then_the_setting_and_then_the_status():
+    assert addresses("10.0.0.3", annotation="10.0.0.1", piholeTargetIp="10.0.0.2") == ("10.0.0.1",)
+    assert addresses("10.0.0.3", piholeTargetIp="10.0.0.2") == ("10.0.0.2",)
+    assert addresses("10.0.0.4", "fd00::3", "10.0.0.3") == ("10.0.0.3", "fd00::3")
+
+
+@pytest.mark.parametrize("status", [(), ("127.0.0.1",), ("lb.example.com",)])
+def test_a_status_without_a_usable_address_keeps_the_record(status):
+    assert addresses(*status) is None
+
+
+def test_the_status_of_another_class_does_not_count():
+    assert addresses("10.0.0.3", class_name="pangolin") is None
