@@ -15,6 +15,10 @@ SECRET_REFS = {
 }
 MISSPELT = "password-secretref"
 UNREADABLE = "maybe"
+RESERVED = (
+    *("host-header", "tls-server-name", "domain-name", "subdomain"),
+    *("backend-scheme", "rewrite-path", "rewrite-type"),
+)
 _ACTIONS = {"allow": "ACCEPT", "deny": "DROP", "pass": "PASS"}
 
 
@@ -60,6 +64,7 @@ class Tenants:
         asked: The hosts that each of them has ever asked for.
         services: The annotations of the Service with the ports, by namespace.
         roles: The ids of the roles of the organisation, by their present name.
+        through: The Ingresses that lead to an ingress controller.
     """
 
     ingresses: dict = field(default_factory=dict)
@@ -69,8 +74,12 @@ class Tenants:
     backends: dict = field(default_factory=lambda: dict.fromkeys(NAMESPACES, True))
     namespaces: dict = field(default_factory=lambda: {it: {} for it in NAMESPACES})
     roles: dict = field(default_factory=ROLES.copy)
+    through: set = field(default_factory=set)
 
-    def apply(self, ingress, annotations):
+    def apply(self, ingress, annotations, *, through=False):
+        self.through = self.through - {ingress} | ({ingress} if through else set())
+        if through:
+            annotations = {key: it for key, it in annotations.items() if key not in RESERVED}
         self.ingresses[ingress] = annotations
         self.asked.setdefault(ingress, {ingress.partition("/")[2][0]}).add(self._host(ingress))
 
@@ -86,7 +95,7 @@ class Tenants:
         for ingress, annotations in self.ingresses.items():
             if annotations.get("enabled") == "false" or host not in self.asked[ingress]:
                 continue
-            ask = self._ask(ingress.partition("/")[0], annotations, settings)
+            ask = self._ask(ingress, annotations, settings)
             policy = settings.get("hostPolicy")
             patterns = policy.get(ask.namespace, ()) if policy else ["*"]
             if not any(fnmatch(full_name(host), it) for it in patterns):
@@ -97,7 +106,23 @@ class Tenants:
                 # It keeps the hosts that it had, whichever it asks for now.
                 yield Ask(ask.namespace, OPEN.but(enabled=False), ask.named, is_flawed=True)
 
-    def _ask(self, namespace, annotations, settings):
+    def _has_no_way(self, ingress, settings):
+        """Say whether the backend of an Ingress is missing, or its controller is out of reach."""
+        namespace = ingress.partition("/")[0]
+        ways = {
+            it in self.through
+            for it, annotations in self.ingresses.items()
+            if it.startswith(namespace)
+            and annotations.get("enabled") != "false"
+            and self._host(it) == self._host(ingress)
+        }
+        if len(ways) > 1 or ingress not in self.through:
+            return len(ways) > 1 or not self.backends[namespace]
+        is_private = self.ingresses[ingress].get("visibility") == "private"
+        return is_private or not (settings.get("hostPolicy") or settings.get("tenants"))
+
+    def _ask(self, ingress, annotations, settings):
+        namespace = ingress.partition("/")[0]
         around = self.namespaces[namespace]
         parts = dict(self._parts(namespace, annotations))
         is_private = annotations.get("visibility") == "private"
@@ -112,6 +137,7 @@ class Tenants:
         if is_private:
             parts["private"] = True
         is_flawed = is_impossible or self._is_flawed(namespace, annotations, settings)
+        is_flawed = is_flawed or self._has_no_way(ingress, settings)
         has_login = not parts.keys().isdisjoint((*LOCKS, "whitelist"))
         return Ask(
             namespace,
@@ -142,7 +168,6 @@ class Tenants:
             UNREADABLE in annotations.values()
             or MISSPELT in annotations
             or self.namespaces[namespace]
-            or not self.backends[namespace]
             or not (has_secret or annotations.keys().isdisjoint(SECRET_REFS))
             or not set(_names(annotations.get("sso-roles", "Devs"))) <= {"Admin", *self.roles}
             or not set(_names(annotations.get("tunnel-name", SITES[0]))) <= set(SITES)

@@ -119,6 +119,7 @@ RARE = {
     "fail": 7,
     "forbid": 4,
     "lose": 6,
+    "through": 14,
 }
 
 
@@ -136,7 +137,7 @@ class Chooser:
         self._random = random
         self._ingresses, self._deleted, self._services = {}, {}, {}
         self._has_edge, self._by_hand, self._is_forbidden = False, [], False
-        self._unrun, self._coming = 0, []
+        self._unrun, self._coming, self._led = 0, [], set()
         self._open(random)
 
     def _open(self, random):
@@ -148,6 +149,10 @@ class Chooser:
         if "divide" in self._weights and random.random() < 0.7:
             self._has_edge = True
             coming += [steps.Divide(*DIVISIONS[0]), self._apply("blue/d", {})]
+        if "through" in self._weights:
+            policy = {"hostPolicy": dict.fromkeys(NAMESPACES, ("*.example.com",))}
+            coming += [steps.Set(policy)] * (random.random() < 0.85)
+            self._led |= {"red/a"} if random.random() < 0.6 else set()
         coming.append(self._apply("red/c", {}))
         if "create" in self._weights and random.random() < 0.6:
             coming.append(self._create("a"))
@@ -194,7 +199,18 @@ class Chooser:
 
     def _apply(self, ingress, annotations, port=80):
         self._ingresses[ingress] = annotations
-        return steps.Apply(ingress, annotations, port)
+        return steps.Apply(ingress, annotations, port, through=ingress in self._led)
+
+    def _through(self):
+        """Lead an Ingress to a controller or away from it, or give it a neighbour there."""
+        if self._chance(0.6):
+            state = self._weighted({"plain": 3, "listed": 3, "gone": 2})
+            return steps.Local(
+                self._random.choice(NAMESPACES), self._weighted({"a": 8, "b": 1}), state
+            )
+        ingress = self._ingress()
+        self._led ^= {ingress}
+        return self._apply(ingress, self._ingresses.get(ingress, {}))
 
     def _ingress(self):
         others = {name: 8 for name in self._ingresses if name.startswith("blue/a")}

@@ -12,6 +12,7 @@ KINDS = {
     "secrets": "Secret",
     "configmaps": "ConfigMap",
     "ingresses": "Ingress",
+    "middlewares": "Middleware",
     "ingressclasses": "IngressClass",
 }
 _PATH = re.compile(r"/(?:api/v1|apis/[^/]+/[^/]+)(?:/namespaces/([^/]+))?/([a-z]+)(?:/([^/]+))?")

@@ -6,6 +6,7 @@ from tests.histories import doors
 from tests.histories.steps import full_name
 
 PREFIX = "pangolin.ingress.k8s.io/"
+ALLOW_LIST = "nginx.ingress.kubernetes.io/whitelist-source-range"
 
 
 def _object(kind, annotations=(), version="v1", **rest):
@@ -17,14 +18,26 @@ def namespace(annotations=()):
     return _object("Namespace", annotations)
 
 
-def ingress(name, annotations, port):
+def ingress(name, annotations, port, class_name="pangolin"):
     backend = {"service": {"name": "web", "port": {"number": port}}}
     # A private host has one backend, at the root.
     is_below = name.endswith("2") and annotations.get("visibility") != "private"
     path = {"path": "/admin" if is_below else "/", "pathType": "Prefix", "backend": backend}
     rules = [{"host": full_name(name[0]), "http": {"paths": [path]}}]
-    spec = {"ingressClassName": "pangolin", "rules": rules}
+    spec = {"ingressClassName": class_name, "rules": rules}
     return _object("Ingress", annotations, "networking.k8s.io/v1", spec=spec)
+
+
+def local(host, *, is_listed):
+    body = ingress(f"{host}2", {}, 80)
+    del body["spec"]["ingressClassName"]
+    if is_listed:
+        body["metadata"]["annotations"] = {ALLOW_LIST: "10.0.0.0/8"}
+    return body
+
+
+def controller():
+    return _object("Service", spec={"ports": [{"name": "https", "port": 443}]})
 
 
 def backend():

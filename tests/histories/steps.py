@@ -56,14 +56,33 @@ class Step:
 
 @step
 class Apply(Step):
-    """Create or replace an Ingress. `red/a` and `red/a2` ask for `a`, the second at /admin."""
+    """Create or replace an Ingress. `red/a` and `red/a2` ask for `a`, the second at /admin.
+
+    With `through`, it has the class of the namespace's ingress controller, and opts in.
+    """
 
     ingress: str
     annotations: dict = field(default_factory=dict)
     port: int = 80
+    through: bool = False
 
     def details(self):
-        return self.annotations
+        return [*self.annotations, *["through"] * self.through]
+
+
+@step
+class Local(Step):
+    """Let a namespace have an Ingress without a class for a host: `plain`, `listed` or `gone`.
+
+    Every ingress controller serves it. A `listed` one has an address allow list.
+    """
+
+    namespace: str
+    host: str
+    state: str
+
+    def details(self):
+        return [self.state]
 
 
 @step

@@ -8,6 +8,7 @@ from collections import Counter
 from dev.pangolin_api.store import ACTIONS
 from tests.histories import dashboard, objects, steps
 from tests.histories.asks import Tenants
+from tests.histories.controllers import Controllers
 from tests.histories.invariants import ENDS_WELL
 from tests.histories.luck import Luck
 from tests.histories.referee import Referee
@@ -38,6 +39,7 @@ class World:
     def __init__(self, site):
         self.site, self.server, self.tenants = site, site.server, Tenants()
         self.referee = Referee(self.server, self.tenants)
+        self._controllers = Controllers(self.server)
         self.history, self.counts, self.trace = [], Counter(), []
         self._settings, self._namespaces = dict(SETTINGS), {"prod": ()}
         self._luck, self._register, self._moving = None, 1, set()
@@ -85,8 +87,28 @@ class World:
 
     def _apply(self, step):
         namespace, _, name = step.ingress.partition("/")
-        self.tenants.apply(step.ingress, step.annotations)
-        self._put("Ingress", namespace, name, objects.ingress(name, step.annotations, step.port))
+        self.tenants.apply(step.ingress, step.annotations, through=step.through)
+        body = objects.ingress(name, step.annotations, step.port)
+        if step.through:
+            self._install_controllers()
+            opted = {"enabled": "true", **step.annotations}
+            body = objects.ingress(name, opted, step.port, f"edge-{namespace}")
+        self._put("Ingress", namespace, name, body)
+
+    def _install_controllers(self):
+        """Give each namespace a controller, so that the address of a backend tells whose it is."""
+        entries = []
+        for it in NAMESPACES:
+            self._put("Service", it, "controller", objects.controller())
+            service = f"{self.site.namespace(it)}/controller:443"
+            entries.append({"class": f"edge-{it}", "service": service})
+        self._settings["controllers"] = entries
+
+    def _local(self, step):
+        self._controllers.locals[step.namespace, step.host] = step.state
+        body = objects.local(step.host, is_listed=step.state == "listed")
+        name = f"local-{step.host}"
+        self._put("Ingress", step.namespace, name, None if step.state == "gone" else body)
 
     def _delete(self, step):
         self.tenants.ingresses.pop(step.ingress, None)
@@ -254,10 +276,23 @@ class World:
         hidden = ("roles", "users", "whitelist")
         records = self.referee.records
         foreseen = [it for it in unchanged if records[it].edited.keys().isdisjoint(hidden)]
+        led = self._controllers.before(acknowledged)
         before, result = self.referee.sights, self._deploy(step, settings)
+        self._check_controllers(step, led, is_done=result.code in (0, 8))
         if not (offers or step.full or self.referee.forbidden) and result.code in (0, 8):
             self.referee.predicted(foreseen, before)
         return result
+
+    def _check_controllers(self, step, led, *, is_done):
+        stack = step.stack
+        is_done = is_done and not self._was_unlucky and not self.referee.forbidden
+        for host in steps.WORDS:
+            sight, read = self.referee.sights[host], self._namespaces[stack] or NAMESPACES
+            self.referee.report(3, host, self._controllers.shared(host, led))
+            # Only a deep read finds a rule from the dashboard, which may open a login.
+            is_known = step.full or "rules" not in self.referee.records[host].edited
+            if is_done and is_known and all(it.stack == stack for it in sight.lives):
+                self.referee.report(2, host, self._controllers.bypassed(host, sight, read))
 
     def _deploy(self, step, settings):
         luck = self.server.luck = Luck(self._luck)
@@ -270,7 +305,7 @@ class World:
         self.trace.append("  pic up")
         result = self._run(self.site.up, step.stack, settings, full=step.full)
         self.referee.deployed(result, is_deep=step.full)
-        self.server.luck = Luck()
+        self.server.luck, self._was_unlucky = Luck(), luck.struck
         self.counts[f"runs {'killed' if result.code is None else f'with {result.code}'}"] += 1
         self.counts["runs with a failing request"] += luck.struck and not luck.is_killed
         self.counts.update(f"held {it}" for verdicts in result.held.values() for it in verdicts)
