@@ -22,13 +22,15 @@ from pic.model.operators import Tunnel
 from pic.model.plan import Plan, Snapshot
 from pic.planning.ownership.memory import Ownership
 from pic.planning.sources.annotations import NAMES, PREFIX
-from pic.settings.fields import OWN_NAMESPACE
+from pic.settings.field import Tenants
+from pic.settings.fields import OWN_NAMESPACE, ControllerEntry
 from pic.settings.parse import Settings
 from pic.targets.registry import build_plan
 
 SIZES = (1_000, 2_500, 5_000, 10_000)
 HOSTS_PER_INGRESS = 2
 LABEL = "pic.bench"
+SETTINGS = Settings(tunnel_namespaces=(OWN_NAMESPACE,))
 
 
 def make_snapshot(ingresses: int) -> Snapshot:
@@ -82,9 +84,8 @@ def with_nonsense(snapshot: Snapshot) -> Snapshot:
     return replace(snapshot, ingresses=(*snapshot.ingresses, *bad))
 
 
-def planned(snapshot: Snapshot) -> Plan:
+def planned(snapshot: Snapshot, settings: Settings = SETTINGS) -> Plan:
     """Return the plan for a snapshot of this module."""
-    settings = Settings(tunnel_namespaces=(OWN_NAMESPACE,))
     return build_plan(snapshot, settings, LABEL, Ownership(LABEL))
 
 
@@ -96,9 +97,24 @@ def nonsense_ratio() -> float:
     return min(it[1] for it in rounds) / min(it[0] for it in rounds)
 
 
-def _cpu_seconds(snapshot: Snapshot) -> float:
+def controller_ratio() -> float:
+    """Return the CPU time of 1,000 Ingresses of which 50 opt in, by 1,000 of pic's class."""
+    own = make_snapshot(1_000)
+    opted = {f"{PREFIX}enabled": "true"}
+    ingresses = (
+        replace(it, class_name="traefik", annotations={} if number % 20 else opted)
+        for number, it in enumerate(own.ingresses)
+    )
+    theirs = replace(own, ingresses=tuple(ingresses))
+    entry = ControllerEntry("traefik", "team-0/web:80")
+    settings = replace(SETTINGS, controllers=(entry,), tenants=Tenants.ONE)
+    rounds = [(_cpu_seconds(own), _cpu_seconds(theirs, settings)) for _ in range(5)]
+    return min(it[1] for it in rounds) / min(it[0] for it in rounds)
+
+
+def _cpu_seconds(snapshot: Snapshot, settings: Settings = SETTINGS) -> float:
     start = time.process_time()
-    planned(snapshot)
+    planned(snapshot, settings)
     return time.process_time() - start
 
 
@@ -123,6 +139,7 @@ def main() -> None:
         )
     print(tabulate(rows, headers="keys"))
     print(f"\nten Ingresses of nonsense among 1,000: {nonsense_ratio():.2f} times the CPU time")
+    print(f"1,000 of a controller, of which 50 opt in: {controller_ratio():.2f} times the CPU time")
 
 
 if __name__ == "__main__":

@@ -4,7 +4,7 @@ import json
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 
-from pic.cli.setup.questions import Ask, confirm
+from pic.cli.setup.questions import confirm
 from pic.cluster import listing
 from pic.cluster.listing import Listing, Transport
 from pic.core.errors import ClusterError
@@ -14,6 +14,7 @@ from pic.settings.field import Tenants
 from pic.settings.kinds import BY_NAME, INGRESS_CLASS, SERVICE
 from pic.settings.parse import Settings
 from pic.snapshot.loose import maps_at, word
+from pic.targets.base.setup import Ask
 
 _NAME = "app.kubernetes.io/name"
 _HTTPS = 443
