@@ -20,7 +20,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel tutorial docs-site pictures lock toolchain servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-newest test-pangolin record-pangolin cases histories histories-engine kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel tutorial docs-site pictures lock toolchain servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-all test-newest test-pangolin record-pangolin cases histories histories-engine kills sequences migrations chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-controller docs demo demo-pangolin demo-pihole ci clean
 
 help: ## Lists the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  \033[1m%-13s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -185,6 +185,9 @@ bench-pangolin: setup ## Times Pangolin itself as a target against the server al
 
 bench-watch: setup ## Times the watcher from Ingress to object, and measures it when idle; BENCH_HOSTS=1000 BENCH_ROUNDS=30
 	@BENCH_ROWS=watcher BENCH_HOSTS=$${BENCH_HOSTS:-1000} BENCH_WATCH_ROUNDS=$${BENCH_ROUNDS:-30} BENCH_ROUNDS=3 $(PY) -m bench
+
+bench-controller: toolchain ## Measures the idle watcher with 1,000 Ingresses of an ingress controller, of which 50 opt in
+	@$(PY) -m bench.controller
 
 docs: setup ## Writes the pages of docs/ that are generated from code
 	@$(PY) -m dev.docs
