@@ -605,7 +605,9 @@ def _published_differences(resource: Resource, live: LiveResource) -> Iterator[F
     if not (live.shallow and _agrees_with_list(resource.spec, live.spec)):
         new, old = in_pangolin(resource.spec, live.spec, shallow=live.shallow)
         for path, (planned, found) in unequal(new, old, "spec"):
-            yield FieldChange(path, found, planned)
+            # pic neither reads nor writes the lists under a shared policy, so it cannot empty one.
+            if not (live.policy.shared and found is None and planned == []):
+                yield FieldChange(path, found, planned)
     if live.renamed:
         yield FieldChange("host", live.renamed, live.host)
     if live.offered:

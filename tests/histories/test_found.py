@@ -13,6 +13,7 @@ from tests.histories.steps import (
     Ports,
     Rename,
     Set,
+    Settle,
     Status,
     Up,
 )
@@ -88,6 +89,13 @@ FOUND = {
         Edit("a", "blocked", value=True),
         Lose("state"),
         Up(),
+    ],
+    "an empty whitelist under a shared policy is no change for ever": [
+        Apply("red/a", annotations=SSO),
+        Up(),
+        Apply("red/a2", annotations={"whitelist-emails": "joe@example.org"}),
+        Edit("a", "policy", "login"),
+        Settle(),
     ],
 }
 
