@@ -121,13 +121,12 @@ class Referee:
             strangers: The stacks whose register is in another namespace.
         """
         for host, case in self._cases.items():
-            record, settings, verdicts = case.record, case.settings, acknowledged.get(host, ())
+            record, verdicts = case.record, acknowledged.get(host, ())
             record.named.update(*(it.touched for it in case.asks))
             if {"weakened", "moved"}.intersection(verdicts):
                 record.grant(case.asks)
-            is_free = (settings.get("hostPolicy") and ":" not in host) or settings.get("tenants")
             record.may_move |= "moved" in verdicts
-            record.may_move |= self._excuse(Excuse.FREE_TO_MOVE, applies=bool(is_free))
+            record.may_move |= self._excuse(Excuse.FREE_TO_MOVE, applies=_is_free(case))
             if host == taken and case.asks and record.owner == HAND:
                 self._made -= {it.key for it in self.sights[host].lives if not it.door.private}
                 record.may_move = self._excuse(Excuse.HANDED_OVER)
@@ -244,6 +243,9 @@ class Referee:
         """Check the hosts of which `pic diff` shows no change."""
         for host in unchanged:
             case = self._cases[host]
+            if _is_free(case):
+                # A review moves nothing, so the record itself stays as it is.
+                case = case._replace(record=replace(case.record, may_move=True))
             if not self._excuse(Excuse.MEMORY_LOST, applies=bool(case.record.lost)):
                 found = invariants.unclosed(
                     case, self.sights[host], held.get(full_name(host), set())
@@ -276,3 +278,9 @@ class Referee:
         if not failed or not failed <= shared | taken:
             return False
         return self._excuse(Excuse.NAME_TAKEN if failed & taken else Excuse.SHARED_POLICY)
+
+
+def _is_free(case):
+    """Say whether the settings let a host move without an acknowledgement."""
+    has_policy = case.settings.get("hostPolicy") and ":" not in case.host
+    return bool(has_policy or case.settings.get("tenants"))

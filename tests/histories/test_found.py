@@ -5,6 +5,7 @@ import pytest
 from tests.histories import replaying
 from tests.histories.steps import (
     Apply,
+    Delete,
     Edit,
     Fail,
     Forbid,
@@ -96,6 +97,15 @@ FOUND = {
         Apply("red/a2", annotations={"whitelist-emails": "joe@example.org"}),
         Edit("a", "policy", "login"),
         Settle(),
+    ],
+    "a review shows a host as held that may move to a backend that is held": [
+        Set({"maxRetargeted": 0}),
+        Set({"hostPolicy": {"red": ("*.example.com",), "blue": ("*.example.com",)}}),
+        Apply("red/a", annotations=SSO),
+        Apply("blue/a"),
+        Up(),
+        Delete("red/a"),
+        Up(review=True),
     ],
 }
 
