@@ -1,0 +1,1 @@
+"""Builds deploy/Containerfile with buildah, without a daemon and without a registry."""
