@@ -1,4 +1,4 @@
-"""Prepares a checkout for a release: checks the tag, names the repository, and writes the SBOM.
+"""Prepares a checkout for a release: checks the tag, names repository and image, writes the SBOM.
 
 With a URL as its argument, it only names the repository.
 """
@@ -12,6 +12,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 _URL = re.compile(r"https://[\w.-]+(:\d+)?(/[\w.-]+){2,}")
+_IMAGE = re.compile(r"[\w.-]+(:\d+)?(/[a-z0-9._-]+)+")
 
 
 def prepare(root: Path, environment: Mapping[str, str]) -> None:
@@ -20,6 +21,7 @@ def prepare(root: Path, environment: Mapping[str, str]) -> None:
     if environment["GITHUB_REF"] != f"refs/tags/v{project['version']}":
         raise SystemExit(f"run this workflow on the tag v{project['version']}")
     name_repository(root, f"{environment['GITHUB_SERVER_URL']}/{environment['GITHUB_REPOSITORY']}")
+    name_image(root, environment["IMAGE"])
     sbom = _sbom(project, (root / "requirements.txt").read_text())
     (root / "dist").mkdir(exist_ok=True)
     (root / "dist" / "pic.cdx.json").write_text(json.dumps(sbom, indent=2))
@@ -48,6 +50,23 @@ def name_repository(root: Path, url: str) -> None:
     ):
         path = root / name
         path.write_text(re.sub(pattern, replacement, path.read_text(), flags=re.MULTILINE))
+
+
+def name_image(root: Path, image: str) -> None:
+    """Make the published image the default of the chart."""
+    if not _IMAGE.fullmatch(image):
+        raise SystemExit("name the image as REGISTRY/OWNER/NAME, in lower case and without a tag")
+    path = root / "deploy/chart/values.yaml"
+    # A rewrite through a YAML library would drop the comments, which `helm show values` prints.
+    text, count = re.subn(
+        r"^(image:\n(?: .*\n)*?  repository: ).*",
+        rf"\g<1>{image}",
+        path.read_text(),
+        flags=re.MULTILINE,
+    )
+    if count != 1:
+        raise SystemExit(f"{path} has no image.repository to set")
+    path.write_text(text)
 
 
 def _sbom(project: Mapping[str, str], lock: str) -> dict[str, object]:

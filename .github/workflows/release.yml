@@ -9,9 +9,15 @@ on:
         required: true
       plugin-sha256:
         description: The digest of the Kubernetes plugin for linux-amd64, see deploy/Containerfile.
-        required: true
+        required: false
+      plugin-sha256-arm64:
+        description: The digest of that plugin for linux-arm64. A plugin without a digest is not checked.
+        required: false
 
 permissions: {}
+
+env:
+  IMAGE: ${{ inputs.image }}
 
 defaults:
   run:
@@ -32,21 +38,24 @@ jobs:
       - run: python -m pip install --require-hashes --requirement requirements-dev.txt
       - run: python -m dev.release
       - run: python -m hatchling build
+      - name: Package the chart
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          helm package deploy/chart --version "$version" --app-version "$version" --destination dist
+          helm lint dist/*.tgz
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with: {name: dist, path: dist, if-no-files-found: error}
 
   publish:
     needs: build
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 60
     environment: release
     permissions:
       contents: write # to draft the release
-      packages: write # to push the image
+      packages: write # to push the image and the chart
       id-token: write # to sign
       attestations: write # to store the signatures
-    env:
-      IMAGE: ${{ inputs.image }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
@@ -57,17 +66,27 @@ jobs:
           LOGIN: ${{ vars.REGISTRY_USER || github.actor }}
           PASSWORD: ${{ secrets.REGISTRY_PASSWORD || github.token }}
         run: printf '%s' "$PASSWORD" | docker login --username "$LOGIN" --password-stdin "${IMAGE%%/*}"
+      - name: Install the emulator for arm64
+        run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends qemu-user-static
       - name: Build and push the image, with its SBOM
         id: image
         env:
-          KUBERNETES_PLUGIN_SHA256: ${{ inputs.plugin-sha256 }}
+          KUBERNETES_PLUGIN_SHA256_AMD64: ${{ inputs.plugin-sha256 }}
+          KUBERNETES_PLUGIN_SHA256_ARM64: ${{ inputs.plugin-sha256-arm64 }}
         run: |
           docker buildx create --use
-          docker buildx build --file deploy/Containerfile --build-arg KUBERNETES_PLUGIN_SHA256 \
+          docker buildx build --file deploy/Containerfile --platform linux/amd64,linux/arm64 \
+            --build-arg KUBERNETES_PLUGIN_SHA256_AMD64 --build-arg KUBERNETES_PLUGIN_SHA256_ARM64 \
             --sbom=true --push --tag "$IMAGE:${GITHUB_REF_NAME#v}" --metadata-file "$RUNNER_TEMP/image.json" .
           digest=$(jq --exit-status --raw-output '."containerimage.digest"' "$RUNNER_TEMP/image.json")
           echo "digest=$digest" >> "$GITHUB_OUTPUT"
           echo "$IMAGE@$digest" > dist/image.txt
+      - name: Run the image on both architectures
+        run: |
+          for platform in linux/amd64 linux/arm64; do
+            docker run --rm --pull always --platform "$platform" --network none --volume "$PWD/dev:/mnt:ro" \
+              --entrypoint sh "$IMAGE:${GITHUB_REF_NAME#v}" /mnt/image/check.sh
+          done
       - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
         with:
           subject-name: ${{ inputs.image }}
@@ -81,3 +100,7 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: gh release create "$GITHUB_REF_NAME" dist/* --draft --verify-tag --generate-notes
+      # Helm adds the chart's name and version, so without a folder it would overwrite an image named pic.
+      # It uses the login of Docker. This step is last, because some registries allow no such folder.
+      - name: Push the chart
+        run: helm push dist/*.tgz "oci://${IMAGE%/*}/charts"

@@ -1,27 +1,33 @@
 """Tests what the release workflow does before it builds."""
 
 import json
+import os
 import shutil
+import subprocess
 import tomllib
 from pathlib import Path
 
 import pytest
 import yaml
 
-from dev import release
+from dev import programs, release
 from dev.workspace import ROOT
+from tests.support.helm import pod_of, render
+from tests.support.installed import required
 
 TAG = {
     "GITHUB_REF": "refs/tags/v1.2.3",
     "GITHUB_REPOSITORY": "acme/pic",
     "GITHUB_SERVER_URL": "https://git.example",
+    "IMAGE": "images.example:5000/acme/pic",
 }
+VALUES = "deploy/chart/values.yaml"
 LINKING = ("pic/core/origin.py", "deploy/chart/Chart.yaml", "deploy/monitoring/rules.yaml")
 
 
 @pytest.fixture
 def root(tmp_path: Path) -> Path:
-    for name in (*LINKING, "requirements.txt"):
+    for name in (*LINKING, VALUES, "requirements.txt"):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, tmp_path / name)
     (tmp_path / "pyproject.toml").write_text(
@@ -65,3 +71,33 @@ def test_the_sbom_has_each_locked_package(root: Path) -> None:
 def test_only_the_tag_of_the_version_is_released(root: Path, ref: str) -> None:
     with pytest.raises(SystemExit, match=r"on the tag v1\.2\.3"):
         release.prepare(root, {**TAG, "GITHUB_REF": ref})
+
+
+def test_the_image_is_the_only_value_of_the_chart_that_changes(root: Path) -> None:
+    release.prepare(root, TAG)
+
+    before, after = ((it / VALUES).read_text().splitlines() for it in (ROOT, root))
+    changed = [new for old, new in zip(before, after, strict=True) if old != new]
+    assert changed == [f"  repository: {TAG['IMAGE']}"]
+
+
+@pytest.mark.parametrize("image", ["pic", "images.example/Acme/pic", "images.example/pic:1.2.3"])
+def test_an_image_has_a_registry_and_no_tag(root: Path, image: str) -> None:
+    with pytest.raises(SystemExit, match="without a tag"):
+        release.prepare(root, {**TAG, "IMAGE": image})
+
+
+def test_the_packaged_chart_runs_the_published_image(root: Path) -> None:
+    path = f"{required(programs.helm).parent}{os.pathsep}{os.environ['PATH']}"
+    shutil.copytree(ROOT / "deploy/chart", root / "deploy/chart", dirs_exist_ok=True)
+    jobs = yaml.safe_load((ROOT / ".github/workflows/release.yml").read_text())["jobs"]
+    (script,) = (it["run"] for it in jobs["build"]["steps"] if "helm package" in it.get("run", ""))
+    release.prepare(root, TAG)
+
+    environment = {**os.environ, "PATH": path, "GITHUB_REF_NAME": "v1.2.3"}
+    subprocess.run(["bash", "-ec", script], cwd=root, env=environment, check=True, timeout=60)
+
+    values = yaml.safe_load((ROOT / "deploy/chart/examples/watch.yaml").read_text())
+    objects = render(values, root / "dist/pic-1.2.3.tgz").values()
+    (pod,) = (pod_of(it) for it in objects if it["kind"] == "Deployment")
+    assert [it["image"] for it in pod["containers"]] == [f"{TAG['IMAGE']}:1.2.3"]
