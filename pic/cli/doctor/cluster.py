@@ -89,7 +89,9 @@ def _depending(
     if not reason and any(it.is_failure for it in permissions):
         reason = "the check of the permissions failed"
     yield from run_check(register.NAME, lambda: _register(transport, stack, settings))
-    yield from contents.examine(transport, stack_config.of(stack, settings), reason)
+    yield from contents.examine(
+        transport, stack_config.of(stack, settings), reason, context.resolve
+    )
     if stack and not reason:
         yield from run_check(
             stacks.NAME, lambda: stacks.examine(context, transport, stack, settings)

@@ -5,9 +5,12 @@ It plans as a run does, and reads the findings from the plan, so that no rule is
 
 from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
+from functools import partial
 
+from pic.cli.doctor import public_dns
 from pic.cluster import listing
 from pic.cluster.listing import Transport
+from pic.core.resolver import Resolver
 from pic.model.names import HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ending, Reason
 from pic.model.operators import Organization, Tunnel
@@ -32,27 +35,35 @@ _ROUTE_REASONS = (Reason.ROUTE_NOT_ATTACHED, Reason.ROUTE_UNSUPPORTED, Reason.RE
 _DOMAIN_REASONS = (Reason.DOMAIN_NOT_VERIFIED,)
 
 
-def examine(transport: Transport, config: StackConfig, unreadable: str = "") -> Iterator[Finding]:
+def examine(
+    transport: Transport, config: StackConfig, unreadable: str = "", resolve: Resolver | None = None
+) -> Iterator[Finding]:
     """Yield the findings.
 
     Args:
         transport: The connection to the cluster.
         config: The settings, and whose the objects are.
         unreadable: Why the cluster cannot be read, if an earlier check has found that out.
+        resolve: Looks up the public hosts; None leaves that check out.
     """
-    findings = [] if unreadable else run_check(INGRESSES, lambda: _examine(transport, config))
+    check = partial(_examine, transport, config, resolve)
+    findings = [] if unreadable else run_check(INGRESSES, check)
     yield from findings
     known = {finding.name for finding in findings}
     reason = unreadable or "the cluster cannot be read"
     yield from (skipped(name, reason) for name in CHECKS if name not in known)
 
 
-def _examine(transport: Transport, config: StackConfig) -> Iterator[Finding]:
+def _examine(
+    transport: Transport, config: StackConfig, resolve: Resolver | None
+) -> Iterator[Finding]:
     # The targets have checks of their own, so only the cluster is read.
     read = Reading(assembled(listing.read_snapshot(transport, config.settings)), transport)
     situation = gather(config, read, FullTrail)
     snapshot, plan = situation.snapshot, situation.plan
     yield _ingresses(plan)
+    if resolve:
+        yield from public_dns.examine(plan, config.settings, resolve)
     if config.settings.capabilities.hosts and config.settings.reads(HTTP_ROUTE):
         yield from _gateways(snapshot, plan, config.settings.gateways)
     if not config.settings.capabilities.objects:

@@ -11,6 +11,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from pic.cli import common, doctor
+from pic.core import resolver
 
 
 def add(verbs: common.Verbs) -> None:
@@ -49,6 +50,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         host=socket.gethostname(),
         now=datetime.now(UTC),
         self_test=options.self_test,
+        resolve=resolver.resolve,
     )
     findings = []
     if not options.log_format:

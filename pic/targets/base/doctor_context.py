@@ -15,6 +15,7 @@ from pic.cluster.listing import Transport
 from pic.core import process_group
 from pic.core.errors import EngineError
 from pic.core.frozen import frozen
+from pic.core.resolver import Resolver
 
 
 @frozen
@@ -30,6 +31,7 @@ class DoctorContext:
         seconds: How long a command of the CLI, or an answer of a server, may take.
         self_test: Whether to try on the target what pic writes there.
         transport: The connection to the cluster, for the checks that follow its first answer.
+        resolve: Looks up the public hosts; None leaves that check out.
     """
 
     root: Path
@@ -41,6 +43,7 @@ class DoctorContext:
     seconds: float = 20.0
     self_test: bool = False
     transport: Transport | None = None
+    resolve: Resolver | None = None
 
     @property
     def pulumi(self) -> str | None:

@@ -1,0 +1,142 @@
+"""Checks that the public hosts resolve to Pangolin.
+
+The resolver of this machine may answer differently from that of a visitor, and a run does not
+depend on it. So this check never fails.
+"""
+
+import ipaddress
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from urllib.parse import urlsplit
+
+from pic.core.resolver import Resolver
+from pic.model.names import is_under
+from pic.model.plan import Family, Plan
+from pic.report import groups
+from pic.report.findings import Finding, passed, skipped, warned
+from pic.settings.parse import Settings
+
+NAME = "public DNS"
+MOST_HOSTS, SECONDS = 20, 5.0
+SETTING = "pic:ingressStatus"
+# RFC 2606 reserves these for documentation, so nobody can point them at a Pangolin.
+_EXAMPLES = ("example", "example.com", "example.net", "example.org")
+_INTERNAL = ("localhost", "svc", "cluster.local")
+
+Answers = Mapping[str, frozenset[str]]
+
+
+def examine(plan: Plan, settings: Settings, resolve: Resolver) -> Iterator[Finding]:
+    """Yield the findings; none without a public host, or if no setting says where Pangolin is."""
+    public = (it.host for it in plan.resources if not it.port and not it.spec.access.private)
+    hosts = [it for it in public if not it.startswith("*") and not _is_within(it, _EXAMPLES)]
+    pangolin = settings.ingress_status or urlsplit(settings.pangolin_url).hostname or ""
+    if not hosts or not pangolin:
+        return
+    if _is_internal(pangolin):
+        message = f"{pangolin} is not where visitors reach Pangolin. Set {SETTING} to that address"
+        yield skipped(NAME, message)
+        return
+    asked, address = _sample(hosts), _address(pangolin)
+    answers = resolve({*asked, *([] if address else [pangolin])}, SECONDS)
+    expected = frozenset([str(address)]) if address else answers.get(pangolin)
+    if expected is None:
+        yield skipped(NAME, f"the resolver did not answer for {pangolin}, the name of Pangolin")
+    elif not expected:
+        advice = f"create its DNS record, or set {SETTING} to the public address of Pangolin"
+        yield warned(NAME, f"{pangolin}, the name of Pangolin, has no address", advice)
+    else:
+        shown = pangolin if address else _with_addresses(pangolin, expected)
+        rest = f". pic looked up {len(asked)} of {len(hosts)} hosts" if hosts[MOST_HOSTS:] else ""
+        yield from _compared(_sorted_out(asked, answers, expected, plan), shown, rest)
+
+
+def _sample(hosts: Sequence[str]) -> list[str]:
+    """Return some hosts of each parent domain, since one wildcard record usually serves those."""
+    seen, turns = Counter[str](), dict[str, int]()
+    for host in hosts:
+        parent = host.partition(".")[2]
+        turns[host] = seen[parent]
+        seen[parent] += 1
+    return sorted(sorted(turns, key=turns.__getitem__)[:MOST_HOSTS])
+
+
+@dataclass
+class _Hosts:
+    """The hosts that were looked up, by the result.
+
+    Attributes:
+        wrong: Those without an address or with another one, each with its answer.
+        local: Those for which pic's own record in Pi-hole has answered.
+    """
+
+    right: list[str] = field(default_factory=list)
+    wrong: list[str] = field(default_factory=list)
+    local: list[str] = field(default_factory=list)
+    unanswered: list[str] = field(default_factory=list)
+
+
+def _sorted_out(
+    asked: Sequence[str], answers: Answers, expected: frozenset[str], plan: Plan
+) -> _Hosts:
+    hosts, records = _Hosts(), {(it.host, it.ip) for it in plan.records}
+    for host in asked:
+        found = answers.get(host)
+        if found is None:
+            hosts.unanswered.append(host)
+        elif _agree(found, expected):
+            hosts.right.append(host)
+        elif any((host, ip) in records for ip in found):
+            hosts.local.append(host)
+        else:
+            hosts.wrong.append(_with_addresses(host, found))
+    return hosts
+
+
+def _compared(hosts: _Hosts, pangolin: str, rest: str) -> Iterator[Finding]:
+    if hosts.wrong:
+        verb = "does" if len(hosts.wrong) == 1 else "do"
+        yield warned(
+            NAME,
+            f"{groups.listed(hosts.wrong)} {verb} not resolve to Pangolin at {pangolin}{rest}",
+            "point a wildcard record, or a record for each host, at Pangolin. If visitors reach"
+            f" Pangolin at another address, set {SETTING} to it. If your network has its own"
+            " answers for these names, check them from outside",
+        )
+    elif hosts.right:
+        count = "1 host resolves" if len(hosts.right) == 1 else f"{len(hosts.right)} hosts resolve"
+        yield passed(NAME, f"{count} to Pangolin at {pangolin}{rest}")
+    if hosts.local:
+        names = groups.listed(hosts.local)
+        yield skipped(NAME, f"pic's record in Pi-hole hides the public record of {names}")
+    if hosts.unanswered:
+        yield skipped(NAME, f"the resolver did not answer for {groups.listed(hosts.unanswered)}")
+
+
+def _agree(found: frozenset[str], expected: frozenset[str]) -> bool:
+    """Say whether both have an address in common, in each version of IP that both have."""
+    families = set(map(Family.of, found)) & set(map(Family.of, expected))
+    return bool(families) and families == set(map(Family.of, found & expected))
+
+
+def _with_addresses(name: str, addresses: frozenset[str]) -> str:
+    return f"{name} ({', '.join(sorted(addresses)) or 'no address'})"
+
+
+def _address(name: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
+    try:
+        return ipaddress.ip_address(name)
+    except ValueError:
+        return None
+
+
+def _is_internal(name: str) -> bool:
+    """Say whether a name or an address means something only on this machine or in a cluster."""
+    if address := _address(name):
+        return address.is_loopback
+    return "." not in name or _is_within(name, _INTERNAL)
+
+
+def _is_within(name: str, domains: Sequence[str]) -> bool:
+    return any(is_under(name, domain) for domain in domains)
