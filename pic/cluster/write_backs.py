@@ -5,15 +5,15 @@ Both only inform. So a failure is reported, and does not end the run.
 
 import concurrent.futures
 import ipaddress
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import Protocol
 
 from pic.cluster.listing import NETWORKING, StatusError, Transport
 from pic.core.errors import ClusterError
 from pic.core.frozen import frozen
 from pic.model.ingress import Ingress
-from pic.model.names import DNS_MANAGED_HOSTS, INGRESS
-from pic.model.plan import Plan, Record, record_id
+from pic.model.names import DNS_MANAGED_HOSTS, INGRESS, STATUS_MANAGER
+from pic.model.plan import LiveResource, Plan, Record, Resource, Snapshot, record_id
 from pic.planning.sources import selection
 from pic.planning.sources.selection import is_ours
 from pic.settings.parse import Settings
@@ -22,22 +22,22 @@ WRITERS = 4
 # Not the field manager of the resources. An apply removes each field that its manager applied
 # before and no longer sends, so two uses of one manager on one object would undo each other.
 HOSTS_MANAGER = "pic-pihole"
-# An apply removes what its manager applied before, and nothing that another one wrote.
-STATUS_MANAGER = "pic-status"
 
 
 @frozen
 class IngressAddress:
     """The address that the status of an Ingress should have; an empty one stands for none.
 
-    Argo CD, Flux and others take an Ingress for healthy once its status has an address. No ingress
-    controller writes one for the classes of pic.
+    Argo CD takes an Ingress for healthy once its status has an address, and external-dns points
+    the public records of its hosts there.
     """
 
     ingress: Ingress
     address: str
 
     field_manager = STATUS_MANAGER
+    # Another controller may have written its address since pic read the Ingress.
+    force = False
     subresource = "/status"
     what = "the status"
 
@@ -51,37 +51,86 @@ class IngressAddress:
 
 
 def stale_addresses(
-    ingresses: Sequence[Ingress], plan: Plan, settings: Settings, failed: Collection[str] = ()
+    snapshot: Snapshot,
+    plan: Plan,
+    settings: Settings,
+    removed: Collection[LiveResource] = (),
+    unsure: Collection[str] = (),
 ) -> tuple[IngressAddress, ...]:
-    """Return the statuses that differ from what is exposed.
+    """Return the statuses that differ from what is exposed; the arguments are those of `stale`.
 
-    Args:
-        ingresses: All Ingresses of the cluster.
-        plan: Its hosts are exposed, except those that failed.
-        settings: The settings of the run.
-        failed: The hosts that could not be deployed.
+    external-dns deletes the public records of an Ingress that loses its address. So pic removes one
+    only if it knows that no public host of the Ingress is left.
     """
     address = settings.ingress_status
-    if not address:
+    if not address or not settings.capabilities.hosts or snapshot.silent:
         return ()
-    exposed = {
-        owner.uid
-        for resource in plan.resources
-        if resource.host not in failed
-        for owner in resource.owners
-    }
-    return tuple(
-        IngressAddress(ingress, address if ingress.uid in exposed else "")
-        for ingress in ingresses
-        if (ingress.uid in exposed) != (ingress.addresses == (address,))
-        and _may_be_ours(ingress, settings)
-    )
+    deployed = (it for it in plan.resources if it.host not in unsure and not it.leaves)
+    public = _owners(it for it in deployed if not it.spec.access.private)
+    private = _owners(it for it in plan.resources if it.spec.access.private)
+    staying = _Staying.of(snapshot, plan, removed, unsure)
+    # An Ingress may lose its hosts because it has got another class, or a program has dropped it.
+    former = {owner.about.key for live in removed for owner in live.sources}
+    found = []
+    for ingress in (*snapshot.ingresses, *(it for it in snapshot.unchosen if it.key in former)):
+        if ingress.kind != INGRESS or (ingress.addresses and not ingress.has_own_address):
+            continue
+        is_ours = _has_our_class(ingress, settings)
+        if is_ours and ingress.uid in public:
+            # An address counts for all hosts of the Ingress, so it would publish a private name.
+            is_allowed = ingress.addresses or ingress.uid not in private
+            if is_allowed and ingress.addresses != (address,):
+                found.append(IngressAddress(ingress, address))
+        elif ingress.addresses and (is_ours or ingress.key in former) and ingress not in staying:
+            found.append(IngressAddress(ingress, ""))
+    return tuple(found)
 
 
-def _may_be_ours(ingress: Ingress, settings: Settings) -> bool:
-    """Say whether this stack may have written the status; another one has other classes."""
+def _owners(resources: Iterable[Resource]) -> set[str]:
+    return {owner.uid for resource in resources for owner in resource.owners}
+
+
+@frozen
+class _Staying:
+    """The public hosts that may be live after a run, although the run does not vouch for them.
+
+    Attributes:
+        sources: The keys of the Ingresses that they come from.
+        hosts: Their names. Of a host that is held, or of another stack, pic may know no source.
+    """
+
+    sources: frozenset[tuple[str, str]]
+    hosts: frozenset[str]
+
+    @classmethod
+    def of(
+        cls,
+        snapshot: Snapshot,
+        plan: Plan,
+        removed: Collection[LiveResource],
+        unsure: Collection[str],
+    ) -> "_Staying":
+        settled = {it.host for it in plan.resources if not it.held}
+        settled = settled.union(it.host for it in removed).difference(unsure)
+        lives = [
+            live
+            for live in (*snapshot.live, *snapshot.operated)
+            if live.host not in settled and not live.spec.access.private
+        ]
+        # A failed write may have made the host all the same.
+        tried = (it for it in plan.resources if it.host in unsure and not it.spec.access.private)
+        owners = [owner for live in lives for owner in live.sources]
+        owners += [owner for resource in tried for owner in resource.owners]
+        return cls(frozenset(it.about.key for it in owners), frozenset(it.host for it in lives))
+
+    def __contains__(self, ingress: Ingress) -> bool:
+        return ingress.key in self.sources or not self.hosts.isdisjoint(ingress.hosts)
+
+
+def _has_our_class(ingress: Ingress, settings: Settings) -> bool:
+    """Say whether the status is up to this stack. All stacks write it as the same field manager."""
     name = selection.class_of(ingress)
-    return not name or is_ours(name, settings)
+    return is_ours(name, settings) if name else "" in settings.ingress_classes
 
 
 def _is_ip(address: str) -> bool:
@@ -104,6 +153,8 @@ class HostsAnnotation:
     hosts: tuple[str, ...]
 
     field_manager = HOSTS_MANAGER
+    # The annotation belongs to pic, so pic overwrites what another client has set.
+    force = True
     subresource = ""
     what = DNS_MANAGED_HOSTS
 
@@ -158,6 +209,10 @@ class WriteBack(Protocol):
         """The field manager of the apply."""
 
     @property
+    def force(self) -> bool:
+        """Whether the apply takes the field from another manager."""
+
+    @property
     def subresource(self) -> str:
         """The end of the path; empty for the Ingress itself."""
 
@@ -171,22 +226,27 @@ class WriteBack(Protocol):
 
 
 def stale(
-    ingresses: Sequence[Ingress], plan: Plan, settings: Settings, failed: Collection[str] = ()
+    snapshot: Snapshot,
+    plan: Plan,
+    settings: Settings,
+    removed: Collection[LiveResource] = (),
+    unsure: Collection[str] = (),
 ) -> tuple[WriteBack, ...]:
     """Return what differs from what is deployed.
 
     Args:
-        ingresses: All Ingresses of the cluster.
-        plan: What is deployed, except for what failed.
+        snapshot: The Ingresses, and the hosts that were live before the run.
+        plan: What is deployed, except for what is unsure.
         settings: The settings of the run.
-        failed: The Pulumi names of the hosts and records that failed.
+        removed: The live hosts that the run removes.
+        unsure: The Pulumi names of the hosts and records that failed, or may have been skipped.
     """
     # The status of a route or a Service belongs to its controller, and pic may write neither.
-    ingresses = [ingress for ingress in ingresses if ingress.kind == INGRESS]
-    missing = [record for record in plan.records if record_id(record) in failed]
+    ingresses = [ingress for ingress in snapshot.ingresses if ingress.kind == INGRESS]
+    missing = [record for record in plan.records if record_id(record) in unsure]
     return (
         *stale_annotations(ingresses, plan, settings, missing),
-        *stale_addresses(ingresses, plan, settings, failed),
+        *stale_addresses(snapshot, plan, settings, removed, unsure),
     )
 
 
@@ -223,12 +283,11 @@ def _write(transport: Transport, item: WriteBack) -> None:
         "metadata": {**identity, **item.applied.get("metadata", {})},  # type: ignore[dict-item]
     }
     path = f"{NETWORKING}/namespaces/{ingress.namespace}/ingresses/{ingress.name}"
-    query = f"?fieldManager={item.field_manager}&force=true"
+    query = f"?fieldManager={item.field_manager}{'&force=true' if item.force else ''}"
     try:
-        # A conflict means that another client has set the field. It belongs to pic, so pic
-        # overwrites the value.
         transport.request("APPLY", f"{path}{item.subresource}{query}", body)
     except StatusError as error:
-        # The Ingress was deleted or replaced. The next run writes to its successor.
+        # The Ingress was deleted or replaced, and the next run writes to its successor. Or another
+        # controller has written its address, which stays.
         if error.status not in (404, 409) and not error.namespace_gone:
             raise ClusterError(str(error)) from error

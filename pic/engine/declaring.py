@@ -265,13 +265,21 @@ async def register(
     if checks.notes_failures:
         await asyncio.to_thread(_end, situation, failed, checks)
     checks.report(situation.changes)
-    stale = write_backs.stale(
-        situation.snapshot.ingresses, situation.plan, situation.settings, failed
-    )
-    if stale:
+    if stale := _write_backs(situation, failed, checks):
         await asyncio.to_thread(write_backs.write, situation.transport, stale, checks.warn)
     if checks.notes_failures:
         _fail_if_open(situation, checks)
+
+
+def _write_backs(
+    situation: Situation, failed: Collection[str], checks: Checks
+) -> Sequence[write_backs.WriteBack]:
+    changes, unsure = situation.changes, {*failed, *situation.withheld}
+    if checks.may_skip:
+        unsure |= stack_outputs.written(changes).union(live.host for live in changes.removed)
+    return write_backs.stale(
+        situation.snapshot, situation.plan, situation.settings, changes.removed, unsure
+    )
 
 
 def _fail_if_open(situation: Situation, checks: Checks) -> None:

@@ -178,7 +178,10 @@ def destroy(
         is_whole = not (result.failures or result.error)
         failing.end_destroy(replace(situation, changes=removal), result.reasons, is_whole=is_whole)
         if is_whole:
-            last_run.write_back(situation, Plan(), warn)
+            # A target that was given up has no hosts any more.
+            snapshot = replace(situation.snapshot, unread={})
+            destroyed = replace(situation, snapshot=snapshot, plan=Plan(), changes=removal)
+            last_run.write_back(destroyed, warn)
         return replace(result, unread_targets={})
 
 

@@ -10,7 +10,7 @@ from pic.cluster import write_backs
 from pic.core.json_values import Raw, integer, mapping, sequence, text
 from pic.engine.engine import Engine
 from pic.engine.outcome import DeployResult
-from pic.model.plan import Plan, record_id
+from pic.model.plan import record_id
 from pic.model.register import (
     RegisterStatus,
     moment,
@@ -49,7 +49,7 @@ def result_if_idle(engine: Engine, situation: Situation, tell: Tell) -> DeployRe
 
 def end_idle(situation: Situation, outputs: Raw, tell: Tell) -> DeployResult:
     """Do the bookkeeping of a run that has nothing to deploy."""
-    write_back(situation, situation.plan, tell)
+    write_back(situation, tell)
     failing.end(situation, {}, (), failing.LOG, is_whole=True)
     due = full_at(outputs.get(SINCE), situation.settings)
     return DeployResult(situation.changes, None, situation.unread_targets, full_at=due)
@@ -115,10 +115,10 @@ def is_due(situation: Situation, outputs: Raw) -> bool:
     return bool(due) and moment(due) <= moment(situation.snapshot.now)
 
 
-def write_back(situation: Situation, plan: Plan, tell: Tell) -> None:
+def write_back(situation: Situation, tell: Tell) -> None:
     """Repair what pic writes to Ingresses; in a deployment the program does that."""
-    ingresses = situation.snapshot.ingresses
-    if stale := write_backs.stale(ingresses, plan, situation.settings):
+    removed = situation.changes.removed
+    if stale := write_backs.stale(situation.snapshot, situation.plan, situation.settings, removed):
         write_backs.write(situation.transport, stale, tell)
 
 

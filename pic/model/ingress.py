@@ -206,6 +206,7 @@ class Ingress:
             or an annotation of a backend as `KEY on OBJECT`.
         has_tls: Whether it has `spec.tls`.
         controller: The class of the ingress controller that its hosts lead to; empty for none.
+        has_own_address: Whether pic has written `addresses`, and no other controller has.
     """
 
     namespace: str
@@ -229,6 +230,7 @@ class Ingress:
     guards: tuple[str, ...] = ()
     has_tls: bool = False
     controller: str = ""
+    has_own_address: bool = False
 
     @property
     def about(self) -> Ref:

@@ -30,6 +30,8 @@ REPAIRS_ANNOTATION = "pic.ingress.k8s.io/repairs"
 # The annotations that ask for DNS records, and the one in which pic lists those that it has made.
 DNS_PREFIX = "pihole.io/"
 DNS_REGISTER, DNS_MANAGED_HOSTS = f"{DNS_PREFIX}register", f"{DNS_PREFIX}managed-hosts"
+# The field manager under which pic writes the address of an Ingress.
+STATUS_MANAGER = "pic-status"
 # The labels that the Go controller sets as well. pic recognises the objects to adopt by them.
 SEED_LABELS = (UID_LABEL, NAME_LABEL, NAMESPACE_LABEL)
 

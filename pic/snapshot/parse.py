@@ -107,7 +107,21 @@ def ingress(body: Raw) -> Ingress:
         default_backend=default_backend,
         addresses=_addresses(body),
         has_tls=bool(spec.get("tls")),
+        has_own_address=has_own_address(body),
     )
+
+
+def has_own_address(body: object) -> bool:
+    """Say whether pic is the only field manager of the addresses of an Ingress."""
+    if not part(body, "status", "loadBalancer"):
+        return False
+    managers = {
+        word(entry, "manager")
+        for entry in maps_at(body, "metadata", "managedFields")
+        # The list is atomic, so a manager owns all of it or nothing.
+        if "f:ingress" in part(entry, "fieldsV1", "f:status", "f:loadBalancer")
+    }
+    return managers == {names.STATUS_MANAGER}
 
 
 def middleware(body: Raw) -> Middleware:

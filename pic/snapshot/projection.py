@@ -301,26 +301,39 @@ def _service(value: object) -> object:
     return (_PORT_SOURCE if parse.lists_ports(value) else _SERVICE)(value)
 
 
+_INGRESS = _object(
+    {
+        "spec": _map(
+            {
+                "ingressClassName": _scalar,
+                "rules": _list(_RULE),
+                "defaultBackend": _BACKEND,
+                "backend": _BACKEND,
+                "tls": bool,
+            }
+        ),
+        # pic writes it with pic:ingressStatus.
+        "status": _BALANCER,
+    },
+    **_OF_SOURCE,
+)
+
+
+def _ingress(value: object) -> object:
+    """Keep of the field managers only whether the address is that of pic."""
+    projected = _INGRESS(value)
+    if isinstance(projected, dict) and parse.has_own_address(value):
+        fields: object = {"f:status": {"f:loadBalancer": {"f:ingress": {}}}}
+        entry = {"manager": names.STATUS_MANAGER, "fieldsV1": fields}
+        projected["metadata"]["managedFields"] = [entry]
+    return projected
+
+
 PROJECTIONS: Mapping[str, Projection] = {
     kinds.CONFIG_MAP: _object(
         {"data": _keys(_scalar)}, labels=_texts([names.STACK_LABEL, names.BUCKET_LABEL])
     ),
-    kinds.INGRESS: _object(
-        {
-            "spec": _map(
-                {
-                    "ingressClassName": _scalar,
-                    "rules": _list(_RULE),
-                    "defaultBackend": _BACKEND,
-                    "backend": _BACKEND,
-                    "tls": bool,
-                }
-            ),
-            # pic writes it with pic:ingressStatus.
-            "status": _BALANCER,
-        },
-        **_OF_SOURCE,
-    ),
+    kinds.INGRESS: _ingress,
     kinds.HTTP_ROUTE: _object(
         {
             "spec": _map(

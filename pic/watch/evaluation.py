@@ -294,7 +294,8 @@ def _details(situation: Situation) -> dict[ResourceId, SingleReading | None]:
 def _evaluation(situation: Situation) -> Evaluation:
     # The copy through JSON turns tuples into lists, as in the report that it is compared with.
     deployment: dict[str, object] = json.loads(json.dumps(fingerprint.deployment(situation)))
-    stale = write_backs.stale(situation.snapshot.ingresses, situation.plan, situation.settings)
+    removed = situation.changes.removed
+    stale = write_backs.stale(situation.snapshot, situation.plan, situation.settings, removed)
     # A target that does not answer is a reason for a run, which waits longer and reports the error.
     in_sync = not situation.changes.needs_run and not stale and not situation.unread_targets
     refusals = guard.refusals_of(situation.changes, situation.settings)

@@ -6,7 +6,7 @@ from pic.cluster import write_backs
 from pic.cluster.listing import NETWORKING, StatusError
 from pic.cluster.write_backs import HostsAnnotation, IngressAddress
 from pic.model.ingress import Ingress, Owner
-from pic.model.plan import Plan, Record, record_id
+from pic.model.plan import Plan, Record, Snapshot, record_id
 from pic.planning.dns.requests import MANAGED_HOSTS
 from pic.settings.parse import Settings, TargetName
 from tests.support.wording import says
@@ -41,15 +41,17 @@ def test_annotations_and_statuses_are_stale_unless_they_failed() -> None:
     settings = Settings(
         targets=(TargetName.PANGOLIN, TargetName.PIHOLE), ingress_status="pangolin.example.com"
     )
-    addressed = replace(OLD, addresses=("pangolin.example.com",))
+    addressed = replace(OLD, addresses=("pangolin.example.com",), has_own_address=True)
     record = Record("a.lan", "10.0.0.1", (Owner("prod", "web", "uid-web"),))
     plan = Plan(records=(record,))
 
-    assert write_backs.stale([WEB, addressed], plan, settings) == (
+    assert write_backs.stale(Snapshot(ingresses=(WEB, addressed)), plan, settings) == (
         HostsAnnotation(WEB, ("a.lan",)),
         IngressAddress(addressed, ""),
     )
-    assert write_backs.stale([WEB], plan, settings, {record_id(record)}) == ()
+    assert (
+        write_backs.stale(Snapshot(ingresses=(WEB,)), plan, settings, (), {record_id(record)}) == ()
+    )
 
 
 def test_an_apply_sends_only_what_is_written_and_the_uid() -> None:
@@ -72,7 +74,7 @@ def test_an_apply_sends_only_what_is_written_and_the_uid() -> None:
         ),
         (
             "APPLY",
-            f"{path}/old/status?fieldManager=pic-status&force=true",
+            f"{path}/old/status?fieldManager=pic-status",
             {
                 **common,
                 "metadata": old,

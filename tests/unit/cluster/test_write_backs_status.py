@@ -2,51 +2,114 @@
 
 from dataclasses import replace
 
+import pytest
+
 from pic.cluster.write_backs import IngressAddress, stale_addresses
-from pic.model.ingress import Ingress, Owner
-from pic.model.plan import Plan, Resource, Spec
-from pic.settings.parse import Settings
+from pic.model.access import Access
+from pic.model.ingress import Ingress, Owner, Rule
+from pic.model.plan import LiveResource, Plan, Resource, Snapshot, Spec
+from pic.settings.parse import Settings, TargetName
 
 NAME, IP = "pangolin.example.com", "192.0.2.1"
+A, B = "a.example.com", "b.example.com"
 ON = Settings(ingress_status=NAME)
-WEB, API, OLD = (
-    Ingress("prod", name, f"uid-{name}", class_name="pangolin", addresses=addresses)
-    for name, addresses in (("web", ()), ("api", (NAME,)), ("old", (NAME,)))
-)
+NEW = Ingress("prod", "web", "uid-web", class_name="pangolin", rules=(Rule(A),))
+WEB = replace(NEW, addresses=(NAME,), has_own_address=True)
+OWNERS = (Owner("prod", "web", "uid-web"),)
+PUBLIC = Resource(A, "prod", "a", OWNERS, {}, Spec())
+PRIVATE = Resource(B, "prod", "b", OWNERS, {}, Spec(access=Access(private=True)))
+LIVE = LiveResource("prod", "a", "uid-a", A, owners=OWNERS)
 
 
-def resource(host: str, *ingresses: Ingress) -> Resource:
-    owners = tuple(Owner(it.namespace, it.name, it.uid) for it in ingresses)
-    return Resource(host, "prod", host, owners, {}, Spec())
+def written(ingress, *planned, settings=ON, live=(), removed=(), unsure=()) -> list[str]:
+    snapshot = Snapshot(ingresses=(ingress,), live=(*live, *removed))
+    stale = stale_addresses(snapshot, Plan(planned), settings, removed, unsure)
+    return [it.address for it in stale]
 
 
-PLAN = Plan(resources=(resource("a.example.com", WEB, API), resource("b.example.com", API)))
+def test_an_exposed_ingress_gets_the_address_and_loses_it_with_its_last_host() -> None:
+    assert written(NEW, PUBLIC) == [NAME]
+    assert written(WEB, PUBLIC) == []
+    assert written(WEB, removed=[LIVE]) == [""]
+    assert written(WEB) == [""]
+    assert written(NEW) == []
 
 
-def test_exposed_ingresses_get_the_address_and_others_lose_it() -> None:
-    assert stale_addresses([WEB, API, OLD], PLAN, ON) == (
-        IngressAddress(WEB, NAME),
-        IngressAddress(OLD, ""),
-    )
+def test_the_own_address_follows_the_setting() -> None:
+    assert written(WEB, PUBLIC, settings=Settings(ingress_status=IP)) == [IP]
 
 
-def test_a_host_that_failed_gives_no_address() -> None:
-    assert stale_addresses([WEB, API], PLAN, ON, {"a.example.com"}) == ()
+def test_a_host_that_failed_neither_gives_nor_takes_an_address() -> None:
+    assert written(NEW, PUBLIC, unsure=[A]) == []
+    assert written(WEB, PUBLIC, unsure=[A], live=[LIVE]) == []
+    assert written(WEB, removed=[LIVE], unsure=[A]) == []
 
 
-def test_the_status_of_another_controller_stays_unless_the_ingress_is_exposed() -> None:
-    theirs = replace(OLD, addresses=("198.51.100.7",))
-    nginx = replace(OLD, class_name="nginx")
-    unclassed = replace(OLD, class_name="")
-
-    assert stale_addresses([theirs, nginx, unclassed], PLAN, ON) == (IngressAddress(unclassed, ""),)
-    assert stale_addresses([replace(WEB, addresses=("198.51.100.7",))], PLAN, ON) == (
-        IngressAddress(replace(WEB, addresses=("198.51.100.7",)), NAME),
-    )
+def test_the_address_stays_if_the_host_that_replaces_the_last_one_fails() -> None:
+    assert written(WEB, replace(PUBLIC, host=B), removed=[LIVE], unsure=[B]) == []
 
 
-def test_without_the_setting_no_status_is_written() -> None:
-    assert stale_addresses([WEB, API, OLD], PLAN, Settings()) == ()
+def test_a_host_that_is_only_imported_for_its_deletion_gives_no_address() -> None:
+    assert written(NEW, replace(PUBLIC, leaves=True), removed=[LIVE]) == []
+
+
+def test_the_address_stays_while_another_stack_serves_the_host() -> None:
+    assert written(WEB, live=[LiveResource("", "a", "1", A)]) == []
+
+
+def test_an_ingress_loses_the_address_if_its_host_goes_on_for_another_one() -> None:
+    other = replace(PUBLIC, owners=(Owner("prod", "other", "uid-other"),))
+
+    assert written(WEB, other, live=[LIVE]) == [""]
+
+
+@pytest.mark.parametrize("class_name", ["pangolin", "traefik", ""])
+@pytest.mark.parametrize("address", [NAME, "198.51.100.7"])
+def test_the_address_of_another_controller_stays(class_name: str, address: str) -> None:
+    settings = replace(ON, ingress_classes=("pangolin", "traefik", ""))
+    theirs = replace(NEW, class_name=class_name, addresses=(address,))
+
+    assert written(theirs, PUBLIC, settings=settings) == []
+    assert written(theirs, removed=[LIVE], settings=settings) == []
+
+
+@pytest.mark.parametrize("class_name", ["other", ""])
+def test_another_class_loses_the_address_only_with_a_host_of_this_stack(class_name: str) -> None:
+    ingress = replace(WEB, class_name=class_name)
+
+    assert written(ingress) == []
+    assert written(ingress, removed=[LIVE]) == [""]
+    assert written(replace(NEW, class_name=class_name), PUBLIC) == []
+
+
+def test_an_ingress_that_a_program_has_not_named_loses_the_address_only_with_its_host() -> None:
+    snapshot = Snapshot(unchosen=(WEB,))
+
+    assert stale_addresses(snapshot, Plan(), ON) == ()
+    assert stale_addresses(snapshot, Plan(), ON, [LIVE]) == (IngressAddress(WEB, ""),)
+
+
+def test_a_private_host_gives_no_address() -> None:
+    assert written(NEW, PRIVATE) == []
+    assert written(WEB, PRIVATE, live=[replace(LIVE, host=B, spec=PRIVATE.spec)]) == [""]
+
+
+def test_a_host_that_becomes_private_loses_the_address_once_that_has_succeeded() -> None:
+    hidden = replace(PRIVATE, host=A)
+
+    assert written(WEB, hidden, live=[LIVE], unsure=[A]) == []
+    assert written(WEB, hidden, live=[LIVE]) == [""]
+
+
+def test_with_a_public_and_a_private_host_an_address_is_neither_added_nor_removed() -> None:
+    assert written(NEW, PUBLIC, PRIVATE) == []
+    assert written(WEB, PUBLIC, PRIVATE) == []
+    assert written(WEB, PUBLIC, PRIVATE, settings=Settings(ingress_status=IP)) == [IP]
+
+
+def test_no_status_is_written_without_the_setting_or_without_a_target_for_hosts() -> None:
+    assert written(NEW, PUBLIC, settings=Settings()) == []
+    assert written(WEB, settings=replace(ON, targets=(TargetName.PIHOLE,))) == []
 
 
 def test_an_apply_sends_a_name_or_an_address_or_nothing() -> None:
