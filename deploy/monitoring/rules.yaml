@@ -61,6 +61,13 @@ spec:
           annotations:
             summary: "Another run holds the stack."
             runbook: pic help troubleshooting#piclocked
+        - alert: PicSiteOffline
+          expr: max by (namespace, site) (pic_site_online) == 0
+          for: 6m
+          labels: {severity: critical}
+          annotations:
+            summary: "Site {{ $labels.site }} is offline, so no request reaches a backend through it."
+            runbook: pic help troubleshooting#picsiteoffline
         - alert: PicRemovalsRefused
           expr: pic_removals_refused > 0 and pic_leader == 1
           for: 5m

@@ -33,6 +33,7 @@ from pic.settings.kinds import CONFIG_MAP, NAMESPACE
 from pic.snapshot import neighbours
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.interface import ReadTimeouts
+from pic.watch import sites
 from pic.watch.rivals import Rivals, contested
 from pic.watch.schedule import Verdict
 from pic.watch.store import Store, UnpackedObjects, pack
@@ -130,6 +131,7 @@ class Evaluator:
     # What the last plan has read of single resources; None for one that the next plan reads again.
     _details: Mapping[ResourceId, SingleReading | None] = field(default_factory=dict, init=False)
     _rivals: Rivals = field(init=False)
+    _sites: frozenset[str] = field(default=frozenset(), init=False)
 
     def __post_init__(self) -> None:
         """Begin without a host that waits for another stack."""
@@ -175,6 +177,11 @@ class Evaluator:
         """The hosts of the last plan that another stack has."""
         return self._rivals.hosts
 
+    @property
+    def sites_online(self) -> Mapping[str, bool]:
+        """Whether the sites of the last plan were online at the last reading of Pangolin."""
+        return sites.online(self._reading.published, self._sites)
+
     def check_rivals(self) -> bool:
         """Say whether another stack may have given up one of the awaited hosts."""
         is_due = self._rivals.check()
@@ -215,7 +222,7 @@ class Evaluator:
         closer = Closer(self.environment, self.timeouts, deploys=True)
         situation = gather(self.config, Reading(reading.assembled(raw), self.transport, closer))
         self._evaluation, self._version = _evaluation(situation), version
-        self._next_change = situation.plan.next_change
+        self._next_change, self._sites = situation.plan.next_change, sites.used(situation.plan)
         self._secrets, self._details = dict(situation.snapshot.secrets), _details(situation)
         self._rivals.wait_for(contested(situation), self._register.get(CONFIG_MAP, ()))
         self.plan_count += 1

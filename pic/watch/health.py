@@ -51,6 +51,7 @@ class Health:
         now = clock()
         self._state = HealthState(started_at=now, beat_at=now)
         self._values = MetricValues(version)
+        self._sites_read_at = now
 
     def beat(self, now: float) -> None:
         """Report that the loop has begun another round."""
@@ -87,6 +88,7 @@ class Health:
                     hosts={},
                     notices={},
                     held={},
+                    sites={},
                     removals_refused=0,
                     last_success=None,
                 )
@@ -141,13 +143,25 @@ class Health:
                 removals_refused=refused,
             )
 
+    def sites_read(self, online: Mapping[str, bool]) -> None:
+        """Report whether each site is online, as Pangolin has just said it."""
+        with self._lock:
+            self._sites_read_at = self._clock()
+            self._values = replace(self._values, sites=online)
+
     @property
     def values(self) -> MetricValues:
         """The current values of the metrics."""
         now = self._clock()
         with self._lock:
             since = self._state.oldest_change_at
-            return replace(self._values, queue_age=0.0 if since is None else max(0.0, now - since))
+            # A watcher that cannot read the cluster does not ask Pangolin either.
+            is_recent = now - self._sites_read_at <= self._max_ages.run
+            return replace(
+                self._values,
+                queue_age=0.0 if since is None else max(0.0, now - since),
+                sites=self._values.sites if is_recent else {},
+            )
 
     def alive(self) -> list[Check]:
         """Return the checks of liveness; if one fails, the process needs a restart."""

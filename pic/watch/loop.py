@@ -237,6 +237,8 @@ class Loop:
             self._log_problem(str(error))
             self.state = schedule.after_failed_evaluation(self.state, now, self.intervals)
             return
+        if read_targets:
+            self.health.sites_read(self.evaluator.sites_online)
         if plan is not None:
             self._report(plan, evaluation.removals)
             self._has_planned = True

@@ -59,6 +59,7 @@ class MetricValues:
         removals_refused: How many removals the guard refuses now.
         queue_age: How long the oldest change has waited for a run, in seconds.
         unexpected: How many changes only a full pass has found.
+        sites: Whether each site is online, by its niceId; without those whose state is unknown.
     """
 
     version: str
@@ -72,6 +73,7 @@ class MetricValues:
     queue_age: float = 0.0
     leader: bool = False
     unexpected: int = 0
+    sites: Mapping[str, bool] = field(default_factory=dict)
 
 
 def run_outcome(exit_code: object, changed: object) -> str:
@@ -97,6 +99,7 @@ def families(values: MetricValues) -> Iterable[Metric]:
         _hosts(values),
         _notices(values),
         _held(values),
+        _sites(values),
         GaugeMetricFamily(
             "pic_removals_refused",
             "Removals that the guard refuses now.",
@@ -160,6 +163,17 @@ def _held(values: MetricValues) -> Metric:
     )
     for verdict, count in sorted(values.held.items()):
         family.add_metric([verdict], count)
+    return family
+
+
+def _sites(values: MetricValues) -> Metric:
+    family = GaugeMetricFamily(
+        "pic_site_online",
+        "1 if a site that hosts use is connected to Pangolin, 0 if it is not.",
+        labels=["site"],
+    )
+    for site, is_online in sorted(values.sites.items()):
+        family.add_metric([site], is_online)
     return family
 
 

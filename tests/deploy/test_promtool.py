@@ -58,3 +58,21 @@ def test_only_watchers_without_a_leader_fire_the_alert_for_it(tmp_path: Path) ->
     case = {"interval": "1m", "input_series": series, "promql_expr_test": [firing]}
 
     assert "SUCCESS" in run("test", tmp_path, {"rule_files": ["alerts.json"], "tests": [case]})
+
+
+def test_only_a_site_that_stays_offline_fires_its_alert(tmp_path: Path) -> None:
+    (tmp_path / "alerts.json").write_text(json.dumps(ALERTS))
+    minutes = {"down": "0x10", "up": "1x10", "restarted": "1 1 0x4 1x4", "unknown": "0 0 stale"}
+    series = [
+        {"series": f'pic_site_online{{namespace="pic",site="{site}"}}', "values": values}
+        for site, values in minutes.items()
+    ]
+    firing = {
+        "expr": 'count by (site) (max_over_time(ALERTS{alertname="PicSiteOffline",'
+        'alertstate="firing"}[10m]))',
+        "eval_time": "10m",
+        "exp_samples": [{"labels": '{site="down"}', "value": 1}],
+    }
+    case = {"interval": "1m", "input_series": series, "promql_expr_test": [firing]}
+
+    assert "SUCCESS" in run("test", tmp_path, {"rule_files": ["alerts.json"], "tests": [case]})

@@ -266,10 +266,23 @@ def test_a_former_leader_exposes_only_the_runs_that_it_did() -> None:
     health = leading_health(clock)
     health.queue(900)
     health.evaluated(Plan((resource("a.example"),)), (), refused=1)
+    health.sites_read({"home": True})
 
     health.leading(yes=False)
 
     assert health.values == MetricValues("1", runs={"changed": 1})
+
+
+def test_the_state_of_a_site_is_dropped_once_it_is_old() -> None:
+    clock = Clock()
+    health = new_health(clock)
+    clock.now += 60
+    health.sites_read({"home": True})
+
+    clock.now += MaxAges().run
+    assert health.values.sites == {"home": True}
+    clock.now += 1
+    assert health.values.sites == {}
 
 
 def test_the_queue_age_grows_until_the_change_is_deployed() -> None:

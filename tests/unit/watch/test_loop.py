@@ -466,3 +466,17 @@ def test_a_watcher_that_fails_stops_its_run_first():
 
     assert stage.events[-2:] == [("stop", ANY), ("ended", 0)]
     assert says(stage.stops()[-1])
+
+
+def test_an_evaluation_without_a_new_plan_reports_the_sites() -> None:
+    class Offline(ScriptedEvaluator):
+        @property
+        def sites_online(self) -> Mapping[str, bool]:
+            return {"home": False}
+
+    stage = Stage([])
+    stage.loop.evaluator = Offline(stage.store, stage.events, [IN_SYNC])
+
+    stage.play(stage.fill, lambda: None)
+
+    assert stage.loop.health.values.sites == {"home": False}

@@ -36,6 +36,7 @@ pic_run_duration_seconds_sum 0.0
 # TYPE pic_hosts gauge
 # TYPE pic_notices gauge
 # TYPE pic_held gauge
+# TYPE pic_site_online gauge
 # TYPE pic_removals_refused gauge
 pic_removals_refused 0.0
 # TYPE pic_queue_age_seconds gauge
@@ -69,6 +70,7 @@ def test_every_value_is_exposed() -> None:
         hosts={("pihole", "held"): 1, ("pangolin", "held"): 2, ("pangolin", "declared"): 30},
         notices={"TunnelNotFound": 2, "HostConflict": 1},
         held={"weakened": 2, "moved": 1},
+        sites={"office": False, "home": True},
         removals_refused=7,
         queue_age=3.5,
         leader=True,
@@ -86,6 +88,8 @@ def test_every_value_is_exposed() -> None:
         'pic_notices{reason="TunnelNotFound"} 2.0',
         'pic_held{verdict="moved"} 1.0',
         'pic_held{verdict="weakened"} 2.0',
+        'pic_site_online{site="home"} 1.0',
+        'pic_site_online{site="office"} 0.0',
         "pic_removals_refused 7.0",
         "pic_queue_age_seconds 3.5",
         "pic_leader 1.0",
