@@ -15,6 +15,7 @@ from dev.pangolin_api.messages import Answer, Refusal, Request, no_route, succes
 from dev.pangolin_api.openapi import document
 from dev.pangolin_api.profiles import V1_19, V1_22, Version
 from dev.pangolin_api.resources import Resources
+from dev.pangolin_api.sites import Sites
 from dev.pangolin_api.store import Key
 from dev.pangolin_api.tampering import without_fields
 from dev.pangolin_api.targets import Targets
@@ -150,6 +151,7 @@ def _table(installation: Installation) -> list[tuple[str, str, str, Handler]]:
         ("GET", "orgs", "listOrgs", lambda _, __: success({"orgs": sorted(store.orgs)}, "Orgs")),
         ("GET", "org/{}/domains", "listOrgDomains", listing.domains),
         ("GET", "org/{}/sites", "listSites", listing.sites),
+        ("PUT", "org/{}/site", "createSite", Sites(installation).create),
         ("GET", "org/{}/roles", "listRoles", listing.roles),
         ("GET", "org/{}/users", "listUsers", listing.users),
         ("GET", "org/{}/resources", "listResources", listing.resources),

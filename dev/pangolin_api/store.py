@@ -16,6 +16,7 @@ PORTS = ("tcp", "udp")  # the modes of raw resources
 ACTIONS = (
     "listOrgDomains",
     "listSites",
+    "createSite",
     "listResources",
     "getResource",
     "createResource",
@@ -69,6 +70,7 @@ class Store:
     """The tables, each by the id of its rows.
 
     Attributes:
+        newts: The id and the secret of each site that the API has created, by the site's id.
         resources: Each row also has the flags of the inline policy.
         inline: The inline policy of each resource.
         own: The columns and rows of each resource that policies have replaced.
@@ -83,6 +85,7 @@ class Store:
         self.orgs: set[str] = set()
         self.domains: dict[str, Row] = {}
         self.sites: dict[int, Row] = {}
+        self.newts: dict[int, Row] = {}
         self.roles: dict[int, Row] = {}
         self.users: dict[str, Row] = {}
         self.resources: dict[int, Row] = {}

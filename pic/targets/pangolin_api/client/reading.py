@@ -34,6 +34,13 @@ def dialect(connection: Connection) -> Dialect:
         PangolinError: It is no Pangolin, or too old.
     """
     answer = connection.send("GET", "/openapi.json")
+    if answer.status == 404 and answer.body is not None:
+        # The server behind the dashboard answers so.
+        raise NoRouteError(
+            f"{connection.url} is not an Integration API (404), so set pic:pangolinUrl to the URL"
+            " of that API, and not of the dashboard",
+            kind=FailureClass.INVALID,
+        )
     if answer.status >= 400 or answer.body is None:
         answers.data(answer, "GET /openapi.json", "")
     return openapi.read(answer.body, connection.url)

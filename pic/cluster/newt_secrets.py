@@ -1,0 +1,111 @@
+"""Keeps the id and the secret of a site's newt in a Secret.
+
+Pangolin stores only a hash of the secret, so this Secret is the only copy. It has no owner and no
+label of a release, which is why neither Helm nor Argo CD deletes it.
+"""
+
+import base64
+import secrets
+import string
+from dataclasses import field
+
+from pic.cluster.listing import CORE, StatusError, Transport
+from pic.core.errors import ClusterError
+from pic.core.frozen import frozen
+from pic.core.json_values import mapping, string_map
+
+ID_KEY, SECRET_KEY = "id", "secret"
+SITE_ANNOTATION = "pic.ingress.k8s.io/site"
+# Pangolin's own values have these lengths and characters.
+_ID_LENGTH, _SECRET_LENGTH = 15, 48
+_ALPHABET = string.ascii_lowercase + string.digits
+_NOT_FOUND, _CONFLICT = 404, 409
+
+
+@frozen
+class Credentials:
+    """With which newt signs in to Pangolin.
+
+    Attributes:
+        site: The site that pic has seen with them, as `organisation/id`; empty before that.
+    """
+
+    id: str
+    secret: str = field(repr=False)
+    site: str = ""
+
+
+def name_for(site: str) -> str:
+    """Return the name of the Secret of a site."""
+    return f"newt-{site}"
+
+
+@frozen
+class NewtSecret:
+    """The Secret of one site. Each method raises `ClusterError` if the cluster refuses."""
+
+    transport: Transport
+    namespace: str
+    name: str
+
+    def __str__(self) -> str:
+        return f"Secret {self.namespace}/{self.name}"
+
+    def read(self) -> Credentials | None:
+        """Return the credentials; None if the Secret does not exist."""
+        try:
+            return self._parsed(self.transport.get(f"{self._collection}/{self.name}"))
+        except StatusError as error:
+            if error.status == _NOT_FOUND:
+                return None
+            raise ClusterError(f"cannot read the {self}: {error}") from error
+
+    def create(self) -> Credentials:
+        """Store new credentials, and return those that the Secret then has."""
+        values = {ID_KEY: _random(_ID_LENGTH), SECRET_KEY: _random(_SECRET_LENGTH)}
+        body = {
+            "apiVersion": "v1",
+            "kind": "Secret",
+            "metadata": {"name": self.name},
+            "immutable": True,
+            "data": {key: base64.b64encode(it.encode()).decode() for key, it in values.items()},
+        }
+        try:
+            return self._parsed(self.transport.request("POST", self._collection, body))
+        except StatusError as error:
+            # Another pod was quicker, and may have given its credentials to Pangolin.
+            if error.status == _CONFLICT and (theirs := self.read()):
+                return theirs
+            raise ClusterError(f"cannot create the {self}: {error}") from error
+
+    def bind(self, site: str) -> None:
+        """Note which site has the credentials."""
+        patch = {"metadata": {"annotations": {SITE_ANNOTATION: site}}}
+        try:
+            self.transport.request("PATCH", f"{self._collection}/{self.name}", patch)
+        except StatusError as error:
+            raise ClusterError(f"cannot annotate the {self}: {error}") from error
+
+    @property
+    def _collection(self) -> str:
+        return f"{CORE}/namespaces/{self.namespace}/secrets"
+
+    def _parsed(self, answer: object) -> Credentials:
+        body = mapping(answer, "the Secret")
+        data = string_map(body.get("data"), "data")
+        newt, secret = (
+            base64.b64decode(data.get(key, "")).decode(errors="replace")
+            for key in (ID_KEY, SECRET_KEY)
+        )
+        if not (newt and secret):
+            raise ClusterError(
+                f"the {self} lacks the key {ID_KEY} or {SECRET_KEY}, so add the credentials of"
+                " newt to it, or choose another name for the site"
+            )
+        metadata = mapping(body.get("metadata"), "metadata")
+        annotations = string_map(metadata.get("annotations"), "annotations")
+        return Credentials(newt, secret, annotations.get(SITE_ANNOTATION, ""))
+
+
+def _random(length: int) -> str:
+    return "".join(secrets.choice(_ALPHABET) for _ in range(length))

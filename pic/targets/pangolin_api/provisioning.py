@@ -1,0 +1,155 @@
+"""Creates a site in Pangolin, so that a kill at any point loses nothing.
+
+The credentials of its newt are stored first, and the site is created with them. No function here
+deletes a site, because Pangolin would drop every target on it, whoever has made them.
+"""
+
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from urllib.parse import urlsplit
+
+from pic.cluster.newt_secrets import Credentials, NewtSecret
+from pic.core import http
+from pic.core.errors import FailureClass, PangolinError, SettingsError
+from pic.model.plan import listed_sites
+from pic.model.published import Site
+from pic.settings.parse import Settings
+from pic.targets.pangolin_api.client import answers, client
+from pic.targets.pangolin_api.client.connection import Timeouts
+from pic.targets.pangolin_api.client.errors import ConflictError
+from pic.targets.pangolin_api.client.reading import Reader
+
+# Kubernetes starts a failed container again, so a wrong address need not take minutes to show.
+TIMEOUTS = Timeouts(connect=5.0, retries=1)
+_LARGEST = 2**20
+
+
+def connect(settings: Settings, environment: Mapping[str, str]) -> Reader:
+    """Connect to the organisation of a stack.
+
+    Raises:
+        PangolinError: The address, the key or the organisation is wrong, or Pangolin is down.
+    """
+    server = client.Server(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
+    reader = client.connect(server, environment, TIMEOUTS).reader
+    reader.domains()
+    return reader
+
+
+def check_endpoint(url: str, ca: str, setting: str) -> None:
+    """Check that newt will find Pangolin's dashboard at a URL. The request carries no key.
+
+    Args:
+        url: The URL of the dashboard.
+        ca: A PEM file with the authority of its certificate; empty uses those of this machine.
+        setting: What the user calls the URL.
+
+    Raises:
+        PangolinError: Something else answers there, or nothing.
+    """
+    context = http.tls(ca_file=ca) if urlsplit(url).scheme == "https" else None
+    request = http.Request("GET", f"{url.rstrip('/')}/api/v1/", {"User-Agent": "pic"}, None)
+    try:
+        response = http.send(http.pool(context), http.Policy(TIMEOUTS, _LARGEST), request)
+    except http.NoAnswerError as error:
+        problem = f"does not answer ({error.root})"
+    else:
+        if response.object_or_quote()[0] == {"message": "Healthy"}:
+            return
+        problem = f"does not answer as Pangolin's dashboard does (status {response.status})"
+    raise PangolinError(
+        f"{url} {problem}, so set {setting} to the URL at which you open the dashboard",
+        kind=FailureClass.INVALID,
+    )
+
+
+def provide(reader: Reader, name: str, secret: NewtSecret) -> bool:
+    """Make sure that a site and the Secret of its newt exist, and say whether the site is new.
+
+    Raises:
+        SettingsError: The Secret is lost, or it belongs to another site.
+        PangolinError: Pangolin does not answer, or the key may not create sites.
+        ClusterError: The Secret cannot be read or written.
+    """
+    # The list comes first. Whoever has created a site in it had stored the Secret before.
+    sites = reader.sites()
+    site, credentials = _named(sites, name), secret.read()
+    if site and not credentials:
+        raise SettingsError(
+            [
+                f"the site {name} exists in Pangolin, but the {secret} with the credentials of its"
+                " newt does not, and Pangolin cannot show them again, so restore that Secret or"
+                " choose another name for the site"
+            ]
+        )
+    credentials = credentials or secret.create()
+    _refuse_other_site(reader.org, sites, name, secret, credentials)
+    is_new = site is None
+    site = site or _create(reader, name, credentials)
+    if credentials.site != (reference := f"{reader.org}/{site.id}"):
+        secret.bind(reference)
+    return is_new
+
+
+def require(reader: Reader, reference: str) -> None:
+    """Check that the sites of `pic:defaultTunnel` exist.
+
+    Raises:
+        SettingsError: One of them does not.
+    """
+    sites = reader.sites()
+    if _named(sites, reference):
+        return
+    for name in listed_sites(reference):
+        if not _named(sites, name):
+            known = ", ".join(sorted(it.nice_id for it in sites)) or "it has none"
+            problem = f"organisation {reader.org} has no site {name}"
+            raise SettingsError(
+                [f"{problem}, so set pic:defaultTunnel to one of its sites ({known})"]
+            )
+
+
+def _named(sites: Sequence[Site], name: str) -> Site | None:
+    by_name = (it for it in sites if it.name == name)
+    return next((it for it in sites if it.nice_id == name), next(by_name, None))
+
+
+def _refuse_other_site(
+    org: str, sites: Sequence[Site], name: str, secret: NewtSecret, credentials: Credentials
+) -> None:
+    """Refuse credentials that are those of another site than the one with this name.
+
+    Pangolin rejects a second site with the same newt, but on SQLite it keeps a half of that site.
+    """
+    if not credentials.site:
+        return
+    bound_org, _, number = credentials.site.rpartition("/")
+    bound, site = next((it for it in sites if str(it.id) == number), None), _named(sites, name)
+    if bound_org != org:
+        problem = f"belongs to a site of the organisation {bound_org}, so"
+    elif bound == site:
+        # Also if both are None: the site was deleted in the dashboard, and its newt with it.
+        return
+    elif bound:
+        problem = f"belongs to the site that is now called {bound.nice_id}, so rename it back or"
+    else:
+        problem = f"belongs to a deleted site, and not to today's site {name}, so"
+    raise SettingsError([f"the {secret} {problem} choose another name for the site"])
+
+
+def _create(reader: Reader, name: str, credentials: Credentials) -> Site:
+    path = f"{reader.org_path}/site"
+    body = {
+        "name": name,
+        "niceId": name,
+        "type": "newt",
+        "newtId": credentials.id,
+        "secret": credentials.secret,
+    }
+    answer = answers.wordless(reader.connection.send("PUT", path, body))
+    # Another pod, or a request of a killed one, may have created it with the same credentials.
+    with suppress(ConflictError):
+        answers.data(answer, f"PUT {path}", "createSite")
+    if site := _named(reader.sites(), name):
+        return site
+    raise PangolinError(f"Pangolin does not list the new site {name}, so see the log of Pangolin")

@@ -1,0 +1,184 @@
+"""Tests that a site is created once, and that no failure loses the credentials of its newt."""
+
+import base64
+
+import pytest
+
+from dev.pangolin_api import Fault, Pangolin
+from pic.cluster import listing
+from pic.cluster.newt_secrets import NewtSecret
+from pic.core.errors import ClusterError, PangolinError, SettingsError
+from pic.settings.parse import Settings
+from pic.targets.pangolin_api import provisioning
+from tests.support.api import Answer, serving
+from tests.support.publishing import settings_for
+from tests.support.stored import Stored
+from tests.support.wording import says
+
+
+class World:
+    def __init__(self, api, server, folder):
+        self.api, self.server, self.stored = api, server, Stored(api)
+        environment = {"KUBECONFIG": api.kubeconfig(folder / "config")}
+        self.secret = NewtSecret(listing.connect(Settings(), environment), "pic", "newt-edge")
+        self.reader = provisioning.connect(
+            settings_for(server.url), {"PANGOLIN_API_KEY": server.key}
+        )
+
+    def provide(self):
+        return provisioning.provide(self.reader, "edge", self.secret)
+
+    @property
+    def site(self):
+        (site,) = (it for it in self.server.store.sites.values() if it["niceId"] != "home")
+        return site
+
+    @property
+    def body(self):
+        return self.stored.named("secrets")["newt-edge"]
+
+    def newt_can_connect(self):
+        stored = {key: base64.b64decode(it).decode() for key, it in self.body["data"].items()}
+        known = self.server.store.newts[self.site["siteId"]]
+        return stored == {"id": known["newtId"], "secret": known["secret"]}
+
+
+@pytest.fixture
+def world(tmp_path):
+    with serving() as api, Pangolin() as server:
+        yield World(api, server, tmp_path)
+
+
+def test_a_site_is_created_once_with_the_credentials_of_the_secret(world):
+    assert [world.provide(), world.provide()] == [True, False]
+
+    assert world.newt_can_connect()
+    assert world.server.writes == ["PUT /org/home/site"]
+    assert (world.site["niceId"], world.site["type"]) == ("edge", "newt")
+    # With an owner or the label of a release, Kubernetes, Helm or Argo CD would delete it.
+    assert not {"ownerReferences", "labels"} & world.body["metadata"].keys()
+
+
+@pytest.mark.parametrize("effect", [False, True], ids=["before the site", "after the site"])
+def test_a_create_without_an_answer_is_finished_by_the_next_start(world, effect):
+    world.server.inject(Fault("drop", effect, "PUT"))
+
+    with pytest.raises(PangolinError):
+        world.provide()
+    world.provide()
+
+    assert world.newt_can_connect()
+
+
+@pytest.mark.parametrize(("method", "sites"), [("GET", 1), ("POST", 1), ("PATCH", 2)])
+def test_a_failure_of_the_cluster_is_repaired_by_the_next_start(world, method, sites):
+    world.stored.forbidden = {method}
+    with pytest.raises(ClusterError, match="Secret pic/newt-edge"):
+        world.provide()
+    assert len(world.server.store.sites) == sites
+
+    world.stored.forbidden = set()
+    world.provide()
+
+    assert world.newt_can_connect()
+
+
+def test_two_pods_at_once_share_one_secret_and_one_site(world):
+    first = world.secret.create()
+    # The other pod creates the site between this one's list and its create.
+    world.server.inject(Fault("answer", effect=True, method="PUT", status=409))
+
+    world.provide()
+
+    assert world.secret.create().secret == first.secret
+    assert world.newt_can_connect()
+
+
+def test_a_site_without_its_secret_stops_every_start(world):
+    world.provide()
+    world.stored.objects.clear()
+
+    for _ in range(2):
+        with pytest.raises(SettingsError) as raised:
+            world.provide()
+
+    assert says(raised.value, "edge", "pic/newt-edge")
+    assert (world.stored.objects, len(world.server.writes)) == ({}, 1)
+
+
+def test_a_site_that_was_deleted_in_the_dashboard_comes_back_for_the_running_newt(world):
+    world.provide()
+    data = world.body["data"]
+    del world.server.store.sites[world.site["siteId"]]
+
+    assert [world.provide(), world.provide()] == [True, False]
+    assert world.newt_can_connect()
+    assert world.body["data"] == data
+
+
+@pytest.mark.parametrize("change", ["renamed", "replaced", "other organisation"])
+def test_the_credentials_of_another_site_create_nothing(world, change):
+    world.provide()
+    if change == "renamed":
+        world.site.update(niceId="border", name="Border")
+    elif change == "replaced":
+        del world.server.store.sites[world.site["siteId"]]
+        world.server.store.site("home", "edge")
+    else:
+        world.secret.bind("acme/2")
+
+    with pytest.raises(SettingsError) as raised:
+        world.provide()
+
+    assert says(raised.value, "pic/newt-edge")
+    assert len(world.server.writes) == 1
+
+
+def test_a_secret_without_credentials_is_not_overwritten(world):
+    world.secret.create()
+    del world.body["data"]["secret"]
+
+    with pytest.raises(ClusterError) as raised:
+        world.provide()
+
+    assert says(raised.value, "pic/newt-edge", "secret")
+    assert world.server.writes == []
+
+
+def test_an_answer_that_quotes_the_secret_is_not_shown(world):
+    secret = world.secret.create().secret
+    world.server.inject(Fault("answer", method="PUT", status=400, body={"message": secret}))
+
+    with pytest.raises(PangolinError, match="400") as raised:
+        world.provide()
+
+    assert secret not in f"{raised.value} {world.secret.read()}"
+
+
+def test_a_site_that_is_accepted_but_not_listed_is_an_error(world):
+    world.server.ignore("createSite")
+
+    with pytest.raises(PangolinError, match="does not list"):
+        world.provide()
+
+
+def test_existing_sites_are_required_by_id_or_by_name(world):
+    world.server.store.site("home", "Office, second floor")
+    for reference in ("home", "Home", "Office, second floor"):
+        provisioning.require(world.reader, reference)
+
+    with pytest.raises(SettingsError) as raised:
+        provisioning.require(world.reader, "home, edge")
+
+    assert says(raised.value, "edge", "home")
+
+
+def test_only_the_dashboard_is_an_endpoint_and_it_gets_no_key(world):
+    world.api.set_answers("/api/v1/", Answer({"message": "Healthy"}))
+    provisioning.check_endpoint(f"{world.api.server}/", "", "--endpoint")
+
+    with pytest.raises(PangolinError) as raised:
+        provisioning.check_endpoint(world.server.url, "", "--endpoint")
+
+    assert says(raised.value, "--endpoint", 404)
+    assert "Authorization" not in world.api.requests[-1].headers
