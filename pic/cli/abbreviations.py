@@ -13,6 +13,7 @@ _BY_VERB = {
     "page": dict.fromkeys(("--q", "--qu", "--qui"), "--quiet"),
     "plan": _EXCLUDE | dict.fromkeys(("--c", "--co"), "--config"),
     "preview": _EXPECT | _REMOVED,
+    "status": {"--p": "--probe", "--w": "--wait", "--wa": "--wait"},
     "up": {"--a": "--acknowledge"},
     "watch": dict.fromkeys(("--p", "--pa", "--pag"), "--page"),
 }

@@ -19,6 +19,8 @@ STACK_LABEL = "pic.ingress.k8s.io/stack"
 # Stacks with the same name have different ids. Objects of earlier releases do not have this label.
 STACK_ID_LABEL = "pic.ingress.k8s.io/stack-id"
 BUCKET_LABEL = "pic.ingress.k8s.io/bucket"
+# What a watcher publishes, and what it is given. The value of each label is the stack's name.
+STATUS_LABEL, APPROVAL_LABEL = "pic.ingress.k8s.io/status", "pic.ingress.k8s.io/approval"
 BUCKET_TYPE = "kubernetes:core/v1:ConfigMap"
 UID_LABEL = "pic.ingress.k8s.io/uid"
 NAME_LABEL = "pic.ingress.k8s.io/name"
@@ -38,6 +40,7 @@ SEED_LABELS = (UID_LABEL, NAME_LABEL, NAMESPACE_LABEL)
 INGRESS, HTTP_ROUTE, GATEWAY = "Ingress", "HTTPRoute", "Gateway"
 # It asks for ports, where the others ask for hosts.
 SERVICE = "Service"
+POD = "Pod"
 GATEWAY_API = "gateway.networking.k8s.io"
 # The kinds that ask for hosts. Kubernetes deletes our objects together with them.
 SOURCE_KINDS = (INGRESS, HTTP_ROUTE)
@@ -104,8 +107,8 @@ def labels(
 
 
 def api_version(kind: str) -> str:
-    """Return the apiVersion of an Ingress, an HTTPRoute, a Gateway or a Service."""
-    if kind == SERVICE:
+    """Return the apiVersion of an Ingress, an HTTPRoute, a Gateway, a Service or a Pod."""
+    if kind in (SERVICE, POD):
         return "v1"
     return "networking.k8s.io/v1" if kind == INGRESS else f"{GATEWAY_API}/v1"
 

@@ -1,9 +1,9 @@
 """Gathers what an explanation is about: a situation, and the state of each live host."""
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import field
+from dataclasses import asdict, field
 
-from pic.cluster.status import StatusRow
+from pic.cluster.status import StatusRow, operator_line
 from pic.core.frozen import frozen
 from pic.core.json_values import Raw
 from pic.planning.explain.explanation import Explainer, Explanation
@@ -31,6 +31,19 @@ class World:
     def row(self, explained: Explanation) -> StatusRow | None:
         """Return what the operator says about the object of a host; None for nothing."""
         return self.rows.get(explained.live.key) if explained.live else None
+
+    def state_lines(self, explained: Explanation) -> list[str]:
+        """Return the same as lines of an explanation."""
+        row = self.row(explained)
+        return [operator_line(row)] if row else []
+
+    def state_json(self, explained: Explanation) -> Mapping[str, object] | None:
+        """Return the same as a part of an explanation's JSON."""
+        row = self.row(explained)
+        if row is None:
+            return None
+        shown = asdict(row)
+        return {name: shown[name] for name in ("readiness", "phase", "message", "url", "binding")}
 
 
 def read(config: StackConfig, sources: Sources) -> World:

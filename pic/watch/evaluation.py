@@ -162,6 +162,11 @@ class Evaluator:
             self._details, self._evaluation = {}, None
         self._read_again(list(self._secrets))
 
+    def acknowledge(self, digests: str) -> None:
+        """Plan from now on with these digests in place of `pic:acknowledge`."""
+        settings = replace(self.config.settings, acknowledge=digests)
+        self.config, self._evaluation = replace(self.config, settings=settings), None
+
     @property
     def awaited_secrets(self) -> list[tuple[str, str]]:
         """The Secrets of the last plan that are missing, or that serve no lock."""

@@ -16,11 +16,13 @@ from pic.core.json_values import text
 from pic.core.logs import Log
 from pic.model.plan import Plan
 from pic.watch import memory, presence, schedule
+from pic.watch.approvals import Approvals
 from pic.watch.evaluation import Evaluator
 from pic.watch.health import Health
 from pic.watch.leader import Leader
 from pic.watch.lookout import Lookout
 from pic.watch.presence import Presence
+from pic.watch.publisher import Publisher
 from pic.watch.run_report import RunReport
 from pic.watch.runs import Runs
 from pic.watch.schedule import Action, Intervals, ScheduleState
@@ -33,6 +35,8 @@ RENEWAL_SECONDS, SETTINGS_SECONDS = 2.0, 10.0
 SECRETS_SECONDS = 10.0
 # The same for the hosts that another stack has. One that moves here is down for that long.
 RIVALS_SECONDS = 2.0
+# The same for approvals. The roles of earlier releases do not allow a watch on ConfigMaps.
+APPROVALS_SECONDS = 2.0
 
 STARTING = "a deployment is due: starting a run"
 
@@ -53,6 +57,7 @@ class Loop:
         clock: Seconds that never go back.
         settings_changed: Says whether the settings differ from those at the start, and are valid.
         up: The command that deploys this stack with the settings of this watcher.
+        publisher: None if the watcher publishes no status. It then takes no approvals either.
     """
 
     store: Store
@@ -67,6 +72,8 @@ class Loop:
     settings_changed: Callable[[], bool] = lambda: False
     up: str = "pic up"
     presence: Presence | None = None
+    publisher: Publisher | None = None
+    approvals: Approvals | None = None
     state: ScheduleState = field(default_factory=ScheduleState)
     _lookout: Lookout = field(init=False)
     _leading: bool | None = field(default=None, init=False)
@@ -100,6 +107,8 @@ class Loop:
         finally:
             # Also after an error: Python would wait for the threads that read their output.
             self.runs.dismiss()
+            if self.publisher:
+                self.publisher.stop()
             self._finish(reason)
         return StopReason.STOPPED if self.wakeup.stop_requested else StopReason.SETTINGS
 
@@ -124,7 +133,8 @@ class Loop:
         check_at = self._check_run()
         self._take_updates()
         self._check_unwatched()
-        until = self._act()
+        self._check_approvals()
+        until = min(self._act(), self._publish())
         # Only now: the plan is gone, and a run has not waited for this.
         if self._has_planned:
             self._has_planned = False
@@ -172,6 +182,10 @@ class Loop:
         self.evaluator.full_at = text(report.raw.get("fullAt"))
         self.state = schedule.after_run_end(self.state, now, report, self.intervals)
         self.health.run_ended(now, report.raw)
+        if self.publisher:
+            self.publisher.run_ended(text(report.raw.get("error")))
+        if not report.temporary:
+            self._spend_approvals()
         if self.state.retry_at < schedule.NEVER:
             wait = self.state.retry_at - now
             self.log(logs.WARN, f"the run failed: trying again in {wait:.0f} s at the latest")
@@ -206,6 +220,33 @@ class Loop:
                 now = self.clock()
                 self.state = schedule.after_changes(self.state, now, now)
 
+    def _check_approvals(self) -> None:
+        if self.approvals is None or not self.state.ready or self.state.running:
+            self._due_at.pop("approvals", None)
+        elif self._is_due("approvals", APPROVALS_SECONDS) and self.approvals.check():
+            self._plan_with(self.approvals)
+
+    def _spend_approvals(self) -> None:
+        if self.approvals and self.approvals.spend():
+            self._plan_with(self.approvals)
+
+    def _plan_with(self, approvals: Approvals) -> None:
+        # A process that stands by was started with the earlier digests.
+        self.runs.dismiss()
+        self.evaluator.acknowledge(approvals.digests)
+        now = self.clock()
+        self.state = schedule.after_changes(self.state, now, now)
+
+    def _publish(self) -> float:
+        """Publish the status if that is due, and return when to look again."""
+        if self.publisher is None:
+            return schedule.NEVER
+        if self.state.running or not self.state.ready:
+            # The run must not wait for Pangolin behind it, and is about to outdate it.
+            self.publisher.stop()
+            return schedule.NEVER
+        return self.publisher.check(self.clock())
+
     def _act(self) -> float:
         """Do what the schedule decides, and return when to decide again."""
         while True:
@@ -227,8 +268,9 @@ class Loop:
     def _evaluate(self) -> None:
         now = self.clock()
         self._lookout.mark()
+        is_resync = schedule.is_resync(self.state, now, self.intervals)
         try:
-            if schedule.is_resync(self.state, now, self.intervals):
+            if is_resync:
                 self.evaluator.refresh()
             # A target that limits requests is not read before the next run may start.
             read_targets = now >= self.state.earliest_run
@@ -246,18 +288,22 @@ class Loop:
             self._due_at.setdefault("rivals", now + RIVALS_SECONDS)
         self._last_problem = ""
         verdict = evaluation.verdict
+        if self.publisher:
+            self.publisher.evaluated(verdict, plan, is_resync=is_resync)
         self.state = schedule.after_evaluation(self.state, now, verdict, self.intervals)
         if (seconds := self.evaluator.next_change) is not None:
             self.state = schedule.with_wake(self.state, now + seconds)
         # For metrics and health, a check that finds nothing to do is a run without changes.
         if verdict.in_sync and not self.state.running:
             self.health.run_ended(now, {"version": 1, "exitCode": 0})
+            self._spend_approvals()
 
     def _report(self, plan: Plan, removals: int) -> None:
         notices = [*plan.notices, *self.evaluator.config.remarks]
         for held in plan.held:
             if held.digest not in self._reported_held:
-                command = f"{self.up} --acknowledge {held.digest}"
+                verb = self.approvals.command if self.approvals else f"{self.up} --acknowledge"
+                command = f"{verb} {held.digest}"
                 self.log(
                     logs.WARN,
                     f"{held.host} is held ({held.verdict}). To approve the change, run {command}",

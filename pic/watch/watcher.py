@@ -4,6 +4,7 @@ import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack
+from functools import partial
 from pathlib import Path
 
 from pic.cluster import listing
@@ -13,11 +14,13 @@ from pic.core.frozen import frozen
 from pic.core.logs import Log
 from pic.run.stack_config import StackConfig
 from pic.watch import follower, memory
+from pic.watch.approvals import Approvals
 from pic.watch.evaluation import Evaluator
 from pic.watch.health import Health
 from pic.watch.leader import Leader
 from pic.watch.loop import Loop, StopReason
 from pic.watch.presence import Presence
+from pic.watch.publisher import Publisher
 from pic.watch.runs import RunLimits, Runs
 from pic.watch.schedule import Intervals
 from pic.watch.store import Store
@@ -39,6 +42,7 @@ class WatchConfig:
         limits: How long a run may take.
         intervals: When to evaluate and when to start a run.
         up: The command with which a user deploys the stack with these settings.
+        publish: The command that publishes the status; empty if the watcher publishes none.
     """
 
     config: StackConfig
@@ -47,10 +51,12 @@ class WatchConfig:
     limits: RunLimits
     intervals: Intervals
     up: str
+    publish: Sequence[str] = ()
 
-    def command(self, report: Path) -> Sequence[str]:
+    def command(self, report: Path, approvals: Approvals | None = None) -> Sequence[str]:
         """Return the command of a run."""
-        return (sys.executable, "-m", "pic", *self.arguments, "--report", str(report))
+        approved = ("--acknowledge", approvals.digests) if approvals and approvals.digests else ()
+        return (sys.executable, "-m", "pic", *self.arguments, *approved, "--report", str(report))
 
 
 @frozen
@@ -75,6 +81,11 @@ def watch(
     config, environment = watch_config.config, watch_config.environment
     listings = listing.listings(config.settings)
     transport = dependencies.transport
+    approvals, publisher = None, None
+    if watch_config.publish:
+        approvals = Approvals(transport, config, log)
+        publisher = Publisher(watch_config.publish, environment, log, wakeup.wake)
+    command = partial(watch_config.command, approvals=approvals)
     with ExitStack() as stack:
         # The stack unwinds backwards: the followers end before their connections do.
         stack.callback(transport.pool.clear)
@@ -82,7 +93,7 @@ def watch(
         loop = Loop(
             store=store,
             evaluator=Evaluator(config, transport, store, environment),
-            runs=Runs(watch_config.command, environment, log, wakeup.wake, watch_config.limits),
+            runs=Runs(command, environment, log, wakeup.wake, watch_config.limits),
             leader=dependencies.leader,
             health=dependencies.health,
             wakeup=wakeup,
@@ -92,6 +103,8 @@ def watch(
             settings_changed=dependencies.settings_changed,
             up=watch_config.up,
             presence=Presence(transport, config, log),
+            publisher=publisher,
+            approvals=approvals,
         )
         stack.enter_context(
             follower.following(listings, transport, store, log, settings=config.settings)

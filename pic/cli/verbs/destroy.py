@@ -2,13 +2,17 @@
 
 import argparse
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
 from pic.cli import common, conclusion, deploying
-from pic.core.errors import FailedError, RefusedError
+from pic.cluster.listing import StatusError
+from pic.core.errors import ClusterError, FailedError, RefusedError
 from pic.model.plan import Plan
+from pic.run.situation import Situation
 from pic.settings.parse import TargetName
+from pic.watch.approvals import mailbox_of
 from pic.watch.presence import Presence
 
 _NOT_BY_YES = "--yes only skips the question. To approve the deletion, pass its digest."
@@ -81,4 +85,13 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
             raise FailedError(f"{error}\nCorrect that, and run pic destroy again.") from error
         # A watcher that was killed has left its note.
         presence.withdraw()
+        _withdraw_status(situation)
     return 0
+
+
+def _withdraw_status(situation: Situation) -> None:
+    """Delete the status that a watcher has published. If that fails, its age gives it away."""
+    mailbox = mailbox_of(situation.transport, situation.config)
+    if mailbox.namespace:
+        with suppress(StatusError, ClusterError):
+            mailbox.withdraw()

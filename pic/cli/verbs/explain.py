@@ -3,12 +3,11 @@
 import argparse
 import json
 import sys
-from collections.abc import Mapping, Sequence
-from dataclasses import asdict
+from collections.abc import Collection, Mapping, Sequence
 from difflib import get_close_matches
 
 from pic.cli import common, exits, file_flags, file_summary, reporting
-from pic.cluster import status
+from pic.cli.watcher import finding
 from pic.core.errors import SettingsError
 from pic.core.text import visible
 from pic.model.names import (
@@ -41,7 +40,8 @@ def add(verbs: common.Verbs) -> None:
         "Show who can open a host, and why. The answer names the Ingress, each setting and where"
         " it comes from, each path and its backend, any held change, and the live state of the"
         " host. If the host is not exposed, the answer says what stopped it and how to fix that."
-        " This command changes nothing.",
+        " This command changes nothing.\n\nOutside a project, pic shows what the watcher has"
+        " published in the cluster, and how old it is. That needs only a kubeconfig.",
         "  pic explain --stack prod app.example.com\n"
         "  pic explain --stack prod ingress apps/web\n"
         "  pic explain --stack prod httproute apps/web\n"
@@ -61,6 +61,7 @@ def add(verbs: common.Verbs) -> None:
     reporting.add_offline(verb)
     reporting.add_snapshot(verb)
     common.add_output(verb)
+    finding.add_flag(verb)
     verb.set_defaults(run=run)
 
 
@@ -68,6 +69,11 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Print the explanation."""
     about = _named(options.what)
     reporting.check_sources(options)
+    has_files = options.manifests or options.snapshot
+    if has_files and options.watcher:
+        raise SettingsError(["--watcher shows what is deployed, so it takes no files"])
+    if not has_files and (found := finding.find(options, environment)):
+        return _of_watcher(options, about, found)
     _, config = common.load(options, environment, offline=options.offline)
     world = explaining.read(config, reporting.sources(options, environment))
     explainer = explaining.explainer(world.situation)
@@ -86,6 +92,37 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if options.verbose and not as_json:
         sys.stdout.writelines(f"{line}\n" for line in _pages(explanations))
     reporting.end_if_unread(explainer.plan.unread, is_shown=not as_json)
+    return 0
+
+
+def _of_watcher(options: argparse.Namespace, about: Ref | None, found: finding.Found) -> int:
+    """Print the explanations that a watcher has published."""
+    published, as_json = found.status, options.output == "json"
+    shown, source, names = published.shown, None, list[str]()
+    if published.is_cut:
+        raise SettingsError([f"the stack is too large for published explanations. {found.in_pod}"])
+    try:
+        if about:
+            source = _listed(shown.sources, about)
+            names = list(published.hosts_of.get(source.about.title, ()))
+        else:
+            names = [_host(published.explanations, options.what[0], "")]
+    except SettingsError as error:
+        if not shown.unread:
+            problem = str(error).replace("pic plan --all", "pic status --all")
+            raise SettingsError([problem, found.heading]) from error
+    explained = [published.explanations[name] for name in names]
+    if as_json:
+        document = report.document([it.json for it in explained], source)
+        document = {**document, **gaps_json(shown.unread), **found.as_json}
+        print(json.dumps(document, indent=2, ensure_ascii=False))
+    else:
+        parts = [found.heading, text_report.unread(shown.unread)]
+        parts += [report.render_source(source, shown.absent)] if source else []
+        parts += [report.visible_lines(it.text.split("\n")) for it in explained]
+        print(found.worded("\n\n".join(filter(None, parts))))
+    reporting.end_if_unread(shown.unread, is_shown=not as_json)
+    found.end_if_stale()
     return 0
 
 
@@ -112,7 +149,7 @@ def _explained(
         return None, []
     try:
         source = _source(explainer, about) if about else None
-        names = explainer.hosts_of(source) if source else [_host(explainer, word, whose)]
+        names = explainer.hosts_of(source) if source else [_host(explainer.hosts, word, whose)]
     except SettingsError:
         if not explainer.snapshot.unread:
             raise
@@ -139,7 +176,7 @@ def _named(words: Sequence[str]) -> Ref | None:
     return Ref(kind, namespace, name)
 
 
-def _host(explainer: Explainer, text: str, whose: str) -> str:
+def _host(known: Collection[str], text: str, whose: str) -> str:
     """Return the host that a user means, perhaps with the URL of a page there.
 
     Raises:
@@ -155,7 +192,6 @@ def _host(explainer: Explainer, text: str, whose: str) -> str:
             name = rest if "/" in rest else f"NAMESPACE/{rest}"
             problem = f"{shown} is not a host. Run pic explain {kind.lower()} {name}"
         raise SettingsError([problem])
-    known = explainer.hosts
     if text in known:
         return text
     try:
@@ -183,7 +219,13 @@ def _source(explainer: Explainer, about: Ref) -> Source:
         raise SettingsError(
             [f"this stack does not read any {about.kind}. Add {kind} to pic:sources"]
         )
-    names = [str(it.about) for it in explainer.plan.sources if it.about.kind == about.kind]
+    return _listed(explainer.plan.sources, about)
+
+
+def _listed(sources: Sequence[Source], about: Ref) -> Source:
+    if source := next((it for it in sources if it.about == about), None):
+        return source
+    names = [str(it.about) for it in sources if it.about.kind == about.kind]
     wanted = str(about)
     near = get_close_matches(wanted, names, n=MOST_NEAR)
     hint = f" (did you mean {' or '.join(near)}?)" if near else ""
@@ -206,12 +248,12 @@ def _text(
 ) -> str:
     plan = explainer.plan
     if as_json:
-        hosts = [report.as_json(it, _operator_json(it, world)) for it in explanations]
+        hosts = [report.as_json(it, world.state_json(it)) for it in explanations]
         document = {**report.document(hosts, source), **gaps_json(plan.unread)}
         return json.dumps(document, indent=2, ensure_ascii=False) + "\n"
     absent = accounts.absent_hosts(plan, explainer.changes)
     parts = [report.render_source(source, absent)] if source else []
-    parts += [report.render(it, _operator(it, world)) for it in explanations]
+    parts += [report.render(it, world.state_lines(it)) for it in explanations]
     return "\n\n".join(filter(None, (text_report.unread(plan.unread), *parts))) + "\n"
 
 
@@ -227,16 +269,3 @@ def _pages(explanations: Sequence[Explanation]) -> list[str]:
         )
     ]
     return pages.lines(filter(None, reasons))
-
-
-def _operator(explained: Explanation, world: World) -> list[str]:
-    row = world.row(explained)
-    return [status.operator_line(row)] if row else []
-
-
-def _operator_json(explained: Explanation, world: World) -> Mapping[str, object] | None:
-    row = world.row(explained)
-    if row is None:
-        return None
-    shown = asdict(row)
-    return {name: shown[name] for name in ("readiness", "phase", "message", "url", "binding")}

@@ -4,6 +4,7 @@ import argparse
 import sys
 from collections.abc import Mapping
 from functools import partial
+from pathlib import Path
 
 from pic.cli import common, deploying
 from pic.cli.deploying import Record
@@ -12,6 +13,7 @@ from pic.core.errors import PicError, SettingsError
 from pic.model.notices import Level, Reason
 from pic.run import standby
 from pic.run.situation import Situation
+from pic.settings.stack_file import stacks
 
 
 def add(verbs: common.Verbs) -> None:
@@ -68,6 +70,14 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Deploy, and write the file of `--report` however that ends."""
     if environment.get(standby.VARIABLE) and not _stand_by():
         return 0
+    if options.acknowledge and not Path("Pulumi.yaml").is_file() and not stacks(Path.cwd()):
+        # The Events and the log of a run name this command, also to users who have no project.
+        raise SettingsError(
+            [
+                "pic up needs the folder of a project. If a watcher in the cluster holds the"
+                f" change, run pic acknowledge {options.acknowledge}"
+            ]
+        )
     deploying.check_report(options.report)
     if options.probe and not options.wait:
         raise SettingsError(

@@ -20,6 +20,7 @@ from pic.core import logs
 from pic.core.errors import RefusedError, SettingsError
 from pic.core.version import installed_version
 from pic.run.stack_config import StackConfig
+from pic.settings.kinds import register_namespace
 from pic.settings.stack_file import StackFile
 from pic.watch import http_server, page, watcher
 from pic.watch.health import Health, serve
@@ -73,6 +74,12 @@ def add(verbs: common.Verbs) -> None:
         type=_address,
         metavar="ADDR",
         help="with --page, serve the page at this HOST:PORT instead, apart from health and metrics",
+    )
+    verb.add_argument(
+        "--publish",
+        action=argparse.BooleanOptionalAction,
+        help="publish the status in pic:registerNamespace, for pic status and pic explain, and"
+        " deploy what pic acknowledge approves there (default: only in a pod)",
     )
     _add_times(verb)
     _add_election(verb)
@@ -146,6 +153,7 @@ def _watch(
         RunLimits(options.run_timeout, options.grace),
         Intervals.of(config.settings),
         shlex.join(["pic", "up", "--stack", stack, *_settings(options)]),
+        _publish_command(options, stack, config, environment),
     )
     # Another process reads the credentials, so this one does not load the Kubernetes client.
     access = listing.resolve(config.settings, environment, in_subprocess=True)
@@ -185,6 +193,18 @@ def _page_command(options: argparse.Namespace, stack: str, file: Path) -> list[s
     """Return the command that writes the exposure page to a file."""
     words = ["page", "--stack", stack, "--last", PAGE_DEPLOYMENTS, "--out", str(file), "--quiet"]
     return [sys.executable, "-m", "pic", *words, "--quick", *_shared(options)]
+
+
+def _publish_command(
+    options: argparse.Namespace, stack: str, config: StackConfig, environment: Mapping[str, str]
+) -> list[str]:
+    """Return the command that publishes the status; empty if this watcher publishes none."""
+    in_pod = bool(environment.get("KUBERNETES_SERVICE_HOST"))
+    is_wanted = in_pod if options.publish is None else options.publish
+    if not (is_wanted and register_namespace(config.settings)):
+        return []
+    words = ["status", "--stack", stack, "--publish", "--quiet"]
+    return [sys.executable, "-m", "pic", *words, *_shared(options)]
 
 
 def _is_elected(options: argparse.Namespace, environment: Mapping[str, str]) -> bool:

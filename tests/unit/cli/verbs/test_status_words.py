@@ -1,6 +1,6 @@
 """Tests that a status says each thing once, whole, and no more than it has read."""
 
-from pic.cli.verbs.status import _Shown
+from pic.cli.status_view import Shown
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.planning.trail import FullTrail
@@ -22,7 +22,7 @@ def said(shown):
 def test_remedies_are_whole() -> None:
     report = StatusReport((StatusRow(HOST, "prod", "web", ReadyState.ERROR, message=LONG),))
     asked = {"state": "refused", "host": HOST, "namespace": "prod", "ingress": "web"}
-    shown = _Shown(report, asked=[{**asked, "reason": "", "message": LONG}], is_direct=True)
+    shown = Shown(report, asked=[{**asked, "reason": "", "message": LONG}], is_direct=True)
 
     assert said(shown).count(LONG) == 2
 
@@ -36,7 +36,7 @@ def test_a_hold_is_shown_once(tmp_path) -> None:
         now = gather(now.config, Reading(now.snapshot, now.transport, now.closer), FullTrail)
     asked = list(accounts.unexposed(now.plan, now.changes))
 
-    text = said(_Shown(StatusReport(), now.plan.held, now.plan.sources, asked))
+    text = said(Shown(StatusReport(), now.plan.held, now.plan.sources, asked))
 
     assert [it["state"] for it in asked] == ["held"]
     assert says(text, 1, HOST, varying={r"\b[0-9a-f]{16}\b": "<digest>"})
@@ -58,17 +58,17 @@ def test_a_narrow_screen_splits_no_url() -> None:
         for host, url in urls.items()
     )
 
-    text = _Shown(StatusReport(rows)).as_text("", "", View(width=80), str)
+    text = Shown(StatusReport(rows)).as_text("", "", View(width=80), str)
 
     assert [it for it in text.split() if "://" in it] == ["http://b.example.com"]
     assert urls.keys() <= set(text.split())
-    assert "https://docs.example.com" in said(_Shown(StatusReport(rows)))
+    assert "https://docs.example.com" in said(Shown(StatusReport(rows)))
 
 
 def test_a_source_is_named_with_its_kind() -> None:
     asked = {"state": "refused", "host": "udp:27015", "namespace": "team-a", "reason": ""}
 
-    text = said(_Shown(StatusReport(), asked=[{**asked, "ingress": "Service/game", "message": ""}]))
+    text = said(Shown(StatusReport(), asked=[{**asked, "ingress": "Service/game", "message": ""}]))
 
     assert "Service team-a/game" in text
     assert "INGRESS" not in text
@@ -84,6 +84,6 @@ def test_a_kept_host_is_kept_in_both_tables(tmp_path) -> None:
     report = StatusReport((StatusRow(HOST, "prod", "web", ReadyState.READY),))
     asked = list(accounts.unexposed(now.plan, now.changes))
 
-    lines = said(_Shown(report, (), now.plan.sources, asked)).splitlines()
+    lines = said(Shown(report, (), now.plan.sources, asked)).splitlines()
 
     assert ["kept" in line.partition(HOST)[0] for line in lines if HOST in line] == [True, True]

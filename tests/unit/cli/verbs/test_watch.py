@@ -19,6 +19,8 @@ from pic.cli import common, main
 from pic.cli.verbs import watch
 from pic.cluster.listing import CORE, NETWORKING, PANGOLIN
 from pic.core.errors import SettingsError
+from pic.run import stack_config
+from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from tests.support.api import REGISTER_NAMESPACE, Answer, Api, ingress, service, tunnel
 from tests.support.command_line import lines_with
@@ -227,6 +229,27 @@ def test_a_run_gets_the_arguments_of_the_watcher() -> None:
         *("up", "--stack", "prod", "--allow-held", "--config", "a=1", "--config", "b=2"),
         *("--log-format", "json", "--quiet"),
     ]
+
+
+@pytest.mark.parametrize(
+    ("flags", "in_pod", "register", "publishes"),
+    [
+        ((), "", "pic", False),
+        ((), "10.0.0.1", "pic", True),
+        ((), "10.0.0.1", "", False),
+        (("--publish",), "", "pic", True),
+        (("--no-publish",), "10.0.0.1", "pic", False),
+    ],
+)
+def test_a_watcher_in_a_pod_publishes_beside_its_register(flags, in_pod, register, publishes):
+    words = ["watch", "--config", "a=1", *flags]
+    options = main.parser(words).parse_args(words)
+    config = stack_config.of("prod", Settings(register_namespace=register))
+
+    command = watch._publish_command(options, "prod", config, {"KUBERNETES_SERVICE_HOST": in_pod})  # noqa: SLF001
+
+    expected = ["status", "--stack", "prod", "--publish", "--quiet", "--config", "a=1"]
+    assert command[3:] == (expected if publishes else [])
 
 
 def test_the_page_gets_the_settings_of_the_watcher(tmp_path: Path) -> None:

@@ -1,0 +1,192 @@
+"""Holds what `pic status` shows, and prints it as text or JSON."""
+
+import argparse
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import field, replace
+
+from pic.cli import reporting
+from pic.cluster import status
+from pic.cluster.status import StatusReport
+from pic.core.frozen import frozen
+from pic.core.text import table
+from pic.model.notices import Ending, Held, Reason, Source
+from pic.model.plan import Gap, gaps_json, hosts_unread
+from pic.model.policy import AccessLevel
+from pic.model.serialise import Json, held_json
+from pic.report import accounts, commands, text
+from pic.report.review import WITHOUT_LOGIN
+from pic.report.text import View
+from pic.run.situation import Situation
+
+
+@frozen
+class Shown:
+    """What `pic status` prints.
+
+    Attributes:
+        asked: The hosts that Ingresses ask for, and that are not exposed as asked.
+        absent: The planned hosts that are not live, each with the word for it.
+        is_direct: Whether the rows are of Pangolin itself, and not of the operator.
+    """
+
+    report: StatusReport
+    held: Sequence[Held] = ()
+    sources: Sequence[Source] = ()
+    asked: Sequence[Json] = ()
+    absent: Mapping[str, str] = field(default_factory=dict)
+    unread: Sequence[Gap] = ()
+    is_direct: bool = False
+
+    @classmethod
+    def of(cls, situation: Situation, report: StatusReport) -> "Shown":
+        """Return the state of the live hosts together with what a plan says about the others."""
+        plan, changes = situation.plan, situation.changes
+        return cls(
+            status.with_failures(report, changes.failed),
+            plan.held,
+            plan.sources,
+            list(accounts.unexposed(plan, changes)),
+            accounts.absent_hosts(plan, changes),
+            plan.unread,
+            situation.settings.capabilities.direct,
+        )
+
+    @property
+    def none_exposed(self) -> str:
+        """The line that says that hosts are asked for in vain; empty if that is not so."""
+        return "" if self.report.rows else accounts.none_exposed(self.sources, self.absent)
+
+    @property
+    def is_well(self) -> bool:
+        """Whether a pipeline may go on."""
+        has_failed = any(it["state"] in (accounts.FAILED, accounts.SHARED) for it in self.asked)
+        return self.report.is_ready and not has_failed and not self.none_exposed
+
+    def only(self, namespace: str, access: str) -> "Shown":
+        """Return what a user wants to see; an empty text wants all.
+
+        Args:
+            namespace: Only this namespace.
+            access: Only hosts with this access. Then nothing but the live objects is shown.
+                `login` includes `login-or-rule`, and `public` includes `rules-only`.
+        """
+        kinds = WITHOUT_LOGIN if access == AccessLevel.PUBLIC else (access,)
+        rows = tuple(
+            row
+            for row in self.report.rows
+            if namespace in ("", row.namespace) and row.access.startswith(kinds)
+        )
+        if access:
+            return Shown(StatusReport(rows), unread=self.unread, is_direct=self.is_direct)
+        return Shown(
+            StatusReport(rows),
+            [it for it in self.held if namespace in ("", it.namespace)],
+            [it for it in self.sources if namespace in ("", it.about.namespace)],
+            [it for it in self.asked if namespace in ("", it["namespace"])],
+            self.absent,
+            self.unread,
+            self.is_direct,
+        )
+
+    def as_text(self, command: str, none: str, view: View, worded: Callable[[str], str]) -> str:
+        """Return all of it as text.
+
+        Args:
+            command: The command that acknowledges what is held, with `{}` for the digest.
+            none: What to say without a live object.
+            view: How much a reader wants to see.
+            worded: Changes advice. A table may wrap a message, so it gets them changed.
+        """
+        rows = tuple(replace(row, message=worded(row.message)) for row in self.report.rows)
+        # A hold has its own lines below, with its digest.
+        holds = {(Ending.HELD, it.host, it.verdict) for it in self.held}
+        asked = [
+            {**it, "message": worded(str(it["message"]))}
+            for it in self.asked
+            if (it["state"], it["host"], it["reason"]) not in holds
+        ]
+        kept = {fate.host for it in self.sources for fate in it.hosts if fate.is_kept}
+        parts = (
+            text.unread(self.unread),
+            status.as_text(
+                replace(self.report, rows=rows),
+                view.width,
+                none="" if self.unread else none,
+                whole=self.is_direct,
+                kept=kept,
+            ),
+            _asked(asked, kept, view.width),
+            _offers(self.asked, command),
+            text.sources(self.sources, view),
+            text.render_held(self.held, command),
+            self.none_exposed and f"{self.none_exposed}.",
+            accounts.line(self.sources, self.absent),
+        )
+        return worded("\n\n".join(filter(None, parts)))
+
+
+def print_status(
+    options: argparse.Namespace,
+    shown: Shown,
+    command: str,
+    worded: Callable[[str], str],
+    more: Mapping[str, object] | None = None,
+) -> None:
+    """Print a status in the format of the flags; `more` has further keys for JSON."""
+    if options.output == "json":
+        sources = accounts.as_json(shown.sources, rows=options.all)
+        if hosts_unread(shown.unread):
+            # Without the hosts of Pangolin, pic cannot say what became of an Ingress.
+            sources = {**sources, "counts": dict.fromkeys(map(str, Ending))}
+        extra: dict[str, object] = {
+            "asked": shown.asked,
+            "sources": sources,
+            **gaps_json(shown.unread),
+            **(more or {}),
+        }
+        if shown.unread and not shown.report.rows:
+            extra["counts"] = dict.fromkeys(state.value for state in shown.report.counts)
+        print(status.as_json(shown.report, [held_json(change) for change in shown.held], extra))
+    else:
+        is_part = options.namespace or options.access
+        none = "No live host of this stack matches the filter." if is_part else status.NONE_LIVE
+        print(shown.as_text(command, none, reporting.view(options), worded))
+
+
+def _offers(hosts: Sequence[Json], command: str) -> str:
+    """Return the commands that move hosts, each in one line: a table may wrap them."""
+    return "\n".join(
+        f"To move {status.short_line(str(host['host']))} to {host['namespace']}:"
+        f" {command.format(digest)}"
+        for host in hosts
+        if host["reason"] == Reason.HOST_CONFLICT
+        and (digest := commands.offered(str(host["message"])))
+    )
+
+
+def _asked(hosts: Sequence[Json], kept: Collection[str], width: int) -> str:
+    """Return the hosts that Ingresses ask for and that are not exposed as asked, as a table."""
+    rows = [
+        {
+            "STATE": accounts.KEPT
+            if host["state"] == Ending.HELD and host["host"] in kept
+            else str(host["state"]),
+            "HOST": status.short_line(str(host["host"] or "-")),
+            "SOURCE": _source(host),
+            "REASON": str(host["reason"] or "-"),
+            "MESSAGE": status.one_line(str(host["message"])),
+        }
+        for host in hosts
+    ]
+    if not rows:
+        return ""
+    lines = ["Hosts that are not exposed as their Ingress asks:", table(rows, width)]
+    if any(row["STATE"] == accounts.KEPT for row in rows):
+        lines.append("A kept host stays as it was deployed until you fix its source.")
+    return "\n".join(lines)
+
+
+def _source(host: Json) -> str:
+    """Return what asks for a host, such as `Service apps/game`. Only an Ingress has no kind."""
+    kind, _, name = str(host["ingress"]).rpartition("/")
+    return f"{kind or 'Ingress'} {host['namespace']}/{name}"

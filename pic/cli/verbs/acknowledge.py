@@ -1,0 +1,70 @@
+"""Implements `pic acknowledge`: approves a change that a watcher holds, through the cluster."""
+
+import argparse
+from collections.abc import Mapping, Sequence
+
+from pic.cli import common
+from pic.cli.watcher import finding
+from pic.cli.watcher.finding import Found
+from pic.cluster.listing import StatusError
+from pic.core.errors import ClusterError, SettingsError
+from pic.core.text import visible
+
+
+def add(verbs: common.Verbs) -> None:
+    """Add the verb."""
+    verb = common.add(
+        verbs,
+        "acknowledge",
+        "Approve a change that the watcher in the cluster holds, or a run that its guard refuses."
+        " pic status shows the digest. The watcher deploys the change within seconds, and uses the"
+        " approval once. An approval that no watcher takes expires after an hour.\n\n"
+        "This command works from any folder, with only a kubeconfig. You need the permissions to"
+        " list and create ConfigMaps in the watcher's namespace. Without a watcher, approve a"
+        " change with pic up --acknowledge.",
+        "  pic acknowledge 3f1c9a5d0e77b2a4\n"
+        "  pic acknowledge --watcher platform --config context=prod 3f1c9a5d0e77b2a4",
+    )
+    verb.add_argument(
+        "digests", nargs="+", metavar="DIGEST", help="the digest of the change; repeatable"
+    )
+    finding.add_flag(verb)
+    verb.set_defaults(run=run)
+
+
+def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
+    """Leave an approval for each digest, or for none if one of them is unknown."""
+    found = finding.candidates(options, environment)
+    digests = dict.fromkeys(filter(None, ",".join(options.digests).lower().split(",")))
+    holders = {digest: _holder(digest, found) for digest in digests or [""]}
+    for digest, holder in holders.items():
+        _approve(digest, holder)
+        print(f"Approved {visible(holder.status.offers[digest])}.")
+    flag = f" --watcher {options.watcher}" if options.watcher else ""
+    print(f"The watcher has yet to deploy that. To see the result, run pic status{flag}")
+    return 0
+
+
+def _holder(digest: str, found: Sequence[Found]) -> Found:
+    """Return the watcher that offers a digest, if its status is up to date."""
+    for it in found:
+        if digest in it.status.offers:
+            it.end_if_stale()
+            return it
+    raise SettingsError(
+        [
+            f"the watcher holds no change with the digest {visible(digest)!r}. The change was"
+            " deployed or undone, or is now a different one, or is only seconds old. To see what"
+            " is held, run pic status"
+        ]
+    )
+
+
+def _approve(digest: str, holder: Found) -> None:
+    try:
+        holder.mailbox.approve(digest)
+    except StatusError as error:
+        raise ClusterError(
+            f"cannot store the approval: {error}. Only those who may create ConfigMaps in"
+            f" namespace {holder.mailbox.namespace} can approve a change"
+        ) from error

@@ -1,0 +1,100 @@
+"""Defines the status that a watcher publishes, and its stored form: compressed JSON. No I/O.
+
+It has results only: no setting, no address of a server, and nothing with which to reach one.
+"""
+
+import json
+import lzma
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict, field, replace
+
+from pic.cli.status_view import Shown
+from pic.cluster import mailbox
+from pic.core.dataclass_json import restore
+from pic.core.errors import FailureClass, TargetError
+from pic.core.frozen import frozen
+from pic.core.json_values import MalformedError, mapping, maps, text
+from pic.model.plan import Gap
+from pic.model.serialise import Json
+
+# It changes only if a reader of an earlier release would misread the document.
+VERSION = 1
+_LARGEST_JSON = 256 * 2**20
+
+
+@frozen
+class Explained:
+    """What `pic explain` prints for one host."""
+
+    text: str
+    json: Json
+
+
+@frozen
+class Status:
+    """What a watcher publishes.
+
+    Attributes:
+        at: When it was read, by the clock of the API server.
+        until: When a running watcher has certainly published a newer one.
+        explanations: By host.
+        hosts_of: The hosts of each source, by its title.
+        offers: What each digest would approve.
+        trouble: Why the guard refuses the next run, or why the last one has failed.
+        is_quick: Whether pic has left out the requests for each single host.
+        is_cut: Whether the explanations were too large to store.
+    """
+
+    stack: str
+    at: str
+    until: str
+    shown: Shown
+    explanations: Mapping[str, Explained] = field(default_factory=dict)
+    hosts_of: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    offers: Mapping[str, str] = field(default_factory=dict)
+    trouble: str = ""
+    is_quick: bool = False
+    is_cut: bool = False
+
+
+def dump(status: Status, largest: int = mailbox.LARGEST) -> bytes:
+    """Return the stored form, without the explanations if they do not fit."""
+    gaps = [
+        {
+            "target": it.target,
+            "error": str(it.error),
+            "kind": it.error.kind.value,
+            "partly": it.partly,
+        }
+        for it in status.shown.unread
+    ]
+    plain = asdict(replace(status, shown=replace(status.shown, unread=())))
+    document = {"version": VERSION, "status": plain, "unread": gaps}
+    # A higher preset needs a hundred megabytes, and gains little.
+    content = lzma.compress(json.dumps(document).encode(), preset=1)
+    if len(content) > largest and not status.is_cut:
+        return dump(replace(status, explanations={}, hosts_of={}, is_cut=True), largest)
+    return content
+
+
+def load(content: bytes) -> Status:
+    """Read the stored form.
+
+    Raises:
+        MalformedError: It is damaged, or of a release that this one does not understand.
+    """
+    try:
+        raw = lzma.LZMADecompressor().decompress(content, _LARGEST_JSON)
+        document = mapping(json.loads(raw), "the status")
+        gaps = tuple(map(_gap, maps(document.get("unread"), "unread")))
+    except (lzma.LZMAError, ValueError) as error:
+        raise MalformedError(str(error)) from error
+    if document.get("version") != VERSION:
+        raise MalformedError(f"it has the format {document.get('version')!r}")
+    status = restore(Status, document.get("status"))
+    return replace(status, shown=replace(status.shown, unread=gaps))
+
+
+def _gap(raw: Mapping[str, object]) -> Gap:
+    error = TargetError(text(raw.get("error")), kind=FailureClass(raw.get("kind")))
+    return Gap(text(raw.get("target")), error, bool(raw.get("partly")))

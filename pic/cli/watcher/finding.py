@@ -1,0 +1,211 @@
+"""Finds the status that a watcher has published, with nothing but a kubeconfig.
+
+Nothing here reads a Secret or connects to a target, so no API key can leave this machine.
+"""
+
+import argparse
+import re
+from collections.abc import Mapping
+from pathlib import Path
+
+from pic.cli import common, foreign
+from pic.cli.watcher import document
+from pic.cli.watcher.document import Status
+from pic.cluster import listing, mailbox
+from pic.cluster.listing import StatusError, Transport
+from pic.cluster.mailbox import USUAL_NAMESPACE, Mailbox
+from pic.core.errors import ClusterError, SettingsError
+from pic.core.frozen import frozen
+from pic.core.json_values import MalformedError
+from pic.core.text import visible
+from pic.model.register import moment
+from pic.report.explanation import visible_lines
+from pic.run import stack_config
+from pic.settings.parse import parse
+from pic.settings.stack_file import short_name, stacks
+
+_UP = re.compile(r"\bpic up (?:--stack \S+ )?--acknowledge\b")
+_UNITS = ((86_400, "days"), (3_600, "hours"), (60, "minutes"))
+_QUICK = (
+    "In a stack of this size, the watcher does not read each host, so settings made by hand in"
+    " Pangolin may be missing."
+)
+
+
+@frozen
+class Found:
+    """A published status, and where it is.
+
+    Attributes:
+        now: When it was fetched, by the clock of the API server.
+    """
+
+    status: Status
+    mailbox: Mailbox
+    now: str
+
+    @property
+    def age(self) -> int:
+        """The age of the status in seconds."""
+        return max(0, int((moment(self.now) - moment(self.status.at)).total_seconds()))
+
+    @property
+    def is_stale(self) -> bool:
+        """Whether a running watcher would have published a newer status."""
+        return moment(self.now) > moment(self.status.until)
+
+    @property
+    def heading(self) -> str:
+        """The lines that say whose status this is, how old it is, and what stops the watcher."""
+        status, where = self.status, self.mailbox.namespace
+        first = f"The watcher in namespace {where} published this for stack {status.stack}"
+        lines = [f"{first} {_duration(self.age)} ago.", *[_QUICK] * status.is_quick]
+        lines += ["", *status.trouble.split("\n")] if status.trouble else []
+        return self.worded(visible_lines(lines))
+
+    @property
+    def as_json(self) -> Mapping[str, object]:
+        """The same as a key of a JSON document."""
+        status = self.status
+        watcher = {
+            "namespace": self.mailbox.namespace,
+            "stack": status.stack,
+            "publishedAt": status.at,
+            "ageSeconds": self.age,
+            "stale": self.is_stale,
+            "error": status.trouble or None,
+        }
+        return {"watcher": watcher}
+
+    @property
+    def in_pod(self) -> str:
+        """The advice to ask the watcher's pod itself."""
+        where = self.mailbox.namespace
+        return f"Run the command in the watcher's pod, with kubectl -n {where} exec"
+
+    def worded(self, text: str) -> str:
+        """Return a text that approves with `pic acknowledge`, which needs no project."""
+        where = self.mailbox.namespace
+        flag = "" if where == USUAL_NAMESPACE else f" --watcher {where}"
+        return _UP.sub(f"pic acknowledge{flag}", text)
+
+    def again(self) -> "Found":
+        """Return the status that the same watcher has published by now."""
+        found = read_all(self.mailbox.transport, self.mailbox.namespace)
+        return next((it for it in found if it.mailbox.stack == self.mailbox.stack), self)
+
+    def end_if_stale(self) -> None:
+        """End a verb that has shown a status which is out of date.
+
+        Raises:
+            ClusterError: It is out of date.
+        """
+        if self.is_stale:
+            raise ClusterError(
+                f"the watcher has published nothing for {_duration(self.age)}, so this status may"
+                f" be wrong. To see why, run {_events(self.mailbox.namespace)}"
+            )
+
+
+def add_flag(flags: "argparse._ActionsContainer") -> None:
+    """Add the flag that names the namespace of a watcher."""
+    flags.add_argument(
+        "--watcher",
+        type=common.namespace,
+        default="",
+        metavar="NAMESPACE",
+        help="use the status that the watcher has published in this namespace (default: outside a"
+        f" project, {USUAL_NAMESPACE})",
+    )
+
+
+def find(options: argparse.Namespace, environment: Mapping[str, str]) -> Found | None:
+    """Return the status that a verb is about; None if the verb is about a project.
+
+    Raises:
+        SettingsError: There is neither, or it is not clear which stack the user means.
+        ClusterError: The cluster does not show the namespace that the user has named.
+    """
+    root = Path.cwd()
+    if options.watcher:
+        return _only(candidates(options, environment))
+    if options.exposure or stacks(root) or foreign.project(root):
+        return None
+    try:
+        found = candidates(options, environment)
+    except (ClusterError, SettingsError) as error:
+        raise SettingsError([*_no_project(options, environment), str(error)]) from error
+    return _only(found)
+
+
+def candidates(options: argparse.Namespace, environment: Mapping[str, str]) -> list[Found]:
+    """Return the status of each stack that the flags may mean; raises as `find` does."""
+    namespace = options.watcher or USUAL_NAMESPACE
+    given = stack_config.overrides(options.config)
+    if others := sorted(given.keys() - {"context", "kubeconfig"}):
+        raise SettingsError([f"--config cannot change pic:{others[0]} of a watcher"])
+    found = read_all(listing.connect(parse(given, {})[0], environment), namespace)
+    wanted = short_name(options.stack or "")
+    if chosen := [it for it in found if wanted in ("", short_name(it.status.stack))]:
+        return chosen
+    if found:
+        raise SettingsError([f"namespace {namespace} has no stack {wanted}, only {_names(found)}"])
+    raise SettingsError(
+        [
+            f"no watcher has published a status in namespace {namespace}. If it runs elsewhere,"
+            f" name its namespace with --watcher. If it does not start, run {_events(namespace)}"
+        ]
+    )
+
+
+def read_all(transport: Transport, namespace: str) -> list[Found]:
+    """Return what the watchers have published in a namespace.
+
+    Raises:
+        ClusterError: The user may not read it, or it cannot be understood.
+    """
+    try:
+        return [
+            Found(document.load(content), Mailbox(transport, namespace, stack), transport.now())
+            for stack, content in sorted(mailbox.published(transport, namespace).items())
+        ]
+    except StatusError as error:
+        raise ClusterError(
+            f"cannot read the watcher's status: {error}. That needs the permission to list"
+            f" ConfigMaps in namespace {namespace}"
+        ) from error
+    except MalformedError as error:
+        raise ClusterError(
+            f"cannot understand the status in namespace {namespace}: {visible(str(error))}."
+            " Install the version of pic that the watcher runs"
+        ) from error
+
+
+def _only(found: list[Found]) -> Found:
+    if len(found) > 1:
+        raise SettingsError([f"name the stack with --stack: {_names(found)}"])
+    return found[0]
+
+
+def _names(found: list[Found]) -> str:
+    return visible(", ".join(it.status.stack for it in found))
+
+
+def _no_project(options: argparse.Namespace, environment: Mapping[str, str]) -> tuple[str, ...]:
+    """Return why this folder has no stack, for a user who has expected one."""
+    try:
+        common.load(options, environment)
+    except SettingsError as error:
+        return error.problems
+    return ()
+
+
+def _events(namespace: str) -> str:
+    return f"kubectl -n {namespace} events --types=Warning"
+
+
+def _duration(seconds: int) -> str:
+    for size, unit in _UNITS:
+        if seconds >= 2 * size:
+            return f"{seconds // size} {unit}"
+    return f"{seconds} s"

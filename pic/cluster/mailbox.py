@@ -1,0 +1,123 @@
+"""Holds the ConfigMaps through which users and a watcher reach each other.
+
+They are beside the register, so whoever may approve a change could also rewrite the register.
+"""
+
+import base64
+from urllib.parse import urlencode
+
+from pic.cluster.listing import CORE, StatusError, Transport
+from pic.core.frozen import frozen
+from pic.core.json_values import Raw, mapping, maps, string_map, text
+from pic.model import names
+from pic.model.plan import FIELD_MANAGER
+
+# The namespace of the manifests in deploy/, and the one that the manual gives the chart.
+USUAL_NAMESPACE = "pic"
+# A ConfigMap holds 1 MiB.
+LARGEST = 1_000_000
+_STATUS_KEY, _DIGEST_KEY = "status.json.xz", "digest"
+_NOT_FOUND, _CONFLICT = 404, 409
+
+
+@frozen
+class Approval:
+    """A digest that a user has approved.
+
+    Attributes:
+        since: When, by the clock of the API server.
+    """
+
+    digest: str
+    since: str
+    uid: str
+
+
+@frozen
+class Mailbox:
+    """The ConfigMaps of one stack. Each method raises what `Transport.request` raises.
+
+    Attributes:
+        stack: The name of the stack as a label value, without the project.
+    """
+
+    transport: Transport
+    namespace: str
+    stack: str
+
+    def publish(self, content: bytes) -> None:
+        """Replace the published status."""
+        name = names.name_of_stack(self.stack, "status")
+        body = self._body(name, names.STATUS_LABEL)
+        data = {"binaryData": {_STATUS_KEY: base64.b64encode(content).decode()}}
+        query = f"?fieldManager={FIELD_MANAGER}&force=true"
+        self.transport.request("APPLY", f"{_path(self.namespace)}/{name}{query}", {**body, **data})
+
+    def withdraw(self) -> None:
+        """Delete the published status, if there is one."""
+        self._delete("status")
+
+    def approve(self, digest: str) -> None:
+        """Leave an approval for the watcher, unless it is there already."""
+        name = names.name_of_stack(self.stack, f"approval-{digest}")
+        body = {**self._body(name, names.APPROVAL_LABEL), "data": {_DIGEST_KEY: digest}}
+        try:
+            self.transport.request("POST", _path(self.namespace), body)
+        except StatusError as error:
+            if error.status != _CONFLICT:
+                raise
+
+    def approvals(self) -> list[Approval]:
+        """Return the approvals that wait."""
+        found = _listed(self.transport, self.namespace, f"{names.APPROVAL_LABEL}={self.stack}")
+        return [
+            Approval(
+                string_map(body.get("data"), "data").get(_DIGEST_KEY, ""),
+                text(_metadata(body).get("creationTimestamp")),
+                text(_metadata(body).get("uid")),
+            )
+            for body in found
+        ]
+
+    def remove(self, approval: Approval) -> None:
+        """Delete an approval, if it is still there."""
+        self._delete(f"approval-{approval.digest}")
+
+    def _delete(self, part: str) -> None:
+        path = f"{_path(self.namespace)}/{names.name_of_stack(self.stack, part)}"
+        try:
+            self.transport.request("DELETE", path, None)
+        except StatusError as error:
+            if error.status != _NOT_FOUND:
+                raise
+
+    def _body(self, name: str, label: str) -> Raw:
+        metadata = {"name": name, "labels": {label: self.stack}}
+        return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata}
+
+
+def published(transport: Transport, namespace: str) -> dict[str, bytes]:
+    """Return the status that each watcher has published in a namespace, by its stack.
+
+    Raises:
+        StatusError: The API server refuses.
+    """
+    found = {}
+    for body in _listed(transport, namespace, names.STATUS_LABEL):
+        stack = string_map(_metadata(body).get("labels"), "labels")[names.STATUS_LABEL]
+        content = string_map(body.get("binaryData"), "binaryData").get(_STATUS_KEY, "")
+        found[stack] = base64.b64decode(content)
+    return found
+
+
+def _listed(transport: Transport, namespace: str, selector: str) -> list[Raw]:
+    answer = transport.get(f"{_path(namespace)}?{urlencode({'labelSelector': selector})}")
+    return maps(mapping(answer, "the list").get("items"), "items")
+
+
+def _metadata(body: Raw) -> Raw:
+    return mapping(body.get("metadata"), "metadata")
+
+
+def _path(namespace: str) -> str:
+    return f"{CORE}/namespaces/{namespace}/configmaps"

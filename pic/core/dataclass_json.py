@@ -1,0 +1,40 @@
+"""Restores dataclasses from the JSON that `dataclasses.asdict` leads to."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import fields, is_dataclass
+from functools import cache
+from typing import Any, TypeVar, cast, get_args, get_origin, get_type_hints
+
+from pic.core.json_values import MalformedError, mapping, sequence
+
+T = TypeVar("T")
+
+
+def restore(kind: type[T], value: object) -> T:
+    """Return a value as its type. Unknown keys are left out, since a later release may add some.
+
+    Raises:
+        MalformedError: The value has another form.
+    """
+    try:
+        return cast("T", _restored(kind, value))
+    except (TypeError, ValueError) as error:
+        raise MalformedError(str(error)) from error
+
+
+def _restored(kind: Any, value: object) -> object:
+    origin, arguments = get_origin(kind), get_args(kind)
+    if origin in (dict, Mapping):
+        return {key: _restored(arguments[1], it) for key, it in mapping(value, "a map").items()}
+    if origin in (tuple, Sequence):
+        return tuple(_restored(arguments[0], it) for it in sequence(value, "a list"))
+    if is_dataclass(kind) and isinstance(kind, type):
+        given, hints = mapping(value, kind.__name__), _hints(kind)
+        known = (it.name for it in fields(kind) if it.name in given)
+        return kind(**{name: _restored(hints[name], given[name]) for name in known})
+    return value if kind in (object, Any) else kind(value)
+
+
+@cache
+def _hints(kind: type) -> Mapping[str, Any]:
+    return get_type_hints(kind)

@@ -1,0 +1,88 @@
+"""Takes in the digests that users have approved with `pic acknowledge`, for one run each."""
+
+import re
+from contextlib import suppress
+from dataclasses import dataclass, field
+from datetime import timedelta
+
+from pic.cluster.listing import StatusError, Transport
+from pic.cluster.mailbox import USUAL_NAMESPACE, Approval, Mailbox
+from pic.core import logs
+from pic.core.errors import ClusterError
+from pic.core.logs import Log
+from pic.model.register import expired
+from pic.run.stack_config import StackConfig
+from pic.settings.kinds import register_namespace
+from pic.settings.stack_file import PROJECT
+
+# An approval that found no watcher must not let the same change through weeks later.
+VALID = timedelta(hours=1)
+_DIGEST = re.compile("[0-9a-f]{12}([0-9a-f]{4})?")
+
+
+def mailbox_of(transport: Transport, config: StackConfig) -> Mailbox:
+    """Return the mailbox of a stack."""
+    stack = config.label.removeprefix(f"{PROJECT}.")
+    return Mailbox(transport, register_namespace(config.settings), stack)
+
+
+@dataclass
+class Approvals:
+    """The approvals of one stack."""
+
+    transport: Transport
+    config: StackConfig
+    log: Log = logs.log
+    _waiting: list[Approval] = field(default_factory=list, init=False)
+    # By uid, so that an approval counts only once even if its deletion has failed.
+    _spent: set[str] = field(default_factory=set, init=False)
+    _has_warned: bool = field(default=False, init=False)
+
+    @property
+    def digests(self) -> str:
+        """The digests of `pic:acknowledge` and those that wait, with commas."""
+        approved = (it.digest for it in self._waiting)
+        return ",".join(filter(None, (self.config.settings.acknowledge, *approved)))
+
+    @property
+    def command(self) -> str:
+        """The command with which a user approves a digest."""
+        namespace = self._mailbox.namespace
+        return "pic acknowledge" + (
+            "" if namespace == USUAL_NAMESPACE else f" --watcher {namespace}"
+        )
+
+    def check(self) -> bool:
+        """Read the approvals, and say whether `digests` has changed. This never fails."""
+        try:
+            found = [it for it in self._mailbox.approvals() if _DIGEST.fullmatch(it.digest)]
+        except (StatusError, ClusterError) as error:
+            if not self._has_warned:
+                self.log(logs.WARN, f"the watcher cannot read approvals: {error}")
+            self._has_warned = True
+            return False
+        self._has_warned = False
+        now = self.transport.now()
+        ended = [it for it in found if it.uid in self._spent or expired(it.since, now, VALID)]
+        self._remove(ended)
+        before, self._waiting = self._waiting, [it for it in found if it not in ended]
+        for approval in self._waiting:
+            if approval not in before:
+                self.log(logs.INFO, f"the digest {approval.digest} was approved")
+        return self._waiting != before
+
+    def spend(self) -> bool:
+        """Use up the approvals that wait, and say whether there were any."""
+        spent, self._waiting = self._waiting, []
+        self._spent.update(it.uid for it in spent)
+        self._remove(spent)
+        return bool(spent)
+
+    def _remove(self, approvals: list[Approval]) -> None:
+        for approval in approvals:
+            with suppress(StatusError, ClusterError):
+                self._mailbox.remove(approval)
+
+    @property
+    def _mailbox(self) -> Mailbox:
+        return mailbox_of(self.transport, self.config)
