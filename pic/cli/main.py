@@ -50,7 +50,7 @@ EPILOG = "\n".join(
 # These start the engine, read its backend, or write the shell scripts of its plugins.
 UNIX_VERBS = ("init", "doctor", "preview", "up", "history", "drift", "watch", "destroy")
 # What these print is for other programs.
-_DATA_VERBS = ("admission", "completion", "page", "snapshot")
+_DATA_VERBS = ("admission", "completion", "page", "site", "snapshot")
 # As in kubectl and Pulumi. Every verb that has the long flag has the short one too.
 SHORT_FLAGS = {"--stack": "-s", "--namespace": "-n", "--output": "-o", "--yes": "-y"}
 # Verbs of other tools, and what to run instead.
@@ -143,7 +143,7 @@ class _Version(argparse.Action):
 def _group(title: str) -> str:
     """Return a group of verbs as `pic --help` shows it."""
     lines = (
-        textwrap.fill(summary, 80, initial_indent=f"  {name:<12}", subsequent_indent=" " * 14)
+        textwrap.fill(summary, 80, initial_indent=f"  {name:<13}", subsequent_indent=" " * 15)
         for name, summary in GROUPS[title].items()
     )
     return "\n".join([f"{title}:", *lines])

@@ -10,11 +10,13 @@ GROUPS: Mapping[str, Mapping[str, str]] = {
         "up": "deploy the changes; at a terminal, ask first",
         "status": "list the hosts, and show whether each is ready",
         "explain": "say why a host or an Ingress is exposed, or why not",
+        "acknowledge": "approve a change that the watcher in the cluster holds",
         "plan": "show the desired state that follows from the Ingresses",
         "preview": "show the changes as diff does, and let Pulumi confirm them",
     },
     "setting up": {
         "init": "create a project, and a stack for the current cluster",
+        "site": "create a site in Pangolin, and print the manifest of its newt",
         "doctor": "check the tools, the cluster, the targets and the state backend",
         "admission": "print an admission policy that rejects invalid Ingresses",
         "completion": "print the completion script for a shell",

@@ -110,6 +110,13 @@ def add(verbs: common.Verbs) -> None:
         help="only install pic's two Pulumi providers. On a new machine, pulumi destroy and"
         " pulumi refresh need them for a pic.Exposure",
     )
+    verb.add_argument(
+        "--from-chart",
+        type=Path,
+        metavar="FILE",
+        help="only write the stack file and create the sites that this file of the Helm chart"
+        " describes. The chart's pod runs this before it starts",
+    )
     verb.set_defaults(run=run)
 
 
@@ -117,6 +124,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Write the project and the stack file, and print what is still missing."""
     if options.plugins:
         return _install_plugins(options, environment)
+    if options.from_chart:
+        return _set_up_pod(options, environment)
     root, ask = Path.cwd(), partial(questions.ask, options)
     _offer_component(root)
     if above := other_sources.project_above(root):
@@ -158,10 +167,23 @@ def _warn_script(stack: str, result: bind.BindResult) -> None:
         logs.log(logs.WARN, f"stack {stack} is not ready. The output of pic init says what to do")
 
 
-def _install_plugins(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
-    flags = (*SETTINGS, "tenants", "backend", "install_pulumi", "ci", "config")
+def _refuse_flags(options: argparse.Namespace, why: str, *more: str) -> None:
+    flags = (*SETTINGS, "tenants", "backend", "install_pulumi", "ci", "config", *more)
     if given := [f"--{it.replace('_', '-')}" for it in flags if getattr(options, it)]:
-        raise SettingsError([f"--plugins only installs the providers. Leave out {given[0]}"])
+        raise SettingsError([f"{why}. Leave out {given[0]}"])
+
+
+def _set_up_pod(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
+    _refuse_flags(options, "--from-chart takes all settings from its file")
+    from pic.cli.setup import pod  # noqa: PLC0415 - only the chart's pod needs it
+
+    file = StackFile(Path.cwd(), options.stack or DEFAULT_STACK)
+    pod.set_up(file, options.from_chart, environment)
+    return 0
+
+
+def _install_plugins(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
+    _refuse_flags(options, "--plugins only installs the providers", "from_chart")
     from pic.backend import plugins  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
 
     plugins.install(PLUGINS, environment)

@@ -56,6 +56,8 @@ VERBS = (
     "up",
     "status",
     "explain",
+    "acknowledge",
+    "site",
     "page",
     "history",
     "drift",
@@ -110,8 +112,8 @@ def test_the_help_shows_the_daily_verbs_first_and_all_in_groups(capsys: Capture)
     groups = re.findall(r"^(.+):\n((?:  .+\n)+)", text, re.MULTILINE)
 
     assert [re.findall(r"^  (\w+)", lines, re.MULTILINE) for _, lines in groups] == [
-        ["diff", "up", "status", "explain", "plan", "preview"],
-        ["init", "doctor", "admission", "completion", "help", "version"],
+        ["diff", "up", "status", "explain", "acknowledge", "plan", "preview"],
+        ["init", "site", "doctor", "admission", "completion", "help", "version"],
         ["history", "drift", "page"],
         ["watch", "snapshot", "comment"],
         ["destroy"],

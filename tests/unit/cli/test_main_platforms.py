@@ -26,6 +26,8 @@ RUNNING = {
     "help": "limits",
     "completion bash": "destroy",
     "comment --help": "usage",
+    "site --help": "newt",
+    "acknowledge --help": "DIGEST",
     f"plan {OFFLINE}": "shop.example.com",
     f"page {OFFLINE}": "shop.example.com",
     "plan": HOST,

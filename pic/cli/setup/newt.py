@@ -1,0 +1,72 @@
+"""Writes the manifest of a site's newt. The Helm chart renders the same Deployment."""
+
+from pic.cluster import newt_secrets
+from pic.core.json_values import Raw
+
+IMAGE = "fosrl/newt:1.15.0"
+_USER = 65534
+_FOLDER = "/var/run/newt"
+_HEALTH_FILE = f"{_FOLDER}/healthy"
+
+
+def deployment(site: str, namespace: str, endpoint: str) -> Raw:
+    """Return the Deployment of the newt that connects a site to the dashboard at `endpoint`."""
+    labels = {"app.kubernetes.io/name": "newt", "pic.ingress.k8s.io/site": site}
+    pod = {
+        "automountServiceAccountToken": False,
+        "enableServiceLinks": False,
+        "securityContext": {
+            "runAsNonRoot": True,
+            "runAsUser": _USER,
+            "runAsGroup": _USER,
+            "fsGroup": _USER,
+            "seccompProfile": {"type": "RuntimeDefault"},
+        },
+        # newt copies its secret into its configuration file, which so stays off the disk.
+        "volumes": [{"name": "run", "emptyDir": {"medium": "Memory", "sizeLimit": "1Mi"}}],
+        "containers": [_container(site, endpoint)],
+    }
+    return {
+        "apiVersion": "apps/v1",
+        "kind": "Deployment",
+        "metadata": {"name": f"newt-{site}", "namespace": namespace, "labels": labels},
+        "spec": {
+            # Pangolin drops a site's tunnel when a second newt connects, so two must never overlap.
+            "replicas": 1,
+            "strategy": {"type": "Recreate"},
+            "selector": {"matchLabels": {**labels}},
+            "template": {"metadata": {"labels": {**labels}}, "spec": pod},
+        },
+    }
+
+
+def _container(site: str, endpoint: str) -> Raw:
+    secret = newt_secrets.name_for(site)
+    keys = {"NEWT_ID": newt_secrets.ID_KEY, "NEWT_SECRET": newt_secrets.SECRET_KEY}
+    values = {
+        "CONFIG_FILE": f"{_FOLDER}/config.json",
+        "DISABLE_SSH": "true",
+        "HEALTH_FILE": _HEALTH_FILE,
+        "PANGOLIN_ENDPOINT": endpoint,
+    }
+    return {
+        "name": "newt",
+        "image": IMAGE,
+        # A killed newt leaves its health file, which would make the next one ready too early.
+        "args": ["sh", "-c", 'rm -f "$HEALTH_FILE" && exec newt'],
+        "env": [
+            *(
+                {"name": name, "valueFrom": {"secretKeyRef": {"name": secret, "key": key}}}
+                for name, key in keys.items()
+            ),
+            *({"name": name, "value": value} for name, value in values.items()),
+        ],
+        "readinessProbe": {"exec": {"command": ["test", "-f", _HEALTH_FILE]}, "periodSeconds": 5},
+        "resources": {"requests": {"cpu": "10m", "memory": "128Mi"}, "limits": {"memory": "256Mi"}},
+        "securityContext": {
+            "allowPrivilegeEscalation": False,
+            "readOnlyRootFilesystem": True,
+            "capabilities": {"drop": ["ALL"]},
+        },
+        "volumeMounts": [{"name": "run", "mountPath": _FOLDER}],
+    }

@@ -1,0 +1,108 @@
+"""Implements `pic site`: creates a site in Pangolin, and prints the manifest of its newt."""
+
+import argparse
+import sys
+from collections.abc import Mapping
+from pathlib import Path
+from urllib.parse import urlsplit
+
+import yaml
+
+from pic.cli import common
+from pic.cli.setup import newt
+from pic.cluster import listing, newt_secrets
+from pic.core.errors import SettingsError
+from pic.model.names import is_label_name
+from pic.planning.guard import refusals as guard
+from pic.run import stack_config
+from pic.settings.parse import Settings
+from pic.settings.stack_file import stacks
+from pic.targets.pangolin_api import provisioning
+
+# The name is also part of the names of a Secret, a Deployment and its pods.
+LONGEST_NAME = 40
+
+
+def add(verbs: common.Verbs) -> None:
+    """Add the verb."""
+    verb = common.add(
+        verbs,
+        "site",
+        "Create a site in Pangolin for the current cluster, and print the Deployment of newt, the"
+        " program that connects the site. Pass the output to kubectl apply.\n\n"
+        "pic first stores new credentials for newt in the Secret newt-NAME, and then creates the"
+        " site. Back that Secret up, because Pangolin cannot show the credentials again. The"
+        " output contains no secret. You can repeat the command safely, and pic never deletes a"
+        " site.\n\n"
+        "pic reads the API key from PANGOLIN_API_KEY, and the key needs the permission Create"
+        " Site. In a project, pic takes the URL of the API and the organisation from the stack.",
+        "  pic site home --endpoint https://pangolin.example.com | kubectl apply -f -\n"
+        "  pic site home --endpoint https://pangolin.example.com \\\n"
+        "      --pangolin-url https://api.example.com --pangolin-org acme > newt.yaml",
+    )
+    verb.add_argument("name", metavar="NAME", help="the name of the site")
+    verb.add_argument(
+        "--endpoint", required=True, metavar="URL", help="the URL of Pangolin's dashboard"
+    )
+    verb.add_argument(
+        "--namespace",
+        type=common.namespace,
+        default="pic",
+        metavar="NAME",
+        help="the existing namespace for the Secret and for newt (default: pic)",
+    )
+    verb.add_argument("--pangolin-url", metavar="URL", help="the URL of the Integration API")
+    verb.add_argument("--pangolin-org", metavar="ID", help="the id of the organisation in Pangolin")
+    verb.set_defaults(run=run)
+
+
+def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
+    """Create what is missing, and print the manifest."""
+    settings = _settings(options, environment)
+    if problems := _problems(options, settings):
+        raise SettingsError(problems)
+    transport = listing.connect(settings, environment)
+    guard.check_cluster(listing.read_cluster_id(transport, settings), settings)
+    reader = provisioning.connect(settings, environment)
+    provisioning.check_endpoint(options.endpoint, settings.pangolin_ca, "--endpoint")
+    name = options.name
+    secret = newt_secrets.NewtSecret(transport, options.namespace, newt_secrets.name_for(name))
+    is_new = provisioning.provide(reader, name, secret)
+    done = f"created the site {name}" if is_new else f"the site {name} exists already"
+    common.say(options, f"{done}. Back up the {secret}, which has the credentials of its newt")
+    if settings.default_tunnel != name:
+        common.say(options, f"to expose hosts through the site, run pic init --site {name}")
+    manifest = newt.deployment(name, options.namespace, options.endpoint.rstrip("/"))
+    yaml.safe_dump(manifest, sys.stdout, sort_keys=False)
+    return 0
+
+
+def _settings(options: argparse.Namespace, environment: Mapping[str, str]) -> Settings:
+    """Return the settings of the stack, if there is one, with those of the flags."""
+    root = Path.cwd()
+    stack = options.stack or (stack_config.only_stack(root, environment) if stacks(root) else None)
+    flags = {"pangolinUrl": options.pangolin_url, "pangolinOrg": options.pangolin_org}
+    pairs = [*options.config, *(f"{key}={it}" for key, it in flags.items() if it)]
+    return stack_config.load(root, stack, pairs, environment).settings
+
+
+def _problems(options: argparse.Namespace, settings: Settings) -> list[str]:
+    endpoint = urlsplit(options.endpoint)
+    checks = (
+        (
+            is_label_name(options.name) and len(options.name) <= LONGEST_NAME,
+            f"the name of a site may have up to {LONGEST_NAME} small letters, digits and hyphens",
+        ),
+        (
+            endpoint.scheme in ("http", "https") and endpoint.netloc and "@" not in endpoint.netloc,
+            "--endpoint must be an http or https URL without user and password",
+        ),
+        (
+            options.namespace not in ("", "default"),
+            "newt's secret can change the whole organisation, so it must not be in the namespace"
+            " default. Name a namespace of the platform team with --namespace",
+        ),
+        (settings.pangolin_url, "name the Integration API with --pangolin-url URL"),
+        (settings.pangolin_org, "name the organisation with --pangolin-org ID"),
+    )
+    return [problem for is_met, problem in checks if not is_met]

@@ -1,0 +1,61 @@
+"""Tests `pic site`, with a fake cluster and a simulated Pangolin."""
+
+import pytest
+import yaml
+
+from dev.pangolin_api import Pangolin
+from pic.settings.stack_file import StackFile
+from tests.support.api import CLUSTER, Answer, serving
+from tests.support.command_line import complains
+from tests.support.fakes import run_pic
+from tests.support.stored import Stored
+from tests.support.wording import says
+
+
+@pytest.fixture
+def server():
+    with Pangolin() as pangolin:
+        yield pangolin
+
+
+@pytest.fixture
+def site(server, tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    with serving() as api:
+        api.kubeconfig(tmp_path / "config")
+        api.set_answers("/api/v1/", Answer({"message": "Healthy"}))
+
+        def run(*words):
+            flags = ("--endpoint", api.server, *words)
+            return run_pic(capsys, "site", *flags, PANGOLIN_API_KEY=server.key)
+
+        run.stored = Stored(api)
+        yield run
+
+
+def test_the_verb_needs_no_project_and_prints_no_secret(site, server):
+    words = ("edge", "--pangolin-url", server.url, "--pangolin-org", "home", "-n", "tunnel")
+
+    (code, out, err), again = site(*words), site(*words)
+
+    assert (code, again[:2]) == (0, (0, out))
+    assert says([err, again[2]], "edge", "tunnel/newt-edge")
+    assert [*site.stored.objects] == ["/api/v1/namespaces/tunnel/secrets/newt-edge"]
+    assert yaml.safe_load(out)["metadata"]["namespace"] == "tunnel"
+    ((_, newt),) = server.store.newts.items()
+    assert newt["secret"] not in out + err
+
+
+@pytest.mark.parametrize(("cluster", "code"), [(CLUSTER, 0), ("9" + CLUSTER[1:], 3)])
+def test_a_stack_gives_the_server_and_keeps_to_its_cluster(site, server, tmp_path, cluster, code):
+    settings = {"pangolinUrl": server.url, "pangolinOrg": "home", "defaultTunnel": "edge"}
+    StackFile(tmp_path, "prod").merge({"clusterId": cluster, **settings})
+
+    assert site("edge")[0] == code
+    assert len(server.writes) == len(site.stored.objects) == (code == 0)
+
+
+def test_all_wrong_flags_are_named_at_once(site):
+    result = site("My Site", "--endpoint", "pangolin.example.com", "--namespace", "default")
+
+    assert complains(result, 2, 40, "--endpoint", "default", "--pangolin-url", "--pangolin-org")
