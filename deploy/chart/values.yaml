@@ -1,5 +1,40 @@
 # docs/deploying.md explains the chart. Put no secret here: Helm stores the values with each release.
 
+# With these three, the pod creates its own stack and site, and the chart runs newt. The API key is
+# in the Secret pangolinApi.secret, under the entry key. Leave them empty to bring your own stack.
+pangolin:
+  # The URL of the dashboard, such as https://pangolin.example.com.
+  url: ""
+  # The URL of the Integration API, such as https://api.example.com.
+  apiUrl: ""
+  # The id of the organisation.
+  org: ""
+  # The certificate of a private authority that has signed both: --set-file pangolin.ca=ca.crt.
+  ca: ""
+
+# The settings of docs/settings.md, without "pic:", such as tenants: one. They need pangolin.url.
+# The permissions, the open ports and the IngressClasses follow from them.
+settings: {}
+
+site:
+  # With false, pic uses the existing site site.name, and you run its newt yourself.
+  create: true
+  # The default is the name of the release. Each cluster of an organisation needs its own.
+  name: ""
+  # With 2, each host also gets the site NAME-2, and stays up while one newt restarts.
+  count: 1
+
+newt:
+  image:
+    repository: fosrl/newt
+    tag: 1.15.0
+    digest: ""
+  # More variables, such as LOG_LEVEL. Without private hosts, you can set DISABLE_CLIENTS: "true".
+  env: {}
+  resources:
+    requests: {cpu: 10m, memory: 128Mi}
+    limits: {memory: 256Mi}
+
 # watch: a resident watcher. cronjob: `pic up` on a schedule. operator: a Stack for the Pulumi
 # Kubernetes Operator. pipeline: no pod, only the read-only account.
 mode: watch
@@ -32,7 +67,8 @@ state:
   postgres: false
   # Keeps the state in a volume, which stays after `helm uninstall`.
   volume:
-    enabled: false
+    # auto is true if pangolin.url is set and state.url is not.
+    enabled: auto
     size: 2Gi
     storageClass: ""
 
@@ -98,13 +134,15 @@ pihole:
   enabled: false
   secret: pic-pihole
 
-# For pangolin-api in pic:targets. The Secret has the keys url, org and key.
+# For pangolin-api in pic:targets. The Secret has the keys url, org and key. With pangolin.url,
+# it needs only key.
 pangolinApi:
   enabled: false
   secret: pic-pangolin
 
-# The IngressClasses to create. Leave out those that exist.
-ingressClasses: []
+# The list of IngressClasses to create. Leave out those that exist. With pangolin.url, auto means
+# those that settings.ingressClasses names, or else pangolin. Otherwise it means none.
+ingressClasses: auto
 
 networkPolicy:
   enabled: true

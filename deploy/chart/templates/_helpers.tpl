@@ -35,12 +35,16 @@ and for a StatefulSet of at most 52 characters.
 {{/* The variables of the targets, which must come from Secrets. */}}
 {{- define "pic.secrets" -}}
 {{- if .Values.pihole.enabled }}
+{{- if not (.Values.settings).piholeUrl }}
 PIHOLE_URL: {name: {{ quote .Values.pihole.secret }}, key: url}
+{{- end }}
 PIHOLE_PASSWORD: {name: {{ quote .Values.pihole.secret }}, key: password}
 {{- end }}
 {{- if .Values.pangolinApi.enabled }}
+{{- if not (include "pic.endpoint" .) }}
 PANGOLIN_URL: {name: {{ quote .Values.pangolinApi.secret }}, key: url}
 PANGOLIN_ORG: {name: {{ quote .Values.pangolinApi.secret }}, key: org}
+{{- end }}
 PANGOLIN_API_KEY: {name: {{ quote .Values.pangolinApi.secret }}, key: key}
 {{- end }}
 {{- end }}

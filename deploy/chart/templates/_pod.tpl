@@ -35,6 +35,12 @@ enableServiceLinks: false
 volumes:
   - name: tmp
     emptyDir: {sizeLimit: 1Gi}
+  {{- if include "pic.endpoint" . }}
+  - name: stacks
+    emptyDir: {sizeLimit: 10Mi}
+  - name: setup
+    configMap: {name: {{ .Release.Name }}-setup}
+  {{- else }}
   - name: stacks
     projected:
       sources:
@@ -43,10 +49,19 @@ volumes:
             name: {{ quote .Values.secret }}
             optional: true
             items: [{key: {{ include "pic.stackFile" . }}, path: {{ include "pic.stackFile" . }}}]
+  {{- end }}
   {{- if .Values.state.volume.enabled }}
   - name: state
     persistentVolumeClaim: {claimName: {{ .Release.Name }}-state}
   {{- end }}
+{{- if include "pic.endpoint" . }}
+initContainers:
+  # Writes the stack file, checks Pangolin, and creates the sites.
+  - name: setup
+    args: [init, "--stack={{ .Values.stack }}", --from-chart=/etc/pic/setup.json, --log-format=json]
+    terminationMessagePolicy: FallbackToLogsOnError
+    {{- include "pic.container" . | nindent 4 }}
+{{- end }}
 {{- end }}
 
 {{/* What their containers share. */}}
@@ -64,6 +79,12 @@ env:
       secretKeyRef: {name: {{ quote .Values.secret }}, key: backend, optional: true}
   - {name: GOMEMLIMIT, value: {{ quote .Values.pod.goMemoryLimit }}}
   - {name: GOGC, value: "100"}
+  {{- if include "pic.endpoint" . }}
+  - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+  - {name: POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
+  # Each pod has a new stack file, so the salt of a passphrase is in the state alone.
+  - {name: PULUMI_FALLBACK_TO_STATE_SECRETS_MANAGER, value: "true"}
+  {{- end }}
 envFrom:
   - configMapRef: {name: {{ .Release.Name }}-backend, optional: true}
   - secretRef: {name: {{ quote .Values.state.credentialsSecret }}, optional: true}
@@ -74,7 +95,12 @@ securityContext:
   capabilities: {drop: [ALL]}
 volumeMounts:
   - {name: tmp, mountPath: /tmp}
+  {{- if include "pic.endpoint" . }}
+  - {name: stacks, mountPath: /app/stacks}
+  - {name: setup, mountPath: /etc/pic, readOnly: true}
+  {{- else }}
   - {name: stacks, mountPath: /app/stacks, readOnly: true}
+  {{- end }}
   {{- if .Values.state.volume.enabled }}
   - {name: state, mountPath: /state}
   {{- end }}

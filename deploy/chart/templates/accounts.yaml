@@ -1,3 +1,4 @@
+{{- include "pic.derive" . }}
 {{- $accounts := append .Values.rbac.extraAccounts (include "pic.account" .) | uniq | sortAlpha }}
 {{- $namespaces := dict "apps" .Values.rbac.appNamespaces "tunnels" .Values.rbac.tunnelNamespaces }}
 {{- range $account := $accounts }}

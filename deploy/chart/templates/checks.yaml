@@ -1,4 +1,27 @@
+{{- include "pic.derive" . }}
 {{- /* Refuses values that contradict each other. The schema checks each value alone. */}}
+{{- $pangolin := .Values.pangolin | default dict }}
+{{- if $pangolin.url }}
+{{- if not (and $pangolin.apiUrl $pangolin.org) }}
+{{- fail "pangolin.url also needs pangolin.apiUrl, the URL of the Integration API, and pangolin.org, the id of the organisation" }}
+{{- end }}
+{{- if eq .Release.Namespace "default" }}
+{{- fail "the namespace default is open to too many people for the API key and newt's secret: add --namespace pic" }}
+{{- end }}
+{{- if not (has .Values.mode (list "watch" "cronjob")) }}
+{{- fail "pangolin.url needs the mode watch or cronjob, since the pod creates the stack" }}
+{{- end }}
+{{- if .Values.stackFile }}
+{{- fail "with pangolin.url the pod writes the stack file: move the settings of stackFile, with its stackId, to the value settings" }}
+{{- end }}
+{{- range include "pic.ownSites" . | fromJsonArray }}
+{{- if not (regexMatch "^[a-z0-9]([a-z0-9-]{0,40}[a-z0-9])?$" .) }}
+{{- fail (printf "pic cannot create a site called %q: give site.name up to 40 small letters, digits and hyphens, or set site.create to false" .) }}
+{{- end }}
+{{- end }}
+{{- else if or $pangolin.apiUrl $pangolin.org $pangolin.ca .Values.settings (.Values.site).name (eq (int (.Values.site).count) 2) }}
+{{- fail "the values pangolin, site and settings need pangolin.url, the URL of Pangolin's dashboard" }}
+{{- end }}
 {{- $volume := .Values.state.volume.enabled }}
 {{- if and $volume (gt (int .Values.watch.replicas) 1) }}
 {{- fail "only one watcher can use a volume: set watch.replicas to 1, or use state.url" }}

@@ -1,3 +1,4 @@
+{{- include "pic.derive" . }}
 {{- range .Values.ingressClasses }}
 ---
 apiVersion: networking.k8s.io/v1

@@ -1,3 +1,4 @@
+{{- include "pic.derive" . }}
 {{- if eq .Values.mode "cronjob" }}
 apiVersion: batch/v1
 kind: CronJob

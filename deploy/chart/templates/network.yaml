@@ -1,3 +1,4 @@
+{{- include "pic.derive" . }}
 {{- if .Values.networkPolicy.enabled }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -21,9 +22,17 @@ spec:
         - {protocol: TCP, port: 8443}
         - {protocol: TCP, port: 16443}
 {{- $postgres := or .Values.state.postgres (hasPrefix "postgres" .Values.state.url) }}
+{{- $pangolin := list 443 3003 }}
+{{- if include "pic.endpoint" . }}
+{{- $pangolin = uniq (list (include "pic.port" .Values.pangolin.url) (include "pic.port" (.Values.pangolin.apiUrl | default ""))) }}
+{{- end }}
+{{- $pihole := list 80 443 }}
+{{- with (.Values.settings).piholeUrl }}
+{{- $pihole = list (include "pic.port" .) }}
+{{- end }}
 {{- range $name, $ports := dict
-  "pihole" (ternary (list 80 443) list .Values.pihole.enabled)
-  "pangolin-api" (ternary (list 443 3003) list .Values.pangolinApi.enabled)
+  "pihole" (ternary $pihole list .Values.pihole.enabled)
+  "pangolin-api" (ternary $pangolin list .Values.pangolinApi.enabled)
   "postgres" (ternary (list 5432) list $postgres)
   "extra" .Values.networkPolicy.extraPorts }}
 {{- if $ports }}

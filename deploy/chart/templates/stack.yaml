@@ -1,3 +1,4 @@
+{{- include "pic.derive" . }}
 {{- with .Values.stackFile }}
 ---
 apiVersion: v1

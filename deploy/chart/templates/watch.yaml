@@ -1,3 +1,4 @@
+{{- include "pic.derive" . }}
 {{- if eq .Values.mode "watch" }}
 {{- $labels := include "pic.labels" . }}
 {{- $several := gt (int .Values.watch.replicas) 1 }}
@@ -17,7 +18,11 @@ spec:
   template:
     metadata:
       labels: {{ include "pic.podLabels" . }}
-      {{- with print .Values.stackFile .Values.state.url }}
+      {{- $setup := "" }}
+      {{- if include "pic.endpoint" . }}
+      {{- $setup = print (include "pic.setup" .) .Values.pangolin.ca }}
+      {{- end }}
+      {{- with print .Values.stackFile .Values.state.url $setup }}
       # A changed setting restarts the watcher.
       annotations: {checksum/stack: {{ sha256sum . | quote }}}
       {{- end }}

@@ -1,0 +1,214 @@
+"""Checks with the real helm what the chart derives from Pangolin's address and the settings."""
+
+import json
+
+import pytest
+
+from pic.cli import main
+from pic.cli.setup import newt
+from pic.settings.field import fields_of
+from pic.settings.parse import Settings, parse
+from pic.settings.permissions import watch_permissions
+from pic.targets.registry import permissions_for_up
+from tests.support.helm import CHART, HelmError, helm, needs_helm, pod_of, render
+
+pytestmark = needs_helm
+URL = "https://pangolin.example.com"
+PANGOLIN = {"url": URL, "apiUrl": "https://api.example.com", "org": "acme"}
+WATCHER, NEWT = "Deployment/pic/pic-watch", "Deployment/pic/newt-pic"
+
+
+def install(**values):
+    return render({"pangolin": PANGOLIN, **values})
+
+
+def setup_of(objects):
+    return json.loads(objects["ConfigMap/pic/pic-setup"]["data"]["setup.json"])
+
+
+def rules_in(objects, namespace):
+    """Return the rules that the bindings grant in a namespace; the empty one stands for all."""
+    for it in objects.values():
+        if "roleRef" in it and it["metadata"].get("namespace", namespace) == namespace:
+            kind, name = it["roleRef"]["kind"], it["roleRef"]["name"]
+            yield from objects[f"{kind}/{'pic' if kind == 'Role' else ''}/{name}"]["rules"]
+
+
+def ports_of(objects, name):
+    (rule,) = objects[f"NetworkPolicy/pic/pic-{name}"]["spec"]["egress"]
+    return [it["port"] for it in rule["ports"]]
+
+
+def test_three_values_add_volume_site_newt_class_and_status():
+    before, objects = render({}), install()
+
+    assert objects.keys() - before.keys() == {
+        NEWT,
+        "ConfigMap/pic/pic-setup",
+        "ConfigMap/pic/pic-backend",
+        "PersistentVolumeClaim/pic/pic-state",
+        "IngressClass//pangolin",
+        "NetworkPolicy/pic/pic-pangolin-api",
+        *(f"{it}/pic/pic-setup" for it in ("Role", "RoleBinding")),
+        *(f"{it}//pic-ingress-status" for it in ("ClusterRole", "ClusterRoleBinding")),
+    }
+    settings, _ = parse(setup_of(objects)["settings"], {})
+    assert (settings.default_tunnel, settings.ingress_status) == ("pic", "pangolin.example.com")
+    assert (settings.pangolin_url, settings.register_namespace) == (PANGOLIN["apiUrl"], "pic")
+    # Argo CD renders the chart again and again, so nothing in it may be random.
+    assert objects == install()
+
+
+@pytest.mark.parametrize("workload", [WATCHER, "CronJob/pic/pic-up"])
+def test_the_pod_writes_its_stack_first_and_needs_only_the_key(workload):
+    pod = pod_of(install(mode="watch" if workload == WATCHER else "cronjob")[workload])
+
+    (setup,), (container,) = pod["initContainers"], pod["containers"]
+    assert main.parser(setup["args"]).parse_args(setup["args"]).from_chart.name == "setup.json"
+    assert {"name": "stacks", "mountPath": "/app/stacks"} in setup["volumeMounts"]
+    assert setup["volumeMounts"] == container["volumeMounts"]
+    sources = [it.get("valueFrom", {}).get("secretKeyRef") for it in container["env"]]
+    needed = [it for it in sources if it and not it.get("optional")]
+    assert needed == [{"name": "pic-pangolin", "key": "key"}]
+
+
+@pytest.mark.parametrize(
+    "settings",
+    [
+        {},
+        {"namespaces": ["shop"], "readSecrets": True},
+        {"ingressClasses": ["edge", "edge-*", ""]},
+        {"sources": ["ingress", "httproute"], "gateways": ["edge/*"]},
+        {"controllers": [{"class": "traefik", "service": "edge/traefik:443"}], "tenants": "one"},
+        {"targets": ["pangolin-api", "pihole"], "piholeTargetIp": "192.0.2.1"},
+    ],
+    ids=lambda it: next(iter(it), "none"),
+)
+def test_the_roles_follow_from_the_settings(settings):
+    objects = install(settings=settings)
+
+    parsed, _ = parse(setup_of(objects)["settings"], {})
+    lacking = [
+        str(it)
+        for it in (*permissions_for_up(parsed), *watch_permissions(parsed, "pic"))
+        if not any(
+            it.resource in rule["resources"] and it.verb in rule["verbs"]
+            for rule in rules_in(objects, it.namespace)
+        )
+    ]
+    assert lacking == []
+
+
+def test_the_account_reads_no_secret_but_those_of_its_newts():
+    objects = install(site={"name": "edge", "count": 2}, settings={"namespaces": ["shop"]})
+
+    granted = [
+        (it["verbs"], it.get("resourceNames"))
+        for it in rules_in(objects, "pic")
+        if "secrets" in it["resources"]
+    ]
+    assert granted == [(["create"], None), (["get", "patch"], ["newt-edge", "newt-edge-2"])]
+    assert not any("ingresses" in it["resources"] for it in rules_in(objects, "blog"))
+    assert setup_of(objects)["settings"]["defaultTunnel"] == "edge,edge-2"
+    assert {"Deployment/pic/newt-edge", "Deployment/pic/newt-edge-2"} < objects.keys()
+
+
+def test_ports_and_classes_follow_from_the_values():
+    objects = install(
+        pangolin={**PANGOLIN, "apiUrl": "http://[2001:db8::1]:3003/v1"},
+        pihole={"enabled": True},
+        settings={"piholeUrl": "http://pi.hole:8081", "ingressClasses": ["edge", "edge-*", ""]},
+    )
+
+    assert (ports_of(objects, "pangolin-api"), ports_of(objects, "pihole")) == ([443, 3003], [8081])
+    assert [it for it in objects if it.startswith("IngressClass")] == ["IngressClass//edge"]
+    assert setup_of(objects)["settings"]["targets"] == ["pangolin-api", "pihole"]
+    assert "PIHOLE_URL" not in json.dumps(objects[WATCHER])
+
+
+def test_each_default_can_be_turned_off():
+    objects = install(
+        site={"create": False, "name": "Home"},
+        state={"url": "s3://states"},
+        settings={"ingressStatus": False},
+        ingressClasses=[],
+    )
+
+    kinds = ("Deployment/pic/newt", "Persistent", "IngressClass", "ClusterRole//pic-ingress")
+    assert [it for it in objects if it.startswith(kinds)] == []
+    assert not any("secrets" in it["resources"] for it in rules_in(objects, "pic"))
+    assert setup_of(objects)["sites"] == []
+    # A pipeline may share that backend, so a lock may well be in use.
+    assert "lockTimeout" not in setup_of(objects)["settings"]
+
+
+def test_a_changed_setting_restarts_the_watcher_and_leaves_the_tunnel_up():
+    before, after = install(), install(settings={"tenants": "one"})
+
+    assert before[WATCHER]["spec"]["template"] != after[WATCHER]["spec"]["template"]
+    assert before[NEWT] == after[NEWT]
+
+
+def test_the_chart_runs_the_newt_of_pic_site_outside_the_network_policies():
+    objects = install(pangolin={**PANGOLIN, "url": f"{URL}/"})
+
+    assert objects[NEWT] == newt.deployment("pic", "pic", URL)
+    labels = objects[NEWT]["spec"]["template"]["metadata"]["labels"]
+    for policy in (it for it in objects.values() if it["kind"] == "NetworkPolicy"):
+        assert not policy["spec"]["podSelector"]["matchLabels"].items() <= labels.items()
+
+
+def test_a_private_authority_reaches_both_pods_and_ssh_stays_off():
+    ca = "-----BEGIN CERTIFICATE-----\nAA==\n-----END CERTIFICATE-----\n"
+    variables = {"LOG_LEVEL": "DEBUG", "DISABLE_SSH": "false"}
+    objects = install(pangolin={**PANGOLIN, "ca": ca}, newt={"env": variables})
+
+    (container,) = pod_of(objects[NEWT])["containers"]
+    values = {it["name"]: it.get("value") for it in container["env"]}
+    assert objects["ConfigMap/pic/pic-setup"]["data"]["ca.crt"] == ca
+    assert values["SSL_CERT_FILE"] == setup_of(objects)["settings"]["pangolinCa"]
+    assert (values["LOG_LEVEL"], values["DISABLE_SSH"]) == ("DEBUG", "true")
+
+
+def test_the_schema_knows_every_setting_that_no_other_value_sets():
+    schema = json.loads((CHART / "values.schema.json").read_text())
+
+    unknown = {it.key for it in fields_of(Settings)} ^ {
+        *schema["properties"]["settings"]["properties"]
+    }
+
+    assert unknown == {
+        *("pangolinUrl", "pangolinOrg", "pangolinCa", "defaultTunnel"),
+        *("registerNamespace", "context", "kubeconfig"),
+    }
+
+
+@pytest.mark.parametrize(
+    ("values", "message"),
+    [
+        ({"settings": {"tenant": "one"}}, "tenant.*not allowed"),
+        ({"settings": {"targets": ["pihole"]}}, "targets"),
+        ({"pangolin": {**PANGOLIN, "url": "pangolin.example.com"}}, "pangolin/url"),
+        ({"pangolin": {**PANGOLIN, "apiUrl": "https://me:x@api.example.com"}}, "pangolin/apiUrl"),
+        ({"pangolin": {"url": URL}}, "also needs pangolin.apiUrl"),
+        ({"pangolin": {**PANGOLIN, "url": ""}}, "need pangolin.url"),
+        ({"pangolin": {}, "settings": {"tenants": "one"}}, "need pangolin.url"),
+        ({"mode": "pipeline"}, "watch or cronjob"),
+        ({"stackFile": "config: {}"}, "move the settings"),
+        ({"site": {"name": "My Site"}}, "cannot create a site"),
+        ({"site": {"count": 3}}, "count"),
+        ({"newt": {"env": {"NEWT_SECRET": "x"}}}, "NEWT_SECRET"),
+        ({"watch": {"replicas": 2}}, "only one watcher"),
+    ],
+)
+def test_wrong_values_are_refused_with_the_reason(values, message):
+    with pytest.raises(HelmError, match=message):
+        install(**values)
+
+
+def test_only_a_new_install_is_refused_in_the_namespace_default():
+    words = ("template", "pic", CHART, "--namespace=default")
+
+    assert "kind: Deployment" in helm(*words)
+    with pytest.raises(HelmError, match="namespace default"):
+        helm(*words, values={"pangolin": PANGOLIN})
