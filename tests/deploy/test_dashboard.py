@@ -19,6 +19,7 @@ VALUES = metrics.MetricValues(
     hosts={("pangolin", "declared"): 1},
     notices={"HostConflict": 1},
     held={"removed": 1},
+    sites={"home": True},
 )
 
 
