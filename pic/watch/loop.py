@@ -279,8 +279,7 @@ class Loop:
             self._log_problem(str(error))
             self.state = schedule.after_failed_evaluation(self.state, now, self.intervals)
             return
-        if read_targets:
-            self.health.sites_read(self.evaluator.sites_online)
+        self._report_sites(were_read=read_targets)
         if plan is not None:
             self._report(plan, evaluation.removals)
             self._has_planned = True
@@ -297,6 +296,10 @@ class Loop:
         if verdict.in_sync and not self.state.running:
             self.health.run_ended(now, {"version": 1, "exitCode": 0})
             self._spend_approvals()
+
+    def _report_sites(self, *, were_read: bool) -> None:
+        if were_read:
+            self.health.sites_read(self.evaluator.sites_online)
 
     def _report(self, plan: Plan, removals: int) -> None:
         notices = [*plan.notices, *self.evaluator.config.remarks]
