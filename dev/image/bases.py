@@ -42,7 +42,7 @@ def pulumi_files(engine: Engine, checkout: Path) -> dict[Path, Path]:
     plugin = plugin_binary(engine.home)
     files[plugin.relative_to(engine.home)] = plugin
     # The language host of a built engine is a script that names paths of this machine.
-    if engine.bin == checkout / ".toolchain" / "bin":
+    if (engine.bin / _HOST).read_bytes().startswith(b"#!"):
         files[Path("bin", _HOST)] = _HERE / _HOST
         for module in (checkout / "dev/__init__.py", *checkout.glob("dev/languagehost/*.py")):
             files[Path("bin", f"{_HOST}-host", module.relative_to(checkout))] = module

@@ -2,6 +2,11 @@
 set -eu
 pic --version
 sh /app/deploy/image/entrypoint.sh plan --offline --manifests /mnt/try > /dev/null
+pic help troubleshooting > /dev/null
+
+# Python would compile a module without valid bytecode at each start.
+python -v -c 'import pic.cli.main, pulumi_kubernetes' 2> /tmp/imports.txt
+if grep '^# code object from .*\.py$' /tmp/imports.txt; then exit 1; fi
 
 # This preview needs the engine, the language host, the SDKs and the Kubernetes plugin.
 cd "$(mktemp -d)"

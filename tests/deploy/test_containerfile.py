@@ -1,11 +1,11 @@
-"""Runs the Containerfile's instruction that installs the plugin, with a stand-in for Pulumi."""
+"""Tests deploy/Containerfile without a build. A stand-in replaces Pulumi."""
 
 import subprocess
 from pathlib import Path
 
 import pytest
 
-from tests.support.containerfile import CONTAINERFILE
+from tests.support.containerfile import CONTAINERFILE, copied_paths, instructions
 
 ANY, AMD64, ARM64 = (f"KUBERNETES_PLUGIN_SHA256{it}" for it in ("", "_AMD64", "_ARM64"))
 
@@ -40,3 +40,13 @@ def test_the_plugin_is_checked_against_the_digest_of_its_architecture(
     install = ["plugin", "install", "resource", "kubernetes", "1.2.3"]
     check = ["--reinstall", "--checksum", checked] if checked else []
     assert (result.returncode, result.stdout.split()) == (7, [*install, *check])
+
+
+def test_the_image_has_the_files_that_help_and_init_read() -> None:
+    assert {"docs", "stacks/Pulumi.example.yaml"} <= set(copied_paths())
+
+
+def test_all_bytecode_stays_valid_when_a_builder_changes_the_times_of_files() -> None:
+    runs = [words for words in instructions() if words[0] == "RUN" and "compileall" in words]
+
+    assert ["checked-hash" in words for words in runs] == [True] * 3

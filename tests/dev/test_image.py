@@ -48,7 +48,9 @@ def checkout(tmp_path: Path) -> Path:
 def engine_in(folder: Path) -> Engine:
     engine = Engine(folder / "bin", folder / "home")
     for name in ("pulumi", "pulumi-language-python", layout.RUNNER):
-        layout.write(engine.bin / name, f"{name} of {folder}")
+        layout.write(engine.bin / name, name)
+    if folder.name == ".toolchain":
+        layout.write_host(Context(checkout=folder.parent), engine.bin / "pulumi-language-python")
     layout.write(plugin_binary(engine.home), "plugin")
     return engine
 

@@ -48,9 +48,10 @@ def lay_out(root: Path, stage: Stage) -> dict[str, str]:
         (root / name).mkdir()
     for path in (path for path in copied_paths() if path != "deploy/backends.txt"):
         copy = shutil.copytree if (ROOT / path).is_dir() else shutil.copy
+        (root / "app" / path).parent.mkdir(exist_ok=True)
         copy(ROOT / path, root / "app" / path)
     (root / "app" / ".venv").symlink_to(ROOT / ".venv")
-    shutil.copytree(stage.workspace.path / "stacks", root / "app" / "stacks")
+    shutil.copytree(stage.workspace.path / "stacks", root / "app" / "stacks", dirs_exist_ok=True)
     environment = stage.workspace.environment()
     plugins = Path(environment["PULUMI_HOME"]) / "plugins"
     shutil.copytree(plugins, root / "home" / "plugins", copy_function=os.link)
