@@ -14,7 +14,7 @@ from typing import TypeAlias
 import pulumi
 from pulumi.runtime.config import CONFIG
 
-from pic.backend import location, obstacles, processes, run_records, stores
+from pic.backend import history, location, obstacles, processes, run_records, stores
 from pic.backend.state import StackState
 from pic.cluster import access, listing
 from pic.cluster.listing import Transport
@@ -87,6 +87,7 @@ def run(
     hooks = Hooks()
     try:
         config = _config(environment, service_account)
+        _prune(config.settings, environment)
         migrating.refuse(config.settings)
         resolve = partial(
             access.resolve, config.settings, environment, service_account=service_account
@@ -95,10 +96,7 @@ def run(
         transport = listing.connect_to(cluster)
         operation = selection.operation(words := processes.command_line())
         if environment.get(RELEASE) == "1" or operation == "destroy":
-            release(config, transport, hooks)
-            unread.refuse(unread.probed(config, environment))
-            _refuse_shared(config, transport)
-            pulumi.run(partial(_refuse_update, config.settings))
+            _destroy(config, transport, hooks, environment)
         else:
             situation = _planned(config, transport, environment)
             if operation == "up" and pulumi.runtime.is_dry_run():
@@ -121,6 +119,15 @@ def run(
                 pulumi.log.warn(f"{failure.host}: {failure.message}")
     except PicError as error:
         raise pulumi.RunError(str(error)) from error
+
+
+def _destroy(
+    config: StackConfig, transport: Transport, hooks: Hooks, environment: Mapping[str, str]
+) -> None:
+    release(config, transport, hooks)
+    unread.refuse(unread.probed(config, environment))
+    _refuse_shared(config, transport)
+    pulumi.run(partial(_refuse_update, config.settings))
 
 
 def _planned(
@@ -201,6 +208,19 @@ def _record_cli(environment: Mapping[str, str]) -> None:
         run_records.record_cli(private_folder.path(environment), key)
     except PicError as error:
         pulumi.log.info(f"if this run is killed, its lock stays: {error}")
+
+
+def _prune(settings: Settings, environment: Mapping[str, str]) -> None:
+    """Make room in the history for the entry that this run adds, even if it fails.
+
+    The engine holds the lock of the stack now, and writes to the history only after the program.
+    """
+    # A preview has no lock. The history of another project is not pic's, even if it runs this.
+    if pulumi.runtime.is_dry_run() or pulumi.get_project() != PROJECT:
+        return
+    backend = location.backend_url(Path.cwd(), environment)
+    keep = max(settings.keep_history - 1, 0)
+    history.prune(backend, PROJECT, pulumi.get_stack(), keep, pulumi.log.warn)
 
 
 async def _refuse_update(settings: Settings) -> None:

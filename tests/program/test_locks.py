@@ -26,6 +26,6 @@ def test_a_backend_that_cannot_be_read_stops_no_program(api: Api, run: RunProgra
 
     registered = run(PULUMI_BACKEND_URL="s3://[secret")
 
-    [(level, text)] = registered.log
-    assert (registered.error, level, "secret" in text) == (None, "INFO", False)
+    [(level, text), (_, about_history)] = registered.log
+    assert (registered.error, level, "secret" in text + about_history) == (None, "INFO", False)
     assert says(text)
