@@ -89,6 +89,12 @@ operator:
   # The Git repository with stacks/Pulumi.STACK.yaml. The program comes from the image.
   repository: ""
   branch: main
+  # The folder of the repository that contains stacks. Empty means its root.
+  repoDir: ""
+  # For a private repository, as in a Stack: one of accessToken, basicAuth, githubApp and sshAuth,
+  # from Secrets only. For example: accessToken: {type: Secret, secret: {name: pic-git, key: token}}.
+  # With sshAuth, the Secret of the private key also needs the key known_hosts.
+  gitAuth: {}
   resources:
     requests: {cpu: 100m, memory: 512Mi}
     limits: {cpu: "2", memory: 2Gi}
@@ -152,7 +158,7 @@ networkPolicy:
   # The namespaces that may read health and metrics. Empty means all.
   metricsNamespaces: []
 
-# For the mode watch.
+# For the mode watch. The mode operator has only alerts.
 monitoring:
   # A ServiceMonitor and alerts. They need the Prometheus operator.
   enabled: false

@@ -5,11 +5,15 @@
 # credentials, and might get a version for which the image has no plugin.
 set -eu
 app=$(cd "$(dirname "$0")/../.." && pwd)
-cd "${1:?name the folder of the workspace}"
-if [ ! -d stacks ]; then
-    echo "the repository has no folder stacks: commit the project that pic init wrote" >&2
+workspace=${1:?name the folder of the workspace}
+# The operator makes it a link to the repoDir of the clone, even if there is no such folder.
+if [ ! -d "$workspace/stacks" ]; then
+    folder=$(readlink "$workspace" || echo "$workspace")
+    echo "The clone of the repository has no folder ${folder%/}/stacks." \
+        "Commit the project that pic init wrote, and name its folder in repoDir." >&2
     exit 2
 fi
+cd "$workspace"
 rm -rf .venv __main__.py pic plugins requirements.txt
 ln -s "$app/pic" "$app/plugins" .
 cp "$app/__main__.py" .

@@ -31,7 +31,8 @@ def in_order(objects: dict[str, Object]) -> dict[str, Object]:
         if item["kind"] in ("Deployment", "CronJob"):
             pod = pod_of(item)
             (container,) = pod["containers"]
-            for entries in (pod["volumes"], container["env"], container["volumeMounts"]):
+            mounts = container.get("volumeMounts", [])
+            for entries in (pod.get("volumes", []), container["env"], mounts):
                 entries.sort(key=lambda entry: entry["name"])
     return objects
 

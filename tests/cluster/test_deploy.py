@@ -9,27 +9,17 @@ import pytest
 import yaml
 
 from dev.controlplane import ControlPlane, ControlPlaneError
-from dev.controlplane.api import RefusedError
 from tests.support.admin_api import api_of
+from tests.support.pulumi_stacks import STACKS, serves_stacks
 from tests.support.waiting import until
 
 ROOT = Path(__file__).parents[2]
 DEPLOY = ROOT / "deploy"
 OVERLAYS = sorted(path.name for path in (DEPLOY / "overlays").iterdir())
-STACKS = ROOT / "dev" / "crds" / "others" / "stacks.yaml"
 STRICT = ("--server-side", "--warnings-as-errors", "--validate=strict", "-o", "name")
 NAMESPACES = ("pic", "apps", "tunnels")
 
 Object = dict[str, Any]
-
-
-def serves_stacks(plane: ControlPlane) -> bool:
-    try:
-        return api_of(plane).has("/apis/pulumi.com/v1/stacks")
-    except RefusedError as error:
-        if error.status != 429:  # the answer while the storage of a new kind starts
-            raise
-        return False
 
 
 @pytest.fixture(scope="module")

@@ -76,7 +76,8 @@ def test_each_entry_of_a_list_gets_the_stack_object_that_it_would_get_alone() ->
 
     both = render({**OPERATOR, "stacks": ["shop", "acme/office"]})
 
-    assert both == shop | office
+    for_all = {name: both[name] for name in ("Role/pic/pic-restart", "CronJob/pic/pic-restart")}
+    assert both == shop | office | for_all
     assert {name: it["spec"]["stack"] for name, it in both.items() if it["kind"] == "Stack"} == {
         "Stack/pic/pic-shop": "shop",
         "Stack/pic/pic-office": "acme/office",

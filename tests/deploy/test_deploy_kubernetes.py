@@ -37,6 +37,11 @@ def documents(path: Path) -> Sequence[Object]:
 
 
 def pods() -> dict[str, Object]:
+    """Return the specs of the pods that deploy."""
+    return {name: pod for name, pod in all_pods().items() if name != "pic-restart"}
+
+
+def all_pods() -> dict[str, Object]:
     """Return the pod specs, by the name of their Deployment or CronJob."""
     workloads = [it for it in objects(*FILES) if it["kind"] in ("Deployment", "CronJob")]
     specs = {it["metadata"]["name"]: it["spec"] for it in workloads}
@@ -142,9 +147,9 @@ def test_no_role_uses_wildcards_or_grants_access_to_sensitive_kinds() -> None:
 
 
 def test_every_pod_runs_unprivileged() -> None:
-    specs = pods()
+    specs = all_pods()
 
-    assert sorted(specs) == ["pic-up", "pic-watch"]
+    assert sorted(specs) == ["pic-restart", "pic-up", "pic-watch"]
     for name, pod in specs.items():
         (container,) = pod["containers"]
         assert pod["securityContext"] == {

@@ -32,14 +32,15 @@
 {{- if and (or $volume .Values.stackFile) (has .Values.mode (list "operator" "pipeline")) }}
 {{- fail "state.volume and stackFile need the mode watch or cronjob" }}
 {{- end }}
-{{- if and (or .Values.monitoring.enabled .Values.monitoring.dashboard) (ne .Values.mode "watch") }}
-{{- fail "only the watcher has metrics: monitoring needs the mode watch" }}
+{{- $alerts := and .Values.monitoring.enabled (ne .Values.mode "operator") }}
+{{- if and (or $alerts .Values.monitoring.dashboard) (ne .Values.mode "watch") }}
+{{- fail "only the watcher has metrics: monitoring.enabled needs the mode watch or operator, and monitoring.dashboard the mode watch" }}
 {{- end }}
 {{- if and (eq .Values.mode "operator") (eq (toString .Values.pod.user) "auto") }}
 {{- fail "the operator always sets a user: give pod.user a number" }}
 {{- end }}
 {{- if regexMatch "://[^/@]*:[^/@]*@|[?&]password=" (print .Values.state.url " " .Values.operator.repository) }}
-{{- fail "state.url or operator.repository contains a password: move it to a Secret" }}
+{{- fail "state.url or operator.repository contains a password: move it to a Secret, and name that in state.credentialsSecret or operator.gitAuth" }}
 {{- end }}
 {{- if and .Values.stacks (ne .Values.mode "operator") }}
 {{- fail "a list of stacks needs the mode operator: in another mode, install one release for each stack, and set stack" }}

@@ -1,4 +1,4 @@
-{{- if .Values.monitoring.enabled }}
+{{- if and .Values.monitoring.enabled (eq .Values.mode "watch") }}
 {{- $labels := merge (include "pic.labels" . | fromYaml) .Values.monitoring.labels | toJson }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor

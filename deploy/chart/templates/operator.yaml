@@ -1,4 +1,9 @@
 {{- if eq .Values.mode "operator" }}
+{{- $repository := .Values.operator.repository }}
+{{- $ssh := (.Values.operator.gitAuth).sshAuth }}
+{{- if and .Values.operator.gitAuth $repository (eq (empty $ssh) (not (regexMatch "^https?://" $repository))) }}
+{{- fail "operator.gitAuth does not fit operator.repository: use sshAuth with an SSH address, and any other method with an HTTPS address" }}
+{{- end }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
@@ -15,6 +20,20 @@ data:
   PULUMI_CONFIG_PASSPHRASE: ""
   # Each pod has a new clone. If its stack file has no salt, keep the one of the state.
   PULUMI_FALLBACK_TO_STATE_SECRETS_MANAGER: "true"
+{{- if and $ssh .Values.networkPolicy.enabled }}
+---
+# The pod of the Stack clones the repository itself.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "pic.named" (list $ "git") | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {{ include "pic.labels" . }}
+  policyTypes: [Egress]
+  egress:
+    - ports:
+        - {protocol: TCP, port: {{ regexFind "^ssh://[^/]*:[0-9]+/" $repository | trimSuffix "/" | splitList ":" | last | default 22 }}}
+{{- end }}
 {{- range $stack := .Values.stacks | default (list .Values.stack) }}
 {{- with $ }}
 ---
@@ -27,6 +46,12 @@ spec:
   serviceAccountName: {{ .Release.Name }}-up
   projectRepo: {{ required "the mode operator needs operator.repository" .Values.operator.repository | quote }}
   branch: {{ quote .Values.operator.branch }}
+  {{- with .Values.operator.repoDir }}
+  repoDir: {{ quote . }}
+  {{- end }}
+  {{- with .Values.operator.gitAuth }}
+  gitAuth: {{ toJson . }}
+  {{- end }}
   shallow: true
   stack: {{ quote $stack }}
   backend: {{ required "the mode operator needs state.url" .Values.state.url | quote }}
@@ -46,7 +71,7 @@ spec:
   # What the program declares depends on the cluster, not on the commit alone.
   continueResyncOnCommitMatch: true
   resyncFrequencySeconds: 300
-  # The default is a day, which is too long for a host that waits to be exposed.
+  # Only for the operator 2.7, which retries without end and would wait up to a day.
   retryMaxBackoffDurationSeconds: 900
   # Pulumi.yaml already asks for the refresh.
   refresh: false
@@ -60,7 +85,20 @@ spec:
         metadata:
           labels: {{ include "pic.podLabels" . }}
         spec: {{- include "pic.placement" . | nindent 10 }}
+          {{- with $ssh }}
+          volumes:
+            - name: known-hosts
+              secret:
+                secretName: {{ quote .sshPrivateKey.secret.name }}
+                items: [{key: known_hosts, path: ssh_known_hosts}]
+          {{- end }}
           initContainers:
+            {{- if $ssh }}
+            # The operator's own container, which clones the repository. Its image knows no host keys.
+            - name: fetch
+              volumeMounts:
+                - {name: known-hosts, mountPath: /etc/ssh, readOnly: true}
+            {{- end }}
             # It runs after the operator's own, which fetch the repository.
             - name: pic
               image: {{ include "pic.image" . | quote }}

@@ -1,4 +1,5 @@
-# A Stack for clusters with the Pulumi Kubernetes Operator, which runs it periodically.
+# A Stack for clusters with the Pulumi Kubernetes Operator, which runs it periodically. The folders
+# alerts, git-ssh and git-token are optional components: see docs/pulumi-operator.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
@@ -7,4 +8,5 @@ resources:
   - defaults.yaml
   - delegate.yaml
   - network.yaml
+  - restart.yaml
   - stack.yaml

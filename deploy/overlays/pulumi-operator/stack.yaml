@@ -1,5 +1,5 @@
 # The repository must contain stacks/Pulumi.prod.yaml. The program, plugins/ and the packages come
-# from the image.
+# from the image. If the folder stacks is in a subfolder, name that subfolder in spec.repoDir.
 apiVersion: pulumi.com/v1
 kind: Stack
 metadata:
@@ -23,7 +23,7 @@ spec:
   # What the program declares depends on the cluster, not on the commit alone.
   continueResyncOnCommitMatch: true
   resyncFrequencySeconds: 300
-  # The default is a day, which is too long for a host that waits to be exposed.
+  # Only for the operator 2.7, which retries without end and would wait up to a day.
   retryMaxBackoffDurationSeconds: 900
   # Pulumi.yaml already asks for the refresh.
   refresh: false
@@ -33,7 +33,7 @@ spec:
   workspaceTemplate:
     spec:
       # The image from deploy/Containerfile. The `images` field of kustomize does not reach this
-      # field, so patch it, and give the init container the same image.
+      # field, so patch it. The init container and the CronJob need the same image.
       image: pic:0.2.0
       podTemplate:
         metadata:

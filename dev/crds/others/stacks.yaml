@@ -12,10 +12,12 @@ spec:
     - name: v1
       served: true
       storage: true
+      subresources: {status: {}}
       schema:
         openAPIV3Schema:
           type: object
           properties:
+            status: {type: object, x-kubernetes-preserve-unknown-fields: true}
             spec:
               type: object
               required: [stack]
@@ -71,6 +73,9 @@ spec:
                               type: object
                               properties:
                                 labels:
+                                  type: object
+                                  additionalProperties: {type: string}
+                                annotations:
                                   type: object
                                   additionalProperties: {type: string}
                             spec:

@@ -1,0 +1,1 @@
+../../overlays/pulumi-operator/alerts/rules.yaml
