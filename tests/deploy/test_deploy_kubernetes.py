@@ -227,10 +227,14 @@ def test_the_image_has_the_tested_versions() -> None:
     assert arguments() == {
         "PYTHON": "3.12.12-slim-bookworm",
         "PYTHON_DIGEST": "",
+        "PYTHON_IMAGE": "python:${PYTHON}${PYTHON_DIGEST}",
         "PULUMI": PULUMI,
         "PULUMI_DIGEST": "",
+        "PULUMI_IMAGE": "pulumi/pulumi-base:${PULUMI}${PULUMI_DIGEST}",
         "KUBERNETES_PLUGIN": KUBERNETES_PLUGIN,
         "KUBERNETES_PLUGIN_SHA256": "",
+        "KUBERNETES_PLUGIN_SHA256_AMD64": "",
+        "KUBERNETES_PLUGIN_SHA256_ARM64": "",
     }
     assert f"pulumi-kubernetes=={KUBERNETES_PLUGIN} " in (ROOT / "requirements.txt").read_text()
 
