@@ -3,11 +3,12 @@
 import sys
 import tempfile
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from dev.image.bases import PYTHON
 from dev.image.store import ISOLATION, Store, named
+from dev.toolchain.errors import ToolchainError
 
 LOCKS = ("requirements.txt", "deploy/backends.txt")
 
@@ -30,7 +31,9 @@ def build(store: Store, checkout: Path, image: str, python: str, pulumi: str) ->
     store.echo(f"image: building {image}")
     kept = f"--build-context=runtime=container-image://{runtime}"
     store.build(image, file, checkout, *options, kept)
-    store.buildah("rmi", "--prune")  # the image that had this name before
+    # This removes the image that had the name before, unless a container still uses it.
+    with suppress(ToolchainError):
+        store.buildah("rmi", "--prune")
 
 
 @contextmanager
