@@ -17,6 +17,8 @@ from pic.settings.stack_file import PROJECT
 
 # An approval that found no watcher must not let the same change through weeks later.
 VALID = timedelta(hours=1)
+# `pic:acknowledge` holds 4,096 characters. Further approvals wait for the next run.
+_MOST = 100
 _DIGEST = re.compile("[0-9a-f]{12}([0-9a-f]{4})?")
 
 
@@ -65,7 +67,7 @@ class Approvals:
         now = self.transport.now()
         ended = [it for it in found if it.uid in self._spent or expired(it.since, now, VALID)]
         self._remove(ended)
-        before, self._waiting = self._waiting, [it for it in found if it not in ended]
+        before, self._waiting = self._waiting, [it for it in found if it not in ended][:_MOST]
         for approval in self._waiting:
             if approval not in before:
                 self.log(logs.INFO, f"the digest {approval.digest} was approved")
