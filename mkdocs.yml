@@ -38,7 +38,9 @@ nav:
           - take-over-a-host.md
           - keep-your-ingress-controller.md
       - Running pic:
+          - install-with-helm.md
           - deploying.md
+          - pulumi-operator.md
           - pipelines.md
           - component.md
           - monitoring.md

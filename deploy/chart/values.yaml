@@ -1,4 +1,5 @@
-# docs/deploying.md explains the chart. Put no secret here: Helm stores the values with each release.
+# docs/install-with-helm.md and docs/deploying.md explain the chart. Put no secret here: Helm stores
+# the values with each release.
 
 # With these three, the pod creates its own stack and site, and the chart runs newt. The API key is
 # in the Secret pangolinApi.secret, under the entry key. Leave them empty to bring your own stack.
@@ -39,7 +40,8 @@ newt:
 # Kubernetes Operator. pipeline: no pod, only the read-only account.
 mode: watch
 
-# The image that you build from deploy/Containerfile. The default tag is the appVersion of the chart.
+# The image of pic. A released chart names the published image. In a checkout, name the one that you
+# have built. The default tag is the appVersion of the chart.
 image:
   repository: pic
   tag: ""
