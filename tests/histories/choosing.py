@@ -111,6 +111,7 @@ RARE = {
     "remove": 4,
     "rename": 1.5,
     "rename_role": 1.5,
+    "replace_site": 1.5,
     "set": 6,
     "divide": 3,
     "move_register": 3,
@@ -289,6 +290,9 @@ class Chooser:
 
     def _rename_role(self):
         return steps.RenameRole()
+
+    def _replace_site(self):
+        return steps.ReplaceSite()
 
     def _up(self):
         self._unrun = 0

@@ -17,7 +17,7 @@ class Controllers:
     def before(self, acknowledged):
         """Note a deployment, and return the controllers that each host leads to so far."""
         self._approved |= {host for host in WORDS if "shared" in acknowledged[host]}
-        return {host: self._led_to(host) for host in WORDS}
+        return {host: self._led_to(host) | self._renamed_to(host) for host in WORDS}
 
     def shared(self, host, led):
         """Yield a symptom if a run has led a host to a controller with a stranger's Ingress."""
@@ -35,8 +35,17 @@ class Controllers:
     def _present(self, host, namespaces):
         return {self.locals.get((it, host), "gone") for it in namespaces} - {"gone"}
 
+    def _renamed_to(self, host):
+        """A resource that was renamed in the dashboard still sends the controller its old host."""
+        rows = self._server.store.resources.values()
+        names = [it["fullDomain"] for it in rows if it.get("setHostHeader") == full_name(host)]
+        return self._behind(names)
+
     def _led_to(self, host):
-        routes = (it for it in self._server.routes if it.host == full_name(host))
+        return self._behind([full_name(host)])
+
+    def _behind(self, names):
+        routes = (it for it in self._server.routes if it.host in names)
         addresses = [str(it) for it in routes]
         return {
             name

@@ -178,6 +178,16 @@ def rename_role(server):
     role["name"] = "Operations" if role["name"] == "Ops" else "Ops"
 
 
+def replace_site(server):
+    store, old = server.store, server.site_id
+    name = store.sites.pop(old)["name"]
+    for key in [key for key, it in store.targets.items() if it["siteId"] == old]:
+        del store.targets[key]
+    for row in store.private.values():
+        row["siteIds"] = [it for it in row["siteIds"] if it != old]
+    server.site_id = store.site("home", name)
+
+
 def edit(server, host, part, value):
     store = server.store
     for row in _rows(store, host):

@@ -173,6 +173,11 @@ class RenameRole(Step):
     """Rename the role Ops, or give it its name back."""
 
 
+@step
+class ReplaceSite(Step):
+    """Delete the site with all its targets. The next pod of the chart creates it with a new id."""
+
+
 # The platform team
 
 

@@ -156,6 +156,10 @@ class World:
         roles = self.server.store.roles.values()
         self.tenants.roles = {it["name"]: it["roleId"] for it in roles}
 
+    def _replace_site(self, _):
+        dashboard.replace_site(self.server)
+        self.referee.edited()
+
     # Bad luck
 
     def _kill(self, step):
@@ -323,6 +327,9 @@ class World:
         self._forbid(steps.Forbid(""))
         for stack in self._namespaces:
             first = self._up(steps.Up(stack))
+            if any("retargeted" in it for it in first.held.values()):
+                # That limit is a share of all hosts, so the hosts of the first run may raise it.
+                first = self._up(steps.Up(stack))
             writes = len(self.server.writes)
             second = self._up(steps.Up(stack))
             self.referee.report(5, "", self._unsettled(stack, first, second, writes))
