@@ -53,6 +53,13 @@ class Mailbox:
         query = f"?fieldManager={FIELD_MANAGER}&force=true"
         self.transport.request("APPLY", f"{_path(self.namespace)}/{name}{query}", {**body, **data})
 
+    def last_seen(self) -> str:
+        """Return when the watcher last renewed its note; empty if it has stopped cleanly."""
+        # A list, so that readers need no other verb than for the status.
+        name = names.name_of_stack(self.stack, "watcher")
+        notes = _listed(self.transport, self.namespace, fieldSelector=f"metadata.name={name}")
+        return next((text(mapping(it.get("data"), "data").get("renewed")) for it in notes), "")
+
     def withdraw(self) -> None:
         """Delete the published status, if there is one."""
         self._delete("status")
@@ -69,7 +76,8 @@ class Mailbox:
 
     def approvals(self) -> list[Approval]:
         """Return the approvals that wait."""
-        found = _listed(self.transport, self.namespace, f"{names.APPROVAL_LABEL}={self.stack}")
+        label = f"{names.APPROVAL_LABEL}={self.stack}"
+        found = _listed(self.transport, self.namespace, labelSelector=label)
         return [
             Approval(
                 string_map(body.get("data"), "data").get(_DIGEST_KEY, ""),
@@ -103,15 +111,15 @@ def published(transport: Transport, namespace: str) -> dict[str, bytes]:
         StatusError: The API server refuses.
     """
     found = {}
-    for body in _listed(transport, namespace, names.STATUS_LABEL):
+    for body in _listed(transport, namespace, labelSelector=names.STATUS_LABEL):
         stack = string_map(_metadata(body).get("labels"), "labels")[names.STATUS_LABEL]
         content = string_map(body.get("binaryData"), "binaryData").get(_STATUS_KEY, "")
         found[stack] = base64.b64decode(content)
     return found
 
 
-def _listed(transport: Transport, namespace: str, selector: str) -> list[Raw]:
-    answer = transport.get(f"{_path(namespace)}?{urlencode({'labelSelector': selector})}")
+def _listed(transport: Transport, namespace: str, **selectors: str) -> list[Raw]:
+    answer = transport.get(f"{_path(namespace)}?{urlencode(selectors)}")
     return maps(mapping(answer, "the list").get("items"), "items")
 
 

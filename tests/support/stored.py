@@ -10,7 +10,7 @@ from pic.model.register import timestamp
 from tests.support.api import Answer
 
 _STORED = re.compile(r"(/api/v1/namespaces/[^/]+/(?:secrets|events|configmaps))(?:/([^/]+))?")
-_MAILBOX = re.compile("status|approval")
+_MAILBOX = re.compile("status|approval|-watcher")
 
 
 class Stored:
@@ -35,7 +35,11 @@ class Stored:
         if request.method == "POST":
             return self._create(match[1], json.loads(request.body))
         if not match[2]:
-            return self._list(match[1], parse_qs(url.query)["labelSelector"][0])
+            query = parse_qs(url.query)
+            if "fieldSelector" in query:
+                path = f"{match[1]}/{query['fieldSelector'][0].partition('=')[2]}"
+                return Answer({"items": [it for key, it in self.objects.items() if key == path]})
+            return self._list(match[1], query["labelSelector"][0])
         return self._of_one(request, url.path)
 
     def _of_one(self, request, path):
@@ -60,7 +64,7 @@ class Stored:
     def _list(self, collection, selector):
         label, _, value = selector.partition("=")
         inside = [it for key, it in self.objects.items() if key.startswith(collection)]
-        found = [it for it in inside if label in it["metadata"]["labels"]]
+        found = [it for it in inside if label in it["metadata"].get("labels", ())]
         return Answer(
             {"items": [it for it in found if value in ("", it["metadata"]["labels"][label])]}
         )

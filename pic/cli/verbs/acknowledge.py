@@ -51,11 +51,13 @@ def _holder(digest: str, found: Sequence[Found]) -> Found:
         if digest in it.status.offers:
             it.end_if_stale()
             return it
+    if all(it.is_stale for it in found):
+        found[0].end_if_stale()
     raise SettingsError(
         [
-            f"the watcher holds no change with the digest {visible(digest)!r}. The change was"
-            " deployed or undone, or is now a different one, or is only seconds old. To see what"
-            " is held, run pic status"
+            f"the watcher in namespace {found[0].mailbox.namespace} holds no change with the digest"
+            f" {visible(digest)!r}. The change was deployed or undone, or is now a different one,"
+            " or is only seconds old. To see what is held, run pic status"
         ]
     )
 

@@ -18,11 +18,12 @@ from pic.core.errors import ClusterError, SettingsError
 from pic.core.frozen import frozen
 from pic.core.json_values import MalformedError
 from pic.core.text import visible
-from pic.model.register import moment
+from pic.model.register import expired, moment
 from pic.report.explanation import visible_lines
 from pic.run import stack_config
 from pic.settings.parse import parse
 from pic.settings.stack_file import short_name, stacks
+from pic.watch import presence
 
 _UP = re.compile(r"\bpic up (?:--stack \S+ )?--acknowledge\b")
 _UNITS = ((86_400, "days"), (3_600, "hours"), (60, "minutes"))
@@ -38,11 +39,13 @@ class Found:
 
     Attributes:
         now: When it was fetched, by the clock of the API server.
+        last_seen: When the watcher last gave a sign of life; empty if it has stopped cleanly.
     """
 
     status: Status
     mailbox: Mailbox
     now: str
+    last_seen: str
 
     @property
     def age(self) -> int:
@@ -50,9 +53,14 @@ class Found:
         return max(0, int((moment(self.now) - moment(self.status.at)).total_seconds()))
 
     @property
+    def has_stopped(self) -> bool:
+        """Whether the watcher no longer runs."""
+        return not self.last_seen or expired(self.last_seen, self.now, presence.VALID)
+
+    @property
     def is_stale(self) -> bool:
-        """Whether a running watcher would have published a newer status."""
-        return moment(self.now) > moment(self.status.until)
+        """Whether no newer status will come, or one should have come by now."""
+        return self.has_stopped or moment(self.now) > moment(self.status.until)
 
     @property
     def heading(self) -> str:
@@ -101,9 +109,12 @@ class Found:
             ClusterError: It is out of date.
         """
         if self.is_stale:
+            where = self.mailbox.namespace
+            silent = f"has published nothing for {_duration(self.age)}"
+            problem = "is not running" if self.has_stopped else silent
             raise ClusterError(
-                f"the watcher has published nothing for {_duration(self.age)}, so this status may"
-                f" be wrong. To see why, run {_events(self.mailbox.namespace)}"
+                f"the watcher in namespace {where} {problem}, so its status may be wrong. To see"
+                f" why, run {_events(where)}"
             )
 
 
@@ -134,7 +145,7 @@ def find(options: argparse.Namespace, environment: Mapping[str, str]) -> Found |
     try:
         found = candidates(options, environment)
     except (ClusterError, SettingsError) as error:
-        raise SettingsError([*_no_project(options, environment), str(error)]) from error
+        raise SettingsError([str(error), *_no_project(options, environment)]) from error
     return _only(found)
 
 
@@ -165,10 +176,10 @@ def read_all(transport: Transport, namespace: str) -> list[Found]:
         ClusterError: The user may not read it, or it cannot be understood.
     """
     try:
-        return [
-            Found(document.load(content), Mailbox(transport, namespace, stack), transport.now())
-            for stack, content in sorted(mailbox.published(transport, namespace).items())
-        ]
+        found = []
+        for stack, content in sorted(mailbox.published(transport, namespace).items()):
+            box = Mailbox(transport, namespace, stack)
+            found.append(Found(document.load(content), box, transport.now(), box.last_seen()))
     except StatusError as error:
         raise ClusterError(
             f"cannot read the watcher's status: {error}. That needs the permission to list"
@@ -179,6 +190,7 @@ def read_all(transport: Transport, namespace: str) -> list[Found]:
             f"cannot understand the status in namespace {namespace}: {visible(str(error))}."
             " Install the version of pic that the watcher runs"
         ) from error
+    return found
 
 
 def _only(found: list[Found]) -> Found:
@@ -196,7 +208,7 @@ def _no_project(options: argparse.Namespace, environment: Mapping[str, str]) -> 
     try:
         common.load(options, environment)
     except SettingsError as error:
-        return error.problems
+        return tuple(f"If you meant a project in this folder, {it}" for it in error.problems)
     return ()
 
 

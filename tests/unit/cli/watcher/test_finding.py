@@ -8,8 +8,10 @@ import pytest
 
 from pic.cli.watcher import document, publishing
 from pic.cluster import listing, mailbox
+from pic.run import stack_config
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
+from pic.watch.presence import Presence
 from tests.support import publishing as publishers
 from tests.support.api import CLUSTER, REMEMBERING, ingress
 from tests.support.command_line import complains, prints
@@ -51,7 +53,17 @@ class Cluster:
         return run_pic(self.capsys, *words, **self.publisher.environment, **variables)
 
     def publish(self, *flags, **variables):
+        self.presence(flags[1] if "--stack" in flags else "prod").announce("pid 1")
         return self.in_project("status", "--publish", *flags, **variables)
+
+    def presence(self, stack="prod"):
+        config = stack_config.of(stack, Settings(register_namespace="pic"))
+        return Presence(self._transport, config, lambda *_: None)
+
+    def wait(self, seconds):
+        """Let time pass while the watcher runs."""
+        self.publisher.api.time += seconds
+        self.presence().announce("pid 1")
 
     def anywhere(self, *words):
         """Run a verb with an API key at hand, which must not be sent anywhere."""
@@ -76,7 +88,10 @@ class Cluster:
 
     @property
     def _transport(self):
-        return listing.connect(Settings(), self.publisher.environment)
+        transport = listing.connect(Settings(), self.publisher.environment)
+        # This sets its clock to that of the API server.
+        listing.read_cluster_id(transport, Settings())
+        return transport
 
 
 @pytest.fixture
@@ -99,7 +114,7 @@ def cluster(tmp_path, monkeypatch, capsys):
 def test_the_answer_is_that_of_the_project_with_its_age(cluster, command):
     cluster.hold()
     own_text, own_json = (cluster.in_project(*command.split(), "-o", it) for it in ("text", "json"))
-    cluster.publisher.api.time += 200
+    cluster.wait(200)
 
     code, text, _ = cluster.anywhere(*command.split())
     document = json.loads(cluster.anywhere(*command.split(), "-o", "json")[1])
@@ -206,14 +221,29 @@ def test_an_unread_pangolin_is_not_an_empty_one(cluster, command):
 
 
 @pytest.mark.parametrize("command", ["status", f"explain {HOST}", "acknowledge DIGEST"])
-def test_a_status_of_a_watcher_that_has_stopped_is_no_success(cluster, command):
+def test_a_status_that_is_not_renewed_is_no_success(cluster, command):
     words = command.replace("DIGEST", cluster.hold()).split()
-    cluster.publisher.api.time += 3 * 86_400
+    cluster.wait(3 * 86_400)
 
     code, _, err = cluster.anywhere(*words)
 
     assert (code, cluster.approvals) == (5, [])
     assert says(err, "3 days", "kubectl -n pic")
+
+
+@pytest.mark.parametrize("command", ["status", f"acknowledge {'0' * 16}"])
+@pytest.mark.parametrize("is_killed", [False, True], ids=["uninstalled", "killed"])
+def test_a_young_status_of_a_watcher_that_has_stopped_is_no_success(cluster, command, is_killed):
+    cluster.publish()
+    if is_killed:
+        cluster.publisher.api.time += 100
+    else:
+        cluster.presence().withdraw()
+
+    code, _, err = cluster.anywhere(*command.split())
+
+    assert code == 5
+    assert says(err, "namespace pic", "not running")
 
 
 def test_an_unknown_host_names_the_age_of_the_status(cluster):
